@@ -17,7 +17,10 @@ export function request<N extends RequestName>(name: N, argument: RequestInput<N
   return send(argument);
 }
 
-export function subscribeToEvent<N extends EventName>(name: N, listener: (payload: EventPayload<N>) => void): () => void {
+export function subscribeToEvent<N extends EventName>(
+  name: N,
+  listener: (payload: EventPayload<N>) => void,
+): () => void {
   const subscribe: (handler: (payload: EventPayload<N>) => void) => () => void = window.evenkeel.on[name];
   return subscribe(listener);
 }

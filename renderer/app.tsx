@@ -1,12 +1,12 @@
 import { Alert, Button, Loader, MantineProvider, Text, useMantineColorScheme } from "@mantine/core";
 import { lazy, memo, Suspense, useEffect, useRef, type ReactElement } from "react";
-import { useTranslator, useTranslatorFromStore, TranslatorContext } from "./i18n/words";
-import { KeyboardShortcuts } from "./search/keys";
-import { ViewErrorBoundary } from "./components/contained-view";
-import { PromptDialog } from "./components/question-dialog";
-import { PendingRecoveryAlerts } from "./components/upcoming-acts";
+import { useTranslator, useTranslatorFromStore, TranslatorContext } from "./i18n/translator";
+import { KeyboardShortcuts } from "./search/shortcuts";
+import { ViewErrorBoundary } from "./components/view-error-boundary";
+import { PromptDialog } from "./components/prompt-dialog";
+import { PendingRecoveryAlerts } from "./components/pending-recovery-alerts";
 import { SideBar } from "./side-bar";
-import type { Route } from "./state/place";
+import type { Route } from "./state/route";
 import { acknowledgeDamage, useStore } from "./state/store";
 import { resolveCssVariables, theme } from "./style/theme";
 import { FleetView } from "./views/fleet/fleet-view";
@@ -14,7 +14,9 @@ import { AddedClusterNotices } from "./views/add-cluster/found-clusters-prefligh
 
 // Views that the start page does not need are loaded on demand.
 const ClusterView = lazy(() => import("./views/cluster/cluster-view").then((file) => ({ default: file.ClusterView })));
-const LazyHistoricalFleet = lazy(() => import("./views/history/fleet-then").then((file) => ({ default: file.HistoricalFleetView })));
+const LazyHistoricalFleet = lazy(() =>
+  import("./views/history/historical-fleet-view").then((file) => ({ default: file.HistoricalFleetView })),
+);
 const HostView = lazy(() => import("./views/hosts/host-view").then((file) => ({ default: file.HostView })));
 const HostsView = lazy(() => import("./views/hosts/hosts-view").then((file) => ({ default: file.HostsView })));
 const SettingsView = lazy(() =>

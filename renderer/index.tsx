@@ -1,5 +1,5 @@
 import "./draw";
-import { startVisitTracking } from "./state/looked";
+import { startVisitTracking } from "./state/last-visit";
 import { initializeStore, startSavingFleet } from "./state/store";
 
 startVisitTracking();

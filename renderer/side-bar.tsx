@@ -1,9 +1,9 @@
 import { IconLayoutList, IconSearch, IconServer2, IconSettings } from "@tabler/icons-react";
 import { memo, useMemo, type ReactElement } from "react";
 import type { ClusterSummary } from "../contract/model/assessment";
-import { openSearch } from "./search/keys";
-import { useTranslator } from "./i18n/words";
-import { LevelIcon, useIsStale, useCurrentLevel } from "./components/level-sign";
+import { openSearch } from "./search/shortcuts";
+import { useTranslator } from "./i18n/translator";
+import { LevelIcon, useIsStale, useCurrentLevel } from "./components/level-icon";
 import { useBriefAge } from "./components/time";
 import { navigate, useStore } from "./state/store";
 import { groupByEnvironment, type EnvironmentGroup } from "./views/fleet/fleet-model";

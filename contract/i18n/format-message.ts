@@ -1,5 +1,5 @@
 import { IntlMessageFormat } from "intl-messageformat";
-import { metricUnitSchema } from "../model/figure";
+import { metricUnitSchema } from "../model/metric";
 import { formatUnit, messageFormats } from "./format";
 import type { Catalogue, MessageParam, Language, Message } from "./message";
 
@@ -15,7 +15,8 @@ const optionalSelectors = ["topology", "cause"];
 /**
  * Matches a placeholder: the parameter name, optionally followed by an ICU plural or select clause or by a format name.
  */
-const placeholderPattern = /\{\{\s*([A-Za-z0-9]+)\s*(?:,\s*(?:((?:plural|select)\s*,(?:[^{}]|\{[^{}]*\})+)|([A-Za-z]+)\s*))?\}\}/g;
+const placeholderPattern =
+  /\{\{\s*([A-Za-z0-9]+)\s*(?:,\s*(?:((?:plural|select)\s*,(?:[^{}]|\{[^{}]*\})+)|([A-Za-z]+)\s*))?\}\}/g;
 
 /**
  * Formats a message. Templates refer to parameters as `{{name}}` or `{{name, format}}` and support ICU `plural` and
@@ -24,7 +25,12 @@ const placeholderPattern = /\{\{\s*([A-Za-z0-9]+)\s*(?:,\s*(?:((?:plural|select)
  * and a missing one as "(not reported)". A code without a template is printed as is, so that the mistake is visible.
  */
 export function formatMessage(catalogue: Catalogue, language: Language, sentence: Message): string {
-  return renderTemplate(catalogue, language, replaceClosedPortError(catalogue, sentence), () => getMessageTemplate(catalogue, "assess/not-told") ?? "…");
+  return renderTemplate(
+    catalogue,
+    language,
+    replaceClosedPortError(catalogue, sentence),
+    () => getMessageTemplate(catalogue, "assess/not-told") ?? "…",
+  );
 }
 
 /**
@@ -53,15 +59,21 @@ function renderTemplate(
   missing: (name: string) => string,
 ): string {
   const fill = (template: string, depth: number): string =>
-    template.replace(placeholderPattern, (_slot, name: string, choice: string | undefined, format: string | undefined) => {
-      const fact = Object.hasOwn(facts, name) ? facts[name] : undefined;
-      if (fact === undefined && choice !== undefined && optionalSelectors.includes(name))
-        return formatIcuChoice(language, choice, "other");
-      if (fact === undefined || depth > maxNestingDepth) return missing(name);
-      if (choice !== undefined) return formatIcuChoice(language, choice, fact);
-      const nestedTemplate = typeof fact === "string" ? getMessageTemplate(catalogue, fact === "" ? "assess/none" : fact) : undefined;
-      return nestedTemplate === undefined ? formatMessageParam(language, fact, format, facts) : fill(nestedTemplate, depth + 1);
-    });
+    template.replace(
+      placeholderPattern,
+      (_slot, name: string, choice: string | undefined, format: string | undefined) => {
+        const fact = Object.hasOwn(facts, name) ? facts[name] : undefined;
+        if (fact === undefined && choice !== undefined && optionalSelectors.includes(name))
+          return formatIcuChoice(language, choice, "other");
+        if (fact === undefined || depth > maxNestingDepth) return missing(name);
+        if (choice !== undefined) return formatIcuChoice(language, choice, fact);
+        const nestedTemplate =
+          typeof fact === "string" ? getMessageTemplate(catalogue, fact === "" ? "assess/none" : fact) : undefined;
+        return nestedTemplate === undefined
+          ? formatMessageParam(language, fact, format, facts)
+          : fill(nestedTemplate, depth + 1);
+      },
+    );
   const template = getMessageTemplate(catalogue, code);
   return template === undefined ? `${code} ${JSON.stringify(facts)}` : fill(template, 0);
 }
@@ -75,7 +87,12 @@ export function getMessageTemplate(catalogue: Catalogue, code: string): string |
 }
 
 /** The `unit` format takes the unit from the parameter named `unit`, for messages that can describe any metric. */
-function formatMessageParam(language: Language, fact: MessageParam, format: string | undefined, facts: Message["facts"]): string {
+function formatMessageParam(
+  language: Language,
+  fact: MessageParam,
+  format: string | undefined,
+  facts: Message["facts"],
+): string {
   const unit = format === "unit" ? metricUnitSchema.safeParse(facts["unit"]).data : undefined;
   if (unit !== undefined) return formatUnit(fact, unit, language);
   const formatted = format === undefined ? undefined : messageFormats[format];
@@ -87,7 +104,8 @@ const icuFormatCache = new Map<string, IntlMessageFormat>();
 
 function formatIcuChoice(language: Language, choice: string, fact: MessageParam): string {
   const key = `${language} ${choice}`;
-  const icuFormat = icuFormatCache.get(key) ?? new IntlMessageFormat(`{fact, ${choice}}`, language, undefined, { ignoreTag: true });
+  const icuFormat =
+    icuFormatCache.get(key) ?? new IntlMessageFormat(`{fact, ${choice}}`, language, undefined, { ignoreTag: true });
   icuFormatCache.set(key, icuFormat);
   return String(icuFormat.format({ fact }));
 }

@@ -1,4 +1,4 @@
-import type { MetricUnit } from "../model/figure";
+import type { MetricUnit } from "../model/metric";
 import type { Language } from "./message";
 
 /**
@@ -68,7 +68,8 @@ function formatDurationMs(value: number, language: Language): string {
   const second = durationSteps[at + 1];
   if (first === undefined) return `${sign}${size} ms`;
   const getUnitLabel = (step: (typeof durationSteps)[number]): string => (language === "en" ? step.en : step.zh);
-  if (second === undefined) return `${sign}${formatDecimal(size / 1_000, language, size < 10_000 ? 1 : 0)} ${getUnitLabel(first)}`;
+  if (second === undefined)
+    return `${sign}${formatDecimal(size / 1_000, language, size < 10_000 ? 1 : 0)} ${getUnitLabel(first)}`;
   const rest = Math.floor((size % first.ms) / second.ms);
   const whole = `${Math.floor(size / first.ms)} ${getUnitLabel(first)}`;
   return `${sign}${whole}${rest > 0 ? ` ${rest} ${getUnitLabel(second)}` : ""}`;

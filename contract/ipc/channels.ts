@@ -2,12 +2,17 @@ import { z } from "zod";
 import type { EventName, RequestName } from "./channel-names";
 import { channelSchema, channelStatusSchema } from "../model/alerts";
 import { assessmentSchema, clusterSummarySchema } from "../model/assessment";
-import { autoRecoveryKindSchema, autoRecoveryModeSchema, autoRecoveryStatusSchema, scheduledRecoverySchema } from "../model/automatic";
+import {
+  autoRecoveryKindSchema,
+  autoRecoveryModeSchema,
+  autoRecoveryStatusSchema,
+  scheduledRecoverySchema,
+} from "../model/automatic";
 import { serviceCertificateSchema, serviceEndpointSchema } from "../model/certificates";
-import { corruptFileSchema } from "../model/damage";
-import { evidenceDetailSchema } from "../model/figure";
+import { corruptFileSchema } from "../model/corrupt-file";
+import { evidenceDetailSchema } from "../model/metric";
 import { healthLevelSchema } from "../model/health";
-import { historyRequestSchema, metricHistorySchema } from "../model/history";
+import { historyRequestSchema, metricHistorySchema } from "../model/metric-history";
 import { hostKeysSchema, stoppedPasswordSchema } from "../model/host-keys";
 import { columnChoiceSchema, importFormatSchema, importOutcomeSchema, importPreviewSchema } from "../model/hosts";
 import {
@@ -29,7 +34,7 @@ import {
 } from "../model/inventory";
 import { logCursorSchema, logsSchema } from "../model/logs";
 import { hostPlanSchema, maintenanceSchema } from "../model/maintenance";
-import { eventHistoryRequestSchema, eventHistorySchema } from "../model/past";
+import { eventHistoryRequestSchema, eventHistorySchema } from "../model/event-history";
 import { preferencesSchema } from "../model/preferences";
 import { preflightSchema } from "../model/preflight";
 import { planResponseSchema, runRecordSchema } from "../model/recovery";
@@ -86,7 +91,10 @@ export const requests = {
   "cluster:read": defineRequest(clusterId, assessmentSchema.nullable()),
   "cluster:refresh": defineRequest(clusterId, voidSchema),
   "cluster:forget": defineRequest(clusterId, voidSchema),
-  "cluster:rename": defineRequest(z.object({ clusterId: z.string().max(64), name: clusterNameSchema }).strict(), voidSchema),
+  "cluster:rename": defineRequest(
+    z.object({ clusterId: z.string().max(64), name: clusterNameSchema }).strict(),
+    voidSchema,
+  ),
   "settings:read": defineRequest(clusterId, z.array(memberSettingsSchema)),
   /** Applies the same change to each listed member. Refused while the cluster has an unresolved recovery. */
   "settings:change": defineRequest(
@@ -252,7 +260,10 @@ export const requests = {
   /** Deletes a saved secret. A null name deletes all saved secrets. */
   "secrets:forget": defineRequest(z.object({ name: secretNameSchema.nullable() }).strict(), savedSecretsSchema),
   "question:list": defineRequest(voidSchema, z.array(userPromptSchema)),
-  "question:answer": defineRequest(z.object({ questionId: z.string().max(64), answer: promptResponseSchema }).strict(), voidSchema),
+  "question:answer": defineRequest(
+    z.object({ questionId: z.string().max(64), answer: promptResponseSchema }).strict(),
+    voidSchema,
+  ),
 
   /** Plans every recovery, also for simulated outages, and runs none. */
   "preflight:run": defineRequest(clusterId, preflightSchema),
@@ -422,4 +433,6 @@ export const requestFailureSchema = z.object({
   sentence: messageSchema,
 });
 export type RequestFailure = z.infer<typeof requestFailureSchema>;
-export type RequestReply<N extends RequestName> = { readonly ok: true; readonly value: RequestOutput<N> } | RequestFailure;
+export type RequestReply<N extends RequestName> =
+  | { readonly ok: true; readonly value: RequestOutput<N> }
+  | RequestFailure;

@@ -1,5 +1,5 @@
 import type { Balance } from "../model/balance";
-import type { ObservedMetric } from "../model/figure";
+import type { ObservedMetric } from "../model/metric";
 
 export interface BalanceLimits {
   readonly mean: number;

@@ -39,7 +39,11 @@ export function getHostStopVerdict(stops: readonly HostShutdownImpact[]): HostSt
  * Returns the impact of stopping a host on every cluster that has a server there, worst first. If an assessment is
  * stale, the impact is unknown.
  */
-export function assessHostStop(assessments: readonly Assessment[], node: string, nowMs: number): readonly HostShutdownImpact[] {
+export function assessHostStop(
+  assessments: readonly Assessment[],
+  node: string,
+  nowMs: number,
+): readonly HostShutdownImpact[] {
   return assessments
     .filter(({ members }) => members.some((one) => one.node === node))
     .map((one) => assessClusterImpact(one, node, nowMs))
@@ -51,7 +55,10 @@ function assessClusterImpact(assessment: Assessment, node: string, nowMs: number
   const own = assessment.members.filter((one) => one.node === node);
   const isOld = isStale(assessment, nowMs);
   const members = own
-    .map((one) => ({ member: one.member, ...(isOld ? staleImpact : assessMemberImpact(assessment, one, own.length > 1)) }))
+    .map((one) => ({
+      member: one.member,
+      ...(isOld ? staleImpact : assessMemberImpact(assessment, one, own.length > 1)),
+    }))
     .toSorted((one, other) => compareSeverity(one.level, other.level));
   return {
     clusterId,
@@ -77,7 +84,11 @@ function assessMemberImpact(assessment: Assessment, { member, role }: MemberView
 }
 
 /** Finds a recovery that moves the member's leader role to another host. Each engine lists its best target first. */
-function findHandoverAction(assessment: Assessment, member: string, own: readonly MemberView[]): HostShutdownImpact["first"] {
+function findHandoverAction(
+  assessment: Assessment,
+  member: string,
+  own: readonly MemberView[],
+): HostShutdownImpact["first"] {
   const coLocatedMembers = new Set(own.map((one) => one.member));
   coLocatedMembers.delete(member);
   const [act] = assessment.recoveries.flatMap(({ action, risk, targets, objections }) =>

@@ -19,7 +19,8 @@ export interface Neighbour<T> {
 /** The other clusters on the hosts of a cluster, with its likely dependencies first. */
 export function findNeighbours<T extends ClusterHosts>(own: ClusterHosts, fleet: Iterable<T>): readonly Neighbour<T>[] {
   const hosts = new Set(own.nodes);
-  const reliesOn = (one: ClusterHosts, other: ClusterHosts): boolean => dependencies[one.engine]?.includes(other.engine) === true;
+  const reliesOn = (one: ClusterHosts, other: ClusterHosts): boolean =>
+    dependencies[one.engine]?.includes(other.engine) === true;
   return [...fleet]
     .flatMap((cluster): readonly Neighbour<T>[] => {
       const sharedHosts = cluster.nodes.filter((node) => hosts.has(node));

@@ -1,4 +1,4 @@
-import { listSuggestedActions } from "./acts";
+import { listSuggestedActions } from "./suggested-actions";
 import type { Assessment } from "../model/assessment";
 import type { Balance } from "../model/balance";
 import { findOutliers } from "./balance-limits";
@@ -191,7 +191,9 @@ export function evaluateConsistency(assessment: VerdictInput): AspectVerdict {
       .filter(({ complete }) => !complete)
       .map(({ name }) => unknown(createMessage("report/verdict.partly-read", { what: name }))),
     // A server whose role was not read may be a second leader.
-    ...(unread.length > 0 ? [unknown(createMessage("report/verdict.unread", { members: formatNameList(unread) }))] : []),
+    ...(unread.length > 0
+      ? [unknown(createMessage("report/verdict.unread", { members: formatNameList(unread) }))]
+      : []),
     ...(witnesses.length === 0 ? [unknown(createMessage("report/verdict.nothing-compared"))] : []),
   ];
   return combineConcerns(concerns, findings, [
@@ -201,7 +203,9 @@ export function evaluateConsistency(assessment: VerdictInput): AspectVerdict {
 }
 
 function selectFindings({ findings }: VerdictInput, names: RegExp): readonly Finding[] {
-  return findings.filter(({ code }) => names.test(code)).toSorted((one, other) => compareSeverity(one.level, other.level));
+  return findings
+    .filter(({ code }) => names.test(code))
+    .toSorted((one, other) => compareSeverity(one.level, other.level));
 }
 
 /** If a finding has no recovery of its own, the recovery for its cause is suggested. */

@@ -29,7 +29,9 @@ export type SecretField = z.infer<typeof secretFieldSchema>;
 export const keyStorageMarker = "key-storage";
 
 /** The secrets that each kind of channel needs. A proxy is always optional. */
-export const channelSecretRequirements: Readonly<Record<ChannelKind, Record<"url" | "key", "required" | "optional" | "unused">>> = {
+export const channelSecretRequirements: Readonly<
+  Record<ChannelKind, Record<"url" | "key", "required" | "optional" | "unused">>
+> = {
   webhook: { url: "required", key: "optional" },
   email: { url: "required", key: "unused" },
   slack: { url: "required", key: "unused" },

@@ -2,7 +2,7 @@ import { z } from "zod";
 import { autoRecoveryPolicySchema } from "./automatic";
 import { balanceSchema } from "./balance";
 import { consistencySchema } from "./consistency";
-import { evidenceSchema } from "./figure";
+import { evidenceSchema } from "./metric";
 import { findingSchema, healthLevelSchema, memberViewSchema, nodeViewSchema } from "./health";
 import { environmentSchema } from "./inventory";
 import { muteSchema } from "./mutes";

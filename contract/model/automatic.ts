@@ -16,7 +16,10 @@ export const autoRecoveryPolicySchema = z.partialRecord(autoRecoveryKindSchema, 
 export type AutoRecoveryPolicy = z.infer<typeof autoRecoveryPolicySchema>;
 
 /** The kind of a recovery that can start automatically, and the findings that trigger it. */
-export const autoRecoveryTriggerSchema = z.object({ kind: autoRecoveryKindSchema, answers: z.array(findingCodeSchema) });
+export const autoRecoveryTriggerSchema = z.object({
+  kind: autoRecoveryKindSchema,
+  answers: z.array(findingCodeSchema),
+});
 
 /** An automatic recovery that will start unless the operator cancels it or the problem clears first. */
 export const scheduledRecoverySchema = z.object({

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { observedMetricSchema, metricUnitSchema } from "./figure";
+import { observedMetricSchema, metricUnitSchema } from "./metric";
 
 /**
  * A preview of the moves that would rebalance a measure. The moves are carried out only by the recovery named in

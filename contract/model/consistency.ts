@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { evidenceIdSchema, observedMetricSchema, metricUnitSchema } from "./figure";
+import { evidenceIdSchema, observedMetricSchema, metricUnitSchema } from "./metric";
 import { healthLevelSchema } from "./health";
 import { messageSchema } from "../i18n/message";
 

@@ -94,7 +94,11 @@ const directControlSchema = z.discriminatedUnion("kind", [
 /** A way to control a process that discovery can find and Evenkeel can use. */
 export type DirectControl = z.infer<typeof directControlSchema>;
 
-const managedControlSchema = z.object({ kind: z.literal("managed"), manager: externalManagerSchema, found: directControlSchema });
+const managedControlSchema = z.object({
+  kind: z.literal("managed"),
+  manager: externalManagerSchema,
+  found: directControlSchema,
+});
 
 export const serviceControlSchema = z.union([
   directControlSchema,

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { autoRecoveryPolicySchema } from "./automatic";
 import { findingCodeSchema } from "./health";
-import { escapeInvisibleChars } from "../logic/visible";
+import { escapeInvisibleChars } from "../logic/escape-invisible";
 import { messageSchema } from "../i18n/message";
 
 /**

@@ -39,7 +39,10 @@ export interface ChangedMember {
  * Lists the servers whose roles have changed since maintenance started. Returns null if no roles were recorded or a
  * cluster has not been polled.
  */
-export function listChangedMembers({ roles }: Maintenance, assessments: readonly Assessment[]): readonly ChangedMember[] | null {
+export function listChangedMembers(
+  { roles }: Maintenance,
+  assessments: readonly Assessment[],
+): readonly ChangedMember[] | null {
   const isRead = roles.every(({ clusterId }) => assessments.some((one) => one.clusterId === clusterId));
   if (roles.length === 0 || !isRead) return null;
   return roles.flatMap(({ clusterId, member, role: before }): readonly ChangedMember[] => {
@@ -49,7 +52,16 @@ export function listChangedMembers({ roles }: Maintenance, assessments: readonly
     const now = own.role.state === "known" ? String(own.role.value) : null;
     return now === before
       ? []
-      : [{ clusterId, name: assessment.name, member, before, now, act: findRestoreAction(assessment, member, isStoppedRole(now)) }];
+      : [
+          {
+            clusterId,
+            name: assessment.name,
+            member,
+            before,
+            now,
+            act: findRestoreAction(assessment, member, isStoppedRole(now)),
+          },
+        ];
   });
 }
 

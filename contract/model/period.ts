@@ -1,10 +1,16 @@
 import { z } from "zod";
 import { listConsequenceChain, listRootFindings } from "../logic/findings";
 import { findingSchema, healthLevelSchema, type HealthLevel } from "./health";
-import { eventEpisodeSchema, timeIntervalSchema, type EventEpisode, type EventHistory, type TimeInterval } from "./past";
+import {
+  eventEpisodeSchema,
+  timeIntervalSchema,
+  type EventEpisode,
+  type EventHistory,
+  type TimeInterval,
+} from "./event-history";
 import { runRecordSchema, type RunRecord } from "./recovery";
-import { listFindingSpans, listTakeovers } from "../logic/story";
-import { isHandoverAction } from "../logic/topology-of";
+import { listFindingSpans, listTakeovers } from "../logic/timeline";
+import { isHandoverAction } from "../logic/build-topology";
 
 const endSchema = eventEpisodeSchema.shape.end;
 
@@ -71,8 +77,15 @@ export function listIncidents(past: Pick<EventHistory, "episodes">, runs: readon
     if (told.kind !== "level" || told.level !== "critical") continue;
     const last = criticalIntervals.at(-1);
     const criticalMs = untilMs - fromMs;
-    if (last === undefined || fromMs - last.untilMs > incidentMergeGapMs) criticalIntervals.push({ fromMs, untilMs, end, criticalMs });
-    else criticalIntervals[criticalIntervals.length - 1] = { ...last, untilMs, end, criticalMs: last.criticalMs + criticalMs };
+    if (last === undefined || fromMs - last.untilMs > incidentMergeGapMs)
+      criticalIntervals.push({ fromMs, untilMs, end, criticalMs });
+    else
+      criticalIntervals[criticalIntervals.length - 1] = {
+        ...last,
+        untilMs,
+        end,
+        criticalMs: last.criticalMs + criticalMs,
+      };
   }
   const courses = listFindingSpans(past);
   const leads = listTakeovers(past);
@@ -82,7 +95,8 @@ export function listIncidents(past: Pick<EventHistory, "episodes">, runs: readon
     return {
       ...interval,
       cause,
-      consequences: cause === null ? [] : listConsequenceChain(cause, findings).filter(({ level }) => level !== "unknown"),
+      consequences:
+        cause === null ? [] : listConsequenceChain(cause, findings).filter(({ level }) => level !== "unknown"),
       takeovers: leads.filter(({ fromMs }) => isWithinIncident(interval, fromMs)).map(({ kind: _kind, ...one }) => one),
       runs: runs.filter((run) => isWithinIncident(interval, run.approvedAt) || wasRunningAt(run, interval.fromMs)),
     };
@@ -117,13 +131,16 @@ export function summarizePeriod(past: EventHistory, runs: readonly RunRecord[]):
       takeovers: listTakeovers(past)
         .filter(({ fromMs }) => isOutsideIncidents(fromMs))
         .map(({ kind: _kind, ...one }) => one),
-      runs: runs.filter((run) => isOutsideIncidents(run.approvedAt) && !incidents.some((one) => one.runs.includes(run))),
+      runs: runs.filter(
+        (run) => isOutsideIncidents(run.approvedAt) && !incidents.some((one) => one.runs.includes(run)),
+      ),
     },
     others: listFindingSpans(past)
       .filter(({ finding }) => finding.explainedBy === null && !causes.has(finding))
       .filter(
         (one) =>
-          one.finding.level !== "unknown" || (one.finding.mayBeCritical && possibleOutages.some((at) => overlaps(one, at))),
+          one.finding.level !== "unknown" ||
+          (one.finding.mayBeCritical && possibleOutages.some((at) => overlaps(one, at))),
       ),
     unwatched: listMonitoringGaps(past),
   };
@@ -155,7 +172,8 @@ export function findPlannedRun({ episodes }: Pick<EventHistory, "episodes">, out
     const before = episodes.findLast(({ told, fromMs }) => told.kind === "level" && fromMs <= approvedAt)?.told;
     const wasHealthy = before?.kind === "level" && (before.level === "ok" || before.level === "watch");
     return (
-      wasHealthy && (isHandoverAction(action) || /^(?:postgresql|patroni)\/restart-server$|\/move-leadership$/.test(action))
+      wasHealthy &&
+      (isHandoverAction(action) || /^(?:postgresql|patroni)\/restart-server$|\/move-leadership$/.test(action))
     );
   });
 }

@@ -3,7 +3,7 @@ import { assessmentSchema } from "./assessment";
 import { clusterSchema } from "./inventory";
 import { muteSchema } from "./mutes";
 import { runRecordSchema } from "./recovery";
-import { evidenceDetailSchema } from "./figure";
+import { evidenceDetailSchema } from "./metric";
 import { periodSummarySchema } from "./period";
 import { healthLevelSchema } from "./health";
 import { languageSchema, messageSchema } from "../i18n/message";

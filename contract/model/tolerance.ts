@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { evidenceIdSchema } from "./figure";
+import { evidenceIdSchema } from "./metric";
 import { healthLevelSchema } from "./health";
 import { messageSchema } from "../i18n/message";
 

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { observedMetricSchema } from "./figure";
+import { observedMetricSchema } from "./metric";
 import type { NamedMetric } from "./health";
 
 /** A replication link from the source to the replica. */

@@ -1,6 +1,12 @@
 // Validates a channel, and decides which of its values may be written to the channel file.
 import { z } from "zod";
-import { channelSecretRequirements, keyStorageMarker, secretFields, type Channel, type SecretField } from "../../contract/model/alerts";
+import {
+  channelSecretRequirements,
+  keyStorageMarker,
+  secretFields,
+  type Channel,
+  type SecretField,
+} from "../../contract/model/alerts";
 import { createMessage, type Message } from "../../contract/i18n/message";
 
 export type SecretSource =

@@ -132,7 +132,9 @@ export function createDispatcher(deps: DispatcherDeps): Dispatcher {
 
   return {
     notePoll: (poll) =>
-      updateState((before) => trackPoll(before, { ...poll, channels: deps.readChannels(), wording: deps.readWording() })),
+      updateState((before) =>
+        trackPoll(before, { ...poll, channels: deps.readChannels(), wording: deps.readWording() }),
+      ),
     noteRecovery: (cluster, { code, text, hasFailed }) => {
       const { clusterId, name, engine, environment = null } = cluster;
       const about = { clusterId, cluster: name, engine, environment, code, subject: "", title: text, remedy: "" };

@@ -1,7 +1,7 @@
 // Exports the state of all clusters in the Prometheus text format, version 0.0.4.
 import type { ChannelStatus } from "../../contract/model/alerts";
 import type { Assessment, ClusterSummary } from "../../contract/model/assessment";
-import type { MetricUnit } from "../../contract/model/figure";
+import type { MetricUnit } from "../../contract/model/metric";
 import { healthLevelSchema, type MemberView } from "../../contract/model/health";
 import { isStale, getCurrentLevel } from "../../contract/logic/level";
 import { assessStatusNow } from "../../contract/logic/verdicts";

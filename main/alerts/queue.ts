@@ -19,7 +19,9 @@ const maxDroppedRecords = 20;
 export function enqueue(state: AlertState, channel: string, event: AlertEvent): AlertState {
   return updateQueue(state, channel, (queue) => {
     const hasCapacity = queue.events.length < maxQueuedEvents;
-    const trimmedQueue = hasCapacity ? queue : dropOldestEvents(queue, maxQueuedEvents / 10, createMessage("alerts/queue-full"), event.at);
+    const trimmedQueue = hasCapacity
+      ? queue
+      : dropOldestEvents(queue, maxQueuedEvents / 10, createMessage("alerts/queue-full"), event.at);
     return { ...trimmedQueue, events: [...trimmedQueue.events, event] };
   });
 }
@@ -55,7 +57,8 @@ export function recordDelivery(
   }
   const failure = { at: nowMs, reason: delivery.reason };
   const isExpired = batch.every(({ at }) => nowMs - at > maxAgeMs);
-  if (delivery.outcome === "rejected" || isExpired) return { ...dropOldestEvents(throttledQueue, count, delivery.reason, nowMs), failure };
+  if (delivery.outcome === "rejected" || isExpired)
+    return { ...dropOldestEvents(throttledQueue, count, delivery.reason, nowMs), failure };
   const backoffMs = Math.min(firstRetryMs * 2 ** queue.failedAttempts, maxRetryMs);
   const waitMs = Math.min(Math.max(backoffMs, delivery.retryAfterMs ?? 0), maxWaitMs);
   return {

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { secretFields, type Channel, type SecretField } from "../../contract/model/alerts";
 import { createMessage, type Message } from "../../contract/i18n/message";
-import { readFileBytes } from "../files/plain-file";
+import { readFileBytes } from "../files/regular-file";
 import { checkSecretValue, parseSource, type SecretSource } from "./channel-check";
 import { readErrorCode } from "./services/http";
 

@@ -74,7 +74,11 @@ export function findQueue({ queues }: AlertState, channel: string): ChannelQueue
   );
 }
 
-export function updateQueue(state: AlertState, channel: string, change: (queue: ChannelQueue) => ChannelQueue): AlertState {
+export function updateQueue(
+  state: AlertState,
+  channel: string,
+  change: (queue: ChannelQueue) => ChannelQueue,
+): AlertState {
   const others = state.queues.filter((queue) => queue.channel !== channel);
   return { ...state, queues: [...others, change(findQueue(state, channel))] };
 }

@@ -137,7 +137,8 @@ function listConfirmedAlerts({ cluster, assessment, wording }: ClusterPoll): rea
  * became unreachable or entered maintenance.
  */
 function hasCleared(alert: ActiveAlert, assessment: Assessment): boolean {
-  const isSame = ({ code, subject }: Finding): boolean => code === alert.code && formatAlertSubject(subject) === alert.subject;
+  const isSame = ({ code, subject }: Finding): boolean =>
+    code === alert.code && formatAlertSubject(subject) === alert.subject;
   if (assessment.findings.some(isSame) || assessment.setAside.some(isSame)) return false;
   const unreachable = listUnreachableHosts(assessment);
   if (unreachable.length === assessment.nodes.length) return false;

@@ -1,8 +1,15 @@
 import type { Assessment } from "../../contract/model/assessment";
-import type { Evidence } from "../../contract/model/figure";
+import type { Evidence } from "../../contract/model/metric";
 import { isSeenOnce } from "../../contract/logic/findings";
-import { buildSeriesId } from "../../contract/model/history";
-import type { Finding, FindingCode, HealthLevel, MemberView, NodeView, FindingSubject } from "../../contract/model/health";
+import { buildSeriesId } from "../../contract/model/metric-history";
+import type {
+  Finding,
+  FindingCode,
+  HealthLevel,
+  MemberView,
+  NodeView,
+  FindingSubject,
+} from "../../contract/model/health";
 import type { Cluster } from "../../contract/model/inventory";
 import { getMostSevereLevel } from "../../contract/logic/level";
 import type { RecoveryOffer } from "../../contract/model/recovery";
@@ -18,8 +25,8 @@ import type {
 import type { Probes } from "../probe/probe";
 import { certificateRules } from "./certificates";
 import { suppressMaintenanceFindings, type MaintenanceByHost } from "./maintenance";
-import { capacityRules, type DailyMeansBySeries } from "./filling-up";
-import { detectAnomalies, anomalyRules, type AnomalyHistory } from "./odd-figures";
+import { capacityRules, type DailyMeansBySeries } from "./capacity-forecast";
+import { detectAnomalies, anomalyRules, type AnomalyHistory } from "./anomalies";
 import { readinessRules } from "./readiness";
 import { findThroughputDrops, throughputRules } from "./throughput-drops";
 
@@ -57,9 +64,14 @@ export interface AssessmentInput<
 }
 
 /** Builds a cluster's assessment from one round of readings and the previous assessment. Has no side effects. */
-export function buildAssessment<F extends SettingFields, P extends Probes, S, HF extends SettingFields, HP extends Probes, HS>(
-  input: AssessmentInput<F, P, S, HF, HP, HS>,
-): Assessment {
+export function buildAssessment<
+  F extends SettingFields,
+  P extends Probes,
+  S,
+  HF extends SettingFields,
+  HP extends Probes,
+  HS,
+>(input: AssessmentInput<F, P, S, HF, HP, HS>): Assessment {
   const { cluster, engine, host, takenAt } = input;
   const snapshot = engine.snapshot(input.members);
   const hosts = host.snapshot(input.hosts);
@@ -76,20 +88,27 @@ export function buildAssessment<F extends SettingFields, P extends Probes, S, HF
     ...(past === undefined ? [] : evaluateRules(capacityRules, { shown: figures, days: past.days })),
   ];
   const unhealthyHosts = findUnhealthyHosts(ruleFindings, nodeByMember);
-  const anomalyFindings = past === undefined ? [] : evaluateRules(anomalyRules, detectAnomalies(figures, past, unhealthyHosts));
+  const anomalyFindings =
+    past === undefined ? [] : evaluateRules(anomalyRules, detectAnomalies(figures, past, unhealthyHosts));
   // A known problem explains a drop in traffic.
-  const drops = past === undefined || unhealthyHosts.size > 0 ? [] : evaluateRules(throughputRules, findThroughputDrops(figures, past));
+  const drops =
+    past === undefined || unhealthyHosts.size > 0
+      ? []
+      : evaluateRules(throughputRules, findThroughputDrops(figures, past));
   const ifGone = [...engine.ifGone(snapshot, new Set())];
   const days = past?.days.get(buildSeriesId({ kind: "no-successor" })) ?? [];
   const readinessFindings =
-    unhealthyHosts.size > 0 ? [] : evaluateRules(readinessRules, { now: ifGone, before: input.previous?.ifGone ?? [], days });
-  const found = linkFindingCauses([...engine.health, ...host.health, ...anomalyRules] as readonly HealthRule<unknown>[], [
-    ...ruleFindings,
-    ...anomalyFindings,
-    ...drops,
-    ...readinessFindings,
-  ])
-    .map((finding) => ({ ...finding, firstSeenAt: findPreviousFinding(input.previous, finding)?.firstSeenAt ?? takenAt }))
+    unhealthyHosts.size > 0
+      ? []
+      : evaluateRules(readinessRules, { now: ifGone, before: input.previous?.ifGone ?? [], days });
+  const found = linkFindingCauses(
+    [...engine.health, ...host.health, ...anomalyRules] as readonly HealthRule<unknown>[],
+    [...ruleFindings, ...anomalyFindings, ...drops, ...readinessFindings],
+  )
+    .map((finding) => ({
+      ...finding,
+      firstSeenAt: findPreviousFinding(input.previous, finding)?.firstSeenAt ?? takenAt,
+    }))
     .map((finding) => (input.looksTwice === true ? requireSecondPoll(input.previous, finding) : finding));
   const { findings, setAside } = suppressMaintenanceFindings(found, maintained, (member) => nodeByMember.get(member));
   const level = getMostSevereLevel(findings);
@@ -119,7 +138,9 @@ export function buildAssessment<F extends SettingFields, P extends Probes, S, HF
     consistency: engine.consistency(snapshot),
     tolerances: [...engine.tolerance(snapshot)],
     ifGone,
-    ifHostGone: groupCoLocatedMembers(entries).flatMap((own) => engine.ifGone(snapshot, own).filter(({ member }) => own.has(member))),
+    ifHostGone: groupCoLocatedMembers(entries).flatMap((own) =>
+      engine.ifGone(snapshot, own).filter(({ member }) => own.has(member)),
+    ),
     recoveries: buildRecoveryOffers(engine, snapshot).map((offer) => blockUntilConfirmed(offer, found)),
     ...(engine.drawing && { drawing: engine.drawing(snapshot) }),
     evidence: [...input.evidence],
@@ -131,7 +152,10 @@ function filterMaintenance({ members }: Cluster, all: MaintenanceByHost): Mainte
 }
 
 /** Returns the hosts that have a degraded or critical finding. An empty string represents a cluster-wide finding. */
-function findUnhealthyHosts(findings: readonly Finding[], nodeByMember: ReadonlyMap<string, string>): ReadonlySet<string> {
+function findUnhealthyHosts(
+  findings: readonly Finding[],
+  nodeByMember: ReadonlyMap<string, string>,
+): ReadonlySet<string> {
   return new Set(
     findings
       .filter(({ level }) => level === "degraded" || level === "critical")
@@ -191,7 +215,8 @@ function linkFindingCauses(rules: readonly HealthRule<unknown>[], findings: read
   };
   return findings.map((finding) => ({
     ...finding,
-    explainedBy: explainers.find((rule) => rule.explains?.includes(finding.code))?.code ?? findHostCause(finding) ?? null,
+    explainedBy:
+      explainers.find((rule) => rule.explains?.includes(finding.code))?.code ?? findHostCause(finding) ?? null,
   }));
 }
 
@@ -212,7 +237,9 @@ function requireSecondPoll(previous: Assessment | null, finding: Finding): Findi
 
 function blockUntilConfirmed(offer: RecoveryOffer, findings: readonly Finding[]): RecoveryOffer {
   const isUnconfirmed = findings.some((finding) => isSeenOnce(finding) && offer.answers.includes(finding.code));
-  return isUnconfirmed ? { ...offer, objections: [createMessage("assess/seen-once.reason"), ...offer.objections] } : offer;
+  return isUnconfirmed
+    ? { ...offer, objections: [createMessage("assess/seen-once.reason"), ...offer.objections] }
+    : offer;
 }
 
 function getSubjectKey(subject: FindingSubject): string {
@@ -238,13 +265,18 @@ function buildNodeViews<F extends SettingFields, P extends Probes, S, HF extends
     node,
     address: login.host,
     level: getSubjectLevel(about, [node]),
-    reachability: input.hosts.find(({ memberConfig }) => memberConfig.node === node)?.reachability ?? { state: "connecting" },
+    reachability: input.hosts.find(({ memberConfig }) => memberConfig.node === node)?.reachability ?? {
+      state: "connecting",
+    },
     transport: input.transports.get(node) ?? null,
     figures: [...(entries.find((entry) => entry.node === node)?.figures ?? [])],
   }));
 }
 
-function buildRecoveryOffers<F extends SettingFields, P extends Probes, S>(engine: Engine<F, P, S>, snapshot: S): RecoveryOffer[] {
+function buildRecoveryOffers<F extends SettingFields, P extends Probes, S>(
+  engine: Engine<F, P, S>,
+  snapshot: S,
+): RecoveryOffer[] {
   return engine.recoveries.map((recovery) => {
     const targets = recovery.targets(snapshot).map(({ target, objections, relieves }) => ({
       target,

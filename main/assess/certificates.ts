@@ -27,7 +27,8 @@ export const certificateRules: readonly HealthRule<readonly MemberReadings<Setti
   {
     code: "assess/CertificateEnded",
     level: "critical",
-    find: (members) => listCertificateLifetimes(members).flatMap(({ leftMs, detection }) => (leftMs > 0 ? [] : [detection])),
+    find: (members) =>
+      listCertificateLifetimes(members).flatMap(({ leftMs, detection }) => (leftMs > 0 ? [] : [detection])),
   },
 ];
 

@@ -1,4 +1,4 @@
-import type { DayMean } from "../../contract/model/history";
+import type { DayMean } from "../../contract/model/metric-history";
 import { listIrreplaceableMembers, type FailureImpact } from "../../contract/model/tolerance";
 import type { HealthRule } from "../engine/engine";
 
@@ -24,7 +24,8 @@ export const readinessRules: readonly HealthRule<ReadinessInput>[] = [
     level: "watch",
     find: ({ now, before, days }) => {
       const yesterday = days.find(({ daysAgo }) => daysAgo === 1);
-      if (yesterday === undefined || yesterday.coverage < minDayCoverage || yesterday.mean > maxRestartFraction) return [];
+      if (yesterday === undefined || yesterday.coverage < minDayCoverage || yesterday.mean > maxRestartFraction)
+        return [];
       const names = listIrreplaceableMembers(now).filter((member) => listIrreplaceableMembers(before).includes(member));
       return names.length === 0
         ? []

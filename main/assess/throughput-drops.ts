@@ -1,6 +1,6 @@
 import type { Detection, HealthRule } from "../engine/engine";
-import type { AnomalyHistory } from "./odd-figures";
-import { listThroughput, throughputWindowMinutes, appendMetricSamples, type PolledMetrics } from "./watched-figures";
+import type { AnomalyHistory } from "./anomalies";
+import { listThroughput, throughputWindowMinutes, appendMetricSamples, type PolledMetrics } from "./watched-metrics";
 
 /** Below this rate, monitoring and housekeeping make up much of the traffic. */
 const minBaselinePerSecond = 20;

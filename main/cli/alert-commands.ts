@@ -8,7 +8,14 @@ import {
 } from "../../contract/model/alerts";
 import { environments } from "../../contract/model/inventory";
 import { createMessage } from "../../contract/i18n/message";
-import { requestCore, parseChoice, resolveClusterId, failCommand, rejectInvalidValue, type CommandContext } from "./context";
+import {
+  requestCore,
+  parseChoice,
+  resolveClusterId,
+  failCommand,
+  rejectInvalidValue,
+  type CommandContext,
+} from "./context";
 import type { CoreCommand, OptionName, Options } from "./definition";
 import { parseDurationMs } from "./duration";
 import { toJsonMessage } from "./output";
@@ -56,14 +63,19 @@ async function saveChannel(context: CommandContext, channel: Channel, replace: b
 
 function printStatus({ deps, translate }: CommandContext, status: ChannelStatus): void {
   const { channel, failure, queuedCount, lastDeliveredAt: at, dropped } = status;
-  const delivery = at === null ? createMessage("alerts/status.unused") : createMessage("alerts/status.delivered", { at });
+  const delivery =
+    at === null ? createMessage("alerts/status.unused") : createMessage("alerts/status.delivered", { at });
   deps.out([channel.name, channel.kind, channel.minLevel, translate(delivery)].join("\t"));
   if (failure !== null) deps.out(`  ${describeFailure(translate, status, queuedCount)}`);
   for (const { reason, ...facts } of dropped)
     deps.out(`  ${translate(createMessage("alerts/status.dropped", facts))} ${translate(reason)}`);
 }
 
-export function describeFailure(translate: CommandContext["translate"], { channel, failure }: ChannelStatus, count: number): string {
+export function describeFailure(
+  translate: CommandContext["translate"],
+  { channel, failure }: ChannelStatus,
+  count: number,
+): string {
   if (failure === null) return translate(createMessage("alerts/status.working", { name: channel.name }));
   return `${translate(createMessage("alerts/status.failing", { name: channel.name, count }))}: ${translate(failure.reason)}`;
 }

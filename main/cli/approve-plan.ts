@@ -5,7 +5,15 @@ import { requestCore, failCommand, UsageError, type CommandContext } from "./con
 import type { OptionName, Options } from "./definition";
 import { toJsonMessage, toOneLine } from "./output";
 import { findClusterBlockers } from "./read-runs";
-import { formatRunHeadline, formatNextSteps, formatPlan, formatStep, shortenId, toPlanData, toRunData } from "./run-text";
+import {
+  formatRunHeadline,
+  formatNextSteps,
+  formatPlan,
+  formatStep,
+  shortenId,
+  toPlanData,
+  toRunData,
+} from "./run-text";
 
 export const approvalOptions: readonly OptionName[] = ["dry-run", "fingerprint", "confirm", "yes", "reason"];
 
@@ -39,7 +47,8 @@ export async function approvePlan(
   options: Options,
 ): Promise<number> {
   const { deps, translate, isJson } = context;
-  if (!reply.ok) return reply.kind === "refused" ? reportRefusal(context, [reply.sentence]) : failCommand(context, reply.sentence);
+  if (!reply.ok)
+    return reply.kind === "refused" ? reportRefusal(context, [reply.sentence]) : failCommand(context, reply.sentence);
   if (reply.value.state === "refused") return reportRefusal(context, reply.value.objections);
   const { plan } = reply.value;
   const blockers = await findClusterBlockers(context, plan.clusterId, plan.undoes);
@@ -93,7 +102,10 @@ export function chooseExitCode({ state }: RunRecord, goal: "done" | "undone"): n
  * plan, or null if the operator must be prompted. A frequently repeated recovery also requires `--confirm` with text
  * that includes the run count, because the fingerprint alone would not stop a looping script.
  */
-export function getConfirmationFromOptions(plan: Plan, { fingerprint, confirm, yes }: Options): string | Message | null {
+export function getConfirmationFromOptions(
+  plan: Plan,
+  { fingerprint, confirm, yes }: Options,
+): string | Message | null {
   const text = plan.confirmation.kind === "type" ? plan.confirmation.text : "";
   if (fingerprint === undefined && confirm === undefined && !yes) return null;
   if (fingerprint !== undefined && fingerprint !== plan.fingerprint) return createMessage("cli/fingerprint-differs");
@@ -103,7 +115,11 @@ export function getConfirmationFromOptions(plan: Plan, { fingerprint, confirm, y
   return isRepeated ? createMessage("cli/needs-confirm", { text }) : text;
 }
 
-async function getConfirmation({ deps, translate }: CommandContext, plan: Plan, options: Options): Promise<string | Message> {
+async function getConfirmation(
+  { deps, translate }: CommandContext,
+  plan: Plan,
+  options: Options,
+): Promise<string | Message> {
   const fromOptions = getConfirmationFromOptions(plan, options);
   if (fromOptions !== null) return fromOptions;
   const text = plan.confirmation.kind === "type" ? plan.confirmation.text : "";
@@ -152,12 +168,15 @@ function followRuns(context: CommandContext, { clusterId }: Plan, show: (line: s
         .filter((one) => one.runId === runId && one.acts.length >= started.acts.length)) {
         for (const [index, step] of run.steps.entries())
           if (step.state !== (shown.steps[index]?.state ?? "waiting")) show(formatStep(translate, step, index));
-        if (run.state === "verifying" && shown.state !== "verifying") show(translate(createMessage("cli/run.verifying-now")));
+        if (run.state === "verifying" && shown.state !== "verifying")
+          show(translate(createMessage("cli/run.verifying-now")));
         shown = run;
       }
       if (shown.endedAt !== null) return shown;
-      if (isLost) return failCommand(context, createMessage("cli/connection-lost"), createMessage("cli/next.show", { id }));
-      if (interrupts > 1) return failCommand(context, createMessage("cli/run.left"), createMessage("cli/next.show", { id }));
+      if (isLost)
+        return failCommand(context, createMessage("cli/connection-lost"), createMessage("cli/next.show", { id }));
+      if (interrupts > 1)
+        return failCommand(context, createMessage("cli/run.left"), createMessage("cli/next.show", { id }));
       if (interrupts > 0 && !isStopRequested) {
         isStopRequested = true;
         const stopped = await core.handle("recovery:stop", { runId });

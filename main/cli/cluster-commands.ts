@@ -147,7 +147,8 @@ export const certificatesCommand: CoreCommand = {
         : [],
     );
     const missing = fingerprints.find((one) => !accepted.some(({ newFingerprint }) => newFingerprint === one));
-    if (missing !== undefined) return failCommand(context, createMessage("cli/certificate-not-shown", { fingerprint: missing }));
+    if (missing !== undefined)
+      return failCommand(context, createMessage("cli/certificate-not-shown", { fingerprint: missing }));
     const now =
       accepted.length === 0
         ? seen
@@ -163,7 +164,9 @@ export const certificatesCommand: CoreCommand = {
         subject: shown?.subject ?? "",
         until: shown?.validUntil ?? 0,
       };
-      const text = translate(problem ?? createMessage(isCertificateChanged ? "cli/certificate-other" : "cli/certificate", facts));
+      const text = translate(
+        problem ?? createMessage(isCertificateChanged ? "cli/certificate-other" : "cli/certificate", facts),
+      );
       deps.out([member, service, target, text].join("\t"));
     }
     return now.every(({ known, presented }) => presented !== null && known?.fingerprint === presented.fingerprint)

@@ -11,7 +11,7 @@ import { requestCore, failCommand, CommandAborted, UsageError, type CommandDeps,
 import type { ChosenFiles, CoreCommand, Options } from "./definition";
 import { createOutput } from "./output";
 import { findCommand, parseCommandLine, splitArguments, type SplitArguments } from "./parse";
-import { createPromptHandler } from "./questions";
+import { createPromptHandler } from "./prompts";
 import { commandRegistry } from "./registry";
 import { connectToRunningCore } from "./remote-core";
 import { formatRunHeadline } from "./run-text";
@@ -20,13 +20,15 @@ import { formatRunHeadline } from "./run-text";
 export async function runCommand(argv: readonly string[], deps: CommandDeps): Promise<number> {
   const words = splitArguments(argv);
   // Read the language and output options first, because they determine how errors in the other arguments are reported.
-  const requestedLanguage = words.options.findLast((one) => one.startsWith("--language="))?.slice("--language=".length) ?? "en";
+  const requestedLanguage =
+    words.options.findLast((one) => one.startsWith("--language="))?.slice("--language=".length) ?? "en";
   const output = createOutput(deps, languageSchema.catch("en").parse(requestedLanguage), {
     isJson: words.options.includes("--json"),
     isPlain: words.options.includes("--no-color"),
   });
   const run = async (): Promise<number> => {
-    if (output.language !== requestedLanguage) failCommand(output, createMessage("cli/language-unknown", { language: requestedLanguage }));
+    if (output.language !== requestedLanguage)
+      failCommand(output, createMessage("cli/language-unknown", { language: requestedLanguage }));
     const parsed = parseCommandLine(commandRegistry, words, output.translate);
     if (parsed.kind !== "run") {
       output.styled(parsed.kind === "help" ? parsed.text : deps.version);
@@ -114,7 +116,12 @@ async function openCore(
     mayRecover: access === "watch" || access === "recover",
     plansOnly: access === "plan",
   });
-  const handlePrompt = createPromptHandler(core, output, options["accept-host-key"] ?? [], command.asksForSecrets === true);
+  const handlePrompt = createPromptHandler(
+    core,
+    output,
+    options["accept-host-key"] ?? [],
+    command.asksForSecrets === true,
+  );
   core.onEvent((name, payload) => {
     if (name === "question:raised") handlePrompt(payload as UserPrompt);
   });

@@ -114,7 +114,11 @@ export function defineCompletionCommand(listCommands: () => readonly CommandDefi
     run: ({ deps }, [typed = ""]) => {
       const shell = parseChoice("SHELL", typed, ["bash", "zsh", "fish"]);
       const prelude = shell === "zsh" ? "autoload -U +X bashcompinit && bashcompinit\n" : "";
-      deps.write?.(Buffer.from(shell === "fish" ? buildFishCompletion(listCommands()) : prelude + buildBashCompletion(listCommands())));
+      deps.write?.(
+        Buffer.from(
+          shell === "fish" ? buildFishCompletion(listCommands()) : prelude + buildBashCompletion(listCommands()),
+        ),
+      );
       return 0;
     },
   };

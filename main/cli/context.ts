@@ -63,7 +63,11 @@ export interface CommandContext extends CommandOutput {
   readonly directory: string;
 }
 
-export async function requestCore<N extends RequestName>(context: CommandContext, name: N, argument: RequestInput<N>): Promise<RequestOutput<N>> {
+export async function requestCore<N extends RequestName>(
+  context: CommandContext,
+  name: N,
+  argument: RequestInput<N>,
+): Promise<RequestOutput<N>> {
   const reply = await context.core.handle(name, argument);
   return reply.ok ? reply.value : failCommand(context, reply.sentence);
 }
@@ -72,7 +76,11 @@ export async function requestCore<N extends RequestName>(context: CommandContext
  * Fails the command with exit code 3. The reason is printed as the first line of standard output, which monitoring
  * systems display.
  */
-export function failCommand({ deps, translate, data }: CommandOutput, reason: Message, ...more: readonly Message[]): never {
+export function failCommand(
+  { deps, translate, data }: CommandOutput,
+  reason: Message,
+  ...more: readonly Message[]
+): never {
   const message = [reason, ...more].map(translate).reduce(joinSentences);
   data({ error: { code: reason.code, message } });
   deps.out(`EVENKEEL UNKNOWN - ${message}`);
@@ -86,7 +94,11 @@ export function failCommand({ deps, translate, data }: CommandOutput, reason: Me
 export function rejectInvalidValue(name: string, value: string, expected: string | readonly string[]): never {
   const isList = typeof expected !== "string";
   throw new UsageError([
-    createMessage("cli/invalid-value", { name, value: `"${value}"`, expected: isList ? expected.join(" | ") : expected }),
+    createMessage("cli/invalid-value", {
+      name,
+      value: `"${value}"`,
+      expected: isList ? expected.join(" | ") : expected,
+    }),
     ...(isList ? suggestCorrections(value, expected) : []),
   ]);
 }

@@ -55,7 +55,11 @@ async function rediscoverCluster(context: CommandContext, name: string, options:
   return found.problems.length > 0 || isMissing ? 1 : 0;
 }
 
-function printChange({ deps, translate }: CommandContext, { member, kind, settings }: MemberChange, isRemoved: boolean): void {
+function printChange(
+  { deps, translate }: CommandContext,
+  { member, kind, settings }: MemberChange,
+  isRemoved: boolean,
+): void {
   deps.out(translate(createMessage(`discover/change.${isRemoved ? "removed" : kind}`, { member })));
   for (const { name, before, after } of settings) deps.out(`  ${name}: ${before ?? ""} -> ${after ?? ""}`);
 }

@@ -37,7 +37,10 @@ async function runDoctor(context: CommandContext, name: string): Promise<number>
       action: recovery.action,
       status: recovery.status,
       targets: listWorkingTargets(recovery),
-      blockers: groupBlockers(recovery).map(({ blocker, targets }) => ({ ...toJsonMessage(context, blocker), targets })),
+      blockers: groupBlockers(recovery).map(({ blocker, targets }) => ({
+        ...toJsonMessage(context, blocker),
+        targets,
+      })),
       reasons: recovery.reasons.map((one) => toJsonMessage(context, one)),
     })),
   });
@@ -69,7 +72,9 @@ function formatRecovery({ translate }: CommandContext, recovery: PreflightRecove
   const working = listWorkingTargets(recovery);
   const scenarios = new Set(checks.flatMap(({ scenario }) => (scenario === null ? [] : [translate(scenario)])));
   const details = [
-    ...(working.length > 0 ? [translate(createMessage("discover/preflight.planned-for", { targets: working.join(", ") }))] : []),
+    ...(working.length > 0
+      ? [translate(createMessage("discover/preflight.planned-for", { targets: working.join(", ") }))]
+      : []),
     ...scenarios,
     ...groupBlockers(recovery).map(({ blocker, targets }) => `[${targets.join(", ")}] ${translate(blocker)}`),
     ...reasons.map(translate),

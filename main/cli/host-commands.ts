@@ -3,10 +3,18 @@ import { resolve } from "node:path";
 import { columnMeanings, importFormatSchema, type ColumnChoice, type ImportProblem } from "../../contract/model/hosts";
 import { loginSchema, type Login, type LoginChange, type Transport } from "../../contract/model/inventory";
 import { createMessage } from "../../contract/i18n/message";
-import { escapeInvisibleChars } from "../../contract/logic/visible";
-import { requestCore, parseChoice, rejectInvalidValue, resolveClusterId, failCommand, CommandAborted, type CommandContext } from "./context";
+import { escapeInvisibleChars } from "../../contract/logic/escape-invisible";
+import {
+  requestCore,
+  parseChoice,
+  rejectInvalidValue,
+  resolveClusterId,
+  failCommand,
+  CommandAborted,
+  type CommandContext,
+} from "./context";
 import type { CoreCommand } from "./definition";
-import { describeImportFormat, formatImportDiff } from "./difference-lines";
+import { describeImportFormat, formatImportDiff } from "./import-diff";
 import { parseHostFor, printAttemptedHosts, printProblems, toServiceAccess } from "./discover-command";
 import { printPreflightSummary } from "./doctor-command";
 import { toJsonMessage } from "./output";
@@ -140,7 +148,11 @@ export const importCommand: CoreCommand = {
     const changeCount = added.length + changed.length + removed.length;
     const isApplied = changeCount > 0 && options.accept === true;
     if (isApplied)
-      deps.out(translate(createMessage("cli/imported", { ...(await requestCore(context, "hosts:accept-import", { importId })) })));
+      deps.out(
+        translate(
+          createMessage("cli/imported", { ...(await requestCore(context, "hosts:accept-import", { importId })) }),
+        ),
+      );
     else if (changeCount > 0) deps.out(translate(createMessage("cli/import-waits")));
     // Print the format details last and to standard error, because scripts parse the lines above.
     for (const line of describeImportFormat(preview, translate)) deps.err(line);

@@ -1,7 +1,7 @@
 import { homedir } from "node:os";
 import { join } from "node:path";
-import { createElectronClient } from "../core/ipc/ask-shell";
-import type { MessageToCore } from "../core/ipc/link";
+import { createElectronClient } from "../core/ipc/electron-client";
+import type { MessageToCore } from "../core/ipc/process-protocol";
 import { allowsColour, openErrorOutput, openInput, trapSignals } from "./terminal";
 import { version } from "../../package.json";
 

@@ -11,7 +11,13 @@ import { suggestCorrections } from "./suggest";
  * The monitoring-plugin exit code for each verdict. Code 1 means that action is needed before or right after stopping
  * the host.
  */
-const verdictExitCodes: Readonly<Record<HostStopVerdict, number>> = { ok: 0, after: 1, watch: 1, critical: 2, unknown: 3 };
+const verdictExitCodes: Readonly<Record<HostStopVerdict, number>> = {
+  ok: 0,
+  after: 1,
+  watch: 1,
+  critical: 2,
+  unknown: 3,
+};
 const maxMaintenanceDays = 30;
 
 /** Reports whether a host can be stopped safely. Intended for scripts that reboot hosts one at a time. */
@@ -26,11 +32,17 @@ export const mayStopCommand: CoreCommand = {
     const fleet = await requestCore(context, "fleet:read", undefined);
     // Poll all clusters in parallel, so that the first result is not stale when the last one arrives.
     const assessments = await Promise.all(
-      fleet.filter(({ nodes }) => nodes.includes(node)).map(({ clusterId }) => fetchFreshAssessment(context, clusterId)),
+      fleet
+        .filter(({ nodes }) => nodes.includes(node))
+        .map(({ clusterId }) => fetchFreshAssessment(context, clusterId)),
     );
     if (assessments.length === 0) {
       const hosts = [...new Set(fleet.flatMap(({ nodes }) => nodes))];
-      return failCommand(context, createMessage("cli/host-unknown", { host: node }), ...suggestCorrections(node, hosts));
+      return failCommand(
+        context,
+        createMessage("cli/host-unknown", { host: node }),
+        ...suggestCorrections(node, hosts),
+      );
     }
     const stops = assessHostStop(assessments, node, Math.max(...assessments.map(({ takenAt }) => takenAt)));
     const verdict = getHostStopVerdict(stops);
@@ -41,14 +53,19 @@ export const mayStopCommand: CoreCommand = {
       clusters: stops.map(({ name, members, first }) => ({
         name,
         first: first.map(({ action, target }) => ({ action, target })),
-        members: members.map(({ member, level, outcome }) => ({ member, level, outcome: toJsonMessage(context, outcome) })),
+        members: members.map(({ member, level, outcome }) => ({
+          member,
+          level,
+          outcome: toJsonMessage(context, outcome),
+        })),
       })),
     });
     deps.out(`EVENKEEL ${status} - ${node}: ${translate(createMessage(`assess/may-stop.${verdict}`))}`);
     for (const { name, members, first } of stops) {
       for (const { action, target } of first)
         deps.out(`${name}: ${translate(createMessage("cli/may-stop.first", { act: `${action}.on`, target }))}`);
-      for (const { member, level, outcome } of members) deps.out(`[${level}] ${name}: ${member}: ${translate(outcome)}`);
+      for (const { member, level, outcome } of members)
+        deps.out(`[${level}] ${name}: ${member}: ${translate(outcome)}`);
     }
     deps.out(translate(createMessage("assess/may-stop.by-name")));
     return verdictExitCodes[verdict];
@@ -80,7 +97,9 @@ export const maintenanceCommand: CoreCommand = {
     const all = await requestCore(context, "maintenance:list", undefined);
     context.data({ maintenance: all.map((one) => ({ host: one.node, untilMs: one.untilMs, reason: one.reason })) });
     for (const one of all)
-      deps.out(translate(createMessage("assess/InMaintenance", { node: one.node, untilMs: one.untilMs, reason: one.reason })));
+      deps.out(
+        translate(createMessage("assess/InMaintenance", { node: one.node, untilMs: one.untilMs, reason: one.reason })),
+      );
     return 0;
   },
 };

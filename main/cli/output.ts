@@ -1,7 +1,7 @@
 import type { HealthLevel } from "../../contract/model/health";
 import { formatMessage } from "../../contract/i18n/format-message";
 import type { Language, Message } from "../../contract/i18n/message";
-import { escapeInvisibleChars } from "../../contract/logic/visible";
+import { escapeInvisibleChars } from "../../contract/logic/escape-invisible";
 import { catalogues } from "../core/catalogue";
 import type { CommandDeps, CommandOutput } from "./context";
 
@@ -78,7 +78,13 @@ export function hasMessage(code: string): boolean {
 
 export type TableCell = string | { readonly text: string; readonly level: HealthLevel };
 
-const ansiColours: Readonly<Record<HealthLevel, number>> = { ok: 32, watch: 36, degraded: 33, critical: 31, unknown: 35 };
+const ansiColours: Readonly<Record<HealthLevel, number>> = {
+  ok: 32,
+  watch: 36,
+  degraded: 33,
+  critical: 31,
+  unknown: 35,
+};
 
 /** Prints aligned columns under a heading. The last column is not padded, so it may hold long text. */
 export function printTable({ deps, styled }: CommandOutput, rows: readonly (readonly TableCell[])[]): void {

@@ -58,7 +58,11 @@ export function findCommand(
 }
 
 /** Parses a command line. Throws UsageError if it is invalid. */
-export function parseCommandLine(all: readonly CommandDefinition[], words: SplitArguments, translate: CommandOutput["translate"]): ParsedCommandLine {
+export function parseCommandLine(
+  all: readonly CommandDefinition[],
+  words: SplitArguments,
+  translate: CommandOutput["translate"],
+): ParsedCommandLine {
   const isHelpCommand = words.positionals[0] === "help";
   const wantsHelp = isHelpCommand || words.options.some((one) => one === "--help" || one === "-h");
   const positionals = words.positionals.slice(Number(isHelpCommand));
@@ -102,7 +106,8 @@ function translateCommanderError(
   args: readonly string[],
 ): readonly Message[] {
   const quoted = /'([^]*)'/.exec(message)?.[1] ?? "";
-  if (code === "commander.missingArgument") return [createMessage("cli/missing-argument", { name: quoted.toUpperCase() })];
+  if (code === "commander.missingArgument")
+    return [createMessage("cli/missing-argument", { name: quoted.toUpperCase() })];
   if (code === "commander.excessArguments") {
     const subcommands = command.commands.map((one) => one.name());
     const value = args[command.registeredArguments.length] ?? "";

@@ -52,7 +52,8 @@ function describeError(error: unknown): string {
 
 async function serveMetrics(context: CommandContext, address: string): Promise<() => void> {
   const [, bracketed, plain, port] = /^(?:(?:\[([^\]]+)\]|([^:]+)):)?(\d{1,5})$/.exec(address) ?? [];
-  if (!(Number(port) >= 1 && Number(port) <= 65_535)) rejectInvalidValue("--metrics-listen", address, "cli/expected.listen");
+  if (!(Number(port) >= 1 && Number(port) <= 65_535))
+    rejectInvalidValue("--metrics-listen", address, "cli/expected.listen");
   const server = createServer((request, response) => {
     const reply = (status: number, text: string): void =>
       void response.writeHead(status, { "content-type": "text/plain; version=0.0.4; charset=utf-8" }).end(text);

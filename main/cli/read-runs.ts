@@ -2,7 +2,7 @@ import type { RunRecord } from "../../contract/model/recovery";
 import { createMessage, type Message } from "../../contract/i18n/message";
 import { getManualRollback, findRunBlocker, findUndoBlocker } from "../recovery/plan/guards";
 import { isRunUnresolved } from "../recovery/journal/run-state";
-import { closeInterruptedRuns } from "../recovery/execute/settle";
+import { closeInterruptedRuns } from "../recovery/execute/resolve-run";
 import { requestCore, failCommand, type CommandContext } from "./context";
 import { isJournalInUse } from "./remote-core";
 import { shortenId } from "./run-text";
@@ -19,7 +19,11 @@ export async function readRuns(context: CommandContext, clusterId: string): Prom
   const interruptedRuns = wasInUse || isJournalInUse(context.directory) ? [] : closeInterruptedRuns(stored, nowMs);
   const runs = stored.map((run) => interruptedRuns.find(({ runId }) => runId === run.runId) ?? run);
   // Recompute the rollback blocker, because a read-only core reports its own lack of write access as the blocker.
-  return runs.map((run) => ({ ...run, undoObstacle: findUndoBlocker(run, runs, nowMs), byHand: getManualRollback(run) }));
+  return runs.map((run) => ({
+    ...run,
+    undoObstacle: findUndoBlocker(run, runs, nowMs),
+    byHand: getManualRollback(run),
+  }));
 }
 
 export async function readAllRuns(context: CommandContext): Promise<readonly RunRecord[]> {

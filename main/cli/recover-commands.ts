@@ -40,7 +40,9 @@ export function chooseTarget(offer: RecoveryOffer, canChooseBest: boolean): stri
       : offer.targets.flatMap(({ objections }) => objections);
   if (possible.length === 1 || (canChooseBest && possible.every(({ relieves }) => relieves === best.relieves)))
     return best.target;
-  throw new UsageError([createMessage("cli/needs-target", { targets: possible.map(({ target }) => target).join(", ") })]);
+  throw new UsageError([
+    createMessage("cli/needs-target", { targets: possible.map(({ target }) => target).join(", ") }),
+  ]);
 }
 
 async function recover(
@@ -63,7 +65,10 @@ async function recover(
   const reply = await context.core.handle("recovery:plan", planRequest);
   const targets = offer.targets.map((one) => one.target);
   if (reply.ok && reply.value.state === "refused" && targets.length > 0 && !targets.includes(chosen))
-    return reportRefusal(context, [...reply.value.objections, createMessage("cli/targets", { targets: targets.join(", ") })]);
+    return reportRefusal(context, [
+      ...reply.value.objections,
+      createMessage("cli/targets", { targets: targets.join(", ") }),
+    ]);
   return approvePlan(context, name, reply, options);
 }
 
@@ -77,7 +82,8 @@ function defineShortcutCommand(name: Shortcut, examples: readonly string[]): Cor
     asksForSecrets: true,
     run: (context, args, options) => {
       const findOffer = ({ recoveries, name: cluster }: Assessment): RecoveryOffer =>
-        findShortcutOffer(recoveries, name) ?? failCommand(context, createMessage("cli/no-shortcut", { shortcut: name, cluster }));
+        findShortcutOffer(recoveries, name) ??
+        failCommand(context, createMessage("cli/no-shortcut", { shortcut: name, cluster }));
       return recover(context, args, options, findOffer, true);
     },
   };

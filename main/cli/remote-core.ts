@@ -55,7 +55,11 @@ export async function connectToRunningCore(directory: string): Promise<Core | nu
 }
 
 function createRemoteCore(socket: Socket, token: string): Core {
-  const connectionLost: RequestFailure = { ok: false, kind: "unavailable", sentence: createMessage("cli/connection-lost") };
+  const connectionLost: RequestFailure = {
+    ok: false,
+    kind: "unavailable",
+    sentence: createMessage("cli/connection-lost"),
+  };
   const waiting = new Map<number, (reply: unknown) => void>();
   const listeners = new Set<CoreListener>();
   let lastId = 0;

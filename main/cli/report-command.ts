@@ -47,7 +47,8 @@ export const reportCommand: CoreCommand = {
       deps.err(translate(createMessage("cli/no-directory", { directory: dirname(path) })));
       return 3;
     }
-    const clusterId = name === undefined ? await refreshAll(context) : (await fetchFreshAssessment(context, name)).clusterId;
+    const clusterId =
+      name === undefined ? await refreshAll(context) : (await fetchFreshAssessment(context, name)).clusterId;
     const scratch = out === "-" ? mkdtempSync(join(tmpdir(), "evenkeel-report-")) : null;
     files.savePath = scratch === null ? path : join(scratch, "report");
     try {

@@ -1,7 +1,7 @@
 import type { HealthLevel } from "../../contract/model/health";
 import type { Plan, PlanStep, RunRecord, RunState, RunStep } from "../../contract/model/recovery";
 import { createMessage, type MessageCode, type Message } from "../../contract/i18n/message";
-import { getRollingProgress } from "../../contract/logic/turns";
+import { getRollingProgress } from "../../contract/logic/rolling-progress";
 import { isRunUnresolved } from "../recovery/journal/run-state";
 import { joinSentences, type CommandOutput } from "./context";
 import { hasMessage, toJsonMessage } from "./output";
@@ -33,9 +33,14 @@ export function shortenAction(action: string): string {
   return action.slice(action.indexOf("/") + 1);
 }
 
-export function describeAction(translate: MessageFormatter, { action, target }: Pick<Plan, "action" | "target">): string {
+export function describeAction(
+  translate: MessageFormatter,
+  { action, target }: Pick<Plan, "action" | "target">,
+): string {
   const code = `${action}.on`;
-  return hasMessage(code) ? translate({ code, facts: { target } }) : `${translate({ code: action, facts: {} })}: ${target}`;
+  return hasMessage(code)
+    ? translate({ code, facts: { target } })
+    : `${translate({ code: action, facts: {} })}: ${target}`;
 }
 
 function indent(text: string, prefix: string): readonly string[] {
@@ -43,10 +48,15 @@ function indent(text: string, prefix: string): readonly string[] {
 }
 
 function formatList(translate: MessageFormatter, title: MessageCode, items: readonly Message[]): readonly string[] {
-  return items.length === 0 ? [] : ["", translate(createMessage(title)), ...items.map((one) => `  - ${translate(one)}`)];
+  return items.length === 0
+    ? []
+    : ["", translate(createMessage(title)), ...items.map((one) => `  - ${translate(one)}`)];
 }
 
-function formatCommand(translate: MessageFormatter, step: Pick<PlanStep, "node" | "runsAs" | "reachedAs" | "shown">): readonly string[] {
+function formatCommand(
+  translate: MessageFormatter,
+  step: Pick<PlanStep, "node" | "runsAs" | "reachedAs" | "shown">,
+): readonly string[] {
   const where = createMessage("cli/plan.where", { node: step.node, account: step.runsAs, login: step.reachedAs });
   return [`     ${translate(where)}`, ...indent(step.shown, "     | ")];
 }
@@ -84,8 +94,13 @@ export function formatPlan(translate: MessageFormatter, plan: Plan, cluster: str
   ];
 }
 
-export function formatStep(translate: MessageFormatter, { step, state, reason, undoes }: RunStep, index: number): string {
-  const title = undoes === null ? translate(step.title) : `${translate(createMessage("cli/plan.undo"))} ${translate(step.title)}`;
+export function formatStep(
+  translate: MessageFormatter,
+  { step, state, reason, undoes }: RunStep,
+  index: number,
+): string {
+  const title =
+    undoes === null ? translate(step.title) : `${translate(createMessage("cli/plan.undo"))} ${translate(step.title)}`;
   const line = `  ${index + 1}. ${title}: ${translate(createMessage(`cli/step.${state}`))}`;
   return reason === null ? line : `${line} (${translate(reason)})`;
 }
@@ -112,7 +127,9 @@ export function formatNextSteps(translate: MessageFormatter, run: RunRecord): re
     ...indent(shown, "  | "),
   ]);
   return [
-    ...(run.byHand === null ? [] : [translate(createMessage(run.byHand.isUnsent ? "cli/next.manual" : "cli/next.manual-check"))]),
+    ...(run.byHand === null
+      ? []
+      : [translate(createMessage(run.byHand.isUnsent ? "cli/next.manual" : "cli/next.manual-check"))]),
     ...manual,
     ...hints.filter(([applies]) => applies).map(([, code]) => translate(createMessage(code, { id }))),
   ];

@@ -35,9 +35,11 @@ const listRuns: CoreCommand["run"] = async (context, [cluster], { limit = "20" }
     run.operator,
     describeAction(translate, run),
   ]);
-  if (rows.length > 0) printTable(context, [columns.map((one) => translate(createMessage(`cli/column.${one}`))), ...rows]);
+  if (rows.length > 0)
+    printTable(context, [columns.map((one) => translate(createMessage(`cli/column.${one}`))), ...rows]);
   if (runs.some((run) => run.needsAcknowledgement)) deps.out(translate(createMessage("cli/runs.unacknowledged")));
-  if (all.length > runs.length) deps.err(translate(createMessage("cli/runs.more", { count: all.length - runs.length })));
+  if (all.length > runs.length)
+    deps.err(translate(createMessage("cli/runs.more", { count: all.length - runs.length })));
   const { problem } = await requestCore(context, "recovery:journal", undefined);
   if (problem !== null) deps.err(translate(problem));
   else if (rows.length === 0) deps.out(translate(createMessage("cli/runs.none")));

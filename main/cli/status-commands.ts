@@ -13,7 +13,13 @@ import { readRuns } from "./read-runs";
 import { formatRunHeadline, needsAttention, shortenId, toRunSummary } from "./run-text";
 
 /** The monitoring-plugin exit code for each health level. `pluginStatusNames` lists the status name for each code. */
-export const pluginExitCodes: Readonly<Record<HealthLevel, number>> = { ok: 0, watch: 1, degraded: 1, critical: 2, unknown: 3 };
+export const pluginExitCodes: Readonly<Record<HealthLevel, number>> = {
+  ok: 0,
+  watch: 1,
+  degraded: 1,
+  critical: 2,
+  unknown: 3,
+};
 export const pluginStatusNames: readonly string[] = ["OK", "WARNING", "CRITICAL", "UNKNOWN"];
 
 interface PolledCluster {
@@ -27,7 +33,9 @@ interface PolledCluster {
 async function pollClusters(context: CommandContext, name: string | undefined): Promise<readonly PolledCluster[]> {
   const requestedId = name === undefined ? null : await resolveClusterId(context, name);
   const readRows = async (): Promise<readonly ClusterSummary[]> =>
-    (await requestCore(context, "fleet:read", undefined)).filter(({ clusterId }) => requestedId === null || clusterId === requestedId);
+    (await requestCore(context, "fleet:read", undefined)).filter(
+      ({ clusterId }) => requestedId === null || clusterId === requestedId,
+    );
   const ids = new Set((await readRows()).map(({ clusterId }) => clusterId));
   await Promise.all([...ids].map((clusterId) => requestCore(context, "cluster:refresh", { clusterId })));
   const polled = (await readRows())
@@ -46,7 +54,10 @@ async function pollClusters(context: CommandContext, name: string | undefined): 
  * Describes a finding, followed by its remedy or, if it is unconfirmed, by the reason why it could not be confirmed.
  */
 function describeFinding({ translate }: CommandContext, finding: Finding): string {
-  return joinSentences(translate(getFindingMessage(finding, hasMessage)), translate(finding.reason ?? getFindingMessage(finding, hasMessage, "remedy")));
+  return joinSentences(
+    translate(getFindingMessage(finding, hasMessage)),
+    translate(finding.reason ?? getFindingMessage(finding, hasMessage, "remedy")),
+  );
 }
 
 function summariseAssessment(context: CommandContext, { name, findings, members, unknowns }: Assessment): string {
@@ -132,8 +143,11 @@ export const checkCommand: CoreCommand = {
     const exitCode = pluginExitCodes[getMostSevereLevel(all.map(({ row }) => row))];
     const status = pluginStatusNames[exitCode] ?? "";
     context.data({ status, clusters: all.map((one) => toClusterData(context, one)) });
-    const counts = pluginStatusNames.map((_word, code) => all.filter(({ row }) => pluginExitCodes[row.level] === code).length);
-    const summariseCluster = ({ row, assessment }: PolledCluster): string => `${row.name}: ${summariseAssessment(context, assessment)}`;
+    const counts = pluginStatusNames.map(
+      (_word, code) => all.filter(({ row }) => pluginExitCodes[row.level] === code).length,
+    );
+    const summariseCluster = ({ row, assessment }: PolledCluster): string =>
+      `${row.name}: ${summariseAssessment(context, assessment)}`;
     const fleetText = translate(createMessage("cli/check.fleet", { ok: counts[0] ?? 0, count: all.length }));
     const { text, metrics, details } =
       name === undefined
@@ -178,7 +192,9 @@ function printMembers(context: CommandContext, { assessment }: PolledCluster): v
     ["consistency", evaluateConsistency(assessment)] as const,
   ];
   for (const [aspect, verdict] of verdicts) {
-    deps.out(translate(createMessage(`cli/status.${aspect}`, { text: translate(getVerdictHeadline(verdict, hasMessage)) })));
+    deps.out(
+      translate(createMessage(`cli/status.${aspect}`, { text: translate(getVerdictHeadline(verdict, hasMessage)) })),
+    );
     for (const detail of verdict.details) deps.out(`  ${translate(detail)}`);
   }
 }

@@ -1,7 +1,7 @@
 import { statSync } from "node:fs";
 import { createMessage } from "../../contract/i18n/message";
 import { currentFormatVersion } from "../files/format-version";
-import { verifyJournal } from "../recovery/journal/journal-parts";
+import { verifyJournal } from "../recovery/journal/journal-segments";
 import { readLogFormat } from "../store/newer-data";
 import { NewerFormatError } from "../store/store-error";
 import { failCommand } from "./context";
@@ -25,14 +25,19 @@ export const verifyAuditCommand: StandaloneCommand = {
       return 3;
     }
     const format = readLogFormat(path);
-    if (format > currentFormatVersion) return failCommand(output, new NewerFormatError(path, format, currentFormatVersion).sentence);
+    if (format > currentFormatVersion)
+      return failCommand(output, new NewerFormatError(path, format, currentFormatVersion).sentence);
     const verified = verifyJournal(path, kept);
     if (verified.kind !== "whole") {
       const line = verified.kind === "gap" ? null : verified.line;
       data({ result: verified.kind, path: verified.path, line });
       const facts = { path: verified.path };
       deps.out(
-        translate(line === null ? createMessage("cli/audit-gap", facts) : createMessage("cli/audit-damaged", { ...facts, line })),
+        translate(
+          line === null
+            ? createMessage("cli/audit-gap", facts)
+            : createMessage("cli/audit-damaged", { ...facts, line }),
+        ),
       );
       return 2;
     }

@@ -1,7 +1,7 @@
 import { setTimeout as pause } from "node:timers/promises";
 import type { ClusterSummary } from "../../contract/model/assessment";
 import type { EventPayload } from "../../contract/ipc/channels";
-import type { CorruptFile } from "../../contract/model/damage";
+import type { CorruptFile } from "../../contract/model/corrupt-file";
 import { getFindingMessage } from "../../contract/logic/findings";
 import type { HealthLevel } from "../../contract/model/health";
 import type { RunRecord } from "../../contract/model/recovery";
@@ -14,7 +14,14 @@ import { requestCore, failCommand, type CommandContext } from "./context";
 import type { CoreCommand } from "./definition";
 import { hasMessage } from "./output";
 import { readAllRuns } from "./read-runs";
-import { describeAction, formatRunHeadline, formatNextSteps, formatStep, needsAttention, toRunSummary } from "./run-text";
+import {
+  describeAction,
+  formatRunHeadline,
+  formatNextSteps,
+  formatStep,
+  needsAttention,
+  toRunSummary,
+} from "./run-text";
 
 /**
  * How often to reread the inventory while it is empty. Once there is a cluster, regular polling detects clusters added
@@ -47,7 +54,9 @@ export const watchCommand: CoreCommand = {
     try {
       printChanges(context, names);
       await readFleet();
-      printEvent(context, "started", translate(createMessage("cli/watching", { count: names.size })), { clusters: names.size });
+      printEvent(context, "started", translate(createMessage("cli/watching", { count: names.size })), {
+        clusters: names.size,
+      });
       printNotices(context, await requestCore(context, "damage:read", undefined));
       for (const run of (await readAllRuns(context)).filter(needsAttention)) printUnfinishedRun(context, run);
       while (names.size === 0 && !(await Promise.race([ended, pause(inventoryIntervalMs, false)]))) await readFleet();

@@ -23,7 +23,7 @@ import { openCoreJournal } from "../recovery/journal/open-journal";
 import type { Core, CoreListener, CoreDeps } from "./ipc/port";
 import type { AnyEngine } from "../engine/engine";
 import { engines, hostEngine } from "../engine/registry";
-import { buildExitReasonCommand, parseExitReason } from "../engine/shared/how-ended";
+import { buildExitReasonCommand, parseExitReason } from "../engine/shared/exit-reason";
 import { createUnknownEngine } from "../engine/unknown-engine";
 import { dispatchRequest, RequestError, getUserFacingMessage } from "./ipc/dispatch";
 import { startAlerting } from "./alerts/alerting";
@@ -34,18 +34,18 @@ import { catalogues } from "./catalogue";
 import { createCertificateStore } from "./credentials/certificates";
 import { findClusterByAddress } from "./handlers/cluster";
 import { serveControl } from "./ipc/control-server";
-import { createConnectionListener, pollHostClustersSoon } from "./follow-links";
+import { createConnectionListener, pollHostClustersSoon } from "./connection-listener";
 import { createHandlers } from "./handlers/handlers";
 import { createHostKeyService } from "./credentials/host-keys";
 import { findActiveMute } from "./handlers/mutes";
 import { applyImportedLogin } from "./handlers/imports";
-import { createSavedSecretPrompter } from "./credentials/kept-secrets";
+import { createSavedSecretPrompter } from "./credentials/saved-secrets";
 import { createPasswordFilePrompter, listClusterNames } from "./credentials/password-file";
 import { createPasswordCache } from "./credentials/passwords";
-import { createPromptQueue } from "./credentials/questions";
+import { createPromptQueue } from "./credentials/prompts";
 import { findDataBlocker, openDataDirectory, openStores } from "./stores";
-import { createStartupDelay } from "./window-first";
-import { createMetricHistoryCache } from "../monitor/past-figures";
+import { createStartupDelay } from "./startup-delay";
+import { createMetricHistoryCache } from "../monitor/metric-history-cache";
 import { createMonitor } from "../monitor/monitor";
 import { createLeases } from "../recovery/lease/lease";
 import { createPerformer } from "../recovery/execute/perform";
@@ -53,7 +53,7 @@ import { createLeaseTransport } from "../recovery/execute/perform-lease";
 import { createProbeRunner, describeProbeError } from "../probe/run-probes";
 import { createServiceClient } from "../probe/wire/wire";
 import { createRunner } from "../recovery/runner";
-import { heartbeatIntervalMs, createFreshnessTracker } from "../recovery/execute/trust";
+import { heartbeatIntervalMs, createFreshnessTracker } from "../recovery/execute/freshness";
 import { hostKeyCheck } from "../ssh/host-keys/host-keys";
 import { hasKerberosTicket } from "../ssh/keys/kerberos-ticket";
 import { createSshAccess } from "../ssh/pool";
@@ -114,7 +114,12 @@ export function createCore(deps: CoreDeps): Core & { readonly resumed: Promise<v
     (node, target) => listClusterNames(inventory.read(), node, target),
     (problem) => console.error(formatMessage(catalogues.en, "en", problem)),
   );
-  const savedSecretPrompter = createSavedSecretPrompter(fromFile, vault, (why) => announce("secret:not-kept", why), findClusterId);
+  const savedSecretPrompter = createSavedSecretPrompter(
+    fromFile,
+    vault,
+    (why) => announce("secret:not-kept", why),
+    findClusterId,
+  );
 
   const desktop = { homeDirectory: homedir(), user: userInfo().username, environment: process.env };
   const config = (): ReturnType<typeof readSshConfig> => readSshConfig(deps.sshConfigPath, desktop);
@@ -148,11 +153,18 @@ export function createCore(deps: CoreDeps): Core & { readonly resumed: Promise<v
   const certificates = createCertificateStore({
     clock,
     operator: desktop.user,
-    document: openDocument<KnownCertificate[]>(getDataPath("certificates.json"), z.array(knownCertificateSchema), [], care),
+    document: openDocument<KnownCertificate[]>(
+      getDataPath("certificates.json"),
+      z.array(knownCertificateSchema),
+      [],
+      care,
+    ),
     log: openAuditLog(getDataPath("certificates.log"), certificateRecordSchema),
     clusterAt: (place) => findClusterByAddress(inventory.read(), place),
   });
-  const wire = createServiceClient(passwords, certificates, (node) => pollHostClustersSoon(rows.values(), monitor, node));
+  const wire = createServiceClient(passwords, certificates, (node) =>
+    pollHostClustersSoon(rows.values(), monitor, node),
+  );
   let revalidation: Promise<void> | undefined;
   const trust = createFreshnessTracker({
     clock,

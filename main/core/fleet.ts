@@ -4,7 +4,7 @@ import { applyImportedLogin } from "./handlers/imports";
 import { findActiveMute } from "./handlers/mutes";
 import { getSavedLogins } from "./credentials/logins";
 import { createSummaryCache } from "./summary";
-import type { HandlerDeps } from "./handlers/handler-parts";
+import type { HandlerDeps } from "./handlers/handler-deps";
 
 export interface FleetTracker {
   /** Registers a cluster's hosts and starts polling the cluster. */
@@ -53,7 +53,8 @@ export function createFleetTracker(deps: HandlerDeps): FleetTracker {
     const now = { hosts: deps.hosts.read(), clusters: deps.inventory.read() };
     if ((now.hosts === lastSynced.hosts && now.clusters === lastSynced.clusters) || recovering() !== null) return;
     lastSynced = now;
-    for (const [node, login] of getSavedLogins(now.clusters)) deps.access.know(node, applyImportedLogin(now.hosts, login));
+    for (const [node, login] of getSavedLogins(now.clusters))
+      deps.access.know(node, applyImportedLogin(now.hosts, login));
   };
   const getCachedSummary = createSummaryCache();
   const buildCurrentRow = (cluster: Cluster): ClusterSummary =>

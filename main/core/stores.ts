@@ -5,17 +5,17 @@ import { muteSchema, type Mute } from "../../contract/model/mutes";
 import { maintenanceSchema, type Maintenance } from "../../contract/model/maintenance";
 import { preferencesSchema, defaultPreferences } from "../../contract/model/preferences";
 import { reportBaselineSchema, type ReportBaseline } from "../../contract/model/report";
-import { createCorruptionLog, type CorruptionLog } from "../store/damage-log";
+import { createCorruptionLog, type CorruptionLog } from "../store/corruption-log";
 import { writeDirectoryFormat } from "../store/directory-format";
 import { checkFileFormat, formatMarkerFileName, findNewerFormatFile } from "../store/newer-data";
 import { createDebugLog } from "../store/debug-log";
-import { createMetricHistoryStore } from "../store/history";
-import { createAssessmentHistoryStore } from "../store/known-then";
-import { createEventHistoryStore } from "../store/past";
+import { createMetricHistoryStore } from "../store/metrics";
+import { createAssessmentHistoryStore } from "../store/assessments";
+import { createEventHistoryStore } from "../store/events";
 import { openDocument } from "../store/durable-file";
 import type { Clock } from "../clock";
 import type { DocumentOptions } from "../store/durable-file";
-import type { HandlerDeps } from "./handlers/handler-parts";
+import type { HandlerDeps } from "./handlers/handler-deps";
 
 /** Enough for about 3,000 metric series at full retention. With more series, retention is shorter. */
 const metricHistoryMaxBytes = 512 * 2 ** 20;
@@ -103,8 +103,16 @@ export function openStores(at: (file: string) => string, clock: Clock, care: Cor
     nowMs: () => clock.nowMs(),
     maxBytes: debugLogMaxBytes,
   });
-  const history = createMetricHistoryStore({ path: at("history.sqlite"), nowMs: () => clock.nowMs(), maxBytes: metricHistoryMaxBytes });
-  const past = createEventHistoryStore({ path: at("past.sqlite"), nowMs: () => clock.nowMs(), maxBytes: eventHistoryMaxBytes });
+  const history = createMetricHistoryStore({
+    path: at("history.sqlite"),
+    nowMs: () => clock.nowMs(),
+    maxBytes: metricHistoryMaxBytes,
+  });
+  const past = createEventHistoryStore({
+    path: at("past.sqlite"),
+    nowMs: () => clock.nowMs(),
+    maxBytes: eventHistoryMaxBytes,
+  });
   const knownThen = createAssessmentHistoryStore({
     path: at("known.sqlite"),
     nowMs: () => clock.nowMs(),

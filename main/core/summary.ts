@@ -1,4 +1,4 @@
-import { listSuggestedActions } from "../../contract/logic/acts";
+import { listSuggestedActions } from "../../contract/logic/suggested-actions";
 import type { Assessment, ClusterSummary } from "../../contract/model/assessment";
 import { readNumber } from "../../contract/logic/balance-limits";
 import { listConsequenceChain, listRootFindings } from "../../contract/logic/findings";

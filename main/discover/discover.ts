@@ -100,7 +100,12 @@ function isAddressError({ code }: Message): boolean {
   return /^ssh\/(?:unresolvable|unreachable|connection-refused|not-ssh|silent|deadline|dial-refused)$/.test(code);
 }
 
-async function visitHost(deps: DiscoveryDeps, walk: DiscoveryWalk, target: DiscoveryTarget, failures: UnreachableAddress[]): Promise<readonly ReportedPeer[]> {
+async function visitHost(
+  deps: DiscoveryDeps,
+  walk: DiscoveryWalk,
+  target: DiscoveryTarget,
+  failures: UnreachableAddress[],
+): Promise<readonly ReportedPeer[]> {
   const { peer } = target;
   const { node } = target.node;
   deps.progress(

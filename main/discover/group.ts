@@ -4,7 +4,9 @@ import type { DiscoveryWalk } from "./walk";
 
 /** Groups the discovered members into clusters. */
 export function groupClusters(walk: DiscoveryWalk): DiscoveredCluster[] {
-  return groupDiscoveredMembers(walk).flatMap((discoveredMembers) => buildDiscoveredCluster(walk, discoveredMembers) ?? []);
+  return groupDiscoveredMembers(walk).flatMap(
+    (discoveredMembers) => buildDiscoveredCluster(walk, discoveredMembers) ?? [],
+  );
 }
 
 type DiscoveredMember = HostDiscoveryResult["members"][number] & { readonly engine: string };
@@ -73,7 +75,10 @@ function isSameHost({ hosts }: DiscoveryWalk, one: string, other: string): boole
   return one === other || (identity !== null && identity === hosts.get(other)?.identity);
 }
 
-function buildDiscoveredCluster(walk: DiscoveryWalk, discoveredMembers: readonly DiscoveredMember[]): DiscoveredCluster | null {
+function buildDiscoveredCluster(
+  walk: DiscoveryWalk,
+  discoveredMembers: readonly DiscoveredMember[],
+): DiscoveredCluster | null {
   const nodes = new Map<string, Node>();
   const members: DiscoveredCluster["members"][number][] = [];
   for (const { member, part } of discoveredMembers) {

@@ -1,6 +1,12 @@
 import type { KnownHost, Login } from "../../contract/model/inventory";
 import { createMessage } from "../../contract/i18n/message";
-import { chooseDiscoveryTarget, connectToHost, type ConnectedHost, type DiscoveryDeps, type DiscoveryWalk } from "./walk";
+import {
+  chooseDiscoveryTarget,
+  connectToHost,
+  type ConnectedHost,
+  type DiscoveryDeps,
+  type DiscoveryWalk,
+} from "./walk";
 
 type NamedHost = Pick<KnownHost, "alias" | "hostName">;
 

@@ -1,7 +1,11 @@
 import type { Message } from "../../contract/i18n/message";
 import { describeMissingRights, runIfAllowed } from "../engine/shared/control/host-access";
 import { buildRuntimeCommand } from "../engine/shared/control/container";
-import { buildInspectCommand, parseInspection, type ContainerInspection } from "../engine/shared/control/inspect-container";
+import {
+  buildInspectCommand,
+  parseInspection,
+  type ContainerInspection,
+} from "../engine/shared/control/inspect-container";
 import { listAncestors } from "../engine/shared/control/process-table";
 import { findCgroupUnit, isGeneralPurposeUnit } from "../engine/shared/control/systemd";
 import type { Container, ExternalManager, SystemdUnit } from "../engine/shared/service-control";
@@ -28,7 +32,9 @@ export async function inspectContainers(
   const contained = listing.processes.filter(({ isInContainer }) => isInContainer);
   const byId = new Map(contained.map((process) => [process.containerId, process]));
   const results = new Map(
-    await Promise.all([...byId].map(async ([id, process]) => [id, await inspectProcessContainer(access, process, listing)] as const)),
+    await Promise.all(
+      [...byId].map(async ([id, process]) => [id, await inspectProcessContainer(access, process, listing)] as const),
+    ),
   );
   const entries = contained.map((process) => {
     const result = results.get(process.containerId) ?? null;
@@ -73,7 +79,9 @@ async function inspectProcessContainer(
     const inspection = parseInspection(output.stdout);
     if (inspection === null) continue;
     const help =
-      name === "podman" ? await access.run({ argv: buildRuntimeCommand(runtime, "update", "--help").argv }, limits) : null;
+      name === "podman"
+        ? await access.run({ argv: buildRuntimeCommand(runtime, "update", "--help").argv }, limits)
+        : null;
     return {
       runtime,
       inspection,
@@ -149,7 +157,11 @@ function findInnerUser(process: ListedProcess): string {
   return `${map("Uid")}:${map("Gid")}`;
 }
 
-function describeContainer(process: ListedProcess, listing: ProcessListing, inspected: InspectedContainer | null): Container {
+function describeContainer(
+  process: ListedProcess,
+  listing: ProcessListing,
+  inspected: InspectedContainer | null,
+): Container {
   const marks = listMountMarks(process);
   const hasLookalike = listing.processes.some(
     (other) =>

@@ -1,7 +1,12 @@
 import type { HostProcess } from "../engine/engine";
 import { redactArguments, redactedMarker } from "../engine/shared/control/launch";
 import { findUnrelatedProcesses, listAncestors, listUnitProcesses } from "../engine/shared/control/process-table";
-import { findCgroupUnit, findUnitManager, hasPacemakerDropIn, isGeneralPurposeUnit } from "../engine/shared/control/systemd";
+import {
+  findCgroupUnit,
+  findUnitManager,
+  hasPacemakerDropIn,
+  isGeneralPurposeUnit,
+} from "../engine/shared/control/systemd";
 import type { Container, DirectControl, ExternalManager, SystemdUnit } from "../engine/shared/service-control";
 import type { ListedProcess, ProcessListing } from "./processes-listing";
 
@@ -30,11 +35,17 @@ export function findUnit(process: ListedProcess): SystemdUnit | null {
 }
 
 /** Describes a process, including how it is stopped and started. */
-export function describeProcess(process: ListedProcess, listing: ProcessListing, serviceInfo: HostServiceInfo): HostProcess {
+export function describeProcess(
+  process: ListedProcess,
+  listing: ProcessListing,
+  serviceInfo: HostServiceInfo,
+): HostProcess {
   const { pid, parentPid, name, argv, account, workingDirectory, namespacePid, environment } = process;
   const contained = serviceInfo.containers.get(pid);
   const found =
-    contained === undefined ? findHostControl(process, listing, serviceInfo) : describeContainer(contained.container, serviceInfo);
+    contained === undefined
+      ? findHostControl(process, listing, serviceInfo)
+      : describeContainer(contained.container, serviceInfo);
   const manager = contained === undefined ? findManager(process, listing, serviceInfo) : contained.manager;
   return {
     pid,
@@ -91,7 +102,12 @@ function findHostControl(process: ListedProcess, listing: ProcessListing, servic
 }
 
 /** A unit belongs to a process if stopping the unit stops no other program. */
-function isOwnUnit(unit: SystemdUnit, { pid }: ListedProcess, { table }: ProcessListing, { units }: HostServiceInfo): boolean {
+function isOwnUnit(
+  unit: SystemdUnit,
+  { pid }: ListedProcess,
+  { table }: ProcessListing,
+  { units }: HostServiceInfo,
+): boolean {
   const group = listUnitProcesses(table, unit.unit, unit.user?.uid);
   return findUnrelatedProcesses(group, Number(units.get(getUnitKey(unit))?.get("MainPID") ?? 0), pid).length === 0;
 }
@@ -134,7 +150,11 @@ function isUnderCloudera({ argv, workingDirectory, environment }: ListedProcess)
   );
 }
 
-function findManager(process: ListedProcess, { table }: ProcessListing, { units }: HostServiceInfo): ExternalManager | null {
+function findManager(
+  process: ListedProcess,
+  { table }: ProcessListing,
+  { units }: HostServiceInfo,
+): ExternalManager | null {
   const own = listUnits(process);
   const byUnit = own.map(({ unit }) => findUnitManager(unit)).find((manager) => manager !== null);
   if (byUnit !== undefined) return byUnit;

@@ -64,7 +64,9 @@ async function showUnits(
   containers: readonly { readonly container: Container }[],
 ): Promise<HostServiceInfo["units"]> {
   const found = [...processes.map(findUnit), ...containers.map(({ container }) => container.unit ?? null)];
-  const units = new Map(found.filter((unit): unit is SystemdUnit => unit !== null).map((unit) => [getUnitKey(unit), unit]));
+  const units = new Map(
+    found.filter((unit): unit is SystemdUnit => unit !== null).map((unit) => [getUnitKey(unit), unit]),
+  );
   const shown = [...units].map(async ([name, unit]) => {
     const command = buildShowUnitCommand(unit, ["MainPID", "RemainAfterExit", "DropInPaths"]);
     return [name, parseKeyValueLines((await runIfAllowed(access, command, limits))?.stdout ?? "")] as const;

@@ -61,7 +61,11 @@ export function createDiscoveryWalk(): DiscoveryWalk {
 const userRefusals = /^ssh\/(?:login-|password-|account-unusable|certificate-other-accounts)/;
 
 /** Logs in and reads the host's addresses. Returns the reason if that fails. */
-export async function connectToHost(deps: DiscoveryDeps, walk: DiscoveryWalk, target: DiscoveryTarget): Promise<ConnectedHost | Message> {
+export async function connectToHost(
+  deps: DiscoveryDeps,
+  walk: DiscoveryWalk,
+  target: DiscoveryTarget,
+): Promise<ConnectedHost | Message> {
   const { node, fallback } = target;
   walk.tried.set(node.node, false);
   try {
@@ -79,7 +83,11 @@ export async function connectToHost(deps: DiscoveryDeps, walk: DiscoveryWalk, ta
 }
 
 /** Lets every engine search one host, and returns the hosts that its members report. */
-export async function searchHost(deps: DiscoveryDeps, walk: DiscoveryWalk, connected: ConnectedHost): Promise<readonly ReportedPeer[]> {
+export async function searchHost(
+  deps: DiscoveryDeps,
+  walk: DiscoveryWalk,
+  connected: ConnectedHost,
+): Promise<readonly ReportedPeer[]> {
   const { access, address } = connected;
   const { node } = connected.node;
   const assigned = Object.entries(deps.addressHosts ?? {})
@@ -127,7 +135,10 @@ export function chooseDiscoveryTarget(deps: DiscoveryDeps, seed: Login, names: r
 }
 
 /** Finds the already searched host that has one of these addresses. */
-export function findSearchedHost({ hosts, connections }: DiscoveryWalk, addresses: readonly string[]): string | undefined {
+export function findSearchedHost(
+  { hosts, connections }: DiscoveryWalk,
+  addresses: readonly string[],
+): string | undefined {
   return [...hosts].find(([node, host]) =>
     addresses.some((one) => host.addresses.includes(one) || connections.get(node)?.address === one),
   )?.[0];

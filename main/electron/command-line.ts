@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { isatty } from "node:tty";
 import { app, utilityProcess } from "electron";
-import type { MessageToCore, MessageToElectron } from "../core/ipc/link";
+import type { MessageToCore, MessageToElectron } from "../core/ipc/process-protocol";
 import { printPdf } from "./print";
 
 /**
@@ -22,7 +22,9 @@ export function runWithoutWindow(cliPath: string, command: readonly string[], da
     // Ignore terminal signals here. The terminal sends them to the whole process group, and the child process handles
     // them.
     for (const signal of terminalSignals) process.on(signal, ignore);
-    const { status } = spawnSync(process.execPath, [...headlessSwitches, ...process.argv.slice(1)], { stdio: "inherit" });
+    const { status } = spawnSync(process.execPath, [...headlessSwitches, ...process.argv.slice(1)], {
+      stdio: "inherit",
+    });
     process.exit(status ?? 3);
   }
   // Use a temporary Chromium session directory, because a running app may have locked the default one.

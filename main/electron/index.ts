@@ -5,7 +5,7 @@ import { findCliCommand } from "../cli/commands";
 import { findNewerFormatFile } from "../store/newer-data";
 import { switchToTemporaryUserData, exitOnNewerData } from "./newer-data";
 import { runWithoutWindow } from "./command-line";
-import { startCoreHost } from "./serve";
+import { startCoreHost } from "./core-host";
 import { appOrigin, createWindow, lockSession, registerScheme } from "./window";
 import { openWindowStore } from "./window-store";
 

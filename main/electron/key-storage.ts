@@ -1,7 +1,7 @@
 /* oxlint-disable typescript/no-deprecated -- the asynchronous calls came after the runtime that the tests can have (D8) */
 import { safeStorage } from "electron";
 import type { KeyStorageState } from "../../contract/model/secrets";
-import type { ElectronHandlers } from "../core/ipc/link";
+import type { ElectronHandlers } from "../core/ipc/process-protocol";
 
 const backendByPlatform: Readonly<Record<string, string>> = { darwin: "Keychain", win32: "DPAPI" };
 

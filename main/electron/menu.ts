@@ -27,15 +27,35 @@ export function showMenu(language: Language, choose: (item: MenuItemId) => void)
     { label: menuLabels.file, submenu: [createAppItem("settings"), separator, createRoleItem("quit")] },
     {
       label: menuLabels.edit,
-      submenu: [createRoleItem("undo"), createRoleItem("redo"), separator, createRoleItem("cut"), createRoleItem("copy"), createRoleItem("paste"), createRoleItem("selectAll")],
+      submenu: [
+        createRoleItem("undo"),
+        createRoleItem("redo"),
+        separator,
+        createRoleItem("cut"),
+        createRoleItem("copy"),
+        createRoleItem("paste"),
+        createRoleItem("selectAll"),
+      ],
     },
     {
       label: menuLabels.view,
-      submenu: [createRoleItem("zoomIn"), createRoleItem("zoomOut"), createRoleItem("resetZoom"), separator, createRoleItem("togglefullscreen")],
+      submenu: [
+        createRoleItem("zoomIn"),
+        createRoleItem("zoomOut"),
+        createRoleItem("resetZoom"),
+        separator,
+        createRoleItem("togglefullscreen"),
+      ],
     },
     {
       label: menuLabels.go,
-      submenu: [createAppItem("back", "Alt+Left"), createAppItem("forward", "Alt+Right"), separator, createAppItem("fleet"), createAppItem("find", "CmdOrCtrl+K")],
+      submenu: [
+        createAppItem("back", "Alt+Left"),
+        createAppItem("forward", "Alt+Right"),
+        separator,
+        createAppItem("fleet"),
+        createAppItem("find", "CmdOrCtrl+K"),
+      ],
     },
     { label: menuLabels.help, submenu: [createAppItem("keys")] },
   ];

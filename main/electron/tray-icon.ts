@@ -39,7 +39,8 @@ export function drawTrayIcon(level: HealthLevel, count: number): Buffer {
       [...colour.map((part) => Math.round(part * opacity)), Math.round(255 * opacity)],
       (y * iconSize + x) * 4,
     );
-  const computeCoverage = (distance: number, radius: number): number => Math.min(1, Math.max(0, radius - distance + 0.5));
+  const computeCoverage = (distance: number, radius: number): number =>
+    Math.min(1, Math.max(0, radius - distance + 0.5));
   for (let y = 0; y < iconSize; y += 1)
     for (let x = 0; x < iconSize; x += 1) {
       const distance = Math.hypot(x - centre, y - centre);

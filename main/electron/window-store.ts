@@ -2,7 +2,7 @@ import { rmSync } from "node:fs";
 import { join } from "node:path";
 import Store from "electron-store";
 import { currentFormatVersion, isRecord, readFormatVersion } from "../files/format-version";
-import type { WindowBounds } from "./window-place";
+import type { WindowBounds } from "./window-bounds";
 
 /** Persists the window's size and position across restarts. */
 export interface WindowStore {

@@ -1,8 +1,8 @@
 import { readFile } from "node:fs/promises";
 import { extname, join, normalize, sep } from "node:path";
 import { BrowserWindow, protocol, screen, session, type Input } from "electron";
-import { parseOrigin } from "./refuse";
-import { restoreWindowBounds, minWindowSize } from "./window-place";
+import { parseOrigin } from "./validate-request";
+import { restoreWindowBounds, minWindowSize } from "./window-bounds";
 import type { WindowStore } from "./window-store";
 
 export const appScheme = "app";

@@ -1,7 +1,7 @@
 import type { AutoRecoveryKind } from "../../contract/model/automatic";
 import type { Balance } from "../../contract/model/balance";
 import type { Consistency } from "../../contract/model/consistency";
-import type { EvidenceId, ObservedMetric } from "../../contract/model/figure";
+import type { EvidenceId, ObservedMetric } from "../../contract/model/metric";
 import type { FindingCode, HealthLevel, NamedMetric, Reachability, FindingSubject } from "../../contract/model/health";
 import type { Member, ServiceAccess, SettingValue } from "../../contract/model/inventory";
 import type { Risk } from "../../contract/model/recovery";
@@ -268,7 +268,9 @@ export type Condition = Message;
 export type ConditionCheck<S> = (snapshot: S, facts: Readonly<Record<string, MessageParam>>) => Message | null;
 
 /** Creates an evaluator that selects the check by condition code. A condition with an unknown code never passes. */
-export function createConditionEvaluator<S>(checks: Readonly<Record<string, ConditionCheck<S>>>): Engine<SettingFields, Probes, S>["judge"] {
+export function createConditionEvaluator<S>(
+  checks: Readonly<Record<string, ConditionCheck<S>>>,
+): Engine<SettingFields, Probes, S>["judge"] {
   return (snapshot, claim) => {
     const judge = Object.hasOwn(checks, claim.code) ? checks[claim.code] : undefined;
     return judge === undefined

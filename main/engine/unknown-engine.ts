@@ -1,6 +1,12 @@
 import { createMessage } from "../../contract/i18n/message";
-import { defineEngine, createConditionEvaluator, type AnyEngine, type MemberReadings, type SettingFields } from "./engine";
-import { createMissingMetric } from "./shared/figure-of";
+import {
+  defineEngine,
+  createConditionEvaluator,
+  type AnyEngine,
+  type MemberReadings,
+  type SettingFields,
+} from "./engine";
+import { createMissingMetric } from "./shared/metric-values";
 
 /**
  * Creates a placeholder for an engine that this version does not support, such as one saved by a newer version. Its
@@ -16,7 +22,12 @@ export function createUnknownEngine(id: string): AnyEngine {
     probes: () => ({}),
     snapshot: (members: readonly MemberReadings<SettingFields, Record<string, never>>[]) => members,
     members: (members) =>
-      members.map(({ memberConfig: { member, node } }) => ({ member, node, role: createMissingMetric(reason, null), figures: [] })),
+      members.map(({ memberConfig: { member, node } }) => ({
+        member,
+        node,
+        role: createMissingMetric(reason, null),
+        figures: [],
+      })),
     health: [
       {
         code: "assess/EngineUnknown",

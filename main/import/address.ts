@@ -26,7 +26,12 @@ export function isHostAddress(text: string): boolean {
   const labels = text.replace(/\.$/, "").split(".");
   // A host name never ends in a numeric label. Such text is a mistyped IPv4 address, an address range or a total.
   const isNumeric = /^[\d-]+$/.test(labels.at(-1) ?? "") || /^(?:\d+\.){3}[^.]*$/.test(text);
-  return text.length <= 253 && !isNumeric && !placeholderPattern.test(text) && labels.every((one) => dnsLabelPattern.test(one));
+  return (
+    text.length <= 253 &&
+    !isNumeric &&
+    !placeholderPattern.test(text) &&
+    labels.every((one) => dnsLabelPattern.test(one))
+  );
 }
 
 /** Parses `[ssh://][user@]host[:port]`, where the host may be an IPv6 address in brackets. Returns null for anything else. */

@@ -1,8 +1,8 @@
 import { stat } from "node:fs/promises";
 import { homedir } from "node:os";
 import { dirname, isAbsolute, join } from "node:path";
-import { runFileOperation } from "../files/file-turns";
-import { readFileBytes } from "../files/plain-file";
+import { runFileOperation } from "../files/directory-queue";
+import { readFileBytes } from "../files/regular-file";
 import type { AnsibleValue, AnsibleVariables } from "./ansible-value";
 
 /** The settings in an ansible.cfg that affect SSH logins. */

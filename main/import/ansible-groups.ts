@@ -2,9 +2,16 @@
 // --list`.
 import { parse, TomlError } from "smol-toml";
 import { isRecord } from "../files/format-version";
-import { addChildGroup, addHosts, addProblem, getOrCreateGroup, setGroupVariable, type AnsibleInventory } from "./ansible-inventory";
+import {
+  addChildGroup,
+  addHosts,
+  addProblem,
+  getOrCreateGroup,
+  setGroupVariable,
+  type AnsibleInventory,
+} from "./ansible-inventory";
 import type { AnsibleValue } from "./ansible-value";
-import type { FilePosition } from "./found";
+import type { FilePosition } from "./parse-result";
 import { expandHostPattern } from "./host-pattern";
 
 export function readAnsibleToml(text: string, file: string, inventory: AnsibleInventory): void {
@@ -58,7 +65,13 @@ function readGroups(groups: object, at: FilePosition, inventory: AnsibleInventor
   }
 }
 
-function addHost(inventory: AnsibleInventory, group: string, pattern: string, variables: unknown, at: FilePosition): void {
+function addHost(
+  inventory: AnsibleInventory,
+  group: string,
+  pattern: string,
+  variables: unknown,
+  at: FilePosition,
+): void {
   const found = expandHostPattern(pattern);
   if (found === null) return addProblem(inventory, at, "import/host-pattern-broken", { pattern });
   const values = listEntries(variables).map(([name, value]) => [name, toValue(value, at)] as const);

@@ -3,7 +3,7 @@ import type { ImportedHost, ImportProblem } from "../../contract/model/hosts";
 import { loginSchema, type Login } from "../../contract/model/inventory";
 import { createInventoryLookup, type FolderVariables, type AnsibleInventory } from "./ansible-inventory";
 import type { AnsibleValue, AnsibleVariables } from "./ansible-value";
-import { formatHostNames, createImportProblem, type ParsedHosts, type FilePosition } from "./found";
+import { formatHostNames, createImportProblem, type ParsedHosts, type FilePosition } from "./parse-result";
 import { readSshArguments, type SshArguments } from "./ssh-arguments";
 
 /**
@@ -63,7 +63,12 @@ interface LoginResult {
   readonly notTaken: readonly HostProblem[];
 }
 
-function resolveLogin(name: string, variables: AnsibleVariables, defaults: AnsibleVariables, file: string): LoginResult {
+function resolveLogin(
+  name: string,
+  variables: AnsibleVariables,
+  defaults: AnsibleVariables,
+  file: string,
+): LoginResult {
   const unread: HostProblem[] = [];
   const notTaken: HostProblem[] = [];
   const lookUp = (names: readonly string[]): PositionedText | null =>
@@ -147,7 +152,8 @@ interface LoginDraft {
 }
 
 /** Matches one jump host: `ops@bastion:2222`, `ssh://bastion`, `[2001:db8::1]:22`, or `none`. */
-const jumpHopPattern = /^(?:ssh:\/\/)?(?:[^\s@,-][^\s@,]*@)?(?:\[[\da-fA-F:.%]+\]|[^\s:@,[\]-][^\s:@,[\]]*)(?::\d{1,5})?$/;
+const jumpHopPattern =
+  /^(?:ssh:\/\/)?(?:[^\s@,-][^\s@,]*@)?(?:\[[\da-fA-F:.%]+\]|[^\s:@,[\]-][^\s:@,[\]]*)(?::\d{1,5})?$/;
 
 /**
  * Builds a login. Returns null if a field is invalid, such as a port out of range or a name with a leading hyphen,
@@ -180,7 +186,11 @@ function isSet(value: AnsibleValue | undefined): value is AnsibleValue {
  * Returns the text of the last of these variables that is set. If the value is vault-encrypted, a template or not a
  * scalar, records a problem and returns null.
  */
-function readVariableText(names: readonly string[], variables: AnsibleVariables, unread: HostProblem[]): PositionedText | null {
+function readVariableText(
+  names: readonly string[],
+  variables: AnsibleVariables,
+  unread: HostProblem[],
+): PositionedText | null {
   let found: { readonly name: string; readonly value: AnsibleValue } | null = null;
   for (const name of names) {
     const value = variables.get(name);
@@ -201,7 +211,12 @@ function readVariableText(names: readonly string[], variables: AnsibleVariables,
   return text === "" && !hostVariableNames.includes(variable) ? null : { text, at: value.at };
 }
 
-function readArgumentsVariable(text: PositionedText | null, variable: string, unread: HostProblem[], notTaken: HostProblem[]): SshArguments | null {
+function readArgumentsVariable(
+  text: PositionedText | null,
+  variable: string,
+  unread: HostProblem[],
+  notTaken: HostProblem[],
+): SshArguments | null {
   if (text === null) return null;
   const read = readSshArguments(text.text);
   if (read === null) {

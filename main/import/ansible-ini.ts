@@ -8,7 +8,7 @@ import {
   type AnsibleInventory,
 } from "./ansible-inventory";
 import { parseIniValue, type AnsibleValue } from "./ansible-value";
-import type { FilePosition } from "./found";
+import type { FilePosition } from "./parse-result";
 import { expandHostPattern } from "./host-pattern";
 import { splitShellWords } from "./shell-words";
 
@@ -59,7 +59,8 @@ export function readAnsibleIni(text: string, file: string, inventory = createAns
       const child = /^([^:\]\s]+)\s*(?:#.*)?$/.exec(line)?.[1];
       if (child === undefined) addProblem(inventory, at, "import/group-name-broken");
       else {
-        if (!addChildGroup(inventory, group, child)) addProblem(inventory, at, "import/group-in-itself", { group, child });
+        if (!addChildGroup(inventory, group, child))
+          addProblem(inventory, at, "import/group-in-itself", { group, child });
         pending.push({ name: child, state, at });
       }
     }

@@ -1,7 +1,7 @@
 import type { ImportProblem } from "../../contract/model/hosts";
 import type { MessageParam, MessageCode } from "../../contract/i18n/message";
 import type { AnsibleValue, AnsibleVariables } from "./ansible-value";
-import { createImportProblem, type FilePosition } from "./found";
+import { createImportProblem, type FilePosition } from "./parse-result";
 import {
   createImportBudget,
   budgetCostPerGroupLink,
@@ -10,7 +10,7 @@ import {
   budgetCostPerProblem,
   budgetCostPerVariable,
   type ImportBudget,
-} from "./too-much";
+} from "./budget";
 
 export interface AnsibleGroup {
   readonly name: string;
@@ -30,7 +30,12 @@ export interface AnsibleInventory {
 }
 
 export function createAnsibleInventory(): AnsibleInventory {
-  const inventory: AnsibleInventory = { groups: new Map(), hosts: new Map(), problems: [], budget: createImportBudget() };
+  const inventory: AnsibleInventory = {
+    groups: new Map(),
+    hosts: new Map(),
+    problems: [],
+    budget: createImportBudget(),
+  };
   getOrCreateGroup(inventory, "all");
   getOrCreateGroup(inventory, "ungrouped");
   return inventory;
@@ -63,7 +68,13 @@ export function getOrCreateGroup(inventory: AnsibleInventory, name: string): Ans
  * Sets a group variable. As in Ansible, `ansible_group_priority` sets the group's priority instead, and must be an
  * integer.
  */
-export function setGroupVariable(inventory: AnsibleInventory, group: string, name: string, value: AnsibleValue, at: FilePosition): void {
+export function setGroupVariable(
+  inventory: AnsibleInventory,
+  group: string,
+  name: string,
+  value: AnsibleValue,
+  at: FilePosition,
+): void {
   const { variables } = getOrCreateGroup(inventory, group);
   inventory.budget.spend(budgetCostPerVariable, at);
   if (name !== "ansible_group_priority") {
@@ -91,7 +102,11 @@ export interface InventoryHostEntry {
 }
 
 /** Adds hosts to a group. As in Ansible, a port after the name applies only the first time the host appears. */
-export function addHosts(inventory: AnsibleInventory, group: string, { names, port, variables, at }: InventoryHostEntry): void {
+export function addHosts(
+  inventory: AnsibleInventory,
+  group: string,
+  { names, port, variables, at }: InventoryHostEntry,
+): void {
   inventory.budget.spend(names.length * (budgetCostPerHost + variables.size * budgetCostPerVariable), at);
   for (const name of names) {
     const known = inventory.hosts.get(name);
@@ -164,7 +179,8 @@ export function createInventoryLookup(inventory: AnsibleInventory, folders: Fold
   }
 
   const priority = (name: string): number => inventory.groups.get(name)?.priority ?? 1;
-  const own = (name: string): AnsibleVariables => inventory.groups.get(name)?.variables ?? new Map<string, AnsibleValue>();
+  const own = (name: string): AnsibleVariables =>
+    inventory.groups.get(name)?.variables ?? new Map<string, AnsibleValue>();
   return {
     groupsOf: (host) => listAllGroups(host).filter((name) => name !== "ungrouped"),
     variablesOf: (host) => {
@@ -207,7 +223,10 @@ function mapGroupParents(inventory: AnsibleInventory): ReadonlyMap<string, reado
  * Computes each group's depth as the longest path from `all`. Groups without a parent have depth 1. There are no
  * cycles, so each group is processed after its last parent.
  */
-function computeGroupDepths(inventory: AnsibleInventory, parents: ReadonlyMap<string, readonly string[]>): ReadonlyMap<string, number> {
+function computeGroupDepths(
+  inventory: AnsibleInventory,
+  parents: ReadonlyMap<string, readonly string[]>,
+): ReadonlyMap<string, number> {
   const depths = new Map<string, number>();
   const waitsFor = new Map([...parents].map(([name, above]) => [name, above.length]));
   const ready = [...inventory.groups.keys()].filter((name) => !parents.has(name));

@@ -1,4 +1,4 @@
-import type { FilePosition } from "./found";
+import type { FilePosition } from "./parse-result";
 
 /**
  * The value of an inventory variable. Vault-encrypted and structured values are only marked as such; their content is

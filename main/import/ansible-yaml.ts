@@ -9,7 +9,7 @@ import {
 } from "./ansible-inventory";
 import type { AnsibleValue } from "./ansible-value";
 import { expandHostPattern } from "./host-pattern";
-import { budgetCostPerGroup } from "./too-much";
+import { budgetCostPerGroup } from "./budget";
 import { readYaml, type YamlFile } from "./yaml-reader";
 
 /**

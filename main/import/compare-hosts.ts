@@ -1,6 +1,6 @@
 import type { RemovedHost, HostChange, ImportedHost, ImportPreview } from "../../contract/model/hosts";
 import { createMessage } from "../../contract/i18n/message";
-import type { ParsedHosts } from "./found";
+import type { ParsedHosts } from "./parse-result";
 
 export type HostDifference = Pick<ImportPreview, "added" | "changed" | "gone" | "unchangedCount">;
 
@@ -28,12 +28,18 @@ export function compareHosts(
   }
   const gone = savedHosts
     .filter((host) => host.source === source && !named.has(host.name))
-    .map((host): RemovedHost => ({ host, kept: findReasonToKeep(host.name, found.isPartial, listClustersUsing(host.name)) }));
+    .map((host): RemovedHost => ({
+      host,
+      kept: findReasonToKeep(host.name, found.isPartial, listClustersUsing(host.name)),
+    }));
   return { added, changed, gone, unchangedCount };
 }
 
 /** Returns the host list with the difference applied. */
-export function applyHostDifference(savedHosts: readonly ImportedHost[], { added, changed, gone }: HostDifference): ImportedHost[] {
+export function applyHostDifference(
+  savedHosts: readonly ImportedHost[],
+  { added, changed, gone }: HostDifference,
+): ImportedHost[] {
   const after = new Map(savedHosts.map((host) => [host.name, host]));
   for (const one of gone) if (one.kept === null) after.delete(one.host.name);
   for (const { host } of changed) after.set(host.name, host);

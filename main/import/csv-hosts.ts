@@ -1,9 +1,9 @@
 import { parse } from "csv-parse/sync";
 import type { ColumnChoice, ImportProblem } from "../../contract/model/hosts";
-import { createImportProblem, type ParsedHosts } from "./found";
+import { createImportProblem, type ParsedHosts } from "./parse-result";
 import { countHeadings, maxRowsBeforeHeadings } from "./table-columns";
 import { maxHostRows, readHostTable, type TableRow } from "./table-hosts";
-import { ImportLimitError } from "./too-much";
+import { ImportLimitError } from "./budget";
 
 const maxRows = maxHostRows + maxRowsBeforeHeadings + 1;
 /** The space separator matches any run of spaces or tabs, as in a table with aligned columns. */
@@ -82,7 +82,9 @@ function splitRows(written: string, file: string, brokenRows: ImportProblem[]): 
       const line = typeof error?.lines === "number" ? error.lines : null;
       // Only the first error of a row is informative.
       if (brokenRows.at(-1)?.line !== line || line === null)
-        brokenRows.push(createImportProblem({ file, line }, "import/csv-broken", { problem: getQuoteErrorCode(error?.code) }));
+        brokenRows.push(
+          createImportProblem({ file, line }, "import/csv-broken", { problem: getQuoteErrorCode(error?.code) }),
+        );
       return undefined;
     },
   });

@@ -3,10 +3,10 @@ import { isIP } from "node:net";
 import type { ImportedHost, ImportProblem } from "../../contract/model/hosts";
 import { isHostAddress, parseAddress } from "./address";
 import { buildLogin } from "./ansible-hosts";
-import { createImportProblem, type ParsedHosts, type FilePosition } from "./found";
+import { createImportProblem, type ParsedHosts, type FilePosition } from "./parse-result";
 import { expandNodeSet, splitNodeSets } from "./node-set";
 import { collectHosts, hidePassword, maxHostRows, type ParsedHostRow } from "./table-hosts";
-import { ImportLimitError } from "./too-much";
+import { ImportLimitError } from "./budget";
 
 export interface NumberedLine {
   readonly text: string;
@@ -25,7 +25,11 @@ function readEntry(written: string, at: FilePosition): ParsedHostRow {
   const address = parseAddress(written);
   const login = address && buildLogin({ ...address, identityFile: null, jump: null });
   if (login === null)
-    return { at, name: "", problem: createImportProblem(at, "import/address-invalid", { address: hidePassword(written) }) };
+    return {
+      at,
+      name: "",
+      problem: createImportProblem(at, "import/address-invalid", { address: hidePassword(written) }),
+    };
   return { at, name: login.host, host: { name: login.host, login, groups: [], source: at.file } };
 }
 

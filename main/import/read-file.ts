@@ -1,10 +1,10 @@
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import type { ImportProblem } from "../../contract/model/hosts";
-import { readRegularFile } from "../files/plain-file";
+import { readRegularFile } from "../files/regular-file";
 import { decodeText, type DecodedText } from "./decode";
-import { createImportProblem } from "./found";
-import { ImportLimitError } from "./too-much";
+import { createImportProblem } from "./parse-result";
+import { ImportLimitError } from "./budget";
 
 export type ImportFileContent =
   | ({ readonly kind: "text" } & DecodedText)
@@ -25,13 +25,15 @@ export async function readImportFile(path: string): Promise<ImportFileContent> {
     const file = await readRegularFile(path, maxFileBytes);
     if (file.kind === "directory") return file;
     if (file.kind === "no-plain-file") return refuse(createImportProblem(filePosition, "import/no-plain-file"));
-    if (file.kind === "too-large") return refuse(createImportProblem(filePosition, "import/too-large", { mostBytes: maxFileBytes }));
+    if (file.kind === "too-large")
+      return refuse(createImportProblem(filePosition, "import/too-large", { mostBytes: maxFileBytes }));
     const { bytes, about } = file;
     const signature = bytes.toString("hex", 0, 4);
     if (signature === "504b0304") return { kind: "workbook", bytes };
     // This signature identifies the container format of .xls files and password-protected workbooks.
     if (signature === "d0cf11e0") return refuse(createImportProblem(filePosition, "import/workbook-old"));
-    if ((about.mode & 0o111) !== 0 && signature.startsWith("2321")) return refuse(createImportProblem(filePosition, "import/is-program"));
+    if ((about.mode & 0o111) !== 0 && signature.startsWith("2321"))
+      return refuse(createImportProblem(filePosition, "import/is-program"));
     const decoded = decodeText(bytes);
     if (decoded === null) return refuse(createImportProblem(filePosition, "import/not-text"));
     return decoded.text.startsWith("$ANSIBLE_VAULT;")
@@ -64,7 +66,9 @@ export async function listInventoryFiles(
   files: string[] = [],
   seen = { count: 0 },
 ): Promise<readonly string[]> {
-  const entries = (await readdir(directory, { withFileTypes: true })).filter(({ name }) => !skippedNamePattern.test(name));
+  const entries = (await readdir(directory, { withFileTypes: true })).filter(
+    ({ name }) => !skippedNamePattern.test(name),
+  );
   seen.count += entries.length;
   if (seen.count > maxDirectoryFiles) throw new ImportLimitError();
   for (const entry of entries.sort((one, other) => (one.name < other.name ? -1 : 1)))

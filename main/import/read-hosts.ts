@@ -3,12 +3,12 @@ import type { ColumnChoice, ImportFormat, ImportProblem } from "../../contract/m
 import { readAnsibleConfig } from "./ansible-config";
 import { readCsvHosts } from "./csv-hosts";
 import { detectFormat } from "./detect-format";
-import { createFailedImport, createImportProblem, type ParsedHosts } from "./found";
+import { createFailedImport, createImportProblem, type ParsedHosts } from "./parse-result";
 import { readClushGroups, readEtcHosts, readHostList } from "./plain-lists";
 import { describeReadError, readImportFile } from "./read-file";
 import { readInventories, readInventoryFile } from "./read-inventories";
 import { importSshConfigHosts, type SshConfigHosts } from "./ssh-config-hosts";
-import { ImportLimitError } from "./too-much";
+import { ImportLimitError } from "./budget";
 import { readWorkbookHosts } from "./workbook-hosts";
 
 export interface HostFileResult {
@@ -41,11 +41,17 @@ export async function readHosts(
     case "directory":
       return { format: "ansible-ini", found: await readWithLimits(path, () => readInventories([path], path)) };
     case "workbook":
-      return { format: "xlsx", found: await readWithLimits(path, () => readWorkbookHosts(content.bytes, path, columns)) };
+      return {
+        format: "xlsx",
+        found: await readWithLimits(path, () => readWorkbookHosts(content.bytes, path, columns)),
+      };
     case "text": {
       const { text, encoding } = content;
       // Some systems export delimited text with a workbook extension.
-      const format = requestedFormat === "xlsx" ? "csv" : (requestedFormat ?? (columns.length > 0 ? "csv" : detectFormat(path, text)));
+      const format =
+        requestedFormat === "xlsx"
+          ? "csv"
+          : (requestedFormat ?? (columns.length > 0 ? "csv" : detectFormat(path, text)));
       return { format, encoding, found: await readWithLimits(path, () => readText(text, path, format, own, columns)) };
     }
   }
@@ -72,7 +78,9 @@ async function readText(
       // connects.
       return resolve(path) === resolve(own.path)
         ? importSshConfigHosts(await own.read(), path)
-        : createFailedImport(createImportProblem({ file: path, line: null }, "import/ssh-config-elsewhere", { own: resolve(own.path) }));
+        : createFailedImport(
+            createImportProblem({ file: path, line: null }, "import/ssh-config-elsewhere", { own: resolve(own.path) }),
+          );
     case "ansible-ini":
     case "ansible-yaml":
     case "ansible-toml":
@@ -87,9 +95,15 @@ async function readConfiguredInventories(path: string, own: ActiveSshConfig): Pr
     const config = await readAnsibleConfig(path);
     const [inventory, ...more] = config.inventories;
     if (inventory === undefined)
-      return { format, found: createFailedImport(createImportProblem({ file: path, line: null }, "import/config-no-inventory")) };
+      return {
+        format,
+        found: createFailedImport(createImportProblem({ file: path, line: null }, "import/config-no-inventory")),
+      };
     if (more.length === 0) return await readHosts(inventory, null, own);
-    return { format, found: await readWithLimits(path, () => readInventories(config.inventories, config.file, config)) };
+    return {
+      format,
+      found: await readWithLimits(path, () => readInventories(config.inventories, config.file, config)),
+    };
   } catch (error) {
     return { format, found: createFailedImport(describeReadError(path, error)) };
   }
@@ -98,7 +112,11 @@ async function readConfiguredInventories(path: string, own: ActiveSshConfig): Pr
 async function readWithLimits(path: string, read: () => Promise<ParsedHosts>): Promise<ParsedHosts> {
   try {
     const found = await read();
-    return { ...found, unreadable: truncateProblems(found.unreadable, path), notTaken: truncateProblems(found.notTaken, path) };
+    return {
+      ...found,
+      unreadable: truncateProblems(found.unreadable, path),
+      notTaken: truncateProblems(found.notTaken, path),
+    };
   } catch (error) {
     if (error instanceof ImportLimitError)
       return createFailedImport(createImportProblem(error.at ?? { file: path, line: null }, "import/too-much"));
@@ -110,5 +128,8 @@ async function readWithLimits(path: string, read: () => Promise<ParsedHosts>): P
 function truncateProblems(problems: readonly ImportProblem[], path: string): readonly ImportProblem[] {
   if (problems.length <= maxProblems) return problems;
   const count = problems.length - maxProblems;
-  return [...problems.slice(0, maxProblems), createImportProblem({ file: path, line: null }, "import/more-problems", { count })];
+  return [
+    ...problems.slice(0, maxProblems),
+    createImportProblem({ file: path, line: null }, "import/more-problems", { count }),
+  ];
 }

@@ -7,7 +7,7 @@ import { readAnsibleIni } from "./ansible-ini";
 import { createAnsibleInventory, type FolderVariables, type AnsibleInventory } from "./ansible-inventory";
 import { readAnsibleYaml } from "./ansible-yaml";
 import { detectFormat } from "./detect-format";
-import { createFailedImport, createImportProblem, type ParsedHosts } from "./found";
+import { createFailedImport, createImportProblem, type ParsedHosts } from "./parse-result";
 import { describeReadError, listInventoryFiles, readImportFile } from "./read-file";
 import { readVariableFolders, type VariableFoldersResult } from "./variable-folders";
 import { maxYamlBytes } from "./yaml-reader";
@@ -61,13 +61,19 @@ function findConfig(path: string): Promise<AnsibleConfig | ImportProblem | null>
  * Parses the text into `inventory`. Returns a problem only if the whole file is rejected; problems in its content are
  * added to the inventory.
  */
-function addInventory(text: string, path: string, format: ImportFormat, inventory: AnsibleInventory): ImportProblem | null {
+function addInventory(
+  text: string,
+  path: string,
+  format: ImportFormat,
+  inventory: AnsibleInventory,
+): ImportProblem | null {
   const filePosition = { file: path, line: null };
   if (format === "ansible-ini") readAnsibleIni(text, path, inventory);
   else if (format === "ansible-toml") readAnsibleToml(text, path, inventory);
   else if (format !== "ansible-yaml") return createImportProblem(filePosition, "import/no-inventory");
   else if (readAnsibleList(text, path, inventory)) return null;
-  else if (text.length > maxYamlBytes) return createImportProblem(filePosition, "import/too-large", { mostBytes: maxYamlBytes });
+  else if (text.length > maxYamlBytes)
+    return createImportProblem(filePosition, "import/too-large", { mostBytes: maxYamlBytes });
   else readAnsibleYaml(text, path, inventory);
   return null;
 }
@@ -84,7 +90,12 @@ async function addVariables(
     folders.push(await readVariableFolders(directory, groups, hosts, inventory.budget));
   const isConfigRead = config === null || !("what" in config);
   const defaults = isConfigRead ? config?.variables : undefined;
-  const found = resolveAnsibleHosts(inventory, mergeFolderVariables(folders.map(({ variables }) => variables)), source, defaults);
+  const found = resolveAnsibleHosts(
+    inventory,
+    mergeFolderVariables(folders.map(({ variables }) => variables)),
+    source,
+    defaults,
+  );
   // Skip a host if an unreadable file might define its port or user.
   const hasUnreadableVariables = ({ name, groups: own }: ImportedHost): boolean =>
     !isConfigRead || folders.some((folder) => folder.isUnsure(name, own));

@@ -24,7 +24,11 @@ export function splitShellWords(line: string, withComments: boolean): readonly s
   return word === null ? words : [...words, word];
 }
 
-function readQuotedText(line: string, start: number, mark: string): { readonly text: string; readonly end: number } | null {
+function readQuotedText(
+  line: string,
+  start: number,
+  mark: string,
+): { readonly text: string; readonly end: number } | null {
   let text = "";
   for (let at = start + 1; at < line.length; at += 1) {
     const letter = line[at] ?? "";

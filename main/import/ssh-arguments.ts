@@ -141,7 +141,8 @@ function stripQuotes(value: string): string {
 }
 
 /** Matches `nc -w 1 %h %p` and similar commands, which forward the connection from the jump host as `-W` does. */
-const netcatPattern = /^(?:exec )?(?:\/\S*\/)?(?:nc|ncat|netcat)(?: -[A-Za-z]+(?: ?\d+)?)* %h %p(?: 2>\s?\/dev\/null)?$/;
+const netcatPattern =
+  /^(?:exec )?(?:\/\S*\/)?(?:nc|ncat|netcat)(?: -[A-Za-z]+(?: ?\d+)?)* %h %p(?: 2>\s?\/dev\/null)?$/;
 
 /**
  * Converts a ProxyCommand to the equivalent ProxyJump, whatever the order of its arguments. Returns null if there is no

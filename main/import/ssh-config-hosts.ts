@@ -1,6 +1,6 @@
 import type { KnownHost } from "../../contract/model/inventory";
 import type { Message } from "../../contract/i18n/message";
-import { formatHostNames, createImportProblem, type ParsedHosts } from "./found";
+import { formatHostNames, createImportProblem, type ParsedHosts } from "./parse-result";
 
 /** The hosts and errors found in the active ssh_config. */
 export interface SshConfigHosts {

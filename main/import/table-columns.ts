@@ -62,7 +62,10 @@ function findChoice(choices: readonly ColumnChoice[], heading: string, index: nu
   return choices.findLast(isMeant)?.meaning;
 }
 
-export function findUnmatchedColumnChoice(choices: readonly ColumnChoice[], names: readonly string[]): ColumnChoice | undefined {
+export function findUnmatchedColumnChoice(
+  choices: readonly ColumnChoice[],
+  names: readonly string[],
+): ColumnChoice | undefined {
   return choices.find((choice) => names.every((name, index) => findChoice([choice], name, index) === undefined));
 }
 
@@ -76,7 +79,8 @@ export const maxRowsBeforeHeadings = 20;
 export function countHeadings(cells: readonly string[], choices: readonly ColumnChoice[] = []): number {
   if (cells.some((cell) => isIP(cell.trim()) !== 0)) return 0;
   const named = choices.filter(({ column }) => !/^\d+$/.test(column));
-  return cells.filter((cell, index) => matchHeading(cell) !== null || findChoice(named, cell, index) !== undefined).length;
+  return cells.filter((cell, index) => matchHeading(cell) !== null || findChoice(named, cell, index) !== undefined)
+    .length;
 }
 
 /** Returns the index of the first row with the most recognized headings, or -1 if there is none. */
@@ -122,7 +126,8 @@ export function assignColumns(names: readonly string[], choices: readonly Column
     );
   const listFreeHosts = (): typeof claims =>
     claims.filter(({ kind, index }) => kind === "host" && meanings[index] === "ignore");
-  for (const meaning of ["name", "address"] as const) if (!meanings.includes(meaning)) assignMeaning(meaning, listFreeHosts());
+  for (const meaning of ["name", "address"] as const)
+    if (!meanings.includes(meaning)) assignMeaning(meaning, listFreeHosts());
   // A `Host` column is ambiguous if the table also has a name column and an address column.
   const third = listFreeHosts().find(({ index }) => normalizeHeading(names[index] ?? "") === "host");
   if (third !== undefined && choices.length === 0)

@@ -9,7 +9,7 @@ import type {
 } from "../../contract/model/hosts";
 import { normalizeCell, parseAddress } from "./address";
 import { isHostName, buildLogin } from "./ansible-hosts";
-import { createFailedImport, createImportProblem, type ParsedHosts, type FilePosition } from "./found";
+import { createFailedImport, createImportProblem, type ParsedHosts, type FilePosition } from "./parse-result";
 import { assignColumns, findHeadingRow, findUnmatchedColumnChoice, guessColumnChoices } from "./table-columns";
 
 export interface TableRow {
@@ -46,11 +46,14 @@ export function readHostTable(
   const nameColumn = (index: number): string => headings[index] || String(index + 1);
   if (rivals.length > 0)
     return refuse(createImportProblem(at, "import/csv-column-twice", { columns: rivals.map(nameColumn).join(", ") }));
-  if (!meanings.includes("name") && !meanings.includes("address")) return refuse(createImportProblem(at, "import/csv-no-name"));
+  if (!meanings.includes("name") && !meanings.includes("address"))
+    return refuse(createImportProblem(at, "import/csv-no-name"));
 
   const notTaken = meanings.flatMap((meaning, index) => {
     const isUsed = headings[index] !== "" || body.some(({ cells }) => (cells[index] ?? "").trim() !== "");
-    return meaning === "ignore" && isUsed ? [createImportProblem(at, "import/csv-column", { column: nameColumn(index) })] : [];
+    return meaning === "ignore" && isUsed
+      ? [createImportProblem(at, "import/csv-column", { column: nameColumn(index) })]
+      : [];
   });
   // Printed lists repeat their headings on each page.
   const hostRows = body.filter(
@@ -67,7 +70,9 @@ export function readHostTable(
   if (addressAt >= 0 && !hostRows.every(isNameAlone))
     for (const { cells, line: rowLine } of hostRows.filter(isNameAlone))
       if (!refusedLines.has(rowLine))
-        notTaken.push(createImportProblem({ file, line: rowLine }, "import/row-name-only", { name: cells[nameAt] ?? "" }));
+        notTaken.push(
+          createImportProblem({ file, line: rowLine }, "import/row-name-only", { name: cells[nameAt] ?? "" }),
+        );
   return { ...found, columns, notTaken, unreadable, isPartial: found.isPartial || brokenRows.length > 0 };
 }
 
@@ -96,7 +101,12 @@ function countFilled({ cells }: TableRow): number {
   return cells.findLastIndex((cell) => cell.trim() !== "") + 1;
 }
 
-function describeColumn(heading: string, meaning: ColumnMeaning, body: readonly TableRow[], index: number): ImportColumn {
+function describeColumn(
+  heading: string,
+  meaning: ColumnMeaning,
+  body: readonly TableRow[],
+  index: number,
+): ImportColumn {
   const isSecret = /pass|pwd|secret|token|密码|口令/i.test(heading);
   const example = body.find(({ cells }) => (cells[index] ?? "").trim() !== "")?.cells[index] ?? "";
   return { heading: heading.slice(0, 100), meaning, example: isSecret ? "" : example.slice(0, 100) };
@@ -109,14 +119,21 @@ export type ParsedHostRow = { readonly at: FilePosition; readonly name: string }
 
 const totalRowPattern = /^(?:(?:grand |sub)?totals?|sum|count)(?:[\s:]|$)|^(?:合计|总计|小计|总数|共计?)(?:[\s:\d]|$)/i;
 
-function readRow(row: TableRow, meanings: readonly ColumnMeaning[], headings: readonly string[], file: string): ParsedHostRow {
+function readRow(
+  row: TableRow,
+  meanings: readonly ColumnMeaning[],
+  headings: readonly string[],
+  file: string,
+): ParsedHostRow {
   const at = { file, line: row.line };
   const read = (meaning: ColumnMeaning): string => row.cells[meanings.indexOf(meaning)]?.trim() ?? "";
   const written = read("address") || read("name");
   const address = parseAddress(written);
   const isNamed = read("name") !== "" && read("address") !== "";
   const name = isNamed ? read("name").replace(/\p{Cf}/gu, "") : (address?.host ?? written);
-  const refuse = (...why: Parameters<typeof createImportProblem> extends [FilePosition, ...infer Rest] ? Rest : never): ParsedHostRow => ({
+  const refuse = (
+    ...why: Parameters<typeof createImportProblem> extends [FilePosition, ...infer Rest] ? Rest : never
+  ): ParsedHostRow => ({
     at,
     name,
     problem: createImportProblem(at, ...why),

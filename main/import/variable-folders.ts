@@ -2,12 +2,12 @@ import { readdir, stat } from "node:fs/promises";
 import { extname, join } from "node:path";
 import { isSeq } from "yaml";
 import type { ImportProblem } from "../../contract/model/hosts";
-import { runFileOperation } from "../files/file-turns";
-import { readRegularFile } from "../files/plain-file";
+import { runFileOperation } from "../files/directory-queue";
+import { readRegularFile } from "../files/regular-file";
 import type { FolderVariables } from "./ansible-inventory";
 import type { AnsibleValue, AnsibleVariables } from "./ansible-value";
-import { createImportProblem } from "./found";
-import { budgetCostPerVariable, ImportLimitError, type ImportBudget } from "./too-much";
+import { createImportProblem } from "./parse-result";
+import { budgetCostPerVariable, ImportLimitError, type ImportBudget } from "./budget";
 import { maxYamlBytes, readYaml, type YamlFile } from "./yaml-reader";
 
 /** The extensions tried for a variables file, starting with none. The first file that exists is used. */
@@ -88,7 +88,8 @@ function createReader(budget: ImportBudget): Reader {
       if (name.startsWith(".") || name.endsWith("~")) continue;
       const below = join(path, name);
       const isFolder = await isDirectory(below);
-      if (isFolder ? extname(name) === "" : variableFileExtensions.includes(extname(name))) files.push(...(await listVariableFiles(below)));
+      if (isFolder ? extname(name) === "" : variableFileExtensions.includes(extname(name)))
+        files.push(...(await listVariableFiles(below)));
     }
     return files;
   }
@@ -101,7 +102,9 @@ function createReader(budget: ImportBudget): Reader {
       return await work();
     } catch (error) {
       if (error instanceof ImportLimitError) throw error;
-      unreadable.push(createImportProblem({ file, line: null }, "import/unreadable", { problem: (error as Error).message }));
+      unreadable.push(
+        createImportProblem({ file, line: null }, "import/unreadable", { problem: (error as Error).message }),
+      );
       return otherwise;
     }
   }

@@ -1,8 +1,8 @@
 import type { ColumnChoice } from "../../contract/model/hosts";
-import { createFailedImport, createImportProblem, type ParsedHosts } from "./found";
+import { createFailedImport, createImportProblem, type ParsedHosts } from "./parse-result";
 import { findHeadingRow } from "./table-columns";
 import { readHostTable, type TableRow } from "./table-hosts";
-import { ImportLimitError } from "./too-much";
+import { ImportLimitError } from "./budget";
 
 /** 50,000 rows of ten columns take about 25 MiB of XML. */
 const maxUnpackedBytes = 64 * 2 ** 20;
@@ -28,7 +28,9 @@ export async function readWorkbookHosts(
   } catch (error) {
     if (error instanceof ImportLimitError) throw error;
     return createFailedImport(
-      createImportProblem(filePosition, "import/workbook-broken", { problem: error instanceof Error ? error.message : String(error) }),
+      createImportProblem(filePosition, "import/workbook-broken", {
+        problem: error instanceof Error ? error.message : String(error),
+      }),
     );
   }
   const tables = sheets.filter(

@@ -11,8 +11,8 @@ import {
 } from "yaml";
 import type { ImportProblem } from "../../contract/model/hosts";
 import type { AnsibleValue } from "./ansible-value";
-import { createImportProblem, type FilePosition } from "./found";
-import type { ImportBudget } from "./too-much";
+import { createImportProblem, type FilePosition } from "./parse-result";
+import type { ImportBudget } from "./budget";
 
 /** A parsed Ansible YAML file, with the position and value of each node. Vault-encrypted values are not decrypted. */
 export interface YamlFile {
@@ -139,7 +139,8 @@ function listMappingEntries(nodes: YamlContext, written: unknown): readonly Yaml
   const found = new Map<unknown, YamlEntry>();
   const pairs = node.items;
   for (const { key, value } of pairs)
-    if (getKeyText(key) === "<<") for (const one of listMergedEntries(nodes, value)) if (!found.has(one.key)) found.set(one.key, one);
+    if (getKeyText(key) === "<<")
+      for (const one of listMergedEntries(nodes, value)) if (!found.has(one.key)) found.set(one.key, one);
   for (const { key, value } of pairs) {
     const name = getKeyText(key);
     if (name !== "<<") found.set(name ?? key, { key: name, keyNode: key, value });

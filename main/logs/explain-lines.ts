@@ -28,7 +28,8 @@ export function parseLogLines(
     .split("\n")
     .filter((line) => line !== "")
     .map((line) => {
-      const timestampMs = origin.kind === "journal" ? parseJournalTime(line) : parseLogTimestamp(logs.timeOf(line) ?? "", origin.zone);
+      const timestampMs =
+        origin.kind === "journal" ? parseJournalTime(line) : parseLogTimestamp(logs.timeOf(line) ?? "", origin.zone);
       if (timestampMs !== null) last = timestampMs - (origin.clockOffsetMs ?? 0);
       const found = logs.patterns.find(({ pattern }) => pattern.test(line));
       return {

@@ -1,6 +1,6 @@
 import type { LogLine } from "../../contract/model/logs";
 import type { LogSource } from "../engine/engine";
-import { buildTimeRangeQuery, buildLogSliceQuery, type LogQuery, type LogSlice } from "./log-asks";
+import { buildTimeRangeQuery, buildLogSliceQuery, type LogQuery, type LogSlice } from "./log-queries";
 
 export interface EarlierLinesDeps {
   /** Runs a log query. Resolves to null if the query fails. */
@@ -17,12 +17,18 @@ const sampleBytes = 32 << 10;
 const aroundBytes = 128 << 10;
 
 /** Reads the lines around a time that is older than the log's tail. Returns an empty list if they cannot be read. */
-export async function readEarlierLines(deps: EarlierLinesDeps, source: LogSource, atMs: number): Promise<readonly LogLine[]> {
+export async function readEarlierLines(
+  deps: EarlierLinesDeps,
+  source: LogSource,
+  atMs: number,
+): Promise<readonly LogLine[]> {
   const hostMs = atMs + deps.clockOffsetMs;
   const text =
     source.kind === "journal" || source.kind === "container"
       ? (await deps.answerOf(buildTimeRangeQuery(source, deps.lineCount, hostMs)))?.text
-      : await bisectLogFile(deps, atMs, (from, bytes) => deps.answerOf(buildLogSliceQuery(source, hostMs, from, bytes)));
+      : await bisectLogFile(deps, atMs, (from, bytes) =>
+          deps.answerOf(buildLogSliceQuery(source, hostMs, from, bytes)),
+        );
   const lines = deps.linesOf(text ?? "");
   const index = lines.findLastIndex(({ at }) => at !== null && at <= atMs);
   const from = Math.max(0, index - Math.floor(deps.lineCount / 2));

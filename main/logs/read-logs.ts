@@ -1,5 +1,11 @@
 import type { RequestInput } from "../../contract/ipc/channels";
-import { maxFollowedLines, type HostTimeZone, type LogCursor, type LogLine, type Logs } from "../../contract/model/logs";
+import {
+  maxFollowedLines,
+  type HostTimeZone,
+  type LogCursor,
+  type LogLine,
+  type Logs,
+} from "../../contract/model/logs";
 import type { Member } from "../../contract/model/inventory";
 import { createMessage, type Message } from "../../contract/i18n/message";
 import type { AnyEngine, EngineLogs, LogSource, SettingFields, MemberConfig } from "../engine/engine";
@@ -7,7 +13,7 @@ import type { SshAccess, NodeAccess } from "../ssh/access";
 import { getErrorText, SshError } from "../ssh/ssh-error";
 import { parseLogLines, mergeLogLines } from "./explain-lines";
 import { parseHostTimeZone, buildTimeZoneCommand } from "./host-zone";
-import { buildLogQueries, toRootQuery, type LogQuery } from "./log-asks";
+import { buildLogQueries, toRootQuery, type LogQuery } from "./log-queries";
 import { readEarlierLines } from "./read-earlier";
 
 export interface ReadLogsDeps {
@@ -85,7 +91,9 @@ export async function readLogs(
 function createTimeZoneCache({ access, nowMs }: ReadLogsDeps): LogReadContext["zoneOf"] {
   const zones = new Map<string, Promise<HostTimeZone>>();
   const read = async (node: string): Promise<HostTimeZone> => {
-    const answer = await access.node(node).run(buildTimeZoneCommand(nowMs()), { deadlineMs: followDeadlineMs, maxBytes: 1 << 16 });
+    const answer = await access
+      .node(node)
+      .run(buildTimeZoneCommand(nowMs()), { deadlineMs: followDeadlineMs, maxBytes: 1 << 16 });
     return parseHostTimeZone(answer.stdout);
   };
   return (node) => {
@@ -101,7 +109,11 @@ type EngineLogConfig = EngineLogs<SettingFields> | null;
 /** The log source to read and the state left by the previous read. */
 type ReadPosition = Omit<LogCursor, "member" | "isRoot" | "readAt">;
 
-async function readTail(context: LogReadContext, logs: EngineLogConfig, memberConfig: MemberConfig<SettingFields>): Promise<LogReadResult> {
+async function readTail(
+  context: LogReadContext,
+  logs: EngineLogConfig,
+  memberConfig: MemberConfig<SettingFields>,
+): Promise<LogReadResult> {
   const { member, node } = memberConfig;
   let last: LogReadResult = {
     source: { member, node, ask: "", reason: createMessage("logs/no-source", { member }), cursor: null },
@@ -146,7 +158,12 @@ async function addEarlierLines(
   const around = await readEarlierLines(
     {
       answerOf: async (ask) => {
-        const answer = await runLogQuery(context.access.node(node), cursor.isRoot ? toRootQuery(ask) : ask, deadlineMs, true);
+        const answer = await runLogQuery(
+          context.access.node(node),
+          cursor.isRoot ? toRootQuery(ask) : ask,
+          deadlineMs,
+          true,
+        );
         return "failure" in answer ? null : answer.value;
       },
       linesOf: (text) => parseLogLines(text, logs, origin),
@@ -206,7 +223,11 @@ async function readLogSource(
   const isFollowed = from.position !== null;
   const answer = await runLogQuery(access, ask, context.deadlineMs, isFollowed);
   const link = access.state();
-  const sourceInfo = { member, node, ask: link.state === "ready" ? access.shown(ask.command) : ask.command.argv.join(" ") };
+  const sourceInfo = {
+    member,
+    node,
+    ask: link.state === "ready" ? access.shown(ask.command) : ask.command.argv.join(" "),
+  };
   const cursor = { ...from, member, isRoot: ask.isRoot, readAt: context.nowMs(), hungSince: null };
   if ("failure" in answer || logs === null) {
     const { failure, why } = "failure" in answer ? answer : { failure: "refused", why: { failure: "" } };

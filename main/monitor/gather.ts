@@ -1,4 +1,4 @@
-import type { EvidenceId } from "../../contract/model/figure";
+import type { EvidenceId } from "../../contract/model/metric";
 import type { Reachability } from "../../contract/model/health";
 import type { Member } from "../../contract/model/inventory";
 import { createMessage } from "../../contract/i18n/message";
@@ -35,7 +35,9 @@ export async function gatherReadings<F extends SettingFields, P extends Probes>(
 ): Promise<GatheredReadings<F, P>> {
   const taken = new Map<EvidenceId, ReadingWithResponse>();
   const cached =
-    purpose === "recovery" ? new Map<EvidenceId, ReadingWithResponse>() : (previous?.taken ?? new Map<EvidenceId, ReadingWithResponse>());
+    purpose === "recovery"
+      ? new Map<EvidenceId, ReadingWithResponse>()
+      : (previous?.taken ?? new Map<EvidenceId, ReadingWithResponse>());
   const pending = members.map(async (member): Promise<MemberReadings<F, P>> => {
     const memberConfig = buildMemberConfig(engine, member);
     const access = deps.access.node(member.node);

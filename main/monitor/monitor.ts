@@ -1,21 +1,28 @@
 import type { Assessment } from "../../contract/model/assessment";
-import type { EvidenceDetail, EvidenceId } from "../../contract/model/figure";
+import type { EvidenceDetail, EvidenceId } from "../../contract/model/metric";
 import { shouldPollAgain } from "../../contract/logic/findings";
 import type { HealthLevel } from "../../contract/model/health";
 import type { Cluster } from "../../contract/model/inventory";
 import { buildAssessment } from "../assess/assess";
 import type { MaintenanceByHost } from "../assess/maintenance";
-import { appendMetricSamples, type RecentSamples, type ClusterMetrics } from "../assess/watched-figures";
+import { appendMetricSamples, type RecentSamples, type ClusterMetrics } from "../assess/watched-metrics";
 import type { Clock } from "../clock";
 import type { AnyEngine } from "../engine/engine";
-import { createLimiter } from "../line";
+import { createLimiter } from "../limiter";
 import type { ReadingWithResponse } from "../probe/probe";
 import type { ProbeRunner } from "../probe/run-probes";
 import type { ClusterObserver } from "../recovery/ports";
 import type { SshAccess } from "../ssh/access";
 import { gatherReadings, type GatheredReadings } from "./gather";
-import { createPollScheduler, withLastKnownFallback, createPollCostMeter, computePollPausesMs, type ValuesByUrgency, type PollScheduler } from "./pace";
-import type { MetricBaselines } from "./past-figures";
+import {
+  createPollScheduler,
+  withLastKnownFallback,
+  createPollCostMeter,
+  computePollPausesMs,
+  type ValuesByUrgency,
+  type PollScheduler,
+} from "./poll-scheduler";
+import type { MetricBaselines } from "./metric-history-cache";
 
 /** Keeps the assessment of each monitored cluster up to date, and takes observations for the recovery runner. */
 export interface Monitor extends ClusterObserver {
@@ -93,9 +100,13 @@ export function createMonitor(options: MonitorDeps): Monitor {
   const limiter = createLimiter(maxConcurrentPolls, maxPollSlotHoldMs);
   const inLine: typeof limiter = (turn) => options.beginsAfter?.then(() => limiter(turn)) ?? limiter(turn);
   const watched = new Map<string, MonitoredCluster>();
-  const deps = { ...options, pauseMs: withLastKnownFallback(options.pauseMs, initialPauseMs, (error) => logMonitorError("the pause", error)) };
+  const deps = {
+    ...options,
+    pauseMs: withLastKnownFallback(options.pauseMs, initialPauseMs, (error) => logMonitorError("the pause", error)),
+  };
   const cost = createPollCostMeter(deps.usedMs);
-  const pauses = (): ValuesByUrgency => computePollPausesMs(deps.pauseMs(), countMembersByUrgency(watched.values()), cost.costMs());
+  const pauses = (): ValuesByUrgency =>
+    computePollPausesMs(deps.pauseMs(), countMembersByUrgency(watched.values()), cost.costMs());
   const pauseAfter = (level: HealthLevel): number => pauses()[isHealthyLevel(level) ? "calm" : "close"];
   /** An assessment tolerates two missed polls, or fewer if polls are minutes apart. */
   const staleAfter = (level: HealthLevel): number => {
@@ -151,7 +162,11 @@ export function createMonitor(options: MonitorDeps): Monitor {
           for (let pollCount = 1; ; pollCount += 1) {
             const before = entry.assessment?.findings ?? [];
             await poll();
-            if (pollCount === maxConsecutivePolls || !isWatched() || !shouldPollAgain(entry.assessment?.findings ?? [], before))
+            if (
+              pollCount === maxConsecutivePolls ||
+              !isWatched() ||
+              !shouldPollAgain(entry.assessment?.findings ?? [], before)
+            )
               return;
             await new Promise((resolve) => setTimeout(resolve, confirmPollDelayMs));
           }

@@ -29,7 +29,9 @@ export function buildCertificateProbes(probes: Probes): Readonly<Record<string, 
 /** Builds one certificate call for each service that the given probes reach over TLS. */
 export function buildCertificateCalls(probes: Probes): readonly CertificateCall[] {
   const calls = Object.values(probes).flatMap(({ ask }) => (usesTls(ask) ? [ask] : []));
-  return [...new Map(calls.map((of) => [getServiceAddress(of).service, { kind: "certificate", of } as const])).values()];
+  return [
+    ...new Map(calls.map((of) => [getServiceAddress(of).service, { kind: "certificate", of } as const])).values(),
+  ];
 }
 
 function usesTls(ask: Probe<unknown>["ask"]): ask is ServiceCall {

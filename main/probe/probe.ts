@@ -1,5 +1,5 @@
 import type { Certificate } from "../../contract/model/certificates";
-import type { Evidence, EvidenceId } from "../../contract/model/figure";
+import type { Evidence, EvidenceId } from "../../contract/model/metric";
 import type { Message } from "../../contract/i18n/message";
 import type { Command, DialTarget } from "../ssh/access";
 import type { KafkaRequest, FieldSelection } from "./wire/kafka/codec";

@@ -1,4 +1,4 @@
-import type { Evidence, EvidenceId } from "../../contract/model/figure";
+import type { Evidence, EvidenceId } from "../../contract/model/metric";
 import { createMessage, type MessageCode, type Message } from "../../contract/i18n/message";
 import type { Clock } from "../clock";
 import type { CommandEnding, CommandLimits, NodeAccess } from "../ssh/access";
@@ -16,7 +16,7 @@ import {
   type Readings,
   type ReadingWithResponse,
 } from "./probe";
-import { formatProbeQuery } from "./show-ask";
+import { formatProbeQuery } from "./format-query";
 import { WireError } from "./wire-error";
 import { OutcomeUnknownError } from "./wire/service-login";
 import { type ServiceClient } from "./wire/wire";
@@ -51,7 +51,9 @@ export interface ProbeRunnerDeps {
 
 export function createProbeRunner(deps: ProbeRunnerDeps): ProbeRunner {
   return async (access, member, probes, previous, purpose = "cycle") => {
-    const ask = async ([name, probe]: readonly [string, Probe<unknown>]): Promise<readonly [string, ReadingWithResponse]> => {
+    const ask = async ([name, probe]: readonly [string, Probe<unknown>]): Promise<
+      readonly [string, ReadingWithResponse]
+    > => {
       const id = buildEvidenceId(access.node, member, name);
       const earlier = previous.get(id);
       // If this computer's clock was set back, a reading may be dated in the future. Its age is then unknown, so the
@@ -80,7 +82,9 @@ const isConditional = (probe: Probe<unknown>): boolean => probe.asked === "when-
 
 function findSkipReason(probe: Probe<unknown>, others: Readings<Probes>): MessageCode | null {
   if (probe.isNeeded !== undefined) return probe.isNeeded(others) ? null : "probe/asked-when-needed";
-  const hasTimeout = Object.values(others).some((reading) => reading.kind === "failed" && isTimeoutReason(reading.reason));
+  const hasTimeout = Object.values(others).some(
+    (reading) => reading.kind === "failed" && isTimeoutReason(reading.reason),
+  );
   return hasTimeout ? null : "probe/asked-when-silent";
 }
 
@@ -96,7 +100,13 @@ function getCacheTtlMs(reading: Reading<unknown>, everyMs: number): number {
   return isAnswered ? Math.min(everyMs, emptyReadingTtlMs) : 0;
 }
 
-function createSkippedReading(deps: ProbeRunnerDeps, access: NodeAccess, id: EvidenceId, probe: Probe<unknown>, why: MessageCode): ReadingWithResponse {
+function createSkippedReading(
+  deps: ProbeRunnerDeps,
+  access: NodeAccess,
+  id: EvidenceId,
+  probe: Probe<unknown>,
+  why: MessageCode,
+): ReadingWithResponse {
   const evidence: Evidence = {
     id,
     node: access.node,
@@ -135,7 +145,12 @@ async function runWithHidepidFallback(
   return asRoot.reading.kind === "failed" ? asLogin : asRoot;
 }
 
-async function runProbe(deps: ProbeRunnerDeps, access: NodeAccess, id: EvidenceId, probe: Probe<unknown>): Promise<ReadingWithResponse> {
+async function runProbe(
+  deps: ProbeRunnerDeps,
+  access: NodeAccess,
+  id: EvidenceId,
+  probe: Probe<unknown>,
+): Promise<ReadingWithResponse> {
   const startedAt = deps.clock.monotonicMs();
   const evidence = (outcome: Evidence["outcome"], raw: string): Evidence => ({
     id,
@@ -177,7 +192,8 @@ export function parseProbeResponse<T>(
 
 /** Converts a probe error into a message for the user. */
 export function describeProbeError(error: unknown, node: string): Message {
-  if (error instanceof SshError || error instanceof WireError || error instanceof ValueUnavailableError) return error.sentence;
+  if (error instanceof SshError || error instanceof WireError || error instanceof ValueUnavailableError)
+    return error.sentence;
   if (error instanceof OutcomeUnknownError) return error.problem.sentence;
   if (error instanceof ParseError)
     return createMessage(unreadableResponseCode, { node, what: error.what, line: error.line.slice(0, 200) });
@@ -216,7 +232,12 @@ async function sendProbeQuery(deps: ProbeRunnerDeps, access: NodeAccess, probe: 
  * Sends a call, and retries if another probe's response interrupted the shared connection. Retrying is safe because
  * probes only read, and the offending call is no longer pending.
  */
-async function callWithRetry(wire: ServiceClient, access: NodeAccess, call: ForwardedCall, limits: CommandLimits): Promise<string> {
+async function callWithRetry(
+  wire: ServiceClient,
+  access: NodeAccess,
+  call: ForwardedCall,
+  limits: CommandLimits,
+): Promise<string> {
   for (;;) {
     try {
       return await wire.call(access, call, limits.deadlineMs, limits.maxBytes);

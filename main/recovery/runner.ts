@@ -1,16 +1,36 @@
 import type { Cluster } from "../../contract/model/inventory";
 import type { Plan, PlanResponse, RunRecord } from "../../contract/model/recovery";
 import { createMessage, type Message } from "../../contract/i18n/message";
-import { revalidatePlan, assertPlanConfirmed, assertCommandsRecordable, type PlanConfirmation, type PendingPlan } from "./plan/approval";
+import {
+  revalidatePlan,
+  assertPlanConfirmed,
+  assertCommandsRecordable,
+  type PlanConfirmation,
+  type PendingPlan,
+} from "./plan/approval";
 import { executeRun, rollBackInterruptedRun } from "./execute/execute-run";
 import { findInterruptedStep, listRecentRuns, findRunBlocker } from "./plan/guards";
 import { getRunCluster, createInDoubtResolver, type InDoubtResolverDeps } from "./execute/in-doubt";
 import type { LiveRun, RunExecution } from "./execute/live-run";
-import { draftPlan, draftUndo, buildResumeRequest, dailyRunThreshold, type PlanDraft, type PlanningDeps, type RecoveryPlanRequest } from "./plan/planning";
+import {
+  draftPlan,
+  draftUndo,
+  buildResumeRequest,
+  dailyRunThreshold,
+  type PlanDraft,
+  type PlanningDeps,
+  type RecoveryPlanRequest,
+} from "./plan/planning";
 import type { Lease, LeaseHolder, LeaseManager } from "./ports";
 import { RecoveryError } from "./recovery-error";
-import { openRunStore, type RunStoreDeps } from "./journal/run-book";
-import { createOperatorEvent, createRunRecord, appendUndoSteps, type RunApproval, type OperatorContext } from "./journal/run-record";
+import { openRunStore, type RunStoreDeps } from "./journal/run-store";
+import {
+  createOperatorEvent,
+  createRunRecord,
+  appendUndoSteps,
+  type RunApproval,
+  type OperatorContext,
+} from "./journal/run-record";
 import { listBusyNodes, skipUnsentSteps, wasSent } from "./journal/run-state";
 
 export interface RunnerDeps extends PlanningDeps, RunStoreDeps, InDoubtResolverDeps, OperatorContext {
@@ -115,7 +135,9 @@ export function createRunner(deps: RunnerDeps): Runner {
     assertCanRecover(clusterId);
     const [rival, answer] = await Promise.all([
       deps.leases.rival(cluster, buildLeaseHolder(cluster, "", planRequest.action), isRunInactive),
-      draftAndStore((restsOn) => draftPlan(deps, getCurrentCluster(cluster), planRequest, rawRunsOf(clusterId), restsOn)),
+      draftAndStore((restsOn) =>
+        draftPlan(deps, getCurrentCluster(cluster), planRequest, rawRunsOf(clusterId), restsOn),
+      ),
     ]);
     // Report another instance's run first, because it probably explains the cluster's current state.
     return rival === null ? answer : { state: "refused", objections: [rival] };
@@ -160,7 +182,10 @@ export function createRunner(deps: RunnerDeps): Runner {
       // Take the lease first, so that no other Evenkeel instance can change the cluster between the checks below and
       // the first step.
       lease = await acquireLease(pending.draft, runId, by);
-      const [fresh] = await Promise.all([revalidatePlan(pending), assertCommandsRecordable(deps.performer, pending.draft)]);
+      const [fresh] = await Promise.all([
+        revalidatePlan(pending),
+        assertCommandsRecordable(deps.performer, pending.draft),
+      ]);
       assertCanRecover(clusterId);
       // Check this last, because the preceding checks took several seconds.
       if (!mayStillBegin()) throw new RecoveryError("refused", createMessage("recovery/no-longer-wanted"));
@@ -181,7 +206,9 @@ export function createRunner(deps: RunnerDeps): Runner {
 
   function whyNotByItself({ clusterId, action, target, risk }: Plan): Message | null {
     const recentRunCount = listRecentRuns(rawRunsOf(clusterId), action, target, deps.clock.nowMs()).length;
-    return risk === "R3" || recentRunCount >= dailyRunThreshold ? createMessage("recovery/for-a-person", { action, target }) : null;
+    return risk === "R3" || recentRunCount >= dailyRunThreshold
+      ? createMessage("recovery/for-a-person", { action, target })
+      : null;
   }
 
   function buildLeaseHolder({ name }: Cluster, runId: string, action: string): LeaseHolder {
@@ -338,7 +365,9 @@ export function createRunner(deps: RunnerDeps): Runner {
     journalProblem: () => deps.journal.problem(),
     takeUpLeft: async () => {
       if (barred === null)
-        await Promise.all(left.filter(({ steps }) => steps.some(({ step }) => step.takesBack)).map(resumeInterruptedRun));
+        await Promise.all(
+          left.filter(({ steps }) => steps.some(({ step }) => step.takesBack)).map(resumeInterruptedRun),
+        );
     },
     dropPlans: () => plans.clear(),
   };

@@ -1,9 +1,9 @@
 import type { Assessment } from "../../contract/model/assessment";
-import type { EvidenceDetail } from "../../contract/model/figure";
+import type { EvidenceDetail } from "../../contract/model/metric";
 import type { Cluster } from "../../contract/model/inventory";
 import { isStale, getCurrentLevel } from "../../contract/logic/level";
 import type { Mute } from "../../contract/model/mutes";
-import type { EventHistory } from "../../contract/model/past";
+import type { EventHistory } from "../../contract/model/event-history";
 import { summarizePeriod } from "../../contract/model/period";
 import type { RunRecord } from "../../contract/model/recovery";
 import type { Report } from "../../contract/model/report";
@@ -32,7 +32,9 @@ export interface ReportInput {
 /** Builds the report's data. Secrets are redacted from all host output that the report includes. */
 export function buildReport(input: ReportInput): Report {
   const { nodes } = input.assessment;
-  const unreachableHosts = nodes.filter(({ reachability }) => reachability.state !== "reachable").map(({ node }) => node);
+  const unreachableHosts = nodes
+    .filter(({ reachability }) => reachability.state !== "reachable")
+    .map(({ node }) => node);
   return {
     schema: "evenkeel-report/2",
     generatedAt: input.generatedAt,
@@ -52,7 +54,11 @@ export function buildReport(input: ReportInput): Report {
     journalHead: input.journalHead,
     journalProblem: input.journalProblem,
     evidence: redactAll([...input.evidence]),
-    coverage: { expected: nodes.length, observed: nodes.length - unreachableHosts.length, notObserved: unreachableHosts },
+    coverage: {
+      expected: nodes.length,
+      observed: nodes.length - unreachableHosts.length,
+      notObserved: unreachableHosts,
+    },
   };
 }
 

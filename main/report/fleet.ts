@@ -4,12 +4,12 @@ import { isMostlyUnmonitored, getPeriodLevel } from "../../contract/model/period
 import type { Report } from "../../contract/model/report";
 import { formatMessage } from "../../contract/i18n/format-message";
 import { createMessage, type Catalogue, type MessageCode, type MessageParam } from "../../contract/i18n/message";
-import { renderSummaryPage } from "./front-as-html";
-import { buildReportSummary, sumCriticalMs, type ReportSummary } from "./front";
-import { formatEventDuration } from "./front-words";
+import { renderSummaryPage } from "./summary-html";
+import { buildReportSummary, sumCriticalMs, type ReportSummary } from "./summary";
+import { formatEventDuration } from "./formatter";
 import { renderHtmlDocument, escapeHtml, levelSymbols, createHtmlContext } from "./html-page";
-import { formatJsonReport } from "./as-json";
-import { formatMarkdownReport, escapeMarkdown } from "./as-markdown";
+import { formatJsonReport } from "./json";
+import { formatMarkdownReport, escapeMarkdown } from "./markdown";
 
 /** The summary page of a multi-cluster report: an overall conclusion and one row per cluster, most severe first. */
 interface FleetSummary {
@@ -19,7 +19,11 @@ interface FleetSummary {
   readonly rows: readonly { readonly report: Report; readonly front: ReportSummary }[];
 }
 
-function buildFleetSummary(reports: readonly Report[], catalogue: Catalogue, unreadClusters: readonly string[]): FleetSummary {
+function buildFleetSummary(
+  reports: readonly Report[],
+  catalogue: Catalogue,
+  unreadClusters: readonly string[],
+): FleetSummary {
   const language = reports[0]?.language ?? "en";
   const translate = (code: MessageCode, facts?: Readonly<Record<string, MessageParam>>): string =>
     formatMessage(catalogue, language, createMessage(code, facts));
@@ -32,7 +36,11 @@ function buildFleetSummary(reports: readonly Report[], catalogue: Catalogue, unr
   const answer =
     withIncidents.length === 0
       ? translate("report/fleet.none", { all: reports.length })
-      : translate("report/fleet.some", { count: withIncidents.length, all: reports.length, length: formatEventDuration(criticalMs, language) });
+      : translate("report/fleet.some", {
+          count: withIncidents.length,
+          all: reports.length,
+          length: formatEventDuration(criticalMs, language),
+        });
   const uncertainCount = reports.filter(
     ({ period }) => period.fearedMs > 0 || (getPeriodLevel(period) === "unknown" && !isMostlyUnmonitored(period)),
   ).length;
@@ -43,7 +51,10 @@ function buildFleetSummary(reports: readonly Report[], catalogue: Catalogue, unr
   ];
   return {
     title: translate("report/fleet"),
-    level: getMostSevereLevel([...rows.map(({ front }) => front), ...unreadClusters.map(() => ({ level: "unknown" }) as const)]),
+    level: getMostSevereLevel([
+      ...rows.map(({ front }) => front),
+      ...unreadClusters.map(() => ({ level: "unknown" }) as const),
+    ]),
     answer: [answer, ...caveats].join(" "),
     rows,
   };
@@ -53,7 +64,11 @@ function buildFleetSummary(reports: readonly Report[], catalogue: Catalogue, unr
  * Renders the multi-cluster summary, followed by each cluster's summary page without details or evidence. `unread`
  * lists the clusters that have no data yet.
  */
-export function renderFleetHtml(reports: readonly Report[], catalogue: Catalogue, unreadClusters: readonly string[]): string {
+export function renderFleetHtml(
+  reports: readonly Report[],
+  catalogue: Catalogue,
+  unreadClusters: readonly string[],
+): string {
   const { title, level, answer, rows } = buildFleetSummary(reports, catalogue, unreadClusters);
   const lines = rows.map(
     ({ report, front }) =>
@@ -69,7 +84,11 @@ ${pages.join("\n")}`,
   );
 }
 
-export function formatFleetMarkdown(reports: readonly Report[], catalogue: Catalogue, unreadClusters: readonly string[]): string {
+export function formatFleetMarkdown(
+  reports: readonly Report[],
+  catalogue: Catalogue,
+  unreadClusters: readonly string[],
+): string {
   const { title, answer, rows } = buildFleetSummary(reports, catalogue, unreadClusters);
   return [
     `# ${escapeMarkdown(title)}\n\n**${escapeMarkdown(answer)}**\n`,

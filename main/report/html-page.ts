@@ -1,11 +1,11 @@
-import type { ObservedMetric } from "../../contract/model/figure";
+import type { ObservedMetric } from "../../contract/model/metric";
 import { getFindingMessage } from "../../contract/logic/findings";
 import { formatUnit } from "../../contract/i18n/format";
 import type { Finding, HealthLevel } from "../../contract/model/health";
 import type { Report } from "../../contract/model/report";
 import { formatMessage, getMessageTemplate } from "../../contract/i18n/format-message";
 import type { Catalogue, Language, Message } from "../../contract/i18n/message";
-import { escapeInvisibleChars } from "../../contract/logic/visible";
+import { escapeInvisibleChars } from "../../contract/logic/escape-invisible";
 import { reportStyle } from "./style";
 
 export const levelSymbols: Readonly<Record<HealthLevel, string>> = {

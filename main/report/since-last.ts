@@ -9,7 +9,11 @@ const sameReportWindowMs = 15 * 60_000;
  * Returns the cluster's previous report, or null if there is none. Reports dated in the future because of a clock
  * change are ignored.
  */
-export function findPreviousReport(saved: readonly ReportBaseline[], clusterId: string, nowMs: number): ReportBaseline | null {
+export function findPreviousReport(
+  saved: readonly ReportBaseline[],
+  clusterId: string,
+  nowMs: number,
+): ReportBaseline | null {
   return (
     saved
       .filter((one) => one.clusterId === clusterId && nowMs - one.untilMs >= sameReportWindowMs)

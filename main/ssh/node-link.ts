@@ -1,20 +1,42 @@
 import type { Duplex } from "node:stream";
 import type { Message } from "../../contract/i18n/message";
 import type { Clock } from "../clock";
-import type { Command, DurableState, LeaseRequest, LeaseState, CommandLimits, LinkState, NodeAccess, CommandOutput } from "./access";
+import type {
+  Command,
+  DurableState,
+  LeaseRequest,
+  LeaseState,
+  CommandLimits,
+  LinkState,
+  NodeAccess,
+  CommandOutput,
+} from "./access";
 import { createBackoff } from "./backoff";
 import { createAccountShells, type AccountShells } from "./shell/account-shells";
-import { buildDurableQueryScript, getRecordDirectory, buildClaimScript, assertSpaceAvailable, parseDurableState, buildSpaceCheckScript } from "./shell/durable-run";
+import {
+  buildDurableQueryScript,
+  getRecordDirectory,
+  buildClaimScript,
+  assertSpaceAvailable,
+  parseDurableState,
+  buildSpaceCheckScript,
+} from "./shell/durable-run";
 import { buildCommandLine, buildFramedCommand, needsSudo } from "./shell/launch";
 import { buildLeaseScript, parseLeaseState } from "./shell/lease";
 import { runFramedScript } from "./shell/one-command";
 import { createSessionManager, type SessionManager } from "./shell/sessions";
 import type { ShellProcess } from "./shell/shell-process";
 import { getErrorText, SshError } from "./ssh-error";
-import { isSudoPasswordRequired, buildSudoListArgs, wasDurableSudoAccepted, wasSudoPasswordAccepted, type SudoPasswords } from "./shell/sudo";
+import {
+  isSudoPasswordRequired,
+  buildSudoListArgs,
+  wasDurableSudoAccepted,
+  wasSudoPasswordAccepted,
+  type SudoPasswords,
+} from "./shell/sudo";
 import type { SshConnection } from "./transport";
 import { formatSshRoute } from "./config/route";
-import { runWithDeadline } from "./within";
+import { runWithDeadline } from "./deadline";
 
 export interface NodeLinkDeps {
   readonly node: string;
@@ -216,9 +238,7 @@ export function createNodeLink(deps: NodeLinkDeps): NodeLink {
   ): Promise<T> {
     const { account } = requireSessionInfo();
     const last: { given: string | null } = { given: null };
-    const outcome = await work(
-      async (attempt) => (last.given = await deps.sudo.password(deps.node, account, attempt)),
-    );
+    const outcome = await work(async (attempt) => (last.given = await deps.sudo.password(deps.node, account, attempt)));
     const isRight = last.given === null ? null : wasRight(outcome);
     if (isRight !== null) deps.sudo.judge(deps.node, account, isRight);
     return outcome;
@@ -231,7 +251,8 @@ export function createNodeLink(deps: NodeLinkDeps): NodeLink {
   async function run(getConnection: ConnectionOpener, command: Command, limits: CommandLimits): Promise<CommandOutput> {
     await runWithDeadline(deps.node, limits.deadlineMs, getConnection);
     const line = command.checksPermissionOnly ? ":" : buildCommandLine(command, requireSessionInfo());
-    if (!needsSudo(command, requireSessionInfo())) return send(getConnection, limits, (nonce) => buildFramedCommand(line, command.stdin, nonce));
+    if (!needsSudo(command, requireSessionInfo()))
+      return send(getConnection, limits, (nonce) => buildFramedCommand(line, command.stdin, nonce));
     if (!sudoNeedsPassword && !command.checksPermissionOnly) {
       const output = await send(getConnection, limits, (nonce) => buildFramedCommand(line, command.stdin, nonce));
       if (!isSudoPasswordRequired(output.stderr)) return output;
@@ -239,7 +260,10 @@ export function createNodeLink(deps: NodeLinkDeps): NodeLink {
     }
     const sudo = { listing: buildSudoListArgs(command) };
     const buildFramedScript = (nonce: string): string => buildFramedCommand(line, command.stdin, nonce, sudo);
-    return runWithSudoPassword((password) => send(getConnection, limits, buildFramedScript, password), wasSudoPasswordAccepted);
+    return runWithSudoPassword(
+      (password) => send(getConnection, limits, buildFramedScript, password),
+      wasSudoPasswordAccepted,
+    );
   }
 
   async function runDurably(
@@ -253,7 +277,10 @@ export function createNodeLink(deps: NodeLinkDeps): NodeLink {
     const login = requireSessionInfo();
     const isViaSudo = needsSudo(command, login);
     const line = buildCommandLine(command, login);
-    const extendedLimits: CommandLimits = { deadlineMs: limits.deadlineMs + terminationGraceMs, maxBytes: limits.maxBytes + 4_096 };
+    const extendedLimits: CommandLimits = {
+      deadlineMs: limits.deadlineMs + terminationGraceMs,
+      maxBytes: limits.maxBytes + 4_096,
+    };
     const base = getRecordDirectory(login.isRoot);
     const claim = (nonce: string): string =>
       buildClaimScript({ id, command, line, limits, nonce, viaSudo: isViaSudo, base, ...(lease && { lease }) });
@@ -262,20 +289,34 @@ export function createNodeLink(deps: NodeLinkDeps): NodeLink {
     return isViaSudo ? runWithSudoPassword(sendAndReadState, wasDurableSudoAccepted) : sendAndReadState();
   }
 
-  async function queryDurableCommand(getConnection: ConnectionOpener, act: "report" | "withdraw" | "cancel", id: string): Promise<DurableState> {
+  async function queryDurableCommand(
+    getConnection: ConnectionOpener,
+    act: "report" | "withdraw" | "cancel",
+    id: string,
+  ): Promise<DurableState> {
     await runWithDeadline(deps.node, statusQueryLimits.deadlineMs, getConnection);
     const { account, isRoot } = requireSessionInfo();
-    const output = await send(getConnection, statusQueryLimits, (nonce) => buildDurableQueryScript(act, id, getRecordDirectory(isRoot), nonce));
+    const output = await send(getConnection, statusQueryLimits, (nonce) =>
+      buildDurableQueryScript(act, id, getRecordDirectory(isRoot), nonce),
+    );
     return parseDurableState(deps.node, output, account, null);
   }
 
   async function ensureRecordDirectory(getConnection: ConnectionOpener): Promise<void> {
     await runWithDeadline(deps.node, statusQueryLimits.deadlineMs, getConnection);
-    assertSpaceAvailable(deps.node, await send(getConnection, statusQueryLimits, (nonce) => buildSpaceCheckScript(getRecordDirectory(requireSessionInfo().isRoot), nonce)));
+    assertSpaceAvailable(
+      deps.node,
+      await send(getConnection, statusQueryLimits, (nonce) =>
+        buildSpaceCheckScript(getRecordDirectory(requireSessionInfo().isRoot), nonce),
+      ),
+    );
   }
 
   async function sendLeaseRequest(getConnection: ConnectionOpener, result: LeaseRequest): Promise<LeaseState> {
-    return parseLeaseState(deps.node, await send(getConnection, leaseLimits, (nonce) => buildLeaseScript(result, nonce)));
+    return parseLeaseState(
+      deps.node,
+      await send(getConnection, leaseLimits, (nonce) => buildLeaseScript(result, nonce)),
+    );
   }
 
   async function openOnRoute(way: string): Promise<ActiveConnection> {

@@ -1,7 +1,7 @@
 import { setTimeout as pause } from "node:timers/promises";
 import type { Login } from "../../contract/model/inventory";
 import type { Clock } from "../clock";
-import { createLimiter } from "../line";
+import { createLimiter } from "../limiter";
 import type { SshAccess, LinkState, NodeAccess } from "./access";
 import type { Prompter } from "./prompter";
 import { connect } from "./built-in/connection";
@@ -13,7 +13,14 @@ import { createSessionSecrets, type SessionSecrets } from "./session-secrets";
 import { SshError } from "./ssh-error";
 import { createSudoPasswords } from "./shell/sudo";
 import type { SystemSsh } from "./system/system-ssh";
-import { isOptionalNeed, inferSystemSshNeed, describeTransport, selectTransport, getSystemSshReasonParams, explainUntriedMethod } from "./transport";
+import {
+  isOptionalNeed,
+  inferSystemSshNeed,
+  describeTransport,
+  selectTransport,
+  getSystemSshReasonParams,
+  explainUntriedMethod,
+} from "./transport";
 import type { SshConnection, SshMessageParams, TransportChoice } from "./transport";
 
 export interface SshAccessDeps {
@@ -114,7 +121,12 @@ export function createSshAccess(deps: SshAccessDeps): SshAccess {
     return deps.systemSsh === undefined ? { problem: "ssh/system-ssh.not-here" } : deps.systemSsh.unusable();
   }
 
-  function createConnectAttempt(choice: TransportChoice, login: Login, resolved: ResolvedLogin, unwanted: AbortSignal): ConnectAttempt {
+  function createConnectAttempt(
+    choice: TransportChoice,
+    login: Login,
+    resolved: ResolvedLogin,
+    unwanted: AbortSignal,
+  ): ConnectAttempt {
     switch (choice.kind) {
       case "built-in": {
         const isLeaving = canFallBackToSystemSsh(choice) && deps.systemSsh !== undefined;

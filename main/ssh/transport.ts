@@ -88,7 +88,10 @@ export function describeTransport(choice: TransportChoice): Message {
           : createMessage("ssh/transport.built-in-although", getSystemSshReasonParams(choice.need));
       const { insteadOf } = choice;
       if (insteadOf === null) return createMessage("ssh/transport.built-in");
-      return createMessage("ssh/transport.built-in-instead", { ...insteadOf.problem, ...getSystemSshReasonParams(insteadOf.need) });
+      return createMessage("ssh/transport.built-in-instead", {
+        ...insteadOf.problem,
+        ...getSystemSshReasonParams(insteadOf.need),
+      });
     }
     case "system":
       return choice.isByHand

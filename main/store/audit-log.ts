@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { closeSync, existsSync, fsyncSync, ftruncateSync, mkdirSync, openSync, readFileSync, writeSync } from "node:fs";
 import { dirname } from "node:path";
 import type { z } from "zod";
-import { isTornWrite } from "../files/chained-lines";
+import { isTornWrite } from "../files/hash-chain";
 import { currentFormatVersion, readFormatVersion } from "../files/format-version";
 import { parseKnownKeys } from "../files/unknown-keys";
 import { NewerFormatError, StoreError } from "./store-error";

@@ -14,7 +14,8 @@ export function writeDirectoryFormat(directory: string): void {
   const marker = existsSync(path) ? parseMarker(readFileSync(path, "utf8")) : {};
   const format = readFormatVersion(marker);
   if (format > currentFormatVersion) throw new NewerFormatError(path, format, currentFormatVersion);
-  if (format < currentFormatVersion) writeFileAtomically(path, `${JSON.stringify(addFormatVersion(marker, currentFormatVersion))}\n`);
+  if (format < currentFormatVersion)
+    writeFileAtomically(path, `${JSON.stringify(addFormatVersion(marker, currentFormatVersion))}\n`);
 }
 
 /** A corrupt marker is simply rewritten, because it holds no user data and every file also records its own format. */

@@ -16,9 +16,9 @@ import { dirname, resolve } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import type { z } from "zod";
 import { currentFormatVersion, readFormatVersion, addFormatVersion } from "../files/format-version";
-import { syncDirectory, createFileDurably } from "../files/synced";
+import { syncDirectory, createFileDurably } from "../files/durable-write";
 import { parseKnownKeys, restoreUnknownKeys } from "../files/unknown-keys";
-import { quarantineFile, wasQuarantined, type CorruptFileReport } from "./damage-log";
+import { quarantineFile, wasQuarantined, type CorruptFileReport } from "./corruption-log";
 import { tryAcquireLock, type LockResult } from "./lock";
 import { NewerFormatError, StoreError } from "./store-error";
 
@@ -58,7 +58,12 @@ export interface DocumentOptions<T> {
  * file, which is kept as `.bak`. Common settings libraries instead save a truncated file on a full disk and report
  * success. Throws NewerFormatError if a newer version wrote the file.
  */
-export function openDocument<T>(path: string, schema: z.ZodType<T>, defaultValue: T, options: DocumentOptions<T>): JsonDocument<T> {
+export function openDocument<T>(
+  path: string,
+  schema: z.ZodType<T>,
+  defaultValue: T,
+  options: DocumentOptions<T>,
+): JsonDocument<T> {
   mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
   let loaded = loadDocument(path, schema, defaultValue, options);
   let seen = getFileFingerprint(path);
@@ -87,7 +92,10 @@ export function openDocument<T>(path: string, schema: z.ZodType<T>, defaultValue
     const release = await acquireLock(path);
     try {
       const next = schema.parse(change(readForUpdate()));
-      const stored = addFormatVersion(restoreUnknownKeys(loaded.stored, loaded.known, next), options.format ?? currentFormatVersion);
+      const stored = addFormatVersion(
+        restoreUnknownKeys(loaded.stored, loaded.known, next),
+        options.format ?? currentFormatVersion,
+      );
       replaceFileWithBackup(path, `${JSON.stringify(stored, null, 2)}\n`);
       rmSync(getBackupMarkerPath(path), { force: true });
       loaded = { stored, known: next, value: next };

@@ -1,7 +1,7 @@
 import { linkSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { hostname } from "node:os";
 import { currentFormatVersion } from "../files/format-version";
-import { createFileDurably } from "../files/synced";
+import { createFileDurably } from "../files/durable-write";
 
 /**
  * The process that holds a lock. `startedAt` distinguishes it from a later process with the same PID, and is null if
@@ -112,7 +112,14 @@ function parseLockHolder(text: string): LockHolder | null {
     const { host, machine, boot, pid, startedAt, token } = JSON.parse(text) as Partial<LockHolder>;
     const toStringOrNull = (value: unknown): string | null => (typeof value === "string" ? value : null);
     return typeof host === "string" && typeof pid === "number" && typeof token === "string"
-      ? { host, machine: toStringOrNull(machine), boot: toStringOrNull(boot), pid, startedAt: toStringOrNull(startedAt), token }
+      ? {
+          host,
+          machine: toStringOrNull(machine),
+          boot: toStringOrNull(boot),
+          pid,
+          startedAt: toStringOrNull(startedAt),
+          token,
+        }
       : null;
   } catch (error) {
     if (error instanceof SyntaxError) return null;

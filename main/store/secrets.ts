@@ -248,7 +248,9 @@ function isSameName(one: SecretName, other: SecretName): boolean {
 
 function encryptEntry(key: Buffer, name: SecretName, secret: Buffer, keptAt: number): Entry {
   const nonce = randomBytes(nonceBytes);
-  const sealing = createCipheriv(cipher, key, nonce, { authTagLength: tagBytes }).setAAD(Buffer.from(serializeName(name)));
+  const sealing = createCipheriv(cipher, key, nonce, { authTagLength: tagBytes }).setAAD(
+    Buffer.from(serializeName(name)),
+  );
   const sealed = Buffer.concat([sealing.update(padSecret(secret)), sealing.final()]);
   const text = (bytes: Buffer): string => bytes.toString("base64");
   return { name, keptAt, nonce: text(nonce), sealed: text(sealed), tag: text(sealing.getAuthTag()) };

@@ -39,7 +39,8 @@ export async function openSqlite<T>(
       const [checked] = database.prepare("PRAGMA quick_check(1)").all() as readonly { quick_check: string }[];
       if (checked?.quick_check !== "ok")
         throw new Error(`database disk image is malformed: ${checked?.quick_check ?? ""}`);
-      if (readPragma(database, "user_version") < currentFormatVersion) database.exec(`PRAGMA user_version = ${currentFormatVersion}`);
+      if (readPragma(database, "user_version") < currentFormatVersion)
+        database.exec(`PRAGMA user_version = ${currentFormatVersion}`);
       const { page_size: pageBytes } = database.prepare("PRAGMA page_size").get() as { page_size: number };
       database.exec(`PRAGMA max_page_count = ${Math.max(1, Math.floor(file.maxBytes / pageBytes))}`);
       return prepare(database);
@@ -86,7 +87,8 @@ export function runInTransaction(database: DatabaseSyncInstance, work: () => voi
 /** Throws NewerFormatError if a newer version has upgraded the database since this process opened it. */
 export function throwIfNewerFormat(database: DatabaseSyncInstance): void {
   const format = readPragma(database, "user_version");
-  if (format > currentFormatVersion) throw new NewerFormatError(database.location() ?? "", format, currentFormatVersion);
+  if (format > currentFormatVersion)
+    throw new NewerFormatError(database.location() ?? "", format, currentFormatVersion);
 }
 
 /** Returns the database size, excluding free pages. */

@@ -1,4 +1,4 @@
-import type { MetricUnit } from "../../contract/model/figure";
+import type { MetricUnit } from "../../contract/model/metric";
 import { formatUnit, getNumberFormat } from "../../contract/i18n/format";
 import type { Language } from "../../contract/i18n/message";
 

@@ -1,5 +1,5 @@
 import type { HealthLevel } from "../../contract/model/health";
-import { levelsByRank, type MetricHistory, type HistoryPoint } from "../../contract/model/history";
+import { levelsByRank, type MetricHistory, type HistoryPoint } from "../../contract/model/metric-history";
 
 export interface TimeSpan {
   readonly fromMs: number;
@@ -10,7 +10,11 @@ export interface TimeSpan {
  * Returns the intervals longer than `gapMs` that contain no points, including those before the first point and after
  * the last.
  */
-export function findTimeGaps(points: readonly { readonly atMs: number }[], range: TimeSpan, gapMs: number): readonly TimeSpan[] {
+export function findTimeGaps(
+  points: readonly { readonly atMs: number }[],
+  range: TimeSpan,
+  gapMs: number,
+): readonly TimeSpan[] {
   const edges = [range.fromMs, ...points.map(({ atMs }) => atMs), range.untilMs];
   return edges.flatMap((untilMs, at) => {
     const fromMs = edges[at - 1] ?? untilMs;

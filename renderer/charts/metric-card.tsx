@@ -1,10 +1,10 @@
 import { lazy, memo, Suspense, useMemo, useState, type ReactElement } from "react";
 import type { Assessment } from "../../contract/model/assessment";
-import type { ChartMetric } from "../../contract/logic/metrics";
-import { useTranslator } from "../i18n/words";
+import type { ChartMetric } from "../../contract/logic/chart-metrics";
+import { useTranslator } from "../i18n/translator";
 import { useViewedTime } from "../state/clock";
 import { getChartTimeSpan } from "./history-model";
-import { useMetricHistory } from "../state/use-history";
+import { useMetricHistory } from "../state/use-metric-history";
 import { navigate } from "../state/store";
 import { levelSeries, type ChartSpec } from "./series-model";
 import { useOpenLogs } from "./shared";

@@ -1,7 +1,7 @@
 import { readNumber } from "../../contract/logic/balance-limits";
-import type { MetricUnit } from "../../contract/model/figure";
-import { buildSeriesId, type MetricHistory, type HistoryPoint } from "../../contract/model/history";
-import type { ChartMetric } from "../../contract/logic/metrics";
+import type { MetricUnit } from "../../contract/model/metric";
+import { buildSeriesId, type MetricHistory, type HistoryPoint } from "../../contract/model/metric-history";
+import type { ChartMetric } from "../../contract/logic/chart-metrics";
 import { findTimeGaps, type TimeSpan } from "./history-model";
 
 export const levelSeries = buildSeriesId({ kind: "level" });
@@ -34,7 +34,11 @@ export function rankSubjects({ lines }: ChartMetric): readonly string[] {
  * Builds a chart definition. A server's position in `servers` gives it the same colour in every chart, unless that
  * colour is already used in the chart.
  */
-export function buildChartSpec(metric: ChartMetric, subjects: readonly string[], servers: readonly string[]): ChartSpec {
+export function buildChartSpec(
+  metric: ChartMetric,
+  subjects: readonly string[],
+  servers: readonly string[],
+): ChartSpec {
   const shown = new Set(subjects.slice(0, maxLines));
   const used = new Set<number>();
   const lines = metric.lines
@@ -63,7 +67,11 @@ export interface ChartRow {
  * Builds one row per time bucket that has a poll, and an empty row for each gap. All charts of a time window get the
  * same timestamps, so their tooltips stay aligned.
  */
-export function buildChartRows(history: MetricHistory, series: readonly string[], window: TimeSpan): readonly ChartRow[] {
+export function buildChartRows(
+  history: MetricHistory,
+  series: readonly string[],
+  window: TimeSpan,
+): readonly ChartRow[] {
   const { stepMs, gapMs } = history;
   const bucketMs = stepMs * Math.max(1, Math.ceil((window.untilMs - window.fromMs) / stepMs / maxRows));
   const averages = [levelSeries, ...series].map((name) => {
@@ -103,7 +111,9 @@ const minBaselineDays = 3;
  * more days, the most extreme day on each side is dropped so that one incident does not skew the range. The lookup
  * returns null with fewer than three days.
  */
-export function createBaselineLookup(week: readonly HistoryPoint[]): (atMs: number) => readonly [number, number] | null {
+export function createBaselineLookup(
+  week: readonly HistoryPoint[],
+): (atMs: number) => readonly [number, number] | null {
   const hours = new Map<number, { low: number; high: number }>();
   for (const { atMs, mean } of week) {
     const hour = Math.floor(atMs / hourMs);

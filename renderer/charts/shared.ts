@@ -1,5 +1,5 @@
 import { useCallback } from "react";
-import { useTranslator } from "../i18n/words";
+import { useTranslator } from "../i18n/translator";
 import { navigate } from "../state/store";
 
 /** The horizontal margins of every time plot, shared so that the health strip and the charts below it line up. */

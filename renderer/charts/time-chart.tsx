@@ -12,13 +12,20 @@ import {
 } from "recharts";
 import { formatUnit } from "../../contract/i18n/format";
 import type { HealthLevel } from "../../contract/model/health";
-import type { MetricHistory } from "../../contract/model/history";
-import { useTranslator } from "../i18n/words";
+import type { MetricHistory } from "../../contract/model/metric-history";
+import { useTranslator } from "../i18n/translator";
 import type { TimeSpan } from "./history-model";
 import { formatLocalTime } from "./time-model";
 import { formatTimeTick, computeTimeTicks } from "../views/cluster/timeline-model";
 import { chooseTicks, formatCompactValue, includeLimit } from "./axis-model";
-import { buildChartRows, findGaps, findPoints, createBaselineLookup, type ChartRow, type ChartSpec } from "./series-model";
+import {
+  buildChartRows,
+  findGaps,
+  findPoints,
+  createBaselineLookup,
+  type ChartRow,
+  type ChartSpec,
+} from "./series-model";
 import { axisText, plotMargin, useMetricLabel } from "./shared";
 
 export interface ChartEvent {

@@ -1,7 +1,7 @@
 import { useMemo } from "react";
 import type { Assessment } from "../../contract/model/assessment";
-import type { ChartMetric } from "../../contract/logic/metrics";
-import { useStableValue } from "../state/use-unchanged";
+import type { ChartMetric } from "../../contract/logic/chart-metrics";
+import { useStableValue } from "../state/use-stable-value";
 import { rankSubjects, buildChartSpec, type ChartSpec } from "./series-model";
 
 /**

@@ -1,7 +1,7 @@
 import { memo, useMemo, type ReactElement } from "react";
 import { Brush, Line, LineChart } from "recharts";
-import type { MetricHistory } from "../../contract/model/history";
-import { useTranslator } from "../i18n/words";
+import type { MetricHistory } from "../../contract/model/metric-history";
+import { useTranslator } from "../i18n/translator";
 import type { TimeSpan } from "./history-model";
 import { formatLocalTime } from "./time-model";
 import { buildChartRows, type ChartRow, type ChartSpec } from "./series-model";

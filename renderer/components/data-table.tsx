@@ -10,7 +10,7 @@ import {
 } from "@tanstack/react-table";
 import { useVirtualizer } from "@tanstack/react-virtual";
 import { useMemo, useRef, useState, type ReactElement, type ReactNode } from "react";
-import { useTranslator } from "../i18n/words";
+import { useTranslator } from "../i18n/translator";
 import { matchesSearch } from "../views/fleet/fleet-model";
 import { SearchField } from "./search-field";
 

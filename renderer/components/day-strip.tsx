@@ -1,7 +1,7 @@
 import { memo, type ReactElement } from "react";
 import type { HealthLevel } from "../../contract/model/health";
-import { useTranslator } from "../i18n/words";
-import { useDailyHealth, type DailyHealth } from "../state/days";
+import { useTranslator } from "../i18n/translator";
+import { useDailyHealth, type DailyHealth } from "../state/daily-health";
 import { formatBriefAge } from "../charts/time-model";
 import type { LevelSpan } from "../charts/history-model";
 
@@ -27,7 +27,8 @@ export function LevelStrip({ whole, spans, width, height }: LevelStripProps): Re
   const descriptions = bad
     .slice(-6)
     .map((one) => `${t(`ui/level.${one.level}`)} ${formatBriefAge(one.untilMs - one.fromMs, language)}`);
-  const label = spans.length === 0 ? t("ui/never") : descriptions.length === 0 ? t("ui/level.ok") : descriptions.join("; ");
+  const label =
+    spans.length === 0 ? t("ui/never") : descriptions.length === 0 ? t("ui/level.ok") : descriptions.join("; ");
   return (
     <svg
       className="strip"

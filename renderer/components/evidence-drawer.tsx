@@ -1,10 +1,10 @@
 import { Alert, Drawer, Stack, Text } from "@mantine/core";
 import { createContext, useCallback, useContext, useState, type ReactElement, type ReactNode } from "react";
-import type { EvidenceDetail } from "../../contract/model/figure";
+import type { EvidenceDetail } from "../../contract/model/metric";
 import { request } from "../api";
-import { useTranslator } from "../i18n/words";
+import { useTranslator } from "../i18n/translator";
 import { unwrapReply } from "../state/store";
-import { CommandBlock } from "./shown-command";
+import { CommandBlock } from "./command-block";
 
 const EvidenceContext = createContext<(evidenceId: string) => void>(() => undefined);
 
@@ -29,8 +29,8 @@ export function EvidenceDrawer({
   // Keep this callback stable, because a new one would re-render the hundreds of metric values that use it.
   const show = useCallback(
     (evidenceId: string): void =>
-      void unwrapReply(request("evidence:read", { clusterId, evidenceId, ...(atMs !== null && { atMs }) })).then((detail) =>
-        setShown({ id: evidenceId, detail }),
+      void unwrapReply(request("evidence:read", { clusterId, evidenceId, ...(atMs !== null && { atMs }) })).then(
+        (detail) => setShown({ id: evidenceId, detail }),
       ),
     [clusterId, atMs],
   );

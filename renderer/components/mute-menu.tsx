@@ -3,7 +3,7 @@ import { IconBell, IconBellOff } from "@tabler/icons-react";
 import { useState, type ReactElement } from "react";
 import type { Mute } from "../../contract/model/mutes";
 import { request } from "../api";
-import { useTranslator } from "../i18n/words";
+import { useTranslator } from "../i18n/translator";
 import { unwrapReply, useStore } from "../state/store";
 import { useClock } from "../state/clock";
 import { Timestamp } from "./time";
@@ -30,12 +30,7 @@ export function MuteMenu({ clusterId }: { readonly clusterId: string }): ReactEl
   return (
     <Popover opened={isOpen} onChange={setOpen} trapFocus returnFocus width={300} position="bottom-end">
       <Popover.Target>
-        <ActionIcon
-          variant="default"
-          aria-label={t("ui/mute")}
-          title={t("ui/mute")}
-          onClick={() => setOpen(!isOpen)}
-        >
+        <ActionIcon variant="default" aria-label={t("ui/mute")} title={t("ui/mute")} onClick={() => setOpen(!isOpen)}>
           {mute === null ? <IconBell size={16} aria-hidden /> : <IconBellOff size={16} aria-hidden />}
         </ActionIcon>
       </Popover.Target>

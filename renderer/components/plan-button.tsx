@@ -1,10 +1,10 @@
 import type { ReactElement } from "react";
 import type { Assessment } from "../../contract/model/assessment";
-import { useTranslator } from "../i18n/words";
-import type { RecoveryChoice } from "../state/place";
+import { useTranslator } from "../i18n/translator";
+import type { RecoveryChoice } from "../state/route";
 import { navigate } from "../state/store";
 import { useViewedTime } from "../state/clock";
-import { useIsStale } from "./level-sign";
+import { useIsStale } from "./level-icon";
 import { TargetPicker } from "./target-picker";
 
 interface PlanButtonProps {
@@ -23,8 +23,7 @@ export function PlanButton({ wanted: { action, target }, assessment }: PlanButto
   const { clusterId, recoveries } = assessment;
   const offer = recoveries.find((one) => one.action === action);
   const blocker = offer?.objections[0] ?? offer?.targets.find((one) => one.target === target)?.objections[0];
-  if (blocker !== undefined)
-    return <p className="dim small">{t("ui/not-now-because", { reason: said(blocker) })}</p>;
+  if (blocker !== undefined) return <p className="dim small">{t("ui/not-now-because", { reason: said(blocker) })}</p>;
   const plan = (wanted: RecoveryChoice): void => navigate({ kind: "cluster", clusterId, page: "recovery", wanted });
   return offer === undefined ? null : (
     <div className="row wraps" style={{ maxWidth: "100%" }}>

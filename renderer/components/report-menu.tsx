@@ -3,7 +3,7 @@ import { IconCheck, IconFileText } from "@tabler/icons-react";
 import { useState, type ReactElement } from "react";
 import { getNumberFormat } from "../../contract/i18n/format";
 import { reportFormatSchema } from "../../contract/model/report";
-import { useTranslator } from "../i18n/words";
+import { useTranslator } from "../i18n/translator";
 import { saveReport } from "../state/store";
 
 const periods = [1, 7, 30, "last"] as const;

@@ -1,7 +1,7 @@
 import { Group, TextInput } from "@mantine/core";
 import type { ReactElement } from "react";
 import type { ServiceAccess } from "../../contract/model/inventory";
-import { useTranslator } from "../i18n/words";
+import { useTranslator } from "../i18n/translator";
 
 interface Props {
   readonly value: ServiceAccess;

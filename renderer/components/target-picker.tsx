@@ -1,9 +1,9 @@
 import { Button, Select } from "@mantine/core";
 import { useState, type ReactElement } from "react";
 import type { RecoveryOffer } from "../../contract/model/recovery";
-import { useActionLabels } from "../i18n/act-words";
-import { useTranslator } from "../i18n/words";
-import type { RecoveryChoice } from "../state/place";
+import { useActionLabels } from "../i18n/action-labels";
+import { useTranslator } from "../i18n/translator";
+import type { RecoveryChoice } from "../state/route";
 
 interface TargetPickerProps {
   readonly offer: RecoveryOffer;

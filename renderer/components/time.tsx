@@ -1,7 +1,7 @@
 import type { ReactElement } from "react";
 import { formatUnit } from "../../contract/i18n/format";
 import { isInFuture, isStale, type PollFreshness } from "../../contract/logic/level";
-import { useTranslator } from "../i18n/words";
+import { useTranslator } from "../i18n/translator";
 import { formatBriefAge, formatLocalTime } from "../charts/time-model";
 import { useClock } from "../state/clock";
 
@@ -35,8 +35,7 @@ export function DataAge({ takenAt, staleAfterMs }: PollFreshness): ReactElement 
     if (takenAt === null) return t("ui/never");
     if (isInFuture(takenAt, now)) return t("ui/stale-clock");
     const ageMs = Math.floor(Math.max(0, now - takenAt) / 1_000) * 1_000;
-    if (isStale({ takenAt, staleAfterMs }, now))
-      return t("ui/stale", { age: formatUnit(ageMs, "duration", language) });
+    if (isStale({ takenAt, staleAfterMs }, now)) return t("ui/stale", { age: formatUnit(ageMs, "duration", language) });
     return ageMs < 1_000 ? t("ui/just-now") : t("ui/ago", { age: formatUnit(ageMs, "duration", language) });
   });
   const old = useClock((now) => takenAt !== null && isStale({ takenAt, staleAfterMs }, now));

@@ -1,7 +1,7 @@
 import { NativeSelect } from "@mantine/core";
 import type { ReactElement } from "react";
 import { transports, transportSchema, type Transport } from "../../contract/model/inventory";
-import { useTranslator } from "../i18n/words";
+import { useTranslator } from "../i18n/translator";
 
 /** A drop-down for choosing the SSH client. */
 export function TransportSelect({

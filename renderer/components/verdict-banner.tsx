@@ -4,11 +4,11 @@ import type { ReactElement } from "react";
 import type { Assessment } from "../../contract/model/assessment";
 import { getFindingMessage } from "../../contract/logic/findings";
 import { getVerdictHeadline, type AspectVerdict } from "../../contract/logic/verdicts";
-import { useActionLabels } from "../i18n/act-words";
-import { useTranslator } from "../i18n/words";
+import { useActionLabels } from "../i18n/action-labels";
+import { useTranslator } from "../i18n/translator";
 import { navigate } from "../state/store";
 import { useViewedTime } from "../state/clock";
-import { LevelIcon, useIsStale } from "./level-sign";
+import { LevelIcon, useIsStale } from "./level-icon";
 
 const maxOtherFindings = 3;
 
@@ -53,7 +53,9 @@ export function VerdictBanner({ verdict, assessment }: VerdictBannerProps): Reac
         )}
       </div>
       {wanted !== null && (
-        <Button onClick={() => navigate({ kind: "cluster", clusterId, page: "recovery", wanted })}>{title(wanted)}…</Button>
+        <Button onClick={() => navigate({ kind: "cluster", clusterId, page: "recovery", wanted })}>
+          {title(wanted)}…
+        </Button>
       )}
     </section>
   );

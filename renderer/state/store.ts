@@ -2,7 +2,7 @@ import { create } from "zustand";
 import type { Assessment, ClusterSummary } from "../../contract/model/assessment";
 import type { ScheduledRecovery } from "../../contract/model/automatic";
 import type { RequestOutput } from "../../contract/ipc/channels";
-import type { CorruptFile } from "../../contract/model/damage";
+import type { CorruptFile } from "../../contract/model/corrupt-file";
 import type { UserPrompt } from "../../contract/model/inventory";
 import type { Maintenance } from "../../contract/model/maintenance";
 import { defaultPreferences, type Preferences } from "../../contract/model/preferences";
@@ -11,8 +11,8 @@ import type { RunRecord } from "../../contract/model/recovery";
 import type { Catalogue, Message } from "../../contract/i18n/message";
 import { subscribeToEvent, request } from "../api";
 import { serializeLastKnown, applyLastKnown } from "./last-known";
-import { pushRoute, subscribeToNavigation, replaceRoute, type Route } from "./place";
-import { reuseUnchangedParts, reuseUnchangedRows, type Fleet } from "./unchanged";
+import { pushRoute, subscribeToNavigation, replaceRoute, type Route } from "./route";
+import { reuseUnchangedParts, reuseUnchangedRows, type Fleet } from "./structural-sharing";
 
 interface AppState {
   readonly place: Route;
@@ -127,7 +127,9 @@ export async function initializeStore(): Promise<void> {
     });
   });
   subscribeToEvent("secret:not-kept", (trouble) => useStore.setState({ trouble }));
-  subscribeToEvent("discovery:progress", ({ line }) => useStore.setState(({ progress }) => ({ progress: [...progress, line] })));
+  subscribeToEvent("discovery:progress", ({ line }) =>
+    useStore.setState(({ progress }) => ({ progress: [...progress, line] })),
+  );
   subscribeToEvent("preferences:changed", (preferences) => {
     useStore.setState({ preferences });
     void loadCatalogue();
@@ -145,8 +147,11 @@ export async function initializeStore(): Promise<void> {
   });
   await loadState();
   // If a run needs the operator's attention, open it first.
-  const clusterWithOpenRun = [...(useStore.getState().fleet?.values() ?? [])].find(({ openRunId }) => openRunId !== null);
-  if (clusterWithOpenRun !== undefined) navigate({ kind: "cluster", clusterId: clusterWithOpenRun.clusterId, page: "recovery" });
+  const clusterWithOpenRun = [...(useStore.getState().fleet?.values() ?? [])].find(
+    ({ openRunId }) => openRunId !== null,
+  );
+  if (clusterWithOpenRun !== undefined)
+    navigate({ kind: "cluster", clusterId: clusterWithOpenRun.clusterId, page: "recovery" });
 }
 
 export async function acknowledgeDamage(damageId: string): Promise<void> {

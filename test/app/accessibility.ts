@@ -5,7 +5,10 @@ import type { Page } from "@playwright/test";
  * Returns the accessibility violations that axe finds on the page. Waits for colour and dialog transitions first, so
  * that contrast is measured correctly.
  */
-export async function findAccessibilityProblems(page: Page, without: readonly string[] = []): Promise<readonly string[]> {
+export async function findAccessibilityProblems(
+  page: Page,
+  without: readonly string[] = [],
+): Promise<readonly string[]> {
   await waitForTransitions(page);
   const { violations } = await new AxeBuilder({ page })
     .setLegacyMode()

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test, type Locator, type Page } from "@playwright/test";
-import { createFaultInjector, faultyNodeName, type FaultInjector } from "../integration/core/trouble";
+import { createFaultInjector, faultyNodeName, type FaultInjector } from "../integration/core/fault-injector";
 import { startEmbeddedCluster, type EmbeddedCluster } from "../../tools/lab/embedded/embedded-cluster";
 import { findAccessibilityProblems } from "./accessibility";
 import { launchApp, saveScreenshot } from "./launch";

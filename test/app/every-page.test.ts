@@ -1,8 +1,8 @@
 import type { Page } from "@playwright/test";
 import { expect, it } from "vitest";
 import { engines } from "../../main/engine/registry";
-import { clusterTabs, type Route } from "../../renderer/state/place";
-import { getGalleryTimeMs } from "../../tools/gallery/moment";
+import { clusterTabs, type Route } from "../../renderer/state/route";
+import { getGalleryTimeMs } from "../../tools/gallery/clock";
 import { buildFrameUrl, withGallery } from "../../tools/gallery/open-gallery";
 import { listFleetClusterIds, type GalleryOptions } from "../../tools/gallery/recorded-core";
 import { findAccessibilityProblems } from "./accessibility";
@@ -62,7 +62,11 @@ it("every page is accessible in both colour schemes, and no Chinese text is clip
       }
     for (const place of [{ kind: "fleet" }, { kind: "cluster", clusterId: down, page: "overview" }]) {
       await page.goto(
-        buildFrameUrl(address, { ...looks[1], clusterIds: listFleetClusterIds(down, false), run: null, read: "long-ago" }, place),
+        buildFrameUrl(
+          address,
+          { ...looks[1], clusterIds: listFleetClusterIds(down, false), run: null, read: "long-ago" },
+          place,
+        ),
       );
       await page.getByText(place.kind === "fleet" ? "too old to rely on" : "Topology").waitFor();
       expect

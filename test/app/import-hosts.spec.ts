@@ -6,7 +6,7 @@ import iconv from "iconv-lite";
 import type { Cluster } from "../../contract/model/inventory";
 import { systemClock } from "../../main/clock";
 import { openJournal } from "../../main/recovery/journal/journal";
-import { createRunnerHarness } from "../unit/recovery/world";
+import { createRunnerHarness } from "../unit/recovery/runner-harness";
 import { launchApp, type LaunchedApp } from "./launch";
 import { checkAllAppearances } from "./look";
 

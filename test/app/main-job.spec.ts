@@ -3,7 +3,7 @@ import { copyFileSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { expect, test, type Page } from "@playwright/test";
-import { runRecoveryInUi } from "../../tools/demo/walk";
+import { runRecoveryInUi } from "../../tools/demo/walkthrough";
 import { electronProgram } from "../../tools/setup/electron-runtime.mjs";
 import { findAccessibilityProblems } from "./accessibility";
 import { saveScreenshot } from "./launch";

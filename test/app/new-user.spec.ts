@@ -3,8 +3,13 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test, type Page } from "@playwright/test";
-import { runRecoveryInUi } from "../../tools/demo/walk";
-import { installDebian, installInDocker, killServer, type PostgresqlInstallation } from "../live/installations/postgresql-site";
+import { runRecoveryInUi } from "../../tools/demo/walkthrough";
+import {
+  installDebian,
+  installInDocker,
+  killServer,
+  type PostgresqlInstallation,
+} from "../live/installations/postgresql-site";
 import { startSite, siteSkipReason, type Site } from "../live/installations/site";
 import { findAccessibilityProblems } from "./accessibility";
 import { launchApp, saveScreenshot } from "./launch";

@@ -4,7 +4,7 @@ import { tabTo } from "./keyboard";
 import { saveScreenshot } from "./launch";
 import type { EmbeddedCluster } from "../../tools/lab/embedded/embedded-cluster";
 import { findServerProcesses } from "../../tools/lab/embedded/postmaster";
-import { readNamespacePids } from "../../tools/lab/embedded/room";
+import { readNamespacePids } from "../../tools/lab/embedded/sandbox";
 import { addDemoCluster, setUpAppFixture } from "./world";
 
 const patient = { timeout: 90_000 };

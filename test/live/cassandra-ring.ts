@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Assessment } from "../../contract/model/assessment";
-import { getMetricNumber } from "../../main/engine/shared/figure-of";
+import { getMetricNumber } from "../../main/engine/shared/metric-values";
 import { queryCassandra } from "../../tools/lab/cassandra-client";
 import { createCertificateAuthority, type CertificateFiles } from "../../tools/lab/certificates";
 import type { Lab } from "../../tools/lab/start-lab";
@@ -18,7 +18,9 @@ export const nodeStartTimeoutMs = 300_000;
  * cause.
  */
 export const listCassandraFindings = (seen: Assessment): readonly string[] =>
-  summarizeFindings(seen).filter((one) => one.includes(" cassandra/") && !/\/(?:MessagesDropped|PausesLong)$/.test(one));
+  summarizeFindings(seen).filter(
+    (one) => one.includes(" cassandra/") && !/\/(?:MessagesDropped|PausesLong)$/.test(one),
+  );
 export const isRingHealthy = (seen: Assessment): boolean => listCassandraFindings(seen).length === 0;
 export const createFindingMatcher =
   (code: string) =>

@@ -1,12 +1,21 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { listSuggestedActions } from "../../contract/logic/acts";
+import { listSuggestedActions } from "../../contract/logic/suggested-actions";
 import type { Assessment } from "../../contract/model/assessment";
 import { cassandra } from "../../main/engine/cassandra";
 import { listOfferedActions } from "../support/altered";
 import type { CertificateFiles } from "../../tools/lab/certificates";
 import { startLab, checkLabRequirements, type Lab } from "../../tools/lab/start-lab";
-import { nodeStartTimeoutMs, cassandraYamlPath, getMemberMetric, createFindingMatcher, isRingHealthy, LiveRing, listCassandraFindings, getTableRows } from "./cassandra-ring";
+import {
+  nodeStartTimeoutMs,
+  cassandraYamlPath,
+  getMemberMetric,
+  createFindingMatcher,
+  isRingHealthy,
+  LiveRing,
+  listCassandraFindings,
+  getTableRows,
+} from "./cassandra-ring";
 import { openLabConsole, summarizeRun, type LabConsole } from "../../tools/lab/console";
 import { createCaseRecorder } from "./record-case";
 
@@ -147,7 +156,9 @@ describe.skipIf(why !== null)(`Cassandra ${version} on the lab ${why ?? ""}`, { 
     const before = running(await console.until((now) => running(now) !== undefined));
     const told = await lab.run(first, "nodetool compactionstats");
     await ring.readAnew();
-    const seen = await console.until((now) => running(now) !== undefined && getMemberMetric(now, first, "heap") !== null);
+    const seen = await console.until(
+      (now) => running(now) !== undefined && getMemberMetric(now, first, "heap") !== null,
+    );
     const [, done, total] = /shop\s+scans\s+(\d+)\s+(\d+)/.exec(told) ?? [];
     expect(before?.[3], told).toBeLessThanOrEqual(Number(done) / Number(total));
     expect(running(seen)?.[3]).toBeGreaterThanOrEqual(Number(done) / Number(total));
@@ -193,7 +204,9 @@ describe.skipIf(why !== null)(`Cassandra ${version} on the lab ${why ?? ""}`, { 
       pause(2_000),
     );
     const overdue = seen.findings.find(({ code }) => code === "cassandra/RepairOverdue");
-    expect(listSuggestedActions(overdue!, seen.findings, seen.recoveries)).toMatchObject([{ target: "stock", objections: [] }]);
+    expect(listSuggestedActions(overdue!, seen.findings, seen.recoveries)).toMatchObject([
+      { target: "stock", objections: [] },
+    ]);
     expect(summarizeRun(await console.recover("cassandra/repair-keyspace", "stock"))).toBe("done");
     await ring.readAnew();
     await console.until((now) =>
@@ -351,7 +364,9 @@ describe.skipIf(why !== null)(`Cassandra ${version} on the lab ${why ?? ""}`, { 
     await ring.under(thirdCutOff);
     await ring.change(`ALTER TABLE shop.orders WITH comment = '${Date.now()}'`);
     const seen = await console.until(
-      (now) => createFindingMatcher("cassandra/SchemasDiffer")(now) && /^(\S{36}) \1 \S{36}$/.test(toldOf(now, "schema").join(" ")),
+      (now) =>
+        createFindingMatcher("cassandra/SchemasDiffer")(now) &&
+        /^(\S{36}) \1 \S{36}$/.test(toldOf(now, "schema").join(" ")),
     );
     for (const host of [first, third]) {
       // The command exits with an error if the nodes report different schema versions.
@@ -459,7 +474,9 @@ describe.skipIf(why !== null)(`Cassandra ${version} on the lab ${why ?? ""}`, { 
     await console.until(createFindingMatcher("cassandra/RowsRefused"));
     expect(summarizeRun(await console.recover("cassandra/remove-node", third))).toBe("done");
     expect(await ring.statusToldBy(first)).toEqual({ [first]: "UN", [second]: "UN" });
-    expect(listCassandraFindings(await console.until(createFindingMatcher("cassandra/NodeRemoved")))).toEqual(["watch cassandra/NodeRemoved"]);
+    expect(listCassandraFindings(await console.until(createFindingMatcher("cassandra/NodeRemoved")))).toEqual([
+      "watch cassandra/NodeRemoved",
+    ]);
     expect(await console.plan("cassandra/restart-node", third)).toMatchObject({ state: "refused" });
     // The node must also stay down if another operator starts it or its host reboots.
     await lab.run(third, "systemctl start cassandra; while systemctl -q is-active cassandra; do sleep 0.2; done");

@@ -4,7 +4,13 @@ import type { Assessment } from "../../contract/model/assessment";
 import { etcd } from "../../main/engine/etcd";
 import { startLab, checkLabRequirements, type Lab } from "../../tools/lab/start-lab";
 import { shareCluster } from "./between-scenarios";
-import { runAllCleanups, openLabConsole, summarizeRun, summarizeFindings, type LabConsole } from "../../tools/lab/console";
+import {
+  runAllCleanups,
+  openLabConsole,
+  summarizeRun,
+  summarizeFindings,
+  type LabConsole,
+} from "../../tools/lab/console";
 import { createCaseRecorder } from "./record-case";
 import { watchTakeover } from "./why-takeover";
 
@@ -246,7 +252,8 @@ describe.skipIf(why !== null)(`etcd on the lab ${why ?? ""}`, { timeout: 300_000
     await configure("e1", slow);
     mend.push(() => configure("e1", ""));
     await console.until(isWell);
-    if ((await wellLeader()) !== "e1") expect(summarizeRun(await console.recover("etcd/move-leader", "e1"))).toBe("done");
+    if ((await wellLeader()) !== "e1")
+      expect(summarizeRun(await console.recover("etcd/move-leader", "e1"))).toBe("done");
     await lab.faults.partition(["e1"], ["e2", "e3"]);
     mend.push(() => lab.faults.healPartitions());
     const seen = await console.until(has("etcd/TwoLeaders"), 45_000);

@@ -10,7 +10,8 @@ describe.skipIf(why !== null)(`single servers with a sudo login ${why ?? ""}`, {
   let lab: Lab;
   let console: LabConsole;
   const recordCase = createCaseRecorder(hdfs, "3.4.3", () => ({ lab, console }));
-  const untilSaid = (...said: string[]) => console.until((now) => summarizeFindings(now).join() === said.join(), 90_000);
+  const untilSaid = (...said: string[]) =>
+    console.until((now) => summarizeFindings(now).join() === said.join(), 90_000);
 
   beforeAll(async () => {
     lab = await startLab(["hdfs-by-hand", "cassandra-single"]);

@@ -4,7 +4,13 @@ import type { Assessment } from "../../contract/model/assessment";
 import { hdfs } from "../../main/engine/hdfs";
 import { startLab, checkLabRequirements, type Lab } from "../../tools/lab/start-lab";
 import { shareCluster } from "./between-scenarios";
-import { runAllCleanups, openLabConsole, summarizeRun, summarizeFindings, type LabConsole } from "../../tools/lab/console";
+import {
+  runAllCleanups,
+  openLabConsole,
+  summarizeRun,
+  summarizeFindings,
+  type LabConsole,
+} from "../../tools/lab/console";
 import { listInvocationIds } from "./own-cluster";
 import { createCaseRecorder } from "./record-case";
 
@@ -47,7 +53,8 @@ describe.skipIf(why !== null)(`HDFS on the lab ${why ?? ""}`, { timeout: 300_000
       role.state === "known" && role.value === `hdfs/role.${wanted}` ? [member] : [],
     );
   /** Returns the host of the active NameNode, or an empty string if there is none. */
-  const findActiveHost = (seen: Assessment): string => listMembersInRole(seen, "active").join().replace(":namenode", "");
+  const findActiveHost = (seen: Assessment): string =>
+    listMembersInRole(seen, "active").join().replace(":namenode", "");
   /** Returns a DataNode's state as the active NameNode reports it. */
   const getDataNodeState = ({ consistency }: Assessment, member: string): unknown => {
     const rows = consistency.tables.find(({ name }) => name === "hdfs/table.dataNodes")?.rows;
@@ -161,7 +168,9 @@ describe.skipIf(why !== null)(`HDFS on the lab ${why ?? ""}`, { timeout: 300_000
   });
 
   it("live: hdfs / roll-edits: the active NameNode starts a new edit log segment", async () => {
-    const host = findActiveHost(await console.until((now) => listOffered(now).includes(`roll-edits ${findActiveHost(now)}:namenode`)));
+    const host = findActiveHost(
+      await console.until((now) => listOffered(now).includes(`roll-edits ${findActiveHost(now)}:namenode`)),
+    );
     const open = "ls /var/lib/hadoop/name/current | grep inprogress || true";
     const before = await lab.run(host, open);
     expect(summarizeRun(await console.recover("hdfs/roll-edits", `${host}:namenode`))).toBe("done");
@@ -175,7 +184,11 @@ describe.skipIf(why !== null)(`HDFS on the lab ${why ?? ""}`, { timeout: 300_000
     cleanUps.push(() => lab.run("h1", `sed -i 's/^#//' ${keys}`));
     await console.change("h1:namenode", {});
     const seen = await console.until(hasOnly("watch hdfs/FencingKeyNotListed"));
-    expect(getFindingParams(seen, "FencingKeyNotListed")).toEqual({ member: "h2:namenode", node: "h1", account: "hdfs" });
+    expect(getFindingParams(seen, "FencingKeyNotListed")).toEqual({
+      member: "h2:namenode",
+      node: "h1",
+      account: "hdfs",
+    });
     const ssh = "ssh -o BatchMode=yes -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null h1 true";
     expect((await lab.attempt("h2", `runuser -u hdfs -- ${ssh}`)).stderr).toContain("Permission denied");
     await recordCase("fencing-key-not-listed", "The key of sshfence was taken out of authorized_keys on one host.");
@@ -259,7 +272,10 @@ describe.skipIf(why !== null)(`HDFS on the lab ${why ?? ""}`, { timeout: 300_000
     const bytes = moves.reduce((sum, move) => sum + Number(move.bytes.state === "known" && move.bytes.value), 0);
     expect(summarizeRun(await console.recover("hdfs/start-balancer", "10 MiB/s"))).toBe("done");
     // Waits until the balancer has moved more data than a single round can move.
-    await console.until((now) => Number(getFindingParams(now, "BalancerRunning")?.["leftBytes"]) < bytes - (3 << 20), 180_000);
+    await console.until(
+      (now) => Number(getFindingParams(now, "BalancerRunning")?.["leftBytes"]) < bytes - (3 << 20),
+      180_000,
+    );
     await recordCase("balancing", "The balancer is at work.");
   });
 
@@ -300,7 +316,9 @@ describe.skipIf(why !== null)(`HDFS on the lab ${why ?? ""}`, { timeout: 300_000
     const old = await waitForHealthyActive();
     await lab.faults.hang(old, "hadoop-hdfs-namenode");
     cleanUps.push(() => lab.faults.revive(old, "hadoop-hdfs-namenode"));
-    await console.until((now) => findActiveHost(now) === otherThan(old) && hasOnly("degraded hdfs/NameNodeStopped")(now));
+    await console.until(
+      (now) => findActiveHost(now) === otherThan(old) && hasOnly("degraded hdfs/NameNodeStopped")(now),
+    );
     expect(summarizeRun(await console.recover("hdfs/restart-daemon", `${old}:namenode`))).toBe("done");
   });
 
@@ -360,7 +378,9 @@ describe.skipIf(why !== null)(`HDFS on the lab ${why ?? ""}`, { timeout: 300_000
     const old = await waitForHealthyActive();
     await lab.faults.cutPort(old, 2181);
     cleanUps.push(startControllers, () => lab.faults.healPorts(old));
-    const seen = await console.until((now) => findActiveHost(now) === otherThan(old) && hasOnly("degraded hdfs/NoZooKeeper")(now));
+    const seen = await console.until(
+      (now) => findActiveHost(now) === otherThan(old) && hasOnly("degraded hdfs/NoZooKeeper")(now),
+    );
     expect(getFindingParams(seen, "NoZooKeeper")).toMatchObject({ members: `${old}:zkfc` });
     expect(seen.tolerances[0]).toMatchObject({ has: 1, tolerates: 0 });
     expect(listOffered(seen)).not.toContain(`failover ${old}:namenode`);
@@ -388,7 +408,9 @@ describe.skipIf(why !== null)(`HDFS on the lab ${why ?? ""}`, { timeout: 300_000
       (now) => has("critical hdfs/SafeModeOn")(now) && has("degraded hdfs/StandbyNotReady")(now),
     );
     await recordCase("safe-mode", "Somebody switched safe mode on by hand.");
-    expect(summarizeRun(await console.recover("hdfs/leave-safe-mode", `${findActiveHost(seen)}:namenode`))).toBe("done");
+    expect(summarizeRun(await console.recover("hdfs/leave-safe-mode", `${findActiveHost(seen)}:namenode`))).toBe(
+      "done",
+    );
     expect(await tool("dfsadmin -safemode get")).not.toContain("ON");
   });
 
@@ -455,7 +477,9 @@ describe.skipIf(why !== null)(`HDFS on the lab ${why ?? ""}`, { timeout: 300_000
       const before = await listInvocationIds(lab, units);
       const run = await console.recover("hdfs/rolling-restart", "all");
       expect(summarizeRun(run)).toBe("done");
-      expect((await listInvocationIds(lab, units)).filter((one) => !before.includes(one))).toHaveLength(seen.members.length);
+      expect((await listInvocationIds(lab, units)).filter((one) => !before.includes(one))).toHaveLength(
+        seen.members.length,
+      );
       expect(run.steps.at(-1)?.step.turnOf).toBe(`${findActiveHost(seen)}:namenode`);
       expect(summarizeRun(await console.recover("hdfs/failover", `${findActiveHost(seen)}:namenode`))).toBe("done");
     },
@@ -581,7 +605,9 @@ systemctl start hadoop-hdfs-namenode ${isAutomatic ? "hadoop-hdfs-zkfc" : ""}`;
     // controller has already made it a standby.
     const member = `${old}:namenode`;
     const healed = await console.until(
-      (now) => findActiveHost(now) === otherThan(old) && listMembersInRole(now, "standby").concat(listMembersInRole(now, "stopped")).includes(member),
+      (now) =>
+        findActiveHost(now) === otherThan(old) &&
+        listMembersInRole(now, "standby").concat(listMembersInRole(now, "stopped")).includes(member),
     );
     if (listMembersInRole(healed, "stopped").includes(member))
       expect(summarizeRun(await console.recover("hdfs/restart-daemon", member))).toBe("done");
@@ -599,7 +625,9 @@ systemctl start hadoop-hdfs-namenode ${isAutomatic ? "hadoop-hdfs-zkfc" : ""}`;
       (now) => has("critical hdfs/JournalQuorumLost")(now) && listMembersInRole(now, "stopped").length === 4,
       180_000,
     );
-    expect(summarizeFindings(seen).filter((said) => said.startsWith("critical"))).toEqual(["critical hdfs/JournalQuorumLost"]);
+    expect(summarizeFindings(seen).filter((said) => said.startsWith("critical"))).toEqual([
+      "critical hdfs/JournalQuorumLost",
+    ]);
     await recordCase("quorum-lost", "Two of three JournalNodes were killed, and the active NameNode ended itself.");
     for (const host of ["h2", "h3"])
       expect(summarizeRun(await console.recover("hdfs/restart-daemon", `${host}:journalnode`))).toBe("done");
@@ -836,7 +864,9 @@ echo $(($(wc -l </run/fed) * 32768)) $(runuser -u hdfs -- hdfs dfs -stat %b /at-
     await lab.faults.switchOff(old);
     cleanUps.push(() => lab.faults.switchOn(old));
     const seen = await console.until((now) => listOffered(now).includes(`take-over ${successor}:namenode`), 180_000);
-    expect(summarizeFindings(seen).filter((said) => said.startsWith("critical"))).toEqual(["critical hdfs/NobodyTookOver"]);
+    expect(summarizeFindings(seen).filter((said) => said.startsWith("critical"))).toEqual([
+      "critical hdfs/NobodyTookOver",
+    ]);
     await recordCase("host-lost", "The only fencing method is sshfence, and the active NameNode's host lost power.");
     expect(summarizeRun(await console.recover("hdfs/take-over", `${successor}:namenode`))).toBe("done");
     await runAllCleanups(cleanUps.splice(-1));

@@ -3,8 +3,20 @@ import { kafka } from "../../main/engine/kafka";
 import { listOfferedActions } from "../support/altered";
 
 import { startLab, checkLabRequirements, type Lab } from "../../tools/lab/start-lab";
-import { runAllCleanups, openLabConsole, summarizeRun, summarizeFindings, type LabConsole } from "../../tools/lab/console";
-import { getFindingParams, hasFindings, hasOnlyWatchFindings, createKafkaAdmin, findActiveController } from "./kafka-admin";
+import {
+  runAllCleanups,
+  openLabConsole,
+  summarizeRun,
+  summarizeFindings,
+  type LabConsole,
+} from "../../tools/lab/console";
+import {
+  getFindingParams,
+  hasFindings,
+  hasOnlyWatchFindings,
+  createKafkaAdmin,
+  findActiveController,
+} from "./kafka-admin";
 import { createCaseRecorder } from "./record-case";
 
 const why = checkLabRequirements("kafka-combined");
@@ -105,12 +117,16 @@ describe.skipIf(why !== null)(`Kafka 3.9 with ZooKeeper on the lab ${why ?? ""}`
   setUpLab("kafka-zookeeper", "w2", startThirdByHand);
 
   it("live: kafka / with-zookeeper: the cluster is healthy; a dead controller is reported with its missing replicas and can be started", async () => {
-    const well = await console.until((now) => summarizeFindings(now).every((one) => one.endsWith("LeadersNotPreferred")));
+    const well = await console.until((now) =>
+      summarizeFindings(now).every((one) => one.endsWith("LeadersNotPreferred")),
+    );
     expect(well.members).toHaveLength(3);
     const old = findActiveController(well);
     await lab.faults.kill(old, "kafka");
     cleanUps.push(() => lab.faults.revive(old, "kafka"));
-    const seen = await console.until(hasFindings("degraded kafka/ServerStopped", "degraded kafka/PartitionsLackReplicas"));
+    const seen = await console.until(
+      hasFindings("degraded kafka/ServerStopped", "degraded kafka/PartitionsLackReplicas"),
+    );
     expect([old, ""]).not.toContain(findActiveController(seen));
     expect(listOfferedActions(seen).filter((one) => one.includes("restart"))).toEqual([`kafka/restart-server ${old}`]);
     expect(summarizeRun(await console.recover("kafka/restart-server", old))).toBe("done");
@@ -139,7 +155,8 @@ describe.skipIf(why !== null)(`Kafka 3.9 with ZooKeeper on the lab ${why ?? ""}`
     await lab.run("w1", "systemctl stop kafka-zookeeper");
     cleanUps.push(() => lab.run("w1", "systemctl start kafka-zookeeper"));
     const seen = await console.until(
-      (now) => hasFindings("critical kafka/NoZooKeeper")(now) && now.members.every(({ role }) => role.state === "known"),
+      (now) =>
+        hasFindings("critical kafka/NoZooKeeper")(now) && now.members.every(({ role }) => role.state === "known"),
     );
     expect(listOfferedActions(seen)).toEqual([]);
   }, 240_000);

@@ -1,7 +1,7 @@
 import { connect } from "node:net";
 import { expect } from "vitest";
 import type { Assessment } from "../../contract/model/assessment";
-import { parseEndOffsets } from "../../main/engine/kafka/group-answers";
+import { parseEndOffsets } from "../../main/engine/kafka/group-parsers";
 import type { KafkaFields, KafkaRequest } from "../../main/probe/wire/kafka/codec";
 import { openKafkaSession } from "../../main/probe/wire/kafka/session";
 import type { Lab } from "../../tools/lab/start-lab";
@@ -86,7 +86,8 @@ export const hasFindings =
     said.every((one) => summarizeFindings(seen).includes(one));
 
 /** Allows watch-level findings, because a restarted broker leads fewer partitions until a preferred leader election. */
-export const hasOnlyWatchFindings = (seen: Assessment): boolean => summarizeFindings(seen).every((one) => one.startsWith("watch "));
+export const hasOnlyWatchFindings = (seen: Assessment): boolean =>
+  summarizeFindings(seen).every((one) => one.startsWith("watch "));
 
 /** Returns the active controller, or an empty string if none is known. */
 export const findActiveController = (seen: Assessment): string =>

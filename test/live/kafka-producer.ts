@@ -1,6 +1,6 @@
 import { connect } from "node:net";
 import { setTimeout as pause } from "node:timers/promises";
-import { formatPartitionName } from "../../main/engine/kafka/answers";
+import { formatPartitionName } from "../../main/engine/kafka/parsers";
 import type { KafkaFields, KafkaRequest } from "../../main/probe/wire/kafka/codec";
 import { openKafkaSession } from "../../main/probe/wire/kafka/session";
 
@@ -34,7 +34,12 @@ const getList = (fields: KafkaFields, name: string): readonly KafkaFields[] => f
 export function createKafkaProducer(first: string, getAddress: (broker: string) => string): KafkaProducer {
   const producers = new Map<string, Producer>();
 
-  async function ask(broker: string, request: KafkaRequest, body: KafkaFields, newest = Infinity): Promise<KafkaFields> {
+  async function ask(
+    broker: string,
+    request: KafkaRequest,
+    body: KafkaFields,
+    newest = Infinity,
+  ): Promise<KafkaFields> {
     const socket = connect({ host: getAddress(broker), port: 9092 });
     const session = await openKafkaSession(socket, { service: "Kafka", node: broker });
     return session.ask(request, body, { newest }).finally(() => session.drop());

@@ -5,13 +5,26 @@ import { isDeepStrictEqual } from "node:util";
 import { describe, expect, it } from "vitest";
 import type { Assessment } from "../../contract/model/assessment";
 import { kafka } from "../../main/engine/kafka";
-import { brokerResourceType, throttledReplicaSettings, throttleRateSettings } from "../../main/engine/kafka/answers";
+import { brokerResourceType, throttledReplicaSettings, throttleRateSettings } from "../../main/engine/kafka/parsers";
 import { waitForOutput } from "../../tools/lab/clusters/cluster-recipe";
 import { kafkaPassword } from "../../tools/lab/clusters/kafka";
 import { startLab, checkLabRequirements, type Lab } from "../../tools/lab/start-lab";
 import { shareCluster } from "./between-scenarios";
-import { runAllCleanups, openLabConsole, summarizeRun, summarizeFindings, type LabConsole } from "../../tools/lab/console";
-import { getFindingParams, hasFindings, hasOnlyWatchFindings, createKafkaAdmin, findActiveController, type PartitionAssignment } from "./kafka-admin";
+import {
+  runAllCleanups,
+  openLabConsole,
+  summarizeRun,
+  summarizeFindings,
+  type LabConsole,
+} from "../../tools/lab/console";
+import {
+  getFindingParams,
+  hasFindings,
+  hasOnlyWatchFindings,
+  createKafkaAdmin,
+  findActiveController,
+  type PartitionAssignment,
+} from "./kafka-admin";
 import { createKafkaProducer } from "./kafka-producer";
 import { createCaseRecorder } from "./record-case";
 
@@ -106,8 +119,11 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
   });
 
   it("live: kafka / elect-preferred: returns partition leadership to a restarted broker", async () => {
-    if (summarizeFindings(await console.until(hasOnlyWatchFindings)).length === 0) await lab.run("k2", "systemctl restart kafka");
-    const seen = await console.until((now) => hasOnlyWatchFindings(now) && hasFindings("watch kafka/LeadersNotPreferred")(now));
+    if (summarizeFindings(await console.until(hasOnlyWatchFindings)).length === 0)
+      await lab.run("k2", "systemctl restart kafka");
+    const seen = await console.until(
+      (now) => hasOnlyWatchFindings(now) && hasFindings("watch kafka/LeadersNotPreferred")(now),
+    );
     expect(summarizeFindings(seen)).toEqual(["watch kafka/LeadersNotPreferred"]);
     await recordCase("leaders-not-preferred", "A broker was restarted, and the others still lead its partitions.");
     expect(summarizeRun(await console.recover("kafka/elect-preferred", "all"))).toBe("done");
@@ -181,7 +197,8 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
     await lab.faults.partition(["k3"], ["k1", "k2", "q1", "q2", "q3"]);
     cleanUps.push(() => lab.faults.healPartitions());
     const seen = await console.until(
-      (now) => hasFindings("degraded kafka/BrokerFenced")(now) && hasFindings("degraded kafka/PartitionsLackReplicas")(now),
+      (now) =>
+        hasFindings("degraded kafka/BrokerFenced")(now) && hasFindings("degraded kafka/PartitionsLackReplicas")(now),
     );
     expect(summarizeFindings(seen).filter((said) => said.startsWith("critical"))).toEqual([]);
     await recordCase("minority-partition", "One broker was cut off from all others; the desktop reaches every host.");
@@ -261,7 +278,10 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
   it("live: kafka / H: shows incoming messages, reads that miss the page cache, and open files with their limit", async () => {
     const collectMetrics = ({ members }: Assessment) =>
       Object.fromEntries(members[0]?.figures.map(({ name, figure }) => [name, figure]) ?? []);
-    const seen = await console.until((now) => collectMetrics(now)["kafka/figure.diskReads"]?.state === "known", 150_000);
+    const seen = await console.until(
+      (now) => collectMetrics(now)["kafka/figure.diskReads"]?.state === "known",
+      150_000,
+    );
     const limit = await lab.run(
       "k1",
       "awk '/open files/ { print $4 }' /proc/$(systemctl show -P MainPID kafka)/limits",
@@ -365,7 +385,8 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
     await lab.faults.kill("k1", "kafka");
     cleanUps.push(() => lab.faults.revive("k1", "kafka"));
     const seen = await console.until(
-      (now) => hasFindings("critical kafka/PartitionsReadOnly")(now) && hasFindings("critical kafka/PartitionsOffline")(now),
+      (now) =>
+        hasFindings("critical kafka/PartitionsReadOnly")(now) && hasFindings("critical kafka/PartitionsOffline")(now),
     );
     const offline = seen.findings.find(({ code }) => code === "kafka/PartitionsOffline");
     expect(offline?.facts).toMatchObject({ partitions: "drafts-0" });
@@ -436,7 +457,9 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
       console.change("q1", { port, controllerPort: port, tls, controllerTls: tls, user });
     cleanUps.push(() => guarded(9093, false, ""));
     await guarded(9095, true, "reader");
-    expect((await console.until(hasOnlyWatchFindings)).members.map(({ role }) => role.state)).toEqual(Array(6).fill("known"));
+    expect((await console.until(hasOnlyWatchFindings)).members.map(({ role }) => role.state)).toEqual(
+      Array(6).fill("known"),
+    );
     await logInto("k3", "stranger");
     const reasonOfK3 = ({ findings }: Assessment): string | undefined =>
       findings.find(({ code, facts }) => code === "kafka/ServerNotRead" && facts["member"] === "k3")?.reason?.code;
@@ -484,7 +507,9 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
    * Builds assignments with two replicas per partition, round-robin over these brokers, led by the first replica. With
    * three replicas on three brokers, no replica could move.
    */
-  async function buildTwoReplicaAssignments(brokers: readonly [number, ...number[]]): Promise<readonly PartitionAssignment[]> {
+  async function buildTwoReplicaAssignments(
+    brokers: readonly [number, ...number[]],
+  ): Promise<readonly PartitionAssignment[]> {
     return (await assignments()).map((one, at) => {
       const replicas = [0, 1].map((next) => brokers[(at + next) % brokers.length] ?? brokers[0]);
       return { ...one, leader: replicas[0] ?? 0, replicas };
@@ -538,7 +563,11 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
     const topics = new Set((await assignments()).map(({ topic }) => topic));
     const resources = [
       { resourceType: 4, resourceName, configs: gone(throttleRateSettings) },
-      ...[...topics].map((topic) => ({ resourceType: 2, resourceName: topic, configs: gone(throttledReplicaSettings) })),
+      ...[...topics].map((topic) => ({
+        resourceType: 2,
+        resourceName: topic,
+        configs: gone(throttledReplicaSettings),
+      })),
     ];
     await askOf(broker, "IncrementalAlterConfigs", { resources });
   }
@@ -612,6 +641,8 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
     expect(Math.max(...held)).toBeLessThanOrEqual(Math.max(...proposed));
     const verified = await reassign(after, "--verify --preserve-throttles");
     expect(verified.match(/is completed/g)).toHaveLength(after.length);
-    expect(summarizeFindings(await console.read()).filter((one) => /BrokerEmpty|NotPreferred|Throttle/.test(one))).toEqual([]);
+    expect(
+      summarizeFindings(await console.read()).filter((one) => /BrokerEmpty|NotPreferred|Throttle/.test(one)),
+    ).toEqual([]);
   });
 });

@@ -3,7 +3,13 @@ import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import type { Assessment } from "../../contract/model/assessment";
 import { waitForOutput } from "../../tools/lab/clusters/cluster-recipe";
 import { startLab, checkLabRequirements, type Lab } from "../../tools/lab/start-lab";
-import { runAllCleanups, openLabConsole, summarizeRun, summarizeFindings, type LabConsole } from "../../tools/lab/console";
+import {
+  runAllCleanups,
+  openLabConsole,
+  summarizeRun,
+  summarizeFindings,
+  type LabConsole,
+} from "../../tools/lab/console";
 
 const why = checkLabRequirements();
 const redis = "redis-server";
@@ -117,7 +123,8 @@ describe.skipIf(why !== null)(`fencing a replaced master under different service
       await expectOneTaker(key, old, replica, watchMs);
       const after = await console.read();
       expect([roleOf(after, old), roleOf(after, replica)]).toEqual([becomes, "master"]);
-      if (becomes === "stopped") expect(summarizeRun(await console.recover("redis-cluster/start-node", old))).toBe("done");
+      if (becomes === "stopped")
+        expect(summarizeRun(await console.recover("redis-cluster/start-node", old))).toBe("done");
       await console.until((seen) => roleOf(seen, old) === "replica");
     },
   );

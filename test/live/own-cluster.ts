@@ -41,7 +41,9 @@ export async function startDedicatedCluster(
  * Returns the systemd InvocationID of the units on every host that runs them. The ID changes each time a unit starts.
  */
 export async function listInvocationIds(lab: Lab, units: string): Promise<readonly string[]> {
-  const outputs = await Promise.all(lab.hosts.map(({ name }) => lab.run(name, `systemctl show -P InvocationID ${units}`)));
+  const outputs = await Promise.all(
+    lab.hosts.map(({ name }) => lab.run(name, `systemctl show -P InvocationID ${units}`)),
+  );
   return outputs
     .join("\n")
     .split("\n")

@@ -10,7 +10,13 @@ import { shouldRecordCase, openRecorder } from "../../tools/record/recorder";
 import { createCertificateAuthority } from "../../tools/lab/certificates";
 import { startLab, checkLabRequirements, type Lab } from "../../tools/lab/start-lab";
 import { shareCluster } from "./between-scenarios";
-import { runAllCleanups, openLabConsole, summarizeRun, summarizeFindings, type LabConsole } from "../../tools/lab/console";
+import {
+  runAllCleanups,
+  openLabConsole,
+  summarizeRun,
+  summarizeFindings,
+  type LabConsole,
+} from "../../tools/lab/console";
 import { watchTakeover } from "./why-takeover";
 
 const why = checkLabRequirements();
@@ -836,7 +842,9 @@ until now=$(systemctl show -P MainPID patroni); [ "$now" != 0 ] && [ "$now" != "
     cleanUps.push(() => lab.faults.revive(old, "patroni"));
     const seen = await console.until(
       (now) =>
-        has("NoLeader")(now) && getFindingParams(now, "NoLeader") !== undefined && offered(now).includes("patroni/failover"),
+        has("NoLeader")(now) &&
+        getFindingParams(now, "NoLeader") !== undefined &&
+        offered(now).includes("patroni/failover"),
       90_000,
     );
     expect(seen.level).toBe("critical");
@@ -970,7 +978,9 @@ sed -i "s|^restapi: {|&${more}, |" /etc/patroni/config.yml; ${reload}`,
     await secured.until(has("ArchivingFails"));
     // If PostgreSQL rejects Evenkeel's login, the archiving failure is read from the archiver process.
     await secured.change(first, { user: "nobody" });
-    expect(getFindingParams(await secured.until(has("ArchivingFails")), "ArchivingFails")).toMatchObject({ member: first });
+    expect(getFindingParams(await secured.until(has("ArchivingFails")), "ArchivingFails")).toMatchObject({
+      member: first,
+    });
     await archive(null, null);
     for (const host of [...others(first), first])
       expect(summarizeRun(await secured.recover("patroni/restart-server", host))).toBe("done");

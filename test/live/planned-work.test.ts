@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { Assessment } from "../../contract/model/assessment";
 import type { RunRecord } from "../../contract/model/recovery";
-import { password, drillTargets } from "../../tools/drill/subjects";
+import { password, drillTargets } from "../../tools/drill/targets";
 import { findInitProcess } from "../../tools/lab/hosts/host";
 import { checkLabRequirements, type Lab } from "../../tools/lab/start-lab";
 import { summarizeRun, listAvailableTargets, type LabConsole } from "../../tools/lab/console";
@@ -19,7 +19,13 @@ const sql = (lab: Lab, host: string, text: string): Promise<string> =>
   lab.run(host, `cd / && runuser -u postgres -- psql -qAtX -v ON_ERROR_STOP=1 <<'END'\n${text}\nEND`);
 
 /** Runs the action and expects that it restarted each of these units. */
-async function expectRollingRestart(lab: Lab, console: LabConsole, units: string, action: string, command?: string): Promise<RunRecord> {
+async function expectRollingRestart(
+  lab: Lab,
+  console: LabConsole,
+  units: string,
+  action: string,
+  command?: string,
+): Promise<RunRecord> {
   const before = await listInvocationIds(lab, units);
   const run = await console.recover(action, "all", command);
   expect(summarizeRun(run)).toBe("done");
@@ -102,7 +108,9 @@ describe.skipIf(why !== null)(`Planned work on the lab ${why ?? ""}`, { timeout:
     expect([answer.includes("warning.lacks"), answer.includes('"risk":"R3"'), await runs()]).toEqual([true, true, []]);
 
     await lab.faults.revive("p1", "postgresql@15-main");
-    await console.until((now) => lossBytes(now) === 0 && listAvailableTargets(now, "postgresql/switchover").length === 2);
+    await console.until(
+      (now) => lossBytes(now) === 0 && listAvailableTargets(now, "postgresql/switchover").length === 2,
+    );
     await lab.faults.kill("p1", "postgresql@15-main");
     await console.until(async () => (await runs()).length > 0, 240_000);
     const run = await console.ended((await runs())[0]?.runId ?? "");
@@ -129,7 +137,13 @@ describe.skipIf(why !== null)(`Planned work on the lab ${why ?? ""}`, { timeout:
   it("live: patroni / rolling-restart-patroni: each member is upgraded while its server is down, the leader last and after a switchover", async () => {
     const { lab, console, untilOffered } = await startDedicatedCluster("patroni");
     const [old] = inRole(await untilOffered("rolling-restart-patroni"), "leader");
-    const run = await expectRollingRestart(lab, console, "patroni", "patroni/rolling-restart-patroni", "! pgrep -x postgres");
+    const run = await expectRollingRestart(
+      lab,
+      console,
+      "patroni",
+      "patroni/rolling-restart-patroni",
+      "! pgrep -x postgres",
+    );
     expect(turnsOf(run).at(-1)).toBe(old);
     expect(inRole(await console.read(), "replica")).toContain(old);
   });
@@ -151,7 +165,12 @@ describe.skipIf(why !== null)(`Planned work on the lab ${why ?? ""}`, { timeout:
     expect(JSON.stringify(await console.plan("redis-sentinel/rolling-restart", "all", "reboot"))).toContain(
       "recovery/reboot-takes-others",
     );
-    const run = await expectRollingRestart(lab, console, "redis-server redis-sentinel", "redis-sentinel/rolling-restart");
+    const run = await expectRollingRestart(
+      lab,
+      console,
+      "redis-server redis-sentinel",
+      "redis-sentinel/rolling-restart",
+    );
     expect([turnsOf(run).at(-1), await keptOn("s1")]).toEqual([old, 500]);
   });
 

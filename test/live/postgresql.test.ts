@@ -6,7 +6,13 @@ import { postgresql } from "../../main/engine/postgresql";
 import { shouldRecordCase, openRecorder } from "../../tools/record/recorder";
 import { startLab, checkLabRequirements, type Lab } from "../../tools/lab/start-lab";
 import { shareCluster } from "./between-scenarios";
-import { runAllCleanups, openLabConsole, summarizeRun, summarizeFindings, type LabConsole } from "../../tools/lab/console";
+import {
+  runAllCleanups,
+  openLabConsole,
+  summarizeRun,
+  summarizeFindings,
+  type LabConsole,
+} from "../../tools/lab/console";
 
 const why = checkLabRequirements();
 const all = ["p1", "p2", "p3"];
@@ -40,7 +46,8 @@ describe.skipIf(why !== null)(`PostgreSQL on the lab ${why ?? ""}`, { timeout: 4
   });
 
   /** Lists the findings, except host findings. */
-  const listEngineFindings = (seen: Assessment): readonly string[] => summarizeFindings(seen).filter((one) => one.includes(" postgresql/"));
+  const listEngineFindings = (seen: Assessment): readonly string[] =>
+    summarizeFindings(seen).filter((one) => one.includes(" postgresql/"));
   /** Lists the unreadable members, including those whose finding is grouped under a finding about their host. */
   const listUnreadable = (seen: Assessment): readonly string[] =>
     seen.findings
@@ -512,7 +519,8 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
     );
     const [heir = ""] = await listCandidates();
     expect(summarizeRun(await console.recover("postgresql/failover", heir))).toBe("done");
-    const left = (seen: Assessment): readonly string[] => listEngineFindings(seen).filter((one) => !one.includes("Slot"));
+    const left = (seen: Assessment): readonly string[] =>
+      listEngineFindings(seen).filter((one) => !one.includes("Slot"));
     const seen = await console.until((now) => primary(now) === heir && !left(now).join().includes("unknown"));
     expect(left(seen)).toEqual(["degraded postgresql/ServerStopped"]);
     expect(summarizeRun(await console.recover("postgresql/rejoin-as-standby", old))).toBe("done");
@@ -609,7 +617,10 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
     const old = await waitForHealthyPrimary();
     await lab.faults.hang(old, unit);
     cleanUps.push(() => lab.attempt(old, `systemctl kill -s CONT ${unit}`));
-    const seen = await console.until((now) => listEngineFindings(now).includes("critical postgresql/NoPrimary"), 90_000);
+    const seen = await console.until(
+      (now) => listEngineFindings(now).includes("critical postgresql/NoPrimary"),
+      90_000,
+    );
     expect(inRole(seen, "hung")).toEqual([old]);
     expect(listEngineFindings(seen)).toEqual(["critical postgresql/NoPrimary"]);
     const [heir = ""] = await listCandidates();
@@ -782,7 +793,8 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
     await expectNoFailoverOffered(await console.until((now) => listUnreadable(now).length === 1, 90_000), first);
     // This lasts longer than the SSH timeout, and longer than the standbys would need to notice that they were cut off
     // too.
-    for (const until = Date.now() + 25_000; Date.now() < until;) await expectNoFailoverOffered(await console.read(), first);
+    for (const until = Date.now() + 25_000; Date.now() < until;)
+      await expectNoFailoverOffered(await console.read(), first);
     expect(await queryPrimaries()).toEqual([first]);
   });
 
@@ -792,7 +804,8 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
     cleanUps.push(() => lab.faults.healPartitions());
     const seen = await console.until((now) => has("postgresql/StandbyNotStreaming")(now), 90_000);
     expect(primary(seen)).toBe(first);
-    for (const until = Date.now() + 15_000; Date.now() < until;) await expectNoFailoverOffered(await console.read(), first);
+    for (const until = Date.now() + 15_000; Date.now() < until;)
+      await expectNoFailoverOffered(await console.read(), first);
     expect(offered(await console.read(), "switchover")).toEqual([]);
   });
 
@@ -801,7 +814,9 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
     await lab.faults.partition(["desktop"], all);
     cleanUps.push(() => lab.faults.healPartitions());
     const seen = await console.until((now) => listUnreadable(now).length === 3, 90_000);
-    expect([...new Set([...listEngineFindings(seen), ...listUnreadable(seen)].map((one) => one.split(" ")[0]))]).toEqual(["unknown"]);
+    expect([
+      ...new Set([...listEngineFindings(seen), ...listUnreadable(seen)].map((one) => one.split(" ")[0])),
+    ]).toEqual(["unknown"]);
     expect(seen.tolerances[0]).toMatchObject({ has: null, tolerates: null });
   });
 
@@ -936,7 +951,9 @@ kill -STOP $(head -1 ${old}/postmaster.pid)`,
       }
       return console.until(wanted);
     };
-    expect(listEngineFindings(await writeUntil(has("postgresql/SlotSoonLost")))).toContain("degraded postgresql/SlotSoonLost");
+    expect(listEngineFindings(await writeUntil(has("postgresql/SlotSoonLost")))).toContain(
+      "degraded postgresql/SlotSoonLost",
+    );
     await sql(first, "alter system set max_slot_wal_keep_size = -1");
     cleanUps.push(async () => {
       await sql(first, "alter system reset max_slot_wal_keep_size");

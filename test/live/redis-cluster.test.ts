@@ -4,7 +4,13 @@ import type { Assessment } from "../../contract/model/assessment";
 import type { RunRecord } from "../../contract/model/recovery";
 import { startLab, checkLabRequirements, type Lab } from "../../tools/lab/start-lab";
 import { shareCluster } from "./between-scenarios";
-import { runAllCleanups, openLabConsole, summarizeRun, summarizeFindings, type LabConsole } from "../../tools/lab/console";
+import {
+  runAllCleanups,
+  openLabConsole,
+  summarizeRun,
+  summarizeFindings,
+  type LabConsole,
+} from "../../tools/lab/console";
 import { writeMany, startWriter } from "./redis-writer";
 import { watchTakeover } from "./why-takeover";
 

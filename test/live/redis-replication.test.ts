@@ -3,7 +3,14 @@ import type { Assessment } from "../../contract/model/assessment";
 import { redisReplicationEngine } from "../../main/engine/redis-replication";
 import { startLab, checkLabRequirements, type Lab } from "../../tools/lab/start-lab";
 import { shareCluster } from "./between-scenarios";
-import { runAllCleanups, openLabConsole, summarizeRun, listAvailableTargets, summarizeFindings, type LabConsole } from "../../tools/lab/console";
+import {
+  runAllCleanups,
+  openLabConsole,
+  summarizeRun,
+  listAvailableTargets,
+  summarizeFindings,
+  type LabConsole,
+} from "../../tools/lab/console";
 import { createCaseRecorder } from "./record-case";
 import { startLedger } from "./redis-ledger";
 

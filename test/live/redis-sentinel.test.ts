@@ -5,7 +5,13 @@ import { redisSentinelEngine } from "../../main/engine/redis-sentinel";
 import { shouldRecordCase, openRecorder } from "../../tools/record/recorder";
 import { startLab, checkLabRequirements, type Lab } from "../../tools/lab/start-lab";
 import { shareCluster } from "./between-scenarios";
-import { runAllCleanups, openLabConsole, summarizeRun, summarizeFindings, type LabConsole } from "../../tools/lab/console";
+import {
+  runAllCleanups,
+  openLabConsole,
+  summarizeRun,
+  summarizeFindings,
+  type LabConsole,
+} from "../../tools/lab/console";
 import { writeMany, startWriter } from "./redis-writer";
 import { watchTakeover } from "./why-takeover";
 

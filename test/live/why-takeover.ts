@@ -1,7 +1,7 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { expect } from "vitest";
-import { listFindingSpans, listTakeovers } from "../../contract/logic/story";
-import { explainTakeover } from "../../contract/logic/why-takeover";
+import { listFindingSpans, listTakeovers } from "../../contract/logic/timeline";
+import { explainTakeover } from "../../contract/logic/explain-takeover";
 import type { Lab } from "../../tools/lab/start-lab";
 import { openLabConsole, type LabConsole } from "../../tools/lab/console";
 

@@ -3,7 +3,14 @@ import type { Assessment } from "../../contract/model/assessment";
 import { yarn } from "../../main/engine/yarn";
 import { startLab, checkLabRequirements, type Lab } from "../../tools/lab/start-lab";
 import { shareCluster } from "./between-scenarios";
-import { runAllCleanups, openLabConsole, summarizeRun, listAvailableTargets, summarizeFindings, type LabConsole } from "../../tools/lab/console";
+import {
+  runAllCleanups,
+  openLabConsole,
+  summarizeRun,
+  listAvailableTargets,
+  summarizeFindings,
+  type LabConsole,
+} from "../../tools/lab/console";
 import { createCaseRecorder } from "./record-case";
 import { killAllApplications, submitApplication } from "./yarn-application";
 
@@ -45,7 +52,8 @@ describe.skipIf(why !== null)(`YARN on the lab ${why ?? ""}`, { timeout: 300_000
       role.state === "known" && role.value === `yarn/role.${wanted}` ? [member] : [],
     );
   /** Returns the host of the active ResourceManager, or an empty string if there is none. */
-  const findActiveHost = (seen: Assessment): string => listMembersInRole(seen, "active").join().replace(":resourcemanager", "");
+  const findActiveHost = (seen: Assessment): string =>
+    listMembersInRole(seen, "active").join().replace(":resourcemanager", "");
   const waitForHealthyActive = async (): Promise<string> => findActiveHost(await console.until(isWell));
   const otherThan = (host: string): string => (host === "y1" ? "y2" : "y1");
   /** Returns the first columns of one row in a table on the consistency page. */
@@ -61,7 +69,8 @@ describe.skipIf(why !== null)(`YARN on the lab ${why ?? ""}`, { timeout: 300_000
     cleanUps.push(() => lab.faults.revive(host, `hadoop-yarn-${daemon}`));
   }
   /** Returns a NodeManager's state as the active ResourceManager reports it. */
-  const getNodeManagerState = (seen: Assessment, host: string): unknown => getTableRow(seen, "nodeManagers", `${host}:nodemanager`)[0];
+  const getNodeManagerState = (seen: Assessment, host: string): unknown =>
+    getTableRow(seen, "nodeManagers", `${host}:nodemanager`)[0];
   const containersOn = (seen: Assessment, host: string): number =>
     Number(getTableRow(seen, "nodeManagers", `${host}:nodemanager`)[2] ?? 0);
   const containersOf = (seen: Assessment): number =>
@@ -143,7 +152,8 @@ describe.skipIf(why !== null)(`YARN on the lab ${why ?? ""}`, { timeout: 300_000
 
   it("live: yarn / H: shows queued calls, call latency, connections and heap usage", async () => {
     const seen = await console.until(isWell);
-    const figures = seen.members.find(({ member }) => member === `${findActiveHost(seen)}:resourcemanager`)?.figures ?? [];
+    const figures =
+      seen.members.find(({ member }) => member === `${findActiveHost(seen)}:resourcemanager`)?.figures ?? [];
     const names = figures.filter(({ figure }) => figure.state === "known").map(({ name }) => name);
     for (const name of ["waiting", "queueTime", "callTime", "connections", "heap"])
       expect(names).toContain(`yarn/figure.${name}`);
@@ -155,9 +165,9 @@ describe.skipIf(why !== null)(`YARN on the lab ${why ?? ""}`, { timeout: 300_000
     expect(await tool("rmadmin -getAllServiceState")).toMatch(new RegExp(`^${otherThan(old)}:8033\\s+active`, "m"));
     const seen = await console.until((now) => containersOf(now) === 3);
     expect(listMembersInRole(seen, "standby")).toEqual([`${old}:resourcemanager`]);
-    expect(await lab.run("y3", `curl -s http://${findActiveHost(seen)}:8088/ws/v1/cluster/apps?states=RUNNING`)).toContain(
-      "nightly",
-    );
+    expect(
+      await lab.run("y3", `curl -s http://${findActiveHost(seen)}:8088/ws/v1/cluster/apps?states=RUNNING`),
+    ).toContain("nightly");
   });
 
   it("live: yarn / empty-nodemanager: the NodeManager gets no new containers and exits after its last container finishes", async () => {
@@ -173,7 +183,9 @@ describe.skipIf(why !== null)(`YARN on the lab ${why ?? ""}`, { timeout: 300_000
     await recordCase("emptying", "A NodeManager with running containers is being emptied.");
     await stopApplications();
     await console.until((now) => isWell(now) && getNodeManagerState(now, decommissionedHost) === "DECOMMISSIONED");
-    expect(await tool("node -list -states DECOMMISSIONED")).toMatch(new RegExp(`${decommissionedHost}:8041\\s+DECOMMISSIONED`));
+    expect(await tool("node -list -states DECOMMISSIONED")).toMatch(
+      new RegExp(`${decommissionedHost}:8041\\s+DECOMMISSIONED`),
+    );
     // The NodeManager exits shortly afterwards.
     await console.until((now) => listMembersInRole(now, "stopped").includes(member));
     await recordCase("after-emptying", "One of three NodeManagers was emptied.");
@@ -183,7 +195,9 @@ describe.skipIf(why !== null)(`YARN on the lab ${why ?? ""}`, { timeout: 300_000
     const member = `${await waitForHealthyActive()}:resourcemanager`;
     await console.change(member, { kerberos: true });
     cleanUps.push(() => console.change(member, { kerberos: false }));
-    expect(summarizeRun(await console.recover("yarn/return-nodemanager", `${decommissionedHost}:nodemanager`))).toBe("done");
+    expect(summarizeRun(await console.recover("yarn/return-nodemanager", `${decommissionedHost}:nodemanager`))).toBe(
+      "done",
+    );
     expect(await tool("node -list")).toMatch(new RegExp(`${decommissionedHost}:8041\\s+RUNNING`));
   });
 
@@ -197,7 +211,9 @@ describe.skipIf(why !== null)(`YARN on the lab ${why ?? ""}`, { timeout: 300_000
     await exclude("y2");
     expect(summarizeRun(await console.recover("yarn/refresh-nodes", member))).toBe("done");
     await console.until(
-      (now) => getNodeManagerState(now, "y3") === "DECOMMISSIONED" && listMembersInRole(now, "stopped").includes("y3:nodemanager"),
+      (now) =>
+        getNodeManagerState(now, "y3") === "DECOMMISSIONED" &&
+        listMembersInRole(now, "stopped").includes("y3:nodemanager"),
     );
     expect(summarizeRun(await console.recover("yarn/return-nodemanager", "y3:nodemanager"))).toBe("done");
   });
@@ -209,7 +225,9 @@ describe.skipIf(why !== null)(`YARN on the lab ${why ?? ""}`, { timeout: 300_000
   });
 
   it("live: yarn / rolling-restart: every daemon is restarted, the active ResourceManager last", async () => {
-    const old = findActiveHost(await console.until((now) => listAvailableTargets(now, "yarn/rolling-restart").length > 0));
+    const old = findActiveHost(
+      await console.until((now) => listAvailableTargets(now, "yarn/rolling-restart").length > 0),
+    );
     const run = await console.recover("yarn/rolling-restart", "all");
     expect([summarizeRun(run), run.steps.length, run.steps.at(-1)?.step.turnOf]).toEqual([
       "done",
@@ -224,7 +242,9 @@ describe.skipIf(why !== null)(`YARN on the lab ${why ?? ""}`, { timeout: 300_000
     await kill(old, "resourcemanager");
     const seen = await console.until(
       (now) =>
-        findActiveHost(now) === otherThan(old) && hasOnly("degraded yarn/ResourceManagerStopped")(now) && containersOf(now) === 3,
+        findActiveHost(now) === otherThan(old) &&
+        hasOnly("degraded yarn/ResourceManagerStopped")(now) &&
+        containersOf(now) === 3,
     );
     expect(seen.tolerances[0]).toMatchObject({ has: 1, tolerates: 0 });
     await recordCase("leader-killed", "The active ResourceManager was killed and kept dead while an application ran.");
@@ -241,7 +261,9 @@ describe.skipIf(why !== null)(`YARN on the lab ${why ?? ""}`, { timeout: 300_000
     const old = await waitForHealthyActive();
     await lab.faults.hang(old, "hadoop-yarn-resourcemanager");
     cleanUps.push(() => lab.faults.resume(old, "hadoop-yarn-resourcemanager"));
-    const seen = await console.until((now) => findActiveHost(now) === otherThan(old) && has("degraded yarn/DaemonHung")(now));
+    const seen = await console.until(
+      (now) => findActiveHost(now) === otherThan(old) && has("degraded yarn/DaemonHung")(now),
+    );
     expect(listMembersInRole(seen, "hung")).toEqual([`${old}:resourcemanager`]);
     expect(summarizeRun(await console.recover("yarn/restart-daemon", `${old}:resourcemanager`))).toBe("done");
   });

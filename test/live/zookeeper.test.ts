@@ -1,11 +1,17 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { describe, expect, it, vi } from "vitest";
 import type { Assessment } from "../../contract/model/assessment";
-import { buildExitReasonCommand, parseExitReason } from "../../main/engine/shared/how-ended";
+import { buildExitReasonCommand, parseExitReason } from "../../main/engine/shared/exit-reason";
 import { zookeeper } from "../../main/engine/zookeeper";
 import { startLab, checkLabRequirements, type Lab } from "../../tools/lab/start-lab";
 import { shareCluster } from "./between-scenarios";
-import { runAllCleanups, openLabConsole, summarizeRun, summarizeFindings, type LabConsole } from "../../tools/lab/console";
+import {
+  runAllCleanups,
+  openLabConsole,
+  summarizeRun,
+  summarizeFindings,
+  type LabConsole,
+} from "../../tools/lab/console";
 import { createCaseRecorder } from "./record-case";
 import { watchTakeover } from "./why-takeover";
 
@@ -108,7 +114,10 @@ describe.skipIf(why !== null)(`ZooKeeper on the lab ${why ?? ""}`, () => {
     await lab.faults.kill(old, "zookeeper");
     cleanUps.push(() => lab.faults.revive(old, "zookeeper"));
     const seen = await console.until((now) => leader(now) !== "" && has("zookeeper/ServerStopped")(now));
-    expect(summarizeFindings(seen)).toEqual(["degraded zookeeper/FollowersNotSynced", "degraded zookeeper/ServerStopped"]);
+    expect(summarizeFindings(seen)).toEqual([
+      "degraded zookeeper/FollowersNotSynced",
+      "degraded zookeeper/ServerStopped",
+    ]);
     expect(seen.tolerances[0]).toMatchObject({ has: 2, tolerates: 0 });
     await expectExplained(old);
     await recordCase("leader-killed", "The leader was killed and kept dead.");
@@ -353,7 +362,9 @@ describe.skipIf(why !== null)(`ZooKeeper on the lab ${why ?? ""}`, () => {
     await console.change("z3", { port: 2999, adminPort: 2998 });
     cleanUps.push(() => console.change("z3", { port: 2181, adminPort: 8080 }));
     const seen = await console.read();
-    expect(summarizeFindings(seen).filter((one) => one.includes("ServerNotRead"))).toEqual(["unknown zookeeper/ServerNotRead"]);
+    expect(summarizeFindings(seen).filter((one) => one.includes("ServerNotRead"))).toEqual([
+      "unknown zookeeper/ServerNotRead",
+    ]);
     expect(seen.findings.map(({ code }) => code)).not.toContain("zookeeper/ServerStopped");
     await recordCase("refused", "The port and the admin port of one server are wrong.");
   });
@@ -362,7 +373,9 @@ describe.skipIf(why !== null)(`ZooKeeper on the lab ${why ?? ""}`, () => {
     await console.change("z3", { port: 22, adminPort: 22 });
     cleanUps.push(() => console.change("z3", { port: 2181, adminPort: 8080 }));
     const seen = await console.read();
-    expect(summarizeFindings(seen).filter((one) => one.includes("ServerNotRead"))).toEqual(["unknown zookeeper/ServerNotRead"]);
+    expect(summarizeFindings(seen).filter((one) => one.includes("ServerNotRead"))).toEqual([
+      "unknown zookeeper/ServerNotRead",
+    ]);
     await recordCase("garbled", "The port of one server is that of its SSH service.");
   });
 
@@ -472,7 +485,9 @@ head -c $((20 * ${pings})) <&3 >/dev/null' & done; wait`,
 
   it("live: zookeeper / lists-differ: reports a changed server list before a restart applies it", async () => {
     await lab.run("z1", "sed -i.kept '/^server.3/d' $(readlink -f /etc/zookeeper/conf)/zoo.cfg*");
-    cleanUps.push(() => lab.run("z1", "cd $(readlink -f /etc/zookeeper/conf); for f in *.kept; do mv $f ${f%.kept}; done"));
+    cleanUps.push(() =>
+      lab.run("z1", "cd $(readlink -f /etc/zookeeper/conf); for f in *.kept; do mv $f ${f%.kept}; done"),
+    );
     const seen = await console.until(has("zookeeper/ConfigurationChanged"));
     expect(summarizeFindings(seen)).toEqual(["degraded zookeeper/ConfigurationChanged"]);
     expect(await console.plan("zookeeper/rolling-restart", "all")).toMatchObject({

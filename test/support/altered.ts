@@ -3,7 +3,7 @@ import { createMessage, type MessageCode } from "../../contract/i18n/message";
 import { engines } from "../../main/engine/registry";
 import type { Reading } from "../../main/probe/probe";
 import { replayCase, type ResponseModifier } from "../../tools/record/case";
-import { assessCase, assessMembers } from "../../tools/record/judged";
+import { assessCase, assessMembers } from "../../tools/record/evaluate-case";
 
 /** Assesses a recorded case of this engine after modifying its responses. */
 export function assessAltered(engineId: string, name: string, alter: ResponseModifier): Assessment {

@@ -12,7 +12,7 @@ import {
 import type { Probes } from "../../main/probe/probe";
 import type { ClusterObserver, StepOutcome, StepPerformer } from "../../main/recovery/ports";
 import type { FakeClock } from "./fake-clock";
-import { emptyEngineDefaults } from "./reads-nothing";
+import { emptyEngineDefaults } from "./empty-engine";
 
 /** The state of a fake cluster, as named boolean switches. */
 export type FakeClusterState = Record<string, boolean>;
@@ -73,7 +73,10 @@ const judge = createConditionEvaluator<FakeClusterState>({
 });
 
 /** Creates an engine with a single recovery that turns on one switch per step. */
-export function createFakeEngine(steps: readonly FakeStep[], assumptions: Readonly<Record<string, boolean>> = {}): AnyEngine {
+export function createFakeEngine(
+  steps: readonly FakeStep[],
+  assumptions: Readonly<Record<string, boolean>> = {},
+): AnyEngine {
   const areSet = (switches: Readonly<Record<string, boolean>> = {}): Condition[] =>
     Object.entries(switches).map(([name, value]) => createSwitchCondition(name, value));
   const planned = steps.map(
@@ -115,7 +118,11 @@ export function createFakeEngine(steps: readonly FakeStep[], assumptions: Readon
               ...(back.undoAtOnce && { atOnce: areSet(back.undoAtOnce) }),
               awaited: areSet(back.undoAwaits),
               endedBy: areSet(back.undoEndedBy),
-              postconditions: isUnseen ? [] : back.undoShows ? areSet(back.undoShows) : [createSwitchCondition(name, false)],
+              postconditions: isUnseen
+                ? []
+                : back.undoShows
+                  ? areSet(back.undoShows)
+                  : [createSwitchCondition(name, false)],
             }
           : { kind: undo, reason: createMessage(`fake/undo-${undo}`), ...(unlessSaid !== undefined && { unlessSaid }) },
     }),
@@ -134,7 +141,10 @@ export function createFakeEngine(steps: readonly FakeStep[], assumptions: Readon
         plan: (now) => ({
           steps: planned,
           warnings: [],
-          assumptions: [...areSet(assumptions), ...steps.map(({ name }) => createSwitchCondition(name, now[name] === true))],
+          assumptions: [
+            ...areSet(assumptions),
+            ...steps.map(({ name }) => createSwitchCondition(name, now[name] === true)),
+          ],
           goal: steps.map(({ name }) => createSwitchCondition(name, true)),
         }),
       },

@@ -5,7 +5,7 @@ import { catalogues } from "../../main/core/catalogue";
 import type { AnyEngine } from "../../main/engine/engine";
 import { parseProbeResponse } from "../../main/probe/run-probes";
 import { replayCase, type ResponseModifier } from "../../tools/record/case";
-import { assessMembers } from "../../tools/record/judged";
+import { assessMembers } from "../../tools/record/evaluate-case";
 
 /** Parsed JSON, or the readings of an engine whose types the test does not know. */
 export type UntypedValue = ReturnType<typeof JSON.parse>;
@@ -33,11 +33,15 @@ export function editCase(engine: AnyEngine, name: string, alter: ResponseModifie
         return api;
       },
       set: (who: RegExp, settings: object) =>
-        change(who, ({ memberConfig }) => ({ memberConfig: { ...memberConfig, settings: { ...memberConfig.settings, ...settings } } })),
+        change(who, ({ memberConfig }) => ({
+          memberConfig: { ...memberConfig, settings: { ...memberConfig.settings, ...settings } },
+        })),
       /** Drops the readings that the member's current settings do not require. */
       forget: (who: RegExp) =>
         change(who, ({ memberConfig, readings }) => ({
-          readings: Object.fromEntries(Object.entries(readings).filter(([probe]) => probe in opened.probes(memberConfig))),
+          readings: Object.fromEntries(
+            Object.entries(readings).filter(([probe]) => probe in opened.probes(memberConfig)),
+          ),
         })),
       answer: (who: RegExp, probe: string, raw: string) =>
         change(who, (one) => ({
@@ -93,7 +97,8 @@ export function editCase(engine: AnyEngine, name: string, alter: ResponseModifie
   });
 }
 
-export const listFindingLevels = ({ findings }: Assessment): string[] => findings.map(({ level, code }) => `${level} ${code}`);
+export const listFindingLevels = ({ findings }: Assessment): string[] =>
+  findings.map(({ level, code }) => `${level} ${code}`);
 
 /** Returns the complete English text of all findings. */
 export const readAdvice = ({ findings }: Assessment): string =>

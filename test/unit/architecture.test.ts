@@ -30,7 +30,7 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
     "contract/",
     "main/clock",
     "main/files/",
-    "main/line",
+    "main/limiter",
     "main/ssh/",
     "ssh2",
     "bcrypt-pbkdf",
@@ -137,7 +137,7 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
     "main/assess/",
     "main/clock",
     "main/engine/engine",
-    "main/line",
+    "main/limiter",
     "main/monitor/",
     "main/probe/",
     "main/recovery/ports",
@@ -147,12 +147,12 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
   "main/cli/": ["contract/", "main/", "commander", "zod", "package.json", "node:"],
   "main/core/": ["contract/", "main/", "zod", "node:"],
   "main/clock": [],
-  "main/line": [],
+  "main/limiter": [],
   "main/electron/": [
     "contract/",
     "main/cli/commands",
     "main/core/ipc/port",
-    "main/core/ipc/link",
+    "main/core/ipc/process-protocol",
     "main/files/format-version",
     "main/store/newer-data",
     "main/electron/",
@@ -224,7 +224,9 @@ describe("import rules", () => {
   });
 
   it("the check detects a forbidden import", () => {
-    expect(findForbiddenImports("main/engine/linux/health.ts", 'import { x } from "../postgresql/health";')).toHaveLength(1);
+    expect(
+      findForbiddenImports("main/engine/linux/health.ts", 'import { x } from "../postgresql/health";'),
+    ).toHaveLength(1);
     expect(findForbiddenImports("main/engine/linux/health.ts", 'import { readFile } from "node:fs";')).toHaveLength(1);
     expect(findForbiddenImports("renderer/app.tsx", 'import { x } from "../../main/core/core";')).toHaveLength(1);
     expect(

@@ -32,7 +32,8 @@ async function runBenchmarks(): Promise<void> {
     `${processors.length} processors (${processors[0]?.model ?? "unknown"}), ${Math.round(totalmem() / 2 ** 30)} GiB, Node ${process.versions.node}, load ${loadavg()[0]?.toFixed(1) ?? "unknown"} before`,
   );
   const soakCycles = process.argv.includes("--soak") ? Number(process.argv[process.argv.indexOf("--soak") + 1]) : null;
-  if (soakCycles !== null && (!Number.isInteger(soakCycles) || soakCycles < 1)) throw new Error("--soak takes a number of cycles");
+  if (soakCycles !== null && (!Number.isInteger(soakCycles) || soakCycles < 1))
+    throw new Error("--soak takes a number of cycles");
   if (soakCycles !== null) return benchSoak(soakCycles);
   if (process.argv.includes("--window")) return benchWindow(isQuick ? 12 : 40);
   if (process.argv.includes("--start")) return benchStart(isQuick ? 3 : 7);
@@ -55,7 +56,8 @@ async function runBenchmarks(): Promise<void> {
 
 function readNumberOption(option: string): number {
   const given = Number(process.argv[process.argv.indexOf(option) + 1]);
-  if (!process.argv.includes(option) || !Number.isInteger(given) || given < 1) throw new Error(`${option} takes a number`);
+  if (!process.argv.includes(option) || !Number.isInteger(given) || given < 1)
+    throw new Error(`${option} takes a number`);
   return given;
 }
 

@@ -31,7 +31,9 @@ export async function benchCassandra(times: number): Promise<void> {
     if (engine.ifGone(snapshot, new Set()).length !== nodeCount) throw new Error("not every node is answered for");
     const all = [
       await measureWork("to join what all nodes tell", () => engine.snapshot(members)),
-      await measureWork("to draw the ring, with what moves when a node joins or leaves", () => engine.consistency(snapshot)),
+      await measureWork("to draw the ring, with what moves when a node joins or leaves", () =>
+        engine.consistency(snapshot),
+      ),
       await measureWork("to say what the end of each node would mean", () => engine.ifGone(snapshot, new Set())),
       await measureWork("to say what may fail, for each keyspace and level", () => engine.tolerance(snapshot)),
       // Each run uses a new snapshot object, because computed results are cached per snapshot.
@@ -39,11 +41,15 @@ export async function benchCassandra(times: number): Promise<void> {
         const fresh = { ...snapshot };
         return engine.recoveries.map((recovery) => [recovery.objections(fresh), recovery.targets(fresh)]);
       }),
-      await measureWork("to preview which ranges move where when one leaves", () => decommissionNode.plan(snapshot, "n7")),
+      await measureWork("to preview which ranges move where when one leaves", () =>
+        decommissionNode.plan(snapshot, "n7"),
+      ),
     ];
     console.log(`\nCassandra, ${nodeCount} nodes with ${tokensPerNode} tokens each, medians of ${times}:`);
     for (const { name, wallMs, cpuMs } of all)
-      console.log(`  ${computeMedian(wallMs).toFixed(0)} ms, client CPU ${computeMedian(cpuMs ?? []).toFixed(0)} ms, ${name}`);
+      console.log(
+        `  ${computeMedian(wallMs).toFixed(0)} ms, client CPU ${computeMedian(cpuMs ?? []).toFixed(0)} ms, ${name}`,
+      );
   });
 }
 

@@ -6,7 +6,11 @@ import { setTimeout as pause } from "node:timers/promises";
 import type { RequestOutput, RequestName, RequestInput } from "../../contract/ipc/channels";
 import { createCore } from "../../main/core/core";
 import { noKeyStorage } from "../../main/store/secrets";
-import { startEmbeddedCluster, describeMissingPrerequisite, type EmbeddedCluster } from "../lab/embedded/embedded-cluster";
+import {
+  startEmbeddedCluster,
+  describeMissingPrerequisite,
+  type EmbeddedCluster,
+} from "../lab/embedded/embedded-cluster";
 import { measure, computeMedian, getRssMiB } from "./measure";
 
 /**

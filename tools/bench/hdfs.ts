@@ -45,7 +45,9 @@ export async function benchHdfs(times: number): Promise<void> {
     ];
     console.log(`\nHDFS, ${dataNodeCount} DataNodes with ${blockCount} blocks, medians of ${times}:`);
     for (const { name, wallMs, cpuMs } of all)
-      console.log(`  ${computeMedian(wallMs).toFixed(0)} ms, client CPU ${computeMedian(cpuMs ?? []).toFixed(0)} ms, ${name}`);
+      console.log(
+        `  ${computeMedian(wallMs).toFixed(0)} ms, client CPU ${computeMedian(cpuMs ?? []).toFixed(0)} ms, ${name}`,
+      );
   });
 }
 

@@ -16,7 +16,9 @@ interface GalleryWindow {
 export async function benchKafkaView(assessment: Assessment): Promise<void> {
   await withGallery(async (page, address) => {
     const frameOptions = { language: "en", colours: "light", clusterIds: [displayedClusterId], run: null };
-    await page.goto(buildFrameUrl(address, frameOptions, { kind: "cluster", clusterId: displayedClusterId, page: "overview" }));
+    await page.goto(
+      buildFrameUrl(address, frameOptions, { kind: "cluster", clusterId: displayedClusterId, page: "overview" }),
+    );
     await page.locator("[data-drawn]").waitFor({ state: "attached" });
     const session = await page.context().newCDPSession(page);
     // CPU time of the page's main thread, which other processes on the machine hardly affect.

@@ -3,7 +3,7 @@ import { createMessage } from "../../contract/i18n/message";
 import { buildAssessment } from "../../main/assess/assess";
 import type { Engine, MemberReadings, RecoveryAction } from "../../main/engine/engine";
 import { kafka } from "../../main/engine/kafka";
-import { layoutFields } from "../../main/engine/kafka/answers";
+import { layoutFields } from "../../main/engine/kafka/parsers";
 import type { KafkaProbes } from "../../main/engine/kafka/probes";
 import { drainBroker, rebalancePartitions } from "../../main/engine/kafka/recovery/move-partitions";
 import type { kafkaSettings, KafkaMemberConfig } from "../../main/engine/kafka/settings";
@@ -61,7 +61,9 @@ export async function benchKafka(times: number): Promise<void> {
       `\nKafka, ${topicCount * partitionsPerTopic} partitions on ${brokerCount} brokers, medians of ${times}:`,
     );
     for (const { name, wallMs, cpuMs } of [read, assessmentCost, uneven, ...plans])
-      console.log(`  ${computeMedian(wallMs).toFixed(0)} ms, client CPU ${computeMedian(cpuMs ?? []).toFixed(0)} ms, ${name}`);
+      console.log(
+        `  ${computeMedian(wallMs).toFixed(0)} ms, client CPU ${computeMedian(cpuMs ?? []).toFixed(0)} ms, ${name}`,
+      );
     console.log(`  ${heldMiB.toFixed(0)} MiB are held of what was read, now and at the look before`);
     await benchKafkaView(assessCluster(engine, members));
   });

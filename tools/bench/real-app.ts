@@ -3,7 +3,11 @@ import type { CDPSession, ElectronApplication, Page } from "@playwright/test";
 import type { RequestOutput, RequestReply, RequestName, RequestInput } from "../../contract/ipc/channels";
 
 /** Sends a request to the core through the same API that the window uses. */
-export async function requestFromCore<N extends RequestName>(page: Page, name: N, argument: RequestInput<N>): Promise<RequestOutput<N>> {
+export async function requestFromCore<N extends RequestName>(
+  page: Page,
+  name: N,
+  argument: RequestInput<N>,
+): Promise<RequestOutput<N>> {
   const reply = await page.evaluate<RequestReply<N>>(`evenkeel.request["${name}"](${JSON.stringify(argument)})`);
   if (!reply.ok) throw new Error(`${name}: ${JSON.stringify(reply.sentence)}`);
   return reply.value;
@@ -22,7 +26,11 @@ const tickMs = 10;
  * Returns the CPU time of all threads and the resident memory of a process, read from /proc. `mostMB` is the peak
  * resident size. Throws if the process has exited.
  */
-export function readProcessUsage(pid: number): { readonly cpuMs: number; readonly nowMB: number; readonly mostMB: number } {
+export function readProcessUsage(pid: number): {
+  readonly cpuMs: number;
+  readonly nowMB: number;
+  readonly mostMB: number;
+} {
   const stat = readFileSync(`/proc/${pid}/stat`, "utf8");
   const [user, system] = stat
     .slice(stat.lastIndexOf(")") + 2)

@@ -123,11 +123,15 @@ async function runSoakTest(access: SshAccess, cycles: number): Promise<void> {
   const tookMs = performance.now() - startedAt;
   const after = await measureUsage("after");
   console.log(`${cycles} times connected, ran a command and closed, after ${warmUp} to warm up:`);
-  console.log(`  ${(tookMs / cycles).toFixed(0)} ms each; before: ${formatUsage(before)}; after: ${formatUsage(after)}`);
+  console.log(
+    `  ${(tookMs / cycles).toFixed(0)} ms each; before: ${formatUsage(before)}; after: ${formatUsage(after)}`,
+  );
   const grownMiB = after.heapMiB - before.heapMiB;
   console.log(`  heap growth ${grownMiB.toFixed(2)} MiB, resident ${(after.rssMiB - before.rssMiB).toFixed(2)} MiB`);
   if (grownMiB > maxGrowthMiB || after.resources > before.resources)
-    throw new Error(`something stays behind after ${cycles} cycles: ${formatUsage(before)} became ${formatUsage(after)}`);
+    throw new Error(
+      `something stays behind after ${cycles} cycles: ${formatUsage(before)} became ${formatUsage(after)}`,
+    );
 }
 
 function formatUsage({ heapMiB, rssMiB: resident, resources }: ResourceUsage): string {

@@ -35,7 +35,9 @@ export async function benchStart(times: number): Promise<void> {
   try {
     await withApp(directory, config, async ({ page }) => {
       await page.getByText(`Need a look (${clusterCount})`).waitFor({ timeout: 600_000 });
-      console.log(`\n${clusterCount} clusters with ${clusterCount * hostsPerCluster} hosts: ${await measureScrolling(page)}`);
+      console.log(
+        `\n${clusterCount} clusters with ${clusterCount * hostsPerCluster} hosts: ${await measureScrolling(page)}`,
+      );
     });
     await once(unresponsiveServer.listen(port, "127.0.0.1"), "listening");
     for (let time = 0; time < times; time += 1) await withApp(directory, config, reportFirstPaint);
@@ -46,7 +48,11 @@ export async function benchStart(times: number): Promise<void> {
   }
 }
 
-async function withApp(directory: string, config: string, use: (launched: LaunchedApp) => Promise<void>): Promise<void> {
+async function withApp(
+  directory: string,
+  config: string,
+  use: (launched: LaunchedApp) => Promise<void>,
+): Promise<void> {
   const launched = await launchApp(directory, config);
   launched.page.setDefaultTimeout(180_000);
   try {

@@ -7,7 +7,7 @@ import { systemClock } from "../../main/clock";
 import { linuxProbes } from "../../main/engine/linux/probes";
 import { createProbeRunner } from "../../main/probe/run-probes";
 import { createServiceClient } from "../../main/probe/wire/wire";
-import { trustAllCertificates, createFakePasswords } from "../../test/support/wire-parts";
+import { trustAllCertificates, createFakePasswords } from "../../test/support/wire-helpers";
 import type { SshAccess } from "../../main/ssh/access";
 import { hostKeyCheck } from "../../main/ssh/host-keys/host-keys";
 import { createSshAccess } from "../../main/ssh/pool";

@@ -12,7 +12,14 @@ import { getRedisServerPath } from "../lab/redis-process";
 import { ensureDisplay } from "../setup/display";
 import { computeMedian } from "./measure";
 import { requestFromCore, findCorePid, readProcessUsage } from "./real-app";
-import { getHostAddress, buildBenchCluster, membersPerCluster, startRedisCluster, startFleetSshd, writeFleetSshConfig } from "./watched-fleet";
+import {
+  getHostAddress,
+  buildBenchCluster,
+  membersPerCluster,
+  startRedisCluster,
+  startFleetSshd,
+  writeFleetSshConfig,
+} from "./watched-fleet";
 
 /** How often a host is taken off the network, and how long it stays offline. */
 const outageIntervalMs = 30_000;
@@ -39,7 +46,9 @@ export async function benchWatch(hosts: number, minutes: number): Promise<void> 
     stops.push(...(await startRedisCluster(directory)).map((one) => () => one.stop()));
     const sshd = await startFleetSshd(directory);
     stops.push(() => sshd.stop());
-    const clusters = Array.from({ length: Math.ceil(hosts / membersPerCluster) }, (_, at) => buildBenchCluster(directory, at));
+    const clusters = Array.from({ length: Math.ceil(hosts / membersPerCluster) }, (_, at) =>
+      buildBenchCluster(directory, at),
+    );
     const userData = join(directory, "app");
     mkdirSync(userData);
     writeFileSync(join(userData, "inventory.json"), JSON.stringify(clusters));
@@ -80,7 +89,9 @@ async function hideWindow({ app, page }: LaunchedApp): Promise<void> {
  */
 async function bringClustersOnline({ app, page }: LaunchedApp, clusters: readonly Cluster[]): Promise<void> {
   const startedAt = performance.now();
-  console.log(`\n${clusters.length * membersPerCluster} hosts in ${clusters.length} clusters, from the start of the app:`);
+  console.log(
+    `\n${clusters.length * membersPerCluster} hosts in ${clusters.length} clusters, from the start of the app:`,
+  );
   const waiting = clusters.entries();
   const work = async (): Promise<void> => {
     for (const [at, { clusterId }] of waiting) {

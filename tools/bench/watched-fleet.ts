@@ -19,7 +19,16 @@ const getPidFilePath = (directory: string, at: number): string => join(directory
 export async function startRedisCluster(directory: string): Promise<readonly RedisProcess[]> {
   const servers: RedisProcess[] = [];
   for (let at = 0; at < membersPerCluster; at += 1) {
-    const commonArgs = ["--bind", "0.0.0.0", "--protected-mode", "no", "--cluster-enabled", "yes", "--maxclients", "10000"];
+    const commonArgs = [
+      "--bind",
+      "0.0.0.0",
+      "--protected-mode",
+      "no",
+      "--cluster-enabled",
+      "yes",
+      "--maxclients",
+      "10000",
+    ];
     const own = [
       "--cluster-announce-ip",
       `127.1.0.${at + 1}`,

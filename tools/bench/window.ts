@@ -5,7 +5,7 @@ import type { CDPSession, Page } from "@playwright/test";
 import type { Assessment, ClusterSummary } from "../../contract/model/assessment";
 import type { NamedMetric } from "../../contract/model/health";
 import { buildClusterSummary } from "../../main/core/summary";
-import { getGalleryTimeMs } from "../gallery/moment";
+import { getGalleryTimeMs } from "../gallery/clock";
 import { buildFrameUrl, withGallery } from "../gallery/open-gallery";
 import { listFleetClusterIds } from "../gallery/recorded-core";
 import { buildCaseAssessment, buildCaseCluster } from "../gallery/recorded-fleet";
@@ -153,5 +153,8 @@ async function countNodesAndListeners(
 ): Promise<{ readonly nodes: number; readonly listeners: number }> {
   await page.waitForLoadState("networkidle");
   await cost.send("HeapProfiler.collectGarbage");
-  return { nodes: await readPerformanceMetric(cost, "Nodes"), listeners: await readPerformanceMetric(cost, "JSEventListeners") };
+  return {
+    nodes: await readPerformanceMetric(cost, "Nodes"),
+    listeners: await readPerformanceMetric(cost, "JSEventListeners"),
+  };
 }

@@ -4,7 +4,7 @@ import type { YarnProbes } from "../../main/engine/yarn/probes";
 import type { yarnSettings } from "../../main/engine/yarn/settings";
 import type { YarnSnapshot } from "../../main/engine/yarn/snapshot";
 import { replayCase } from "../record/case";
-import { assessMembers } from "../record/judged";
+import { assessMembers } from "../record/evaluate-case";
 import { measure, computeMedian } from "./measure";
 
 const nodeManagerCount = 2_000;
@@ -21,7 +21,9 @@ export async function benchYarn(times: number): Promise<void> {
     if (assessCluster().level !== "ok") throw new Error("a healthy cluster has nothing to say");
     const { name, wallMs, cpuMs } = await measure("to judge it", times, () => Promise.resolve(assessCluster()));
     console.log(`\nYARN, ${nodeManagerCount} NodeManagers, medians of ${times}:`);
-    console.log(`  ${computeMedian(wallMs).toFixed(0)} ms, client CPU ${computeMedian(cpuMs ?? []).toFixed(0)} ms, ${name}`);
+    console.log(
+      `  ${computeMedian(wallMs).toFixed(0)} ms, client CPU ${computeMedian(cpuMs ?? []).toFixed(0)} ms, ${name}`,
+    );
   });
 }
 
@@ -45,7 +47,11 @@ function buildMembers(recorded: Members): Members {
     }),
     ...hosts.map((node) => ({
       ...nodeManager,
-      memberConfig: { node, member: `${node}:nodemanager`, settings: { ...memberConfig.settings, name: `${node}:8042` } },
+      memberConfig: {
+        node,
+        member: `${node}:nodemanager`,
+        settings: { ...memberConfig.settings, name: `${node}:8042` },
+      },
     })),
   ];
 }

@@ -10,7 +10,7 @@ import { ensureDisplay } from "../setup/display";
 import { electronProgram } from "../setup/electron-runtime.mjs";
 import { startEmbeddedCluster, type EmbeddedCluster } from "../lab/embedded/embedded-cluster";
 import { describeMissingPostgres, ensurePostgresInstalled } from "../lab/embedded/install-postgres";
-import { runFailoverWalkthrough } from "./walk";
+import { runFailoverWalkthrough } from "./walkthrough";
 
 /** Opens the app on a real temporary cluster, which is removed when the app closes. */
 async function runDemo(): Promise<void> {

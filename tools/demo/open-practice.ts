@@ -3,10 +3,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Page } from "@playwright/test";
 import { launchApp } from "../../test/app/launch";
-import { password as postgresPassword, drillTargets } from "../drill/subjects";
+import { password as postgresPassword, drillTargets } from "../drill/targets";
 import { startLab, type Lab } from "../lab/start-lab";
 import { openLabConsole } from "../lab/console";
-import { prepareFaultForRecovery } from "./stage";
+import { prepareFaultForRecovery } from "./prepare-fault";
 
 const name = "practice";
 const getLabPassword = (engine: string): string => (engine === "cassandra" ? "cassandra" : postgresPassword);

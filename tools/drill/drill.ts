@@ -6,7 +6,7 @@ import { startLab } from "../lab/start-lab";
 import { openLabConsole, summarizeRun as howItEnded } from "../lab/console";
 import { drillFaults } from "./faults";
 import { runDrillRound, type RoundOutcome, type DrillRound } from "./round";
-import { password, drillTargets, type DrillTarget } from "./subjects";
+import { password, drillTargets, type DrillTarget } from "./targets";
 
 /**
  * `npm run drill ENGINE [-- --rounds N] [-- --seed N] [-- --fault NAME]` injects a series of faults into a real lab
@@ -28,7 +28,8 @@ const [engine = ""] = positionals;
 const faultNames = values.fault ?? Object.keys(drillFaults);
 const selectedTarget = drillTargets[engine];
 if (selectedTarget === undefined) throw new Error(`name one of: ${Object.keys(drillTargets).join(", ")}`);
-if (faultNames.some((name) => !(name in drillFaults))) throw new Error(`the faults are: ${Object.keys(drillFaults).join(", ")}`);
+if (faultNames.some((name) => !(name in drillFaults)))
+  throw new Error(`the faults are: ${Object.keys(drillFaults).join(", ")}`);
 if (!/^[1-9]\d*$/.test(values.rounds) || !/^\d+$/.test(values.seed))
   throw new Error("--rounds and --seed take a number");
 
@@ -36,7 +37,11 @@ const pendingRounds = buildRounds(Number(values.rounds), Number(values.seed));
 const completedRounds: (DrillRound & RoundOutcome)[] = [];
 let abortedCount = 0;
 while (pendingRounds.length > 0) await runRoundsOnNewLab(selectedTarget);
-console.table(Object.fromEntries(faultNames.map((name) => [name, summarizeRounds(completedRounds.filter(({ fault }) => fault === name))])));
+console.table(
+  Object.fromEntries(
+    faultNames.map((name) => [name, summarizeRounds(completedRounds.filter(({ fault }) => fault === name))]),
+  ),
+);
 console.log(`${completedRounds.length} rounds played, ${abortedCount} broken off`);
 const isBad = completedRounds.some((one) => one.hadTwoLeaders || one.lostOtherwise > 0 || one.left.length > 0);
 process.exitCode = isBad || abortedCount > 0 ? 1 : 0;

@@ -1,5 +1,5 @@
 import { setTimeout as pause } from "node:timers/promises";
-import { listSuggestedActions } from "../../contract/logic/acts";
+import { listSuggestedActions } from "../../contract/logic/suggested-actions";
 import type { Assessment } from "../../contract/model/assessment";
 import type { AutoRecoveryKind } from "../../contract/model/automatic";
 import { listRootFindings } from "../../contract/logic/findings";
@@ -7,7 +7,7 @@ import type { RunRecord } from "../../contract/model/recovery";
 import type { Lab } from "../lab/start-lab";
 import { summarizeFindings, type LabConsole } from "../lab/console";
 import { drillFaults, type FaultContext } from "./faults";
-import type { DrillClient, DrillTarget } from "./subjects";
+import type { DrillClient, DrillTarget } from "./targets";
 import { analyzeWrites, type WriteAnalysis, type AcknowledgedWrite } from "./writes";
 
 export interface DrillRound {
@@ -34,7 +34,12 @@ const writeIntervalMs = 200;
 let lastId = 0;
 
 /** Injects one fault into a healthy cluster monitored by `desk`, and waits until the cluster is healthy again. */
-export async function runDrillRound(lab: Lab, subject: DrillTarget, evenkeel: LabConsole, round: DrillRound): Promise<RoundOutcome> {
+export async function runDrillRound(
+  lab: Lab,
+  subject: DrillTarget,
+  evenkeel: LabConsole,
+  round: DrillRound,
+): Promise<RoundOutcome> {
   const before = await evenkeel.until((seen) => listProblems(seen).length === 0);
   const { clusterId } = before;
   for (const kind of round.allowed) await evenkeel.ask("automatic:allow", { clusterId, kind, mode: "on" });

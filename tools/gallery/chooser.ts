@@ -1,4 +1,4 @@
-import { clusterTabs, type Route } from "../../renderer/state/place";
+import { clusterTabs, type Route } from "../../renderer/state/route";
 import type { GalleryOptions } from "./recorded-core";
 
 /**

@@ -1,4 +1,4 @@
-import type { Route } from "../../renderer/state/place";
+import type { Route } from "../../renderer/state/route";
 import type { GalleryOptions } from "./recorded-core";
 
 /** Runs the real UI with a fake IPC bridge whose responses come from recordings. */
@@ -27,7 +27,10 @@ function listen(name: string, listener: (payload: unknown) => void): () => void 
 
 const bridge = {
   request: new Proxy({}, { get: (_target, name) => (taken: unknown) => request(String(name), taken) }),
-  on: new Proxy({}, { get: (_target, name) => (listener: (payload: unknown) => void) => listen(String(name), listener) }),
+  on: new Proxy(
+    {},
+    { get: (_target, name) => (listener: (payload: unknown) => void) => listen(String(name), listener) },
+  ),
 };
 Object.defineProperty(window, "evenkeel", { value: bridge });
 // Emits an event to the UI. Only benchmarks use this, because recordings never change.

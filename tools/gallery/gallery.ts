@@ -2,7 +2,7 @@ import { mkdirSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import type { Page } from "@playwright/test";
 import { buildFrameUrl, withGallery } from "./open-gallery";
-import { screenshotSpecs, tourScreenshotPrefix, type ScreenshotSpec } from "./pictures";
+import { screenshotSpecs, tourScreenshotPrefix, type ScreenshotSpec } from "./screenshots";
 import { serveGallery } from "./serve";
 
 /**
@@ -31,7 +31,9 @@ async function main([first, ...filters]: readonly string[]): Promise<void> {
 
 function getScreenshotPath({ name }: ScreenshotSpec): string {
   return resolve(
-    name.startsWith(tourScreenshotPrefix) ? `docs/tour/${name.slice(tourScreenshotPrefix.length)}.png` : `artifacts/gallery/${name}.png`,
+    name.startsWith(tourScreenshotPrefix)
+      ? `docs/tour/${name.slice(tourScreenshotPrefix.length)}.png`
+      : `artifacts/gallery/${name}.png`,
   );
 }
 

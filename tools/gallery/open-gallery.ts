@@ -1,7 +1,7 @@
 import { _electron, type Page } from "@playwright/test";
 import { ensureDisplay } from "../setup/display";
 import { electronProgram } from "../setup/electron-runtime.mjs";
-import { getGalleryTimeMs } from "./moment";
+import { getGalleryTimeMs } from "./clock";
 import { serveGallery } from "./serve";
 
 /**

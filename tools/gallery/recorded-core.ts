@@ -1,10 +1,10 @@
 import { readFileSync } from "node:fs";
 import { listRootFindings } from "../../contract/logic/findings";
-import { levelsByRank, type HistoryPoint } from "../../contract/model/history";
-import { listSuggestedActions } from "../../contract/logic/acts";
+import { levelsByRank, type HistoryPoint } from "../../contract/model/metric-history";
+import { listSuggestedActions } from "../../contract/logic/suggested-actions";
 import type { Assessment } from "../../contract/model/assessment";
 import type { RequestOutput, RequestName, RequestInput } from "../../contract/ipc/channels";
-import type { EventEpisode } from "../../contract/model/past";
+import type { EventEpisode } from "../../contract/model/event-history";
 import type { Mute } from "../../contract/model/mutes";
 import { defaultPreferences } from "../../contract/model/preferences";
 import type { Plan, RunRecord, RunStep } from "../../contract/model/recovery";
@@ -19,10 +19,16 @@ import { createPerformer } from "../../main/recovery/execute/perform";
 import { draftPlan, type PlanningDeps } from "../../main/recovery/plan/planning";
 import type { SshAccess } from "../../main/ssh/access";
 import { buildCommandLine } from "../../main/ssh/shell/launch";
-import { extractMetricSamples } from "../../main/store/history-figures";
+import { extractMetricSamples } from "../../main/store/metric-samples";
 import { replayCase } from "../record/case";
-import { getGalleryTimeMs } from "./moment";
-import { listRecordedClusterIds, buildCaseAssessment, buildCaseCluster, getCaseEngine, getCaseName } from "./recorded-fleet";
+import { getGalleryTimeMs } from "./clock";
+import {
+  listRecordedClusterIds,
+  buildCaseAssessment,
+  buildCaseCluster,
+  getCaseEngine,
+  getCaseName,
+} from "./recorded-fleet";
 
 /** The options selected in the gallery's controls. They are sent with every request. */
 export interface GalleryOptions {
@@ -38,7 +44,12 @@ export interface GalleryOptions {
   readonly read?: "not-yet" | "long-ago";
 }
 
-type RequestHandlers = { readonly [N in RequestName]?: (taken: RequestInput<N>, options: GalleryOptions) => RequestOutput<N> | Promise<RequestOutput<N>> };
+type RequestHandlers = {
+  readonly [N in RequestName]?: (
+    taken: RequestInput<N>,
+    options: GalleryOptions,
+  ) => RequestOutput<N> | Promise<RequestOutput<N>>;
+};
 
 /**
  * Request handlers that stand in for the core, using recordings instead of live clusters. A request without a handler
@@ -52,11 +63,17 @@ export const recordedHandlers: RequestHandlers = {
   "damage:read": () => [],
   "fleet:read": (_taken, options) =>
     options.clusterIds.map((clusterId) =>
-      buildClusterSummary(buildCaseCluster(clusterId), getLastAssessment(clusterId, options), null, getFakeMute(clusterId)),
+      buildClusterSummary(
+        buildCaseCluster(clusterId),
+        getLastAssessment(clusterId, options),
+        null,
+        getFakeMute(clusterId),
+      ),
     ),
   "cluster:read": ({ clusterId }, options) => getLastAssessment(clusterId, options),
   "cluster:refresh": () => undefined,
-  "settings:read": ({ clusterId }) => listMemberSettings(getCaseEngine(clusterId).settings, buildCaseCluster(clusterId)),
+  "settings:read": ({ clusterId }) =>
+    listMemberSettings(getCaseEngine(clusterId).settings, buildCaseCluster(clusterId)),
   "question:list": () => [],
   "maintenance:list": (_taken, { isUpcoming }) =>
     isUpcoming === undefined
@@ -90,17 +107,24 @@ export const recordedHandlers: RequestHandlers = {
       ? { state: "planned", plan: drafted.plan }
       : { state: "refused", objections: [...drafted.objections] };
   },
-  "history:read": ({ clusterId, series, fromMs }) => buildFakeMetricHistory(clusterId, series, fromMs, getGalleryTimeMs()),
+  "history:read": ({ clusterId, series, fromMs }) =>
+    buildFakeMetricHistory(clusterId, series, fromMs, getGalleryTimeMs()),
   "past:read": ({ clusterId, fromMs, untilMs }) => buildFakeEventHistory(clusterId, fromMs, untilMs),
   "cluster:then": ({ clusterId, atMs }) => ({ assessment: getHistoricalAssessment(clusterId, atMs), problem: null }),
   "evidence:read": () => null,
   "fleet:then": ({ atMs }, options) =>
-    options.clusterIds.map((clusterId) => buildClusterSummary(buildCaseCluster(clusterId), getHistoricalAssessment(clusterId, atMs), null)),
+    options.clusterIds.map((clusterId) =>
+      buildClusterSummary(buildCaseCluster(clusterId), getHistoricalAssessment(clusterId, atMs), null),
+    ),
   "logs:read": ({ clusterId, after }) => buildFakeLogs(clusterId, after !== undefined),
 };
 
 function buildUpcomingRecovery(clusterId: string): RequestOutput<"automatic:upcoming">[string] {
-  const { act } = buildClusterSummary(buildCaseCluster(clusterId), buildCaseAssessment(clusterId, getGalleryTimeMs()), null);
+  const { act } = buildClusterSummary(
+    buildCaseCluster(clusterId),
+    buildCaseAssessment(clusterId, getGalleryTimeMs()),
+    null,
+  );
   if (act === null) throw new Error(`nothing can be done on ${clusterId}`);
   return { ...act, mode: "on", startsAt: getGalleryTimeMs() + 22_000, heldBy: null };
 }
@@ -143,7 +167,9 @@ function getFakeMute(clusterId: string): Mute | null {
 
 function getLastAssessment(clusterId: string, options: GalleryOptions): Assessment | null {
   if (options.read === "not-yet") return null;
-  return options.read === "long-ago" ? buildCaseAssessment(clusterId, getGalleryTimeMs() - 2 * 3_600_000) : getCurrentAssessment(clusterId, options);
+  return options.read === "long-ago"
+    ? buildCaseAssessment(clusterId, getGalleryTimeMs() - 2 * 3_600_000)
+    : getCurrentAssessment(clusterId, options);
 }
 
 /**
@@ -189,7 +215,10 @@ async function buildRecordedPlan(
     reachedAs: (_cluster, node) => Promise.resolve({ way: `ops@${node}:22`, isOpen: true }),
     observer: {
       observe: (engine) =>
-        Promise.resolve({ snapshot: engine.snapshot(replayCase(engine, getCaseName(clusterId))), takenAt: clock.nowMs() }),
+        Promise.resolve({
+          snapshot: engine.snapshot(replayCase(engine, getCaseName(clusterId))),
+          takenAt: clock.nowMs(),
+        }),
     },
     engineOf: () => getCaseEngine(clusterId),
     clock,
@@ -354,7 +383,9 @@ export function listFleetClusterIds(clusterId: string, includeAll: boolean): rea
     "redis-cluster/healthy",
   ];
   const healthyCases = engines.map(({ id }) => `${id}/healthy`);
-  return [...new Set([clusterId, ...(includeAll ? all : [...wanted, ...healthyCases, "redis-cluster/healthy-unbalanced"])])];
+  return [
+    ...new Set([clusterId, ...(includeAll ? all : [...wanted, ...healthyCases, "redis-cluster/healthy-unbalanced"])]),
+  ];
 }
 
 /** Generates an event history in which the cluster was healthy until the recorded findings started. */

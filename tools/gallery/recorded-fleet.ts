@@ -4,7 +4,7 @@ import type { Cluster } from "../../contract/model/inventory";
 import type { AnyEngine } from "../../main/engine/engine";
 import { engines, hostEngine } from "../../main/engine/registry";
 import { listCaseNames, readCase } from "../record/case";
-import { assessCase } from "../record/judged";
+import { assessCase } from "../record/evaluate-case";
 
 /** Lists one cluster ID for each recorded case, in the form `<engine>/<case>`. */
 export function listRecordedClusterIds(): readonly string[] {

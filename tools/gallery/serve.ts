@@ -41,7 +41,8 @@ export async function serveGallery(
   const server = createServer((httpRequest, response) => {
     const path = new URL(httpRequest.url ?? "/", "http://localhost").pathname;
     if (path === "/builds") response.end(String(builds));
-    else if (path.startsWith("/recorded/")) serveRecordedRequest(path.slice("/recorded/".length), httpRequest, response);
+    else if (path.startsWith("/recorded/"))
+      serveRecordedRequest(path.slice("/recorded/".length), httpRequest, response);
     else void serveFile(path === "/" ? "/index.html" : path, response);
   });
   await new Promise<void>((listening) => server.listen(0, "127.0.0.1", listening));
@@ -66,7 +67,10 @@ function serveRecordedRequest(name: string, httpRequest: IncomingMessage, respon
   const chunks: Buffer[] = [];
   httpRequest.on("data", (chunk: Buffer) => chunks.push(chunk));
   httpRequest.on("end", () => {
-    const { taken, galleryOptions } = JSON.parse(Buffer.concat(chunks).toString() || "{}") as { taken?: unknown; galleryOptions: GalleryOptions };
+    const { taken, galleryOptions } = JSON.parse(Buffer.concat(chunks).toString() || "{}") as {
+      taken?: unknown;
+      galleryOptions: GalleryOptions;
+    };
     void buildReply(decodeURIComponent(name), taken, galleryOptions).then((reply) =>
       // Replace the temporary directories of the recorded test servers with a realistic path.
       response.end(JSON.stringify(reply).replaceAll(/\/tmp\/keel-\w+/g, "/var/lib/postgresql")),
@@ -76,7 +80,9 @@ function serveRecordedRequest(name: string, httpRequest: IncomingMessage, respon
 
 async function buildReply(name: string, taken: unknown, galleryOptions: GalleryOptions): Promise<unknown> {
   if (name === "cases") return listRecordedClusterIds();
-  const answer = recordedHandlers[name as RequestName] as ((argument: unknown, wished: GalleryOptions) => unknown) | undefined;
+  const answer = recordedHandlers[name as RequestName] as
+    | ((argument: unknown, wished: GalleryOptions) => unknown)
+    | undefined;
   if (answer === undefined)
     return { ok: false, kind: "unavailable", sentence: { code: `The gallery has no answer to ${name}.`, facts: {} } };
   const argument = requests[name as RequestName].takes.parse(taken);

@@ -12,7 +12,9 @@ export interface CertificateFiles {
  * Creates a certificate authority in `directory`. Returns a function that issues loopback certificates, usable by both
  * servers and clients.
  */
-export function createCertificateAuthority(directory: string): (name: string, days?: number, subject?: string) => CertificateFiles {
+export function createCertificateAuthority(
+  directory: string,
+): (name: string, days?: number, subject?: string) => CertificateFiles {
   mkdirSync(directory, { recursive: true });
   const at = (file: string): string => join(directory, file);
   const openssl = (...args: readonly string[]): void => void execFileSync("openssl", args, { stdio: "ignore" });

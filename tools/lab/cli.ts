@@ -1,7 +1,7 @@
 import { clusterRecipes } from "./clusters/recipes";
 import { clientHostName } from "./faults/network-faults";
-import { faultCommands } from "./faults/verbs";
-import { stopLab } from "./hosts/keeper";
+import { faultCommands } from "./faults/fault-commands";
+import { stopLab } from "./hosts/lab-supervisor";
 import { removeDeadLabs, listRunningLabs, checkoutDirectory, type LabRecord } from "./hosts/labs";
 import { openLab, startLab, type Lab } from "./start-lab";
 

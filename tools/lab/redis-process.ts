@@ -46,7 +46,8 @@ export async function startRedis(
   for (let attempt = 0; attempt < 100; attempt += 1) {
     if (child.exitCode !== null) throw new Error(`redis-server ended with ${child.exitCode}`);
     try {
-      if (/PONG|NOAUTH|NOPERM/.test(cli("PING"))) return { pid: child.pid ?? -1, port, cli, stop: () => killProcess(child) };
+      if (/PONG|NOAUTH|NOPERM/.test(cli("PING")))
+        return { pid: child.pid ?? -1, port, cli, stop: () => killProcess(child) };
     } catch (error) {
       // redis-cli exits with status 1 until the port is open.
       if ((error as { status?: number }).status !== 1) throw error;

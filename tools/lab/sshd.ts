@@ -135,7 +135,12 @@ function chownAll(account: { uid: number; gid: number }, paths: readonly string[
   for (const path of paths) chownSync(path, account.uid, account.gid);
 }
 
-async function waitUntilListening(child: ChildProcess, address: string, port: number, log: () => string): Promise<void> {
+async function waitUntilListening(
+  child: ChildProcess,
+  address: string,
+  port: number,
+  log: () => string,
+): Promise<void> {
   for (let attempt = 0; attempt < 200; attempt += 1) {
     if (child.exitCode !== null) throw new Error(`sshd ended with ${child.exitCode}:\n${log()}`);
     if (await canConnect(address, port)) return;

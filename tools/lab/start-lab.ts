@@ -1,22 +1,27 @@
 import { readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { getClusterRecipe } from "./clusters/recipes";
-import { scaleRecipe, type ClusterRecipe, type HostWithAddress, type HostScriptRunner } from "./clusters/cluster-recipe";
+import {
+  scaleRecipe,
+  type ClusterRecipe,
+  type HostWithAddress,
+  type HostScriptRunner,
+} from "./clusters/cluster-recipe";
 import { makeClientKey } from "./embedded/client-files";
-import { createOutputFaults, type OutputFaults } from "./faults/answer-faults";
+import { createOutputFaults, type OutputFaults } from "./faults/output-faults";
 import { createHostFaults, type HostFaults } from "./faults/host-faults";
 import { createNetworkFaults, type NetworkFaults } from "./faults/network-faults";
 import { createProcessFaults, type ProcessFaults } from "./faults/process-faults";
 import { makeCgroups, chooseCgroupPaths } from "./hosts/cgroups";
 import { runOnHost, writeHostSeedFiles, powerOnHost, waitForPort, type ScriptResult } from "./hosts/host";
-import { stopLab, connectToLabNetwork, startLabSupervisor } from "./hosts/keeper";
+import { stopLab, connectToLabNetwork, startLabSupervisor } from "./hosts/lab-supervisor";
 import { claimLab, checkoutDirectory, writeLabRecord, type LabHostRecord, type LabRecord } from "./hosts/labs";
 import { buildClusterLayers } from "./hosts/layers";
 import { ensureRootFileSystem } from "./hosts/root-filesystem";
 import { writeSshFiles } from "./hosts/ssh-files";
-import { checkLabRequirements } from "./why-no-lab";
+import { checkLabRequirements } from "./lab-requirements";
 
-export { checkLabRequirements } from "./why-no-lab";
+export { checkLabRequirements } from "./lab-requirements";
 
 const bootDeadlineMs = 60_000;
 const concurrentBoots = 4;
@@ -140,7 +145,12 @@ export function openLab(record: LabRecord): Lab {
     host,
     attempt,
     run,
-    faults: { ...createProcessFaults(run), ...createNetworkFaults(record), ...createHostFaults(record, host, run), ...createOutputFaults(run) },
+    faults: {
+      ...createProcessFaults(run),
+      ...createNetworkFaults(record),
+      ...createHostFaults(record, host, run),
+      ...createOutputFaults(run),
+    },
     stop: () => stopLab(record.directory, record.inside),
   };
 }
@@ -161,7 +171,9 @@ async function bootHosts(
 ): Promise<void> {
   const key = makeClientKey(join(lab.directory, "client"));
   const prepare = new Map(
-    addressedClusters.flatMap(({ recipe, hosts }) => hosts.map((host) => [host.name, recipe.prepare(host, hosts)] as const)),
+    addressedClusters.flatMap(({ recipe, hosts }) =>
+      hosts.map((host) => [host.name, recipe.prepare(host, hosts)] as const),
+    ),
   );
   await Promise.all(
     lab.hosts.map((host) =>

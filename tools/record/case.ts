@@ -7,7 +7,7 @@ import { memberSchema } from "../../contract/model/inventory";
 import { createMessage, messageSchema } from "../../contract/i18n/message";
 import { addressesScript } from "../../main/engine/shared/host-addresses";
 import type { Engine, MemberReadings, SettingFields } from "../../main/engine/engine";
-import type { Evidence } from "../../contract/model/figure";
+import type { Evidence } from "../../contract/model/metric";
 import { buildEvidenceId, type Probes, type Reading, type Readings } from "../../main/probe/probe";
 import { parseProbeResponse } from "../../main/probe/run-probes";
 import { buildMemberConfig } from "../../main/monitor/gather";
@@ -125,7 +125,10 @@ export function replayCase<F extends SettingFields, P extends Probes>(
   const hasPrevious = readSections(engine.id, name).has(`${previousPrefix}case`);
   const before = hasPrevious ? replayPoll(engine, name, previousPrefix, asRecorded) : [];
   return replayPoll(engine, name, "", alter).map((now) => {
-    const previous = before.find(({ memberConfig }) => memberConfig.node === now.memberConfig.node && memberConfig.member === now.memberConfig.member);
+    const previous = before.find(
+      ({ memberConfig }) =>
+        memberConfig.node === now.memberConfig.node && memberConfig.member === now.memberConfig.member,
+    );
     return previous === undefined ? now : { ...now, previous: previous.readings };
   });
 }
@@ -139,29 +142,31 @@ function replayPoll<F extends SettingFields, P extends Probes>(
   const recorded = readCase(engine.id, caseName, prefix);
   return recorded.members.map(({ member, reachability, probes }) => {
     const memberConfig = buildMemberConfig(engine, member);
-    const readings = Object.entries(engine.probes(memberConfig)).map(([name, probe]): readonly [string, Reading<unknown>] => {
-      const taken = probes[name];
-      if (taken === undefined) return [name, createUnrecordedReading(member.node, member.member, name)];
-      const raw =
-        taken.reason === undefined
-          ? alter(readResponse(engine.id, caseName, member.member, name, prefix), name, member.member)
-          : "";
-      const evidence = (outcome: Evidence["outcome"]): Evidence => ({
-        id: buildEvidenceId(member.node, member.member, name),
-        node: member.node,
-        ask: name,
-        outcome,
-        takenAt: taken.takenAt,
-        tookMs: taken.tookMs,
-        rawBytes: Buffer.byteLength(raw),
-      });
-      return [
-        name,
-        taken.reason === undefined
-          ? parseProbeResponse(probe, raw, evidence)
-          : { kind: "failed", reason: taken.reason, evidence: evidence("failed") },
-      ];
-    });
+    const readings = Object.entries(engine.probes(memberConfig)).map(
+      ([name, probe]): readonly [string, Reading<unknown>] => {
+        const taken = probes[name];
+        if (taken === undefined) return [name, createUnrecordedReading(member.node, member.member, name)];
+        const raw =
+          taken.reason === undefined
+            ? alter(readResponse(engine.id, caseName, member.member, name, prefix), name, member.member)
+            : "";
+        const evidence = (outcome: Evidence["outcome"]): Evidence => ({
+          id: buildEvidenceId(member.node, member.member, name),
+          node: member.node,
+          ask: name,
+          outcome,
+          takenAt: taken.takenAt,
+          tookMs: taken.tookMs,
+          rawBytes: Buffer.byteLength(raw),
+        });
+        return [
+          name,
+          taken.reason === undefined
+            ? parseProbeResponse(probe, raw, evidence)
+            : { kind: "failed", reason: taken.reason, evidence: evidence("failed") },
+        ];
+      },
+    );
     return { memberConfig, reachability, readings: Object.fromEntries(readings) as Readings<P> };
   });
 }

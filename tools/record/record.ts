@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { engines, hostEngine } from "../../main/engine/registry";
-import { computeEngineCoverage, renderCoveragePage, mergeWithCommittedPage } from "../setup/depth/depth-table";
+import { computeEngineCoverage, renderCoveragePage, mergeWithCommittedPage } from "../setup/depth/coverage-table";
 import { readRecordedCoverage } from "../setup/depth/recordings";
 import { writeRecordings } from "../setup/depth/recordings-file";
 import { listCaseNames } from "./case";
@@ -67,7 +67,10 @@ function run(program: string, words: readonly string[], environment: Readonly<Re
 function writeDepthOfRecordings(): void {
   const recordings = engines.map((engine) => readRecordedCoverage(engine.id, engine.recoveries));
   writeRecordings(recordings);
-  writeFileSync(page, renderCoveragePage(mergeWithCommittedPage(readFileSync(page, "utf8"), computeEngineCoverage(recordings, []), [])));
+  writeFileSync(
+    page,
+    renderCoveragePage(mergeWithCommittedPage(readFileSync(page, "utf8"), computeEngineCoverage(recordings, []), [])),
+  );
 }
 
 function fail(why: string): never {

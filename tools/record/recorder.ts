@@ -8,7 +8,7 @@ import type { Reading } from "../../main/probe/probe";
 import { gatherReadings } from "../../main/monitor/gather";
 import { createProbeRunner, type ProbePurpose, type ProbeRunner } from "../../main/probe/run-probes";
 import { createServiceClient } from "../../main/probe/wire/wire";
-import { trustAllCertificates, createFakePasswords } from "../../test/support/wire-parts";
+import { trustAllCertificates, createFakePasswords } from "../../test/support/wire-helpers";
 import { hostKeyCheck } from "../../main/ssh/host-keys/host-keys";
 import type { SshAccess } from "../../main/ssh/access";
 import { createSshAccess } from "../../main/ssh/pool";

@@ -4,12 +4,12 @@ import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { Argument, Command, Option } from "commander";
 import { engines } from "../../main/engine/registry";
 import { ensurePostgresInstalled } from "../lab/embedded/install-postgres";
-import { checkEnginesPage } from "./depth/held-against-page";
+import { checkEnginesPage } from "./depth/check-engines-page";
 import { clearTestResults } from "./depth/recordings-file";
 import { addOutcomes, evaluateCheck, failSkipped, type TestOutcome } from "./tiers/outcome";
 import { narrowPlan, planAll, planCi, planDefault, planLab, type TestPlan } from "./tiers/plan";
 import { runStage } from "./tiers/run-stage";
-import { listSkippedTests } from "./what-is-skipped";
+import { listSkippedTests } from "./skipped-tests";
 
 interface Options {
   readonly list?: true;

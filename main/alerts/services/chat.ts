@@ -43,7 +43,10 @@ const replySchema = z.object({ errcode: z.number().optional(), code: z.number().
  * Creates a check for the error code in a response body. `rejecting` lists the codes that reject a message permanently.
  * `throttling` maps rate-limit codes to a retry delay in milliseconds.
  */
-function createErrorCodeCheck(rejectionCodes: readonly number[], retryDelaysMs: Readonly<Record<number, number>>): ChatBot["checkBody"] {
+function createErrorCodeCheck(
+  rejectionCodes: readonly number[],
+  retryDelaysMs: Readonly<Record<number, number>>,
+): ChatBot["checkBody"] {
   return (body) => {
     let json: unknown;
     try {

@@ -10,7 +10,19 @@ const keyPrefix = "whsec_";
 function describeEvent(event: AlertEvent): object {
   const { type, key, cluster, engine, environment, code, subject, level, title, remedy } = event;
   const times = { startedAt: new Date(event.startedAt).toISOString(), at: new Date(event.at).toISOString() };
-  return { type, alertId: computeDigest(key), cluster, engine, environment, code, subject, level, title, remedy, ...times };
+  return {
+    type,
+    alertId: computeDigest(key),
+    cluster,
+    engine,
+    environment,
+    code,
+    subject,
+    level,
+    title,
+    remedy,
+    ...times,
+  };
 }
 
 function computeDigest(text: string): string {

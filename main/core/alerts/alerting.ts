@@ -25,7 +25,7 @@ import { tryAcquireLock, type LockResult } from "../../store/lock";
 import { isQuietNow } from "./alarms";
 import { RequestError } from "../ipc/dispatch";
 import { catalogues } from "../catalogue";
-import type { HandlerDeps } from "../handlers/handler-parts";
+import type { HandlerDeps } from "../handlers/handler-deps";
 import { findActiveMute } from "../handlers/mutes";
 
 type AlertingDeps = Pick<
@@ -102,7 +102,9 @@ export function startAlerting(deps: AlertingDeps): Alerting {
   }
 
   async function forgetSecrets(before: Channel, after: Channel | null): Promise<void> {
-    for (const field of secretFields.filter((one) => before[one] === keyStorageMarker && after?.[one] !== keyStorageMarker))
+    for (const field of secretFields.filter(
+      (one) => before[one] === keyStorageMarker && after?.[one] !== keyStorageMarker,
+    ))
       await vault.forget({ kind: "alert-channel", channel: before.name, field });
   }
 

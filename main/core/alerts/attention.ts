@@ -2,7 +2,13 @@ import type { ClusterSummary } from "../../../contract/model/assessment";
 import type { EventPayload } from "../../../contract/ipc/channels";
 import { getCurrentLevel, getMostSevereLevel } from "../../../contract/logic/level";
 import { formatMessage } from "../../../contract/i18n/format-message";
-import { createMessage, type Catalogue, type MessageCode, type MessageParam, type Language } from "../../../contract/i18n/message";
+import {
+  createMessage,
+  type Catalogue,
+  type MessageCode,
+  type MessageParam,
+  type Language,
+} from "../../../contract/i18n/message";
 
 /**
  * Builds the count of clusters that need attention, with translated labels for display outside the window. If any

@@ -4,8 +4,14 @@ import type { Cluster } from "../../../contract/model/inventory";
 import type { RunRecord } from "../../../contract/model/recovery";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { Clock } from "../../clock";
-import type { ExitReason } from "../../engine/shared/how-ended";
-import { isProblemCleared, listStoppedMembers, findAutoRecoveryBlocker, chooseAutoRecovery, type AutoRecoveryRequest } from "../../recovery/automatic/policy";
+import type { ExitReason } from "../../engine/shared/exit-reason";
+import {
+  isProblemCleared,
+  listStoppedMembers,
+  findAutoRecoveryBlocker,
+  chooseAutoRecovery,
+  type AutoRecoveryRequest,
+} from "../../recovery/automatic/policy";
 import { updateFailoverReadiness, type FailoverReadiness } from "../../recovery/automatic/failover-readiness";
 import type { Runner } from "../../recovery/runner";
 import type { AuditLog } from "../../store/audit-log";
@@ -108,7 +114,12 @@ export function createAutoRecoveryScheduler(deps: AutoRecoveryDeps): AutoRecover
   let lastLogErrorCode: string | null = null;
 
   /** Writes a decision to the audit log before it takes effect. Throws if the write fails. */
-  function logDecision(cluster: Cluster, { action, target }: AutoRecoveryRequest, what: AutoRecoveryRecord["what"], reason: Message | null) {
+  function logDecision(
+    cluster: Cluster,
+    { action, target }: AutoRecoveryRequest,
+    what: AutoRecoveryRecord["what"],
+    reason: Message | null,
+  ) {
     const { clusterId, name } = cluster;
     deps.log.append({ at: clock.nowMs(), clusterId, cluster: name, action, target, what, reason });
     lastLogErrorCode = null;
@@ -154,17 +165,30 @@ export function createAutoRecoveryScheduler(deps: AutoRecoveryDeps): AutoRecover
     const afterMs = tracked.planRequest.kind === "fence" ? fenceCountdownMs : countdownMs;
     Object.assign(tracked, { startsAt: clock.nowMs() + afterMs, heldBy: null, noticeAfter: null });
     if (tracked.planRequest.mode === "on")
-      deps.call(cluster, [createMessage("request/by-itself-soon", { ...getActionParams(tracked.planRequest), afterMs })], false);
+      deps.call(
+        cluster,
+        [createMessage("request/by-itself-soon", { ...getActionParams(tracked.planRequest), afterMs })],
+        false,
+      );
     emitUpcoming(cluster.clusterId);
   }
 
-  function postpone(cluster: Cluster, tracked: TrackedRecovery, at: NonNullable<TrackedRecovery["noticeAfter"]>, reason: Message): void {
+  function postpone(
+    cluster: Cluster,
+    tracked: TrackedRecovery,
+    at: NonNullable<TrackedRecovery["noticeAfter"]>,
+    reason: Message,
+  ): void {
     // A cancellation by the user takes precedence over any later reason to postpone.
     if (tracked.end !== null) return;
     // Notify the user of the delay, because they were told that the recovery was about to start and may have stopped
     // watching.
     if (tracked.noticeAfter === null && tracked.planRequest.mode === "on")
-      deps.call(cluster, [createMessage("request/by-itself-waits", getActionParams(tracked.planRequest)), reason], false);
+      deps.call(
+        cluster,
+        [createMessage("request/by-itself-waits", getActionParams(tracked.planRequest)), reason],
+        false,
+      );
     tracked.noticeAfter = at;
     if (JSON.stringify(reason) === JSON.stringify(tracked.heldBy)) return;
     tracked.heldBy = reason;
@@ -211,7 +235,10 @@ export function createAutoRecoveryScheduler(deps: AutoRecoveryDeps): AutoRecover
      */
     const canStillStart = (): boolean => {
       const savedCluster = deps.clusterOf(clusterId);
-      const isAllowed = savedCluster?.automatic?.[planRequest.kind] === planRequest.mode && !deps.isOff() && !deps.isMaintained(savedCluster);
+      const isAllowed =
+        savedCluster?.automatic?.[planRequest.kind] === planRequest.mode &&
+        !deps.isOff() &&
+        !deps.isMaintained(savedCluster);
       return isAllowed && tracked.end === null && trackedByCluster.get(clusterId) === tracked;
     };
     if (!canStillStart()) return;
@@ -233,11 +260,17 @@ export function createAutoRecoveryScheduler(deps: AutoRecoveryDeps): AutoRecover
    * Updates a tracked recovery from a new assessment, and drops it once the problem has cleared. A failed poll clears
    * neither the recovery nor the user's cancellation.
    */
-  function updateTracked(cluster: Cluster, assessment: Assessment, planRequest: AutoRecoveryRequest | null, tracked: TrackedRecovery): void {
+  function updateTracked(
+    cluster: Cluster,
+    assessment: Assessment,
+    planRequest: AutoRecoveryRequest | null,
+    tracked: TrackedRecovery,
+  ): void {
     if (planRequest !== null && isSameRecovery(tracked.planRequest, planRequest)) {
       tracked.isMissed = false;
       // The recovery succeeded, but the problem has occurred again.
-      if (tracked.end === "acted" && planRequest.finding.firstSeenAt > tracked.planRequest.finding.firstSeenAt) stopTracking(cluster, tracked);
+      if (tracked.end === "acted" && planRequest.finding.firstSeenAt > tracked.planRequest.finding.firstSeenAt)
+        stopTracking(cluster, tracked);
       return;
     }
     if (tracked.end === "refused" && (deps.isOff() || planRequest?.action === tracked.planRequest.action)) return;
@@ -246,7 +279,8 @@ export function createAutoRecoveryScheduler(deps: AutoRecoveryDeps): AutoRecover
       trackedByCluster.delete(cluster.clusterId);
       return emitUpcoming(cluster.clusterId);
     }
-    if (tracked.end === null && cluster.automatic?.[tracked.planRequest.kind] !== tracked.planRequest.mode) return stopTracking(cluster, tracked);
+    if (tracked.end === null && cluster.automatic?.[tracked.planRequest.kind] !== tracked.planRequest.mode)
+      return stopTracking(cluster, tracked);
     if (!isProblemCleared(assessment, tracked.planRequest)) {
       const isLapsed = tracked.noticeAfter === null && clock.nowMs() > tracked.startsAt + countdownExpiryMs;
       return isLapsed ? postpone(cluster, tracked, "look", createMessage("recovery/held.in-doubt")) : undefined;
@@ -258,7 +292,10 @@ export function createAutoRecoveryScheduler(deps: AutoRecoveryDeps): AutoRecover
   async function evaluateCluster(cluster: Cluster, assessment: Assessment): Promise<void> {
     const { clusterId, automatic } = cluster;
     // A run can fail after its recovery is no longer tracked, so the list of skipped recoveries is also cleared here.
-    if (!trackedByCluster.has(clusterId) && skippedByCluster.get(clusterId)?.every((one) => isProblemCleared(assessment, one)))
+    if (
+      !trackedByCluster.has(clusterId) &&
+      skippedByCluster.get(clusterId)?.every((one) => isProblemCleared(assessment, one))
+    )
       skippedByCluster.delete(clusterId);
     const isSkipped = (action: string, target: string): boolean =>
       (skippedByCluster.get(clusterId) ?? []).some((one) => one.action === action && one.target === target);
@@ -347,7 +384,10 @@ export function createAutoRecoveryScheduler(deps: AutoRecoveryDeps): AutoRecover
 }
 
 /** Returns the message parameters that describe a recovery action and its target. */
-function getActionParams({ action, target }: Pick<AutoRecoveryRequest, "action" | "target">): Readonly<Record<string, string>> {
+function getActionParams({
+  action,
+  target,
+}: Pick<AutoRecoveryRequest, "action" | "target">): Readonly<Record<string, string>> {
   return { act: `${action}.on`, target };
 }
 

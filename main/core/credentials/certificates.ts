@@ -35,7 +35,10 @@ export interface CertificateAcceptance {
   /** The cluster name that the user typed as confirmation. */
   readonly typed: string;
   readonly reason: string;
-  readonly accepted: readonly (ServiceEndpoint & { readonly oldFingerprint: string; readonly newFingerprint: string })[];
+  readonly accepted: readonly (ServiceEndpoint & {
+    readonly oldFingerprint: string;
+    readonly newFingerprint: string;
+  })[];
 }
 
 /**
@@ -90,9 +93,11 @@ export function createCertificateStore(deps: CertificateStoreDeps): CertificateS
       if (known !== undefined && deps.clusterAt(place) !== null) return known.certificate;
       // Pin the certificate in memory first, so that it is enforced while the write is pending and if the write fails.
       unsaved.set(getServiceKey(place), { ...place, certificate: shown, knownSince: clock.nowMs() });
-      void pinCertificate(place, shown, known?.certificate.fingerprint ?? null, "first sight").catch((error: unknown) => {
-        if (!(error instanceof StoreError)) throw error;
-      });
+      void pinCertificate(place, shown, known?.certificate.fingerprint ?? null, "first sight").catch(
+        (error: unknown) => {
+          if (!(error instanceof StoreError)) throw error;
+        },
+      );
       return null;
     },
     since: (atMs) => [...document.read(), ...unsaved.values()].filter(({ knownSince }) => knownSince >= atMs),
@@ -117,7 +122,8 @@ export function createCertificateStore(deps: CertificateStoreDeps): CertificateS
           const service = services.find((other) => getServiceKey(other) === getServiceKey(one));
           const shown = await service?.present();
           const isAsShown =
-            shown?.fingerprint === one.newFingerprint && findPinned(one)?.certificate.fingerprint === one.oldFingerprint;
+            shown?.fingerprint === one.newFingerprint &&
+            findPinned(one)?.certificate.fingerprint === one.oldFingerprint;
           if (shown === undefined || !isAsShown)
             throw new RequestError(
               "refused",

@@ -38,7 +38,8 @@ export async function changeLogins(
   refuseWhileRecovering: () => void,
 ): Promise<readonly Cluster[]> {
   const unknown = nodes.find((name) => !cluster.nodes.some(({ node }) => node === name));
-  if (unknown !== undefined) throw new RequestError("not-found", createMessage("request/node-unknown", { node: unknown }));
+  if (unknown !== undefined)
+    throw new RequestError("not-found", createMessage("request/node-unknown", { node: unknown }));
   const now = await inventory.update((clusters) => {
     // Check while holding the inventory lock, because a recovery may have started during the wait for the lock.
     refuseWhileRecovering();

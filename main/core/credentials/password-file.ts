@@ -3,7 +3,7 @@
 import { join } from "node:path";
 import type { Cluster } from "../../../contract/model/inventory";
 import { createMessage, type Message } from "../../../contract/i18n/message";
-import { readRegularFile } from "../../files/plain-file";
+import { readRegularFile } from "../../files/regular-file";
 import type { Prompter } from "../../ssh/prompter";
 import { findClusterByAddress } from "../handlers/cluster";
 
@@ -30,7 +30,8 @@ export function parsePasswordFile(path: string, text: string): PasswordFile {
     .entries()) {
     if (/^\s*(#|$)/.test(line)) continue;
     const [, cluster = "", service = "", user = "", password] = linePattern.exec(line) ?? [];
-    if (password === undefined) return { problem: createMessage("alerts/password-line-invalid", { path, line: index + 1 }) };
+    if (password === undefined)
+      return { problem: createMessage("alerts/password-line-invalid", { path, line: index + 1 }) };
     entries.push({ cluster: unescape(cluster), service: service.toLowerCase(), user: unescape(user), password });
   }
   return { entries };

@@ -1,4 +1,9 @@
-import { formatDialTarget, type PasswordSource, type PasswordAttempt, type ServiceLogin } from "../../probe/wire/service-login";
+import {
+  formatDialTarget,
+  type PasswordSource,
+  type PasswordAttempt,
+  type ServiceLogin,
+} from "../../probe/wire/service-login";
 import type { SecretResultCallback, Prompter } from "../../ssh/prompter";
 
 /**
@@ -65,7 +70,12 @@ export function createPasswordCache(
     return own ?? account.secrets.find(({ wrongAt }) => !wrongAt.has(serverKey)) ?? null;
   }
 
-  async function promptForPassword(account: ServiceAccount, serverKey: string, node: string, login: ServiceLogin): Promise<CachedPassword | null> {
+  async function promptForPassword(
+    account: ServiceAccount,
+    serverKey: string,
+    node: string,
+    login: ServiceLogin,
+  ): Promise<CachedPassword | null> {
     const isRefused = (text: string): boolean =>
       account.secrets.some((one) => one.text === text && one.wrongAt.has(serverKey));
     const { service: engine, user } = login;
@@ -103,7 +113,12 @@ export function createPasswordCache(
     secret.judged?.(false);
   }
 
-  function createAttempt(account: ServiceAccount, serverKey: string, secret: CachedPassword | null, done: () => void): PasswordAttempt {
+  function createAttempt(
+    account: ServiceAccount,
+    serverKey: string,
+    secret: CachedPassword | null,
+    done: () => void,
+  ): PasswordAttempt {
     return {
       secret: secret?.text ?? null,
       settle: (isRight) => {
@@ -117,7 +132,8 @@ export function createPasswordCache(
     take: async (node, login) => {
       const account = getAccount(node, login);
       const serverKey = JSON.stringify([node, login.service, login.user, formatDialTarget(login.target)]);
-      const isVerified = (secret: CachedPassword | null): secret is CachedPassword => secret !== null && secret.rightAt.size > 0;
+      const isVerified = (secret: CachedPassword | null): secret is CachedPassword =>
+        secret !== null && secret.rightAt.size > 0;
       const known = findPassword(account, serverKey);
       if (isVerified(known)) return createAttempt(account, serverKey, known, () => undefined);
       const before = account.last;
@@ -130,7 +146,12 @@ export function createPasswordCache(
       if (now !== null) return createAttempt(account, serverKey, now, done);
       const canPrompt = !account.isDeclined && account.refusals < maxRejections;
       try {
-        return createAttempt(account, serverKey, canPrompt ? await promptForPassword(account, serverKey, node, login) : null, done);
+        return createAttempt(
+          account,
+          serverKey,
+          canPrompt ? await promptForPassword(account, serverKey, node, login) : null,
+          done,
+        );
       } catch (error) {
         done();
         throw error;

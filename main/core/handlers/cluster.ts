@@ -135,6 +135,7 @@ export function findClusterByAddress(
   { node, target }: Omit<ServiceEndpoint, "service">,
 ): Cluster | null {
   const port = Number(/(\d+)$/.exec(target)?.[1] ?? Number.NaN);
-  const listensOnPort = (member: Member): boolean => member.node === node && Object.values(member.settings).includes(port);
+  const listensOnPort = (member: Member): boolean =>
+    member.node === node && Object.values(member.settings).includes(port);
   return clusters.find(({ members }) => members.some(listensOnPort)) ?? null;
 }

@@ -6,7 +6,7 @@ import type { Preferences } from "../../../contract/model/preferences";
 import type { Clock } from "../../clock";
 import type { Monitor } from "../../monitor/monitor";
 import type { Runner } from "../../recovery/runner";
-import type { CorruptionLog } from "../../store/damage-log";
+import type { CorruptionLog } from "../../store/corruption-log";
 import type { DebugLog } from "../../store/debug-log";
 import type { JsonDocument } from "../../store/durable-file";
 import type { CoreDeps } from "../ipc/port";

@@ -1,5 +1,5 @@
 import type { RequestOutput, RequestInput } from "../../../contract/ipc/channels";
-import { formatCsv } from "../../report/as-csv";
+import { formatCsv } from "../../report/csv";
 import { writeFileAtomically } from "../../store/durable-file";
 import type { CoreDeps } from "../ipc/port";
 

@@ -10,14 +10,14 @@ import type { Monitor } from "../../monitor/monitor";
 import type { Runner } from "../../recovery/runner";
 import { buildReport } from "../../report/build-report";
 import { compareReports, findPreviousReport, toReportRecord, addReportRecord } from "../../report/since-last";
-import { renderHtmlReport, renderHtmlSummary } from "../../report/as-html";
-import { formatMetricsCsv, formatEventsCsv } from "../../report/as-csv";
-import { formatJsonReport } from "../../report/as-json";
-import { formatMarkdownReport } from "../../report/as-markdown";
+import { renderHtmlReport, renderHtmlSummary } from "../../report/html";
+import { formatMetricsCsv, formatEventsCsv } from "../../report/csv";
+import { formatJsonReport } from "../../report/json";
+import { formatMarkdownReport } from "../../report/markdown";
 import { renderFleetHtml, formatFleetJson, formatFleetMarkdown } from "../../report/fleet";
-import { anonymiseReports } from "../../report/replace-names";
+import { anonymiseReports } from "../../report/anonymise";
 import { writeFileAtomically, type JsonDocument } from "../../store/durable-file";
-import type { EventHistoryStore } from "../../store/past";
+import type { EventHistoryStore } from "../../store/events";
 import { RequestError } from "../ipc/dispatch";
 import { catalogues } from "../catalogue";
 import type { CoreDeps } from "../ipc/port";
@@ -57,7 +57,9 @@ export async function exportReport(
   const read = clusters.filter((cluster) => !isFleetReport || deps.monitor.latest(cluster.clusterId) !== null);
   if (read.length === 0) throw new RequestError("unavailable", createMessage("request/no-cluster-read"));
   const untilMs = deps.clock.nowMs();
-  const built = await Promise.all(read.map((cluster) => buildClusterReport(deps, cluster, { language, periodMs, untilMs })));
+  const built = await Promise.all(
+    read.map((cluster) => buildClusterReport(deps, cluster, { language, periodMs, untilMs })),
+  );
   const originalReports = built.map(({ report }) => report);
   const reports = isAnonymous ? anonymiseReports(originalReports) : originalReports;
   const unread = clusters
@@ -120,7 +122,9 @@ function renderReports(
     case "html":
       return renderHtml(false);
     case "pdf":
-      return requirePdfPrinter(core)(isFleetReport || hasEvidence ? renderHtml(true) : renderHtmlSummary(report, catalogue));
+      return requirePdfPrinter(core)(
+        isFleetReport || hasEvidence ? renderHtml(true) : renderHtmlSummary(report, catalogue),
+      );
     case "md":
       return isFleetReport ? formatFleetMarkdown(reports, catalogue, unread) : formatMarkdownReport(report, catalogue);
     case "csv":

@@ -12,7 +12,7 @@ import { resolveKnownHost, listHosts, resolveLogin } from "../../ssh/config/reso
 import type { SshConfig } from "../../ssh/config/ssh-config";
 import { applyImportedLogin } from "./imports";
 import { getSavedLogins, rejectConflictingLogin } from "../credentials/logins";
-import type { HandlerDeps } from "./handler-parts";
+import type { HandlerDeps } from "./handler-deps";
 
 const discoveryCallMs = 10_000;
 /** The process names that discovery searches for on a host, combined from all engines. */
@@ -50,8 +50,13 @@ export async function findCluster(
   const first = found.tried.find(({ isReached }) => isReached);
   if (found.clusters.length > 0 || first === undefined) return found;
   const titles = engines.map(({ id, messages }) => messages.en[`${id}/title`] ?? id);
-  const lookedFor = createMessage("discover/looked-for", { engines: titles.join(", "), processes: processNames.join(", ") });
-  const seen = await surveyHost(deps.access.node(first.node)).catch((error: unknown) => describeProbeError(error, first.node));
+  const lookedFor = createMessage("discover/looked-for", {
+    engines: titles.join(", "),
+    processes: processNames.join(", "),
+  });
+  const seen = await surveyHost(deps.access.node(first.node)).catch((error: unknown) =>
+    describeProbeError(error, first.node),
+  );
   return { ...found, survey: [lookedFor, seen] };
 }
 
@@ -124,7 +129,9 @@ export async function runDiscovery(
   const withMembers = new Set(found.clusters.flatMap(({ nodes }) => nodes.map(({ node }) => node)));
   // Close the connections to hosts that run no cluster member or were only checked for an address. The first host stays
   // connected, because it may still be surveyed.
-  const unused = found.tried.slice(1).filter(({ node }) => !withMembers.has(node) && findSavedLogin(node) === undefined);
+  const unused = found.tried
+    .slice(1)
+    .filter(({ node }) => !withMembers.has(node) && findSavedLogin(node) === undefined);
   for (const { node } of unused) if (deps.walks.get(node) === discoveryId) await deps.access.forget(node);
   const listRights = (hasMembers: boolean): readonly Message[] =>
     [...rightsProblems].flatMap(([node, problems]) => (withMembers.has(node) === hasMembers ? problems : []));

@@ -27,7 +27,7 @@ import { findCluster, listKnownHosts } from "./find-cluster";
 import { runPreflight } from "./preflight";
 import { createRediscoveryHandlers } from "./rediscover";
 import { createFleetTracker } from "../fleet";
-import type { HandlerDeps } from "./handler-parts";
+import type { HandlerDeps } from "./handler-deps";
 
 export interface CoreHandlers {
   readonly requests: Handlers;
@@ -131,7 +131,11 @@ export function createHandlers(deps: HandlerDeps): CoreHandlers {
       announce: (all) => deps.announce("maintenance:changed", all),
     }),
     "about:read": () =>
-      Promise.resolve({ version: deps.core.version, electron: deps.core.electron, engines: engines.map(describeEngine) }),
+      Promise.resolve({
+        version: deps.core.version,
+        electron: deps.core.electron,
+        engines: engines.map(describeEngine),
+      }),
     "catalogue:read": ({ language }) => Promise.resolve({ ...catalogues[language] }),
     "preferences:read": () => Promise.resolve(deps.preferences.read()),
     "preferences:write": async (preferences) => {
@@ -288,8 +292,7 @@ export function createHandlers(deps: HandlerDeps): CoreHandlers {
     "recovery:stop": ({ runId }) => Promise.resolve(deps.runner.stop(runId)),
     "recovery:resolve": ({ runId }) => deps.runner.resolve(runId),
     "recovery:acknowledge": ({ runId, note }) => Promise.resolve(deps.runner.acknowledge(runId, note)),
-    "recovery:journal": () =>
-      Promise.resolve({ barred: deps.runner.barred(), problem: deps.runner.journalProblem() }),
+    "recovery:journal": () => Promise.resolve({ barred: deps.runner.barred(), problem: deps.runner.journalProblem() }),
     "recovery:runs": ({ clusterId }) => Promise.resolve([...deps.runner.runs(clusterId)]),
     "report:export": (argument) => {
       const { clusterId } = argument;

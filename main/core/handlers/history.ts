@@ -1,11 +1,11 @@
 import type { ClusterSummary } from "../../../contract/model/assessment";
 import type { RequestOutput } from "../../../contract/ipc/channels";
 import type { Cluster } from "../../../contract/model/inventory";
-import { getHistoricalState } from "../../../contract/logic/moment";
+import { getHistoricalState } from "../../../contract/logic/historical-state";
 import type { Mute } from "../../../contract/model/mutes";
 import type { JsonDocument } from "../../store/durable-file";
-import type { AssessmentHistoryStore } from "../../store/known-then";
-import type { EventHistoryStore } from "../../store/past";
+import type { AssessmentHistoryStore } from "../../store/assessments";
+import type { EventHistoryStore } from "../../store/events";
 import { findActiveMute } from "./mutes";
 import { buildClusterSummary } from "../summary";
 
@@ -54,7 +54,9 @@ export async function readHistoricalFleet(deps: HistoricalStateDeps, atMs: numbe
   const rows: ClusterSummary[] = [];
   for (const cluster of clusters) {
     const { assessment } = await readHistoricalAssessment(deps, cluster.clusterId, atMs);
-    rows.push(buildClusterSummary(cluster, assessment, null, findActiveMute(deps.mutes.read(), cluster.clusterId, atMs)));
+    rows.push(
+      buildClusterSummary(cluster, assessment, null, findActiveMute(deps.mutes.read(), cluster.clusterId, atMs)),
+    );
   }
   return rows;
 }

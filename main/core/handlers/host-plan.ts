@@ -1,7 +1,12 @@
 import type { Assessment } from "../../../contract/model/assessment";
 import { assessHostStop, getHostStopVerdict } from "../../../contract/logic/host-stop";
 import type { Cluster } from "../../../contract/model/inventory";
-import { listChangedMembers, isStoppedRole, type HostPlan, type Maintenance } from "../../../contract/model/maintenance";
+import {
+  listChangedMembers,
+  isStoppedRole,
+  type HostPlan,
+  type Maintenance,
+} from "../../../contract/model/maintenance";
 import type { Plan, RunRecord } from "../../../contract/model/recovery";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { Clock } from "../../clock";
@@ -31,7 +36,11 @@ const maxStabilizePolls = 30;
  * Lists the actions that move roles off a host. The least disruptive action comes first, so that clients are unaffected
  * if it fails.
  */
-export function listDrainActions(assessments: readonly Assessment[], node: string, nowMs: number): readonly HostAction[] {
+export function listDrainActions(
+  assessments: readonly Assessment[],
+  node: string,
+  nowMs: number,
+): readonly HostAction[] {
   return assessHostStop(assessments, node, nowMs)
     .flatMap(({ clusterId, first }) => first.map((act) => ({ clusterId, ...act })))
     .toSorted((one, other) => one.risk.localeCompare(other.risk));
@@ -41,7 +50,11 @@ export function listDrainActions(assessments: readonly Assessment[], node: strin
  * Lists the clusters that cannot do without the host. They block the plan, so that no role is moved for a maintenance
  * that could not start.
  */
-export function listDrainBlockers(assessments: readonly Assessment[], node: string, nowMs: number): HostPlan["objections"] {
+export function listDrainBlockers(
+  assessments: readonly Assessment[],
+  node: string,
+  nowMs: number,
+): HostPlan["objections"] {
   return assessHostStop(assessments, node, nowMs)
     .filter(({ level, first }) => level !== "ok" && first.length === 0)
     .map(({ name }) => ({ name, reason: createMessage("recovery/host-needed", { node }) }));
@@ -51,7 +64,10 @@ export function listDrainBlockers(assessments: readonly Assessment[], node: stri
  * Lists the actions that restore a host after maintenance. Stopped servers are started before any role is moved back,
  * because a role may depend on them.
  */
-export function listRestoreActions(assessments: readonly Assessment[], maintenance: Maintenance): readonly HostAction[] {
+export function listRestoreActions(
+  assessments: readonly Assessment[],
+  maintenance: Maintenance,
+): readonly HostAction[] {
   const changed = listChangedMembers(maintenance, assessments) ?? [];
   const down = changed.filter(({ now }) => now === null || isStoppedRole(now));
   // Plan only one start per cluster, because the plan for a second start would assume that the first server is still
@@ -103,7 +119,8 @@ export async function runHostPlan(
   for (const { name, plan } of plans) {
     const run = await runToEnd(parts, plan, reason);
     const isStopRequested = run.acts.some(({ kind }) => kind === "stop-asked");
-    if (run.state !== "done" || isStopRequested) return createMessage("recovery/host-plan-ended", { name, action: plan.action });
+    if (run.state !== "done" || isStopRequested)
+      return createMessage("recovery/host-plan-ended", { name, action: plan.action });
     // Acknowledge the run, because the user has already approved the next one and moving the role back must not wait
     // for the one-hour cooldown.
     parts.runner.acknowledge(run.runId, reason);
@@ -127,7 +144,8 @@ export async function waitForHostDrained(
   node: string,
 ): Promise<Message | null> {
   for (let polls = 0; polls < maxStabilizePolls; polls += 1) {
-    if (getHostStopVerdict(assessHostStop(await parts.readNow(clusters), node, parts.clock.nowMs())) === "ok") return null;
+    if (getHostStopVerdict(assessHostStop(await parts.readNow(clusters), node, parts.clock.nowMs())) === "ok")
+      return null;
     await parts.pause(pollIntervalMs);
   }
   return createMessage("recovery/host-still-needed", { node });

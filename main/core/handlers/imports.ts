@@ -9,7 +9,7 @@ import type {
 import type { Cluster, Login } from "../../../contract/model/inventory";
 import { createMessage } from "../../../contract/i18n/message";
 import { applyHostDifference, compareHosts, type HostDifference } from "../../import/compare-hosts";
-import type { ParsedHosts } from "../../import/found";
+import type { ParsedHosts } from "../../import/parse-result";
 import type { HostFileResult } from "../../import/read-hosts";
 import type { JsonDocument } from "../../store/durable-file";
 import { RequestError } from "../ipc/dispatch";
@@ -31,7 +31,11 @@ export interface HostImportDeps {
   readonly hosts: JsonDocument<ImportedHost[]>;
   readonly clusters: () => readonly Cluster[];
   readonly choosePath: () => Promise<string | null>;
-  readonly read: (path: string, format: ImportFormat | null, columns: readonly ColumnChoice[]) => Promise<HostFileResult>;
+  readonly read: (
+    path: string,
+    format: ImportFormat | null,
+    columns: readonly ColumnChoice[],
+  ) => Promise<HostFileResult>;
   readonly newId: () => string;
   /** Throws RequestError if any cluster has a recovery that is running or unresolved. */
   readonly refuseWhileRecovering: () => void;
@@ -68,7 +72,8 @@ export function createHostImportService(deps: HostImportDeps): HostImportService
       return preview;
     },
     accept: async (importId) => {
-      if (shown?.preview.importId !== importId) throw new RequestError("not-found", createMessage("request/import-gone"));
+      if (shown?.preview.importId !== importId)
+        throw new RequestError("not-found", createMessage("request/import-gone"));
       const { preview, found } = shown;
       const { added, changed, gone, unchangedCount } = preview;
       await deps.hosts.update((now) => {

@@ -6,7 +6,15 @@ import { createMessage } from "../../../contract/i18n/message";
 import type { ClusterChange } from "../../../contract/model/settings";
 import type { JsonDocument } from "../../store/durable-file";
 import { RequestError, type Handlers } from "../ipc/dispatch";
-import { listDrainActions, listRestoreActions, listDrainBlockers, planHostActions, runHostPlan, waitForHostDrained, type HostPlanDeps } from "./host-plan";
+import {
+  listDrainActions,
+  listRestoreActions,
+  listDrainBlockers,
+  planHostActions,
+  runHostPlan,
+  waitForHostDrained,
+  type HostPlanDeps,
+} from "./host-plan";
 
 export interface MaintenanceDeps extends HostPlanDeps {
   readonly operator: string;
@@ -37,7 +45,9 @@ export function createMaintenanceHandlers(deps: MaintenanceDeps): Pick<Handlers,
     const all = await document.update((now) => {
       const before = now.find((one) => one.node === node);
       for (const { name } of clusters)
-        deps.note(name, node, [{ name: "maintenance", before: describeMaintenance(before), after: describeMaintenance(to ?? undefined) }]);
+        deps.note(name, node, [
+          { name: "maintenance", before: describeMaintenance(before), after: describeMaintenance(to ?? undefined) },
+        ]);
       return [...now.filter((one) => one.node !== node), ...(to === null ? [] : [to])];
     });
     deps.changed(clusters);
@@ -75,7 +85,10 @@ export function createMaintenanceHandlers(deps: MaintenanceDeps): Pick<Handlers,
     "maintenance:plan": async ({ node, way }) => {
       const seen = await deps.readNow(listAffectedClusters(node));
       const known = document.read().filter((one) => one.node === node);
-      const acts = way === "away" ? listDrainActions(seen, node, clock.nowMs()) : known.flatMap((one) => listRestoreActions(seen, one));
+      const acts =
+        way === "away"
+          ? listDrainActions(seen, node, clock.nowMs())
+          : known.flatMap((one) => listRestoreActions(seen, one));
       const plan = await planHostActions(deps, listAffectedClusters(node), acts);
       if (way === "away") plan.objections.push(...listDrainBlockers(seen, node, clock.nowMs()));
       planned.set(node, { plan, isAway: way === "away" });
@@ -84,20 +97,27 @@ export function createMaintenanceHandlers(deps: MaintenanceDeps): Pick<Handlers,
     "maintenance:approve": async ({ hostPlanId, typed, ...maintenanceRequest }) => {
       const { node, reason } = maintenanceRequest;
       const cached = planned.get(node);
-      if (cached?.plan.hostPlanId !== hostPlanId) throw new RequestError("not-found", createMessage("recovery/plan-gone"));
+      if (cached?.plan.hostPlanId !== hostPlanId)
+        throw new RequestError("not-found", createMessage("recovery/plan-gone"));
       const refusal = typed === node ? cached.plan.objections[0]?.reason : createMessage("recovery/not-confirmed");
       if (refusal !== undefined) throw new RequestError("refused", refusal);
       planned.delete(node);
       if (!cached.isAway) return runHostPlan(deps, cached.plan, reason);
       rolesBeforeDrain.set(node, getOriginalRoles(node));
-      const problem = (await runHostPlan(deps, cached.plan, reason)) ?? (await waitForHostDrained(deps, listAffectedClusters(node), node));
+      const problem =
+        (await runHostPlan(deps, cached.plan, reason)) ??
+        (await waitForHostDrained(deps, listAffectedClusters(node), node));
       if (problem === null) await begin(maintenanceRequest);
       return problem;
     },
   };
 }
 
-function listHostRoles(node: string, clusters: readonly Cluster[], latest: MaintenanceDeps["latest"]): Maintenance["roles"] {
+function listHostRoles(
+  node: string,
+  clusters: readonly Cluster[],
+  latest: MaintenanceDeps["latest"],
+): Maintenance["roles"] {
   return clusters.flatMap(({ clusterId }) =>
     (latest(clusterId)?.members ?? []).flatMap(({ member, node: at, role }) =>
       at === node && role.state === "known" ? [{ clusterId, member, role: String(role.value) }] : [],

@@ -31,7 +31,10 @@ export function applySettingsChange(
 ): { readonly cluster: Cluster; readonly changes: readonly Pick<ClusterChange, "subject" | "changes">[] } {
   const unknown = names.find((name) => !cluster.members.some(({ member }) => member === name));
   if (unknown !== undefined)
-    throw new RequestError("not-found", createMessage("request/member-unknown", { name: cluster.name, member: unknown }));
+    throw new RequestError(
+      "not-found",
+      createMessage("request/member-unknown", { name: cluster.name, member: unknown }),
+    );
   for (const [name, value] of Object.entries(change)) validateSetting(fields, name, value);
   const members = cluster.members.map((one) => (names.includes(one.member) ? applyMemberChange(one, change) : one));
   const changes = cluster.members.flatMap((before, at) => {
@@ -82,7 +85,10 @@ function validateSetting(fields: SettingFields, name: string, value: SettingValu
       createMessage("request/setting-unknown", { setting: name, known: Object.keys(fields).join(", ") }),
     );
   if (value !== null && !isValidSettingValue(field, name, value))
-    throw new RequestError("refused", createMessage(`request/setting-not-${getSettingType(field, name)}`, { setting: name }));
+    throw new RequestError(
+      "refused",
+      createMessage(`request/setting-not-${getSettingType(field, name)}`, { setting: name }),
+    );
   if (name.endsWith("Command") && typeof value === "string" && redact(value) !== value)
     throw new RequestError("refused", createMessage("control/command-has-secret", { setting: name }));
 }

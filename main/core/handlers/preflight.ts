@@ -8,12 +8,12 @@ import {
 } from "../../../contract/model/preflight";
 import { redactAll } from "../../../contract/logic/redact";
 import { createMessage, type Message } from "../../../contract/i18n/message";
-import { createLimiter } from "../../line";
+import { createLimiter } from "../../limiter";
 import { gatherReadings } from "../../monitor/gather";
 import { createProbeRunner, describeProbeError } from "../../probe/run-probes";
 import { getRecordDirectory } from "../../ssh/shell/durable-run";
 import { RequestError } from "../ipc/dispatch";
-import type { HandlerDeps } from "./handler-parts";
+import type { HandlerDeps } from "./handler-deps";
 import { chooseTrials, type PreflightTrial } from "./preflight-checks";
 
 const maxConcurrentPlans = 4;
@@ -46,7 +46,10 @@ function planRecoveries(
   loginProblems: ReadonlyMap<string, Message | null>,
 ): Promise<Pick<Preflight, "problems" | "recoveries">> {
   const limitConcurrency = createLimiter(maxConcurrentPlans, maxPlanSlotMs);
-  const plan = async (action: string, { target, scenario, snapshot }: PreflightTrial<unknown>): Promise<PreflightCheck> => {
+  const plan = async (
+    action: string,
+    { target, scenario, snapshot }: PreflightTrial<unknown>,
+  ): Promise<PreflightCheck> => {
     const answer = await limitConcurrency(() => deps.runner.rehearse(cluster, action, target, snapshot));
     if (answer.state === "refused") return { target, scenario, blockers: answer.objections, warnings: [] };
     const nodes = new Set(answer.plan.steps.filter(({ isRemembered }) => isRemembered).map(({ node }) => node));

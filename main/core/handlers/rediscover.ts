@@ -6,7 +6,7 @@ import type { AnyEngine } from "../../engine/engine";
 import { RequestError, type Handlers } from "../ipc/dispatch";
 import type { ClusterHandlerDeps } from "./cluster";
 import { runDiscovery } from "./find-cluster";
-import type { HandlerDeps } from "./handler-parts";
+import type { HandlerDeps } from "./handler-deps";
 import { getSavedLogins } from "../credentials/logins";
 
 /**
@@ -78,7 +78,11 @@ export function createRediscoveryHandlers(
   return { "discovery:again": preview, "discovery:apply": apply };
 }
 
-function explainNotAdded(node: string, merged: DiscoveryMergeResult, clusters: readonly DiscoveredCluster[]): readonly Message[] {
+function explainNotAdded(
+  node: string,
+  merged: DiscoveryMergeResult,
+  clusters: readonly DiscoveredCluster[],
+): readonly Message[] {
   if (merged.problems.length > 0 || merged.cluster.members.some((member) => member.node === node)) return [];
   const members = clusters.flatMap((cluster) => cluster.members.filter((member) => member.node === node));
   const names = members.map(({ member }) => member).join(", ");
@@ -93,7 +97,8 @@ function removeMembers({ cluster, changes }: DiscoveryMergeResult, names: readon
   const refused = names.find(
     (name) => members.length === 0 || !changes.some(({ member, kind }) => member === name && kind === "not-found"),
   );
-  if (refused !== undefined) throw new RequestError("refused", createMessage("discover/cannot-remove", { member: refused }));
+  if (refused !== undefined)
+    throw new RequestError("refused", createMessage("discover/cannot-remove", { member: refused }));
   return { ...cluster, members, nodes: cluster.nodes.filter(({ node }) => members.some((one) => one.node === node)) };
 }
 

@@ -1,4 +1,10 @@
-import { requests, type RequestOutput, type RequestReply, type RequestName, type RequestInput } from "../../../contract/ipc/channels";
+import {
+  requests,
+  type RequestOutput,
+  type RequestReply,
+  type RequestName,
+  type RequestInput,
+} from "../../../contract/ipc/channels";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 
 export type RequestErrorKind = "not-found" | "refused" | "unavailable";

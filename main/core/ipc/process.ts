@@ -1,5 +1,5 @@
-import { createElectronClient } from "./ask-shell";
-import type { MessageToCore, MessageToElectron } from "./link";
+import { createElectronClient } from "./electron-client";
+import type { MessageToCore, MessageToElectron } from "./process-protocol";
 import { createCore } from "../core";
 import type { Core } from "./port";
 
@@ -22,7 +22,9 @@ port.on("message", ({ data }: { data: MessageToCore }) => {
       startCore(data.parts);
       return;
     case "request":
-      void core?.handle(data.name, data.argument as never).then((reply) => sendToElectron({ kind: "reply", id: data.id, reply }));
+      void core
+        ?.handle(data.name, data.argument as never)
+        .then((reply) => sendToElectron({ kind: "reply", id: data.id, reply }));
       return;
     case "power":
       core?.power(data.state);

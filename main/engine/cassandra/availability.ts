@@ -1,6 +1,18 @@
 import { isUnknownState } from "../shared/member-process";
-import { getReplicationFactor, computeFailureMargin, type ReplicasByRange, type Replication, type FailureMargin } from "./ring";
-import { isServing, type CassandraSnapshot, type CassandraNode, type RingMember, type DistributedKeyspace } from "./snapshot";
+import {
+  getReplicationFactor,
+  computeFailureMargin,
+  type ReplicasByRange,
+  type Replication,
+  type FailureMargin,
+} from "./ring";
+import {
+  isServing,
+  type CassandraSnapshot,
+  type CassandraNode,
+  type RingMember,
+  type DistributedKeyspace,
+} from "./snapshot";
 
 /**
  * A group of serving nodes that can all reach the same peers. A healthy cluster has one side. A network partition
@@ -98,7 +110,11 @@ export function formatConsistencyLevel({ name, dataCentre }: ConsistencyLevel): 
 }
 
 /** Returns the replicas that count towards the given consistency level. */
-export function getReplicasForLevel({ places }: CassandraSnapshot, { replicas }: DistributedKeyspace, { dataCentre }: ConsistencyLevel): ReplicasByRange {
+export function getReplicasForLevel(
+  { places }: CassandraSnapshot,
+  { replicas }: DistributedKeyspace,
+  { dataCentre }: ConsistencyLevel,
+): ReplicasByRange {
   if (dataCentre === null) return replicas;
   return replicas.map((nodes) => nodes.filter((node) => places[node]?.told.dataCentre === dataCentre));
 }
@@ -132,7 +148,11 @@ export function computeLevelTolerance(
  * Returns the fraction of the ring (0 to 1) that no reachable node can serve at this consistency level. Only replicas
  * confirmed to be down count as lost.
  */
-export function computeUnavailableShare(snapshot: CassandraSnapshot, keyspace: DistributedKeyspace, level: ConsistencyLevel): number {
+export function computeUnavailableShare(
+  snapshot: CassandraSnapshot,
+  keyspace: DistributedKeyspace,
+  level: ConsistencyLevel,
+): number {
   return computeUnservedShare(getNetworkSides(snapshot), snapshot, keyspace, level);
 }
 
@@ -140,7 +160,11 @@ export function computeUnavailableShare(snapshot: CassandraSnapshot, keyspace: D
  * Returns the fraction of the ring that is certainly unavailable to every client. Nodes that are unreachable and absent
  * from gossip, but not confirmed to be stopped, may still serve requests on the other side of a network partition.
  */
-export function computeConfirmedUnavailableShare(snapshot: CassandraSnapshot, keyspace: DistributedKeyspace, level: ConsistencyLevel): number {
+export function computeConfirmedUnavailableShare(
+  snapshot: CassandraSnapshot,
+  keyspace: DistributedKeyspace,
+  level: ConsistencyLevel,
+): number {
   const farSide = { mayReach: snapshot.places.map(isPossiblyPartitioned) };
   return computeUnservedShare([...getNetworkSides(snapshot), farSide], snapshot, keyspace, level);
 }

@@ -1,8 +1,8 @@
 import type { Balance } from "../../../contract/model/balance";
 import { computeLimits } from "../../../contract/logic/balance-limits";
-import type { ObservedMetric } from "../../../contract/model/figure";
+import type { ObservedMetric } from "../../../contract/model/metric";
 import { createMessage } from "../../../contract/i18n/message";
-import { createKnownMetric, createMissingMetric, getMetricNumber } from "../shared/figure-of";
+import { createKnownMetric, createMissingMetric, getMetricNumber } from "../shared/metric-values";
 import { computeBalance } from "../shared/shares";
 import { getLoadMetric, computeRequestRate } from "./members";
 import { computeEffectiveOwnership } from "./ring";
@@ -20,9 +20,13 @@ export function assessCassandraBalance(snapshot: CassandraSnapshot): readonly Ba
   return [
     assessOwnershipBalance(snapshot),
     assessPerDataCentre(snapshot, (some) =>
-      computeBalance("cassandra/balance.load", "bytes", some, getLoadMetric, { tolerance: isLittle ? null : loadTolerance }),
+      computeBalance("cassandra/balance.load", "bytes", some, getLoadMetric, {
+        tolerance: isLittle ? null : loadTolerance,
+      }),
     ),
-    assessPerDataCentre(snapshot, (some) => computeBalance("cassandra/balance.requests", "per-second", some, computeRequestRate)),
+    assessPerDataCentre(snapshot, (some) =>
+      computeBalance("cassandra/balance.requests", "per-second", some, computeRequestRate),
+    ),
   ];
 }
 
@@ -30,7 +34,10 @@ export function assessCassandraBalance(snapshot: CassandraSnapshot): readonly Ba
  * Compares each node only with the nodes in its own data centre, because node counts and replication factors differ
  * between data centres. Reports the most uneven data centre.
  */
-function assessPerDataCentre({ nodes, places }: CassandraSnapshot, assessNodes: (some: readonly CassandraNode[]) => Balance): Balance {
+function assessPerDataCentre(
+  { nodes, places }: CassandraSnapshot,
+  assessNodes: (some: readonly CassandraNode[]) => Balance,
+): Balance {
   const centres = new Map(places.map(({ node, told }) => [node, told.dataCentre]));
   const racks = new Map(places.map(({ name, told }) => [name, `${told.dataCentre} ${told.rack}`]));
   const ungrouped = assessNodes(nodes);
@@ -69,7 +76,10 @@ function assessOwnershipBalance(snapshot: CassandraSnapshot): Balance {
     const place = findRingMember(snapshot, node.member);
     const share = place === null ? undefined : shares[places.indexOf(place)];
     if (share !== undefined) return createKnownMetric(share, "ratio", id);
-    return createMissingMetric(ring === null ? ringUnknownMessage : createMessage("cassandra/not-in-ring", { member: node.member }), id);
+    return createMissingMetric(
+      ring === null ? ringUnknownMessage : createMessage("cassandra/not-in-ring", { member: node.member }),
+      id,
+    );
   };
   return assessPerDataCentre(snapshot, (some) =>
     computeBalance("cassandra/balance.ownership", "ratio", some, getOwnershipMetric, { tolerance: shareTolerance }),

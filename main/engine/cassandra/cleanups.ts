@@ -20,12 +20,17 @@ const cleanupLogScript = `[ -r "$1/system.log" ] || { echo closed; exit; }
  * Reads finished cleanups from the log, because no system table records them (4.1, 5.0). The log can be large, so this
  * probe runs only for recoveries.
  */
-export function createCleanupsProbe({ member, settings: { logDirectory } }: CassandraMemberConfig): Probe<CleanupTimes> {
+export function createCleanupsProbe({
+  member,
+  settings: { logDirectory },
+}: CassandraMemberConfig): Probe<CleanupTimes> {
   return {
     ask: { kind: "run", command: { argv: ["/bin/sh", "-c", cleanupLogScript, "sh", logDirectory] } },
     parse: (text) => {
       if (/^closed$/m.test(text))
-        throw new ValueUnavailableError(createMessage("cassandra/log-closed", { member, path: `${logDirectory}/system.log` }));
+        throw new ValueUnavailableError(
+          createMessage("cassandra/log-closed", { member, path: `${logDirectory}/system.log` }),
+        );
       return parseCleanups(text);
     },
     asked: "for-recoveries",

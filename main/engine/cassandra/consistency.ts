@@ -1,10 +1,10 @@
 import type { Consistency, DetailTableData, MemberAgreement } from "../../../contract/model/consistency";
-import type { ObservedMetric } from "../../../contract/model/figure";
+import type { ObservedMetric } from "../../../contract/model/metric";
 import { createMessage, type Message } from "../../../contract/i18n/message";
-import { buildDetailTable } from "../shared/fact-table";
-import { extractMetric, markNotApplicable } from "../shared/figure-of";
-import { compareMemberValues } from "../shared/witnesses";
-import { listRepairableTables, getLastRepairTime } from "./repaired";
+import { buildDetailTable } from "../shared/detail-table";
+import { extractMetric, markNotApplicable } from "../shared/metric-values";
+import { compareMemberValues } from "../shared/member-agreement";
+import { listRepairableTables, getLastRepairTime } from "./repair-status";
 import { computeEffectiveOwnership } from "./ring";
 import { buildRingMap } from "./ring-map";
 import { isServing, type CassandraSnapshot, type CassandraNode, type RingMember } from "./snapshot";

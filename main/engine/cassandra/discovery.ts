@@ -9,7 +9,7 @@ import { isLoopback } from "../shared/loopback";
 import { readAsOwner } from "../shared/read-as-owner";
 import { serializeControl } from "../shared/service-control";
 import { getInitialTlsSettings, tryPlaintextThenTls } from "../shared/tls";
-import { localStatement, parseLocal, parsePeers, peersStatement } from "./answers";
+import { localStatement, parseLocal, parsePeers, peersStatement } from "./parsers";
 import { findCassandraControl } from "./launch";
 import { cassandraSettings, buildCqlCall, type CassandraMemberConfig } from "./settings";
 
@@ -96,7 +96,11 @@ export const cassandraDiscovery: EngineDiscovery = {
   },
 };
 
-async function discoverProcess(access: NodeAccess, ask: DiscoveryContext, process: HostProcess): Promise<HostDiscoveryResult> {
+async function discoverProcess(
+  access: NodeAccess,
+  ask: DiscoveryContext,
+  process: HostProcess,
+): Promise<HostDiscoveryResult> {
   const { root = "" } = process;
   const paths = listCandidatePaths(process).map((path) => toProcessFilePath(process, path));
   const read = await readAsOwner(
@@ -184,7 +188,11 @@ function findJmxPort(process: HostProcess): number {
   );
 }
 
-function buildSettings(ask: DiscoveryContext, process: HostProcess, configured: DiscoveredConfig): CassandraMemberConfig["settings"] {
+function buildSettings(
+  ask: DiscoveryContext,
+  process: HostProcess,
+  configured: DiscoveredConfig,
+): CassandraMemberConfig["settings"] {
   const { account } = process;
   const storageDirectory = findSystemProperty(process, "cassandra.storagedir") ?? "";
   const reached = configured.setting("broadcast_address") ?? configured.setting("listen_address") ?? ask.address;

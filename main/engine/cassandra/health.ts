@@ -5,14 +5,26 @@ import type { Detection, TentativeDetection, HealthRule } from "../engine";
 import { listUnknownMembers } from "../shared/member-process";
 import { createMemberRuleFactory, createDisagreementRule, createPartialReadRule } from "../shared/member-rule";
 import { markUnmonitoredRule } from "../shared/unmonitored";
-import { isRemoved } from "./away";
-import { formatConsistencyLevel, computeConfirmedUnavailableShare, listQuorumLevels, computeUnavailableShare, getNetworkSides } from "./availability";
+import { isRemoved } from "./downtime";
+import {
+  formatConsistencyLevel,
+  computeConfirmedUnavailableShare,
+  listQuorumLevels,
+  computeUnavailableShare,
+  getNetworkSides,
+} from "./availability";
 import { loadRules } from "./health/load";
 import { areLoginsUnavailable, listUnknownDataCentres, serviceRules } from "./health/service";
 import { repairHistoryTtlMs } from "./repair-history";
-import { listRepairableTables, getLastRepairTime } from "./repaired";
+import { listRepairableTables, getLastRepairTime } from "./repair-status";
 import { getReplicationFactor } from "./ring";
-import { isConfirmedDown, isServing, listClientKeyspaces, type CassandraSnapshot, type CassandraNode } from "./snapshot";
+import {
+  isConfirmedDown,
+  isServing,
+  listClientKeyspaces,
+  type CassandraSnapshot,
+  type CassandraNode,
+} from "./snapshot";
 
 type Rule = HealthRule<CassandraSnapshot>;
 
@@ -28,7 +40,10 @@ const listStateEvidence = ({ nodes }: CassandraSnapshot): readonly string[] =>
     liveness.evidence.id,
   ]);
 
-const defineNodeRule = createMemberRuleFactory<"local" | "liveness", CassandraNode, CassandraSnapshot>(({ nodes }) => nodes, "local");
+const defineNodeRule = createMemberRuleFactory<"local" | "liveness", CassandraNode, CassandraSnapshot>(
+  ({ nodes }) => nodes,
+  "local",
+);
 
 const nodeFindingCodes: readonly FindingCode[] = [
   "cassandra/NodeStopped",
@@ -44,7 +59,10 @@ export const cassandraHealthRules: readonly Rule[] = [
     explains: nodeFindingCodes,
     find: (snapshot) => {
       const { nodes } = snapshot;
-      if (nodes.some((node) => isServing(node) || node.memberState.kind === "withdrawn") || areLoginsUnavailable(snapshot))
+      if (
+        nodes.some((node) => isServing(node) || node.memberState.kind === "withdrawn") ||
+        areLoginsUnavailable(snapshot)
+      )
         return [];
       const unknownNodes = listUnknownMembers(nodes);
       const seen: TentativeDetection = {
@@ -86,7 +104,11 @@ export const cassandraHealthRules: readonly Rule[] = [
                   .sort()
                   .join(", "),
               };
-              const subject: FindingSubject = { kind: "object", object: `${keyspace.name} ${formatConsistencyLevel(level)}`, member: "" };
+              const subject: FindingSubject = {
+                kind: "object",
+                object: `${keyspace.name} ${formatConsistencyLevel(level)}`,
+                member: "",
+              };
               const detection = {
                 subject,
                 facts: { ...facts, ...(facts.down === "" && { cause: "replication" }) },
@@ -291,7 +313,9 @@ export const cassandraHealthRules: readonly Rule[] = [
           ];
         }),
   },
-  defineNodeRule("cassandra/KeepsRestarting", "degraded", ({ keepsRestarting }) => (keepsRestarting ? { of: "liveness" } : null)),
+  defineNodeRule("cassandra/KeepsRestarting", "degraded", ({ keepsRestarting }) =>
+    keepsRestarting ? { of: "liveness" } : null,
+  ),
 ];
 
 function toMemberSubject({ member }: CassandraNode): FindingSubject {

@@ -1,14 +1,17 @@
 import { createMessage } from "../../../contract/i18n/message";
 import { ValueUnavailableError, ParseError, type Probe } from "../../probe/probe";
 import { quoteShellArgs } from "../../ssh/quote";
-import type { PendingHints } from "./answers";
+import type { PendingHints } from "./parsers";
 import type { CassandraMemberConfig } from "./settings";
 
 /**
  * Reads a node's pending hints from the names of its hint files. `system_views.pending_hints` omits the file currently
  * being written (4.1, 5.0), which is usually the only file for a node that stays down.
  */
-export function createHintFilesProbe({ member, settings: { hintsDirectory } }: CassandraMemberConfig): Probe<readonly PendingHints[]> {
+export function createHintFilesProbe({
+  member,
+  settings: { hintsDirectory },
+}: CassandraMemberConfig): Probe<readonly PendingHints[]> {
   const directory = quoteShellArgs([hintsDirectory]);
   const list = `for file in ${directory}/*.hints; do [ -e "$file" ] && echo "\${file##*/}"; done; echo end`;
   return {

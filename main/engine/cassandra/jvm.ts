@@ -55,8 +55,11 @@ function parseJvm(text: string, member: string): JvmStats {
   const what = "what the JVM tells of itself";
   const response = parseJsonObject(what, text);
   if (response.has("error"))
-    throw new ValueUnavailableError(createMessage("cassandra/jmx-refused", { member, problem: response.text("error") }));
-  const findBeansWith = (attribute: string): readonly JsonObject[] => response.objects("beans").filter((one) => one.has(attribute));
+    throw new ValueUnavailableError(
+      createMessage("cassandra/jmx-refused", { member, problem: response.text("error") }),
+    );
+  const findBeansWith = (attribute: string): readonly JsonObject[] =>
+    response.objects("beans").filter((one) => one.has(attribute));
   const [[runtime], [memory], [compaction], [old]] = [
     findBeansWith("Uptime"),
     findBeansWith("HeapMemoryUsage"),

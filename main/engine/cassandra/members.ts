@@ -1,9 +1,9 @@
-import type { ObservedMetric } from "../../../contract/model/figure";
+import type { ObservedMetric } from "../../../contract/model/metric";
 import type { NamedMetric } from "../../../contract/model/health";
 import { createMessage } from "../../../contract/i18n/message";
 import type { EngineMember } from "../engine";
-import { extractMetric, createKnownMetric, createMissingMetric, markNotApplicable } from "../shared/figure-of";
-import { anomalyThresholds } from "../shared/notable-rise";
+import { extractMetric, createKnownMetric, createMissingMetric, markNotApplicable } from "../shared/metric-values";
+import { anomalyThresholds } from "../shared/anomaly-thresholds";
 import { computeGcPauseShare } from "./jvm";
 import { ringUnknownMessage, type CassandraSnapshot, type CassandraNode } from "./snapshot";
 
@@ -38,14 +38,18 @@ export function getRoleMetric({ memberState, local, liveness }: CassandraNode): 
 
 function listNodeMetrics({ ring }: CassandraSnapshot, node: CassandraNode): readonly NamedMetric[] {
   const { local, pools, hints, tasks } = node.readings;
-  const figure = (name: string, value: ObservedMetric): NamedMetric => ({ name: `cassandra/figure.${name}`, figure: value });
+  const figure = (name: string, value: ObservedMetric): NamedMetric => ({
+    name: `cassandra/figure.${name}`,
+    figure: value,
+  });
   const waiting = (name: string, pool: string): NamedMetric => ({
     ...figure(
       name,
       extractMetric(
         pools,
         "count",
-        (all) => all.find((one) => one.name === pool)?.waiting ?? markNotApplicable(createMessage("cassandra/pool-unused")),
+        (all) =>
+          all.find((one) => one.name === pool)?.waiting ?? markNotApplicable(createMessage("cassandra/pool-unused")),
       ),
     ),
     notableRise: anomalyThresholds.waiting,
@@ -104,7 +108,11 @@ function listJvmMetrics({ readings: { jvm }, previous }: CassandraNode): readonl
     { name: "cassandra/figure.heap", figure: extractMetric(jvm, "ratio", ({ heapShare }) => heapShare) },
     {
       name: "cassandra/figure.paused",
-      figure: extractMetric(jvm, "ratio", () => computeGcPauseShare(previous?.jvm, jvm) ?? createMessage("cassandra/needs-two-readings")),
+      figure: extractMetric(
+        jvm,
+        "ratio",
+        () => computeGcPauseShare(previous?.jvm, jvm) ?? createMessage("cassandra/needs-two-readings"),
+      ),
     },
   ];
 }

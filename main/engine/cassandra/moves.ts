@@ -31,7 +31,11 @@ export interface StreamingEstimate {
  * Estimates the streaming caused by a node leaving. Each of its replicas moves to the next node in the ring that does
  * not have one yet. `after` is the ring without the node.
  */
-export function estimateStreaming(snapshot: CassandraSnapshot, place: RingMember, after: CassandraSnapshot): StreamingEstimate {
+export function estimateStreaming(
+  snapshot: CassandraSnapshot,
+  place: RingMember,
+  after: CassandraSnapshot,
+): StreamingEstimate {
   const leaving = snapshot.places.indexOf(place);
   const gained = after.places.map(() => 0);
   let [rangeCount, ownedShare] = [0, 0];
@@ -67,7 +71,8 @@ export function estimateStreaming(snapshot: CassandraSnapshot, place: RingMember
 /** Returns the node's data size as last reported through gossip. This also works for a dead node. */
 export function findGossipedLoadBytes({ nodes }: CassandraSnapshot, { told }: RingMember): number | null {
   for (const { gossip } of nodes.map(({ readings }) => readings)) {
-    const gossipState = gossip.kind === "value" ? gossip.value.find(({ address }) => address === told.address) : undefined;
+    const gossipState =
+      gossip.kind === "value" ? gossip.value.find(({ address }) => address === told.address) : undefined;
     if (gossipState?.loadBytes != null) return gossipState.loadBytes;
   }
   return null;
@@ -88,7 +93,9 @@ export function listWeakenedLevels(before: CassandraSnapshot, after: CassandraSn
         computeLevelTolerance(after, changed, level, "node").tolerates,
       ];
       const formatTolerance = (count: number): string => (count < 0 ? "✗" : String(count));
-      return then < now ? [`${keyspace.name} ${formatConsistencyLevel(level)}: ${formatTolerance(now)} → ${formatTolerance(then)}`] : [];
+      return then < now
+        ? [`${keyspace.name} ${formatConsistencyLevel(level)}: ${formatTolerance(now)} → ${formatTolerance(then)}`]
+        : [];
     });
   });
 }

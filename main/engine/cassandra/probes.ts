@@ -1,5 +1,5 @@
 import type { Probe, Readings } from "../../probe/probe";
-import { createServiceManagerProbe, type ServiceManagerState } from "../shared/keeper";
+import { createServiceManagerProbe, type ServiceManagerState } from "../shared/service-manager";
 import { createActivityProbe, type ProcessActivityStats } from "../shared/process-activity";
 import { buildLivenessScript, parseLiveness, type Liveness } from "../shared/process-liveness";
 import { createCleanupsProbe, type CleanupTimes } from "./cleanups";
@@ -9,7 +9,7 @@ import { parseRepairHistory, type RepairHistory } from "./repair-history";
 import { buildCqlCall, type CassandraMemberConfig } from "./settings";
 import { createStorageProbe, type NodeStorage } from "./storage";
 import { parseStreams, streamsStatement, type StreamSession } from "./streams";
-import { hasOpenConnection } from "./views";
+import { hasOpenConnection } from "./peer-status";
 import {
   type ReportedNode,
   type LocalNode,
@@ -37,7 +37,7 @@ import {
   parseRepairs,
   type NodeOptions,
   parseOptions,
-} from "./answers";
+} from "./parsers";
 
 export interface CassandraProbes extends Readonly<Record<string, Probe<unknown>>> {
   readonly local: Probe<LocalNode>;
@@ -77,7 +77,8 @@ function shouldReadRepairHistory({ local, peers, outbound }: Readings<CassandraP
   if (local.kind !== "value") return false;
   const own = local.value;
   const before = (peers.kind === "value" ? peers.value : []).filter(
-    ({ address, dataCentre }) => dataCentre === own.dataCentre && address < own.address && hasOpenConnection(address, outbound),
+    ({ address, dataCentre }) =>
+      dataCentre === own.dataCentre && address < own.address && hasOpenConnection(address, outbound),
   );
   return before.length < historyReadersPerDataCentre;
 }
@@ -101,19 +102,29 @@ export function createCassandraProbes(memberConfig: CassandraMemberConfig): Cass
       "SELECT JSON address, port, active_connections, expired_count, overload_count FROM system_views.internode_outbound",
       parseOutbound,
     ),
-    inbound: createTableProbe("SELECT JSON address, port, expired_count FROM system_views.internode_inbound", parseInbound),
+    inbound: createTableProbe(
+      "SELECT JSON address, port, expired_count FROM system_views.internode_inbound",
+      parseInbound,
+    ),
     pools: createTableProbe(
       "SELECT JSON name, active_tasks, active_tasks_limit, pending_tasks, blocked_tasks_all_time, completed_tasks FROM system_views.thread_pools",
       parsePools,
     ),
     hintFiles: createHintFilesProbe(memberConfig),
-    hints: createTableProbe("SELECT JSON host_id, address, port, files, oldest FROM system_views.pending_hints", parseHints),
+    hints: createTableProbe(
+      "SELECT JSON host_id, address, port, files, oldest FROM system_views.pending_hints",
+      parseHints,
+    ),
     tasks: createTableProbe(
       "SELECT JSON keyspace_name, table_name, kind, progress, total FROM system_views.sstable_tasks",
       parseTasks,
     ),
     streams: { ...createTableProbe(streamsStatement, parseStreams), asked: "for-recoveries" },
-    keyspaces: createTableProbe("SELECT JSON keyspace_name, replication FROM system_schema.keyspaces", parseKeyspaces, slowPollIntervalMs),
+    keyspaces: createTableProbe(
+      "SELECT JSON keyspace_name, replication FROM system_schema.keyspaces",
+      parseKeyspaces,
+      slowPollIntervalMs,
+    ),
     tables: createTableProbe(
       "SELECT JSON keyspace_name, table_name, id, gc_grace_seconds FROM system_schema.tables",
       parseTables,

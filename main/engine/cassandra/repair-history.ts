@@ -46,7 +46,9 @@ export function parseRepairHistory(text: string): RepairHistory {
   }
   const listUnlimited = (key: string): readonly RepairRecord[] =>
     key.includes(" ") ? (byTable.get(key.slice(0, key.indexOf(" "))) ?? []) : [];
-  return new Map([...byTable].map(([key, repairs]) => [key, findFullCoverageTime([...repairs, ...listUnlimited(key)])]));
+  return new Map(
+    [...byTable].map(([key, repairs]) => [key, findFullCoverageTime([...repairs, ...listUnlimited(key)])]),
+  );
 }
 
 /**

@@ -64,8 +64,12 @@ interface ReplicaGroup {
   readonly copies: number;
 }
 
-function listReplicaGroups({ places }: CassandraSnapshot, { name, replication }: DistributedKeyspace): readonly ReplicaGroup[] {
-  if (replication.kind !== "by-data-centre") return [{ keyspace: name, places, copies: getReplicationFactor(replication) }];
+function listReplicaGroups(
+  { places }: CassandraSnapshot,
+  { name, replication }: DistributedKeyspace,
+): readonly ReplicaGroup[] {
+  if (replication.kind !== "by-data-centre")
+    return [{ keyspace: name, places, copies: getReplicationFactor(replication) }];
   return [...replication.copies]
     .map(([centre, copies]) => ({
       keyspace: replication.copies.size > 1 ? `${name} (${centre})` : name,

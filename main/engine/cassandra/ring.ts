@@ -170,7 +170,11 @@ export function findCriticalNodes(
 }
 
 /** Returns the fraction of the ring (0 to 1) whose replicas satisfy `isSo`. */
-export function computeMatchingShare(ring: Ring, replicas: ReplicasByRange, predicate: (nodes: readonly number[]) => boolean): number {
+export function computeMatchingShare(
+  ring: Ring,
+  replicas: ReplicasByRange,
+  predicate: (nodes: readonly number[]) => boolean,
+): number {
   return ring.ranges.reduce((sum, { share }, at) => (predicate(replicas[at] ?? []) ? sum + share : sum), 0);
 }
 

@@ -4,12 +4,12 @@ import type { Reading } from "../../probe/probe";
 import type { MemberReadings } from "../engine";
 import { classifyNotServing, type NotServingState } from "../shared/member-process";
 import { isCrashLooping } from "../shared/process-liveness";
-import { findMostReported } from "../shared/told-by-most";
+import { findMostReported } from "../shared/majority";
 import type { CassandraProbes } from "./probes";
-import type { Keyspace, NodeOptions, Table, ReportedNode } from "./answers";
+import type { Keyspace, NodeOptions, Table, ReportedNode } from "./parsers";
 import { computeReplicas, buildRing, type ReplicasByRange, type Ring } from "./ring";
 import type { CassandraMemberConfig, cassandraSettings } from "./settings";
-import { hasHeartbeatAdvanced, findGossipState, computePeerStatuses, type PeerStatus } from "./views";
+import { hasHeartbeatAdvanced, findGossipState, computePeerStatuses, type PeerStatus } from "./peer-status";
 
 type NodeReadings = MemberReadings<typeof cassandraSettings, CassandraProbes>;
 
@@ -105,7 +105,10 @@ export function countSchemaAgreement(nodes: readonly CassandraNode[]): ReadonlyM
   return new Map(told.map(({ node, schema }) => [node, told.filter((one) => one.schema === schema).length]));
 }
 
-function findFirstValue<T>(nodes: readonly CassandraNode[], getReading: (readings: CassandraNode["readings"]) => Reading<T>): T | null {
+function findFirstValue<T>(
+  nodes: readonly CassandraNode[],
+  getReading: (readings: CassandraNode["readings"]) => Reading<T>,
+): T | null {
   for (const { readings } of nodes) {
     const reading = getReading(readings);
     if (reading.kind === "value") return reading.value;
@@ -123,7 +126,10 @@ function mergeNodeOptions(nodes: readonly CassandraNode[]): NodeOptions | null {
   return first === undefined ? null : { ...first, hasLogins: told.some(({ hasLogins }) => hasLogins) };
 }
 
-function buildNode({ memberConfig, reachability, readings: told, previous }: NodeReadings, members: readonly NodeReadings[]): CassandraNode {
+function buildNode(
+  { memberConfig, reachability, readings: told, previous }: NodeReadings,
+  members: readonly NodeReadings[],
+): CassandraNode {
   // Prefer the hint files if this login can read them, because they are more complete than the virtual table.
   const readings = { ...told, hints: told.hintFiles.kind === "value" ? told.hintFiles : told.hints };
   const address = readings.local.kind === "value" ? readings.local.value.address : memberConfig.settings.address;

@@ -23,7 +23,9 @@ export const formatTokenSpan = ({ from, to }: TokenSpan): string => `(${from},${
 const getSpanWidth = ({ from, to }: TokenSpan): bigint => BigInt.asUintN(64, to - from - 1n) + 1n;
 
 export function isSpanWithin(inner: TokenSpan, outer: TokenSpan): boolean {
-  return outer.from === outer.to || BigInt.asUintN(64, inner.from - outer.from) + getSpanWidth(inner) <= getSpanWidth(outer);
+  return (
+    outer.from === outer.to || BigInt.asUintN(64, inner.from - outer.from) + getSpanWidth(inner) <= getSpanWidth(outer)
+  );
 }
 
 /**

@@ -1,6 +1,13 @@
 import { createMessage } from "../../../contract/i18n/message";
 import type { FaultTolerance } from "../../../contract/model/tolerance";
-import { isPossiblyPartitioned, listConsistencyLevels, formatConsistencyLevel, computeConfirmedUnavailableShare, computeLevelTolerance, type ConsistencyLevel } from "./availability";
+import {
+  isPossiblyPartitioned,
+  listConsistencyLevels,
+  formatConsistencyLevel,
+  computeConfirmedUnavailableShare,
+  computeLevelTolerance,
+  type ConsistencyLevel,
+} from "./availability";
 import { listClientKeyspaces, type CassandraSnapshot, type DistributedKeyspace } from "./snapshot";
 
 /** Computes how many more hosts and racks can fail, for each keyspace and consistency level. */
@@ -11,10 +18,16 @@ export function assessCassandraTolerance(snapshot: CassandraSnapshot): readonly 
     outbound.evidence.id,
   ]);
   const isPartHidden = snapshot.places.some(isPossiblyPartitioned);
-  const buildTolerance = (names: string, keyspace: DistributedKeyspace, level: ConsistencyLevel, domain: "host" | "rack"): FaultTolerance => {
+  const buildTolerance = (
+    names: string,
+    keyspace: DistributedKeyspace,
+    level: ConsistencyLevel,
+    domain: "host" | "rack",
+  ): FaultTolerance => {
     const facts = { keyspaces: names, level: formatConsistencyLevel(level) };
     const spare = computeLevelTolerance(snapshot, keyspace, level, domain);
-    const mayBeServed = (): boolean => isPartHidden && computeConfirmedUnavailableShare(snapshot, keyspace, level) === 0;
+    const mayBeServed = (): boolean =>
+      isPartHidden && computeConfirmedUnavailableShare(snapshot, keyspace, level) === 0;
     const isKnown = keyspace.replicas.length > 0 && (spare.tolerates >= 0 || !mayBeServed());
     return {
       object: createMessage(domain === "host" ? "cassandra/tolerance.hosts" : "cassandra/tolerance.racks", facts),
@@ -33,7 +46,9 @@ export function assessCassandraTolerance(snapshot: CassandraSnapshot): readonly 
 }
 
 /** Groups keyspaces with identical replication settings, because they have the same fault tolerance. */
-function groupByReplication(keyspaces: readonly DistributedKeyspace[]): readonly (readonly [string, DistributedKeyspace])[] {
+function groupByReplication(
+  keyspaces: readonly DistributedKeyspace[],
+): readonly (readonly [string, DistributedKeyspace])[] {
   const groups = new Map<string, DistributedKeyspace[]>();
   for (const keyspace of keyspaces) {
     const { replication } = keyspace;

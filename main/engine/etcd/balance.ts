@@ -1,6 +1,6 @@
 import type { Balance } from "../../../contract/model/balance";
 import { createMessage } from "../../../contract/i18n/message";
-import { extractMetric } from "../shared/figure-of";
+import { extractMetric } from "../shared/metric-values";
 import { computeBalance } from "../shared/shares";
 import { getRateMetric } from "./members";
 import type { EtcdSnapshot } from "./snapshot";

@@ -1,12 +1,20 @@
 import type { Consistency, DetailTableData, MemberAgreement } from "../../../contract/model/consistency";
-import type { ObservedMetric } from "../../../contract/model/figure";
+import type { ObservedMetric } from "../../../contract/model/metric";
 import { createMessage } from "../../../contract/i18n/message";
-import { buildDetailTable } from "../shared/fact-table";
-import { extractMetric } from "../shared/figure-of";
-import { findMajorityValue } from "../shared/told-by-most";
-import { compareMemberValues } from "../shared/witnesses";
+import { buildDetailTable } from "../shared/detail-table";
+import { extractMetric } from "../shared/metric-values";
+import { findMajorityValue } from "../shared/majority";
+import { compareMemberValues } from "../shared/member-agreement";
 import type { KeyHash } from "./probes";
-import { listAlarms, listRespondingMembers, findEtcdLeader, getMemberNameById, type RespondingMember, type EtcdMember, type EtcdSnapshot } from "./snapshot";
+import {
+  listAlarms,
+  listRespondingMembers,
+  findEtcdLeader,
+  getMemberNameById,
+  type RespondingMember,
+  type EtcdMember,
+  type EtcdSnapshot,
+} from "./snapshot";
 
 export function assessEtcdConsistency(snapshot: EtcdSnapshot): Consistency {
   const { members } = snapshot;
@@ -21,7 +29,9 @@ export function assessEtcdConsistency(snapshot: EtcdSnapshot): Consistency {
       ),
       compareAcrossMembers("term", ({ status }) => extractMetric(status, "text", ({ term }) => String(term))),
       compareAcrossMembers("members", ({ members: list }) =>
-        extractMetric(list, "text", (all) => all.map(({ id, isLearner }) => (isLearner ? `${id} (learner)` : id)).join(" ")),
+        extractMetric(list, "text", (all) =>
+          all.map(({ id, isLearner }) => (isLearner ? `${id} (learner)` : id)).join(" "),
+        ),
       ),
       compareAcrossMembers("clusterId", ({ status }) => extractMetric(status, "text", ({ clusterId }) => clusterId)),
       compareAcrossMembers("alarms", ({ status }) =>
@@ -73,14 +83,19 @@ const revisionTolerance = 100;
  */
 export function findRevisionMismatch(snapshot: EtcdSnapshot): { readonly odd: readonly string[] } | null {
   const reported = listRespondingMembers(snapshot);
-  const areConsistent = ({ memberState: { status: one } }: RespondingMember, { memberState: { status: other } }: RespondingMember): boolean => {
+  const areConsistent = (
+    { memberState: { status: one } }: RespondingMember,
+    { memberState: { status: other } }: RespondingMember,
+  ): boolean => {
     const applied = one.appliedIndex - other.appliedIndex;
     return Math.abs(applied - (one.revision - other.revision)) <= Math.abs(applied) + revisionTolerance;
   };
   const groups = reported.map((one) => reported.filter((other) => areConsistent(one, other)));
   if (groups.every(({ length }) => length === reported.length)) return null;
   const majority = groups.find(({ length }) => length * 2 > reported.length);
-  return { odd: majority === undefined ? [] : reported.filter((one) => !majority.includes(one)).map(({ member }) => member) };
+  return {
+    odd: majority === undefined ? [] : reported.filter((one) => !majority.includes(one)).map(({ member }) => member),
+  };
 }
 
 /** Lists members whose keys or revision differ from the majority's; empty if no majority agrees. */
@@ -117,7 +132,11 @@ function buildMemberTable(snapshot: EtcdSnapshot): DetailTableData {
       ["etcd/column.id", "text", ({ id }) => id],
       ["etcd/column.votes", "flag", ({ isLearner }) => !isLearner],
       ["etcd/column.peerUrls", "text", ({ peerUrls }) => peerUrls.join(" ")],
-      ["etcd/column.clientUrls", "text", ({ clientUrls }) => clientUrls.join(" ") || createMessage("etcd/never-started")],
+      [
+        "etcd/column.clientUrls",
+        "text",
+        ({ clientUrls }) => clientUrls.join(" ") || createMessage("etcd/never-started"),
+      ],
     ],
     complete: listed !== null,
     evidence: members.map((member) => member.members.evidence.id),
@@ -140,7 +159,9 @@ function buildRaftTable(snapshot: EtcdSnapshot): DetailTableData {
         "count",
         // The leader was read at a slightly different time, so clamp the lag at zero.
         ({ index }) =>
-          leader === null ? createMessage("etcd/knows-no-leader") : Math.max(0, leader.memberState.status.index - index),
+          leader === null
+            ? createMessage("etcd/knows-no-leader")
+            : Math.max(0, leader.memberState.status.index - index),
       ],
       ["etcd/column.unapplied", "count", ({ index, appliedIndex }) => index - appliedIndex],
       ["etcd/column.revision", "count", ({ revision }) => revision],
@@ -154,7 +175,11 @@ function buildAlarmTable(snapshot: EtcdSnapshot): DetailTableData {
   const evidence = snapshot.members.map(({ status }) => status.evidence.id);
   return buildDetailTable({
     name: "etcd/table.alarms",
-    rows: listAlarms(snapshot).map((of) => ({ subject: getMemberNameById(snapshot, of.memberId), from: evidence[0] ?? "", of })),
+    rows: listAlarms(snapshot).map((of) => ({
+      subject: getMemberNameById(snapshot, of.memberId),
+      from: evidence[0] ?? "",
+      of,
+    })),
     columns: [["etcd/column.alarm", "text", ({ kind }) => kind]],
     complete: listRespondingMembers(snapshot).some(({ memberState }) => memberState.kind !== "leaderless"),
     evidence,

@@ -7,7 +7,7 @@ import { buildYamlFilter } from "../shared/config-files/yaml-filter";
 import { toDialAddress, mapPathToHost } from "../shared/control/container";
 import { toProcessFilePath, runElevated } from "../shared/control/host-access";
 import { createPlainControl } from "../shared/control/launch";
-import { mergeDiscoveryResults } from "../shared/found-together";
+import { mergeDiscoveryResults } from "../shared/merge-discovery-results";
 import { isLoopback } from "../shared/loopback";
 import { serializeControl, type ServiceControl } from "../shared/service-control";
 import { getInitialTlsSettings, type TlsSettings } from "../shared/tls";
@@ -147,7 +147,11 @@ function findControl(process: HostProcess): ServiceControl {
   });
 }
 
-async function discoverMember(access: NodeAccess, ask: DiscoveryContext, process: HostProcess): Promise<HostDiscoveryResult> {
+async function discoverMember(
+  access: NodeAccess,
+  ask: DiscoveryContext,
+  process: HostProcess,
+): Promise<HostDiscoveryResult> {
   const { configured, problems } = await readProcessConfig(access, process);
   const settings = buildMemberSettings(ask, process, configured, access.node);
   const memberConfig: EtcdMemberConfig = { member: "", node: access.node, settings };
@@ -187,7 +191,11 @@ function getListedSettings({ name, peerUrls }: ListedMember): { readonly name: s
  * If the user supplied no certificate and the member requires one, uses the member's server certificate. That works
  * because etcd's own gateway also uses it as a client certificate.
  */
-function chooseClientCertificate(ask: DiscoveryContext, configured: EtcdProcessConfig, process: HostProcess): TlsSettings {
+function chooseClientCertificate(
+  ask: DiscoveryContext,
+  configured: EtcdProcessConfig,
+  process: HostProcess,
+): TlsSettings {
   const given = getInitialTlsSettings(ask);
   const isWanted = configured.setting("client-cert-auth") === "true" || configured.setting("trusted-ca-file") !== null;
   const [certFile, keyFile] = ["cert-file", "key-file"].map((name) => configured.setting(name) ?? "");
@@ -209,10 +217,20 @@ function buildMemberSettings(
   // The host cannot reach the loopback of a container that has its own network.
   const hasOwnNetwork = (process.container?.address ?? "") !== "";
   const chosen = listens.find(({ hostname }) => isLoopback(hostname) !== hasOwnNetwork) ?? listens[0];
-  const client = toDialAddress(process.service, toConnectableHost(chosen?.hostname ?? "127.0.0.1"), Number(chosen?.port || "2379"));
-  const metrics = parseUrlList(configured.setting("listen-metrics-urls") ?? "").find(({ protocol }) => protocol === "http:");
+  const client = toDialAddress(
+    process.service,
+    toConnectableHost(chosen?.hostname ?? "127.0.0.1"),
+    Number(chosen?.port || "2379"),
+  );
+  const metrics = parseUrlList(configured.setting("listen-metrics-urls") ?? "").find(
+    ({ protocol }) => protocol === "http:",
+  );
   const name = configured.setting("name") ?? "default";
-  const measured = toDialAddress(process.service, toConnectableHost(metrics?.hostname ?? ""), Number(metrics?.port || "0"));
+  const measured = toDialAddress(
+    process.service,
+    toConnectableHost(metrics?.hostname ?? ""),
+    Number(metrics?.port || "0"),
+  );
   const isMeasurable = !hasOwnNetwork || (measured.host === client.host && !isLoopback(metrics?.hostname ?? ""));
   return {
     ...client,

@@ -12,7 +12,7 @@ import { etcdPreflight } from "./preflight";
 import { createEtcdProbes } from "./probes";
 import { clearNoSpace } from "./recovery/clear-no-space";
 import { defragmentMember } from "./recovery/defragment";
-import { etcdConditionChecks } from "./recovery/judges";
+import { etcdConditionChecks } from "./recovery/conditions";
 import { moveLeaderRecovery } from "./recovery/move-leader";
 import { promoteLearner } from "./recovery/promote-learner";
 import { replaceMember } from "./recovery/replace";
@@ -20,7 +20,7 @@ import { rollingRestart } from "./recovery/rolling-restart";
 import { restartMember } from "./recovery/restart";
 import { etcdSettings } from "./settings";
 import { buildEtcdSnapshot } from "./snapshot";
-import { assessEtcdFailureImpact } from "./if-gone";
+import { assessEtcdFailureImpact } from "./failure-impact";
 import { computeEtcdTolerance } from "./tolerance";
 import { etcdVersions } from "./versions";
 

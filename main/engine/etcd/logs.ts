@@ -13,7 +13,8 @@ import type { etcdSettings } from "./settings";
  */
 export const etcdLogs: EngineLogs<typeof etcdSettings> = {
   sources: ({ settings }) => {
-    const path = settings.logFile === "" ? null : mapPathToHost(parseServiceControl(settings.control), settings.logFile);
+    const path =
+      settings.logFile === "" ? null : mapPathToHost(parseServiceControl(settings.control), settings.logFile);
     return [...listServiceLogSources(settings.control), ...(path === null ? [] : [{ kind: "file", path } as const])];
   },
   timeOf: (line) => {

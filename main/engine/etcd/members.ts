@@ -1,9 +1,9 @@
-import type { ObservedMetric, MetricUnit } from "../../../contract/model/figure";
+import type { ObservedMetric, MetricUnit } from "../../../contract/model/metric";
 import type { NamedMetric } from "../../../contract/model/health";
 import { createMessage } from "../../../contract/i18n/message";
 import type { EngineMember } from "../engine";
-import { extractMetric, createKnownMetric, createMissingMetric, markNotApplicable } from "../shared/figure-of";
-import { anomalyThresholds } from "../shared/notable-rise";
+import { extractMetric, createKnownMetric, createMissingMetric, markNotApplicable } from "../shared/metric-values";
+import { anomalyThresholds } from "../shared/anomaly-thresholds";
 import type { MemberMetrics, MemberStatus } from "./probes";
 import { getQuotaBytes, type EtcdMember, type EtcdSnapshot, type IntervalStats } from "./snapshot";
 
@@ -36,11 +36,19 @@ export function getMemberRole({ memberState, status, liveness }: EtcdMember): Ob
 }
 
 function listMemberMetrics(member: EtcdMember): readonly NamedMetric[] {
-  const createStatusMetric = (name: string, unit: MetricUnit, pick: (status: MemberStatus) => string | number): NamedMetric => ({
+  const createStatusMetric = (
+    name: string,
+    unit: MetricUnit,
+    pick: (status: MemberStatus) => string | number,
+  ): NamedMetric => ({
     name: `etcd/figure.${name}`,
     figure: extractMetric(member.status, unit, pick),
   });
-  const createPrometheusMetric = (name: string, unit: MetricUnit, pick: (metrics: MemberMetrics) => number | null): NamedMetric => ({
+  const createPrometheusMetric = (
+    name: string,
+    unit: MetricUnit,
+    pick: (metrics: MemberMetrics) => number | null,
+  ): NamedMetric => ({
     name: `etcd/figure.${name}`,
     figure: extractMetric(member.metrics, unit, (metrics) => pick(metrics) ?? createMessage("etcd/not-measured")),
   });
@@ -65,7 +73,10 @@ function listMemberMetrics(member: EtcdMember): readonly NamedMetric[] {
       charted: "per-second",
       figure: getRateMetric(member, "per-second", (since) => since.requestsPerSecond),
     },
-    { ...createPrometheusMetric("pending", "count", ({ proposalsPending }) => proposalsPending), notableRise: anomalyThresholds.waiting },
+    {
+      ...createPrometheusMetric("pending", "count", ({ proposalsPending }) => proposalsPending),
+      notableRise: anomalyThresholds.waiting,
+    },
     createPrometheusMetric("watchers", "count", ({ watchers }) => watchers),
     createPrometheusMetric("readTransactions", "count", ({ openReadTransactions }) => openReadTransactions),
     createPrometheusMetric("slowReads", "count", ({ slowReads }) => slowReads),
@@ -85,7 +96,11 @@ function getQuotaUsage(member: EtcdMember): ObservedMetric {
 }
 
 /** Returns the 99th percentile latency. The last histogram bucket has no upper bound. */
-function getP99Latency(member: EtcdMember, of: "fsync" | "commit", pick: (since: IntervalStats) => number | null): ObservedMetric {
+function getP99Latency(
+  member: EtcdMember,
+  of: "fsync" | "commit",
+  pick: (since: IntervalStats) => number | null,
+): ObservedMetric {
   const { since } = member;
   return extractMetric(member.metrics, "duration", (metrics) => {
     if (metrics[of].length === 0) return createMessage("etcd/not-measured");
@@ -97,7 +112,11 @@ function getP99Latency(member: EtcdMember, of: "fsync" | "commit", pick: (since:
 }
 
 /** Returns a rate computed from two consecutive readings. */
-export function getRateMetric(member: EtcdMember, unit: MetricUnit, pick: (since: IntervalStats) => number | null): ObservedMetric {
+export function getRateMetric(
+  member: EtcdMember,
+  unit: MetricUnit,
+  pick: (since: IntervalStats) => number | null,
+): ObservedMetric {
   const { since, metrics } = member;
   return extractMetric(metrics, unit, () => {
     if (since === null) return createMessage("etcd/needs-two-readings");

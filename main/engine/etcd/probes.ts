@@ -1,6 +1,6 @@
 import { createMessage } from "../../../contract/i18n/message";
 import { createActivityProbe, type ProcessActivityStats } from "../shared/process-activity";
-import { parseHttpResponse } from "../../probe/parse/http-answer";
+import { parseHttpResponse } from "../../probe/parse/http-response";
 import { parseJsonObject, type JsonObject } from "../../probe/parse/json";
 import { parsePrometheusMetrics, type HistogramBucket, type PrometheusMetrics } from "../../probe/parse/metrics";
 import { ValueUnavailableError, ParseError, type Probe } from "../../probe/probe";
@@ -35,7 +35,8 @@ export interface MemberStatus {
 /** Parses the gateway's JSON response. Any status other than 200 throws NotThere with etcd's error text. */
 function parseGatewayBody(what: string, text: string): JsonObject {
   const { status, body } = parseHttpResponse(what, text);
-  if (status !== 200) throw new ValueUnavailableError(createMessage("etcd/answered-error", { status, said: extractErrorText(body) }));
+  if (status !== 200)
+    throw new ValueUnavailableError(createMessage("etcd/answered-error", { status, said: extractErrorText(body) }));
   return parseJsonObject(what, body);
 }
 
@@ -133,7 +134,8 @@ export function parseQuorumRead(text: string): true {
   const what = "a read that a majority confirms";
   const { status, body } = parseHttpResponse(what, text);
   if (/etcdserver: (user name is empty|permission denied|invalid auth token)/.test(body)) return true;
-  if (status !== 200) throw new ValueUnavailableError(createMessage("etcd/answered-error", { status, said: extractErrorText(body) }));
+  if (status !== 200)
+    throw new ValueUnavailableError(createMessage("etcd/answered-error", { status, said: extractErrorText(body) }));
   parseJsonObject(what, body).object("header");
   return true;
 }
@@ -205,7 +207,8 @@ function parsePeerLinks(metrics: PrometheusMetrics): ReadonlyMap<string, PeerLin
 export function parseMemberMetrics(text: string): MemberMetrics {
   const what = "the member's metrics";
   const { status, body } = parseHttpResponse(what, text);
-  if (status !== 200) throw new ValueUnavailableError(createMessage("etcd/answered-error", { status, said: extractErrorText(body) }));
+  if (status !== 200)
+    throw new ValueUnavailableError(createMessage("etcd/answered-error", { status, said: extractErrorText(body) }));
   const metrics = parsePrometheusMetrics(what, body);
   const started = metrics.sum("process_start_time_seconds");
   if (started === null) throw new ParseError(what, body);
@@ -267,7 +270,12 @@ export function createEtcdProbes(memberConfig: EtcdMemberConfig): EtcdProbes {
     parse,
     deadlineMs: 3_000,
   });
-  const metricsRequest = { kind: "http", login: getMetricsLogin(memberConfig), method: "GET", path: "/metrics" } as const;
+  const metricsRequest = {
+    kind: "http",
+    login: getMetricsLogin(memberConfig),
+    method: "GET",
+    path: "/metrics",
+  } as const;
   const process = { name: "etcd", words: [], control: memberConfig.settings.control };
   return {
     status: post("/v3/maintenance/status", parseStatus),

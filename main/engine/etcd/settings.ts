@@ -75,6 +75,10 @@ export function getMetricsLogin(memberConfig: EtcdMemberConfig): HttpLogin {
 }
 
 /** Builds a request to etcd's JSON gateway. */
-export function buildGatewayCall(login: HttpLogin, path: string, body: Readonly<Record<string, unknown>> = {}): HttpCall {
+export function buildGatewayCall(
+  login: HttpLogin,
+  path: string,
+  body: Readonly<Record<string, unknown>> = {},
+): HttpCall {
   return { kind: "http", login, method: "POST", path, body: JSON.stringify(body) };
 }

@@ -11,5 +11,6 @@ export const etcdVersions: VersionSupport<EtcdSnapshot> = {
         : [],
     ),
   isVersionIndependent: (action, target, snapshot) =>
-    action === "etcd/restart-member" && ["stopped", "hung"].includes(findEtcdMember(snapshot, target)?.memberState.kind ?? ""),
+    action === "etcd/restart-member" &&
+    ["stopped", "hung"].includes(findEtcdMember(snapshot, target)?.memberState.kind ?? ""),
 };

@@ -1,7 +1,7 @@
 import type { Balance, BalancePlan } from "../../../contract/model/balance";
-import type { EvidenceId } from "../../../contract/model/figure";
+import type { EvidenceId } from "../../../contract/model/metric";
 import { createMessage } from "../../../contract/i18n/message";
-import { createKnownMetric, createMissingMetric } from "../shared/figure-of";
+import { createKnownMetric, createMissingMetric } from "../shared/metric-values";
 import { computeBalance } from "../shared/shares";
 import {
   balanceThresholdPercent,
@@ -13,7 +13,7 @@ import {
   listVolumeStores,
   type BlockMove,
   type StorageUnit,
-} from "./fullness";
+} from "./utilization";
 import { lowestBandwidth, startBalancer } from "./recovery/balancer";
 import { startDiskBalancer } from "./recovery/disk-balancer";
 import { findActiveNameNode, type HdfsSnapshot } from "./snapshot";
@@ -44,7 +44,11 @@ function assessDataNodeBalance(snapshot: HdfsSnapshot): readonly Balance[] {
     // Racks have no balance target: a small rack is expected to be fuller, because every block needs a replica in a
     // second rack.
     ...(racks.length > 1
-      ? [computeBalance("hdfs/balance.racks", "ratio", racks, (one) => createKnownMetric(getUtilization(one), "ratio", id))]
+      ? [
+          computeBalance("hdfs/balance.racks", "ratio", racks, (one) =>
+            createKnownMetric(getUtilization(one), "ratio", id),
+          ),
+        ]
       : []),
   ];
 }
@@ -95,7 +99,13 @@ function assessStoreBalance(
   const maxSkew = 1 + balanceThresholdPercent / 100 / getUtilization(combineStores("", stores));
   // With very little data, even a store that holds all of it stays within the threshold, so no tolerance applies.
   const tolerance = moves.length > 0 || maxSkew < stores.length ? maxSkew : null;
-  const shared = computeBalance(measure, "ratio", stores, (one) => createKnownMetric(getUtilization(one), "ratio", id), { tolerance });
+  const shared = computeBalance(
+    measure,
+    "ratio",
+    stores,
+    (one) => createKnownMetric(getUtilization(one), "ratio", id),
+    { tolerance },
+  );
   const mean = getUtilization(combineStores("", stores));
   const margin = balanceThresholdPercent / 100;
   const predict = predictFullness(moves);
@@ -110,7 +120,8 @@ function assessStoreBalance(
     ...(stores.length > 0 && { limits: { mean, low: Math.max(0, mean - margin), high: Math.min(1, mean + margin) } }),
   };
   // Uses the rule of Hadoop's balancer, which also flags under-utilized stores such as a newly added DataNode.
-  if (moves.length > 0) return { ...balance, verdict: "skewed", plan: { ...buildPlanPreview(stores, moves, id), ...balanceAction } };
+  if (moves.length > 0)
+    return { ...balance, verdict: "skewed", plan: { ...buildPlanPreview(stores, moves, id), ...balanceAction } };
   return tolerance === null ? balance : { ...balance, verdict: "balanced" };
 }
 
@@ -121,7 +132,11 @@ function predictFullness(moves: readonly BlockMove[]): (store: StorageUnit) => n
   return (store) => (store.usedBytes + (gained.get(store) ?? 0)) / store.capacityBytes;
 }
 
-function buildPlanPreview(stores: readonly StorageUnit[], moves: readonly BlockMove[], id: EvidenceId): Omit<BalancePlan, keyof BalanceAction> {
+function buildPlanPreview(
+  stores: readonly StorageUnit[],
+  moves: readonly BlockMove[],
+  id: EvidenceId,
+): Omit<BalancePlan, keyof BalanceAction> {
   const computeSkew = (all: readonly number[]): number =>
     (Math.max(...all) * all.length) / all.reduce((one, other) => one + other);
   return {

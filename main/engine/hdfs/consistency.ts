@@ -1,10 +1,15 @@
 import type { Consistency, DataStates, DetailTableData } from "../../../contract/model/consistency";
-import type { ObservedMetric } from "../../../contract/model/figure";
+import type { ObservedMetric } from "../../../contract/model/metric";
 import type { HealthLevel } from "../../../contract/model/health";
 import { createMessage, type Message } from "../../../contract/i18n/message";
-import { buildDetailTable } from "../shared/fact-table";
-import { extractMetric, createKnownMetric, createMissingMetric, createNotApplicableMetric } from "../shared/figure-of";
-import { compareMemberValues } from "../shared/witnesses";
+import { buildDetailTable } from "../shared/detail-table";
+import {
+  extractMetric,
+  createKnownMetric,
+  createMissingMetric,
+  createNotApplicableMetric,
+} from "../shared/metric-values";
+import { compareMemberValues } from "../shared/member-agreement";
 import type { NameNodeView } from "./name-node";
 import {
   listActiveNameNodes,
@@ -55,7 +60,10 @@ function countBlocks(snapshot: HdfsSnapshot): DataStates {
   ): DataStates["counts"][number] => ({
     state,
     level,
-    count: answer === undefined ? createMissingMetric(createMessage("hdfs/no-one-active"), null) : extractMetric(answer, "count", pick),
+    count:
+      answer === undefined
+        ? createMissingMetric(createMessage("hdfs/no-one-active"), null)
+        : extractMetric(answer, "count", pick),
   });
   // In the safe mode after its start a NameNode counts no block as missing, so its zero proves nothing.
   const afterReports =
@@ -91,7 +99,9 @@ function compareLockViews(snapshot: HdfsSnapshot): Consistency["witnesses"] {
     : [compareMemberValues("hdfs/claim.lock", [...listSelfReportedActive(snapshot), ...read], ({ says }) => says)];
 }
 
-function listSelfReportedActive(snapshot: HdfsSnapshot): readonly { readonly member: string; readonly says: ObservedMetric }[] {
+function listSelfReportedActive(
+  snapshot: HdfsSnapshot,
+): readonly { readonly member: string; readonly says: ObservedMetric }[] {
   return listActiveNameNodes(snapshot).map(({ member, answer }) => ({
     member,
     says: createKnownMetric(member, "text", answer.evidence.id),
@@ -119,7 +129,12 @@ function getReportedActive({ nameNodes }: HdfsSnapshot, { answer }: DataNode): R
     // A DataNode keeps reporting the last known state of a NameNode that has stopped responding.
     const active = view.nameNodes.filter(({ state, silentMs }) => state === "active" && silentMs < heartbeatWarningMs);
     if (active.length === 0) return createMessage("hdfs/knows-no-active");
-    return active.map(({ address }) => nameNodes.find(({ memberConfig }) => isNameNodeAddress(memberConfig, address))?.member ?? address).join(", ");
+    return active
+      .map(
+        ({ address }) =>
+          nameNodes.find(({ memberConfig }) => isNameNodeAddress(memberConfig, address))?.member ?? address,
+      )
+      .join(", ");
   });
 }
 
@@ -159,7 +174,8 @@ function buildTransactionTable({ nameNodes, journalNodes }: HdfsSnapshot): Detai
 function buildDataNodeTable(snapshot: HdfsSnapshot): DetailTableData {
   const from = findActiveNameNode(snapshot)?.answer.evidence.id ?? "";
   const view = getFileSystemView(snapshot);
-  const describeDead = ({ silentMs }: { readonly silentMs: number }): Message => createMessage("hdfs/is-dead", { silentMs });
+  const describeDead = ({ silentMs }: { readonly silentMs: number }): Message =>
+    createMessage("hdfs/is-dead", { silentMs });
   return buildDetailTable({
     name: "hdfs/table.dataNodes",
     rows: (view?.dataNodes ?? []).map((of) => ({ subject: findDataNodeMember(snapshot, of) ?? of.name, from, of })),

@@ -1,7 +1,7 @@
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { NodeAccess } from "../../ssh/access";
 import type { HostDiscoveryResult, EngineDiscovery, DiscoveryContext } from "../engine";
-import { mergeDiscoveryResults } from "../shared/found-together";
+import { mergeDiscoveryResults } from "../shared/merge-discovery-results";
 import { buildJmxRequest } from "../shared/hadoop/beans";
 import {
   parseAddress,
@@ -13,7 +13,13 @@ import {
   type HadoopConfiguration,
   equalsIgnoreCase,
 } from "../shared/hadoop/configuration";
-import { findHadoopDaemons, filterLocalHostNames, type HadoopDaemon, listUnreadFiles, mapPorts } from "../shared/hadoop/daemons";
+import {
+  findHadoopDaemons,
+  filterLocalHostNames,
+  type HadoopDaemon,
+  listUnreadFiles,
+  mapPorts,
+} from "../shared/hadoop/daemons";
 import { mapToHost } from "../shared/java-process";
 import { isLoopback } from "../shared/loopback";
 import { serializeControl } from "../shared/service-control";
@@ -21,7 +27,14 @@ import { getInitialTlsSettings } from "../shared/tls";
 import { parseDataNode } from "./data-node";
 import { keyFilesSetting } from "./fencing";
 import { parseNameNode } from "./name-node";
-import { hdfsSettings, getDaemonKind, mainClasses, buildWebLogin, type DaemonKind, type HdfsMemberConfig } from "./settings";
+import {
+  hdfsSettings,
+  getDaemonKind,
+  mainClasses,
+  buildWebLogin,
+  type DaemonKind,
+  type HdfsMemberConfig,
+} from "./settings";
 
 /** A NameNode listed in the configuration. Its ID is empty if the cluster has only one NameNode. */
 interface ConfiguredNameNode {
@@ -120,7 +133,11 @@ export const hdfsDiscovery: EngineDiscovery = {
 };
 
 /** With federation each nameservice is a cluster of its own, and the DataNodes belong to all of them. */
-async function discoverNameservices(access: NodeAccess, ask: DiscoveryContext, daemon: HadoopDaemon): Promise<HostDiscoveryResult> {
+async function discoverNameservices(
+  access: NodeAccess,
+  ask: DiscoveryContext,
+  daemon: HadoopDaemon,
+): Promise<HostDiscoveryResult> {
   const { configuration, isHadoop2 } = daemon;
   const layouts = listNameservices(configuration).map((name) => parseHdfsLayout(configuration, isHadoop2, name));
   return mergeDiscoveryResults(
@@ -169,7 +186,8 @@ async function discoverDaemon(
     peers: [],
     problems: [problem, ...daemon.problems],
   });
-  if (layout.nameNodes.length === 0) return createEmptyResult(createMessage("hdfs/configuration-closed", { node: access.node }));
+  if (layout.nameNodes.length === 0)
+    return createEmptyResult(createMessage("hdfs/configuration-closed", { node: access.node }));
 
   const { nameNodes, journalNodes, nameservice } = layout;
   const hosts = [...nameNodes.map(({ rpc }) => rpc), ...journalNodes, layout.secondary]

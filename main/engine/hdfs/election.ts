@@ -29,7 +29,10 @@ export interface ElectionServer {
 export function createElectionProbes({ settings }: HdfsMemberConfig): Probes {
   const parent = `${settings.electionPath}/${settings.nameservice}`;
   const probes = splitCommaList(settings.zooKeepers).flatMap((name, at) => {
-    const to = { service: "ZooKeeper", target: { kind: "tcp", ...parseAddress(name, settings.zooKeeperPort) } } as const;
+    const to = {
+      service: "ZooKeeper",
+      target: { kind: "tcp", ...parseAddress(name, settings.zooKeeperPort) },
+    } as const;
     const createZnodeProbe = (znode: string): Probes[string] => ({
       ask: { kind: "znode", ...to, path: `${parent}/${znode}` },
       parse: parseLock,

@@ -46,19 +46,26 @@ export function createFencingProbe({ settings }: HdfsMemberConfig): Probe<Fencin
  * shell(/bin/true)</value></property>
  * ```
  */
-function parseFencing({ nameservice, nameNodeId, fencingKeys }: HdfsMemberConfig["settings"], text: string): FencingConfig {
+function parseFencing(
+  { nameservice, nameNodeId, fencingKeys }: HdfsMemberConfig["settings"],
+  text: string,
+): FencingConfig {
   if (/^closed$/m.test(text)) throw new ValueUnavailableError(createMessage("hdfs/fencing-closed"));
   const { setting, unread } = parseConfiguration(text);
   const readSetting = (name: string): string =>
     setting(`${name}.${nameservice}.${nameNodeId}`) ?? setting(`${name}.${nameservice}`) ?? setting(name) ?? "";
   const keys = splitCommaList(setting(keyFilesSetting) ?? fencingKeys);
   const lines = text.split("\n");
-  const isConfigured = readSetting("dfs.ha.fencing.methods") !== "" && readSetting("dfs.ha.automatic-failover.enabled") !== "";
+  const isConfigured =
+    readSetting("dfs.ha.fencing.methods") !== "" && readSetting("dfs.ha.automatic-failover.enabled") !== "";
   const mayLackKeys = keys.length === 0 && readSetting("dfs.ha.fencing.methods").includes("sshfence");
   const automatic = readSetting("dfs.ha.automatic-failover.enabled");
   // A setting may be in a file that was not read, or refer to a variable of the daemon's own process.
   const isPartial = lines.includes("core closed") || unread.length > 0;
-  if ((isPartial && (!isConfigured || mayLackKeys)) || `${automatic}${readSetting("dfs.ha.fencing.methods")}`.includes("${"))
+  if (
+    (isPartial && (!isConfigured || mayLackKeys)) ||
+    `${automatic}${readSetting("dfs.ha.fencing.methods")}`.includes("${")
+  )
     throw new ValueUnavailableError(createMessage("hdfs/fencing-closed"));
   const after = (words: string): readonly string[] =>
     lines.filter((line) => line.startsWith(`${words} `)).map((line) => line.slice(words.length + 1).trim());

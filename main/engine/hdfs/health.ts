@@ -3,7 +3,7 @@ import { addTopologyParam } from "../shared/hadoop/single-master";
 import { listUnknownMembers } from "../shared/member-process";
 import { createDaemonPartlyReadRule, createMissingDaemonRule } from "../shared/hadoop/health";
 import { createMinorityRule } from "../shared/member-rule";
-import { findForeignClusterId } from "./away";
+import { findForeignClusterId } from "./offline-data-nodes";
 import { balancerRules } from "./health/balancers";
 import { handlersBusyRule } from "./health/handlers";
 import { heapPressureRule } from "./health/heap";
@@ -20,7 +20,7 @@ import {
 } from "./health/rules";
 import { serviceRules } from "./health/service";
 import { takeoverRules } from "./health/takeover";
-import { listUnmonitoredDaemons, listUnmonitoredNameNodes } from "./not-found";
+import { listUnmonitoredDaemons, listUnmonitoredNameNodes } from "./unmonitored";
 import { serviceNames } from "./settings";
 import {
   listActiveNameNodes,
@@ -62,7 +62,10 @@ const rules: readonly HdfsRule[] = [
     find: (snapshot) => {
       const { nameNodes } = snapshot;
       if (listActiveNameNodes(snapshot).length > 0 || nameNodes.length === 0) return [];
-      const unread = [...listUnknownMembers(nameNodes).map(({ member }) => member), ...listUnmonitoredNameNodes(snapshot, true)];
+      const unread = [
+        ...listUnknownMembers(nameNodes).map(({ member }) => member),
+        ...listUnmonitoredNameNodes(snapshot, true),
+      ];
       const seen = {
         subject: clusterSubject,
         facts: { members: joinMemberNames(nameNodes) },
@@ -160,7 +163,9 @@ const rules: readonly HdfsRule[] = [
     },
     ["hdfs/DataNodeFull"],
   ),
-  createFileSystemRule("hdfs/UpgradeNotFinalized", "watch", ({ isUpgradeOpen }) => (isUpgradeOpen ? { facts: {} } : null)),
+  createFileSystemRule("hdfs/UpgradeNotFinalized", "watch", ({ isUpgradeOpen }) =>
+    isUpgradeOpen ? { facts: {} } : null,
+  ),
   createFileSystemRule("hdfs/CheckpointOld", "watch", ({ checkpointAt }, takenAt) =>
     takenAt - checkpointAt > checkpointWatchMs ? { facts: { ageMs: takenAt - checkpointAt } } : null,
   ),
@@ -198,12 +203,16 @@ const rules: readonly HdfsRule[] = [
   }),
   each("hdfs/FailoverControllerStopped", "degraded", ({ kind, memberState }, snapshot) =>
     // A failover controller refuses to start if automatic failover is disabled.
-    kind === "zkfc" && memberState.kind === "stopped" && isAutoFailoverEnabled(snapshot) !== false ? { of: "liveness" } : null,
+    kind === "zkfc" && memberState.kind === "stopped" && isAutoFailoverEnabled(snapshot) !== false
+      ? { of: "liveness" }
+      : null,
   ),
   each("hdfs/JournalNodeStopped", "degraded", ({ kind, memberState }) =>
     kind === "journalnode" && memberState.kind === "stopped" ? { of: "liveness" } : null,
   ),
-  each("hdfs/JournalEmpty", "degraded", (daemon) => (daemon.kind === "journalnode" && isJournalUnformatted(daemon) ? {} : null)),
+  each("hdfs/JournalEmpty", "degraded", (daemon) =>
+    daemon.kind === "journalnode" && isJournalUnformatted(daemon) ? {} : null,
+  ),
   each("hdfs/DataNodeStopped", "degraded", (daemon, snapshot) => {
     const { kind, memberState, member } = daemon;
     if (kind !== "datanode" || memberState.kind !== "stopped" || findForeignClusterId(snapshot, daemon) !== null)

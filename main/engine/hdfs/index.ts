@@ -15,7 +15,7 @@ import { createHdfsProbes } from "./probes";
 import { addKerberosCheck } from "./recovery/admin";
 import { startBalancer, stopBalancer } from "./recovery/balancer";
 import { bootstrapStandby } from "./recovery/bootstrap";
-import { forceActive, makeActive } from "./recovery/by-hand";
+import { forceActive, makeActive } from "./recovery/manual-failover";
 import { checkFiles } from "./recovery/check-files";
 import { hdfsEvaluators } from "./recovery/conditions";
 import { decommissionDataNode, recommissionDataNode } from "./recovery/decommission";
@@ -31,7 +31,7 @@ import { saveNamespace } from "./recovery/save-namespace";
 import { takeOver } from "./recovery/take-over";
 import { hdfsSettings } from "./settings";
 import { buildHdfsSnapshot } from "./snapshot";
-import { assessHdfsFailureImpact } from "./if-gone";
+import { assessHdfsFailureImpact } from "./failure-impact";
 import { assessHdfsTolerance } from "./tolerance";
 import { hdfsVersions } from "./versions";
 

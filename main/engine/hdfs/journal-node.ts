@@ -37,7 +37,8 @@ export function parseJournal(name: string): (text: string) => JournalView {
   return (text) => {
     const { bean } = parseJmxBeans(responseLabel, text);
     const [journal, info] = [bean(`Journal-${name}`), bean("JournalNodeInfo")];
-    if (info !== null && !isFormatted(info, name)) throw new ValueUnavailableError(createMessage("hdfs/journal-empty", { name }));
+    if (info !== null && !isFormatted(info, name))
+      throw new ValueUnavailableError(createMessage("hdfs/journal-empty", { name }));
     if (journal === null || info === null) throw new ValueUnavailableError(createMessage("hdfs/no-journal", { name }));
     const storageInfos = info.texts("StorageInfos").flatMap((one) => parseStorageInfo(one) ?? []);
     return {

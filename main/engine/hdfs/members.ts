@@ -1,14 +1,14 @@
-import type { ObservedMetric, MetricUnit } from "../../../contract/model/figure";
+import type { ObservedMetric, MetricUnit } from "../../../contract/model/metric";
 import type { NamedMetric } from "../../../contract/model/health";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { EngineMember } from "../engine";
-import { extractMetric, createKnownMetric, markNotApplicable, type NotApplicable } from "../shared/figure-of";
-import { buildRpcMetrics } from "../shared/hadoop/call-figures";
-import { buildRoleMetric } from "../shared/hadoop/standing";
+import { extractMetric, createKnownMetric, markNotApplicable, type NotApplicable } from "../shared/metric-values";
+import { buildRpcMetrics } from "../shared/hadoop/rpc-metrics";
+import { buildRoleMetric } from "../shared/hadoop/daemon-state";
 import { orNotReported } from "../shared/not-reported";
-import { anomalyThresholds } from "../shared/notable-rise";
+import { anomalyThresholds } from "../shared/anomaly-thresholds";
 import { checkKeyAuthorized, usesSsh, type FencingConfig } from "./fencing";
-import { computeMaxDeviation, listVolumeStores } from "./fullness";
+import { computeMaxDeviation, listVolumeStores } from "./utilization";
 import type { NameNodeView } from "./name-node";
 import { serviceNames } from "./settings";
 import {
@@ -30,7 +30,9 @@ export function listHdfsMembers(snapshot: HdfsSnapshot): readonly EngineMember[]
   return daemons.map((daemon) => ({
     member: daemon.member,
     node: daemon.node,
-    role: (daemon.memberState.kind === "running" ? decommissioned.get(daemon.member) : null) ?? buildRoleMetric("hdfs", daemon),
+    role:
+      (daemon.memberState.kind === "running" ? decommissioned.get(daemon.member) : null) ??
+      buildRoleMetric("hdfs", daemon),
     figures: buildDaemonMetrics(daemon, nameNodes),
   }));
 }
@@ -45,7 +47,10 @@ function mapDecommissionedRoles(snapshot: HdfsSnapshot): ReadonlyMap<string | nu
   return new Map(
     answer.value.dataNodes
       .filter(({ state }) => state === "Decommissioned")
-      .map((one) => [findDataNodeMember(snapshot, one), createKnownMetric("hdfs/role.emptied", "text", answer.evidence.id)]),
+      .map((one) => [
+        findDataNodeMember(snapshot, one),
+        createKnownMetric("hdfs/role.emptied", "text", answer.evidence.id),
+      ]),
   );
 }
 
@@ -76,7 +81,11 @@ function buildDaemonMetrics(daemon: HdfsDaemon, nameNodes: readonly NameNode[]):
 
 function buildNameNodeMetrics(nameNode: NameNode, all: readonly NameNode[]): readonly NamedMetric[] {
   const { answer, fencing } = nameNode;
-  const buildMetric = (name: string, unit: MetricUnit, pick: (view: NameNodeView) => MetricValue | Message): NamedMetric => ({
+  const buildMetric = (
+    name: string,
+    unit: MetricUnit,
+    pick: (view: NameNodeView) => MetricValue | Message,
+  ): NamedMetric => ({
     name: `hdfs/figure.${name}`,
     figure: extractMetric(answer, unit, pick),
   });
@@ -156,9 +165,15 @@ function buildDataNodeMetrics(dataNode: DataNode): readonly NamedMetric[] {
       name: "hdfs/figure.free",
       figure: extractMetric(answer, "bytes", ({ volumes }) => sum(volumes.map(({ freeBytes }) => freeBytes))),
     },
-    { name: "hdfs/figure.volumesOff", figure: extractMetric(answer, "ratio", () => computeMaxDeviation(listVolumeStores(dataNode)) / 100) },
+    {
+      name: "hdfs/figure.volumesOff",
+      figure: extractMetric(answer, "ratio", () => computeMaxDeviation(listVolumeStores(dataNode)) / 100),
+    },
     { name: "hdfs/figure.failedVolumes", figure: extractMetric(answer, "count", (view) => view.failedVolumes.length) },
-    { name: "hdfs/figure.transfers", figure: extractMetric(answer, "count", ({ transfers }) => orNotReported(transfers)) },
+    {
+      name: "hdfs/figure.transfers",
+      figure: extractMetric(answer, "count", ({ transfers }) => orNotReported(transfers)),
+    },
     { name: "hdfs/figure.version", figure: extractMetric(answer, "text", ({ version }) => orNotReported(version)) },
   ];
 }

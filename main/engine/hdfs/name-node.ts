@@ -125,7 +125,9 @@ export function parseNameNode(text: string): NameNodeView {
   const load = readDaemonLoad(beans);
   if (info === null || system === null || status === null || load === null || load.calls === null)
     throw new ValueUnavailableError(
-      createMessage("hdfs/starting", { done: readOptional(() => bean("StartupProgress")?.number("PercentComplete")) ?? 0 }),
+      createMessage("hdfs/starting", {
+        done: readOptional(() => bean("StartupProgress")?.number("PercentComplete")) ?? 0,
+      }),
     );
   const parseNestedJson = (name: string): JsonObject => parseJsonObject(`${responseLabel}: ${name}`, info.text(name));
   return {
@@ -235,7 +237,11 @@ function parseCorruptFiles(text: string): NameNodeView["corruptFiles"] {
  * {"n3:9866":{"lastContact":22,"decommissioned":false,"adminState":"In Service","xferaddr":"198.18.5.83:9866","location":"/default-rack"}}
  * ```
  */
-function readListedDataNodes(nodes: JsonObject, isDead: boolean, decommissioning: JsonObject): readonly ListedDataNode[] {
+function readListedDataNodes(
+  nodes: JsonObject,
+  isDead: boolean,
+  decommissioning: JsonObject,
+): readonly ListedDataNode[] {
   return nodes.names().map((name) => {
     const node = nodes.object(name);
     return {
@@ -259,7 +265,9 @@ function readListedDataNodes(nodes: JsonObject, isDead: boolean, decommissioning
             remainingBytes: node.count("remaining"),
           })),
       blocks: isDead ? null : readOptional(() => node.count("numBlocks")),
-      blocksToCopy: decommissioning.names().includes(name) ? decommissioning.object(name).count("underReplicatedBlocks") : 0,
+      blocksToCopy: decommissioning.names().includes(name)
+        ? decommissioning.object(name).count("underReplicatedBlocks")
+        : 0,
       failedVolumes: node.countOrZero("volfails"),
     };
   });

@@ -19,7 +19,9 @@ export const hdfsPreflight: PreflightSupport<HdfsSnapshot> = {
       ...dataNode,
       answer: alterReading(dataNode.answer, (answer) => ({
         ...answer,
-        nameNodes: answer.nameNodes.map((one) => (isNameNodeAddress(active.memberConfig, one.address) ? { ...one, silentMs } : one)),
+        nameNodes: answer.nameNodes.map((one) =>
+          isNameNodeAddress(active.memberConfig, one.address) ? { ...one, silentMs } : one,
+        ),
       })),
     }));
     // The lost NameNode's ZooKeeper session has expired, which releases the election lock.

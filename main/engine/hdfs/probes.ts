@@ -1,12 +1,12 @@
 import { createMessage } from "../../../contract/i18n/message";
-import { parseHttpResponse } from "../../probe/parse/http-answer";
+import { parseHttpResponse } from "../../probe/parse/http-response";
 import { parseJsonObject } from "../../probe/parse/json";
 import { ValueUnavailableError, ParseError, type Probe, type Reading } from "../../probe/probe";
 import { buildJmxRequest } from "../shared/hadoop/beans";
 import { splitCommaList, parseAddress } from "../shared/hadoop/configuration";
 import { createConnectionsProbe } from "../shared/hadoop/connections";
 import { createExcludeFileProbe } from "../shared/hadoop/exclude-file";
-import { createServiceManagerProbe, type ServiceManagerState } from "../shared/keeper";
+import { createServiceManagerProbe, type ServiceManagerState } from "../shared/service-manager";
 import { createActivityProbe, type ProcessActivityStats } from "../shared/process-activity";
 import { buildLivenessScript, parseLiveness, type Liveness } from "../shared/process-liveness";
 import { quoteShellArgs } from "../../ssh/quote";
@@ -17,7 +17,14 @@ import { createFencingProbe, type FencingConfig } from "./fencing";
 import { parseJournal, type JournalView } from "./journal-node";
 import { parseNameNode, type NameNodeView } from "./name-node";
 import { parseSecondaryNameNode, type SecondaryNameNodeView } from "./secondary";
-import { getJournalId, getDaemonKind, mainClasses, buildRpcLogin, buildWebLogin, type HdfsMemberConfig } from "./settings";
+import {
+  getJournalId,
+  getDaemonKind,
+  mainClasses,
+  buildRpcLogin,
+  buildWebLogin,
+  type HdfsMemberConfig,
+} from "./settings";
 import { createFreeSpaceProbe, createStoredIdsProbe } from "./storage";
 
 /** A NameNode's own report of whether it is ready to become active. This is not available over JMX. */
@@ -89,7 +96,12 @@ export const dataNodeProtocol = "org.apache.hadoop.hdfs.protocol.ClientDatanodeP
 /** Reads a DataNode's balancer bandwidth limit. The response looks like `{"1":104857600}`. */
 function createBandwidthProbe(memberConfig: HdfsMemberConfig): Probe<number> {
   return {
-    ask: { kind: "hadoop", login: buildRpcLogin(memberConfig), protocol: dataNodeProtocol, method: "getBalancerBandwidth" },
+    ask: {
+      kind: "hadoop",
+      login: buildRpcLogin(memberConfig),
+      protocol: dataNodeProtocol,
+      method: "getBalancerBandwidth",
+    },
     parse: (text) => parseJsonObject("the balancer's bandwidth", text).count("1"),
     asked: "for-recoveries",
   };
@@ -154,11 +166,17 @@ export function createHdfsProbes(memberConfig: HdfsMemberConfig): HdfsProbes {
           }),
         keeper: createServiceManagerProbe(memberConfig.settings.control),
         ...(memberConfig.settings.excludeFile !== "" && {
-          excluded: { ...createExcludeFileProbe("hdfs", memberConfig.settings.excludeFile), asked: "for-recoveries" as const },
+          excluded: {
+            ...createExcludeFileProbe("hdfs", memberConfig.settings.excludeFile),
+            asked: "for-recoveries" as const,
+          },
         }),
         fencing: createFencingProbe(memberConfig),
         balancer: balancerProbe,
-        ...(memberConfig.settings.nameDirectories !== "" && { image: createImageProbe(memberConfig), freeBytes: createFreeSpaceProbe(memberConfig) }),
+        ...(memberConfig.settings.nameDirectories !== "" && {
+          image: createImageProbe(memberConfig),
+          freeBytes: createFreeSpaceProbe(memberConfig),
+        }),
       };
     case "zkfc":
       return {
@@ -197,7 +215,12 @@ function omitOtherNameservices(view: DataNodeView, { settings }: HdfsMemberConfi
 
 function createHaServiceProbe<T>(memberConfig: HdfsMemberConfig, method: string, parse: (text: string) => T): Probe<T> {
   return {
-    ask: { kind: "hadoop", login: buildRpcLogin(memberConfig), protocol: "org.apache.hadoop.ha.HAServiceProtocol", method },
+    ask: {
+      kind: "hadoop",
+      login: buildRpcLogin(memberConfig),
+      protocol: "org.apache.hadoop.ha.HAServiceProtocol",
+      method,
+    },
     parse,
     deadlineMs: 5_000,
   };

@@ -1,11 +1,11 @@
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { Reading } from "../../probe/probe";
 import type { MemberReadings } from "../engine";
-import type { ServiceManagerState } from "../shared/keeper";
+import type { ServiceManagerState } from "../shared/service-manager";
 import { parseAddress } from "../shared/hadoop/configuration";
-import { getDaemonState, readReportedRole, type DaemonStatus as AnyHadoopDaemon } from "../shared/hadoop/standing";
+import { getDaemonState, readReportedRole, type DaemonStatus as AnyHadoopDaemon } from "../shared/hadoop/daemon-state";
 import { isCrashLooping, type Liveness } from "../shared/process-liveness";
-import { findMostReported } from "../shared/told-by-most";
+import { findMostReported } from "../shared/majority";
 import type { DataNodeView } from "./data-node";
 import { listElectionServers, type ElectionServer } from "./election";
 import type { FencingConfig } from "./fencing";
@@ -102,7 +102,12 @@ function buildDaemon(read: Readings, all: readonly Readings[]): HdfsDaemon {
   const { zooKeepers = null, bandwidth = null, freeBytes = null, storedIds = null, secondary } = readings;
   const answer = nameNode ?? controller ?? journal ?? dataNode ?? secondary ?? liveness;
   const state = readReportedRole(answer) ?? (readiness?.kind === "value" ? readiness.value.state : null);
-  const witnesses = { liveness, activity, activityBefore: previous?.activity, receivers: listAnsweredDataNodes(read, all) };
+  const witnesses = {
+    liveness,
+    activity,
+    activityBefore: previous?.activity,
+    receivers: listAnsweredDataNodes(read, all),
+  };
   const daemon = {
     memberConfig,
     member: memberConfig.member,
@@ -257,7 +262,8 @@ const maxTransactionSkew = 10_000;
  */
 export function listInSyncJournalNodes({ journalNodes }: HdfsSnapshot): readonly JournalNode[] {
   const reports = journalNodes.flatMap(({ answer }) => (answer.kind === "value" ? [answer.value] : []));
-  const epoch = findMostReported(reports.map((one) => ({ says: one.epoch, text: String(one.epoch), epoch: one.epoch }))) ?? 0;
+  const epoch =
+    findMostReported(reports.map((one) => ({ says: one.epoch, text: String(one.epoch), epoch: one.epoch }))) ?? 0;
   const transaction = Math.max(...reports.map((one) => one.transaction));
   return journalNodes.filter(
     ({ answer }) =>
@@ -280,7 +286,8 @@ export function findStandbyLag(
 ): { readonly count: number; readonly ageMs: number } | null {
   const view = getFileSystemView(snapshot);
   // The edit log is not rolled in safe mode.
-  if (view?.safeMode !== "" || !["standby", "observer"].includes(memberState.kind) || answer.kind !== "value") return null;
+  if (view?.safeMode !== "" || !["standby", "observer"].includes(memberState.kind) || answer.kind !== "value")
+    return null;
   const [count, ageMs] = [view.transaction - answer.value.transaction, answer.value.sinceFollowedMs];
   // A lag of one is normal, because starting the open segment is itself a transaction.
   return count > 1 && ageMs > maxStandbyLagMs ? { count, ageMs } : null;
@@ -291,7 +298,8 @@ export function listReadinessBlockers(snapshot: HdfsSnapshot, nameNode: NameNode
   const { member, memberState, answer, readiness, health } = nameNode;
   const reasons: Message[] = [];
   if (memberState.kind !== "standby") reasons.push(createMessage("hdfs/not-standby", { member }));
-  if (answer.kind === "value" && answer.value.safeMode !== "") reasons.push(createMessage("hdfs/in-safe-mode", { member }));
+  if (answer.kind === "value" && answer.value.safeMode !== "")
+    reasons.push(createMessage("hdfs/in-safe-mode", { member }));
   if (readiness?.kind === "value" && readiness.value.notReady !== null)
     reasons.push(createMessage("hdfs/says-not-ready", { member, said: readiness.value.notReady }));
   if (readiness !== null && readiness.kind !== "value") reasons.push(readiness.reason);
@@ -321,7 +329,11 @@ export interface NameNodeContactLoss {
   readonly silentMs: number;
 }
 
-export function findContactLoss({ dataNodes }: HdfsSnapshot, one: NameNode, other: NameNode): NameNodeContactLoss | null {
+export function findContactLoss(
+  { dataNodes }: HdfsSnapshot,
+  one: NameNode,
+  other: NameNode,
+): NameNodeContactLoss | null {
   for (const [by, of] of [
     [one, other],
     [other, one],

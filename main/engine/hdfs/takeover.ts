@@ -26,7 +26,9 @@ export function lacksZooKeeperSession({ nameNodes }: HdfsSnapshot, controller: F
   const { liveness } = nameNode;
   const isPastStartup =
     liveness.kind === "value" && liveness.value.kind === "running" && (liveness.value.ageMs ?? 0) > electedAfterMs;
-  return isPastStartup && [zooKeepers, zooKeepersBefore].every((one) => one?.kind === "value" && one.value.length === 0);
+  return (
+    isPastStartup && [zooKeepers, zooKeepersBefore].every((one) => one?.kind === "value" && one.value.length === 0)
+  );
 }
 
 /**
@@ -56,7 +58,8 @@ export function listUnfenceableNameNodes(
   return snapshot.nameNodes.flatMap((other) => {
     if (other === nameNode) return [];
     const fault =
-      findSshFault(fencing.value, other.fencing) ?? (checkKeyAuthorized(fencing.value, other) === false ? "not-listed" : null);
+      findSshFault(fencing.value, other.fencing) ??
+      (checkKeyAuthorized(fencing.value, other) === false ? "not-listed" : null);
     return fault === null ? [] : [{ other, fault }];
   });
 }
@@ -72,10 +75,15 @@ export function reliesOnSshFence({ fencing }: NameNode): boolean {
 /**
  * Returns true if ZooKeeper, as seen from the candidate's host, would lose quorum when the other NameNode's host fails.
  */
-export function wouldLoseZooKeeperQuorum(snapshot: HdfsSnapshot, candidate: NameNode, { node, memberConfig }: NameNode): boolean {
+export function wouldLoseZooKeeperQuorum(
+  snapshot: HdfsSnapshot,
+  candidate: NameNode,
+  { node, memberConfig }: NameNode,
+): boolean {
   const servers = findFailoverController(snapshot, candidate)?.servers ?? [];
   const hosts = [node, parseAddress(memberConfig.settings.name, 0).host].map(toShortHostName);
-  const isOnFailedHost = ({ name }: ElectionServer): boolean => hosts.includes(toShortHostName(parseAddress(name, 0).host));
+  const isOnFailedHost = ({ name }: ElectionServer): boolean =>
+    hosts.includes(toShortHostName(parseAddress(name, 0).host));
   const left = servers.filter((one) => !isOnFailedHost(one) && one.state !== "out" && one.state !== "unreached");
   return servers.some(isOnFailedHost) && left.length * 2 <= servers.length;
 }

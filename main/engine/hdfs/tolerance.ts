@@ -1,7 +1,7 @@
 import { createMessage } from "../../../contract/i18n/message";
 import type { FaultTolerance } from "../../../contract/model/tolerance";
 import { listUnknownMembers } from "../shared/member-process";
-import { getOfflineDataNodes, listServingDataNodes } from "./away";
+import { getOfflineDataNodes, listServingDataNodes } from "./offline-data-nodes";
 import type { NameNodeView } from "./name-node";
 import {
   findActiveNameNode,
@@ -29,7 +29,8 @@ export function assessHdfsTolerance(snapshot: HdfsSnapshot): readonly FaultToler
 function assessNameNodeTolerance(snapshot: HdfsSnapshot): FaultTolerance {
   const evidence = snapshot.nameNodes.flatMap(({ answer, fencing }) => [answer.evidence.id, fencing.evidence.id]);
   const active = findActiveNameNode(snapshot);
-  const has = active === null ? 0 : 1 + snapshot.nameNodes.filter((one) => canTakeOverAutomatically(snapshot, one)).length;
+  const has =
+    active === null ? 0 : 1 + snapshot.nameNodes.filter((one) => canTakeOverAutomatically(snapshot, one)).length;
   return counted("hdfs/tolerance.nameNodes", 1, isTakeoverUncertain(snapshot) ? null : has, evidence);
 }
 
@@ -69,10 +70,14 @@ function assessJournalTolerance(snapshot: HdfsSnapshot): FaultTolerance {
 function assessDataNodeTolerance(snapshot: HdfsSnapshot): FaultTolerance {
   const view = getFileSystemView(snapshot);
   const evidence = snapshot.nameNodes.map(({ answer }) => answer.evidence.id);
-  const has = view === null || view.blocks.missing + view.blocks.unreported > 0 ? 0 : estimateMinReplicas(snapshot, view);
+  const has =
+    view === null || view.blocks.missing + view.blocks.unreported > 0 ? 0 : estimateMinReplicas(snapshot, view);
   // The tolerance is unknown if the NameNode reports no missing blocks although all replicas of a block may be offline.
-  const isUncertain = view === null || (has < 1 && view.blocks.missing === 0 && listServingDataNodes(snapshot).length > 0);
-  return counted("hdfs/tolerance.replicas", 1, isUncertain ? null : has, evidence, { replication: getDefaultReplication(snapshot) });
+  const isUncertain =
+    view === null || (has < 1 && view.blocks.missing === 0 && listServingDataNodes(snapshot).length > 0);
+  return counted("hdfs/tolerance.replicas", 1, isUncertain ? null : has, evidence, {
+    replication: getDefaultReplication(snapshot),
+  });
 }
 
 /**
@@ -87,7 +92,10 @@ export function estimateMinReplicas(snapshot: HdfsSnapshot, view: NameNodeView):
   const coded = view.erasureCoding.map(({ parity }) => parity + 1);
   // The NameNode does not report how many replicas a pending block has.
   const counted = lastReplica + unreported + pending > 0 ? 1 : Math.min(fewest, ...coded);
-  return Math.max(0, Math.min(counted - getOfflineDataNodes(snapshot).counted.length, listServingDataNodes(snapshot).length));
+  return Math.max(
+    0,
+    Math.min(counted - getOfflineDataNodes(snapshot).counted.length, listServingDataNodes(snapshot).length),
+  );
 }
 
 function counted(

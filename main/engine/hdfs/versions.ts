@@ -10,5 +10,6 @@ export const hdfsVersions: VersionSupport<HdfsSnapshot> = {
         : [{ member, product: "Hadoop", version: answer.value.version, evidence: answer.evidence.id }],
     ),
   isVersionIndependent: (action, target, snapshot) =>
-    action === "hdfs/restart-daemon" && ["stopped", "hung"].includes(findDaemon(snapshot, target)?.memberState.kind ?? ""),
+    action === "hdfs/restart-daemon" &&
+    ["stopped", "hung"].includes(findDaemon(snapshot, target)?.memberState.kind ?? ""),
 };

@@ -1,15 +1,15 @@
 import type { Balance, BalancePlan } from "../../../contract/model/balance";
-import type { ObservedMetric, MetricUnit } from "../../../contract/model/figure";
+import type { ObservedMetric, MetricUnit } from "../../../contract/model/metric";
 import { createMessage } from "../../../contract/i18n/message";
-import { createKnownMetric, createMissingMetric, getMetricNumber } from "../shared/figure-of";
+import { createKnownMetric, createMissingMetric, getMetricNumber } from "../shared/metric-values";
 import { computeBalance } from "../shared/shares";
-import type { LogDirectory } from "./answers";
+import type { LogDirectory } from "./parsers";
 import { getDataSizeMetric, getPartitionCountMetric, getMessageRateMetric } from "./members";
 import { listPartitionPlacements, listPlacementBrokers } from "./placement";
 import { allPartitionsTarget, rebalancePartitions } from "./recovery/move-partitions";
 import { getServerName, usesZooKeeper, type KafkaSnapshot, type KafkaServer } from "./snapshot";
-import type { PartitionMove } from "./board";
-import { planRebalance } from "./spread";
+import type { PartitionMove } from "./placement-model";
+import { planRebalance } from "./rebalance";
 
 const tolerance = 1.2;
 
@@ -70,8 +70,10 @@ const assessCountBalance = (measure: string, shares: Shares): Balance =>
 
 const countReplicas = ({ sizes }: LogDirectory): number => [...sizes.values()].reduce((sum, { size }) => sum + size, 0);
 
-const listBrokerShares = (brokers: readonly KafkaServer[], getAmount: (server: KafkaServer) => ObservedMetric): Shares =>
-  brokers.map((server) => ({ member: server.member, amount: getAmount(server) }));
+const listBrokerShares = (
+  brokers: readonly KafkaServer[],
+  getAmount: (server: KafkaServer) => ObservedMetric,
+): Shares => brokers.map((server) => ({ member: server.member, amount: getAmount(server) }));
 
 function listDirectoryShares(
   { member, directories }: KafkaServer,
@@ -93,7 +95,10 @@ function sumByRack({ layout, servers }: KafkaSnapshot, getAmount: (server: Kafka
   const sums = new Map<string, ObservedMetric>();
   for (const { id, host, rack } of layout?.brokers ?? []) {
     const server = servers.find(({ nodeId }) => nodeId === id);
-    const own = server === undefined ? createMissingMetric(createMessage("kafka/not-in-inventory", { host }), null) : getAmount(server);
+    const own =
+      server === undefined
+        ? createMissingMetric(createMessage("kafka/not-in-inventory", { host }), null)
+        : getAmount(server);
     const sum = sums.get(rack ?? "");
     if (sum !== undefined && sum.state !== "known") continue;
     sums.set(rack ?? "", own.state === "known" ? { ...own, value: Number(own.value) + Number(sum?.value ?? 0) } : own);
@@ -155,7 +160,13 @@ function buildBalancePlan(
     bytes: createKnownMetric(bytes, "bytes", evidence),
   }));
   const { action } = rebalancePartitions;
-  return { moves: moveSummaries, skewBefore, skewAfter: computeSkew([...counts.values()]), action, target: allPartitionsTarget };
+  return {
+    moves: moveSummaries,
+    skewBefore,
+    skewAfter: computeSkew([...counts.values()]),
+    action,
+    target: allPartitionsTarget,
+  };
 }
 
 const computeSkew = (counts: readonly number[]): number =>

@@ -1,6 +1,6 @@
 import { partitionStates, type DataStates, type PartitionMap } from "../../../contract/model/consistency";
 import { createMessage } from "../../../contract/i18n/message";
-import { createKnownMetric, createMissingMetric } from "../shared/figure-of";
+import { createKnownMetric, createMissingMetric } from "../shared/metric-values";
 import type { EvaluatedPartition } from "./partitions";
 import { getServerName, type KafkaSnapshot } from "./snapshot";
 
@@ -16,7 +16,10 @@ const maxDetails = 1_000;
  * Determines a partition's state. Stopped brokers are not counted, although Kafka lists them as leader and in sync for
  * a few more seconds.
  */
-function classifyPartition({ leader, inSync, lacking, least }: EvaluatedPartition, gone: ReadonlySet<number>): PartitionHealthState {
+function classifyPartition(
+  { leader, inSync, lacking, least }: EvaluatedPartition,
+  gone: ReadonlySet<number>,
+): PartitionHealthState {
   if (leader < 0 || gone.has(leader)) return "offline";
   const liveCount = gone.size === 0 ? inSync.length : inSync.filter((id) => !gone.has(id)).length;
   const lacksReplicas = lacking.length > 0 || liveCount < inSync.length;

@@ -1,14 +1,21 @@
 import type { Consistency, DetailTableData } from "../../../contract/model/consistency";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { Reading } from "../../probe/probe";
-import { buildDetailTable } from "../shared/fact-table";
-import { extractMetric, markNotApplicable } from "../shared/figure-of";
-import { compareMemberValues } from "../shared/witnesses";
+import { buildDetailTable } from "../shared/detail-table";
+import { extractMetric, markNotApplicable } from "../shared/metric-values";
+import { compareMemberValues } from "../shared/member-agreement";
 import { estimateLagMs, computeGroupProgress, type ConsumerGroup, type GroupProgress } from "./groups";
-import { formatPartitionName, type LocalQuorumState } from "./answers";
+import { formatPartitionName, type LocalQuorumState } from "./parsers";
 import { describePartitions } from "./consistency-partitions";
 import { listFailedDirectories, listLostReplicas } from "./directories";
-import { listControllers, getServerName, listUnmonitoredBrokers, usesZooKeeper, type KafkaSnapshot, type KafkaServer } from "./snapshot";
+import {
+  listControllers,
+  getServerName,
+  listUnmonitoredBrokers,
+  usesZooKeeper,
+  type KafkaSnapshot,
+  type KafkaServer,
+} from "./snapshot";
 
 const maxListedPartitions = 200;
 const maxListedGroups = 200;
@@ -21,10 +28,17 @@ export function assessKafkaConsistency(snapshot: KafkaSnapshot): Consistency {
       ...compareLeaderViews(snapshot),
       // Compare the brokers' views, because a broker that is cut off from the controllers keeps serving stale metadata.
       compareMemberValues("kafka/claim.brokers", brokers, ({ layout }) =>
-        extractMetric(layout, "text", (reportedLayout) => reportedLayout.brokers.map(({ id }) => getServerName(snapshot, id)).join(", ")),
+        extractMetric(layout, "text", (reportedLayout) =>
+          reportedLayout.brokers.map(({ id }) => getServerName(snapshot, id)).join(", "),
+        ),
       ),
     ],
-    tables: [buildPartitionTable(snapshot), buildGroupTable(snapshot), buildTransactionTable(snapshot), buildDirectoryTable(snapshot)],
+    tables: [
+      buildPartitionTable(snapshot),
+      buildGroupTable(snapshot),
+      buildTransactionTable(snapshot),
+      buildDirectoryTable(snapshot),
+    ],
     maps: [],
     ...describePartitions(snapshot),
   };
@@ -34,10 +48,19 @@ function compareLeaderViews(snapshot: KafkaSnapshot): Consistency["witnesses"] {
   const getLeaderName = ({ leader }: { readonly leader: number | null }) =>
     leader === null || leader < 0 ? createMessage("kafka/follows-nobody") : getServerName(snapshot, leader);
   if (usesZooKeeper(snapshot))
-    return [compareMemberValues("kafka/claim.leader", snapshot.servers, ({ served }) => extractMetric(served, "text", getLeaderName))];
+    return [
+      compareMemberValues("kafka/claim.leader", snapshot.servers, ({ served }) =>
+        extractMetric(served, "text", getLeaderName),
+      ),
+    ];
   const controllers = listControllers(snapshot);
-  const createViewGetter = (unit: "text" | "count", pick: (view: LocalQuorumState) => string | number | Message) => (one: KafkaServer) =>
-    extractMetric(one.ownView, unit, snapshot.gone.has(one.nodeId) ? () => createMessage("kafka/view-of-the-past") : pick);
+  const createViewGetter =
+    (unit: "text" | "count", pick: (view: LocalQuorumState) => string | number | Message) => (one: KafkaServer) =>
+      extractMetric(
+        one.ownView,
+        unit,
+        snapshot.gone.has(one.nodeId) ? () => createMessage("kafka/view-of-the-past") : pick,
+      );
   return [
     compareMemberValues("kafka/claim.leader", controllers, createViewGetter("text", getLeaderName)),
     compareMemberValues(
@@ -60,7 +83,8 @@ function buildPartitionTable(snapshot: KafkaSnapshot): DetailTableData {
       [
         "kafka/column.leader",
         "text",
-        ({ leader }) => (leader < 0 ? markNotApplicable(createMessage("kafka/nobody-leads")) : getServerName(snapshot, leader)),
+        ({ leader }) =>
+          leader < 0 ? markNotApplicable(createMessage("kafka/nobody-leads")) : getServerName(snapshot, leader),
       ],
       ["kafka/column.inSync", "text", ({ inSync }) => names(inSync)],
       ["kafka/column.lacking", "text", ({ lacking }) => names(lacking)],
@@ -71,7 +95,10 @@ function buildPartitionTable(snapshot: KafkaSnapshot): DetailTableData {
 }
 
 /** Returns true if every broker has returned all the given readings. Readings from a fenced broker do not count. */
-function isReportedByAllBrokers(snapshot: KafkaSnapshot, getReadings: (server: KafkaServer) => readonly Reading<unknown>[]): boolean {
+function isReportedByAllBrokers(
+  snapshot: KafkaSnapshot,
+  getReadings: (server: KafkaServer) => readonly Reading<unknown>[],
+): boolean {
   const hasReported = (one: KafkaServer): boolean =>
     one.memberState.kind !== "fenced" && getReadings(one).every(({ kind }) => kind === "value");
   const brokers = snapshot.servers.filter(({ memberConfig }) => memberConfig.settings.isBroker);
@@ -88,7 +115,11 @@ function buildGroupTable(snapshot: KafkaSnapshot): DetailTableData {
     columns: [
       ["kafka/column.state", "text", ({ state }) => state],
       ["kafka/column.waiting", "count", (group) => group.waiting ?? explainMissingLag(group)],
-      ["kafka/column.behind", "duration", createProgressGetter((group) => estimateLagMs(group) ?? createMessage("kafka/no-new-messages"))],
+      [
+        "kafka/column.behind",
+        "duration",
+        createProgressGetter((group) => estimateLagMs(group) ?? createMessage("kafka/no-new-messages")),
+      ],
       ["kafka/column.read", "per-second", createProgressGetter((_group, { read, seconds }) => read / seconds)],
       [
         "kafka/column.growth",
@@ -96,7 +127,8 @@ function buildGroupTable(snapshot: KafkaSnapshot): DetailTableData {
         createProgressGetter((_group, { waiting, waitingBefore, seconds }) => (waiting - waitingBefore) / seconds),
       ],
     ],
-    complete: groups.length <= maxListedGroups && isReportedByAllBrokers(snapshot, ({ groupReadings }) => groupReadings),
+    complete:
+      groups.length <= maxListedGroups && isReportedByAllBrokers(snapshot, ({ groupReadings }) => groupReadings),
     evidence: brokers.flatMap(({ groupReadings }) => groupReadings.map(({ evidence }) => evidence.id)),
   });
 }
@@ -108,7 +140,9 @@ const explainMissingLag = ({ committed }: ConsumerGroup): Message =>
  * Creates a getter for a value computed from two readings. The value is withheld if some partitions' offsets are
  * unknown, because a partial value would look too good.
  */
-function createProgressGetter(pick: (group: ConsumerGroup, progress: GroupProgress) => number | Message): (group: ConsumerGroup) => number | Message {
+function createProgressGetter(
+  pick: (group: ConsumerGroup, progress: GroupProgress) => number | Message,
+): (group: ConsumerGroup) => number | Message {
   return (group) => {
     if (group.waiting === null) return explainMissingLag(group);
     const progress = computeGroupProgress(group);
@@ -141,11 +175,13 @@ function buildTransactionTable(snapshot: KafkaSnapshot): DetailTableData {
       [
         "kafka/column.groups",
         "text",
-        ({ groups }) => (groups.length === 0 ? markNotApplicable(createMessage("kafka/nobody-waits")) : groups.join(", ")),
+        ({ groups }) =>
+          groups.length === 0 ? markNotApplicable(createMessage("kafka/nobody-waits")) : groups.join(", "),
       ],
     ],
     complete:
-      lasting.length <= maxListedTransactions && isReportedByAllBrokers(snapshot, ({ transactionReadings }) => transactionReadings),
+      lasting.length <= maxListedTransactions &&
+      isReportedByAllBrokers(snapshot, ({ transactionReadings }) => transactionReadings),
     evidence: brokers.flatMap(({ transactionReadings }) => transactionReadings.map(({ evidence }) => evidence.id)),
   });
 }

@@ -1,4 +1,4 @@
-import { formatPartitionName, type LogDirectory } from "./answers";
+import { formatPartitionName, type LogDirectory } from "./parsers";
 import type { KafkaSnapshot, KafkaServer } from "./snapshot";
 
 export function listFailedDirectories({ directories }: KafkaServer): readonly LogDirectory[] {

@@ -4,7 +4,7 @@ import type { NodeAccess } from "../../ssh/access";
 import type { HostDiscoveryResult, EngineDiscovery, DiscoveryContext, HostProcess } from "../engine";
 import { buildPropertiesFilter, parseFilteredProperties } from "../shared/config-files/properties";
 import { toProcessFilePath } from "../shared/control/host-access";
-import { mergeDiscoveryResults } from "../shared/found-together";
+import { mergeDiscoveryResults } from "../shared/merge-discovery-results";
 import { findSystemProperty, mapAddress, mapToHost } from "../shared/java-process";
 import { listenToConnectHost, isLoopback } from "../shared/loopback";
 import { readAsOwner } from "../shared/read-as-owner";
@@ -127,7 +127,11 @@ export const kafkaDiscovery: EngineDiscovery = {
   },
 };
 
-async function discoverProcess(access: NodeAccess, ask: DiscoveryContext, process: HostProcess): Promise<HostDiscoveryResult> {
+async function discoverProcess(
+  access: NodeAccess,
+  ask: DiscoveryContext,
+  process: HostProcess,
+): Promise<HostDiscoveryResult> {
   const given = process.argv[process.argv.indexOf(kafkaMainClass) + 1] ?? "";
   const read = (script: string, paths: readonly string[], isComplete: (output: string) => boolean) =>
     readAsOwner(
@@ -138,9 +142,17 @@ async function discoverProcess(access: NodeAccess, ask: DiscoveryContext, proces
     );
   const { node } = access;
   const startScript = findStartScript(process);
-  const file = await read(readConfigScript, [given, startScript ?? ""], (output) => parseDiscoveredConfig(output).isWhole);
+  const file = await read(
+    readConfigScript,
+    [given, startScript ?? ""],
+    (output) => parseDiscoveredConfig(output).isWhole,
+  );
   if (!parseDiscoveredConfig(file.text).isWhole)
-    return { members: [], peers: [], problems: [createMessage("kafka/configuration-closed", { node }), ...file.problems] };
+    return {
+      members: [],
+      peers: [],
+      problems: [createMessage("kafka/configuration-closed", { node }), ...file.problems],
+    };
   const directories = listLogDirectories(parseDiscoveredConfig(file.text, process.argv));
   const storage = await read(storageScript, directories, (output) => output !== "");
   const configured = parseDiscoveredConfig(file.text + storage.text, process.argv);
@@ -149,7 +161,10 @@ async function discoverProcess(access: NodeAccess, ask: DiscoveryContext, proces
   const problems: Message[] = [...storage.problems];
   const fetchBrokerHosts = async (): Promise<readonly string[]> => {
     try {
-      const call = buildKafkaCall({ member: "", node, settings }, { request: "DescribeCluster", body: { endpointType: 1 } });
+      const call = buildKafkaCall(
+        { member: "", node, settings },
+        { request: "DescribeCluster", body: { endpointType: 1 } },
+      );
       return parseJsonObject("the brokers", await ask.call(call))
         .objects("brokers")
         .map((broker) => broker.text("host"));

@@ -1,5 +1,5 @@
 import type { TopologyLayout, ReplicationLink } from "../../../contract/model/topology";
-import { createKnownMetric } from "../shared/figure-of";
+import { createKnownMetric } from "../shared/metric-values";
 import { kafkaVoting, listQuorumEvidence } from "./quorum";
 import { listControllers, type KafkaSnapshot } from "./snapshot";
 

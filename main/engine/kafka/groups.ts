@@ -1,7 +1,7 @@
-import type { EvidenceId } from "../../../contract/model/figure";
+import type { EvidenceId } from "../../../contract/model/metric";
 import type { Reading } from "../../probe/probe";
 import type { MemberReadings } from "../engine";
-import type { ListedGroup, PartitionOffsets } from "./group-answers";
+import type { ListedGroup, PartitionOffsets } from "./group-parsers";
 import type { KafkaProbes } from "./probes";
 import type { kafkaSettings } from "./settings";
 
@@ -68,7 +68,10 @@ export function listConsumerGroups(members: readonly Member[]): readonly Consume
         keptBy: memberConfig.member,
         committed: getValue(readings.committed)?.get(name) ?? null,
         waiting: computeLag(getValue(readings.committed)?.get(name) ?? null, ends),
-        since: previous === undefined ? null : computeProgressInterval({ name, state }, readings, previous, ends, endsBefore),
+        since:
+          previous === undefined
+            ? null
+            : computeProgressInterval({ name, state }, readings, previous, ends, endsBefore),
         isEmpty: state === emptyGroupState,
         evidence: readings.committed.evidence.id,
       })),
@@ -77,13 +80,15 @@ export function listConsumerGroups(members: readonly Member[]): readonly Consume
 }
 
 /** An unknown lag sorts first, because it may be the largest. */
-const getSortWeight = ({ waiting, committed }: ConsumerGroup): number => waiting ?? (committed?.size === 0 ? 0 : Infinity);
+const getSortWeight = ({ waiting, committed }: ConsumerGroup): number =>
+  waiting ?? (committed?.size === 0 ? 0 : Infinity);
 
 /** Merges the end offsets that each partition's leader reports. */
 function mergeEndOffsets(all: readonly ServerReadings[]): PartitionOffsets {
   const ends = new Map<string, number>();
   // Avoid an intermediate array, because there can be tens of thousands of partitions.
-  for (const serverReadings of all) getValue(serverReadings.ends)?.forEach((end, partition) => ends.set(partition, end));
+  for (const serverReadings of all)
+    getValue(serverReadings.ends)?.forEach((end, partition) => ends.set(partition, end));
   return ends;
 }
 
@@ -110,7 +115,9 @@ function computeProgressInterval(
   const offsetsBefore = getValue(before.committed)?.get(name);
   // No partitions are assigned during a rebalance. If that lasts for two readings, treat all previously committed
   // partitions as not being consumed.
-  const isUnread = state === emptyGroupState || [now, before].every((serverReadings) => getAssignedPartitions(name, serverReadings)?.length === 0);
+  const isUnread =
+    state === emptyGroupState ||
+    [now, before].every((serverReadings) => getAssignedPartitions(name, serverReadings)?.length === 0);
   const assigned = isUnread ? [...(offsets?.keys() ?? [])] : getAssignedPartitions(name, now);
   const seconds = (now.committed.evidence.takenAt - before.committed.evidence.takenAt) / 1000;
   if (assigned === null || seconds <= 0) return null;
@@ -124,14 +131,17 @@ function computeProgressInterval(
   return partitions.length === 0 ? null : { seconds, partitions };
 }
 
-const getAssignedPartitions = (name: string, { assigned, assignedByBroker }: ServerReadings): readonly string[] | null =>
-  getValue(assigned)?.get(name) ?? getValue(assignedByBroker)?.get(name) ?? null;
+const getAssignedPartitions = (
+  name: string,
+  { assigned, assignedByBroker }: ServerReadings,
+): readonly string[] | null => getValue(assigned)?.get(name) ?? getValue(assignedByBroker)?.get(name) ?? null;
 
 const sumBy = (reads: readonly PartitionProgress[], pick: (one: PartitionProgress) => number): number =>
   reads.reduce((sum, one) => sum + pick(one), 0);
 
 /** A consumer group's progress, summed over all its assigned partitions. */
-export interface GroupProgress extends Pick<PartitionProgress, "read" | "waiting" | "waitingBefore">, Pick<ProgressInterval, "seconds"> {}
+export interface GroupProgress
+  extends Pick<PartitionProgress, "read" | "waiting" | "waitingBefore">, Pick<ProgressInterval, "seconds"> {}
 
 /** Returns the group's progress between the last two readings, or null if it is not known yet. */
 export function computeGroupProgress({ since }: ConsumerGroup): GroupProgress | null {

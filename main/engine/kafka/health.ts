@@ -3,7 +3,7 @@ import { createMessage } from "../../../contract/i18n/message";
 import type { Detection, HealthRule } from "../engine";
 import { listUnknownMembers } from "../shared/member-process";
 import { createMemberRuleFactory, createPartialReadRule, createMinorityRule } from "../shared/member-rule";
-import { formatPartitionName } from "./answers";
+import { formatPartitionName } from "./parsers";
 import { listFailedDirectories } from "./directories";
 import { consumerGroupRules } from "./health/groups";
 import { serviceRules } from "./health/service";
@@ -11,9 +11,16 @@ import { setupRules } from "./health/setup";
 import type { EvaluatedPartition } from "./partitions";
 import { maxDiskUsageShare } from "./placement";
 import { kafkaVoting, listPossibleLeaders, listQuorumEvidence } from "./quorum";
-import { listControllers, getPartitionCounts, getServerName, listNonPreferredLeaders, type KafkaSnapshot, type KafkaServer } from "./snapshot";
+import {
+  listControllers,
+  getPartitionCounts,
+  getServerName,
+  listNonPreferredLeaders,
+  type KafkaSnapshot,
+  type KafkaServer,
+} from "./snapshot";
 import { findLeftoverThrottle } from "./throttle";
-import { formatShortList, summarizePartitions } from "./told";
+import { formatShortList, summarizePartitions } from "./name-lists";
 
 type Rule = HealthRule<KafkaSnapshot>;
 
@@ -23,10 +30,11 @@ const maxNonPreferredShare = 0.1;
 const diskDegradedShare = 0.95;
 const openFilesWatchShare = 0.8;
 const joinServerNames = (servers: readonly KafkaServer[]): string => servers.map(({ member }) => member).join(", ");
-const defineServerRule = createMemberRuleFactory<"served" | "liveness" | "directories" | "usage", KafkaServer, KafkaSnapshot>(
-  ({ servers }) => servers,
-  "served",
-);
+const defineServerRule = createMemberRuleFactory<
+  "served" | "liveness" | "directories" | "usage",
+  KafkaServer,
+  KafkaSnapshot
+>(({ servers }) => servers, "served");
 
 /**
  * Defines a health rule over the partitions in the cluster metadata. The finding names the first few affected
@@ -45,7 +53,9 @@ function definePartitionRule(
     find: (snapshot): readonly Detection[] => {
       const found = selectPartitions(snapshot);
       if (found.length === 0 || snapshot.layout === null) return [];
-      return [{ subject: cluster, facts: summarizePartitions(found), evidence: [snapshot.layout.from.layout.evidence.id] }];
+      return [
+        { subject: cluster, facts: summarizePartitions(found), evidence: [snapshot.layout.from.layout.evidence.id] },
+      ];
     },
   };
 }
@@ -66,7 +76,9 @@ export const kafkaHealthRules: readonly Rule[] = [
         snapshot.quorum !== null &&
         (voters.length === 0 || voters.filter(({ id }) => !snapshot.gone.has(id)).length * 2 > voters.length);
       if (hasMajority || controllers.length === 0) return [];
-      const gone = controllers.filter(({ memberState }) => memberState.kind === "stopped" || memberState.kind === "hung");
+      const gone = controllers.filter(
+        ({ memberState }) => memberState.kind === "stopped" || memberState.kind === "hung",
+      );
       const seen = {
         subject: cluster,
         facts: { controllers: controllers.length, gone: joinServerNames(gone) },
@@ -134,13 +146,17 @@ export const kafkaHealthRules: readonly Rule[] = [
   definePartitionRule("kafka/PartitionsShareRack", "watch", ({ racks, layout }) => {
     const moving = layout?.from.moving;
     // Skip partitions that are being reassigned, because they temporarily have both their old and new replicas.
-    return (racks?.crowded ?? []).filter((one) => moving?.kind !== "value" || !moving.value.has(formatPartitionName(one)));
+    return (racks?.crowded ?? []).filter(
+      (one) => moving?.kind !== "value" || !moving.value.has(formatPartitionName(one)),
+    );
   }),
   definePartitionRule("kafka/LeadersNotPreferred", "watch", (snapshot) => {
     const found = listNonPreferredLeaders(snapshot);
     return found.length > maxNonPreferredShare * snapshot.partitions.length ? found : [];
   }),
-  defineServerRule("kafka/ServerStopped", "degraded", ({ memberState }) => (memberState.kind === "stopped" ? { of: "liveness" } : null)),
+  defineServerRule("kafka/ServerStopped", "degraded", ({ memberState }) =>
+    memberState.kind === "stopped" ? { of: "liveness" } : null,
+  ),
   defineServerRule("kafka/ServerHung", "degraded", ({ memberState }) =>
     memberState.kind === "hung" && "pid" in memberState ? { facts: { pid: memberState.pid }, of: "liveness" } : null,
   ),
@@ -228,7 +244,9 @@ export const kafkaHealthRules: readonly Rule[] = [
   ...serviceRules,
   ...setupRules,
   ...consumerGroupRules,
-  defineServerRule("kafka/KeepsRestarting", "degraded", (server) => (server.keepsRestarting ? { of: "liveness" } : null)),
+  defineServerRule("kafka/KeepsRestarting", "degraded", (server) =>
+    server.keepsRestarting ? { of: "liveness" } : null,
+  ),
 ];
 
 function isOffline({ leader }: EvaluatedPartition): boolean {

@@ -1,5 +1,5 @@
 import { isLoopback } from "../shared/loopback";
-import { parseKafkaResponse, throwOnErrorCode } from "./answers";
+import { parseKafkaResponse, throwOnErrorCode } from "./parsers";
 
 export const listenerSettings = ["listeners", "advertised.listeners"];
 

@@ -1,7 +1,13 @@
-import type { ObservedMetric } from "../../../contract/model/figure";
+import type { ObservedMetric } from "../../../contract/model/metric";
 import { createMessage } from "../../../contract/i18n/message";
 import type { EngineMember } from "../engine";
-import { extractMetric, createKnownMetric, createMissingMetric, createNotApplicableMetric, markNotApplicable } from "../shared/figure-of";
+import {
+  extractMetric,
+  createKnownMetric,
+  createMissingMetric,
+  createNotApplicableMetric,
+  markNotApplicable,
+} from "../shared/metric-values";
 import type { BrokerPartitionCounts } from "./partitions";
 import { getPartitionCounts, type KafkaSnapshot, type KafkaServer } from "./snapshot";
 
@@ -35,7 +41,10 @@ export function listKafkaMembers(snapshot: KafkaSnapshot): readonly EngineMember
   }));
 }
 
-function getRoleMetric({ quorum, layout }: KafkaSnapshot, { memberConfig, memberState, nodeId, served, liveness }: KafkaServer): ObservedMetric {
+function getRoleMetric(
+  { quorum, layout }: KafkaSnapshot,
+  { memberConfig, memberState, nodeId, served, liveness }: KafkaServer,
+): ObservedMetric {
   switch (memberState.kind) {
     case "broker": {
       const controls = quorum === null && layout?.from.memberConfig === memberConfig;
@@ -44,7 +53,11 @@ function getRoleMetric({ quorum, layout }: KafkaSnapshot, { memberConfig, member
     case "fenced":
       return createKnownMetric("kafka/role.fenced", "text", served.evidence.id);
     case "controller":
-      return createKnownMetric(`kafka/role.${quorum?.leader === nodeId ? "leader" : "controller"}`, "text", served.evidence.id);
+      return createKnownMetric(
+        `kafka/role.${quorum?.leader === nodeId ? "leader" : "controller"}`,
+        "text",
+        served.evidence.id,
+      );
     case "combined":
       return createKnownMetric(
         `kafka/role.${quorum?.leader === nodeId ? "combined-leader" : "combined"}`,
@@ -62,11 +75,19 @@ function getRoleMetric({ quorum, layout }: KafkaSnapshot, { memberConfig, member
 }
 
 /** Returns one of a broker's partition counts, such as leaders or replicas, from the cluster metadata. */
-export function getPartitionCountMetric(snapshot: KafkaSnapshot, { memberConfig, served, nodeId }: KafkaServer, what: keyof BrokerPartitionCounts): ObservedMetric {
+export function getPartitionCountMetric(
+  snapshot: KafkaSnapshot,
+  { memberConfig, served, nodeId }: KafkaServer,
+  what: keyof BrokerPartitionCounts,
+): ObservedMetric {
   const { id } = served.evidence;
   if (!memberConfig.settings.isBroker) return { state: "none", reason: createMessage("kafka/no-broker"), evidence: id };
   if (snapshot.layout === null) return createMissingMetric(createMessage("kafka/partitions-untold"), id);
-  return createKnownMetric(getPartitionCounts(snapshot, nodeId)[what], "count", snapshot.layout.from.layout.evidence.id);
+  return createKnownMetric(
+    getPartitionCounts(snapshot, nodeId)[what],
+    "count",
+    snapshot.layout.from.layout.evidence.id,
+  );
 }
 
 export function getDataSizeMetric({ directories, memberConfig }: KafkaServer): ObservedMetric {

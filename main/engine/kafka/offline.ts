@@ -1,7 +1,7 @@
 import type { Reading } from "../../probe/probe";
 import type { MemberReadings } from "../engine";
-import { formatPartitionName, type Partition } from "./answers";
-import type { PartitionOffsets } from "./group-answers";
+import { formatPartitionName, type Partition } from "./parsers";
+import type { PartitionOffsets } from "./group-parsers";
 import type { KafkaProbes } from "./probes";
 import type { kafkaSettings } from "./settings";
 

@@ -47,7 +47,10 @@ export function createDiskInspectionProbe(memberConfig: KafkaMemberConfig): Prob
   const { account } = memberConfig.settings;
   const paths = getLogDirectoryPaths(memberConfig);
   return {
-    ask: { kind: "run", command: { argv: ["/bin/sh", "-c", inspectDirectoriesScript, "sh", ...paths], runAs: account } },
+    ask: {
+      kind: "run",
+      command: { argv: ["/bin/sh", "-c", inspectDirectoriesScript, "sh", ...paths], runAs: account },
+    },
     parse: parseDirectoriesOnDisk,
     asked: "for-recoveries",
   };

@@ -1,4 +1,4 @@
-import type { Partition } from "./answers";
+import type { Partition } from "./parsers";
 
 /** A partition together with its topic's replication requirements. */
 export interface EvaluatedPartition extends Partition {

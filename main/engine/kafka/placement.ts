@@ -1,7 +1,7 @@
 import { createMessage, type Message } from "../../../contract/i18n/message";
-import { formatPartitionName, type LogDirectory } from "./answers";
+import { formatPartitionName, type LogDirectory } from "./parsers";
 import { getServerName, type KafkaSnapshot } from "./snapshot";
-import type { PlacementBroker, PartitionPlacement } from "./board";
+import type { PlacementBroker, PartitionPlacement } from "./placement-model";
 
 /** A disk counts as nearly full at this usage, and reassignments never fill it further. */
 export const maxDiskUsageShare = 0.85;
@@ -125,7 +125,8 @@ function computeIncomingBytes(snapshot: KafkaSnapshot, placement: string): Reado
   const incomingBytes = new Map<number, number>();
   for (const partition of listPartitionPlacements(snapshot)) {
     const then = wanted.get(formatPartitionName(partition))?.split(",").map(Number) ?? [];
-    for (const id of then) if (!partition.replicas.includes(id)) incomingBytes.set(id, (incomingBytes.get(id) ?? 0) + partition.bytes);
+    for (const id of then)
+      if (!partition.replicas.includes(id)) incomingBytes.set(id, (incomingBytes.get(id) ?? 0) + partition.bytes);
   }
   return incomingBytes;
 }

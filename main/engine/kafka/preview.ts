@@ -1,7 +1,8 @@
 import { createMessage, type Message } from "../../../contract/i18n/message";
-import type { PartitionMove, PlacementBroker, PartitionPlacement } from "./board";
+import type { PartitionMove, PlacementBroker, PartitionPlacement } from "./placement-model";
 
-export const listAddedReplicas = ({ replicas, to }: PartitionMove): readonly number[] => to.filter((id) => !replicas.includes(id));
+export const listAddedReplicas = ({ replicas, to }: PartitionMove): readonly number[] =>
+  to.filter((id) => !replicas.includes(id));
 
 export const sumBytesToCopy = (moves: readonly PartitionMove[]): number =>
   moves.reduce((sum, move) => sum + move.bytes * listAddedReplicas(move).length, 0);
@@ -56,7 +57,12 @@ function computeMaxTransferBytes(moves: readonly PartitionMove[]): number {
 
 type AmountGetter = (partition: PartitionPlacement, at: number) => number;
 
-function computeRanges(now: readonly PartitionPlacement[], then: readonly PartitionPlacement[], places: readonly PlacementBroker[], amountOf: AmountGetter) {
+function computeRanges(
+  now: readonly PartitionPlacement[],
+  then: readonly PartitionPlacement[],
+  places: readonly PlacementBroker[],
+  amountOf: AmountGetter,
+) {
   const range = (partitions: readonly PartitionPlacement[]): readonly [number, number] => {
     const amounts = new Map(places.map(({ id }) => [id, 0]));
     for (const partition of partitions)
@@ -72,7 +78,10 @@ function computeRanges(now: readonly PartitionPlacement[], then: readonly Partit
  * Estimates how much `kafka-reassign-partitions --generate` would copy on average for these brokers. That tool
  * reassigns every partition from a random starting broker, ignoring its current placement.
  */
-export function compareWithReassignTool(partitions: readonly PartitionPlacement[], brokers: readonly number[]): Message {
+export function compareWithReassignTool(
+  partitions: readonly PartitionPlacement[],
+  brokers: readonly number[],
+): Message {
   const among = new Set(brokers);
   let [replicas, bytes] = [0, 0];
   for (const one of partitions) {

@@ -1,7 +1,13 @@
 import { createMessage, type MessageCode } from "../../../contract/i18n/message";
-import { ValueUnavailableError, type KafkaCall, type KafkaItemSelector, type Probe, type Readings } from "../../probe/probe";
+import {
+  ValueUnavailableError,
+  type KafkaCall,
+  type KafkaItemSelector,
+  type Probe,
+  type Readings,
+} from "../../probe/probe";
 import { quoteShellArgs } from "../../ssh/quote";
-import { createServiceManagerProbe, type ServiceManagerState } from "../shared/keeper";
+import { createServiceManagerProbe, type ServiceManagerState } from "../shared/service-manager";
 import { createActivityProbe, type ProcessActivityStats } from "../shared/process-activity";
 import { buildLivenessScript, parseLiveness, type Liveness } from "../shared/process-liveness";
 import { listenerSettings, parseMisadvertisedListeners } from "./listeners";
@@ -27,7 +33,7 @@ import {
   brokerResourceType,
   topicSettings,
   throttleRateSettings,
-} from "./answers";
+} from "./parsers";
 import {
   type ListedGroup,
   parseGroups,
@@ -38,8 +44,8 @@ import {
   parseServerSideAssignments,
   type GroupAssignments,
   type CommittedOffsets,
-} from "./group-answers";
-import { buildCheckpointScript, parseCheckpoint, parseEligibleLeaders, type EligibleLeaders } from "./offline-answers";
+} from "./group-parsers";
+import { buildCheckpointScript, parseCheckpoint, parseEligibleLeaders, type EligibleLeaders } from "./offline-parsers";
 import { createDiskInspectionProbe, type DirectoryOnDisk } from "./on-disk";
 import {
   parseIdleProducers,
@@ -47,7 +53,7 @@ import {
   parseTransactions,
   type PartitionTransaction,
   type CoordinatorTransaction,
-} from "./transaction-answers";
+} from "./transaction-parsers";
 import { createUsageProbe, type ProcessUsage } from "./usage";
 import { parseVersions, type ServerVersions } from "./versions";
 import { createZooKeeperProbes, findZooKeeperOutage, listZooKeeperViews } from "./zookeeper";
@@ -153,14 +159,19 @@ function ask<T>(call: KafkaCall, parse: (text: string) => T): Probe<T> {
 /** Returns a factory for broker-only probes that run at most once every `everyMs`. */
 function createBrokerProbeFactory(memberConfig: KafkaMemberConfig, everyMs = 0) {
   return <T>(call: Parameters<typeof buildKafkaCall>[1], parse: (text: string) => T): Probe<T> =>
-    memberConfig.settings.isBroker ? { ...ask(buildKafkaCall(memberConfig, call), parse), everyMs } : createInapplicableProbe("kafka/no-broker");
+    memberConfig.settings.isBroker
+      ? { ...ask(buildKafkaCall(memberConfig, call), parse), everyMs }
+      : createInapplicableProbe("kafka/no-broker");
 }
 
 export function createKafkaProbes(memberConfig: KafkaMemberConfig): KafkaProbes {
   const { isBroker, usesZooKeeper, nodeId, configFile, control, port } = memberConfig.settings;
   const createBrokerProbe = createBrokerProbeFactory(memberConfig);
   const process = { name: "java", words: ["kafka.Kafka", configFile].filter((one) => one !== ""), control };
-  const cluster = buildKafkaCall(memberConfig, { request: "DescribeCluster", body: { endpointType: isBroker ? 1 : 2 } });
+  const cluster = buildKafkaCall(memberConfig, {
+    request: "DescribeCluster",
+    body: { endpointType: isBroker ? 1 : 2 },
+  });
   return {
     served: ask(cluster, (text) => parseClusterDescription(text, usesZooKeeper)),
     layout: createBrokerProbe(
@@ -170,7 +181,10 @@ export function createKafkaProbes(memberConfig: KafkaMemberConfig): KafkaProbes 
     moving: createBrokerProbe({ request: "ListPartitionReassignments", body: { topics: null } }, parseReassignments),
     configs: createConfigsProbe(memberConfig),
     misadvertised: {
-      ...createBrokerProbeFactory(memberConfig, settingsIntervalMs)(buildBrokerConfigRequest(nodeId, listenerSettings), parseMisadvertisedListeners),
+      ...createBrokerProbeFactory(memberConfig, settingsIntervalMs)(
+        buildBrokerConfigRequest(nodeId, listenerSettings),
+        parseMisadvertisedListeners,
+      ),
       asked: "in-cycles",
     },
     ...createZooKeeperProbes(memberConfig),
@@ -184,13 +198,18 @@ export function createKafkaProbes(memberConfig: KafkaMemberConfig): KafkaProbes 
       // Query only a broker that has just had a response from a controller, because any other would time out. Two
       // brokers are enough.
       isNeeded: ({ layout, moving }: Readings<KafkaProbes>) =>
-        !usesZooKeeper && moving.kind === "value" && layout.kind === "value" && isAmongFirstBrokers(2, layout.value, nodeId),
+        !usesZooKeeper &&
+        moving.kind === "value" &&
+        layout.kind === "value" &&
+        isAmongFirstBrokers(2, layout.value, nodeId),
     },
     versions: {
       ...ask(buildKafkaCall(memberConfig, { request: "ApiVersions", body: clientIdentity }), parseVersions),
       everyMs: settingsIntervalMs,
     },
-    onDisk: isBroker ? { ...createDiskInspectionProbe(memberConfig), isNeeded: hasFailedDirectory } : createInapplicableProbe("kafka/no-broker"),
+    onDisk: isBroker
+      ? { ...createDiskInspectionProbe(memberConfig), isNeeded: hasFailedDirectory }
+      : createInapplicableProbe("kafka/no-broker"),
     liveness: { ask: { kind: "read", script: buildLivenessScript(process) }, parse: parseLiveness },
     usage: createUsageProbe(process),
     activity: createActivityProbe(process, port),
@@ -233,14 +252,19 @@ function createClientProbes(memberConfig: KafkaMemberConfig) {
 }
 
 /** Creates the probes for leaderless partitions. They send no Kafka requests while every partition has a leader. */
-function createOfflineProbes(memberConfig: KafkaMemberConfig): Pick<KafkaProbes, "eligible" | "ownEnds" | "checkpoint"> {
+function createOfflineProbes(
+  memberConfig: KafkaMemberConfig,
+): Pick<KafkaProbes, "eligible" | "ownEnds" | "checkpoint"> {
   const { nodeId } = memberConfig.settings;
   const createOfflineProbe = <T>(
     request: KafkaCall["request"],
     parse: (text: string) => T,
     isNeeded: (reportedLayout: ClusterLayout) => boolean,
   ): Probe<T> => ({
-    ...createBrokerProbeFactory(memberConfig, settingsIntervalMs)({ request, body: {}, ofEvery: { partition: "offline" } }, parse),
+    ...createBrokerProbeFactory(memberConfig, settingsIntervalMs)(
+      { request, body: {}, ofEvery: { partition: "offline" } },
+      parse,
+    ),
     isNeeded: ({ layout }: Readings<KafkaProbes>) => layout.kind === "value" && isNeeded(layout.value),
   });
   return {
@@ -248,7 +272,8 @@ function createOfflineProbes(memberConfig: KafkaMemberConfig): Pick<KafkaProbes,
     eligible: createOfflineProbe(
       "DescribeTopicPartitions",
       parseEligibleLeaders,
-      (reportedLayout) => isAmongFirstBrokers(3, reportedLayout, nodeId) && reportedLayout.partitions.some(({ leader }) => leader < 0),
+      (reportedLayout) =>
+        isAmongFirstBrokers(3, reportedLayout, nodeId) && reportedLayout.partitions.some(({ leader }) => leader < 0),
     ),
     ownEnds: createOfflineProbe("ListOffsets", parseEndOffsets, ({ partitions }) =>
       partitions.some(({ leader, replicas }) => leader < 0 && replicas.includes(nodeId)),
@@ -268,7 +293,10 @@ function createOfflineProbes(memberConfig: KafkaMemberConfig): Pick<KafkaProbes,
 function createControllerProbes(memberConfig: KafkaMemberConfig): Pick<KafkaProbes, "quorum" | "ownView"> {
   const { controllerPort, dataDirectory } = memberConfig.settings;
   if (controllerPort === 0)
-    return { quorum: createInapplicableProbe("kafka/no-controller"), ownView: createInapplicableProbe("kafka/no-controller") };
+    return {
+      quorum: createInapplicableProbe("kafka/no-controller"),
+      ownView: createInapplicableProbe("kafka/no-controller"),
+    };
   const state = quoteShellArgs([`${dataDirectory}/__cluster_metadata-0/quorum-state`]);
   const script = `line=; [ -r ${state} ] && read -r line <${state}; [ "$line" ] && echo "$line" || echo closed`;
   return {

@@ -1,4 +1,4 @@
-import type { EvidenceId } from "../../../contract/model/figure";
+import type { EvidenceId } from "../../../contract/model/metric";
 import { listUnknownMembers } from "../shared/member-process";
 import type { QuorumModel } from "../shared/voting";
 import { listControllers, getServerName, normalMetadataLagMs, type KafkaSnapshot } from "./snapshot";
@@ -21,7 +21,10 @@ export function listPossibleLeaders(snapshot: KafkaSnapshot): readonly string[] 
   ]);
   const unmonitoredIds = followed.filter((id) => id >= 0 && !snapshot.servers.some(({ nodeId }) => nodeId === id));
   return [
-    ...new Set([...[...listUnknownMembers(controllers), ...inconclusive].map(({ member }) => member), ...unmonitoredIds.map(String)]),
+    ...new Set([
+      ...[...listUnknownMembers(controllers), ...inconclusive].map(({ member }) => member),
+      ...unmonitoredIds.map(String),
+    ]),
   ];
 }
 

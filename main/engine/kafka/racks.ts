@@ -1,5 +1,5 @@
 import { computeHostTolerance } from "../shared/quorum";
-import type { ClusterLayout } from "./answers";
+import type { ClusterLayout } from "./parsers";
 import type { EvaluatedPartition } from "./partitions";
 
 /** How the partitions are distributed over the racks of the active brokers. */
@@ -15,7 +15,10 @@ export interface RackDistribution {
 }
 
 /** Computes the rack distribution. Returns null if the cluster has only one rack or if a broker has no rack. */
-export function computeRackDistribution(brokers: ClusterLayout["brokers"], partitions: readonly EvaluatedPartition[]): RackDistribution | null {
+export function computeRackDistribution(
+  brokers: ClusterLayout["brokers"],
+  partitions: readonly EvaluatedPartition[],
+): RackDistribution | null {
   const racks = new Map(brokers.flatMap(({ id, rack }) => (rack === null ? [] : [[id, rack] as const])));
   const count = new Set(racks.values()).size;
   if (racks.size < brokers.length || count === 0) return null;

@@ -42,7 +42,9 @@ export const kafkaSettings = {
 
 export type KafkaMemberConfig = MemberConfig<typeof kafkaSettings>;
 
-export function getLogDirectoryPaths({ settings: { logDirectories, dataDirectory } }: KafkaMemberConfig): readonly string[] {
+export function getLogDirectoryPaths({
+  settings: { logDirectories, dataDirectory },
+}: KafkaMemberConfig): readonly string[] {
   return (logDirectories === "" ? dataDirectory : logDirectories).split(",").map((path) => path.trim());
 }
 

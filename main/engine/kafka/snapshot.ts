@@ -2,23 +2,37 @@ import type { Reachability } from "../../../contract/model/health";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { Reading } from "../../probe/probe";
 import type { MemberReadings } from "../engine";
-import type { ServiceManagerState } from "../shared/keeper";
+import type { ServiceManagerState } from "../shared/service-manager";
 import { classifyNotServing, type NotServingState } from "../shared/member-process";
 import { isCrashLooping, type Liveness } from "../shared/process-liveness";
-import { findMajorityValue, findMostReported } from "../shared/told-by-most";
+import { findMajorityValue, findMostReported } from "../shared/majority";
 import { compareVersion } from "../shared/versions";
-import { countWrittenMessages, type PartitionOffsets, type CommittedOffsets } from "./group-answers";
+import { countWrittenMessages, type PartitionOffsets, type CommittedOffsets } from "./group-parsers";
 import { listConsumerGroups, type ConsumerGroup } from "./groups";
-import { isSamePartition, formatPartitionName } from "./answers";
+import { isSamePartition, formatPartitionName } from "./parsers";
 import { listLeaderlessPartitions, type OfflinePartition } from "./offline";
 import type { DirectoryOnDisk } from "./on-disk";
-import { countPartitionsPerBroker, emptyPartitionCounts, type BrokerPartitionCounts, type EvaluatedPartition } from "./partitions";
+import {
+  countPartitionsPerBroker,
+  emptyPartitionCounts,
+  type BrokerPartitionCounts,
+  type EvaluatedPartition,
+} from "./partitions";
 import type { KafkaProbes } from "./probes";
-import type { TopicConfigs, ClusterLayout, LogDirectory, Reassignments, LocalQuorumState, Quorum, ClusterDescription, Throttle } from "./answers";
+import type {
+  TopicConfigs,
+  ClusterLayout,
+  LogDirectory,
+  Reassignments,
+  LocalQuorumState,
+  Quorum,
+  ClusterDescription,
+  Throttle,
+} from "./parsers";
 import { computeRackDistribution, type RackDistribution } from "./racks";
 import type { KafkaMemberConfig, kafkaSettings } from "./settings";
-import { formatShortList } from "./told";
-import type { PartitionTransaction } from "./transaction-answers";
+import { formatShortList } from "./name-lists";
+import type { PartitionTransaction } from "./transaction-parsers";
 import { listOpenTransactions, type OpenTransaction } from "./transactions";
 import { computeRatePerSecond, computeDiskReadDelta, type ProcessUsage } from "./usage";
 import type { ServerVersions } from "./versions";
@@ -177,7 +191,9 @@ function findZooKeeperModeLayout(members: readonly ServerReadings[]): ReturnType
   const getReportedController = ({ readings: { served } }: ServerReadings): readonly string[] =>
     served.kind === "value" ? [String(served.value.leader)] : [];
   const named = findMajorityValue(brokers.flatMap(getReportedController));
-  const controller = brokers.find((one) => String(one.memberConfig.settings.nodeId) === named && getReportedController(one)[0] === named);
+  const controller = brokers.find(
+    (one) => String(one.memberConfig.settings.nodeId) === named && getReportedController(one)[0] === named,
+  );
   const layout = controller?.readings.layout;
   return controller === undefined || layout?.kind !== "value"
     ? null
@@ -220,7 +236,10 @@ function isSameLayout(one: ClusterLayout, other: ClusterLayout): boolean {
   );
 }
 
-function evaluatePartitions({ partitions }: ClusterLayout, { moving, configs, versions }: KafkaServer): readonly EvaluatedPartition[] {
+function evaluatePartitions(
+  { partitions }: ClusterLayout,
+  { moving, configs, versions }: KafkaServer,
+): readonly EvaluatedPartition[] {
   const isCapped = versions.kind !== "value" || compareVersion(versions.value.release, "3.7") !== -1;
   const adding = moving.kind === "value" ? moving.value : new Map<string, readonly number[]>();
   const least = configs.kind === "value" ? configs.value.leastInSync : new Map<string, number>();
@@ -230,14 +249,18 @@ function evaluatePartitions({ partitions }: ClusterLayout, { moving, configs, ve
     const lacking = replicas.filter((id) => !inSync.includes(id) && !added.includes(id));
     const configuredMinIsr = least.get(topic);
     // Since Kafka 3.7, `min.insync.replicas` is capped at the partition's replica count.
-    const needed = configuredMinIsr === undefined ? null : Math.min(configuredMinIsr, isCapped ? replicas.length : Infinity);
+    const needed =
+      configuredMinIsr === undefined ? null : Math.min(configuredMinIsr, isCapped ? replicas.length : Infinity);
     // Copy the fields individually, because an object spread is several times slower for tens of thousands of
     // partitions.
     return { topic, index, leader, replicas, inSync, lacking, least: needed };
   });
 }
 
-function buildServer({ memberConfig, reachability, readings, previous }: ServerReadings, inService: ReadonlySet<number> | null): KafkaServer {
+function buildServer(
+  { memberConfig, reachability, readings, previous }: ServerReadings,
+  inService: ReadonlySet<number> | null,
+): KafkaServer {
   return {
     memberConfig,
     member: memberConfig.member,

@@ -1,5 +1,5 @@
 import { createMessage, type Message } from "../../../contract/i18n/message";
-import { brokerResourceType, topicResourceType, type Throttle } from "./answers";
+import { brokerResourceType, topicResourceType, type Throttle } from "./parsers";
 import { getServerName, type KafkaSnapshot, type KafkaServer } from "./snapshot";
 
 interface BrokerThrottles {
@@ -58,9 +58,13 @@ export function checkThrottlesRemoved(snapshot: KafkaSnapshot, unwanted: readonl
   const brokerThrottles = listBrokerThrottles(snapshot);
   if ("code" in brokerThrottles) return brokerThrottles;
   const still = brokerThrottles.find(({ throttles }) =>
-    unwanted === "any" ? throttles.length > 0 : throttles.some((reported) => unwanted.some((one) => isSameSetting(reported, one))),
+    unwanted === "any"
+      ? throttles.length > 0
+      : throttles.some((reported) => unwanted.some((one) => isSameSetting(reported, one))),
   );
-  return still === undefined ? null : createMessage("kafka/throttled-on", { member: getServerName(snapshot, still.nodeId) });
+  return still === undefined
+    ? null
+    : createMessage("kafka/throttled-on", { member: getServerName(snapshot, still.nodeId) });
 }
 
 export interface LeftoverThrottle {

@@ -16,10 +16,14 @@ export function assessKafkaTolerance(snapshot: KafkaSnapshot): readonly FaultTol
     least: least ?? 0,
     has: leader < 0 ? 0 : inSync.length,
   }));
-  const [weakest] = isMinIsrKnown ? isrCounts.sort((one, other) => one.has - one.least - (other.has - other.least)) : [];
+  const [weakest] = isMinIsrKnown
+    ? isrCounts.sort((one, other) => one.has - one.least - (other.has - other.least))
+    : [];
   const evidence = layout === null ? [] : [layout.from.layout.evidence.id, layout.from.configs.evidence.id];
   return [
-    ...(usesZooKeeper(snapshot) ? [] : computeQuorumTolerance("kafka", kafkaVoting, snapshot, listQuorumEvidence(snapshot))),
+    ...(usesZooKeeper(snapshot)
+      ? []
+      : computeQuorumTolerance("kafka", kafkaVoting, snapshot, listQuorumEvidence(snapshot))),
     {
       object: createMessage("kafka/tolerance.writes"),
       needs: weakest?.least ?? 0,
@@ -33,7 +37,10 @@ export function assessKafkaTolerance(snapshot: KafkaSnapshot): readonly FaultTol
 }
 
 /** Builds the rack tolerance, which is shown separately from the other entries because they count servers. */
-function buildRackTolerance({ count, tolerates }: RackDistribution, evidence: FaultTolerance["evidence"]): FaultTolerance {
+function buildRackTolerance(
+  { count, tolerates }: RackDistribution,
+  evidence: FaultTolerance["evidence"],
+): FaultTolerance {
   const [needs, has] = tolerates === null ? [0, null] : [count - tolerates, count];
   return {
     object: createMessage("kafka/tolerance.racks"),

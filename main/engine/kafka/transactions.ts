@@ -1,12 +1,12 @@
-import type { EvidenceId } from "../../../contract/model/figure";
+import type { EvidenceId } from "../../../contract/model/metric";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { Reading } from "../../probe/probe";
 import type { MemberReadings } from "../engine";
-import { formatPartitionName } from "./answers";
+import { formatPartitionName } from "./parsers";
 import type { EvaluatedPartition } from "./partitions";
 import type { KafkaProbes } from "./probes";
 import type { kafkaSettings } from "./settings";
-import type { PartitionTransaction } from "./transaction-answers";
+import type { PartitionTransaction } from "./transaction-parsers";
 
 /**
  * A transaction that is still open in one partition. Until it ends, `read_committed` consumers receive nothing from its
@@ -98,7 +98,10 @@ export function listOpenTransactions(
  * Returns true if the reading contains this transaction. The start offset distinguishes it from other transactions of
  * the same producer.
  */
-function containsTransaction(openWrites: Reading<readonly PartitionTransaction[]>, write: PartitionTransaction): boolean {
+function containsTransaction(
+  openWrites: Reading<readonly PartitionTransaction[]>,
+  write: PartitionTransaction,
+): boolean {
   return (
     openWrites.kind === "value" &&
     openWrites.value.some(
@@ -126,7 +129,11 @@ function findOpenTransactionId(observation: ClusterObservation, write: Partition
  * the coordinator's responses, so it counts as hanging only if, in two consecutive polls, it is open and a coordinator
  * lists its producer without it.
  */
-function classifyUntrackedTransaction(now: ClusterObservation, before: ClusterObservation, write: PartitionTransaction): TransactionState {
+function classifyUntrackedTransaction(
+  now: ClusterObservation,
+  before: ClusterObservation,
+  write: PartitionTransaction,
+): TransactionState {
   const name = findIdleTransactionId(now, write);
   // A missing producer proves nothing, because a coordinator silently omits transactions that this login may not
   // describe.
@@ -141,7 +148,10 @@ function classifyUntrackedTransaction(now: ClusterObservation, before: ClusterOb
  * Returns the producer's transactional ID if a coordinator lists it with no open transaction, or with one that does not
  * include this partition.
  */
-function findIdleTransactionId(observation: ClusterObservation, { producerId, topic }: PartitionTransaction): string | null {
+function findIdleTransactionId(
+  observation: ClusterObservation,
+  { producerId, topic }: PartitionTransaction,
+): string | null {
   for (const { readings } of observation) {
     const { transactions, idleProducers, layout } = readings;
     const idle = idleProducers.kind === "value" ? idleProducers.value.get(producerId) : undefined;
@@ -211,7 +221,9 @@ export function groupHangingTransactions(
  * For each partition without a confirmed hanging transaction, returns one long-running transaction that no coordinator
  * reports, with the reason why its state is unknown.
  */
-export function listPossiblyHangingTransactions(transactions: readonly OpenTransaction[]): readonly (readonly [OpenTransaction, Message])[] {
+export function listPossiblyHangingTransactions(
+  transactions: readonly OpenTransaction[],
+): readonly (readonly [OpenTransaction, Message])[] {
   const hanging = groupHangingTransactions(transactions);
   const unconfirmed = new Map<string, readonly [OpenTransaction, Message]>();
   for (const one of transactions) {

@@ -1,7 +1,7 @@
 import { createMessage } from "../../../contract/i18n/message";
 import type { JsonObject } from "../../probe/parse/json";
 import { ValueUnavailableError } from "../../probe/probe";
-import { parseKafkaResponse } from "./answers";
+import { parseKafkaResponse } from "./parsers";
 
 /**
  * A server's version. No Kafka request returns the release, so the minor version is inferred from the newest
@@ -68,7 +68,8 @@ const getReleaseForLevel = (level: number): string =>
 /** `ApiVersions`: `{"supportedFeatures":[{"name":"metadata.version","minVersion":7,"maxVersion":33}],"finalizedFeatures":[…]}` */
 export function parseVersions(text: string): ServerVersions {
   const response = parseKafkaResponse("the server's version", text);
-  const findMetadataFeature = (list: string) => response.objects(list).find((one) => one.text("name") === "metadata.version");
+  const findMetadataFeature = (list: string) =>
+    response.objects(list).find((one) => one.text("name") === "metadata.version");
   const [supported, finalized] = [findMetadataFeature("supportedFeatures"), findMetadataFeature("finalizedFeatures")];
   if (supported === undefined) return { release: inferRelease(response), finalized: null };
   return {

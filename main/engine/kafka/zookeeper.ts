@@ -7,7 +7,7 @@ import {
   zooKeeperDeadlineMs,
   type ZooKeeperState,
 } from "../shared/zookeeper-status";
-import type { ClusterDescription } from "./answers";
+import type { ClusterDescription } from "./parsers";
 import type { KafkaMemberConfig } from "./settings";
 
 /** One ZooKeeper server from `zookeeper.connect`, as seen from one broker's host. */
@@ -67,7 +67,10 @@ function parseController(text: string): number {
   return parseJsonObject(what, Buffer.from(answer.text("data"), "hex").toString("utf8")).count("brokerid");
 }
 
-export function listZooKeeperViews(memberConfig: KafkaMemberConfig, readings: Readings<Probes>): readonly ZooKeeperView[] {
+export function listZooKeeperViews(
+  memberConfig: KafkaMemberConfig,
+  readings: Readings<Probes>,
+): readonly ZooKeeperView[] {
   return parseConnectString(memberConfig).servers.flatMap(({ name }, at) => {
     const [answer, controller] = [readings[`zooKeeper${at}`], readings[`controller${at}`]];
     return answer ? [{ name, state: classifyZooKeeper(answer), answer, controller }] : [];

@@ -2,7 +2,13 @@ import type { FindingCode, FindingSubject } from "../../../contract/model/health
 import { createMessage, type MessageParam, type Message } from "../../../contract/i18n/message";
 import type { TentativeDetection, HealthRule, Detection } from "../engine";
 import type { FileSystem, KernelState } from "./probes";
-import { getClockOffsetMs, clockToleranceMs, getMajorityClockOffsetMs, type HostSnapshot, type HostsSnapshot } from "./snapshot";
+import {
+  getClockOffsetMs,
+  clockToleranceMs,
+  getMajorityClockOffsetMs,
+  type HostSnapshot,
+  type HostsSnapshot,
+} from "./snapshot";
 
 const memoryWatchRatio = 0.1;
 const memoryCriticalRatio = 0.05;
@@ -74,7 +80,9 @@ function createKernelRule(
       (host.kernel.kind === "value" ? detect(host.kernel.value) : []).map((facts): Detection => {
         const object = facts["mountedOn"] ?? facts["array"];
         const subject: FindingSubject =
-          object === undefined ? createNodeSubject(host) : { kind: "object", object: String(object), member: host.node };
+          object === undefined
+            ? createNodeSubject(host)
+            : { kind: "object", object: String(object), member: host.node };
         return { subject, facts: { node: host.node, ...facts }, evidence: [host.kernel.evidence.id] };
       }),
     ),
@@ -170,11 +178,20 @@ export const linuxHealthRules: readonly HealthRule<HostsSnapshot>[] = [
     }),
   },
   // Space reserved for root counts as unavailable, because the engines do not run as root.
-  createUsageRule("linux/DiskFull", ({ usedBytes, availableBytes }) => usedBytes / Math.max(1, usedBytes + availableBytes)),
+  createUsageRule(
+    "linux/DiskFull",
+    ({ usedBytes, availableBytes }) => usedBytes / Math.max(1, usedBytes + availableBytes),
+  ),
   createUsageRule("linux/InodesFew", ({ inodesUsedRatio }) => inodesUsedRatio ?? 0),
-  createKernelRule("linux/FileSystemReadOnly", "critical", ({ readOnly }) => readOnly.map((mountedOn) => ({ mountedOn }))),
-  createKernelRule("linux/RaidDegraded", "degraded", ({ degradedArrays }) => degradedArrays.map((array) => ({ array }))),
-  createKernelRule("linux/RaidInactive", "degraded", ({ inactiveArrays }) => inactiveArrays.map((array) => ({ array }))),
+  createKernelRule("linux/FileSystemReadOnly", "critical", ({ readOnly }) =>
+    readOnly.map((mountedOn) => ({ mountedOn })),
+  ),
+  createKernelRule("linux/RaidDegraded", "degraded", ({ degradedArrays }) =>
+    degradedArrays.map((array) => ({ array })),
+  ),
+  createKernelRule("linux/RaidInactive", "degraded", ({ inactiveArrays }) =>
+    inactiveArrays.map((array) => ({ array })),
+  ),
   createKernelRule("linux/IoStalled", "watch", ({ stalled: { io } }) =>
     io !== null && io >= ioStalledRatio ? [{ ratio: io }] : [],
   ),
@@ -189,7 +206,12 @@ export const linuxHealthRules: readonly HealthRule<HostsSnapshot>[] = [
       if (tracked === null || tracked.count < conntrackWatchRatio * tracked.most) return [];
       const level = tracked.count >= conntrackDegradedRatio * tracked.most ? "degraded" : "watch";
       return [
-        { subject: createNodeSubject(host), facts: { node: host.node, ...tracked }, evidence: [host.facts.evidence.id], level },
+        {
+          subject: createNodeSubject(host),
+          facts: { node: host.node, ...tracked },
+          evidence: [host.facts.evidence.id],
+          level,
+        },
       ];
     }),
   },

@@ -1,8 +1,8 @@
-import type { ObservedMetric } from "../../../contract/model/figure";
+import type { ObservedMetric } from "../../../contract/model/metric";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { NamedMetric } from "../../../contract/model/health";
 import { defineEngine, createConditionEvaluator } from "../engine";
-import { extractMetric, createKnownMetric, createMissingMetric, markNotApplicable } from "../shared/figure-of";
+import { extractMetric, createKnownMetric, createMissingMetric, markNotApplicable } from "../shared/metric-values";
 import { isBootPartition, linuxHealthRules } from "./health";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
@@ -73,7 +73,9 @@ function buildHostMetrics(host: HostSnapshot): readonly NamedMetric[] {
         if (clock === null) return createMessage("linux/no-clock");
         const { offsetMs, uncertainMs } = clock;
         // An offset within the measurement uncertainty is treated as no offset.
-        return Math.abs(offsetMs) > uncertainMs ? offsetMs : markNotApplicable(createMessage("linux/clock-agrees", { uncertainMs }));
+        return Math.abs(offsetMs) > uncertainMs
+          ? offsetMs
+          : markNotApplicable(createMessage("linux/clock-agrees", { uncertainMs }));
       }),
     },
     { name: "linux/figure.ioStalled", notableRise: 0.2, figure: buildPressureMetric(host, "io") },
@@ -93,5 +95,7 @@ function buildPressureMetric({ kernel }: HostSnapshot, part: "io" | "memory"): O
 function getMaxDiskUsage(systems: readonly FileSystem[]): number | Message {
   const dataFileSystems = systems.filter(({ mountedOn }) => !isBootPartition(mountedOn));
   if (dataFileSystems.length === 0) return createMessage("linux/no-file-systems");
-  return Math.max(...dataFileSystems.map((system) => system.usedBytes / Math.max(1, system.usedBytes + system.availableBytes)));
+  return Math.max(
+    ...dataFileSystems.map((system) => system.usedBytes / Math.max(1, system.usedBytes + system.availableBytes)),
+  );
 }

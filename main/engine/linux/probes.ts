@@ -211,7 +211,10 @@ export function parseHostDetails(text: string): HostDetails {
     tracked:
       count === undefined
         ? null
-        : { count: parseNonNegativeInt("tracked connections", count), most: parseNonNegativeInt("the most that can be tracked", most) },
+        : {
+            count: parseNonNegativeInt("tracked connections", count),
+            most: parseNonNegativeInt("the most that can be tracked", most),
+          },
   };
 }
 
@@ -270,7 +273,9 @@ export function parseKernelState(text: string): KernelState {
   if (lines[0]?.[0] === "absent") throw new ValueUnavailableError(createMessage("linux/not-linux"));
   const of = (source: string): readonly (readonly string[])[] =>
     lines.filter(([first]) => first === source).map((words) => words.slice(1));
-  const writableMounts = new Set(of("fstab").flatMap(([point = "", options = ""]) => (isReadOnly(options) ? [] : [point])));
+  const writableMounts = new Set(
+    of("fstab").flatMap(([point = "", options = ""]) => (isReadOnly(options) ? [] : [point])),
+  );
   const readOnly = of("mount").flatMap((words) => {
     const [point, own] = [words[4], words[words.indexOf("-") + 3]];
     if (point === undefined || own === undefined) throw new ParseError("a mounted file system", words.join(" "));

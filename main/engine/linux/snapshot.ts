@@ -72,7 +72,10 @@ export function getMajorityClockOffsetMs({ hosts }: HostsSnapshot): number | nul
     clocks.filter((other) => Math.abs(other.offsetMs - offsetMs) - other.uncertainMs - uncertainMs < clockToleranceMs),
   );
   const majority = agreeingGroups.find((group) => group.length > 1 && group.length * 2 > clocks.length);
-  if (majority === undefined || majority.some(({ offsetMs, uncertainMs }) => Math.abs(offsetMs) - uncertainMs < clockToleranceMs))
+  if (
+    majority === undefined ||
+    majority.some(({ offsetMs, uncertainMs }) => Math.abs(offsetMs) - uncertainMs < clockToleranceMs)
+  )
     return null;
   return Math.round(majority.reduce((sum, { offsetMs }) => sum + offsetMs, 0) / majority.length);
 }

@@ -1,8 +1,8 @@
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import { listUnknownMembers } from "../shared/member-process";
 import { doesPromotionResumeReplay } from "../shared/postgresql-server/probes";
-import { findMajorityValue } from "../shared/told-by-most";
-import type { ListedMember } from "./answers";
+import { findMajorityValue } from "../shared/majority";
+import type { ListedMember } from "./parsers";
 import { getLagBytes, findSoleLeader, getTimeline, type PatroniMember, type PatroniSnapshot } from "./snapshot";
 
 /**
@@ -92,7 +92,9 @@ export function listCloneBlockers(snapshot: PatroniSnapshot, leader: string): re
   const identifiers = listSystemIdentifiers(snapshot);
   const majorityId = findMajorityValue(identifiers.map(({ id }) => id));
   const own = identifiers.find(({ member }) => member === leader)?.id;
-  return own === undefined || own === majorityId ? [] : [createMessage("patroni/cluster-not-shown", { member: leader })];
+  return own === undefined || own === majorityId
+    ? []
+    : [createMessage("patroni/cluster-not-shown", { member: leader })];
 }
 
 function hasOtherSystemIdentifier(snapshot: PatroniSnapshot, { status }: PatroniMember): boolean {

@@ -1,11 +1,18 @@
 import type { Consistency, DetailTableData, MemberAgreement } from "../../../contract/model/consistency";
-import type { ObservedMetric } from "../../../contract/model/figure";
+import type { ObservedMetric } from "../../../contract/model/metric";
 import { createMessage } from "../../../contract/i18n/message";
-import { buildDetailTable } from "../shared/fact-table";
-import { extractMetric } from "../shared/figure-of";
-import { compareMemberValues } from "../shared/witnesses";
+import { buildDetailTable } from "../shared/detail-table";
+import { extractMetric } from "../shared/metric-values";
+import { compareMemberValues } from "../shared/member-agreement";
 import { getLagMetric, getTimelineMetric, getTagsMetric } from "./members";
-import { listRespondingMembers, getLeaderName, toInventoryName, findSoleLeader, type PatroniMember, type PatroniSnapshot } from "./snapshot";
+import {
+  listRespondingMembers,
+  getLeaderName,
+  toInventoryName,
+  findSoleLeader,
+  type PatroniMember,
+  type PatroniSnapshot,
+} from "./snapshot";
 
 export function checkPatroniConsistency(snapshot: PatroniSnapshot): Consistency {
   const compareValue = (name: string, getValue: (member: PatroniMember) => ObservedMetric): MemberAgreement =>
@@ -39,7 +46,11 @@ function buildRoleTable(snapshot: PatroniSnapshot): DetailTableData {
     name: "patroni/table.roles",
     rows: members.map((of) => ({ subject: of.member, from: of.status.evidence.id, of })),
     columns: [
-      ["patroni/column.bySaying", "text", ({ status }) => extractMetric(status, "text", (of) => `${of.role}, ${of.state}`)],
+      [
+        "patroni/column.bySaying",
+        "text",
+        ({ status }) => extractMetric(status, "text", (of) => `${of.role}, ${of.state}`),
+      ],
       ["patroni/column.inRecovery", "flag", ({ server }) => extractMetric(server, "flag", (of) => of.isInRecovery)],
       [
         "patroni/column.byProcesses",
@@ -78,7 +89,8 @@ function buildMemberTable({ view, members }: PatroniSnapshot): DetailTableData {
 }
 
 function buildHistoryTable(snapshot: PatroniSnapshot): DetailTableData {
-  const sourceMember = findSoleLeader(snapshot) ?? listRespondingMembers(snapshot).find(({ history }) => history.kind === "value");
+  const sourceMember =
+    findSoleLeader(snapshot) ?? listRespondingMembers(snapshot).find(({ history }) => history.kind === "value");
   const changes = sourceMember?.history.kind === "value" ? sourceMember.history.value : [];
   const from = sourceMember?.history.evidence.id ?? "";
   return buildDetailTable({

@@ -5,12 +5,12 @@ import type { EngineDiscovery, DiscoveryContext, HostProcess, HostDiscoveryResul
 import { quoteShellArgs } from "../../ssh/quote";
 import { toDialAddress } from "../shared/control/container";
 import { toProcessFilePath } from "../shared/control/host-access";
-import { mergeDiscoveryResults } from "../shared/found-together";
+import { mergeDiscoveryResults } from "../shared/merge-discovery-results";
 import { isLoopback } from "../shared/loopback";
 import { isAccountRefused } from "../shared/postgresql-server/socket";
 import { serializeControl } from "../shared/service-control";
 import { getInitialTlsSettings, tryPlaintextThenTls } from "../shared/tls";
-import { parseCluster, parseStatus, type ListedMember } from "./answers";
+import { parseCluster, parseStatus, type ListedMember } from "./parsers";
 import { configurationScript, parseConfiguration, type PatroniConfiguration } from "./configuration";
 import { buildRestRequest, buildPostgresLogin, type PatroniMemberConfig } from "./settings";
 import { getLeaderName } from "./snapshot";
@@ -55,12 +55,19 @@ async function inspectPatroniProcess(
   );
   const server = findManagedServer(process, processes, configuration);
   const configured = { ...buildMemberSettings(access, ask, process, configuration, server), fileAccount };
-  const toMemberConfig = (settings: PatroniMemberConfig["settings"]): PatroniMemberConfig => ({ member: "", node: access.node, settings });
+  const toMemberConfig = (settings: PatroniMemberConfig["settings"]): PatroniMemberConfig => ({
+    member: "",
+    node: access.node,
+    settings,
+  });
   try {
     // If the configuration file is unreadable, it is unknown whether the API uses TLS, so try with and without.
     const { settings, status } = await tryPlaintextThenTls(ask, async (tls) => {
       const tried = { ...configured, tls: configured.tls || tls };
-      return { settings: tried, status: parseStatus(await ask.call(buildRestRequest(toMemberConfig(tried), "GET", "/patroni"))) };
+      return {
+        settings: tried,
+        status: parseStatus(await ask.call(buildRestRequest(toMemberConfig(tried), "GET", "/patroni"))),
+      };
     });
     const memberConfig = toMemberConfig(settings);
     const view = parseCluster(await ask.call(buildRestRequest(memberConfig, "GET", "/cluster")));
@@ -107,7 +114,11 @@ async function readConfiguration(
   ask: DiscoveryContext,
   process: HostProcess,
   file: string,
-): Promise<{ readonly configuration: PatroniConfiguration; readonly fileAccount: string; readonly problems: Message[] }> {
+): Promise<{
+  readonly configuration: PatroniConfiguration;
+  readonly fileAccount: string;
+  readonly problems: Message[];
+}> {
   const argv = ["/bin/sh", "-c", configurationScript, "sh", String(process.pid), file] as const;
   const limits = { deadlineMs: 15_000, maxBytes: 1 << 18 };
   const runAs = process.container == null ? process.account || "postgres" : "root";
@@ -115,9 +126,15 @@ async function readConfiguration(
   const needsSudo = state.state === "ready" && !state.isRoot && state.account !== runAs;
   const unreadableProblem = createMessage("patroni/configuration-closed", { node: access.node });
   try {
-    const output = await (needsSudo ? access.read(quoteShellArgs(argv), { ...limits, runAs }) : access.run({ argv }, limits));
+    const output = await (needsSudo
+      ? access.read(quoteShellArgs(argv), { ...limits, runAs })
+      : access.run({ argv }, limits));
     const configuration = parseConfiguration(output.stdout);
-    return { configuration, fileAccount: needsSudo ? runAs : "", problems: configuration.isReadable ? [] : [unreadableProblem] };
+    return {
+      configuration,
+      fileAccount: needsSudo ? runAs : "",
+      problems: configuration.isReadable ? [] : [unreadableProblem],
+    };
   } catch (error) {
     const reason = ask.reasonOf(error);
     if (!isAccountRefused(reason)) throw error;

@@ -4,4 +4,9 @@ import { memberRules } from "./health/members";
 import type { PatroniHealthRule } from "./health/rule";
 import { serverRules } from "./health/servers";
 
-export const patroniHealthRules: readonly PatroniHealthRule[] = [...leadershipRules, ...memberRules, ...clusterRules, ...serverRules];
+export const patroniHealthRules: readonly PatroniHealthRule[] = [
+  ...leadershipRules,
+  ...memberRules,
+  ...clusterRules,
+  ...serverRules,
+];

@@ -15,7 +15,7 @@ import { patroniPreflight } from "./preflight";
 import { createPatroniProbes } from "./probes";
 import { failoverAction } from "./recovery/failover";
 import { fenceOldLeader } from "./recovery/fence";
-import { patroniConditionChecks } from "./recovery/judges";
+import { patroniConditionChecks } from "./recovery/conditions";
 import { pauseAction, resumeAction } from "./recovery/pause";
 import { reinitializeReplica } from "./recovery/reinitialize";
 import { demoteSecondPrimary, restartPatroni } from "./recovery/restart-patroni";
@@ -25,7 +25,7 @@ import { disableSynchronousMode, enableSynchronousMode } from "./recovery/synchr
 import { switchoverAction } from "./recovery/switchover";
 import { patroniSettings } from "./settings";
 import { buildPatroniSnapshot } from "./snapshot";
-import { assessPatroniFailureImpact } from "./if-gone";
+import { assessPatroniFailureImpact } from "./failure-impact";
 import { patroniVersions } from "./versions";
 import { computePatroniTolerance } from "./tolerance";
 

@@ -12,8 +12,12 @@ import type { patroniSettings } from "./settings";
  */
 export const patroniLogs: EngineLogs<typeof patroniSettings> = {
   sources: ({ settings }) => {
-    const file = settings.logFile === "" ? null : mapPathToHost(parseServiceControl(settings.control), settings.logFile);
-    return [...listServiceLogSources(settings.control), ...(file === null ? [] : [{ kind: "file", path: file } as const])];
+    const file =
+      settings.logFile === "" ? null : mapPathToHost(parseServiceControl(settings.control), settings.logFile);
+    return [
+      ...listServiceLogSources(settings.control),
+      ...(file === null ? [] : [{ kind: "file", path: file } as const]),
+    ];
   },
   timeOf: createLocalTimeParser(/^(\d{4}-\d\d-\d\d) (\d\d:\d\d:\d\d),(\d{3})/),
   patterns: [

@@ -1,11 +1,16 @@
-import type { EvidenceId, ObservedMetric, MetricUnit } from "../../../contract/model/figure";
+import type { EvidenceId, ObservedMetric, MetricUnit } from "../../../contract/model/metric";
 import type { NamedMetric } from "../../../contract/model/health";
 import { createMessage } from "../../../contract/i18n/message";
 import type { EngineMember } from "../engine";
-import { extractMetric, createKnownMetric, createMissingMetric, createNotApplicableMetric } from "../shared/figure-of";
-import { anomalyThresholds } from "../shared/notable-rise";
+import {
+  extractMetric,
+  createKnownMetric,
+  createMissingMetric,
+  createNotApplicableMetric,
+} from "../shared/metric-values";
+import { anomalyThresholds } from "../shared/anomaly-thresholds";
 import { getHitRatioMetric } from "../shared/postgresql-server/blocks";
-import type { MemberStatus } from "./answers";
+import type { MemberStatus } from "./parsers";
 import type { ServerState } from "./server";
 import {
   getLagBytes,
@@ -54,7 +59,10 @@ export function getActivityMetric(
 }
 
 function listMemberMetrics(member: PatroniMember, snapshot: PatroniSnapshot): readonly NamedMetric[] {
-  const getStatusMetric = (unit: MetricUnit, pick: (status: MemberStatus) => string | number | boolean | null): ObservedMetric =>
+  const getStatusMetric = (
+    unit: MetricUnit,
+    pick: (status: MemberStatus) => string | number | boolean | null,
+  ): ObservedMetric =>
     extractMetric(member.status, unit, (status) => pick(status) ?? createMessage("patroni/not-told"));
   return [
     { name: "patroni/figure.state", figure: getStatusMetric("text", ({ state }) => state) },
@@ -93,7 +101,10 @@ function listMemberMetrics(member: PatroniMember, snapshot: PatroniSnapshot): re
       name: "patroni/figure.tags",
       figure:
         member.listed === null
-          ? createMissingMetric(createMessage("patroni/not-listed", { member: member.member }), member.cluster.evidence.id)
+          ? createMissingMetric(
+              createMessage("patroni/not-listed", { member: member.member }),
+              member.cluster.evidence.id,
+            )
           : getTagsMetric(member.listed.tags, member.cluster.evidence.id),
     },
     { name: "patroni/figure.startedAt", figure: getStatusMetric("instant", ({ startedAt }) => startedAt) },
@@ -102,8 +113,13 @@ function listMemberMetrics(member: PatroniMember, snapshot: PatroniSnapshot): re
 }
 
 function getReplayLagMetric(member: PatroniMember): ObservedMetric {
-  if (member.memberState.kind === "leader") return createNotApplicableMetric(createMessage("patroni/leads"), member.status.evidence.id);
-  return extractMetric(member.status, "bytes", (status) => getReplayLagBytes(status) ?? createMessage("patroni/not-told"));
+  if (member.memberState.kind === "leader")
+    return createNotApplicableMetric(createMessage("patroni/leads"), member.status.evidence.id);
+  return extractMetric(
+    member.status,
+    "bytes",
+    (status) => getReplayLagBytes(status) ?? createMessage("patroni/not-told"),
+  );
 }
 
 /**
@@ -113,11 +129,16 @@ function getReplayLagMetric(member: PatroniMember): ObservedMetric {
 export function getWritableMetric({ takesWrites, server, status, postmaster }: PatroniMember): ObservedMetric {
   const source = [server, status, postmaster].find((reading) => reading.kind === "value") ?? status;
   if (takesWrites !== null) return createKnownMetric(takesWrites, "flag", source.evidence.id);
-  return createMissingMetric(status.kind === "value" ? createMessage("patroni/not-told") : status.reason, status.evidence.id);
+  return createMissingMetric(
+    status.kind === "value" ? createMessage("patroni/not-told") : status.reason,
+    status.evidence.id,
+  );
 }
 
 export function getTagsMetric(tags: readonly string[], evidence: EvidenceId): ObservedMetric {
-  return tags.length === 0 ? createNotApplicableMetric(createMessage("patroni/no-tags"), evidence) : createKnownMetric(tags.join(", "), "text", evidence);
+  return tags.length === 0
+    ? createNotApplicableMetric(createMessage("patroni/no-tags"), evidence)
+    : createKnownMetric(tags.join(", "), "text", evidence);
 }
 
 export function getTimelineMetric(member: PatroniMember): ObservedMetric {
@@ -135,5 +156,8 @@ export function getLagMetric(member: PatroniMember, snapshot: PatroniSnapshot): 
   if (bytes !== null) return createKnownMetric(bytes, "bytes", id);
   if (member.memberState.kind === "leader") return createNotApplicableMetric(createMessage("patroni/leads"), id);
   if (member.status.kind !== "value") return createMissingMetric(member.status.reason, id);
-  return createMissingMetric(createMessage(findSoleLeader(snapshot) === null ? "patroni/no-sole-leader" : "patroni/not-told"), id);
+  return createMissingMetric(
+    createMessage(findSoleLeader(snapshot) === null ? "patroni/no-sole-leader" : "patroni/not-told"),
+    id,
+  );
 }

@@ -1,6 +1,6 @@
 import { createMessage } from "../../../contract/i18n/message";
 import { alterReading, type PreflightSupport } from "../shared/preflight";
-import type { ClusterView, MemberStatus } from "./answers";
+import type { ClusterView, MemberStatus } from "./parsers";
 import { findSoleLeader, isStreaming, getWalPosition, type PatroniMember, type PatroniSnapshot } from "./snapshot";
 
 export const patroniPreflight: PreflightSupport<PatroniSnapshot> = {

@@ -1,5 +1,5 @@
 import { createMessage, type MessageCode } from "../../../contract/i18n/message";
-import { parseHttpResponse } from "../../probe/parse/http-answer";
+import { parseHttpResponse } from "../../probe/parse/http-response";
 import { ValueUnavailableError, ParseError, type ProbeQuery, type Probe } from "../../probe/probe";
 import { createActivityProbe, type ProcessActivityStats } from "../shared/process-activity";
 import { mapPathToHost } from "../shared/control/container";
@@ -15,7 +15,7 @@ import {
   type ClusterView,
   type MemberStatus,
   type LeaderChangeRecord,
-} from "./answers";
+} from "./parsers";
 import {
   parsePostmaster,
   parseServerState,
@@ -109,7 +109,10 @@ export function createPatroniProbes(memberConfig: PatroniMemberConfig): PatroniP
     activity: createActivityProbe(process, settings.port),
     store: {
       ask: buildDcsQuery(memberConfig),
-      parse: settings.storeHost === "" ? createSkippedParser("patroni/store-not-asked", { kind: settings.storeKind }) : parseDcsHealth,
+      parse:
+        settings.storeHost === ""
+          ? createSkippedParser("patroni/store-not-asked", { kind: settings.storeKind })
+          : parseDcsHealth,
       deadlineMs: 3_000,
     },
   };

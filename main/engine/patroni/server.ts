@@ -4,7 +4,11 @@ import { parseRows } from "../../probe/parse/rows";
 import { ValueUnavailableError, ParseError } from "../../probe/probe";
 import { quoteShellArgs } from "../../ssh/quote";
 import type { BlockCounters } from "../shared/postgresql-server/blocks";
-import { healthIndicatorColumns, parseHealthIndicators, type HealthIndicators } from "../shared/postgresql-server/work";
+import {
+  healthIndicatorColumns,
+  parseHealthIndicators,
+  type HealthIndicators,
+} from "../shared/postgresql-server/health-indicators";
 
 /** The server's state, queried directly from PostgreSQL instead of through Patroni. */
 export interface ServerState extends BlockCounters, HealthIndicators {

@@ -68,7 +68,9 @@ export function buildRestRequest(
   const { changesNeedLogin, restUser } = memberConfig.settings;
   // Only requests that change something need authentication.
   const needsAuthentication = method !== "GET" && changesNeedLogin && restUser !== "";
-  const login = needsAuthentication ? { ...buildRestLogin(memberConfig), account: { user: restUser, by: "basic" } as const } : buildRestLogin(memberConfig);
+  const login = needsAuthentication
+    ? { ...buildRestLogin(memberConfig), account: { user: restUser, by: "basic" } as const }
+    : buildRestLogin(memberConfig);
   const call = { kind: "http", login, method, path } as const;
   return body === undefined ? call : { ...call, body: JSON.stringify(body) };
 }

@@ -8,8 +8,8 @@ import { computeBlockDelta, type BlockAccessDelta } from "../shared/postgresql-s
 import type { ArchivingStatus, PreparedTransaction } from "../shared/postgresql-server/probes";
 import { computeSlotGrowth, type ServerSlotUsage } from "../shared/postgresql-server/slots";
 import { isCrashLooping, type Liveness } from "../shared/process-liveness";
-import { findMajorityValue, findMostReported } from "../shared/told-by-most";
-import type { ClusterSettings, ClusterView, ListedMember, MemberStatus, LeaderChangeRecord } from "./answers";
+import { findMajorityValue, findMostReported } from "../shared/majority";
+import type { ClusterSettings, ClusterView, ListedMember, MemberStatus, LeaderChangeRecord } from "./parsers";
 import type { PatroniProbes, DcsHealth } from "./probes";
 import type { PostmasterState, ServerState } from "./server";
 import type { PatroniMemberConfig, patroniSettings } from "./settings";
@@ -119,7 +119,9 @@ function chooseClusterView(all: readonly Readings[]): ClusterView | null {
       ? [
           {
             view: readings.cluster.value,
-            isOwn: getLeaderName(readings.cluster.value) === memberConfig.settings.name && isAcceptingWrites(readings) === true,
+            isOwn:
+              getLeaderName(readings.cluster.value) === memberConfig.settings.name &&
+              isAcceptingWrites(readings) === true,
           },
         ]
       : [],
@@ -169,7 +171,11 @@ function computeMemberState(
  * Resolves Patroni's `unknown` state, which means that PostgreSQL did not respond to Patroni. The server is not
  * considered down while its process exists.
  */
-function resolveUnknownState(member: string, status: MemberStatus, postmaster: Reading<PostmasterState>): PatroniMemberState {
+function resolveUnknownState(
+  member: string,
+  status: MemberStatus,
+  postmaster: Reading<PostmasterState>,
+): PatroniMemberState {
   const reason = createMessage("patroni/server-silent", { member });
   if (postmaster.kind !== "value") return { kind: "refusing", reason };
   return postmaster.value.kind === "running"
@@ -182,7 +188,9 @@ function hasSameDcsLastSeen(before: Reading<MemberStatus>, now: Reading<MemberSt
 }
 
 /** A member whose Patroni REST API responds. */
-export type RespondingMember = PatroniMember & { readonly memberState: Extract<PatroniMemberState, { readonly status: MemberStatus }> };
+export type RespondingMember = PatroniMember & {
+  readonly memberState: Extract<PatroniMemberState, { readonly status: MemberStatus }>;
+};
 
 export function listRespondingMembers({ members }: PatroniSnapshot): readonly RespondingMember[] {
   return members.filter((member): member is RespondingMember => "status" in member.memberState);
@@ -190,7 +198,10 @@ export function listRespondingMembers({ members }: PatroniSnapshot): readonly Re
 
 /** Returns true if the DCS or any member reports that Patroni is paused. */
 export function isPaused(snapshot: PatroniSnapshot): boolean {
-  return snapshot.view?.isPaused === true || listRespondingMembers(snapshot).some(({ memberState }) => memberState.status.isPaused);
+  return (
+    snapshot.view?.isPaused === true ||
+    listRespondingMembers(snapshot).some(({ memberState }) => memberState.status.isPaused)
+  );
 }
 
 /** Lists the members for which it is unknown whether they accept writes. */
@@ -204,7 +215,9 @@ export function listWritableMembers({ members }: PatroniSnapshot): readonly Patr
 
 /** Lists the distinct leader names that the responding members report. */
 export function listReportedLeaders({ members }: PatroniSnapshot): readonly (string | null)[] {
-  return [...new Set(members.flatMap(({ cluster }) => (cluster.kind === "value" ? [getLeaderName(cluster.value)] : [])))];
+  return [
+    ...new Set(members.flatMap(({ cluster }) => (cluster.kind === "value" ? [getLeaderName(cluster.value)] : []))),
+  ];
 }
 
 /**
@@ -226,7 +239,9 @@ export function findSoleLeader(snapshot: PatroniSnapshot): RespondingMember | nu
 
 /** Returns the leader of a standby cluster if all responding members agree on it. Otherwise returns null. */
 export function findStandbyLeader(snapshot: PatroniSnapshot): RespondingMember | null {
-  const [leader, ...others] = listRespondingMembers(snapshot).filter(({ memberState }) => memberState.kind === "standby-leader");
+  const [leader, ...others] = listRespondingMembers(snapshot).filter(
+    ({ memberState }) => memberState.kind === "standby-leader",
+  );
   const named = listReportedLeaders(snapshot);
   return leader !== undefined && others.length === 0 && named.length === 1 && named[0] === leader.name ? leader : null;
 }
@@ -307,7 +322,9 @@ export function isStreaming(snapshot: PatroniSnapshot, member: PatroniMember): b
  */
 export function mayStreamFromUnreachable(snapshot: PatroniSnapshot, member: PatroniMember): boolean {
   const respondingNames = new Set(listRespondingMembers(snapshot).map(({ name }) => name));
-  return isReceivingWal(member) === true && (snapshot.view?.members ?? []).some(({ name }) => !respondingNames.has(name));
+  return (
+    isReceivingWal(member) === true && (snapshot.view?.members ?? []).some(({ name }) => !respondingNames.has(name))
+  );
 }
 
 /**
@@ -315,7 +332,9 @@ export function mayStreamFromUnreachable(snapshot: PatroniSnapshot, member: Patr
  * both.
  */
 export function isBeingCreated({ memberState }: PatroniMember): boolean {
-  return memberState.kind === "serverless" && /^(?:creating replica|running custom bootstrap)/.test(memberState.status.state);
+  return (
+    memberState.kind === "serverless" && /^(?:creating replica|running custom bootstrap)/.test(memberState.status.state)
+  );
 }
 
 /** Returns true if the member streams directly from `sender`. */

@@ -2,7 +2,7 @@ import type { FaultTolerance } from "../../../contract/model/tolerance";
 import { createMessage } from "../../../contract/i18n/message";
 import { listFailoverCandidates, countConfirmingStandbys } from "./candidates";
 import { findSoleLeader, listPossiblyWritableMembers, type PatroniSnapshot } from "./snapshot";
-import { assessDcs } from "./store";
+import { assessDcs } from "./dcs";
 
 /** Computes how many failures the cluster can tolerate, counting only the members that Patroni would promote now. */
 export function computePatroniTolerance(snapshot: PatroniSnapshot): readonly FaultTolerance[] {
@@ -22,7 +22,9 @@ export function computePatroniTolerance(snapshot: PatroniSnapshot): readonly Fau
     evidence,
   };
   const store: FaultTolerance = {
-    object: createMessage("patroni/tolerance.store", { kind: snapshot.members[0]?.memberConfig.settings.storeKind ?? "" }),
+    object: createMessage("patroni/tolerance.store", {
+      kind: snapshot.members[0]?.memberConfig.settings.storeKind ?? "",
+    }),
     // The fault tolerance of the DCS is shown on the DCS's own cluster, if that is monitored.
     needs: 1,
     has: null,

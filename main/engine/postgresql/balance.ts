@@ -1,7 +1,7 @@
 import type { Balance } from "../../../contract/model/balance";
-import type { ObservedMetric } from "../../../contract/model/figure";
+import type { ObservedMetric } from "../../../contract/model/metric";
 import { createMessage } from "../../../contract/i18n/message";
-import { extractMetric, createKnownMetric } from "../shared/figure-of";
+import { extractMetric, createKnownMetric } from "../shared/metric-values";
 import { computeBalance } from "../shared/shares";
 import { getActivityMetric } from "./members";
 import type { Server, ServersSnapshot } from "./snapshot";

@@ -11,7 +11,11 @@ export interface SynchronousRequirement {
  * Returns null if commits do not wait for a standby: `synchronous_standby_names` is empty, or synchronous_commit is off
  * or local and no session is waiting.
  */
-export function getSynchronousRequirement({ synchronousStandbyNames: wanted, commitsAlone, activity }: ServerState): SynchronousRequirement | null {
+export function getSynchronousRequirement({
+  synchronousStandbyNames: wanted,
+  commitsAlone,
+  activity,
+}: ServerState): SynchronousRequirement | null {
   const commitsLocally = commitsAlone && (activity?.commitWaitCount ?? 0) === 0;
   return wanted === "" || commitsLocally ? null : { wanted, needs: parseSynchronousCount(wanted) };
 }

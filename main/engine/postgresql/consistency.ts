@@ -1,17 +1,27 @@
 import type { Consistency, DetailTableData, MemberAgreement } from "../../../contract/model/consistency";
-import type { ObservedMetric } from "../../../contract/model/figure";
+import type { ObservedMetric } from "../../../contract/model/metric";
 import { createMessage, type Message } from "../../../contract/i18n/message";
-import { buildDetailTable } from "../shared/fact-table";
-import { extractMetric, createMissingMetric } from "../shared/figure-of";
-import { compareMemberValues } from "../shared/witnesses";
+import { buildDetailTable } from "../shared/detail-table";
+import { extractMetric, createMissingMetric } from "../shared/metric-values";
+import { compareMemberValues } from "../shared/member-agreement";
 import { getLagBytesMetric, getLagTimeMetric } from "./members";
 import type { ReplicationSlot } from "../shared/postgresql-server/probes";
 import { forecastDiskFull, estimateMsUntilSlotLost, findUnconfirmedDiskRisk } from "../shared/postgresql-server/slots";
 import type { ServerState } from "./probes";
-import { listPrimaries, listStandbys, findUpstreamServer, explainMissingReceiver, type Server, type ServersSnapshot } from "./snapshot";
+import {
+  listPrimaries,
+  listStandbys,
+  findUpstreamServer,
+  explainMissingReceiver,
+  type Server,
+  type ServersSnapshot,
+} from "./snapshot";
 
 export function checkPostgresqlConsistency(snapshot: ServersSnapshot): Consistency {
-  const compareValue = (name: string, getValue: (state: ServerState, server: Server) => string | Message): MemberAgreement =>
+  const compareValue = (
+    name: string,
+    getValue: (state: ServerState, server: Server) => string | Message,
+  ): MemberAgreement =>
     compareMemberValues(`postgresql/claim.${name}`, snapshot.servers, (server) =>
       extractMetric(server.state, "text", (state) => getValue(state, server)),
     );
@@ -24,7 +34,9 @@ export function checkPostgresqlConsistency(snapshot: ServersSnapshot): Consisten
         const upstream = findUpstreamServer(state, snapshot.servers);
         return upstream?.member ?? `${state.receiver.senderHost}:${state.receiver.senderPort}`;
       }),
-      compareValue("timeline", (state) => (state.timeline === null ? explainMissingReceiver(state) : String(state.timeline))),
+      compareValue("timeline", (state) =>
+        state.timeline === null ? explainMissingReceiver(state) : String(state.timeline),
+      ),
       compareValue("systemIdentifier", ({ systemIdentifier }) => systemIdentifier),
     ],
     tables: [buildReplicaTable(snapshot), buildSlotTable(snapshot), buildPreparedTransactionTable(snapshot)],
@@ -41,7 +53,8 @@ function buildReplicaTable(snapshot: ServersSnapshot): DetailTableData {
       [
         "postgresql/column.upstream",
         "text",
-        ({ memberState }) => findUpstreamServer(memberState.state, servers)?.member ?? createMessage("postgresql/upstream-unknown"),
+        ({ memberState }) =>
+          findUpstreamServer(memberState.state, servers)?.member ?? createMessage("postgresql/upstream-unknown"),
       ],
       [
         "postgresql/column.receiver",
@@ -68,7 +81,11 @@ function buildSlotTable({ servers }: ServersSnapshot): DetailTableData {
     columns: [
       ["postgresql/column.slotKind", "text", ({ slot }) => slot.kind],
       ["postgresql/column.active", "flag", ({ slot }) => slot.isActive],
-      ["postgresql/column.walStatus", "text", ({ slot }) => slot.walStatus ?? createMessage("postgresql/slot-never-used")],
+      [
+        "postgresql/column.walStatus",
+        "text",
+        ({ slot }) => slot.walStatus ?? createMessage("postgresql/slot-never-used"),
+      ],
       [
         "postgresql/column.retainedBytes",
         "bytes",
@@ -119,6 +136,9 @@ function buildPreparedTransactionTable(snapshot: ServersSnapshot): DetailTableDa
   });
 }
 
-function isComplete(servers: readonly Server[], getReadingKind: (server: Server) => "value" | "not-there" | "failed"): boolean {
+function isComplete(
+  servers: readonly Server[],
+  getReadingKind: (server: Server) => "value" | "not-there" | "failed",
+): boolean {
   return servers.every((server) => getReadingKind(server) === "value" || server.memberState.kind === "stopped");
 }

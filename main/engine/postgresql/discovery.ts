@@ -3,7 +3,7 @@ import { parseRows, type PostgresRow } from "../../probe/parse/rows";
 import type { NodeAccess } from "../../ssh/access";
 import type { EngineDiscovery, DiscoveryContext, HostDiscoveryResult, HostProcess } from "../engine";
 import { findContainer } from "../shared/control/container";
-import { mergeDiscoveryResults } from "../shared/found-together";
+import { mergeDiscoveryResults } from "../shared/merge-discovery-results";
 import { isLoopback } from "../shared/loopback";
 import { serializeControl, type LaunchContext } from "../shared/service-control";
 import { getInitialTlsSettings, tryPlaintextThenTls } from "../shared/tls";

@@ -1,9 +1,15 @@
-import type { ObservedMetric, MetricUnit } from "../../../contract/model/figure";
+import type { ObservedMetric, MetricUnit } from "../../../contract/model/metric";
 import type { NamedMetric } from "../../../contract/model/health";
 import { createMessage } from "../../../contract/i18n/message";
 import type { EngineMember } from "../engine";
-import { extractMetric, createKnownMetric, createMissingMetric, markNotApplicable, type NotApplicable } from "../shared/figure-of";
-import { anomalyThresholds } from "../shared/notable-rise";
+import {
+  extractMetric,
+  createKnownMetric,
+  createMissingMetric,
+  markNotApplicable,
+  type NotApplicable,
+} from "../shared/metric-values";
+import { anomalyThresholds } from "../shared/anomaly-thresholds";
 import { getHitRatioMetric } from "../shared/postgresql-server/blocks";
 import type { SessionActivity, ServerState } from "./probes";
 import { findSolePrimary, explainMissingReceiver, type Server, type ServersSnapshot } from "./snapshot";
@@ -40,7 +46,8 @@ export function getRoleMetric(server: Server): ObservedMetric {
 }
 
 function listServerMetrics(server: Server, snapshot: ServersSnapshot): readonly NamedMetric[] {
-  const of = (unit: MetricUnit, pick: (state: ServerState) => string | number): ObservedMetric => extractMetric(server.state, unit, pick);
+  const of = (unit: MetricUnit, pick: (state: ServerState) => string | number): ObservedMetric =>
+    extractMetric(server.state, unit, pick);
   return [
     {
       name: "postgresql/figure.timeline",
@@ -52,7 +59,12 @@ function listServerMetrics(server: Server, snapshot: ServersSnapshot): readonly 
       notableRise: anomalyThresholds.lagBytes,
       figure: getLagBytesMetric(server, snapshot),
     },
-    { name: "postgresql/figure.lagTime", charted: "duration", notableRise: anomalyThresholds.lagMs, figure: getLagTimeMetric(server) },
+    {
+      name: "postgresql/figure.lagTime",
+      charted: "duration",
+      notableRise: anomalyThresholds.lagMs,
+      figure: getLagTimeMetric(server),
+    },
     {
       name: "postgresql/figure.connections",
       charted: "count",
@@ -78,7 +90,8 @@ function listServerMetrics(server: Server, snapshot: ServersSnapshot): readonly 
       figure: getActivityMetric(
         server,
         "duration",
-        (activity) => activity.longestTransactionMs ?? markNotApplicable(createMessage("postgresql/no-open-transaction")),
+        (activity) =>
+          activity.longestTransactionMs ?? markNotApplicable(createMessage("postgresql/no-open-transaction")),
       ),
     },
     {

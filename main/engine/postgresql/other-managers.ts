@@ -23,7 +23,8 @@ done 2>/dev/null
 export function parseHaManagers(text: string): readonly string[] {
   const lines = text.trim().split("\n");
   const found = lines.flatMap((line) => /^manager (\S+)$/.exec(line)?.[1] ?? []);
-  if (lines.at(-1) === "hidden" && found.length === 0) throw new ValueUnavailableError(createMessage("probe/processes-hidden"));
+  if (lines.at(-1) === "hidden" && found.length === 0)
+    throw new ValueUnavailableError(createMessage("probe/processes-hidden"));
   if (!["seen", "hidden"].includes(lines.at(-1) ?? "")) throw new ParseError("who else manages the server", text);
   return [...new Set(found)];
 }

@@ -3,7 +3,11 @@ import { alterReading, type PreflightSupport } from "../shared/preflight";
 import type { ServerState } from "./probes";
 import { findSolePrimary, listStandbys, findUpstreamServer, type Server, type ServersSnapshot } from "./snapshot";
 
-const rejoinActions = ["postgresql/rejoin-as-standby", "postgresql/rewind-to-primary", "postgresql/rebuild-from-primary"];
+const rejoinActions = [
+  "postgresql/rejoin-as-standby",
+  "postgresql/rewind-to-primary",
+  "postgresql/rebuild-from-primary",
+];
 
 export const postgresqlPreflight: PreflightSupport<ServersSnapshot> = {
   routine: ["postgresql/switchover", "postgresql/restart-server", "postgresql/rolling-restart"],

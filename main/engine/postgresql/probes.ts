@@ -2,10 +2,18 @@ import { parseRows, type PostgresRow } from "../../probe/parse/rows";
 import { ParseError, type ProbeQuery, type Probe, type Reading } from "../../probe/probe";
 import { quoteShellArgs } from "../../ssh/quote";
 import { addressesScript, parseAddresses } from "../shared/host-addresses";
-import { createServiceManagerProbe, type ServiceManagerState } from "../shared/keeper";
-import { buildChainedActivityScript, parseActivity, type ProcessActivityStats as ProcessActivity } from "../shared/process-activity";
+import { createServiceManagerProbe, type ServiceManagerState } from "../shared/service-manager";
+import {
+  buildChainedActivityScript,
+  parseActivity,
+  type ProcessActivityStats as ProcessActivity,
+} from "../shared/process-activity";
 import { createSqlProbeFactory, createServerProbes, type ServerProbes } from "../shared/postgresql-server/probes";
-import { healthIndicatorColumns, parseHealthIndicators, type HealthIndicators } from "../shared/postgresql-server/work";
+import {
+  healthIndicatorColumns,
+  parseHealthIndicators,
+  type HealthIndicators,
+} from "../shared/postgresql-server/health-indicators";
 import { parseServiceControl } from "../shared/service-control";
 import { parseConnection, buildHasSecretsSql, buildRedactedConninfoSql } from "./conninfo";
 import {
@@ -180,7 +188,9 @@ export function parseServerState(text: string): ServerState {
     replayBytes: row.numberOrNull("replay_bytes"),
     receiver: parseWalReceiver(row),
     receiverSilentMs: readOptional(row, "receiver_silent_ms"),
-    limits: Object.fromEntries(standbyLimitSettings.filter((name) => row.has(name)).map((name) => [name, row.number(name)])),
+    limits: Object.fromEntries(
+      standbyLimitSettings.filter((name) => row.has(name)).map((name) => [name, row.number(name)]),
+    ),
     startedAt: row.number("started_at"),
     maxConnections: row.number("max_connections"),
     activity: parseSessionActivity(row),
@@ -376,7 +386,9 @@ export function createPostgresqlProbes(storedConfig: PostgresqlMemberConfig): Po
     addresses: { ask: { kind: "read", script: addressesScript }, parse: parseAddresses },
     liveness: { ask: read(buildLivenessScript(dataDirectory, unitFile)), parse: parseLiveness },
     activity: {
-      ask: read(buildChainedActivityScript("running", buildLivenessScript(dataDirectory, unitFile), socketPort || port)),
+      ask: read(
+        buildChainedActivityScript("running", buildLivenessScript(dataDirectory, unitFile), socketPort || port),
+      ),
       parse: parseActivity,
       asked: "when-silent",
     },

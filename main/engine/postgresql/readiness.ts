@@ -1,10 +1,16 @@
 import { createMessage } from "../../../contract/i18n/message";
 import type { FailureImpact } from "../../../contract/model/tolerance";
-import { describePotentialLoss } from "../shared/succession";
+import { describePotentialLoss } from "../shared/failover-impact";
 import { failoverAction } from "./recovery/failover";
-import { findServer } from "./recovery/judges";
-import { assessUnknownSlots } from "./recovery/other-slots";
-import { getReceivedWalPosition, findSolePrimary, findUpstreamServer, type Server, type ServersSnapshot } from "./snapshot";
+import { findServer } from "./recovery/conditions";
+import { assessUnknownSlots } from "./recovery/unknown-slots";
+import {
+  getReceivedWalPosition,
+  findSolePrimary,
+  findUpstreamServer,
+  type Server,
+  type ServersSnapshot,
+} from "./snapshot";
 
 /** Predicts the result of a manual failover if the primary and the `ended` servers failed now. */
 export function predictFailover(
@@ -20,7 +26,10 @@ export function predictFailover(
     return { level: "watch", outcome: createMessage("postgresql/gone.refused"), notes };
   }
   // WAL that the candidate has received is safe even if it has not been replayed yet.
-  const [written, received] = [findSolePrimary(snapshot)?.memberState.state.writeBytes ?? null, getReceivedWalPosition(candidate)];
+  const [written, received] = [
+    findSolePrimary(snapshot)?.memberState.state.writeBytes ?? null,
+    getReceivedWalPosition(candidate),
+  ];
   const lossBytes = written === null || received === null ? null : Math.max(0, written - received);
   const isRisky = failoverAction.plan(simulated, candidate.member).risk === "R3";
   return {

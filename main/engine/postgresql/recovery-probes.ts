@@ -58,7 +58,8 @@ if [ -x "$d" ]; then for name in pg_rewind pg_basebackup; do [ -e "$d/$name" ] |
 /** Parses lines such as `missing pg_rewind`, followed by `end`. */
 export function parseMissingPrograms(text: string): readonly string[] {
   const lines = text.trim().split("\n");
-  if (lines[0] === "container" || lines[0] === "closed") throw new ValueUnavailableError(createMessage("postgresql/programs-not-seen"));
+  if (lines[0] === "container" || lines[0] === "closed")
+    throw new ValueUnavailableError(createMessage("postgresql/programs-not-seen"));
   if (lines.at(-1) !== "end") throw new ParseError("the installed programs", text);
   return lines.slice(0, -1).map((line) => line.replace("missing ", ""));
 }

@@ -4,7 +4,7 @@ import type { MemberReadings } from "../engine";
 import type { Reading } from "../../probe/probe";
 import { countStalledWrites } from "../shared/postgresql-server/stalls";
 import { computeBlockDelta, type BlockAccessDelta } from "../shared/postgresql-server/blocks";
-import type { ServiceManagerState } from "../shared/keeper";
+import type { ServiceManagerState } from "../shared/service-manager";
 import { classifyNotServing, type NotServingState } from "../shared/member-process";
 import { isOutOfConnections } from "../shared/postgresql-server/health";
 import type { ArchivingStatus, PreparedTransaction, ReplicationSlot } from "../shared/postgresql-server/probes";
@@ -103,7 +103,11 @@ export function buildServersSnapshot(members: readonly Readings[]): ServersSnaps
     ),
     aliases: all
       .filter((one) => findFirstEntry(one) !== one)
-      .map((one) => ({ member: one.memberConfig.member, node: one.memberConfig.node, of: findFirstEntry(one).memberConfig.member })),
+      .map((one) => ({
+        member: one.memberConfig.member,
+        node: one.memberConfig.node,
+        of: findFirstEntry(one).memberConfig.member,
+      })),
   };
 }
 
@@ -226,7 +230,8 @@ export function listPrimaries({
   servers,
 }: ServersSnapshot): readonly (Server & { memberState: PostgresqlMemberState & { kind: "primary" } })[] {
   return servers.filter(
-    (server): server is Server & { memberState: PostgresqlMemberState & { kind: "primary" } } => server.memberState.kind === "primary",
+    (server): server is Server & { memberState: PostgresqlMemberState & { kind: "primary" } } =>
+      server.memberState.kind === "primary",
   );
 }
 
@@ -234,7 +239,8 @@ export function listStandbys({
   servers,
 }: ServersSnapshot): readonly (Server & { memberState: PostgresqlMemberState & { kind: "standby" } })[] {
   return servers.filter(
-    (server): server is Server & { memberState: PostgresqlMemberState & { kind: "standby" } } => server.memberState.kind === "standby",
+    (server): server is Server & { memberState: PostgresqlMemberState & { kind: "standby" } } =>
+      server.memberState.kind === "standby",
   );
 }
 
@@ -266,7 +272,9 @@ export function isPrimaryStartingOrStopping({ memberState, liveness }: Server): 
 }
 
 /** Returns the primary, or null if there is none or more than one. */
-export function findSolePrimary(snapshot: ServersSnapshot): (Server & { memberState: PostgresqlMemberState & { kind: "primary" } }) | null {
+export function findSolePrimary(
+  snapshot: ServersSnapshot,
+): (Server & { memberState: PostgresqlMemberState & { kind: "primary" } }) | null {
   const primaries = listPrimaries(snapshot);
   return primaries.length === 1 ? (primaries[0] ?? null) : null;
 }
@@ -291,16 +299,22 @@ export function wasStandby({ liveness }: Server): boolean {
  */
 export function detectUnmonitoredPrimary(snapshot: ServersSnapshot): Message | null {
   const { servers } = snapshot;
-  const downServers = servers.filter(({ memberState }) => memberState.kind === "stopped" || memberState.kind === "hung");
-  if (servers.some(({ memberState }) => memberState.kind === "primary") || downServers.some((one) => !wasStandby(one))) return null;
+  const downServers = servers.filter(
+    ({ memberState }) => memberState.kind === "stopped" || memberState.kind === "hung",
+  );
+  if (servers.some(({ memberState }) => memberState.kind === "primary") || downServers.some((one) => !wasStandby(one)))
+    return null;
   const streamingStandby = listStandbys(snapshot).find(
-    ({ memberState: { state } }) => state.receiver?.status === "streaming" && findUpstreamServer(state, servers) === null,
+    ({ memberState: { state } }) =>
+      state.receiver?.status === "streaming" && findUpstreamServer(state, servers) === null,
   );
   if (streamingStandby !== undefined) {
     const upstream = formatUpstreamName(streamingStandby.memberState.state, servers);
     return createMessage("postgresql/fed-from-elsewhere", { member: streamingStandby.member, upstream });
   }
-  return downServers[0] === undefined ? null : createMessage("postgresql/was-standby", { member: downServers[0].member });
+  return downServers[0] === undefined
+    ? null
+    : createMessage("postgresql/was-standby", { member: downServers[0].member });
 }
 
 /**
@@ -350,7 +364,10 @@ function getUpstreamAddress({ receiver, primaryConnection }: ServerState): Addre
  * Finds the server at an address. Current host addresses take priority, because a virtual IP moves between hosts.
  * Addresses saved at discovery are the fallback.
  */
-function findServerByAddress<P extends ServerAddresses>(serverAddresses: readonly P[], { host, port }: Address): P | null {
+function findServerByAddress<P extends ServerAddresses>(
+  serverAddresses: readonly P[],
+  { host, port }: Address,
+): P | null {
   if (host === null) return null;
   const listening = serverAddresses.filter(({ sites }) => sites.some(({ settings }) => settings.port === port));
   return (

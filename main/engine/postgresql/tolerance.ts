@@ -1,9 +1,15 @@
 import type { FaultTolerance } from "../../../contract/model/tolerance";
 import { createMessage } from "../../../contract/i18n/message";
 import { getSynchronousRequirement } from "./commits";
-import { listStandbysOfClones } from "./strangers";
-import { mayBePrimary } from "./recovery/judges";
-import { isStreamingFrom, findSolePrimary, listStandbys, detectUnmonitoredPrimary, type ServersSnapshot } from "./snapshot";
+import { listStandbysOfClones } from "./system-identifiers";
+import { mayBePrimary } from "./recovery/conditions";
+import {
+  isStreamingFrom,
+  findSolePrimary,
+  listStandbys,
+  detectUnmonitoredPrimary,
+  type ServersSnapshot,
+} from "./snapshot";
 
 /**
  * Computes how many failures the cluster can tolerate, counting only the standbys that are confirmed to stream from the
@@ -16,8 +22,9 @@ export function computePostgresqlTolerance(snapshot: ServersSnapshot): readonly 
   const candidates =
     primary === null || listStandbys(snapshot).some(({ memberState }) => memberState.state.activity === null)
       ? null
-      : listStandbys(snapshot).filter(({ memberState }) => isStreamingFrom(memberState.state, primary.memberState.state)).length -
-        listStandbysOfClones(snapshot).length;
+      : listStandbys(snapshot).filter(({ memberState }) =>
+          isStreamingFrom(memberState.state, primary.memberState.state),
+        ).length - listStandbysOfClones(snapshot).length;
   const service = buildServiceTolerance(candidates === null ? null : candidates + 1, primary?.node ?? null, evidence);
   const awaited = primary === null ? null : getSynchronousRequirement(primary.memberState.state);
   if (primary === null || awaited === null) return [service];
@@ -44,7 +51,11 @@ export function hasNoPrimary(snapshot: ServersSnapshot): boolean {
 }
 
 /** `has` is the number of servers that are the primary or could be promoted now, or null if that is unknown. */
-function buildServiceTolerance(has: number | null, limitingDomain: string | null, evidence: FaultTolerance["evidence"]): FaultTolerance {
+function buildServiceTolerance(
+  has: number | null,
+  limitingDomain: string | null,
+  evidence: FaultTolerance["evidence"],
+): FaultTolerance {
   const tolerates = has === null ? null : has - 1;
   return { object: createMessage("postgresql/tolerance.service"), needs: 1, has, tolerates, limitingDomain, evidence };
 }

@@ -8,7 +8,11 @@ export function isInContainer({ settings }: PostgresqlMemberConfig): boolean {
 }
 
 /** Runs a program as the server's account, in its container if it has one. Paths are as the server sees them. */
-export function buildServerCommand({ settings }: PostgresqlMemberConfig, argv: Command["argv"], state: "running" | "stopped"): Command {
+export function buildServerCommand(
+  { settings }: PostgresqlMemberConfig,
+  argv: Command["argv"],
+  state: "running" | "stopped",
+): Command {
   return buildToolCommand(parseServiceControl(settings.control), settings.account, argv, state);
 }
 

@@ -1,8 +1,8 @@
 import type { Balance, BalancePlan } from "../../../contract/model/balance";
-import type { ObservedMetric, MetricUnit } from "../../../contract/model/figure";
+import type { ObservedMetric, MetricUnit } from "../../../contract/model/metric";
 import { createMessage } from "../../../contract/i18n/message";
-import { createKnownMetric, createMissingMetric, getMetricNumber } from "../shared/figure-of";
-import { buildRateMetric, buildInfoMetric } from "../shared/redis-server/figures";
+import { createKnownMetric, createMissingMetric, getMetricNumber } from "../shared/metric-values";
+import { buildRateMetric, buildInfoMetric } from "../shared/redis-server/metrics";
 import { computeBalance } from "../shared/shares";
 import { getNodeName, findNodeById, type ClusterNode, type ClusterSnapshot } from "./snapshot";
 import { countSlots, type KnownNode } from "./topology";
@@ -35,7 +35,9 @@ export function assessRedisClusterBalance(snapshot: ClusterSnapshot): readonly B
     plan: BalancePlan | null = null,
   ): Balance => computeBalance(`redis-cluster/balance.${measure}`, unit, masters, getAmount, { tolerance, plan });
   const info = (unit: MetricUnit, pick: (info: RedisInfo) => number | null) => (master: Master) =>
-    master.node === null ? unmonitoredMetric : buildInfoMetric(master.node, unit, createMessage("probe/not-told"), pick);
+    master.node === null
+      ? unmonitoredMetric
+      : buildInfoMetric(master.node, unit, createMessage("probe/not-told"), pick);
   const keys = info("count", ({ keyCount }) => keyCount);
   const clients = info("count", ({ clients: { connected } }) => connected);
   return [
@@ -75,7 +77,9 @@ function getDatasetSizeMetric({ node }: Master): ObservedMetric {
 }
 
 function getCommandRateMetric({ node }: Master): ObservedMetric {
-  return node === null ? unmonitoredMetric : buildRateMetric(node, "per-second", ({ statistics }) => statistics.commands);
+  return node === null
+    ? unmonitoredMetric
+    : buildRateMetric(node, "per-second", ({ statistics }) => statistics.commands);
 }
 
 /** Counts the slot-owning masters on each host. If a host with half of the votes fails, the whole cluster goes down. */
@@ -90,7 +94,8 @@ function assessVotesByHost(masters: readonly Master[]): Balance {
     hosts.set(node.node, { count: count + 1, evidence: node.nodes.evidence.id });
   }
   const votes = [...hosts].map(([member, host]) => ({ member, ...host }));
-  const getAmount = ({ count, evidence }: (typeof votes)[number]): ObservedMetric => createKnownMetric(count, "count", evidence);
+  const getAmount = ({ count, evidence }: (typeof votes)[number]): ObservedMetric =>
+    createKnownMetric(count, "count", evidence);
   return computeBalance("redis-cluster/balance.votesByHost", "count", votes, getAmount, { tolerance: loadTolerance });
 }
 

@@ -1,11 +1,11 @@
 import type { Consistency, DetailTableData, SlotMap, MemberAgreement } from "../../../contract/model/consistency";
-import type { ObservedMetric } from "../../../contract/model/figure";
+import type { ObservedMetric } from "../../../contract/model/metric";
 import { createMessage, type Message } from "../../../contract/i18n/message";
-import { buildDetailTable } from "../shared/fact-table";
-import { extractMetric, markNotApplicable } from "../shared/figure-of";
-import { getLagTimeMetric, buildSlowLogTable } from "../shared/redis-server/figures";
+import { buildDetailTable } from "../shared/detail-table";
+import { extractMetric, markNotApplicable } from "../shared/metric-values";
+import { getLagTimeMetric, buildSlowLogTable } from "../shared/redis-server/metrics";
 import { isServerStateUnknown, getReplicationInfo } from "../shared/redis-server/server";
-import { compareMemberValues } from "../shared/witnesses";
+import { compareMemberValues } from "../shared/member-agreement";
 import { formatSlotLayout } from "./health/views";
 import { getClusterLagMetric } from "./members";
 import {
@@ -29,7 +29,11 @@ export function assessRedisClusterConsistency(snapshot: ClusterSnapshot): Consis
     witnesses: [
       compareValue("state", ({ state }) => extractMetric(state, "text", ({ isOk }) => (isOk ? "ok" : "fail"))),
       compareValue("masters", ({ nodes }) =>
-        extractMetric(nodes, "text", (all) => formatSlotLayout(snapshot, all) || createMessage("redis-cluster/no-masters-known")),
+        extractMetric(
+          nodes,
+          "text",
+          (all) => formatSlotLayout(snapshot, all) || createMessage("redis-cluster/no-masters-known"),
+        ),
       ),
       count("currentEpoch", ({ currentEpoch }) => currentEpoch),
       count("knownNodes", ({ knownNodeCount }) => knownNodeCount),
@@ -86,7 +90,9 @@ function buildReplicaTable(snapshot: ClusterSnapshot): DetailTableData {
         "redis-cluster/column.master",
         "text",
         ({ own }) =>
-          own?.masterId == null ? createMessage("redis-cluster/master-does-not-tell") : getNodeNameById(snapshot, own.masterId),
+          own?.masterId == null
+            ? createMessage("redis-cluster/master-does-not-tell")
+            : getNodeNameById(snapshot, own.masterId),
       ],
       ["redis-cluster/column.link", "text", (node) => `redis-cluster/link.${isUp(node) ? "up" : "down"}`],
       ["redis-cluster/column.lagBytes", "bytes", (node) => getClusterLagMetric(snapshot, node)],
@@ -107,7 +113,9 @@ function compareReplicationHistory(snapshot: ClusterSnapshot, node: ClusterNode)
   const master = node.own?.masterId == null ? null : findNodeById(snapshot, node.own.masterId);
   const masterReplication = master === null ? null : getReplicationInfo(master);
   if (own === null || masterReplication === null) return createMessage("redis-cluster/master-does-not-tell");
-  const isSame = own.replicationId === masterReplication.replicationId || own.replicationId === masterReplication.earlierReplicationId;
+  const isSame =
+    own.replicationId === masterReplication.replicationId ||
+    own.replicationId === masterReplication.earlierReplicationId;
   return isSame ? "redis-cluster/history.same" : "redis-cluster/history.other";
 }
 
@@ -172,7 +180,10 @@ function buildSlotMap(snapshot: ClusterSnapshot): SlotMap {
           from: slot,
           to: slot,
           state: direction,
-          says: createMessage(`redis-cluster/mark.${direction}`, { member: node.member, peer: getNodeNameById(snapshot, peerId) }),
+          says: createMessage(`redis-cluster/mark.${direction}`, {
+            member: node.member,
+            peer: getNodeNameById(snapshot, peerId),
+          }),
         })),
       ),
     ],

@@ -1,6 +1,6 @@
 import type { NodeAccess } from "../../ssh/access";
 import type { EngineDiscovery, DiscoveryContext, HostDiscoveryResult } from "../engine";
-import { mergeDiscoveryResults } from "../shared/found-together";
+import { mergeDiscoveryResults } from "../shared/merge-discovery-results";
 import {
   buildDiscoveryCall,
   findRedisServers,
@@ -24,7 +24,11 @@ export const redisClusterDiscovery: EngineDiscovery = {
   },
 };
 
-async function inspectClusterServer(access: NodeAccess, ask: DiscoveryContext, server: RedisServerProcess): Promise<HostDiscoveryResult> {
+async function inspectClusterServer(
+  access: NodeAccess,
+  ask: DiscoveryContext,
+  server: RedisServerProcess,
+): Promise<HostDiscoveryResult> {
   const isMarked = server.process.argv.join(" ").includes("[cluster]");
   try {
     const found = await detectConnectionOptions(access, ask, server, false);

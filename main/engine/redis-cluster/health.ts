@@ -8,7 +8,13 @@ import {
   votesOnOneHostRule,
   replicaOnMasterHostRule,
 } from "./health/replicas";
-import { shardWithoutMasterRule, masterRecoveringRule, shardNotServedRule, slotsUnassignedRule, openSlotRule } from "./health/shards";
+import {
+  shardWithoutMasterRule,
+  masterRecoveringRule,
+  shardNotServedRule,
+  slotsUnassignedRule,
+  openSlotRule,
+} from "./health/shards";
 import {
   type RedisClusterRule,
   clusterDownRule,

@@ -13,15 +13,20 @@ import { redisClusterPreflight } from "./preflight";
 import { createRedisClusterProbes } from "./probes";
 import { clusterFailoverAction, forcedFailoverAction, takeoverAction } from "./recovery/failover";
 import { forgetNodeAction } from "./recovery/forget";
-import { abandonLostSlotsAction } from "./recovery/give-up";
-import { redisClusterEvaluators } from "./recovery/judges";
+import { abandonLostSlotsAction } from "./recovery/abandon-slots";
+import { redisClusterEvaluators } from "./recovery/conditions";
 import { moveReplicaAction } from "./recovery/replica";
 import { restartNodeAction, startNodeAction } from "./recovery/restart";
 import { clusterRollingRestartAction } from "./recovery/rolling-restart";
-import { assignSlotsAction, finishSlotMigrationAction, rebalanceByBytesAction, rebalanceBySlotsAction } from "./recovery/slots";
+import {
+  assignSlotsAction,
+  finishSlotMigrationAction,
+  rebalanceByBytesAction,
+  rebalanceBySlotsAction,
+} from "./recovery/slots";
 import { redisClusterSettings } from "./settings";
 import { buildRedisClusterSnapshot, type ClusterSnapshot } from "./snapshot";
-import { assessRedisClusterFailureImpact } from "./if-gone";
+import { assessRedisClusterFailureImpact } from "./failure-impact";
 import { assessRedisClusterTolerance } from "./tolerance";
 import { createRedisVersionSupport } from "../shared/redis-server/version";
 

@@ -12,7 +12,11 @@ export const redisClusterLogs: EngineLogs<typeof redisClusterSettings> = {
   timeOf: parseRedisLogTime,
   patterns: [
     {
-      ...createLogPattern("peer-failed", "degraded", /Marking node \S+ .*as failing \(quorum reached\)|FAIL message received from/),
+      ...createLogPattern(
+        "peer-failed",
+        "degraded",
+        /Marking node \S+ .*as failing \(quorum reached\)|FAIL message received from/,
+      ),
       noticesLoss: true,
     },
     createLogPattern("peer-back", "ok", /Clear FAIL state for node/),

@@ -1,10 +1,15 @@
-import type { ObservedMetric } from "../../../contract/model/figure";
+import type { ObservedMetric } from "../../../contract/model/metric";
 import type { NamedMetric } from "../../../contract/model/health";
 import { createMessage } from "../../../contract/i18n/message";
 import type { EngineMember } from "../engine";
-import { extractMetric, markNotApplicable } from "../shared/figure-of";
-import { anomalyThresholds } from "../shared/notable-rise";
-import { getLagBytesMetric, getLagTimeMetric, getRedisRoleMetric, buildWorkloadMetrics } from "../shared/redis-server/figures";
+import { extractMetric, markNotApplicable } from "../shared/metric-values";
+import { anomalyThresholds } from "../shared/anomaly-thresholds";
+import {
+  getLagBytesMetric,
+  getLagTimeMetric,
+  getRedisRoleMetric,
+  buildWorkloadMetrics,
+} from "../shared/redis-server/metrics";
 import { getNodeNameById, findNodeById, type ClusterNode, type ClusterSnapshot } from "./snapshot";
 import { countSlots } from "./topology";
 
@@ -38,12 +43,24 @@ function buildClusterMetrics(snapshot: ClusterSnapshot, node: ClusterNode): read
       figure: own("count", ({ role, ranges }) => (role === "master" ? countSlots(ranges) : null)),
     },
     { name: "redis-cluster/figure.configEpoch", figure: own("count", ({ configEpoch }) => configEpoch) },
-    { name: "redis-cluster/figure.lagBytes", notableRise: anomalyThresholds.lagBytes, figure: getClusterLagMetric(snapshot, node) },
-    { name: "redis-cluster/figure.lagTime", notableRise: anomalyThresholds.lagMs, figure: getLagTimeMetric("redis-cluster", node) },
+    {
+      name: "redis-cluster/figure.lagBytes",
+      notableRise: anomalyThresholds.lagBytes,
+      figure: getClusterLagMetric(snapshot, node),
+    },
+    {
+      name: "redis-cluster/figure.lagTime",
+      notableRise: anomalyThresholds.lagMs,
+      figure: getLagTimeMetric("redis-cluster", node),
+    },
   ];
 }
 
 /** Returns how many bytes the replica is behind the last polled offset of its master. */
 export function getClusterLagMetric(snapshot: ClusterSnapshot, node: ClusterNode): ObservedMetric {
-  return getLagBytesMetric("redis-cluster", node, node.own?.masterId == null ? null : findNodeById(snapshot, node.own.masterId));
+  return getLagBytesMetric(
+    "redis-cluster",
+    node,
+    node.own?.masterId == null ? null : findNodeById(snapshot, node.own.masterId),
+  );
 }

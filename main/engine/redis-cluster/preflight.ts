@@ -42,7 +42,9 @@ export const redisClusterPreflight: PreflightSupport<ClusterSnapshot> = {
 function chooseCandidate({ nodes }: ClusterSnapshot, { master }: Shard): readonly string[] {
   return nodes
     .filter(({ own }) => own?.masterId === master.id)
-    .toSorted((one, other) => (getReplicationInfo(other)?.offsetBytes ?? 0) - (getReplicationInfo(one)?.offsetBytes ?? 0))
+    .toSorted(
+      (one, other) => (getReplicationInfo(other)?.offsetBytes ?? 0) - (getReplicationInfo(one)?.offsetBytes ?? 0),
+    )
     .slice(0, 1)
     .map(({ member }) => member);
 }

@@ -100,7 +100,12 @@ export function createRedisClusterProbes(memberConfig: RedisClusterMemberConfig)
     ...createCommonRedisProbes(memberConfig),
     nodes: createRedisCommandProbe(memberConfig, ["CLUSTER", "NODES"], parseClusterNodes),
     state: createRedisCommandProbe(memberConfig, ["CLUSTER", "INFO"], parseClusterState),
-    settings: createRedisCommandProbe(memberConfig, ["CONFIG", "GET", "cluster-*"], parseClusterSettings, settingsIntervalMs),
+    settings: createRedisCommandProbe(
+      memberConfig,
+      ["CONFIG", "GET", "cluster-*"],
+      parseClusterSettings,
+      settingsIntervalMs,
+    ),
     replicas: createRedisCommandProbe(memberConfig, ["CLIENT", "LIST", "TYPE", "replica"], parseClientList),
     slowCalls: createSlowLogProbe(memberConfig),
     replicasNeeded: createMinReplicasProbe(memberConfig),

@@ -78,7 +78,8 @@ function listPeersInContact(id: string, sinceMs: number | null, all: readonly Re
       const isCopying =
         readings.nodes.kind === "value" && readings.nodes.value.some((one) => one.isMyself && one.masterId === id);
       return (
-        (before !== null && now !== null && now > before) || (isCopying && hasMasterContactSince(readings.info, sinceMs))
+        (before !== null && now !== null && now > before) ||
+        (isCopying && hasMasterContactSince(readings.info, sinceMs))
       );
     })
     .map(({ memberConfig }) => memberConfig.member);
@@ -98,8 +99,10 @@ function chooseReferenceView(nodes: readonly ClusterNode[]): ClusterSnapshot["le
       : [],
   );
   const viewCounts = new Map<string, number>();
-  for (const { known } of views) viewCounts.set(formatSlotOwners(known), (viewCounts.get(formatSlotOwners(known)) ?? 0) + 1);
-  const isMajority = ({ known }: ClusterView): boolean => (viewCounts.get(formatSlotOwners(known)) ?? 0) > nodes.length / 2;
+  for (const { known } of views)
+    viewCounts.set(formatSlotOwners(known), (viewCounts.get(formatSlotOwners(known)) ?? 0) + 1);
+  const isMajority = ({ known }: ClusterView): boolean =>
+    (viewCounts.get(formatSlotOwners(known)) ?? 0) > nodes.length / 2;
   const compareViews = (one: ClusterView, other: ClusterView): number =>
     Number(isFailedByMajority(one.node, views)) - Number(isFailedByMajority(other.node, views)) ||
     Number(isMajority(other)) - Number(isMajority(one)) ||
@@ -151,7 +154,10 @@ export function isOutsideCluster({ leading }: ClusterSnapshot, { nodes }: Cluste
 }
 
 /** Returns the member name, or the node's address if it is not in the inventory. */
-export function getNodeName(snapshot: ClusterSnapshot, { id, host, port }: Pick<KnownNode, "id" | "host" | "port">): string {
+export function getNodeName(
+  snapshot: ClusterSnapshot,
+  { id, host, port }: Pick<KnownNode, "id" | "host" | "port">,
+): string {
   return findNodeById(snapshot, id)?.member ?? formatNodeAddress({ id, host, port });
 }
 
@@ -169,7 +175,9 @@ export function getNodeNameById(snapshot: ClusterSnapshot, id: string): string {
  * Lists the nodes that report themselves as masters with slots. A node's own report is the strongest evidence of
  * ownership.
  */
-export function listSlotOwningMasters({ nodes }: ClusterSnapshot): readonly (ClusterNode & { readonly own: KnownNode })[] {
+export function listSlotOwningMasters({
+  nodes,
+}: ClusterSnapshot): readonly (ClusterNode & { readonly own: KnownNode })[] {
   return nodes.filter(
     (node): node is ClusterNode & { own: KnownNode } => node.own?.role === "master" && node.own.ranges.length > 0,
   );

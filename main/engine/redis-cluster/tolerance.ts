@@ -1,6 +1,13 @@
 import type { FaultTolerance } from "../../../contract/model/tolerance";
 import { createMessage } from "../../../contract/i18n/message";
-import { lacksReliableView, canAutoFailOver, getNodeName, findNodeById, type ClusterSnapshot, type Shard } from "./snapshot";
+import {
+  lacksReliableView,
+  canAutoFailOver,
+  getNodeName,
+  findNodeById,
+  type ClusterSnapshot,
+  type Shard,
+} from "./snapshot";
 
 /**
  * Computes how many more failures the cluster can tolerate. Votes and replicas count only if the cluster view and the
@@ -10,11 +17,17 @@ import { lacksReliableView, canAutoFailOver, getNodeName, findNodeById, type Clu
 export function assessRedisClusterTolerance(snapshot: ClusterSnapshot): readonly FaultTolerance[] {
   const { leading, shards } = snapshot;
   if (leading === null || shards.length === 0 || lacksReliableView(snapshot))
-    return [createUnknownTolerance("votes", 0), createUnknownTolerance("replicas", 1), createUnknownTolerance("hosts", 1)];
+    return [
+      createUnknownTolerance("votes", 0),
+      createUnknownTolerance("replicas", 1),
+      createUnknownTolerance("hosts", 1),
+    ];
   const evidence = [leading.node.nodes.evidence.id, ...snapshot.nodes.map((node) => node.info.evidence.id)];
   const majority = Math.floor(shards.length / 2) + 1;
   const voting = shards.filter(({ master }) => master.failure === "none");
-  const weakest = [...shards].sort((one, other) => countShardCopies(snapshot, one) - countShardCopies(snapshot, other))[0];
+  const weakest = [...shards].sort(
+    (one, other) => countShardCopies(snapshot, one) - countShardCopies(snapshot, other),
+  )[0];
   const leastCopies = weakest === undefined ? 0 : countShardCopies(snapshot, weakest);
   const fatal = findCriticalHost(snapshot, majority, voting);
   return [
@@ -84,7 +97,9 @@ function findCriticalHost(snapshot: ClusterSnapshot, majority: number, voting: r
       // If a master runs on this host, replacing it requires a majority vote of the masters.
       const holdsMaster = left < voting.length;
       const losesShard = snapshot.shards.some(({ master, replicas }) => {
-        const elsewhere = replicas.filter((one) => canAutoFailOver(snapshot, one) && getNodeHost(snapshot, one.id) !== host);
+        const elsewhere = replicas.filter(
+          (one) => canAutoFailOver(snapshot, one) && getNodeHost(snapshot, one.id) !== host,
+        );
         return getNodeHost(snapshot, master.id) === host && elsewhere.length === 0;
       });
       return (holdsMaster && left < majority) || losesShard;

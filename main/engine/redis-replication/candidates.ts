@@ -8,7 +8,8 @@ export function checkPromotable(replica: ReplicationServer): Message | null {
   const state = getReplicaState(replica);
   if (state === null) return createMessage("redis-replication/is-not-replica", { member });
   if (state.priority === 0) return createMessage("redis-replication/priority-zero", { member });
-  if (getServerInfo(replica)?.persistence?.isLoading === true) return createMessage("redis-replication/still-loads", { member });
+  if (getServerInfo(replica)?.persistence?.isLoading === true)
+    return createMessage("redis-replication/still-loads", { member });
   return hasNeverSynced(replica) && getServerInfo(replica)?.keyCount === 0
     ? createMessage("redis-replication/never-synced", { member })
     : null;

@@ -2,7 +2,7 @@ import type { RedisReplication } from "../../probe/parse/redis-info";
 import { parseClientList } from "../../probe/parse/redis-lists";
 import type { NodeAccess } from "../../ssh/access";
 import type { HostDiscoveryResult, EngineDiscovery, DiscoveryContext } from "../engine";
-import { mergeDiscoveryResults } from "../shared/found-together";
+import { mergeDiscoveryResults } from "../shared/merge-discovery-results";
 import { isLoopback } from "../shared/loopback";
 import { formatAddress, parseAddress, type Address } from "../shared/redis-server/address";
 import {
@@ -32,7 +32,11 @@ export const replicationDiscovery: EngineDiscovery = {
   },
 };
 
-async function inspectServer(access: NodeAccess, ask: DiscoveryContext, server: RedisServerProcess): Promise<HostDiscoveryResult> {
+async function inspectServer(
+  access: NodeAccess,
+  ask: DiscoveryContext,
+  server: RedisServerProcess,
+): Promise<HostDiscoveryResult> {
   // Sentinel's discovery reports a server that cannot be queried, so that the problem appears once.
   const found = await tryOptionalQuery(() => detectConnectionOptions(access, ask, server, false));
   if (found === null) return emptyDiscovery;

@@ -1,10 +1,17 @@
 import { createMessage } from "../../../contract/i18n/message";
 import type { Detection, HealthRule } from "../engine";
-import { getMetricNumber } from "../shared/figure-of";
+import { getMetricNumber } from "../shared/metric-values";
 import { formatAddress } from "../shared/redis-server/address";
 import { createMemberSubject, createRedisServerRules } from "../shared/redis-server/health";
 import { detectLag, detectLinkDown } from "../shared/redis-server/replica-health";
-import { listServerEvidence, getServerInfo, isServerDown, isServerStateUnknown, joinMemberNames, getReplicationInfo } from "../shared/redis-server/server";
+import {
+  listServerEvidence,
+  getServerInfo,
+  isServerDown,
+  isServerStateUnknown,
+  joinMemberNames,
+  getReplicationInfo,
+} from "../shared/redis-server/server";
 import { listSuccessors } from "./candidates";
 import {
   findSoleMaster,
@@ -24,7 +31,10 @@ import {
 import { createUnmonitoredRule } from "../shared/unmonitored";
 
 type Rule = HealthRule<ReplicationSnapshot>;
-type Detect = (server: ReplicationServer, snapshot: ReplicationSnapshot) => Omit<Detection, "subject" | "evidence"> | null;
+type Detect = (
+  server: ReplicationServer,
+  snapshot: ReplicationSnapshot,
+) => Omit<Detection, "subject" | "evidence"> | null;
 
 function checkEachServer(detect: Detect): (snapshot: ReplicationSnapshot) => readonly Detection[] {
   return (snapshot) =>
@@ -38,7 +48,9 @@ function checkEachServer(detect: Detect): (snapshot: ReplicationSnapshot) => rea
 
 /** Lists the master addresses that replicas use and that match no monitored server. */
 export function listUnmonitoredMasters(snapshot: ReplicationSnapshot): readonly string[] {
-  const orphans = listReplicas(snapshot).filter((one) => !isFenced(one) && findReplicationSource(snapshot, one) === null);
+  const orphans = listReplicas(snapshot).filter(
+    (one) => !isFenced(one) && findReplicationSource(snapshot, one) === null,
+  );
   return [...new Set(orphans.map((replica) => getReplicationSourceName(snapshot, replica)))];
 }
 
@@ -64,7 +76,10 @@ const noMasterRule: Rule = {
   find: (snapshot) => {
     const { servers } = snapshot;
     if (listMasters(snapshot).length > 0) return [];
-    const unreadable = [...servers.filter(isServerStateUnknown).map(({ member }) => member), ...listUnmonitoredMasters(snapshot)];
+    const unreadable = [
+      ...servers.filter(isServerStateUnknown).map(({ member }) => member),
+      ...listUnmonitoredMasters(snapshot),
+    ];
     return [
       {
         subject: { kind: "cluster" },
@@ -118,7 +133,9 @@ const detectWrongMaster: Detect = (server, snapshot) => {
   const source = findReplicationSource(snapshot, server);
   // A source that could not be read may be a healthy intermediate replica in a replication chain.
   if (source !== null && isServerStateUnknown(source) && state.isLinkUp) return null;
-  return { facts: { member: server.member, source: getReplicationSourceName(snapshot, server), master: master.member } };
+  return {
+    facts: { member: server.member, source: getReplicationSourceName(snapshot, server), master: master.member },
+  };
 };
 
 const detectUnsavedMaster: Detect = (server) => {

@@ -27,7 +27,10 @@ export const redisReplicationEngine = defineEngine(
     id: "redis-replication",
     settings: replicationSettings,
     messages: withSharedMessages("redis-replication", { en, "zh-CN": zhCN }, redisServerMessages),
-    versions: createRedisVersionSupport<ReplicationSnapshot>(({ servers }) => servers, "redis-replication/start-server"),
+    versions: createRedisVersionSupport<ReplicationSnapshot>(
+      ({ servers }) => servers,
+      "redis-replication/start-server",
+    ),
     discovery: replicationDiscovery,
     probes: buildProbes,
     snapshot: buildSnapshot,
@@ -40,6 +43,14 @@ export const redisReplicationEngine = defineEngine(
     logs: replicationLogs,
     preflight: replicationPreflight,
     judge: createConditionEvaluator(judges),
-    recoveries: [switchoverAction, replicationFailoverAction, fenceMasterAction, rejoinAction, startServerAction, restartServerAction, replicationRollingRestartAction],
+    recoveries: [
+      switchoverAction,
+      replicationFailoverAction,
+      fenceMasterAction,
+      rejoinAction,
+      startServerAction,
+      restartServerAction,
+      replicationRollingRestartAction,
+    ],
   }),
 );

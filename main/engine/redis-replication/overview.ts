@@ -1,15 +1,22 @@
 import type { Balance } from "../../../contract/model/balance";
 import type { Consistency } from "../../../contract/model/consistency";
-import type { ObservedMetric } from "../../../contract/model/figure";
+import type { ObservedMetric } from "../../../contract/model/metric";
 import { createMessage } from "../../../contract/i18n/message";
 import type { EngineMember } from "../engine";
-import { buildDetailTable } from "../shared/fact-table";
-import { extractMetric, createKnownMetric, markNotApplicable } from "../shared/figure-of";
-import { anomalyThresholds } from "../shared/notable-rise";
-import { getLagTimeMetric, buildRateMetric, getRedisRoleMetric, buildSlowLogTable, buildInfoMetric, buildWorkloadMetrics } from "../shared/redis-server/figures";
+import { buildDetailTable } from "../shared/detail-table";
+import { extractMetric, createKnownMetric, markNotApplicable } from "../shared/metric-values";
+import { anomalyThresholds } from "../shared/anomaly-thresholds";
+import {
+  getLagTimeMetric,
+  buildRateMetric,
+  getRedisRoleMetric,
+  buildSlowLogTable,
+  buildInfoMetric,
+  buildWorkloadMetrics,
+} from "../shared/redis-server/metrics";
 import { isServerStateUnknown } from "../shared/redis-server/server";
 import { computeBalance } from "../shared/shares";
-import { compareMemberValues } from "../shared/witnesses";
+import { compareMemberValues } from "../shared/member-agreement";
 import {
   getReplicaState,
   isDownstream,
@@ -29,11 +36,21 @@ export function describeMembers(snapshot: ReplicationSnapshot): readonly EngineM
   return snapshot.servers.map((server) => ({
     member: server.member,
     node: server.node,
-    role: isFenced(server) ? createKnownMetric(`${engine}/role.fenced`, "text", server.info.evidence.id) : getRedisRoleMetric(engine, server),
+    role: isFenced(server)
+      ? createKnownMetric(`${engine}/role.fenced`, "text", server.info.evidence.id)
+      : getRedisRoleMetric(engine, server),
     figures: [
       { name: `${engine}/figure.master`, figure: describeSource(snapshot, server) },
-      { name: `${engine}/figure.lagBytes`, notableRise: anomalyThresholds.lagBytes, figure: measureLag(snapshot, server) },
-      { name: `${engine}/figure.lagTime`, notableRise: anomalyThresholds.lagMs, figure: getLagTimeMetric(engine, server) },
+      {
+        name: `${engine}/figure.lagBytes`,
+        notableRise: anomalyThresholds.lagBytes,
+        figure: measureLag(snapshot, server),
+      },
+      {
+        name: `${engine}/figure.lagTime`,
+        notableRise: anomalyThresholds.lagMs,
+        figure: getLagTimeMetric(engine, server),
+      },
       ...buildWorkloadMetrics(engine, server),
     ],
   }));
@@ -43,7 +60,9 @@ function describeSource(snapshot: ReplicationSnapshot, server: ReplicationServer
   return extractMetric(server.info, "text", ({ replication }) => {
     if (replication === null) return notReported;
     if (replication.role === "master") return markNotApplicable(createMessage("redis-replication/is-a-master"));
-    return isFenced(server) ? markNotApplicable(createMessage("redis-replication/is-fenced")) : getReplicationSourceName(snapshot, server);
+    return isFenced(server)
+      ? markNotApplicable(createMessage("redis-replication/is-fenced"))
+      : getReplicationSourceName(snapshot, server);
   });
 }
 

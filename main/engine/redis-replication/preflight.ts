@@ -57,7 +57,11 @@ function replaceReplication<S extends ReplicationSnapshot>(
     const info = server.member === member ? getServerInfo(server) : null;
     if (info === null) return server;
     const changed = { ...info, replication };
-    return { ...server, memberState: { kind: "serving", info: changed }, info: alterReading(server.info, () => changed) };
+    return {
+      ...server,
+      memberState: { kind: "serving", info: changed },
+      info: alterReading(server.info, () => changed),
+    };
   });
   return { ...snapshot, servers };
 }

@@ -38,14 +38,20 @@ function parseIsWritable(text: string): boolean {
 }
 
 export function buildProbes(memberConfig: ReplicationMemberConfig): ReplicationProbes {
-  const announced = { ...memberConfig, settings: { ...memberConfig.settings, ...parseAddress(memberConfig.settings.announced) } };
+  const announced = {
+    ...memberConfig,
+    settings: { ...memberConfig.settings, ...parseAddress(memberConfig.settings.announced) },
+  };
   return {
     ...createCommonRedisProbes(memberConfig),
     slowCalls: createSlowLogProbe(memberConfig),
     replicasNeeded: createMinReplicasProbe(memberConfig),
     saving: createRdbSettingsProbe(memberConfig),
     sentinelCount: createRedisCommandProbe(memberConfig, countSentinelsCommand, parseSentinelCount),
-    announcedPing: { ...createRedisCommandProbe(announced, ["PING"], (text) => parseStringReply("PING", text)), asked: "for-recoveries" },
+    announcedPing: {
+      ...createRedisCommandProbe(announced, ["PING"], (text) => parseStringReply("PING", text)),
+      asked: "for-recoveries",
+    },
     isWritableAsReplica: {
       ...createRedisCommandProbe(memberConfig, ["CONFIG", "GET", readOnlySetting], parseIsWritable),
       asked: "for-recoveries",
@@ -67,7 +73,8 @@ function buildConfigProbes({ settings }: ReplicationMemberConfig): Pick<Replicat
   });
   // Containers need root, because the container's user may map to a different user on the host, and only root can enter
   // the volume directories.
-  if (account === "root" || findContainer(parseServiceControl(settings.control)) !== null) return { config: readAs("root") };
+  if (account === "root" || findContainer(parseServiceControl(settings.control)) !== null)
+    return { config: readAs("root") };
   return {
     config: readAs(account),
     rootConfig: { ...readAs("root"), isNeeded: ({ config }) => !isWritable(config as Reading<ConfigFile>, configFile) },

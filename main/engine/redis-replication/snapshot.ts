@@ -1,11 +1,11 @@
-import type { ObservedMetric } from "../../../contract/model/figure";
+import type { ObservedMetric } from "../../../contract/model/metric";
 import type { RedisReplication, ConnectedReplica } from "../../probe/parse/redis-info";
 import type { Reading } from "../../probe/probe";
 import type { MemberReadings } from "../engine";
 import { isLoopback } from "../shared/loopback";
 import { formatAddress, parseAddress, type Address } from "../shared/redis-server/address";
 import type { ConfigFile } from "../shared/redis-server/config-file";
-import { getLagBytesMetric } from "../shared/redis-server/figures";
+import { getLagBytesMetric } from "../shared/redis-server/metrics";
 import {
   hasMasterContactSince,
   getPreviousPollTime,
@@ -78,11 +78,14 @@ export function findMemberByAddress<M extends { readonly memberConfig: Replicati
   reported: Address,
 ): M | null {
   const prefix = `${formatAddress(reported)}=`;
-  const resolved = members.map(({ memberConfig }) => memberConfig.settings.resolvedMaster).find((text) => text.startsWith(prefix));
+  const resolved = members
+    .map(({ memberConfig }) => memberConfig.settings.resolvedMaster)
+    .find((text) => text.startsWith(prefix));
   const { host, port } = resolved === undefined ? reported : parseAddress(resolved.slice(prefix.length));
   const matches = members.filter(({ memberConfig }) => {
     const { node, settings } = memberConfig;
-    if (host === findContainer(getRedisServiceControl(memberConfig))?.address) return node === from.node && port === findInternalPort(memberConfig);
+    if (host === findContainer(getRedisServiceControl(memberConfig))?.address)
+      return node === from.node && port === findInternalPort(memberConfig);
     const announced = parseAddress(settings.announced);
     if (port !== announced.port && port !== settings.port) return false;
     if (isLoopback(host)) return node === from.node;
@@ -124,19 +127,26 @@ export function isFenced(server: ReplicationServer): boolean {
 }
 
 /** Returns the monitored server that a replica is configured to follow. */
-export function findReplicationSource(snapshot: ReplicationSnapshot, replica: ReplicationServer): ReplicationServer | null {
+export function findReplicationSource(
+  snapshot: ReplicationSnapshot,
+  replica: ReplicationServer,
+): ReplicationServer | null {
   const state = getReplicaState(replica);
   if (state === null || isFenced(replica)) return null;
   const matched = findMemberByAddress(snapshot.servers, replica.memberConfig, getMasterAddress(state));
   if (matched !== null || !state.isLinkUp) return matched;
   // The address may be a proxy or a new host name, so identify the master by its replication ID.
-  return listMasters(snapshot).find((master) => getReplicationInfo(master)?.replicationId === state.replicationId) ?? null;
+  return (
+    listMasters(snapshot).find((master) => getReplicationInfo(master)?.replicationId === state.replicationId) ?? null
+  );
 }
 
 /** The member name of a replica's master, or its address if it is not monitored. */
 export function getReplicationSourceName(snapshot: ReplicationSnapshot, replica: ReplicationServer): string {
   const state = getReplicaState(replica);
-  return findReplicationSource(snapshot, replica)?.member ?? (state === null ? "" : formatAddress(getMasterAddress(state)));
+  return (
+    findReplicationSource(snapshot, replica)?.member ?? (state === null ? "" : formatAddress(getMasterAddress(state)))
+  );
 }
 
 export function listFollowers(snapshot: ReplicationSnapshot, source: ReplicationServer): readonly ReplicationServer[] {
@@ -144,7 +154,11 @@ export function listFollowers(snapshot: ReplicationSnapshot, source: Replication
 }
 
 /** Whether the master's writes reach a replica, directly or through a cascade. */
-export function isDownstream(snapshot: ReplicationSnapshot, replica: ReplicationServer, master: ReplicationServer): boolean {
+export function isDownstream(
+  snapshot: ReplicationSnapshot,
+  replica: ReplicationServer,
+  master: ReplicationServer,
+): boolean {
   let server: ReplicationServer | null = replica;
   for (let hops = 0; server !== null && hops < snapshot.servers.length; hops += 1) {
     server = findReplicationSource(snapshot, server);
@@ -157,7 +171,11 @@ export function isDownstream(snapshot: ReplicationSnapshot, replica: Replication
  * Returns the replica's entry in its master's INFO output. Returns null if there is none, or if several match because
  * of NAT.
  */
-export function findReplicaInfoEntry(snapshot: ReplicationSnapshot, source: ReplicationServer, replica: ReplicationServer): ConnectedReplica | null {
+export function findReplicaInfoEntry(
+  snapshot: ReplicationSnapshot,
+  source: ReplicationServer,
+  replica: ReplicationServer,
+): ConnectedReplica | null {
   const listed = getReplicationInfo(source)?.replicas ?? [];
   const matches = listed.filter((one) => findMemberByAddress(snapshot.servers, source.memberConfig, one) === replica);
   return matches.length === 1 ? (matches[0] ?? null) : null;

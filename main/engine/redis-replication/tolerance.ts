@@ -1,8 +1,8 @@
 import { createMessage } from "../../../contract/i18n/message";
 import type { FailureImpact, FaultTolerance } from "../../../contract/model/tolerance";
-import { getMetricNumber } from "../shared/figure-of";
+import { getMetricNumber } from "../shared/metric-values";
 import { isServerStateUnknown } from "../shared/redis-server/server";
-import { describePotentialLoss, assessFailoverImpact } from "../shared/succession";
+import { describePotentialLoss, assessFailoverImpact } from "../shared/failover-impact";
 import { listSuccessors } from "./candidates";
 import { findSoleMaster, listReplicas, measureLag, type ReplicationSnapshot } from "./snapshot";
 
@@ -19,12 +19,18 @@ export function measureTolerance(snapshot: ReplicationSnapshot): readonly FaultT
   });
   return [
     describe(createMessage("redis-replication/tolerance.servers"), copies?.length ?? null),
-    describe(createMessage("redis-replication/tolerance.hosts"), copies && new Set(copies.map(({ node }) => node)).size),
+    describe(
+      createMessage("redis-replication/tolerance.hosts"),
+      copies && new Set(copies.map(({ node }) => node)).size,
+    ),
   ];
 }
 
 /** Without Sentinel, a replica is promoted only by an operator, or by automatic recovery if that is enabled. */
-export function predictFailureImpact(snapshot: ReplicationSnapshot, downMembers: ReadonlySet<string>): readonly FailureImpact[] {
+export function predictFailureImpact(
+  snapshot: ReplicationSnapshot,
+  downMembers: ReadonlySet<string>,
+): readonly FailureImpact[] {
   const master = findSoleMaster(snapshot);
   if (master === null) return [];
   const successors = listSuccessors(snapshot).filter(({ member }) => !downMembers.has(member));

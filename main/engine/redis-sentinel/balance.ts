@@ -1,6 +1,6 @@
 import type { Balance } from "../../../contract/model/balance";
 import { createMessage } from "../../../contract/i18n/message";
-import { buildRateMetric, buildInfoMetric } from "../shared/redis-server/figures";
+import { buildRateMetric, buildInfoMetric } from "../shared/redis-server/metrics";
 import { computeBalance } from "../shared/shares";
 import type { SentinelSnapshot } from "./snapshot";
 

@@ -1,15 +1,22 @@
 import type { Consistency, DetailTableData, MemberAgreement } from "../../../contract/model/consistency";
-import type { ObservedMetric } from "../../../contract/model/figure";
+import type { ObservedMetric } from "../../../contract/model/metric";
 import { createMessage } from "../../../contract/i18n/message";
-import { buildDetailTable } from "../shared/fact-table";
-import { extractMetric } from "../shared/figure-of";
-import { getLagTimeMetric, buildSlowLogTable } from "../shared/redis-server/figures";
+import { buildDetailTable } from "../shared/detail-table";
+import { extractMetric } from "../shared/metric-values";
+import { getLagTimeMetric, buildSlowLogTable } from "../shared/redis-server/metrics";
 import { isServerStateUnknown, getReplicationInfo } from "../shared/redis-server/server";
-import { compareMemberValues } from "../shared/witnesses";
+import { compareMemberValues } from "../shared/member-agreement";
 import { listStaleEntries, getMemberNameByAddress } from "./health/sentinels";
 import { getReplicaLagMetric } from "./members";
-import { getServerNameByAddress, listReplicas, getReplicationSource, type DataServer, type Sentinel, type SentinelSnapshot } from "./snapshot";
-import type { SentinelMasterEntry } from "./watched";
+import {
+  getServerNameByAddress,
+  listReplicas,
+  getReplicationSource,
+  type DataServer,
+  type Sentinel,
+  type SentinelSnapshot,
+} from "./snapshot";
+import type { SentinelMasterEntry } from "./parsers";
 
 export function assessSentinelConsistency(snapshot: SentinelSnapshot): Consistency {
   const compareSentinelValue = (claim: string, pick: (master: SentinelMasterEntry) => number): MemberAgreement =>
@@ -24,7 +31,11 @@ export function assessSentinelConsistency(snapshot: SentinelSnapshot): Consisten
       compareSentinelValue("sentinels", ({ otherSentinelCount }) => otherSentinelCount + 1),
       compareSentinelValue("replicas", ({ replicaCount }) => replicaCount),
     ],
-    tables: [buildReplicaTable(snapshot), buildStaleEntryTable(snapshot), buildSlowLogTable("redis-sentinel", snapshot.data)],
+    tables: [
+      buildReplicaTable(snapshot),
+      buildStaleEntryTable(snapshot),
+      buildSlowLogTable("redis-sentinel", snapshot.data),
+    ],
     maps: [],
   };
 }
@@ -35,9 +46,12 @@ export function assessSentinelConsistency(snapshot: SentinelSnapshot): Consisten
  */
 function compareReportedMasters(snapshot: SentinelSnapshot): MemberAgreement {
   const getReportedMaster = (one: DataServer | Sentinel): ObservedMetric => {
-    if (one.kind === "sentinel") return extractMetric(one.master, "text", ({ address }) => getServerNameByAddress(snapshot, address));
+    if (one.kind === "sentinel")
+      return extractMetric(one.master, "text", ({ address }) => getServerNameByAddress(snapshot, address));
     const source = getReplicationSource(one);
-    return extractMetric(one.info, "text", () => (source === null ? one.member : getServerNameByAddress(snapshot, source)));
+    return extractMetric(one.info, "text", () =>
+      source === null ? one.member : getServerNameByAddress(snapshot, source),
+    );
   };
   return compareMemberValues("redis-sentinel/claim.master", snapshot.members, getReportedMaster);
 }
@@ -51,7 +65,11 @@ function buildReplicaTable(snapshot: SentinelSnapshot): DetailTableData {
     name: "redis-sentinel/table.replicas",
     rows: listReplicas(snapshot).map((of) => ({ subject: of.member, from: of.info.evidence.id, of })),
     columns: [
-      ["redis-sentinel/column.master", "text", (one) => getServerNameByAddress(snapshot, getReplicationSource(one) ?? "?")],
+      [
+        "redis-sentinel/column.master",
+        "text",
+        (one) => getServerNameByAddress(snapshot, getReplicationSource(one) ?? "?"),
+      ],
       [
         "redis-sentinel/column.link",
         "text",
@@ -63,7 +81,11 @@ function buildReplicaTable(snapshot: SentinelSnapshot): DetailTableData {
         "redis-sentinel/column.priority",
         "count",
         (one) =>
-          extractMetric(one.info, "count", () => getReplicaState(one)?.priority ?? createMessage("redis-sentinel/is-a-master")),
+          extractMetric(
+            one.info,
+            "count",
+            () => getReplicaState(one)?.priority ?? createMessage("redis-sentinel/is-a-master"),
+          ),
       ],
     ],
     complete: !snapshot.data.some(isServerStateUnknown),

@@ -2,7 +2,7 @@ import { createMessage } from "../../../contract/i18n/message";
 import type { NodeAccess } from "../../ssh/access";
 import { parseRedisMapList, parseClientList } from "../../probe/parse/redis-lists";
 import type { EngineDiscovery, DiscoveryContext, HostDiscoveryResult } from "../engine";
-import { mergeDiscoveryResults } from "../shared/found-together";
+import { mergeDiscoveryResults } from "../shared/merge-discovery-results";
 import { isLoopback } from "../shared/loopback";
 import {
   tryOptionalQuery,
@@ -83,7 +83,10 @@ async function inspectSentinel(
       }),
     );
     const idle = views.length > 0 ? [] : [createMessage("redis-sentinel/monitors-nothing", { node: access.node })];
-    return { views, sighted: mergeDiscoveryResults([...sighted, { ...emptyDiscovery, problems: [...problems, ...idle] }]) };
+    return {
+      views,
+      sighted: mergeDiscoveryResults([...sighted, { ...emptyDiscovery, problems: [...problems, ...idle] }]),
+    };
   } catch (error) {
     return { views: [], sighted: { ...emptyDiscovery, problems: [ask.reasonOf(error)] } };
   }
@@ -122,13 +125,20 @@ async function inspectDataServer(
 }
 
 /** Matches by address, because a restarted server has a new run ID that its sentinels may not know yet. */
-function findViewByAddress(views: readonly SentinelView[], { address }: DiscoveryContext, { port }: RedisServerProcess): SentinelView | undefined {
+function findViewByAddress(
+  views: readonly SentinelView[],
+  { address }: DiscoveryContext,
+  { port }: RedisServerProcess,
+): SentinelView | undefined {
   return views.find(({ data }) => data.some((one) => one.address === `${address}:${port}`));
 }
 
 async function readSentinelViews(ask: DiscoveryContext, place: RedisEndpoint): Promise<readonly SentinelView[]> {
   const list = async (...words: readonly string[]): Promise<readonly ReadonlyMap<string, string>[]> =>
-    parseRedisMapList(`SENTINEL ${words[0] ?? ""}`, await ask.call(buildDiscoveryCall(place, ["SENTINEL", ...words], true)));
+    parseRedisMapList(
+      `SENTINEL ${words[0] ?? ""}`,
+      await ask.call(buildDiscoveryCall(place, ["SENTINEL", ...words], true)),
+    );
   const address = (pairs: ReadonlyMap<string, string>): string => `${pairs.get("ip") ?? ""}:${pairs.get("port") ?? ""}`;
   const masters = await list("MASTERS");
   return Promise.all(
@@ -154,7 +164,9 @@ async function findRemoteView(
   own: readonly SentinelView[],
   { place, info }: ReplicationChainLink,
 ): Promise<{ readonly view: SentinelView | undefined; readonly sentinelHosts: readonly string[] }> {
-  const clients = await tryOptionalQuery(async () => parseClientList(await ask.call(buildDiscoveryCall(place, ["CLIENT", "LIST"]))));
+  const clients = await tryOptionalQuery(async () =>
+    parseClientList(await ask.call(buildDiscoveryCall(place, ["CLIENT", "LIST"]))),
+  );
   const sentinelHosts = (clients ?? [])
     .filter(({ name }) => /^sentinel-[0-9a-f]+-cmd$/.test(name))
     .map(({ address }) => parseAddress(address).host);

@@ -1,6 +1,13 @@
 import { createRedisServerRules } from "../shared/redis-server/health";
 import type { SentinelSnapshot } from "./snapshot";
-import { type SentinelRule, splitBrainRule, noMasterRule, masterOnLoopbackRule, advertisedMasterIsReplicaRule, unadvertisedMasterRule } from "./health/master";
+import {
+  type SentinelRule,
+  splitBrainRule,
+  noMasterRule,
+  masterOnLoopbackRule,
+  advertisedMasterIsReplicaRule,
+  unadvertisedMasterRule,
+} from "./health/master";
 import { wrongMasterRule, replicaLinkDownRule, replicaLaggingRule, noPromotableReplicaRule } from "./health/replicas";
 import {
   sentinelsDisagreeRule,

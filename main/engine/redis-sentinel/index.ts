@@ -15,13 +15,13 @@ import { redisSentinelPreflight } from "./preflight";
 import { createSentinelProbes } from "./probes";
 import { sentinelFailoverAction, emergencyFailoverAction } from "./recovery/failover";
 import { forgetStaleEntriesAction } from "./recovery/forget";
-import { redisSentinelEvaluators } from "./recovery/judges";
+import { redisSentinelEvaluators } from "./recovery/conditions";
 import { repointReplicaAction } from "./recovery/replica";
 import { restartMemberAction, startMemberAction } from "./recovery/restart";
 import { sentinelRollingRestartAction } from "./recovery/rolling-restart";
 import { redisSentinelSettings } from "./settings";
 import { buildSentinelSnapshot, type SentinelSnapshot } from "./snapshot";
-import { assessSentinelFailureImpact } from "./if-gone";
+import { assessSentinelFailureImpact } from "./failure-impact";
 import { assessSentinelTolerance } from "./tolerance";
 import { createRedisVersionSupport } from "../shared/redis-server/version";
 
@@ -44,6 +44,14 @@ export const redisSentinelEngine = defineEngine(
     logs: redisSentinelLogs,
     preflight: redisSentinelPreflight,
     judge: createConditionEvaluator(redisSentinelEvaluators),
-    recoveries: [sentinelFailoverAction, emergencyFailoverAction, forgetStaleEntriesAction, repointReplicaAction, startMemberAction, restartMemberAction, sentinelRollingRestartAction],
+    recoveries: [
+      sentinelFailoverAction,
+      emergencyFailoverAction,
+      forgetStaleEntriesAction,
+      repointReplicaAction,
+      startMemberAction,
+      restartMemberAction,
+      sentinelRollingRestartAction,
+    ],
   }),
 );

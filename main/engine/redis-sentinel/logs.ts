@@ -13,7 +13,10 @@ export const redisSentinelLogs: EngineLogs<typeof redisSentinelSettings> = {
   patterns: [
     createLogPattern("switched", "watch", /\+switch-master /),
     createLogPattern("objectively-down", "critical", /\+odown master /),
-    { ...createLogPattern("subjectively-down", "watch", /\+sdown (?:master|slave|sentinel) /), noticesLoss: /\+sdown master / },
+    {
+      ...createLogPattern("subjectively-down", "watch", /\+sdown (?:master|slave|sentinel) /),
+      noticesLoss: /\+sdown master /,
+    },
     createLogPattern("back", "ok", /-[so]down /),
     createLogPattern("no-majority", "critical", /-failover-abort-not-elected /),
     createLogPattern("no-good-replica", "critical", /-failover-abort-no-good-slave /),

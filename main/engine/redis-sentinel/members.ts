@@ -1,11 +1,24 @@
-import type { ObservedMetric } from "../../../contract/model/figure";
+import type { ObservedMetric } from "../../../contract/model/metric";
 import type { NamedMetric } from "../../../contract/model/health";
 import { createMessage } from "../../../contract/i18n/message";
 import type { EngineMember } from "../engine";
-import { extractMetric, createKnownMetric, markNotApplicable } from "../shared/figure-of";
-import { anomalyThresholds } from "../shared/notable-rise";
-import { getLagBytesMetric, getLagTimeMetric, getRedisRoleMetric, buildInfoMetric, buildWorkloadMetrics } from "../shared/redis-server/figures";
-import { findDataServerByAddress, getServerNameByAddress, getReplicationSource, type DataServer, type Sentinel, type SentinelSnapshot } from "./snapshot";
+import { extractMetric, createKnownMetric, markNotApplicable } from "../shared/metric-values";
+import { anomalyThresholds } from "../shared/anomaly-thresholds";
+import {
+  getLagBytesMetric,
+  getLagTimeMetric,
+  getRedisRoleMetric,
+  buildInfoMetric,
+  buildWorkloadMetrics,
+} from "../shared/redis-server/metrics";
+import {
+  findDataServerByAddress,
+  getServerNameByAddress,
+  getReplicationSource,
+  type DataServer,
+  type Sentinel,
+  type SentinelSnapshot,
+} from "./snapshot";
 
 /** Returns one entry per process. Data servers and sentinels have different metrics. */
 export function listSentinelMembers(snapshot: SentinelSnapshot): readonly EngineMember[] {
@@ -25,11 +38,21 @@ function buildDataServerMetrics(snapshot: SentinelSnapshot, one: DataServer): re
       name: "redis-sentinel/figure.master",
       figure: extractMetric(one.info, "text", ({ replication }) => {
         if (replication === null) return createMessage("probe/not-told");
-        return source === null ? markNotApplicable(createMessage("redis-sentinel/is-a-master")) : getServerNameByAddress(snapshot, source);
+        return source === null
+          ? markNotApplicable(createMessage("redis-sentinel/is-a-master"))
+          : getServerNameByAddress(snapshot, source);
       }),
     },
-    { name: "redis-sentinel/figure.lagBytes", notableRise: anomalyThresholds.lagBytes, figure: getReplicaLagMetric(snapshot, one) },
-    { name: "redis-sentinel/figure.lagTime", notableRise: anomalyThresholds.lagMs, figure: getLagTimeMetric("redis-sentinel", one) },
+    {
+      name: "redis-sentinel/figure.lagBytes",
+      notableRise: anomalyThresholds.lagBytes,
+      figure: getReplicaLagMetric(snapshot, one),
+    },
+    {
+      name: "redis-sentinel/figure.lagTime",
+      notableRise: anomalyThresholds.lagMs,
+      figure: getLagTimeMetric("redis-sentinel", one),
+    },
     {
       name: "redis-sentinel/figure.goodReplicas",
       figure: extractMetric(one.info, "count", ({ replication }) => {
@@ -39,7 +62,10 @@ function buildDataServerMetrics(snapshot: SentinelSnapshot, one: DataServer): re
       }),
     },
     ...buildWorkloadMetrics("redis-sentinel", one),
-    { name: "redis-sentinel/figure.address", figure: createKnownMetric(one.memberConfig.settings.announced, "text", id) },
+    {
+      name: "redis-sentinel/figure.address",
+      figure: createKnownMetric(one.memberConfig.settings.announced, "text", id),
+    },
   ];
 }
 
@@ -54,7 +80,10 @@ function buildSentinelMetrics(snapshot: SentinelSnapshot, one: Sentinel): readon
       figure: extractMetric(one.master, "count", ({ configEpoch }) => configEpoch),
     },
     { name: "redis-sentinel/figure.quorum", figure: extractMetric(one.master, "count", ({ quorum }) => quorum) },
-    { name: "redis-sentinel/figure.usable", figure: extractMetric(one.quorum, "count", ({ usableCount }) => usableCount) },
+    {
+      name: "redis-sentinel/figure.usable",
+      figure: extractMetric(one.quorum, "count", ({ usableCount }) => usableCount),
+    },
     {
       name: "redis-sentinel/figure.downAfter",
       figure: extractMetric(one.master, "duration", ({ downAfterMs }) => downAfterMs),
@@ -65,7 +94,12 @@ function buildSentinelMetrics(snapshot: SentinelSnapshot, one: Sentinel): readon
     },
     {
       name: "redis-sentinel/figure.tilt",
-      figure: buildInfoMetric(one, "flag", createMessage("probe/not-told"), ({ sentinel }) => sentinel?.isTilted ?? null),
+      figure: buildInfoMetric(
+        one,
+        "flag",
+        createMessage("probe/not-told"),
+        ({ sentinel }) => sentinel?.isTilted ?? null,
+      ),
     },
     {
       name: "redis-sentinel/figure.version",
@@ -73,7 +107,12 @@ function buildSentinelMetrics(snapshot: SentinelSnapshot, one: Sentinel): readon
     },
     {
       name: "redis-sentinel/figure.uptime",
-      figure: buildInfoMetric(one, "duration", createMessage("probe/not-told"), ({ uptimeSeconds }) => uptimeSeconds * 1000),
+      figure: buildInfoMetric(
+        one,
+        "duration",
+        createMessage("probe/not-told"),
+        ({ uptimeSeconds }) => uptimeSeconds * 1000,
+      ),
     },
   ];
 }

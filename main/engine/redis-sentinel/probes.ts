@@ -19,7 +19,7 @@ import {
   type SentinelMasterEntry,
   type SentinelReplicaEntry,
   type SentinelPeerEntry,
-} from "./watched";
+} from "./parsers";
 
 /** Data servers and sentinels have different probes. A probe that does not apply to a member is absent. */
 export interface RedisSentinelProbes extends ServerProbes, Readonly<Record<string, Probe<unknown>>> {

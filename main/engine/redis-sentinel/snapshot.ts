@@ -12,7 +12,7 @@ import {
 } from "../shared/redis-server/server";
 import type { RedisSentinelProbes } from "./probes";
 import type { SentinelMemberConfig, redisSentinelSettings } from "./settings";
-import type { QuorumCheck, SentinelMasterEntry, SentinelReplicaEntry, SentinelPeerEntry } from "./watched";
+import type { QuorumCheck, SentinelMasterEntry, SentinelReplicaEntry, SentinelPeerEntry } from "./parsers";
 import { migrateLegacyStartCommand } from "../shared/redis-server/settings";
 
 interface Member extends RedisServer {
@@ -53,7 +53,10 @@ export function buildSentinelSnapshot(readings: readonly Readings[]): SentinelSn
 }
 
 function buildMember(read: Readings, all: readonly Readings[]): DataServer | Sentinel {
-  const shared = { ...buildRedisServer("redis-sentinel", read, listPeersInContact(read, all)), memberConfig: migrateLegacyStartCommand(read.memberConfig) };
+  const shared = {
+    ...buildRedisServer("redis-sentinel", read, listPeersInContact(read, all)),
+    memberConfig: migrateLegacyStartCommand(read.memberConfig),
+  };
   const { master, replicas, sentinels, quorum, slowCalls = null, replicasNeeded = null, saving = null } = read.readings;
   if (master === undefined || replicas === undefined || sentinels === undefined || quorum === undefined)
     return { ...shared, kind: "data", slowCalls, replicasNeeded, saving };
@@ -77,7 +80,8 @@ function listPeersInContact(read: Readings, all: readonly Readings[]): readonly 
     .filter(({ readings: { info, master, replicas, sentinels } }) => {
       const replication = info.kind === "value" ? info.value.replication : null;
       const isCopying =
-        replication?.role === "replica" && isThisMember({ address: `${replication.masterHost}:${replication.masterPort}` });
+        replication?.role === "replica" &&
+        isThisMember({ address: `${replication.masterHost}:${replication.masterPort}` });
       return (
         (isCopying && hasMasterContactSince(info, sinceMs)) ||
         (master?.kind === "value" && hadRecentContact(master, master.value)) ||
@@ -103,7 +107,10 @@ function getRunId(info: Reading<RedisInfo> | undefined): string | null {
  * names or a server may announce another address. The address saved at discovery covers servers that no sentinel has
  * contacted since they started. Any other master address that a replica uses is resolved by replication ID.
  */
-function mapAddressesToMembers(data: readonly DataServer[], sentinels: readonly Sentinel[]): ReadonlyMap<string, string> {
+function mapAddressesToMembers(
+  data: readonly DataServer[],
+  sentinels: readonly Sentinel[],
+): ReadonlyMap<string, string> {
   const places = new Map(data.map(({ memberConfig, member }) => [memberConfig.settings.announced, member]));
   const byRunId = new Map(
     data.flatMap((one) => {
@@ -148,8 +155,11 @@ function chooseAdvertisedMaster(
       ? [{ address: by.master.value.address, configEpoch: by.master.value.configEpoch, by }]
       : [],
   );
-  const replicas = new Set(data.filter((one) => getReplicationInfo(one)?.role === "replica").map(({ member }) => member));
-  const pointsAtReplica = ({ address }: { readonly address: string }): boolean => replicas.has(places.get(address) ?? "");
+  const replicas = new Set(
+    data.filter((one) => getReplicationInfo(one)?.role === "replica").map(({ member }) => member),
+  );
+  const pointsAtReplica = ({ address }: { readonly address: string }): boolean =>
+    replicas.has(places.get(address) ?? "");
   const countSupporters = (address: string): number => told.filter((one) => one.address === address).length;
   const [leading] = [...told].sort(
     (one, other) =>
@@ -234,7 +244,8 @@ export function isPromotableReplica(snapshot: SentinelSnapshot, server: DataServ
   if (getServerInfo(server)?.persistence?.isLoading === true) return false;
   return (
     replication.isLinkUp ||
-    (!isMasterServing(snapshot, server) && listActiveSentinels(snapshot).some((one) => passesSentinelSelection(one, server)))
+    (!isMasterServing(snapshot, server) &&
+      listActiveSentinels(snapshot).some((one) => passesSentinelSelection(one, server)))
   );
 }
 

@@ -1,7 +1,14 @@
 import type { FaultTolerance } from "../../../contract/model/tolerance";
 import { createMessage } from "../../../contract/i18n/message";
 import { isServerDown } from "../shared/redis-server/server";
-import { isQuorumUnknown, isPromotableReplica, countKnownSentinels, findSoleMaster, listActiveSentinels, type SentinelSnapshot } from "./snapshot";
+import {
+  isQuorumUnknown,
+  isPromotableReplica,
+  countKnownSentinels,
+  findSoleMaster,
+  listActiveSentinels,
+  type SentinelSnapshot,
+} from "./snapshot";
 
 /**
  * Computes how many more failures the deployment can tolerate. Sentinels are counted as Sentinel counts them, including

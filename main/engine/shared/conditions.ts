@@ -20,9 +20,15 @@ type TypedChecks<S> = Readonly<Record<string, TypedCheck<S>>>;
 type CheckParams<C> = C extends (now: never, ...facts: infer F) => Message | null ? F : never;
 
 /** A condition whose only parameter is the member takes the member's name directly. */
-type ConditionArgs<F> = F extends readonly [infer One] ? (MemberParams extends One ? [member: string] : [facts: One]) : [];
+type ConditionArgs<F> = F extends readonly [infer One]
+  ? MemberParams extends One
+    ? [member: string]
+    : [facts: One]
+  : [];
 /** Functions that create conditions. A plan stores the conditions as plain data. */
-export type ConditionBuilders<C> = { readonly [N in keyof C]: (...facts: ConditionArgs<CheckParams<C[N]>>) => Condition };
+export type ConditionBuilders<C> = {
+  readonly [N in keyof C]: (...facts: ConditionArgs<CheckParams<C[N]>>) => Condition;
+};
 
 interface ConditionSet<S, C> {
   readonly checks: C;
@@ -36,7 +42,11 @@ interface ConditionSet<S, C> {
  */
 export function defineConditions<S>(engine: MemberEngine) {
   return <const C extends TypedChecks<S>>(checks: C): ConditionSet<S, C> => {
-    const entries = Object.entries(checks).map(([name, check]) => ({ code: getConditionCode(engine, name), name, check }));
+    const entries = Object.entries(checks).map(([name, check]) => ({
+      code: getConditionCode(engine, name),
+      name,
+      check,
+    }));
     const createBuilder = ({ code, name }: { code: MessageCode; name: string }): [string, unknown] => [
       name,
       (facts: string | Readonly<Record<string, MessageParam>> = {}) =>

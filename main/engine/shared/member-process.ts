@@ -2,11 +2,11 @@ import { createMessage, type MessageCode, type Message } from "../../../contract
 import { isTimeoutReason, type Reading } from "../../probe/probe";
 import { quoteShellArgs } from "../../ssh/quote";
 import type { MemberParams, ProcessParams } from "./conditions";
-import { findControlBlockers } from "./control/objections";
+import { findControlBlockers } from "./control/blockers";
 import type { Condition, StepEffect, PlannedSteps, Step } from "../engine";
 import type { MemberEngine } from "./messages";
 import { compareActivity, type ProcessActivityStats } from "./process-activity";
-import type { ServiceManagerState } from "./keeper";
+import type { ServiceManagerState } from "./service-manager";
 import type { Liveness } from "./process-liveness";
 import { createKillEffect, createStartEffect, createStopEffect } from "./service";
 import { parseServiceControl, type ServiceControl } from "./service-control";
@@ -39,7 +39,12 @@ export interface LivenessEvidence {
  * was unresponsive in two polls and, between them, sent no data to other members and used no CPU time. Otherwise the
  * result includes the evidence that it may be alive.
  */
-export function classifyNotServing(engine: MemberEngine, member: string, reason: Message, livenessEvidence: LivenessEvidence): NotServingState {
+export function classifyNotServing(
+  engine: MemberEngine,
+  member: string,
+  reason: Message,
+  livenessEvidence: LivenessEvidence,
+): NotServingState {
   const { liveness, activity, activityBefore, receivers } = livenessEvidence;
   if (liveness.kind !== "value") return { kind: "unseen", reason };
   // If the port responds although no matching process was found, the process settings are outdated, for example after
@@ -99,14 +104,19 @@ export function getHungPid({ memberState }: ProcessMember): number | null {
 export const emptyPlannedSteps: PlannedSteps = { steps: [], warnings: [], assumptions: [], goal: [] };
 
 /** Creates the process conditions that all engines share. */
-export function createProcessChecks<S>(engine: MemberEngine, findMember: (now: S, member: string) => ProcessMember | null) {
+export function createProcessChecks<S>(
+  engine: MemberEngine,
+  findMember: (now: S, member: string) => ProcessMember | null,
+) {
   return {
     standing: (now: S, { member, standing }: MemberParams & { readonly standing: string }) => {
       const is = `${engine}/role.${findMember(now, member)?.memberState.kind ?? "unseen"}`;
       return is === standing ? null : createMessage(`${engine}/other-standing`, { member, standing: is });
     },
     stopped: (now: S, { member }: MemberParams) =>
-      findMember(now, member)?.memberState.kind === "stopped" ? null : createMessage(`${engine}/not-proven-stopped`, { member }),
+      findMember(now, member)?.memberState.kind === "stopped"
+        ? null
+        : createMessage(`${engine}/not-proven-stopped`, { member }),
     /** The member is stopped, and its service manager is not about to start it. */
     keptDown: (now: S, { member }: MemberParams) => {
       const found = findMember(now, member);
@@ -117,7 +127,9 @@ export function createProcessChecks<S>(engine: MemberEngine, findMember: (now: S
     },
     hung: (now: S, { member, pid }: ProcessParams) => {
       const found = findMember(now, member);
-      return found !== null && getHungPid(found) === pid ? null : createMessage(`${engine}/no-longer-hung`, { member, pid });
+      return found !== null && getHungPid(found) === pid
+        ? null
+        : createMessage(`${engine}/no-longer-hung`, { member, pid });
     },
     ended: (now: S, { member, pid }: ProcessParams) => {
       const liveness = findMember(now, member)?.liveness;
@@ -149,7 +161,9 @@ export function listControlBlockers(
   if (liveness.kind !== "value" && !isUnknownState(memberState))
     return [createMessage(`${engine}/stop-not-seen`, { member, node }), liveness.reason];
   if (control.kind !== "systemd" || keeper?.kind !== "value" || !keeper.value.isMasked) return [];
-  return [createMessage(`${engine}/is-masked`, { member, node, back: quoteShellArgs(["systemctl", "unmask", control.unit]) })];
+  return [
+    createMessage(`${engine}/is-masked`, { member, node, back: quoteShellArgs(["systemctl", "unmask", control.unit]) }),
+  ];
 }
 
 /** The default time limits for stopping and starting a member. */
@@ -164,10 +178,17 @@ interface ProcessConditions {
 }
 
 /** Creates the steps that stop, start and kill a member's process. */
-export function createProcessSteps(engine: MemberEngine, conditions: ProcessConditions, { stopMs, startMs } = defaultTimeouts) {
-  const createStepTitle = (code: "step.stop" | "step.start" | "step.kill", facts: MemberParams | ProcessParams): Message =>
-    createMessage(`${engine}/${code}`, { ...facts });
-  const getStartEffect = ({ memberConfig }: ProcessMember): StepEffect => createStartEffect(getControlOrDefault(engine, memberConfig), memberConfig.settings.account);
+export function createProcessSteps(
+  engine: MemberEngine,
+  conditions: ProcessConditions,
+  { stopMs, startMs } = defaultTimeouts,
+) {
+  const createStepTitle = (
+    code: "step.stop" | "step.start" | "step.kill",
+    facts: MemberParams | ProcessParams,
+  ): Message => createMessage(`${engine}/${code}`, { ...facts });
+  const getStartEffect = ({ memberConfig }: ProcessMember): StepEffect =>
+    createStartEffect(getControlOrDefault(engine, memberConfig), memberConfig.settings.account);
 
   /** The rollback of a stop or kill is always to start the member again. */
   const buildRestartRollback = (target: ProcessMember): Pick<Step, "takesBack" | "undo"> => ({
@@ -222,7 +243,11 @@ export function createProcessSteps(engine: MemberEngine, conditions: ProcessCond
   const endHung = (target: ProcessMember, pid: number): Step => ({
     title: createStepTitle("step.kill", { member: target.member, pid }),
     node: target.node,
-    effect: createKillEffect(getControlOrDefault(engine, target.memberConfig), target.memberConfig.settings.account, pid),
+    effect: createKillEffect(
+      getControlOrDefault(engine, target.memberConfig),
+      target.memberConfig.settings.account,
+      pid,
+    ),
     changes: true,
     deadlineMs: killDeadlineMs,
     preconditions: [conditions.hung({ member: target.member, pid })],
@@ -242,7 +267,9 @@ export function createProcessSteps(engine: MemberEngine, conditions: ProcessCond
     ): readonly Step[] => {
       const pid = getHungPid(target);
       const down =
-        target.memberState.kind === "stopped" ? [] : [pid === null ? stop(target, preconditions) : endHung(target, pid)];
+        target.memberState.kind === "stopped"
+          ? []
+          : [pid === null ? stop(target, preconditions) : endHung(target, pid)];
       return [...down, start(target, back)];
     },
   };

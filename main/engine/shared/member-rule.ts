@@ -1,9 +1,9 @@
-import type { Evidence } from "../../../contract/model/figure";
+import type { Evidence } from "../../../contract/model/metric";
 import type { FindingCode } from "../../../contract/model/health";
 import type { MessageParam } from "../../../contract/i18n/message";
 import type { Reading } from "../../probe/probe";
 import type { Detection, UnconfirmedDetection, HealthRule } from "../engine";
-import { findMajorityValue } from "./told-by-most";
+import { findMajorityValue } from "./majority";
 
 type RuleLevel = NonNullable<Detection["level"]>;
 

@@ -26,7 +26,11 @@ const commonMessages: CataloguesByLanguage = { en, "zh-CN": zhCN };
  * Merges an engine's messages with the shared ones. Shared messages are defined once in this folder and get the
  * engine's prefix (`role.stopped` becomes `etcd/role.stopped`). The engine's own messages take precedence.
  */
-export function withSharedMessages(engine: MemberEngine, own: CataloguesByLanguage, ...shared: readonly CataloguesByLanguage[]): CataloguesByLanguage {
+export function withSharedMessages(
+  engine: MemberEngine,
+  own: CataloguesByLanguage,
+  ...shared: readonly CataloguesByLanguage[]
+): CataloguesByLanguage {
   const prefixWithEngine = (language: Language): Catalogue =>
     Object.fromEntries(
       [commonMessages, ...shared].flatMap((messages) =>

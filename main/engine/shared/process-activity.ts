@@ -74,7 +74,10 @@ export type ActivityVerdict =
   /** There is only one usable reading, or the host has no statistics. */
   | { readonly kind: "unproven" };
 
-export function compareActivity(before: Reading<ProcessActivityStats> | undefined, now: Reading<ProcessActivityStats>): ActivityVerdict {
+export function compareActivity(
+  before: Reading<ProcessActivityStats> | undefined,
+  now: Reading<ProcessActivityStats>,
+): ActivityVerdict {
   if (before?.kind !== "value" || now.kind !== "value") return { kind: "unproven" };
   const gapMs = now.evidence.takenAt - before.evidence.takenAt;
   if (before.value.pid !== now.value.pid || gapMs <= 0 || gapMs > maxPollGapMs) return { kind: "unproven" };

@@ -8,7 +8,11 @@ rm -f "$new"; exit 1`;
  * and mode are preserved, and a full disk or a failing program leaves the old file intact. The program receives `words`
  * unchanged in the array `word`, starting at index 1.
  */
-export function buildRewriteFileArgv(file: string, program: string, words: readonly string[]): readonly [string, ...string[]] {
+export function buildRewriteFileArgv(
+  file: string,
+  program: string,
+  words: readonly string[],
+): readonly [string, ...string[]] {
   const takesWords = "BEGIN { while (ARGC > 1) { ARGC--; word[ARGC] = ARGV[ARGC] } }";
   return ["/bin/sh", "-c", rewriteScript, "sh", file, `${takesWords}\n${program}`, ...words];
 }

@@ -5,7 +5,14 @@ import {
   type ServiceControl,
 } from "../../../contract/model/control";
 
-export type { Container, DirectControl, LaunchContext, ExternalManager, ServiceControl, SystemdUnit } from "../../../contract/model/control";
+export type {
+  Container,
+  DirectControl,
+  LaunchContext,
+  ExternalManager,
+  ServiceControl,
+  SystemdUnit,
+} from "../../../contract/model/control";
 
 /**
  * Serializes a control method for the member's settings, such as `systemd:redis-server.service`,

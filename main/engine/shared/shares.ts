@@ -1,7 +1,7 @@
 import type { Balance, BalancePlan } from "../../../contract/model/balance";
-import type { ObservedMetric, MetricUnit } from "../../../contract/model/figure";
+import type { ObservedMetric, MetricUnit } from "../../../contract/model/metric";
 import { createMessage } from "../../../contract/i18n/message";
-import { createKnownMetric, createMissingMetric, createNotApplicableMetric, getMetricNumber } from "./figure-of";
+import { createKnownMetric, createMissingMetric, createNotApplicableMetric, getMetricNumber } from "./metric-values";
 
 interface BalanceGoal {
   /** The largest allowed ratio of the largest share to the mean; null if there is no limit. */

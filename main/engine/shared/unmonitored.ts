@@ -1,4 +1,4 @@
-import type { EvidenceId } from "../../../contract/model/figure";
+import type { EvidenceId } from "../../../contract/model/metric";
 import type { HealthRule } from "../engine";
 
 /** A member that the engine reports and that is not in the inventory. */

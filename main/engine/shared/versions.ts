@@ -1,4 +1,4 @@
-import type { EvidenceId } from "../../../contract/model/figure";
+import type { EvidenceId } from "../../../contract/model/metric";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 
 /** Both ends are inclusive, at the precision they are written in: `["3.4", "3.6"]` contains 3.6.12 and `["10", "18"]` contains 18.4. */

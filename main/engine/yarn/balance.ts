@@ -1,6 +1,6 @@
 import type { Balance } from "../../../contract/model/balance";
 import { createMessage } from "../../../contract/i18n/message";
-import { createKnownMetric, createMissingMetric } from "../shared/figure-of";
+import { createKnownMetric, createMissingMetric } from "../shared/metric-values";
 import { computeBalance } from "../shared/shares";
 import { findActiveResourceManager, getClusterView, findNodeManagerMember, type YarnSnapshot } from "./snapshot";
 

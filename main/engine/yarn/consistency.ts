@@ -1,9 +1,17 @@
 import type { Consistency, DetailTableData } from "../../../contract/model/consistency";
 import { createMessage } from "../../../contract/i18n/message";
-import { buildDetailTable } from "../shared/fact-table";
-import { extractMetric, createKnownMetric } from "../shared/figure-of";
-import { compareMemberValues } from "../shared/witnesses";
-import { listActiveResourceManagers, findActiveResourceManager, getClusterView, findConnectedResourceManager, listKnownNodeManagers, findNodeManagerMember, type YarnSnapshot } from "./snapshot";
+import { buildDetailTable } from "../shared/detail-table";
+import { extractMetric, createKnownMetric } from "../shared/metric-values";
+import { compareMemberValues } from "../shared/member-agreement";
+import {
+  listActiveResourceManagers,
+  findActiveResourceManager,
+  getClusterView,
+  findConnectedResourceManager,
+  listKnownNodeManagers,
+  findNodeManagerMember,
+  type YarnSnapshot,
+} from "./snapshot";
 
 const mebibyte = 1 << 20;
 
@@ -56,7 +64,11 @@ function buildNodeManagerTable(snapshot: YarnSnapshot): DetailTableData {
       ["yarn/column.containers", "count", ({ containers }) => containers],
       ["yarn/column.used", "bytes", ({ usedMb }) => usedMb * mebibyte],
       ["yarn/column.free", "bytes", ({ availableMb }) => availableMb * mebibyte],
-      ["yarn/column.report", "text", ({ report }) => (report === "" ? { none: createMessage("yarn/is-well") } : report)],
+      [
+        "yarn/column.report",
+        "text",
+        ({ report }) => (report === "" ? { none: createMessage("yarn/is-well") } : report),
+      ],
     ],
     complete: listed !== null,
     evidence: listEvidenceIds(snapshot),

@@ -1,7 +1,7 @@
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { NodeAccess } from "../../ssh/access";
 import type { HostDiscoveryResult, EngineDiscovery, DiscoveryContext } from "../engine";
-import { mergeDiscoveryResults } from "../shared/found-together";
+import { mergeDiscoveryResults } from "../shared/merge-discovery-results";
 import { buildJmxRequest } from "../shared/hadoop/beans";
 import {
   parseAddress,
@@ -13,7 +13,13 @@ import {
   type HadoopConfiguration,
   equalsIgnoreCase,
 } from "../shared/hadoop/configuration";
-import { findHadoopDaemons, filterLocalHostNames, type HadoopDaemon, listUnreadFiles, mapPorts } from "../shared/hadoop/daemons";
+import {
+  findHadoopDaemons,
+  filterLocalHostNames,
+  type HadoopDaemon,
+  listUnreadFiles,
+  mapPorts,
+} from "../shared/hadoop/daemons";
 import { mapToHost } from "../shared/java-process";
 import { isLoopback } from "../shared/loopback";
 import { serializeControl } from "../shared/service-control";
@@ -69,7 +75,11 @@ export const yarnDiscovery: EngineDiscovery = {
   },
 };
 
-async function discoverDaemon(access: NodeAccess, ask: DiscoveryContext, daemon: HadoopDaemon): Promise<HostDiscoveryResult> {
+async function discoverDaemon(
+  access: NodeAccess,
+  ask: DiscoveryContext,
+  daemon: HadoopDaemon,
+): Promise<HostDiscoveryResult> {
   const { configuration, process } = daemon;
   const { setting } = configuration;
   const kind: DaemonKind = process.argv.includes(mainClasses.resourcemanager) ? "resourcemanager" : "nodemanager";
@@ -82,7 +92,9 @@ async function discoverDaemon(access: NodeAccess, ask: DiscoveryContext, daemon:
     };
   const hosts = layout.resourceManagers.map(({ web }) => web.host).filter((host) => !isWildcardAddress(host));
   const own = await filterLocalHostNames(access, hosts);
-  const resourceManagers = layout.resourceManagers.map(({ web }) => formatAddress(replaceWildcardHost(web, access.node)));
+  const resourceManagers = layout.resourceManagers.map(({ web }) =>
+    formatAddress(replaceWildcardHost(web, access.node)),
+  );
   const keepsContainers = ["enabled", "supervised"].every((name) =>
     equalsIgnoreCase(setting(`yarn.nodemanager.recovery.${name}`), "true"),
   );
@@ -138,7 +150,10 @@ async function queryPeers(ask: DiscoveryContext, memberConfig: YarnMemberConfig)
     if (memberConfig.settings.kind === "nodemanager") {
       const host = parseHostName(await ask.call({ kind: "http", login, method: "GET", path: "/ws/v1/node/info" }));
       return {
-        name: formatAddress({ host, port: parseAddress(memberConfig.settings.name, memberConfig.settings.httpPort).port }),
+        name: formatAddress({
+          host,
+          port: parseAddress(memberConfig.settings.name, memberConfig.settings.httpPort).port,
+        }),
         peers: [],
         problems: [],
       };
@@ -166,13 +181,23 @@ function readListenSettings(
     const found = resourceManagers.find((one) => (id === null ? own.includes(one.web.host) : one.id === id)) ?? first;
     const web = found?.web ?? { host: "0.0.0.0", port: 8088 };
     const port = found?.admin.port ?? 8033;
-    return { host: getConnectHost(web.host), port, httpPort: web.port, name: formatAddress(replaceWildcardHost(web, node)) };
+    return {
+      host: getConnectHost(web.host),
+      port,
+      httpPort: web.port,
+      name: formatAddress(replaceWildcardHost(web, node)),
+    };
   }
   const hostname = setting("yarn.nodemanager.hostname") ?? "0.0.0.0";
   const [name, defaultPort] = isSecured ? ["webapp.https.address", 8044] : ["webapp.address", 8042];
   const web = parseAddress(setting(`yarn.nodemanager.${name}`) ?? `${hostname}:${defaultPort}`, defaultPort);
   const { port } = parseAddress(setting("yarn.nodemanager.address") ?? `${hostname}:0`, 0);
-  return { host: getConnectHost(web.host), port, httpPort: web.port, name: formatAddress(replaceWildcardHost(web, node)) };
+  return {
+    host: getConnectHost(web.host),
+    port,
+    httpPort: web.port,
+    name: formatAddress(replaceWildcardHost(web, node)),
+  };
 }
 
 /** A daemon that listens on all interfaces is identified by its host's name. */

@@ -1,5 +1,5 @@
 import type { TopologyLayout } from "../../../contract/model/topology";
-import { groupDaemonsByKind } from "../shared/hadoop/daemon-parts";
+import { groupDaemonsByKind } from "../shared/hadoop/daemon-groups";
 import { serviceNames } from "./settings";
 import type { YarnSnapshot } from "./snapshot";
 

@@ -134,7 +134,8 @@ const rules: readonly Rule[] = [
   createClusterRule("yarn/NoNodeManager", "critical", ({ nodeManagers }, snapshot) => {
     // The ResourceManager lists a killed NodeManager as RUNNING for ten minutes.
     const isServing = (node: ListedNodeManager): boolean =>
-      node.state === "RUNNING" && !["stopped", "hung"].includes(findNodeManagerMember(snapshot, node)?.memberState.kind ?? "");
+      node.state === "RUNNING" &&
+      !["stopped", "hung"].includes(findNodeManagerMember(snapshot, node)?.memberState.kind ?? "");
     return nodeManagers.some(isServing) ? null : { count: nodeManagers.length };
   }),
   each("yarn/ResourceManagerStopped", "degraded", ({ kind, memberState }) =>
@@ -154,7 +155,9 @@ const rules: readonly Rule[] = [
       ),
   },
   // A NodeManager that is stopped or hung has its own finding, so it is not also reported as lost.
-  createNodeManagerRule("yarn/NodeManagerLost", "degraded", ({ state }, isDown) => (state === "LOST" && !isDown ? {} : null)),
+  createNodeManagerRule("yarn/NodeManagerLost", "degraded", ({ state }, isDown) =>
+    state === "LOST" && !isDown ? {} : null,
+  ),
   createNodeManagerRule("yarn/NodeManagerUnhealthy", "degraded", ({ state, report }, isDown) =>
     state === "UNHEALTHY" && !isDown ? { said: report } : null,
   ),
@@ -215,12 +218,15 @@ const rules: readonly Rule[] = [
   notRead,
   createUnmonitoredRule((snapshot: YarnSnapshot) => {
     const evidence = snapshot.resourceManagers.map(({ answer }) => answer.evidence.id);
-    const unmatched = (getClusterView(snapshot)?.nodeManagers ?? []).filter((one) => findNodeManagerMember(snapshot, one) === null);
+    const unmatched = (getClusterView(snapshot)?.nodeManagers ?? []).filter(
+      (one) => findNodeManagerMember(snapshot, one) === null,
+    );
     return unmatched.map(({ name, host }) => ({ name, address: host, evidence }));
   }),
   createMissingDaemonRule(
     "yarn",
-    (snapshot) => listUnmonitoredResourceManagers(snapshot).map((name) => ({ service: serviceNames.resourcemanager, name })),
+    (snapshot) =>
+      listUnmonitoredResourceManagers(snapshot).map((name) => ({ service: serviceNames.resourcemanager, name })),
     ({ daemons }) => daemons,
   ),
   createDaemonPartlyReadRule(

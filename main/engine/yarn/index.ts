@@ -7,7 +7,7 @@ import { assessYarnConsistency } from "./consistency";
 import { yarnDiscovery } from "./discovery";
 import { buildYarnDiagram } from "./drawing";
 import { yarnHealthRules } from "./health";
-import { assessYarnFailureImpact } from "./if-gone";
+import { assessYarnFailureImpact } from "./failure-impact";
 import { yarnLogs } from "./logs";
 import { listYarnMembers } from "./members";
 import en from "./messages.en.json";
@@ -50,9 +50,14 @@ export const yarn = defineEngine({
   tolerance: assessYarnTolerance,
   ifGone: assessYarnFailureImpact,
   logs: yarnLogs,
-  recoveries: [restartDaemon, failover, rollingRestart, decommissionNodeManager, recommissionNodeManager, refreshNodes].map(
-    addKerberosCheck,
-  ),
+  recoveries: [
+    restartDaemon,
+    failover,
+    rollingRestart,
+    decommissionNodeManager,
+    recommissionNodeManager,
+    refreshNodes,
+  ].map(addKerberosCheck),
   preflight: {
     routine: ["yarn/restart-daemon", "yarn/failover", "yarn/rolling-restart"],
     roleObjections: ["yarn/is-active"],

@@ -1,12 +1,12 @@
-import type { ObservedMetric, MetricUnit } from "../../../contract/model/figure";
+import type { ObservedMetric, MetricUnit } from "../../../contract/model/metric";
 import type { NamedMetric } from "../../../contract/model/health";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { EngineMember } from "../engine";
-import { extractMetric, createKnownMetric, markNotApplicable, type DisplayValue } from "../shared/figure-of";
-import { buildRpcMetrics } from "../shared/hadoop/call-figures";
-import { buildRoleMetric } from "../shared/hadoop/standing";
+import { extractMetric, createKnownMetric, markNotApplicable, type DisplayValue } from "../shared/metric-values";
+import { buildRpcMetrics } from "../shared/hadoop/rpc-metrics";
+import { buildRoleMetric } from "../shared/hadoop/daemon-state";
 import { orNotReported } from "../shared/not-reported";
-import { anomalyThresholds } from "../shared/notable-rise";
+import { anomalyThresholds } from "../shared/anomaly-thresholds";
 import type { ResourceManagerView } from "./resource-manager";
 import { serviceNames } from "./settings";
 import { findListedNodeManager, type NodeManager, type ResourceManager, type YarnSnapshot } from "./snapshot";
@@ -20,21 +20,34 @@ export function listYarnMembers(snapshot: YarnSnapshot): readonly EngineMember[]
     node: daemon.node,
     role: buildRoleMetric("yarn", daemon),
     figures: [
-      { name: "yarn/figure.service", figure: createKnownMetric(serviceNames[daemon.kind], "text", daemon.liveness.evidence.id) },
-      ...(daemon.kind === "resourcemanager" ? buildResourceManagerMetrics(daemon) : buildNodeManagerMetrics(snapshot, daemon)),
+      {
+        name: "yarn/figure.service",
+        figure: createKnownMetric(serviceNames[daemon.kind], "text", daemon.liveness.evidence.id),
+      },
+      ...(daemon.kind === "resourcemanager"
+        ? buildResourceManagerMetrics(daemon)
+        : buildNodeManagerMetrics(snapshot, daemon)),
     ],
   }));
 }
 
 function buildResourceManagerMetrics({ answer, info, memberState }: ResourceManager): readonly NamedMetric[] {
   /** Only the active ResourceManager has cluster-wide metrics. */
-  const buildClusterMetric = (name: string, unit: MetricUnit, pick: (view: ResourceManagerView) => DisplayValue | Message): NamedMetric => ({
+  const buildClusterMetric = (
+    name: string,
+    unit: MetricUnit,
+    pick: (view: ResourceManagerView) => DisplayValue | Message,
+  ): NamedMetric => ({
     name: `yarn/figure.${name}`,
     figure: extractMetric(answer, unit, (view) =>
       memberState.kind === "active" ? pick(view) : markNotApplicable(createMessage("yarn/only-active-tells")),
     ),
   });
-  const buildMetric = (name: string, unit: MetricUnit, pick: (view: ResourceManagerView) => DisplayValue | Message): NamedMetric => ({
+  const buildMetric = (
+    name: string,
+    unit: MetricUnit,
+    pick: (view: ResourceManagerView) => DisplayValue | Message,
+  ): NamedMetric => ({
     name: `yarn/figure.${name}`,
     figure: extractMetric(answer, unit, pick),
   });
@@ -50,14 +63,21 @@ function buildResourceManagerMetrics({ answer, info, memberState }: ResourceMana
     buildClusterMetric("memoryWanted", "bytes", ({ memory }) => memory.wantedMb * mebibyte),
     buildMetric("heap", "ratio", ({ heapRatio }) => orNotReported(heapRatio)),
     ...buildRpcMetrics("yarn", answer),
-    { name: "yarn/figure.startedAt", figure: extractMetric(info, "instant", ({ startedAt }) => orNotReported(startedAt)) },
+    {
+      name: "yarn/figure.startedAt",
+      figure: extractMetric(info, "instant", ({ startedAt }) => orNotReported(startedAt)),
+    },
     { name: "yarn/figure.version", figure: extractMetric(info, "text", ({ version }) => orNotReported(version)) },
   ];
 }
 
 function buildNodeManagerMetrics(snapshot: YarnSnapshot, { member, answer }: NodeManager): readonly NamedMetric[] {
   const listed = findListedNodeManager(snapshot, member);
-  const state = extractMetric(answer, "text", () => listed?.state ?? markNotApplicable(createMessage("yarn/not-listed")));
+  const state = extractMetric(
+    answer,
+    "text",
+    () => listed?.state ?? markNotApplicable(createMessage("yarn/not-listed")),
+  );
   const createMetric = (name: string, figure: ObservedMetric): NamedMetric => ({ name: `yarn/figure.${name}`, figure });
   return [
     createMetric("state", state),

@@ -3,7 +3,7 @@ import { createConnectionsProbe } from "../shared/hadoop/connections";
 import { buildJmxRequest } from "../shared/hadoop/beans";
 import { createExcludeFileProbe } from "../shared/hadoop/exclude-file";
 import { addressesScript, parseAddresses } from "../shared/host-addresses";
-import { createServiceManagerProbe, type ServiceManagerState } from "../shared/keeper";
+import { createServiceManagerProbe, type ServiceManagerState } from "../shared/service-manager";
 import { createActivityProbe, type ProcessActivityStats } from "../shared/process-activity";
 import { buildLivenessScript, parseLiveness, type Liveness } from "../shared/process-liveness";
 import { parseNodeManager, type NodeManagerView } from "./node-manager";
@@ -55,7 +55,10 @@ export function createYarnProbes(memberConfig: YarnMemberConfig): YarnProbes {
     maxBytes: maxResponseBytes,
   });
   const createRestProbe = <T>(path: string, parse: (text: string) => T): Probe<T> =>
-    createHttpProbe({ kind: "http", login: buildWebLogin(memberConfig), method: "GET", path: `/ws/v1/cluster/${path}` }, parse);
+    createHttpProbe(
+      { kind: "http", login: buildWebLogin(memberConfig), method: "GET", path: `/ws/v1/cluster/${path}` },
+      parse,
+    );
   const shared = {
     liveness: { ask: { kind: "read", script: buildLivenessScript(process) }, parse: parseLiveness },
     activity: createActivityProbe(process, memberConfig.settings.port),
@@ -69,8 +72,14 @@ export function createYarnProbes(memberConfig: YarnMemberConfig): YarnProbes {
         info: createRestProbe("info", parseClusterInfo),
         gone: createRestProbe("nodes?states=LOST,DECOMMISSIONED,SHUTDOWN,REBOOTED", parseInactiveNodeManagers),
         waiting: createRestProbe(pendingAppsPath, parsePendingApplications),
-        waitingEarlier: { ...createRestProbe(pendingAppsPath, parsePendingApplications), everyMs: 15 * 60_000, asked: "in-cycles" },
-        ...(memberConfig.settings.excludeFile !== "" && { excluded: createExcludeFileProbe("yarn", memberConfig.settings.excludeFile) }),
+        waitingEarlier: {
+          ...createRestProbe(pendingAppsPath, parsePendingApplications),
+          everyMs: 15 * 60_000,
+          asked: "in-cycles",
+        },
+        ...(memberConfig.settings.excludeFile !== "" && {
+          excluded: createExcludeFileProbe("yarn", memberConfig.settings.excludeFile),
+        }),
         zooKeepers: createConnectionsProbe("yarn", memberConfig.settings.zooKeeperPort),
         addresses: { ask: { kind: "read", script: addressesScript }, parse: parseAddresses, everyMs: 60_000 },
       };

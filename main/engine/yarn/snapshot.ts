@@ -2,8 +2,8 @@ import { createMessage } from "../../../contract/i18n/message";
 import type { Reading } from "../../probe/probe";
 import type { MemberReadings } from "../engine";
 import { parseAddress } from "../shared/hadoop/configuration";
-import { getDaemonState, type DaemonStatus as AnyHadoopDaemon } from "../shared/hadoop/standing";
-import type { ServiceManagerState } from "../shared/keeper";
+import { getDaemonState, type DaemonStatus as AnyHadoopDaemon } from "../shared/hadoop/daemon-state";
+import type { ServiceManagerState } from "../shared/service-manager";
 import { isLoopback } from "../shared/loopback";
 import { isCrashLooping } from "../shared/process-liveness";
 import type { NodeManagerView } from "./node-manager";
@@ -157,7 +157,8 @@ function measureWaits(
 /** Returns true if only one ResourceManager is configured. */
 export function hasSingleResourceManager({ resourceManagers }: YarnSnapshot): boolean {
   return (
-    resourceManagers.length === 1 && resourceManagers.every(({ memberConfig }) => !memberConfig.settings.resourceManagers.includes(","))
+    resourceManagers.length === 1 &&
+    resourceManagers.every(({ memberConfig }) => !memberConfig.settings.resourceManagers.includes(","))
   );
 }
 
@@ -262,7 +263,10 @@ function inferDecommissionedNodes(
 }
 
 /** Returns the inventory member for a NodeManager listed by the ResourceManager, or null. */
-export function findNodeManagerMember({ byListedName }: YarnSnapshot, { name, host }: ListedNodeManager): NodeManager | null {
+export function findNodeManagerMember(
+  { byListedName }: YarnSnapshot,
+  { name, host }: ListedNodeManager,
+): NodeManager | null {
   return byListedName.get(name) ?? byListedName.get(host) ?? null;
 }
 
@@ -283,7 +287,10 @@ export function listUnmonitoredResourceManagers({ daemons, resourceManagers }: Y
  * Finds the ResourceManager that a NodeManager is connected to, by matching the connection against each ResourceManager
  * host's addresses.
  */
-export function findConnectedResourceManager({ resourceManagers }: YarnSnapshot, { node, follows }: NodeManager): ResourceManager | null {
+export function findConnectedResourceManager(
+  { resourceManagers }: YarnSnapshot,
+  { node, follows }: NodeManager,
+): ResourceManager | null {
   const addresses = follows.kind === "value" ? follows.value : [];
   const isConnected = (one: ResourceManager): boolean =>
     addresses.some((address) =>

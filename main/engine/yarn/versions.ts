@@ -10,5 +10,6 @@ export const yarnVersions: VersionSupport<YarnSnapshot> = {
         : [{ member, product: "Hadoop", version: info.value.version, evidence: info.evidence.id }],
     ),
   isVersionIndependent: (action, target, snapshot) =>
-    action === "yarn/restart-daemon" && ["stopped", "hung"].includes(findDaemon(snapshot, target)?.memberState.kind ?? ""),
+    action === "yarn/restart-daemon" &&
+    ["stopped", "hung"].includes(findDaemon(snapshot, target)?.memberState.kind ?? ""),
 };

@@ -1,5 +1,5 @@
 import { createMessage } from "../../../contract/i18n/message";
-import { parseHttpResponse } from "../../probe/parse/http-answer";
+import { parseHttpResponse } from "../../probe/parse/http-response";
 import { parseJsonObject, type JsonObject } from "../../probe/parse/json";
 import { ValueUnavailableError } from "../../probe/probe";
 

@@ -1,6 +1,6 @@
 import type { Balance } from "../../../contract/model/balance";
 import { createMessage } from "../../../contract/i18n/message";
-import { extractMetric } from "../shared/figure-of";
+import { extractMetric } from "../shared/metric-values";
 import { computeBalance } from "../shared/shares";
 import { readServerMetric } from "./members";
 import type { EnsembleSnapshot } from "./snapshot";
@@ -25,7 +25,9 @@ export function assessZookeeperBalance({ servers }: EnsembleSnapshot): readonly 
       (server) => readServerMetric(server, "count", "num_alive_connections"),
       { tolerance: connections < minConnectionsForSkew ? null : maxConnectionSkew },
     ),
-    computeBalance("zookeeper/balance.watches", "count", servers, (server) => readServerMetric(server, "count", "watch_count")),
+    computeBalance("zookeeper/balance.watches", "count", servers, (server) =>
+      readServerMetric(server, "count", "watch_count"),
+    ),
     computeBalance("zookeeper/balance.packets", "per-second", servers, ({ since, measured }) =>
       extractMetric(measured, "per-second", () => {
         if (since === null) return createMessage("zookeeper/needs-two-readings");

@@ -1,10 +1,17 @@
 import type { Consistency, DetailTableData, MemberAgreement } from "../../../contract/model/consistency";
-import type { ObservedMetric } from "../../../contract/model/figure";
+import type { ObservedMetric } from "../../../contract/model/metric";
 import { createMessage } from "../../../contract/i18n/message";
-import { buildDetailTable } from "../shared/fact-table";
-import { extractMetric, createKnownMetric, createMissingMetric } from "../shared/figure-of";
-import { compareMemberValues } from "../shared/witnesses";
-import { getConfiguredServerList, findLeader, getServerName, listServingServers, type EnsembleSnapshot, type ZookeeperServer } from "./snapshot";
+import { buildDetailTable } from "../shared/detail-table";
+import { extractMetric, createKnownMetric, createMissingMetric } from "../shared/metric-values";
+import { compareMemberValues } from "../shared/member-agreement";
+import {
+  getConfiguredServerList,
+  findLeader,
+  getServerName,
+  listServingServers,
+  type EnsembleSnapshot,
+  type ZookeeperServer,
+} from "./snapshot";
 import { formatListsForComparison, formatServerList, type ServerList } from "./server-lines";
 
 export function assessZookeeperConsistency(snapshot: EnsembleSnapshot): Consistency {
@@ -44,7 +51,9 @@ const isWildcard = (host: string): boolean => /^(?:0\.0\.0\.0|\[?::\]?)$/.test(h
  * one from the other servers' files.
  */
 function resolveWildcards({ servers }: EnsembleSnapshot, file: ServerList): ServerList {
-  const named = servers.flatMap((server) => getConfiguredServerList(server)?.servers ?? []).filter(({ host }) => !isWildcard(host));
+  const named = servers
+    .flatMap((server) => getConfiguredServerList(server)?.servers ?? [])
+    .filter(({ host }) => !isWildcard(host));
   return {
     ...file,
     servers: file.servers.map((line) =>
@@ -65,9 +74,13 @@ function formatComparableList({ servers }: EnsembleSnapshot, own: ServerList): s
 /** A leader reports itself. A follower's leader is available only from the AdminServer. */
 function getReportedLeader(snapshot: EnsembleSnapshot, server: ZookeeperServer): ObservedMetric {
   const { leader, memberState, srvr } = server;
-  if (leader.kind === "value") return createKnownMetric(getServerName(snapshot, leader.value), "text", leader.evidence.id);
+  if (leader.kind === "value")
+    return createKnownMetric(getServerName(snapshot, leader.value), "text", leader.evidence.id);
   if (memberState.kind === "leader") return createKnownMetric(server.member, "text", srvr.evidence.id);
-  return createMissingMetric(srvr.kind === "value" ? createMessage("zookeeper/leader-untold") : srvr.reason, leader.evidence.id);
+  return createMissingMetric(
+    srvr.kind === "value" ? createMessage("zookeeper/leader-untold") : srvr.reason,
+    leader.evidence.id,
+  );
 }
 
 function buildZxidTable(snapshot: EnsembleSnapshot): DetailTableData {
@@ -102,7 +115,11 @@ function buildServerTable(snapshot: EnsembleSnapshot): DetailTableData {
   const from = evidence[0] ?? "";
   return buildDetailTable({
     name: "zookeeper/table.servers",
-    rows: (snapshot.listed?.servers ?? []).map((of) => ({ subject: `${of.id} ${getServerName(snapshot, of.id)}`, from, of })),
+    rows: (snapshot.listed?.servers ?? []).map((of) => ({
+      subject: `${of.id} ${getServerName(snapshot, of.id)}`,
+      from,
+      of,
+    })),
     columns: [
       [
         "zookeeper/column.address",

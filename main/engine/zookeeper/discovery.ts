@@ -4,7 +4,7 @@ import type { EngineDiscovery, DiscoveryContext, HostProcess, HostDiscoveryResul
 import { buildPropertiesFilter, parseFilteredProperties } from "../shared/config-files/properties";
 import { toDialAddress } from "../shared/control/container";
 import { toProcessFilePath, runElevated } from "../shared/control/host-access";
-import { mergeDiscoveryResults } from "../shared/found-together";
+import { mergeDiscoveryResults } from "../shared/merge-discovery-results";
 import { listenToConnectHost, isLoopback } from "../shared/loopback";
 import { serializeControl } from "../shared/service-control";
 import { getInitialTlsSettings } from "../shared/tls";
@@ -93,7 +93,11 @@ export const zookeeperDiscovery: EngineDiscovery = {
   },
 };
 
-async function discoverServer(access: NodeAccess, ask: DiscoveryContext, process: HostProcess): Promise<HostDiscoveryResult> {
+async function discoverServer(
+  access: NodeAccess,
+  ask: DiscoveryContext,
+  process: HostProcess,
+): Promise<HostDiscoveryResult> {
   const given = process.argv.slice(process.argv.findIndex((word) => mainClassPattern.test(word)) + 1);
   const [first = ""] = given;
   // A server may be started with a port and a data directory instead of a configuration file.
@@ -138,7 +142,15 @@ async function readConfiguration(
   process: HostProcess,
   file: string,
 ): Promise<{ readonly text: string; readonly problem: Message | null }> {
-  const argv = ["/bin/sh", "-c", readConfigScript, "sh", process.root ?? "", toProcessFilePath(process, "."), file] as const;
+  const argv = [
+    "/bin/sh",
+    "-c",
+    readConfigScript,
+    "sh",
+    process.root ?? "",
+    toProcessFilePath(process, "."),
+    file,
+  ] as const;
   const limits = { deadlineMs: 15_000, maxBytes: 1 << 18 };
   const { stdout } = await access.run({ argv }, limits);
   if (!/^(data-)?closed$/m.test(stdout)) return { text: stdout, problem: null };
@@ -146,7 +158,10 @@ async function readConfiguration(
   return { text: output.stdout, problem };
 }
 
-async function queryServerList(ask: DiscoveryContext, memberConfig: ZookeeperMemberConfig): Promise<readonly ListedServer[]> {
+async function queryServerList(
+  ask: DiscoveryContext,
+  memberConfig: ZookeeperMemberConfig,
+): Promise<readonly ListedServer[]> {
   try {
     return parseConf(await ask.call(buildFourLetterCall(memberConfig, "conf"))).servers;
   } catch (error) {
@@ -167,7 +182,8 @@ function buildServerSettings(
     process.argv.find((word) => word.startsWith(`-Dzookeeper.${name}=`))?.split("=")[1] ?? null;
   const setting = (name: string): string | null => property(name) ?? configured.setting(name);
   const dataDirectory = configured.setting("dataDir") ?? given[1] ?? "";
-  const plainPort = configured.ownClientPort ?? configured.setting("clientPort") ?? (configFile === "" ? given[0] : null);
+  const plainPort =
+    configured.ownClientPort ?? configured.setting("clientPort") ?? (configFile === "" ? given[0] : null);
   // The TLS port is used only if there is no plaintext client port.
   const secure = plainPort == null ? configured.setting("secureClientPort") : null;
   const port = Number(secure ?? plainPort);

@@ -14,7 +14,8 @@ export function buildDiskQuery({ settings }: ZookeeperMemberConfig, process: Pro
   const control = parseServiceControl(settings.control);
   const container = findContainer(control);
   // A file that is not on a volume cannot be read while the container is stopped.
-  const locate = (path: string): string => quoteShellArgs([path === "" ? "" : (mapPathToHost(control, path) ?? "/proc/0/none")]);
+  const locate = (path: string): string =>
+    quoteShellArgs([path === "" ? "" : (mapPathToHost(control, path) ?? "/proc/0/none")]);
   const inside = `root=$p/root; data=$root${quoteShellArgs([dataDirectory])}; file=\${file:+$root${quoteShellArgs([configFile])}}; break`;
   const script = `root= data=${locate(dataDirectory)} file=${locate(configFile)}
 ${container === null ? "" : buildProcessLoop(process, inside)}

@@ -9,14 +9,14 @@ import { withSharedMessages } from "../shared/messages";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
 import { createZookeeperProbes } from "./probes";
-import { zookeeperEvaluators } from "./recovery/judges";
+import { zookeeperEvaluators } from "./recovery/conditions";
 import { moveLeadership } from "./recovery/move-leadership";
 import { restartServer } from "./recovery/restart";
 import { resyncServer } from "./recovery/resync";
 import { rollingRestart } from "./recovery/rolling-restart";
 import { zookeeperSettings } from "./settings";
 import { buildEnsembleSnapshot } from "./snapshot";
-import { assessZookeeperFailureImpact } from "./if-gone";
+import { assessZookeeperFailureImpact } from "./failure-impact";
 import { assessZookeeperTolerance } from "./tolerance";
 import { zookeeperVersions } from "./versions";
 

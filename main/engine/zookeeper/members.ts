@@ -1,9 +1,9 @@
-import type { ObservedMetric, MetricUnit } from "../../../contract/model/figure";
+import type { ObservedMetric, MetricUnit } from "../../../contract/model/metric";
 import type { NamedMetric } from "../../../contract/model/health";
 import { createMessage } from "../../../contract/i18n/message";
 import type { EngineMember } from "../engine";
-import { extractMetric, createKnownMetric, createMissingMetric, markNotApplicable } from "../shared/figure-of";
-import { anomalyThresholds } from "../shared/notable-rise";
+import { extractMetric, createKnownMetric, createMissingMetric, markNotApplicable } from "../shared/metric-values";
+import { anomalyThresholds } from "../shared/anomaly-thresholds";
 import { sumRequestLatency, type EnsembleSnapshot, type ZookeeperServer } from "./snapshot";
 
 /** Returns one member per server, with the metrics shown in the members table. */
@@ -78,7 +78,9 @@ function buildLatencyMetric({ since, measured }: ZookeeperServer): ObservedMetri
     if (since === null) return createMessage("zookeeper/needs-two-readings");
     const answered = sumRequestLatency(since);
     if (answered === null) return createMessage("zookeeper/not-measured");
-    return answered.count === 0 ? markNotApplicable(createMessage("zookeeper/nothing-happened")) : answered.tookMs / answered.count;
+    return answered.count === 0
+      ? markNotApplicable(createMessage("zookeeper/nothing-happened"))
+      : answered.tookMs / answered.count;
   });
 }
 
@@ -98,6 +100,8 @@ function buildCacheHitMetric({ since, measured }: ZookeeperServer): ObservedMetr
     const hits = since.grown("response_packet_cache_hits");
     const misses = since.grown("response_packet_cache_misses");
     if (hits === null || misses === null) return createMessage("zookeeper/not-measured");
-    return hits + misses === 0 ? markNotApplicable(createMessage("zookeeper/nothing-happened")) : hits / (hits + misses);
+    return hits + misses === 0
+      ? markNotApplicable(createMessage("zookeeper/nothing-happened"))
+      : hits / (hits + misses);
   });
 }

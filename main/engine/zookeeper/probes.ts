@@ -1,6 +1,6 @@
 import { createMessage } from "../../../contract/i18n/message";
 import { createActivityProbe, type ProcessActivityStats } from "../shared/process-activity";
-import { parseHttpResponse } from "../../probe/parse/http-answer";
+import { parseHttpResponse } from "../../probe/parse/http-response";
 import { parseJsonObject, type JsonObject } from "../../probe/parse/json";
 import { ValueUnavailableError, ParseError, type Probe } from "../../probe/probe";
 import { buildLivenessScript, parseLiveness, type Liveness } from "../shared/process-liveness";
@@ -153,7 +153,8 @@ export function parseRuok(text: string): true {
  */
 export function parseConf(text: string): ServerList {
   const list = checkResponse("the server list", text);
-  if (/^quorumPort=/m.test(list) && !/^server\./m.test(list)) throw new ValueUnavailableError(createMessage("zookeeper/list-not-told"));
+  if (/^quorumPort=/m.test(list) && !/^server\./m.test(list))
+    throw new ValueUnavailableError(createMessage("zookeeper/list-not-told"));
   const version = parseConfigVersion(/^version=(.*)$/m.exec(list)?.[1]?.trim() ?? "");
   return { servers: parseServerLines(list), isWhole: true, version };
 }

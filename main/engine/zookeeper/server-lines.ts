@@ -82,7 +82,8 @@ export function parseServerLines(text: string): readonly ListedServer[] {
   }
   // If groups are defined, a voter's default weight is 1 (QuorumHierarchical), which is also what a running server
   // reports.
-  const getDefaultWeight = ({ role }: ListedServer): number | null => (groups.size > 0 && role === "participant" ? 1 : null);
+  const getDefaultWeight = ({ role }: ListedServer): number | null =>
+    groups.size > 0 && role === "participant" ? 1 : null;
   return lines
     .flatMap((line) => parseServerLine(line) ?? [])
     .map((server) => ({

@@ -24,7 +24,9 @@ export function listInstallDirectories(process: HostProcess, configFile: string)
   const paths = [...readClassPath(process), ...process.argv.map((word) => word.replace(/^-D[\w.]+=/, ""))];
   const named = paths.flatMap((path) => /^(\/[^:]*?)\/bin\/\.\.\//.exec(path)?.[1] ?? []);
   const isDebian = paths.includes("/usr/share/java/zookeeper.jar");
-  return [...new Set([...named, `${getParentDirectory(configFile)}/..`, ...(isDebian ? ["/usr/share/zookeeper"] : [])])];
+  return [
+    ...new Set([...named, `${getParentDirectory(configFile)}/..`, ...(isDebian ? ["/usr/share/zookeeper"] : [])]),
+  ];
 }
 
 /**
@@ -38,7 +40,10 @@ export async function findServerControl(
 ): Promise<ServiceControl> {
   const { configArgument, configFile, dataDirectory } = files;
   if (process.service.kind !== "plain" || configFile === "") return process.service;
-  const pidFile = toProcessFilePath(process, process.environment?.["ZOOPIDFILE"] ?? `${dataDirectory}/zookeeper_server.pid`);
+  const pidFile = toProcessFilePath(
+    process,
+    process.environment?.["ZOOPIDFILE"] ?? `${dataDirectory}/zookeeper_server.pid`,
+  );
   const argv = [
     "/bin/sh",
     "-c",

@@ -45,7 +45,8 @@ function formatValue(value: unknown): string {
 }
 
 function toJsonObject(what: string, value: unknown): JsonObject {
-  if (typeof value !== "object" || value === null || Array.isArray(value)) throw new ParseError(what, formatValue(value));
+  if (typeof value !== "object" || value === null || Array.isArray(value))
+    throw new ParseError(what, formatValue(value));
   return new ParsedObject(what, value as Readonly<Record<string, unknown>>);
 }
 

@@ -46,7 +46,8 @@ export function parsePrometheusMetrics(what: string, text: string): PrometheusMe
   }
   return {
     sum: (name) => samples.get(name)?.reduce((total, { value }) => total + value, 0) ?? null,
-    by: (name, label) => new Map((samples.get(name) ?? []).map(({ labels, value }) => [getLabelValue(labels, label), value])),
+    by: (name, label) =>
+      new Map((samples.get(name) ?? []).map(({ labels, value }) => [getLabelValue(labels, label), value])),
     histogram: (name) => {
       const counts = new Map<number, number>();
       for (const { labels, value } of samples.get(`${name}_bucket`) ?? [])
@@ -68,7 +69,11 @@ function getLabelValue(labels: string, label: string): string {
  * Returns the upper bound of the bucket that contains the quantile `share` of the observations made between two
  * histogram readings. Returns null if there were none or the service restarted in between.
  */
-export function computeIntervalQuantile(before: readonly HistogramBucket[], now: readonly HistogramBucket[], share: number): number | null {
+export function computeIntervalQuantile(
+  before: readonly HistogramBucket[],
+  now: readonly HistogramBucket[],
+  share: number,
+): number | null {
   const grown = now.map(({ upTo, count }, at) => ({ upTo, count: count - (before[at]?.count ?? Number.NaN) }));
   const total = grown.at(-1)?.count ?? 0;
   if (before.length !== now.length || !(total > 0) || grown.some(({ count }) => count < 0)) return null;

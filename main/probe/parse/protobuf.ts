@@ -10,7 +10,10 @@ export function encodeProtobufFields(fields: ProtobufFields): Buffer {
     Object.entries(fields).flatMap(([name, value]: readonly [string, ProtobufFields[number]]) => {
       const field = Number(name);
       if (typeof value === "number") return [encodeVarint(field * 8), encodeVarint(value)];
-      return [encodeVarint(field * 8 + 2), addLengthPrefix(typeof value === "string" ? Buffer.from(value) : encodeProtobufFields(value))];
+      return [
+        encodeVarint(field * 8 + 2),
+        addLengthPrefix(typeof value === "string" ? Buffer.from(value) : encodeProtobufFields(value)),
+      ];
     }),
   );
 }

@@ -150,13 +150,17 @@ export function parseRedisInfo(text: string): RedisInfo {
       fullSyncs: fields.number("sync_full"),
       lastForkMicroseconds: fields.maybeNumber("latest_fork_usec"),
     },
-    replication: (fields.maybe("role") ?? fields.maybe("connected_slaves")) === null ? null : parseReplicationSection(fields),
+    replication:
+      (fields.maybe("role") ?? fields.maybe("connected_slaves")) === null ? null : parseReplicationSection(fields),
     keyCount: sumKeyspaceCounter(fields, /^keys=(\d+)/),
     expiringKeyCount: sumKeyspaceCounter(fields, /,expires=(\d+)/),
     sentinel:
       sentinelTilt === null
         ? null
-        : { isTilted: sentinelTilt === 1, tiltSeconds: toNullIfNegative(fields.maybeNumber("sentinel_tilt_since_seconds")) },
+        : {
+            isTilted: sentinelTilt === 1,
+            tiltSeconds: toNullIfNegative(fields.maybeNumber("sentinel_tilt_since_seconds")),
+          },
   };
 }
 
@@ -234,7 +238,9 @@ const clockSetBackSeconds = 86_400;
  */
 function parseLinkDownSeconds(fields: Fields): number | null {
   const reportedSeconds = toNullIfNegative(fields.maybeNumber("master_link_down_since_seconds"));
-  return reportedSeconds === null || reportedSeconds > fields.number("uptime_in_seconds") + clockSetBackSeconds ? null : reportedSeconds;
+  return reportedSeconds === null || reportedSeconds > fields.number("uptime_in_seconds") + clockSetBackSeconds
+    ? null
+    : reportedSeconds;
 }
 
 /** Parses a replica entry such as `ip=10.77.0.15,port=6379,state=online,offset=3755,lag=1`. */

@@ -77,6 +77,11 @@ export function parseClientList(text: string): readonly ClientListEntry[] {
       const buildMessage = (name: string): string => new RegExp(`(?:^| )${name}=(\\S*)`).exec(line)?.[1] ?? "";
       const age = buildMessage("age");
       if (!/^\d+$/.test(age)) throw new ParseError("a line of CLIENT LIST", line);
-      return { address: buildMessage("addr"), name: buildMessage("name"), ageSeconds: Number(age), outputBytes: Number(buildMessage("omem")) };
+      return {
+        address: buildMessage("addr"),
+        name: buildMessage("name"),
+        ageSeconds: Number(age),
+        outputBytes: Number(buildMessage("omem")),
+      };
     });
 }

@@ -148,4 +148,5 @@ const encodeInt = (value: number): Buffer => {
   return four;
 };
 const encodeBytes = (value: Buffer): Buffer => Buffer.concat([encodeInt(value.length), value]);
-const encodeString = (value: string): Buffer => Buffer.concat([encodeShort(Buffer.byteLength(value)), Buffer.from(value)]);
+const encodeString = (value: string): Buffer =>
+  Buffer.concat([encodeShort(Buffer.byteLength(value)), Buffer.from(value)]);

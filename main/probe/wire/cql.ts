@@ -3,7 +3,7 @@ import type { NodeAccess } from "../../ssh/access";
 import type { CqlCall, CqlLogin } from "../probe";
 import { WireError } from "../wire-error";
 import { startCallTimer } from "./call-timer";
-import { guardStream, attachStreamListeners } from "./contain";
+import { guardStream, attachStreamListeners } from "./stream-guard";
 import {
   createFrameReader,
   cqlOpcodes,
@@ -78,7 +78,10 @@ export function createCqlClient(passwords: PasswordSource): CqlClient {
       let page: Buffer | null = null;
       do {
         const leftMs = remainingMs();
-        const answer = unwrapResponse(await session.send(cqlOpcodes.query, buildQueryBody(statement, page), leftMs), about);
+        const answer = unwrapResponse(
+          await session.send(cqlOpcodes.query, buildQueryBody(statement, page), leftMs),
+          about,
+        );
         readBytes += answer.length;
         if (readBytes > maxBytes) throw new WireError("too-large", { ...about, maxBytes });
         const { rows: more, next }: CqlResultPage = parseOrThrow(about, () => parseResultPage(answer));
@@ -134,8 +137,16 @@ async function logIn(
   let isRight: boolean | null = null;
   try {
     if (tried.secret === null) throw new WireError("password-missing", { ...about });
-    const response = await session.send(cqlOpcodes.authResponse, buildSaslPlainBody(about.user, tried.secret), deadlineMs);
-    if (response.opcode === cqlOpcodes.error && isPasswordRejected(parseOrThrow(about, () => parseCqlError(response.body)))) isRight = false;
+    const response = await session.send(
+      cqlOpcodes.authResponse,
+      buildSaslPlainBody(about.user, tried.secret),
+      deadlineMs,
+    );
+    if (
+      response.opcode === cqlOpcodes.error &&
+      isPasswordRejected(parseOrThrow(about, () => parseCqlError(response.body)))
+    )
+      isRight = false;
     unwrapResponse(response, about);
     if (response.opcode !== cqlOpcodes.authSuccess)
       throw new WireError("login-refused", { ...about, problem: "it asks for more than a password" });

@@ -3,9 +3,15 @@ import type { Duplex } from "node:stream";
 import type { NodeAccess } from "../../ssh/access";
 import type { HadoopCall } from "../probe";
 import { WireError } from "../wire-error";
-import { guardStream } from "./contain";
+import { guardStream } from "./stream-guard";
 import { withDeadline } from "./deadline";
-import { decodeProtobufFields, addLengthPrefix, encodeProtobufFields, readLengthPrefixed, type DecodedProtobufFields } from "../parse/protobuf";
+import {
+  decodeProtobufFields,
+  addLengthPrefix,
+  encodeProtobufFields,
+  readLengthPrefixed,
+  type DecodedProtobufFields,
+} from "../parse/protobuf";
 import { OutcomeUnknownError } from "./service-login";
 
 /**
@@ -93,7 +99,9 @@ function decodeResponse(packet: Buffer, { login }: HadoopCall, about: ErrorConte
   const { inside, after } = decodeOrThrow(about, () => readLengthPrefixed(packet));
   const answered = decodeOrThrow(about, () => decodeProtobufFields(inside));
   if ((answered.get(head.status) ?? 0) === 0) {
-    const body = decodeOrThrow(about, () => decodeProtobufFields(after.length === 0 ? after : readLengthPrefixed(after).inside));
+    const body = decodeOrThrow(about, () =>
+      decodeProtobufFields(after.length === 0 ? after : readLengthPrefixed(after).inside),
+    );
     return JSON.stringify(Object.fromEntries([...body].map(([field, value]) => [field, toJsonValue(value)])));
   }
   const thrown = readStringField(answered, head.exceptionClass).split(".").at(-1) ?? "";

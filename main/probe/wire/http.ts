@@ -4,7 +4,7 @@ import type { NodeAccess } from "../../ssh/access";
 import { SshError } from "../../ssh/ssh-error";
 import type { HttpCall, HttpLogin } from "../probe";
 import { WireError } from "../wire-error";
-import { guardStream } from "./contain";
+import { guardStream } from "./stream-guard";
 import { withDeadline } from "./deadline";
 import { OutcomeUnknownError } from "./service-login";
 
@@ -30,7 +30,12 @@ export function createHttpClient(): HttpClient {
     return agent;
   }
 
-  async function read(access: NodeAccess, call: HttpCallWithHeaders, deadlineMs: number, maxBytes: number): Promise<string> {
+  async function read(
+    access: NodeAccess,
+    call: HttpCallWithHeaders,
+    deadlineMs: number,
+    maxBytes: number,
+  ): Promise<string> {
     const agent = getKeepAliveAgent(access, call.login);
     try {
       return await sendRequest(access, call, agent, deadlineMs, maxBytes);
@@ -126,7 +131,12 @@ function toWireError(error: unknown, about: ErrorContext): WireError {
   );
 }
 
-function awaitResponse(outgoing: ClientRequest, body: string | undefined, about: ErrorContext, maxBytes: number): Promise<string> {
+function awaitResponse(
+  outgoing: ClientRequest,
+  body: string | undefined,
+  about: ErrorContext,
+  maxBytes: number,
+): Promise<string> {
   return new Promise((resolve, reject) => {
     // Keep listening after the first error, because an unhandled error event would crash the core process.
     outgoing.on("error", reject);
@@ -154,7 +164,12 @@ function readResponse(response: IncomingMessage, about: ErrorContext, maxBytes: 
   });
 }
 
-async function openGuardedStream(access: NodeAccess, login: HttpLogin, about: ErrorContext, deadlineMs: number): Promise<Duplex> {
+async function openGuardedStream(
+  access: NodeAccess,
+  login: HttpLogin,
+  about: ErrorContext,
+  deadlineMs: number,
+): Promise<Duplex> {
   const stream = await access.dial(login.target, { deadlineMs });
   guardStream(stream, about);
   return stream;

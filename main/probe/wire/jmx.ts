@@ -3,7 +3,16 @@ import type { NodeAccess } from "../../ssh/access";
 import type { JmxCall } from "../probe";
 import { withDeadline } from "./deadline";
 import { encodeJavaString, javaTypeCodes, type JavaReader, type JavaValue } from "./java-objects";
-import { registryLookupMethod, computeMethodId, requireJavaObject, openRmiConnection, readRemoteObjectRef, RmiRefusedError, rmiRegistryObjectId, type RmiConnection } from "./rmi";
+import {
+  registryLookupMethod,
+  computeMethodId,
+  requireJavaObject,
+  openRmiConnection,
+  readRemoteObjectRef,
+  RmiRefusedError,
+  rmiRegistryObjectId,
+  type RmiConnection,
+} from "./rmi";
 
 const [objectNameType, subjectType] = ["Ljavax/management/ObjectName;", "Ljavax/security/auth/Subject;"];
 
@@ -33,7 +42,9 @@ export async function readJmxBeans(
     return opened;
   };
   try {
-    return JSON.stringify({ beans: await withDeadline(connectAndRead(open, call), deadlineMs, about, () => undefined) });
+    return JSON.stringify({
+      beans: await withDeadline(connectAndRead(open, call), deadlineMs, about, () => undefined),
+    });
   } catch (error) {
     if (error instanceof RmiRefusedError) return JSON.stringify({ error: error.message });
     throw error;
@@ -44,9 +55,17 @@ export async function readJmxBeans(
 }
 
 /** The configured JMX port is an RMI registry, which returns the port of the actual JMX server. */
-async function connectAndRead(open: (port: number) => Promise<RmiConnection>, { target, beans }: JmxCall): Promise<readonly object[]> {
+async function connectAndRead(
+  open: (port: number) => Promise<RmiConnection>,
+  { target, beans }: JmxCall,
+): Promise<readonly object[]> {
   const registry = await open(target.port);
-  const server = await registry.call(rmiRegistryObjectId, registryLookupMethod, [encodeStringObject("jmxrmi")], readRemoteObjectRef);
+  const server = await registry.call(
+    rmiRegistryObjectId,
+    registryLookupMethod,
+    [encodeStringObject("jmxrmi")],
+    readRemoteObjectRef,
+  );
   registry.release();
   if (server.sockets !== null) throw new RmiRefusedError(server.sockets);
   const rmi = server.port === target.port ? registry : await open(server.port);
@@ -68,7 +87,12 @@ async function readAttributes(rmi: RmiConnection, client: Buffer, beans: JmxCall
     for (const name of names) {
       const bean: Record<string, unknown> = { name };
       for (const one of attributes)
-        bean[one] = await rmi.call(client, methods.getAttribute, [encodeObjectName(name), encodeStringObject(one), javaNull], readAttributeValue);
+        bean[one] = await rmi.call(
+          client,
+          methods.getAttribute,
+          [encodeObjectName(name), encodeStringObject(one), javaNull],
+          readAttributeValue,
+        );
       results.push(bean);
     }
   }
@@ -76,7 +100,8 @@ async function readAttributes(rmi: RmiConnection, client: Buffer, beans: JmxCall
 }
 
 const javaNull = Buffer.from([javaTypeCodes.null]);
-const encodeStringObject = (value: string): Buffer => Buffer.concat([Buffer.from([javaTypeCodes.text]), encodeJavaString(value)]);
+const encodeStringObject = (value: string): Buffer =>
+  Buffer.concat([Buffer.from([javaTypeCodes.text]), encodeJavaString(value)]);
 
 function encodeObjectName(name: string): Buffer {
   return Buffer.concat([

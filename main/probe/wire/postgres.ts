@@ -4,7 +4,7 @@ import type { NodeAccess } from "../../ssh/access";
 import { SshError } from "../../ssh/ssh-error";
 import type { PostgresCall, PostgresLogin } from "../probe";
 import { WireError } from "../wire-error";
-import { guardStream, type StreamGuard } from "./contain";
+import { guardStream, type StreamGuard } from "./stream-guard";
 import { withDeadline } from "./deadline";
 import { OutcomeUnknownError, type PasswordSource } from "./service-login";
 
@@ -47,7 +47,12 @@ export function createPostgresClient(passwords: PasswordSource): PostgresClient 
     if (sessions.get(key) === session) sessions.delete(key);
   }
 
-  function getOrOpenSession(key: string, access: NodeAccess, login: PostgresLogin, deadlineMs: number): Promise<Session> {
+  function getOrOpenSession(
+    key: string,
+    access: NodeAccess,
+    login: PostgresLogin,
+    deadlineMs: number,
+  ): Promise<Session> {
     const existing = sessions.get(key);
     if (existing !== undefined) return existing;
     const made = openSession(access, login, deadlineMs, passwords);
@@ -154,7 +159,10 @@ async function connectWith(
       destroySession(session);
       if (error instanceof PasswordRequiredError) throw error;
       const wireError = toWireError(error, access.node, login);
-      throw detectUnsupportedLogin(wireError, access.node, login.user) ?? detectForeignProtocol(wireError, firstBytes, access.node);
+      throw (
+        detectUnsupportedLogin(wireError, access.node, login.user) ??
+        detectForeignProtocol(wireError, firstBytes, access.node)
+      );
     },
   );
   return session;

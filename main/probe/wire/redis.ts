@@ -4,7 +4,7 @@ import { getRedisError, type RedisReply } from "../parse/redis-reply";
 import type { RedisCall, RedisLogin } from "../probe";
 import { WireError } from "../wire-error";
 import { startCallTimer } from "./call-timer";
-import { guardStream, attachStreamListeners } from "./contain";
+import { guardStream, attachStreamListeners } from "./stream-guard";
 import { withDeadline } from "./deadline";
 import { createRespParser } from "./redis-reply-reader";
 import { OutcomeUnknownError, type PasswordSource, type ServiceLogin } from "./service-login";

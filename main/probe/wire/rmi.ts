@@ -1,8 +1,15 @@
 import { createHash } from "node:crypto";
 import type { Duplex } from "node:stream";
 import type { WireError } from "../wire-error";
-import { guardStream, attachStreamListeners, type ServiceIdentity } from "./contain";
-import { IncompleteInputError, JavaObject, JavaReader, encodeJavaString, javaTypeCodes, type JavaValue } from "./java-objects";
+import { guardStream, attachStreamListeners, type ServiceIdentity } from "./stream-guard";
+import {
+  IncompleteInputError,
+  JavaObject,
+  JavaReader,
+  encodeJavaString,
+  javaTypeCodes,
+  type JavaValue,
+} from "./java-objects";
 
 /**
  * A Java RMI connection, which calls remote objects over one stream, one call at a time (RMI Specification, chapter
@@ -39,7 +46,11 @@ const objectStreamHeader = [0xac, 0xed, 0, 5, javaTypeCodes.bytes];
 /** The handshake: protocol version 2 over a stream, from a client without a callback address. */
 const handshakeRequest = Buffer.concat([Buffer.from("JRMI\x00\x02K"), encodeJavaString(""), Buffer.alloc(4)]);
 
-export async function openRmiConnection(stream: Duplex, about: ServiceIdentity, maxBytes: number): Promise<RmiConnection> {
+export async function openRmiConnection(
+  stream: Duplex,
+  about: ServiceIdentity,
+  maxBytes: number,
+): Promise<RmiConnection> {
   guardStream(stream, about).await(maxBytes);
   const exchange = createExchange(stream, about);
   await exchange(handshakeRequest, (reader) => {
@@ -65,7 +76,10 @@ export async function openRmiConnection(stream: Duplex, about: ServiceIdentity, 
 
 const maxChunks = 256;
 
-function createExchange(stream: Duplex, about: ServiceIdentity): <T>(sent: Buffer, read: (reader: JavaReader) => T) => Promise<T> {
+function createExchange(
+  stream: Duplex,
+  about: ServiceIdentity,
+): <T>(sent: Buffer, read: (reader: JavaReader) => T) => Promise<T> {
   let waiting: { readonly hear: (chunk: Buffer) => void; readonly lose: (error: WireError) => void } | null = null;
   let ended: WireError | null = null;
   const end = (error: WireError): void => {

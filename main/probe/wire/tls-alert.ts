@@ -35,11 +35,13 @@ export function describeTlsAlert(
   cause: unknown,
 ): WireError | null {
   if (!code.includes("ALERT")) return null;
-  const findMessageCode = (table: typeof handshakeAlerts): MessageCode | undefined => table.find(([alert]) => alert.test(code))?.[1];
+  const findMessageCode = (table: typeof handshakeAlerts): MessageCode | undefined =>
+    table.find(([alert]) => alert.test(code))?.[1];
   // With TLS 1.2, OpenSSL and Go report a missing client certificate as a handshake failure, the same alert as for a
   // cipher mismatch.
   const certificateMessageCode =
-    findMessageCode(certificateAlerts) ?? (isAgreed && code.includes("HANDSHAKE_FAILURE") ? "wire/alert.certificate" : undefined);
+    findMessageCode(certificateAlerts) ??
+    (isAgreed && code.includes("HANDSHAKE_FAILURE") ? "wire/alert.certificate" : undefined);
   if (certificateMessageCode === undefined)
     return new WireError("tls-refused", { ...about, problem: findMessageCode(handshakeAlerts) ?? problem }, cause);
   return hasShownCertificate

@@ -1,13 +1,13 @@
 import { X509Certificate } from "node:crypto";
 import type { Duplex } from "node:stream";
 import { connect, type TLSSocket } from "node:tls";
-import { readFileBytes } from "../../files/plain-file";
+import { readFileBytes } from "../../files/regular-file";
 import type { Certificate, ServiceEndpoint } from "../../../contract/model/certificates";
 import type { DialTarget, NodeAccess } from "../../ssh/access";
 import { quoteShellArgs } from "../../ssh/quote";
 import type { ServiceCall, TlsOptions } from "../probe";
 import { WireError } from "../wire-error";
-import { guardStream } from "./contain";
+import { guardStream } from "./stream-guard";
 import { withDeadline } from "./deadline";
 import { getServiceAddress, formatDialTarget } from "./service-login";
 import { describeTlsAlert } from "./tls-alert";
@@ -61,7 +61,11 @@ export async function fetchServerCertificate(
   call: ServiceCall,
   deadlineMs: number,
 ): Promise<Certificate> {
-  const { stream, shown } = await performHandshake(access, getTlsEndpoint(call) ?? buildDefaultEndpoint(call), deadlineMs);
+  const { stream, shown } = await performHandshake(
+    access,
+    getTlsEndpoint(call) ?? buildDefaultEndpoint(call),
+    deadlineMs,
+  );
   stream.destroy();
   return shown;
 }
@@ -131,7 +135,9 @@ interface Handshake {
 async function performHandshake(access: NodeAccess, endpoint: TlsEndpoint, deadlineMs: number): Promise<Handshake> {
   const about = { service: endpoint.service, node: access.node };
   const { serverName, caFile, certFile, keyFile } = endpoint.tls;
-  const [ca, cert, key] = await Promise.all([caFile, certFile, keyFile].map((path) => readTlsFile(access, path, about)));
+  const [ca, cert, key] = await Promise.all(
+    [caFile, certFile, keyFile].map((path) => readTlsFile(access, path, about)),
+  );
   const stream = await access.dial(endpoint.target, { deadlineMs });
   // Exceptions in the TLS layer's listeners must not reach the SSH connection.
   guardStream(stream, about);
@@ -199,7 +205,10 @@ function toWireError(
 }
 
 /** Sends PostgreSQL's `SSLRequest`. The response must be exactly one byte. */
-async function sendSslRequest(stream: Duplex, about: { readonly service: string; readonly node: string }): Promise<void> {
+async function sendSslRequest(
+  stream: Duplex,
+  about: { readonly service: string; readonly node: string },
+): Promise<void> {
   const answered = new Promise<Buffer>((resolve, reject) => {
     stream.once("data", resolve);
     stream.once("error", reject);

@@ -1,18 +1,18 @@
 import type { NodeAccess } from "../../ssh/access";
 import type { ForwardedCall, ServiceCall } from "../probe";
 import { WireError } from "../wire-error";
-import { withHttpAuthentication } from "./http-accounts";
+import { withHttpAuthentication } from "./http-auth";
 import { getServiceAddress, OutcomeUnknownError, type PasswordSource } from "./service-login";
 import { fetchServerCertificate, supportsTls, withTls, type KnownCertificates } from "./tls";
 import { createCqlClient } from "./cql";
 import { callHadoop } from "./hadoop";
-import { watchDisconnects } from "./hang-ups";
+import { watchDisconnects } from "./disconnects";
 import { createHttpClient } from "./http";
 import { readJmxBeans } from "./jmx";
 import { createKafkaClient } from "./kafka/wire";
 import { createPostgresClient } from "./postgres";
 import { createRedisClient } from "./redis";
-import { sendFourLetterWord } from "./words";
+import { sendFourLetterWord } from "./four-letter-words";
 import { readZnode } from "./znode";
 
 /** Sends calls to the services on a host over SSH-forwarded streams. */
@@ -23,7 +23,13 @@ export interface ServiceClient {
    * but no response arrived. A malformed response, or one larger than `maxBytes`, fails only this call. `mayLeave` runs
    * after connecting, just before sending; if it throws, nothing is sent.
    */
-  call(access: NodeAccess, call: ForwardedCall, deadlineMs: number, maxBytes?: number, beforeSend?: () => void): Promise<string>;
+  call(
+    access: NodeAccess,
+    call: ForwardedCall,
+    deadlineMs: number,
+    maxBytes?: number,
+    beforeSend?: () => void,
+  ): Promise<string>;
   close(): void;
 }
 
@@ -82,7 +88,13 @@ export function createServiceClient(
   return {
     call: async (access, call, deadlineMs, maxBytes = maxResponseBytes, beforeSend = () => undefined) => {
       if (call.kind === "certificate") return JSON.stringify(await fetchServerCertificate(access, call.of, deadlineMs));
-      const sent = send(withTls(withDisconnectWatch(access, call), call, known), call, deadlineMs, maxBytes, beforeSend);
+      const sent = send(
+        withTls(withDisconnectWatch(access, call), call, known),
+        call,
+        deadlineMs,
+        maxBytes,
+        beforeSend,
+      );
       return mayRequireTls(call) ? diagnoseTlsRequirement(access, call, deadlineMs, sent) : sent;
     },
     close: () => {
@@ -156,7 +168,8 @@ async function diagnoseTlsRequirement(
     const problem = isUnknown ? error.problem : error;
     // Except for HTTP, a service has already responded once before a call is sent, so a later failure cannot be caused
     // by missing TLS.
-    const instead = suggestsTlsRequired(call, problem) && (call.kind === "http" || !isUnknown) ? await testForTls() : null;
+    const instead =
+      suggestsTlsRequired(call, problem) && (call.kind === "http" || !isUnknown) ? await testForTls() : null;
     if (instead === null) throw error;
     throw isUnknown ? new OutcomeUnknownError(instead) : instead;
   }

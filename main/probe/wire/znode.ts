@@ -1,7 +1,7 @@
 import type { NodeAccess } from "../../ssh/access";
 import type { ZnodeCall } from "../probe";
 import { WireError } from "../wire-error";
-import { sendAndReadUntilClose } from "./words";
+import { sendAndReadUntilClose } from "./four-letter-words";
 
 /** ZooKeeper's opcodes. */
 const opcodes = { getData: 4, closeSession: -11 } as const;

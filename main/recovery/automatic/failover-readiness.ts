@@ -29,7 +29,10 @@ const maxLossBytes = 16 * 2 ** 20;
 const maxReadinessAgeMs = 10 * 60_000;
 
 /** Returns the failover readiness after a new assessment. */
-export function updateFailoverReadiness(before: FailoverReadiness | null, { ifGone, members, takenAt }: Assessment): FailoverReadiness | null {
+export function updateFailoverReadiness(
+  before: FailoverReadiness | null,
+  { ifGone, members, takenAt }: Assessment,
+): FailoverReadiness | null {
   const roles = new Map(
     members.map(({ member, role }) => [member, role.state === "known" ? String(role.value) : null]),
   );

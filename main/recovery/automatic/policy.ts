@@ -1,5 +1,10 @@
 import type { Assessment, ClusterSummary } from "../../../contract/model/assessment";
-import { autoRecoveryKinds, type AutoRecoveryPolicy, type AutoRecoveryKind, type ScheduledRecovery } from "../../../contract/model/automatic";
+import {
+  autoRecoveryKinds,
+  type AutoRecoveryPolicy,
+  type AutoRecoveryKind,
+  type ScheduledRecovery,
+} from "../../../contract/model/automatic";
 import type { Finding } from "../../../contract/model/health";
 import { getCurrentLevel } from "../../../contract/logic/level";
 import type { RecoveryOffer, RunRecord } from "../../../contract/model/recovery";
@@ -72,8 +77,11 @@ export function findAutoRecoveryBlocker(
   const { clusterId, nodes, findings } = assessment;
   const maintained = findings.find(({ code }) => code === "assess/InMaintenance");
   if (maintained !== undefined) return createMessage("recovery/held.maintenance", maintained.facts);
-  const unreachableNodes = nodes.filter(({ reachability }) => reachability.state !== "reachable").map(({ node }) => node);
-  if (unreachableNodes.length > 0) return createMessage("recovery/held.hosts-silent", { nodes: unreachableNodes.join(", ") });
+  const unreachableNodes = nodes
+    .filter(({ reachability }) => reachability.state !== "reachable")
+    .map(({ node }) => node);
+  if (unreachableNodes.length > 0)
+    return createMessage("recovery/held.hosts-silent", { nodes: unreachableNodes.join(", ") });
 
   const members = listStoppedMembers(assessment);
   if (members.length > 1) return createMessage("recovery/held.several-down", { members: members.join(", ") });
@@ -96,7 +104,10 @@ export function findAutoRecoveryBlocker(
  * Returns true if the finding that triggered a recovery has cleared, and no unreachable host or unknown role could be
  * hiding it.
  */
-export function isProblemCleared({ findings, setAside, members, nodes }: Assessment, { finding }: AutoRecoveryRequest): boolean {
+export function isProblemCleared(
+  { findings, setAside, members, nodes }: Assessment,
+  { finding }: AutoRecoveryRequest,
+): boolean {
   const isFullyObserved =
     nodes.every(({ reachability }) => reachability.state === "reachable") &&
     members.every(({ role }) => role.state === "known");

@@ -4,11 +4,22 @@ import type { RunRecord, RunStep } from "../../../contract/model/recovery";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { StepEffect } from "../../engine/engine";
 import { getRollbackPreconditions, findRollbackBlocker, mustStayDown, listRollbackSteps } from "../plan/guards";
-import { observeForSteps, observeUnderLease, describeRecoveryError } from "./judged-look";
-import { abandonRun, updateStep, redactMessage, endRun, haltRun, transitionRun, getRunStep, stopRun, reportStepProgress, patchStep } from "./live-run";
+import { observeForSteps, observeUnderLease, describeRecoveryError } from "./check-step";
+import {
+  abandonRun,
+  updateStep,
+  redactMessage,
+  endRun,
+  haltRun,
+  transitionRun,
+  getRunStep,
+  stopRun,
+  reportStepProgress,
+  patchStep,
+} from "./live-run";
 import type { ExecutionDeps, LiveRun, RollbackProgress, RunExecution } from "./live-run";
-import type { ClusterObservation } from "./look";
-import { isCustomCommand } from "../plan/own-command";
+import type { ClusterObservation } from "./observe";
+import { isCustomCommand } from "../plan/custom-command";
 import { skipUnsentSteps, initialStepState, wasSent } from "../journal/run-state";
 import { waitWithProgress, sendStep } from "./send-step";
 import { verifyRun } from "./verify-run";
@@ -25,7 +36,9 @@ export async function executeRun(deps: ExecutionDeps, live: LiveRun, work: RunEx
       if (deps.trust.wasAwaySince(trustedAt)) {
         const away = createMessage("recovery/stopped-away");
         const hasNothingToRollBack = listRollbackSteps(live.run(), index).length === 0;
-        return hasNothingToRollBack ? stopRun(deps, live, away) : void (await failStep(deps, live, work, index, "skipped", away));
+        return hasNothingToRollBack
+          ? stopRun(deps, live, away)
+          : void (await failStep(deps, live, work, index, "skipped", away));
       }
       if (!(await executeStep(deps, live, work, index, effect))) return;
     }
@@ -82,7 +95,13 @@ async function executeStep(
   // the command.
   if (lost !== null) return haltRun(deps, live, work, index, "skipped", lost);
   updateStep(live, index, { state: "sent", startedAt: deps.clock.nowMs(), wasSo: missing === null });
-  const performed = await waitWithProgress(deps, live, work, index, sendStep(deps, live.run(), index, effect, work.lease.id));
+  const performed = await waitWithProgress(
+    deps,
+    live,
+    work,
+    index,
+    sendStep(deps, live.run(), index, effect, work.lease.id),
+  );
   switch (performed.kind) {
     case "not-sent":
       if (performed.isRefused === true && wouldRollbackBeRefused(live.run(), work, index))
@@ -291,7 +310,8 @@ async function verifyStep(
     }
     const failed = seen.kind === "read" ? await findFailedStart(isRefusal) : null;
     if (failed !== null) return failStep(deps, live, work, index, "broken", failed.reason, failed.output);
-    if (isRefusal && seen.kind === "read") return failStep(deps, live, work, index, "broken", problem ?? reason, output);
+    if (isRefusal && seen.kind === "read")
+      return failStep(deps, live, work, index, "broken", problem ?? reason, output);
     // A step that only waits has no effect to verify, so a stop request ends it immediately.
     if (!step.changes && shouldStopAt(live, index))
       return haltRun(deps, live, work, index, "skipped", createMessage("recovery/stopped"), "stopped", output);
@@ -305,7 +325,12 @@ async function verifyStep(
   if (problem !== null || effectWaitMs === step.deadlineMs)
     return haltRun(deps, live, work, index, "unknown", problem ?? missing, null, output);
   // The step records the unmet condition, and the run's verdict tells the user what to check.
-  const inDoubtStep = { state: "unknown", endedAt: deps.clock.nowMs(), reason: redactMessage(missing), output } as const;
+  const inDoubtStep = {
+    state: "unknown",
+    endedAt: deps.clock.nowMs(),
+    reason: redactMessage(missing),
+    output,
+  } as const;
   const verdict = createMessage("recovery/effect-not-shown", { node: step.node, forMs: effectWaitMs });
   endRun(deps, live, "in-doubt", verdict, patchStep(live.run(), index, inDoubtStep).steps);
   return false;

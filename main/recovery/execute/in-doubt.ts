@@ -3,9 +3,9 @@ import type { OperatorEvent, RunRecord } from "../../../contract/model/recovery"
 import { createMessage } from "../../../contract/i18n/message";
 import type { ExecutionDeps } from "./live-run";
 import { RecoveryError } from "../recovery-error";
-import type { RunStore } from "../journal/run-book";
+import type { RunStore } from "../journal/run-store";
 import { isStepInFlight, isRunUnresolved } from "../journal/run-state";
-import { resolveInDoubtRun } from "./settle";
+import { resolveInDoubtRun } from "./resolve-run";
 
 export interface InDoubtResolverDeps extends ExecutionDeps {
   /** Returns null if the cluster is no longer in the inventory. */
@@ -22,7 +22,10 @@ export interface InDoubtResolver {
 /** The delays before each attempt to resolve a run, because a host becomes reachable before its services are up. */
 const resolveRetryDelaysMs = [0, 5_000, 15_000, 60_000];
 
-export function createInDoubtResolver(deps: InDoubtResolverDeps, { barred, openRun, presented, runNamed, write }: RunStore): InDoubtResolver {
+export function createInDoubtResolver(
+  deps: InDoubtResolverDeps,
+  { barred, openRun, presented, runNamed, write }: RunStore,
+): InDoubtResolver {
   const resolvingClusters = new Set<string>();
 
   async function resolve(runId: string, acts: readonly OperatorEvent[]): Promise<RunRecord> {

@@ -4,7 +4,7 @@ import type { RunRecord, RunState, RunStep } from "../../../contract/model/recov
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { Condition, StepEffect } from "../../engine/engine";
 import { mustStayDown } from "../plan/guards";
-import type { StepCheckDeps } from "./judged-look";
+import type { StepCheckDeps } from "./check-step";
 import type { Lease, StepPerformer } from "../ports";
 import { RecoveryError } from "../recovery-error";
 import { getAbandonedRunState, canTransition, skipUnsentSteps, wasSent } from "../journal/run-state";
@@ -84,7 +84,11 @@ export function haltRun(
   return false;
 }
 
-function getFinalRunState(work: RunExecution, state: "skipped" | "broken" | "unknown", steps: readonly RunStep[]): RunState {
+function getFinalRunState(
+  work: RunExecution,
+  state: "skipped" | "broken" | "unknown",
+  steps: readonly RunStep[],
+): RunState {
   if (state === "unknown") return "in-doubt";
   if (state === "broken") return "failed";
   if (!steps.some(wasSent)) return "refused";

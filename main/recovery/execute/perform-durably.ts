@@ -53,12 +53,21 @@ export async function performDurably(
  * Fetches the outcome of a command that was sent earlier, possibly before the app was restarted. Sends nothing that
  * changes the cluster.
  */
-export async function fetchCommandOutcome(deps: DurableCommandDeps, id: string, withinMs: number): Promise<StepOutcome> {
+export async function fetchCommandOutcome(
+  deps: DurableCommandDeps,
+  id: string,
+  withinMs: number,
+): Promise<StepOutcome> {
   return waitForOutcome(deps, id, { kind: "unseen" }, deps.clock.monotonicMs() + withinMs);
 }
 
 /** Polls the node until it reports the command's outcome. The outcome is unknown if the deadline passes first. */
-async function waitForOutcome(deps: DurableCommandDeps, id: string, first: DurableState, until: number): Promise<StepOutcome> {
+async function waitForOutcome(
+  deps: DurableCommandDeps,
+  id: string,
+  first: DurableState,
+  until: number,
+): Promise<StepOutcome> {
   const { node } = deps.access;
   let state = first;
   let claimedSinceMs: number | null = null;
@@ -124,12 +133,15 @@ function toCommandOutcome(node: string, state: DurableState): StepOutcome | null
 function toRebootOutcome(node: string, state: DurableState): StepOutcome | null {
   if (state.kind !== "dead" && state.kind !== "done") return toCommandOutcome(node, state);
   if (state.isRebooted === true) return { kind: "answered", output: state.output, problem: null };
-  const hasFailed = state.kind === "done" && state.ending.kind !== "killed" && describeCommandFailure(node, state) !== null;
+  const hasFailed =
+    state.kind === "done" && state.ending.kind !== "killed" && describeCommandFailure(node, state) !== null;
   return hasFailed ? toCommandOutcome(node, state) : null;
 }
 
 function describeUnknownOutcome(node: string, state: DurableState): ReturnType<typeof createMessage> {
-  return state.kind === "alive" ? createMessage("probe/still-running", { node }) : createMessage("probe/end-not-seen", { node });
+  return state.kind === "alive"
+    ? createMessage("probe/still-running", { node })
+    : createMessage("probe/end-not-seen", { node });
 }
 
 function describeCommandFailure(

@@ -12,7 +12,10 @@ export function createLeaseTransport(access: SshAccess): Pick<LeaseDeps, "ask" |
     },
     ask: async (node, act, id, holder) => {
       try {
-        return toLeaseResponse(node, await access.node(node).lease(buildLeaseRequest(act, id, encodeLeaseHolder(holder))));
+        return toLeaseResponse(
+          node,
+          await access.node(node).lease(buildLeaseRequest(act, id, encodeLeaseHolder(holder))),
+        );
       } catch (error) {
         return { kind: "unseen", reason: describeProbeError(error, node) };
       }
@@ -52,7 +55,10 @@ export function encodeLeaseHolder(holder: LeaseHolder): string {
  * Decodes the lease holder. Any account on the host can write a lease record, so this is for display only. If the
  * record names no operator, the writer's UID is shown.
  */
-export function decodeLeaseHolder({ who, account }: Pick<LeaseState & { kind: "other" }, "who" | "account">): LeaseHolder {
+export function decodeLeaseHolder({
+  who,
+  account,
+}: Pick<LeaseState & { kind: "other" }, "who" | "account">): LeaseHolder {
   const values = Buffer.from(who, "base64url").toString("utf8").split("\n");
   const [runId = "", operator = "", desktop = "", action = "", cluster = ""] =
     values.length === holderFields.length ? values : [];

@@ -13,8 +13,8 @@ import { ValueUnavailableError } from "../../probe/probe";
 import { describeProbeError } from "../../probe/run-probes";
 import { WireError } from "../../probe/wire-error";
 import { getRedisError, parseRedisReply } from "../../probe/parse/redis-reply";
-import { parseHttpResponse } from "../../probe/parse/http-answer";
-import { formatCallTarget, formatServiceCall } from "../../probe/show-ask";
+import { parseHttpResponse } from "../../probe/parse/http-response";
+import { formatCallTarget, formatServiceCall } from "../../probe/format-query";
 import { OutcomeUnknownError } from "../../probe/wire/service-login";
 import { type ServiceClient } from "../../probe/wire/wire";
 
@@ -42,7 +42,9 @@ export function createPerformer(deps: {
         const line = deps.access.node(node).shown(effect.command);
         const { secretInput } = effect;
         const secret =
-          secretInput === undefined ? "" : `[secret read from ${secretInput.node}: ${formatCallTarget(secretInput.call)}]\n`;
+          secretInput === undefined
+            ? ""
+            : `[secret read from ${secretInput.node}: ${formatCallTarget(secretInput.call)}]\n`;
         return effect.command.stdin === undefined ? line : `${line} <<'END'\n${secret}${effect.command.stdin}\nEND`;
       }
       case "postgres":
@@ -89,7 +91,8 @@ export function createPerformer(deps: {
       try {
         await access.ready();
         if (effect.kind === "run" && effect.secretInput !== undefined) secret = await fetchSecret(effect.secretInput);
-        if (show(node, effect) !== shown) return { kind: "not-sent", reason: createMessage("probe/not-as-shown", { node }) };
+        if (show(node, effect) !== shown)
+          return { kind: "not-sent", reason: createMessage("probe/not-as-shown", { node }) };
         assertNotTooLate(node, latestAt);
       } catch (error) {
         return { kind: "not-sent", reason: describeProbeError(error, node) };
@@ -112,7 +115,8 @@ export function createPerformer(deps: {
     const answer = await deps.wire.call(deps.access.node(node), call, secretTimeoutMs);
     // Do not throw ParseError here, because it would include the response, which contains the secret.
     const [row] = JSON.parse(answer) as readonly { readonly secret?: string | null }[];
-    if (typeof row?.secret !== "string") throw new ValueUnavailableError(createMessage("probe/secret-missing", { node }));
+    if (typeof row?.secret !== "string")
+      throw new ValueUnavailableError(createMessage("probe/secret-missing", { node }));
     return `${row.secret}\n`;
   }
 
@@ -192,7 +196,9 @@ function findResponseError(effect: StepServiceCall, node: string, output: string
     case "http": {
       const { status, body } = parseHttpResponse("the answer", output);
       const problem = `${status} ${getLastLine(body)}`;
-      return status < 400 ? null : createMessage("wire/statement-failed", { service: effect.login.service, node, problem });
+      return status < 400
+        ? null
+        : createMessage("wire/statement-failed", { service: effect.login.service, node, problem });
     }
   }
 }

@@ -1,7 +1,7 @@
 import type { RunRecord } from "../../../contract/model/recovery";
 import { createMessage } from "../../../contract/i18n/message";
 import type { StepEffect } from "../../engine/engine";
-import { describeInternalError, observeForSteps } from "./judged-look";
+import { describeInternalError, observeForSteps } from "./check-step";
 import { getRunStep, reportStepProgress, type ExecutionDeps, type LiveRun, type RunExecution } from "./live-run";
 import type { StepOutcome } from "../ports";
 

@@ -1,6 +1,6 @@
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import { getStateAfterRollback } from "../plan/guards";
-import { observeForSteps } from "./judged-look";
+import { observeForSteps } from "./check-step";
 import { endRun, type ExecutionDeps, type LiveRun, type RunExecution } from "./live-run";
 import { wasSent } from "../journal/run-state";
 
@@ -20,7 +20,8 @@ export async function verifyRun(deps: ExecutionDeps, live: LiveRun, work: RunExe
       work.cluster,
       sent.map(({ step }) => step),
     );
-    if (seen.kind === "elsewhere") return endRun(deps, live, "in-doubt", createMessage("recovery/judged-elsewhere", seen.way));
+    if (seen.kind === "elsewhere")
+      return endRun(deps, live, "in-doubt", createMessage("recovery/judged-elsewhere", seen.way));
     const reason = seen.kind === "unread" ? seen.reason : seen.look.missing(work.goal);
     consecutivePasses = reason === null ? consecutivePasses + 1 : 0;
     if (consecutivePasses === 1) passingSince = deps.clock.monotonicMs();

@@ -13,11 +13,11 @@ import { dirname } from "node:path";
 import type { RunRecord } from "../../../contract/model/recovery";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { Clock } from "../../clock";
-import { buildChainedLine, initialChainDigest } from "../../files/chained-lines";
+import { buildChainedLine, initialChainDigest } from "../../files/hash-chain";
 import { currentFormatVersion } from "../../files/format-version";
 import { restoreUnknownKeys } from "../../files/unknown-keys";
-import { syncDirectory, writeAllBytes } from "../../files/synced";
-import { listClosedSegments, getNextSegmentPath, readJournalSegment, type JournalSegment } from "./journal-parts";
+import { syncDirectory, writeAllBytes } from "../../files/durable-write";
+import { listClosedSegments, getNextSegmentPath, readJournalSegment, type JournalSegment } from "./journal-segments";
 import { RecoveryError } from "../recovery-error";
 import { isRunUnresolved } from "./run-state";
 
@@ -135,7 +135,12 @@ interface PreviousSegment extends Pick<JournalSegment, "runs" | "stored"> {
   readonly problem: Message | null;
 }
 
-const noPreviousSegment: PreviousSegment = { runs: new Map(), stored: new Map(), head: initialChainDigest, problem: null };
+const noPreviousSegment: PreviousSegment = {
+  runs: new Map(),
+  stored: new Map(),
+  head: initialChainDigest,
+  problem: null,
+};
 
 /** Reads the most recently closed segment. Corruption there hides old runs but does not block recoveries. */
 function readPreviousSegment(path: string): PreviousSegment {

@@ -36,7 +36,10 @@ export function openCoreJournal(directory: string, mayRecover: boolean, clock: C
   };
 }
 
-function openWritableOrReadOnly(path: string, clock: Clock): { readonly journal: Journal; readonly problem: Message | null } {
+function openWritableOrReadOnly(
+  path: string,
+  clock: Clock,
+): { readonly journal: Journal; readonly problem: Message | null } {
   try {
     return { journal: openJournal(path, clock), problem: null };
   } catch (error) {

@@ -79,7 +79,8 @@ export function createLeases(deps: LeaseDeps): LeaseManager {
         const asked = acquisition.nodes.filter((node) => !acquisition.held.has(node));
         await Promise.all(asked.map((node) => sendLeaseRequest(deps, acquisition, node, "keep")));
         const isOver = [...acquisition.answers].some(
-          ([node, { kind }]) => kind === "other" || (kind !== "held" && kind !== "unseen" && acquisition.needed.has(node)),
+          ([node, { kind }]) =>
+            kind === "other" || (kind !== "held" && kind !== "unseen" && acquisition.needed.has(node)),
         );
         if (!isOver && hasLeaseQuorum(acquisition)) return startRenewing(deps, acquisition);
         if (isOver || deps.clock.monotonicMs() > until) break;
@@ -97,7 +98,8 @@ export function createLeases(deps: LeaseDeps): LeaseManager {
         const answers = await Promise.all(
           asked.map(async (node) => [node, await deps.ask(node, "keep", id, holder)] as const),
         );
-        const [node, other] = findOldestRival({ answers: new Map(answers) }, (_node, one) => !isOver(one.holder.runId)) ?? [];
+        const [node, other] =
+          findOldestRival({ answers: new Map(answers) }, (_node, one) => !isOver(one.holder.runId)) ?? [];
         if (node === undefined || other === undefined) return null;
         if (deps.clock.monotonicMs() > until) return describeLeaseHolder(deps, node, other);
         await deps.pause(raceRetryMs);
@@ -123,7 +125,12 @@ interface LeaseAcquisition {
   isOver: boolean;
 }
 
-function createAcquisition(deps: LeaseDeps, { nodes }: Cluster, needed: readonly string[], holder: LeaseHolder): LeaseAcquisition {
+function createAcquisition(
+  deps: LeaseDeps,
+  { nodes }: Cluster,
+  needed: readonly string[],
+  holder: LeaseHolder,
+): LeaseAcquisition {
   return {
     id: deps.newId(),
     holder,
@@ -136,7 +143,12 @@ function createAcquisition(deps: LeaseDeps, { nodes }: Cluster, needed: readonly
   };
 }
 
-async function sendLeaseRequest(deps: LeaseDeps, acquisition: LeaseAcquisition, node: string, act: "take" | "keep"): Promise<void> {
+async function sendLeaseRequest(
+  deps: LeaseDeps,
+  acquisition: LeaseAcquisition,
+  node: string,
+  act: "take" | "keep",
+): Promise<void> {
   const asked = { wallMs: deps.clock.nowMs(), monotonicMs: deps.clock.monotonicMs() };
   const answer = await deps.ask(node, act, acquisition.id, acquisition.holder);
   if (acquisition.isOver) return;
@@ -158,7 +170,9 @@ async function acquireOnHosts(
   const left = new Set<string>();
   const until = deps.clock.monotonicMs() + releaseWaitMs;
   for (;;) {
-    const requests = asked.filter((node) => !acquisition.held.has(node)).map((node) => sendLeaseRequest(deps, acquisition, node, "take"));
+    const requests = asked
+      .filter((node) => !acquisition.held.has(node))
+      .map((node) => sendLeaseRequest(deps, acquisition, node, "take"));
     await Promise.race([
       Promise.all(requests),
       deps.pause(graceMs).then(() => (hasLeaseQuorum(acquisition) ? null : Promise.all(requests))),
@@ -171,7 +185,8 @@ async function acquireOnHosts(
       continue;
     }
     const isRivalActive = other.ageMs >= raceWindowMs && deps.clock.monotonicMs() > until;
-    if (isRivalActive || (other.ageMs < raceWindowMs && other.id < acquisition.id)) return describeLeaseHolder(deps, node, other);
+    if (isRivalActive || (other.ageMs < raceWindowMs && other.id < acquisition.id))
+      return describeLeaseHolder(deps, node, other);
     await deps.pause(raceRetryMs);
   }
 }
@@ -232,19 +247,25 @@ function startRenewing(deps: LeaseDeps, acquisition: LeaseAcquisition): Lease {
     id: acquisition.id,
     reach: describeLeaseCoverage(acquisition),
     confirm: async (pollStartedAt, forceRenew = false) => {
-      if (forceRenew) await Promise.all([...acquisition.held.keys()].map((node) => sendLeaseRequest(deps, acquisition, node, "keep")));
+      if (forceRenew)
+        await Promise.all(
+          [...acquisition.held.keys()].map((node) => sendLeaseRequest(deps, acquisition, node, "keep")),
+        );
       const unleasedNodes = acquisition.nodes.filter(
         (node) => !acquisition.granted.has(node) && !isLeaseExempt(deps, acquisition, node, pollStartedAt),
       );
       await Promise.all(unleasedNodes.map((node) => sendLeaseRequest(deps, acquisition, node, "take")));
       // Ignore a very recent lease on a host that this run never held. Its owner is about to see this run's leases and
       // back off.
-      const [node, other] = findOldestRival(acquisition, (at, { ageMs }) => acquisition.granted.has(at) || ageMs >= raceWindowMs) ?? [];
+      const [node, other] =
+        findOldestRival(acquisition, (at, { ageMs }) => acquisition.granted.has(at) || ageMs >= raceWindowMs) ?? [];
       if (node !== undefined && other !== undefined) return describeLeaseHolder(deps, node, other);
       const alive = [...acquisition.held.values()].filter((asked) => isLeaseValid(deps.clock, asked)).length;
       const granted = acquisition.granted.size;
       if (alive * 2 < granted) return createMessage("recovery/lease-lost", { alive, granted, livesMs: leaseTtlMs });
-      return unleasedNodes.every((node) => acquisition.granted.has(node) || isLeaseExempt(deps, acquisition, node, pollStartedAt))
+      return unleasedNodes.every(
+        (node) => acquisition.granted.has(node) || isLeaseExempt(deps, acquisition, node, pollStartedAt),
+      )
         ? null
         : "again";
     },
@@ -282,11 +303,16 @@ export function isLeaseValid(clock: Clock, asked: LeaseTimestamp): boolean {
   return ageMs < leaseTtlMs;
 }
 
-async function releaseLease(deps: LeaseDeps, acquisition: LeaseAcquisition, busyNodes: readonly string[]): Promise<void> {
+async function releaseLease(
+  deps: LeaseDeps,
+  acquisition: LeaseAcquisition,
+  busyNodes: readonly string[],
+): Promise<void> {
   acquisition.isOver = true;
   // Also release on hosts that did not respond, because they may have granted the lease anyway.
   const nodes = acquisition.nodes.filter(
-    (node) => !busyNodes.includes(node) && (acquisition.held.has(node) || acquisition.answers.get(node)?.kind === "unseen"),
+    (node) =>
+      !busyNodes.includes(node) && (acquisition.held.has(node) || acquisition.answers.get(node)?.kind === "unseen"),
   );
   await Promise.all(nodes.map((node) => deps.ask(node, "end", acquisition.id, acquisition.holder)));
 }

@@ -19,7 +19,11 @@ export interface PendingPlan {
   readonly again: (restsOn: readonly Condition[]) => Promise<PlanDraftResult>;
 }
 
-export function assertPlanConfirmed({ plan }: PlanDraft, { fingerprint, typed }: PlanConfirmation, nowMs: number): void {
+export function assertPlanConfirmed(
+  { plan }: PlanDraft,
+  { fingerprint, typed }: PlanConfirmation,
+  nowMs: number,
+): void {
   const refuse = (code: MessageCode): never => {
     throw new RecoveryError("refused", createMessage(code));
   };

@@ -1,8 +1,8 @@
 import type { PlanUndo, RunRecord, RunStep } from "../../../contract/model/recovery";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { Condition } from "../../engine/engine";
-import type { ClusterObservation } from "../execute/look";
-import { isCustomCommand } from "./own-command";
+import type { ClusterObservation } from "../execute/observe";
+import { isCustomCommand } from "./custom-command";
 import { isRunUnresolved, wasSent } from "../journal/run-state";
 
 /** After a run changes a cluster, no other run may start for this long, unless an operator acknowledges the run. */
@@ -70,7 +70,10 @@ interface UndoableStep {
  * Lists the steps that an undo would reverse, last step first. These are the steps after the last irreversible one that
  * took effect, even partly, and have not been undone yet.
  */
-export function listStepsToUndo(run: RunRecord, isPast: (one: RunStep) => boolean = isIrreversible): readonly UndoableStep[] {
+export function listStepsToUndo(
+  run: RunRecord,
+  isPast: (one: RunStep) => boolean = isIrreversible,
+): readonly UndoableStep[] {
   const past = run.steps.findLastIndex(isPast);
   const undone = new Set(
     run.steps
@@ -115,7 +118,10 @@ export function findRollbackBlocker(run: RunRecord, look: ClusterObservation): C
  * this run.
  */
 export function mustStayDown(run: RunRecord): boolean {
-  return run.wayBackEndedBy !== null && listStepsToUndo(run, isConfirmedIrreversible).some(({ undo }) => undo.endedBy.length > 0);
+  return (
+    run.wayBackEndedBy !== null &&
+    listStepsToUndo(run, isConfirmedIrreversible).some(({ undo }) => undo.endedBy.length > 0)
+  );
 }
 
 /**

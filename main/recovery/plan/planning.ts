@@ -3,11 +3,17 @@ import type { Cluster } from "../../../contract/model/inventory";
 import { redact } from "../../../contract/logic/redact";
 import type { Confirmation, Plan, PlanStep, PlanUndo, Risk, RunRecord } from "../../../contract/model/recovery";
 import { createMessage, type Message } from "../../../contract/i18n/message";
-import { getRollingProgress } from "../../../contract/logic/turns";
+import { getRollingProgress } from "../../../contract/logic/rolling-progress";
 import type { Condition, Operation, StepEffect, PlannedSteps, RecoveryAction, Step } from "../../engine/engine";
-import { observeCluster, createObservation, observeFresh, type ObservationDeps } from "../execute/look";
+import { observeCluster, createObservation, observeFresh, type ObservationDeps } from "../execute/observe";
 import type { StepPerformer } from "../ports";
-import { listCommandWarnings, isCustomCommand, listRebootBlockers, supportsCustomCommand, insertCustomCommand } from "./own-command";
+import {
+  listCommandWarnings,
+  isCustomCommand,
+  listRebootBlockers,
+  supportsCustomCommand,
+  insertCustomCommand,
+} from "./custom-command";
 import { getRollbackPreconditions, findFenceTime, listRecentRuns, listStepsToUndo, findUndoBlocker } from "./guards";
 import { wasSent } from "../journal/run-state";
 
@@ -85,7 +91,9 @@ export function draftPlan(
       risk,
       undoes: null,
       warnings: [
-        ...(recentRunCount >= dailyRunThreshold ? [createMessage("recovery/often", { count: recentRunCount, target })] : []),
+        ...(recentRunCount >= dailyRunThreshold
+          ? [createMessage("recovery/often", { count: recentRunCount, target })]
+          : []),
         ...(command === "" ? [] : listCommandWarnings(steps)),
         ...told,
         ...warnings,
@@ -116,7 +124,11 @@ function addFenceWarning<S>(
   const at = recovery.byItself?.kind === "start" ? findFenceTime(runs, fences, member) : null;
   return at === null
     ? plannedSteps
-    : { ...plannedSteps, risk: "R3", warnings: [createMessage("recovery/warning.fenced", { member, at }), ...plannedSteps.warnings] };
+    : {
+        ...plannedSteps,
+        risk: "R3",
+        warnings: [createMessage("recovery/warning.fenced", { member, at }), ...plannedSteps.warnings],
+      };
 }
 
 /**
@@ -128,7 +140,8 @@ export function buildResumeRequest(run: RunRecord, runs: readonly RunRecord[]): 
   const turns = getRollingProgress(run);
   if (turns === null || rolling === undefined) return createMessage("recovery/no-rest");
   const later = runs.slice(runs.findIndex(({ runId }) => runId === run.runId) + 1);
-  if (later.some((one) => one.action === action && one.steps.some(wasSent))) return createMessage("recovery/rest-overtaken");
+  if (later.some((one) => one.action === action && one.steps.some(wasSent)))
+    return createMessage("recovery/rest-overtaken");
   const again = run.steps
     .filter((one) => isCustomCommand(one.step) && wasSent(one) && turns.left.includes(one.step.turnOf ?? ""))
     .slice(0, 1)
@@ -196,7 +209,10 @@ async function buildPlanDraft(
   if (unverified.length > 0) return { objections: unverified };
   const rollbackFlags = computeRollbackFlags(steps);
   const shown = await Promise.all(
-    steps.map(async (step, at) => ({ ...(await showStep(deps, cluster, step)), takesBack: rollbackFlags[at] === true })),
+    steps.map(async (step, at) => ({
+      ...(await showStep(deps, cluster, step)),
+      takesBack: rollbackFlags[at] === true,
+    })),
   );
   const secret = shown.find((step) => redact(step.shown) !== step.shown);
   if (secret !== undefined) return { objections: [createMessage("recovery/shows-secret", { node: secret.node })] };
@@ -288,7 +304,13 @@ async function showOperation(
   };
 }
 
-function buildConfirmation(risk: Risk, recentRunCount: number, { name }: Cluster, action: string, target: string): Confirmation {
+function buildConfirmation(
+  risk: Risk,
+  recentRunCount: number,
+  { name }: Cluster,
+  action: string,
+  target: string,
+): Confirmation {
   // The confirmation text is a whole line so that it cannot be typed out of habit. The plan's warnings explain the
   // risk.
   const line = `${name}: ${action.split("/")[1] ?? action} ${target}`;
@@ -331,7 +353,8 @@ export function computePlanFingerprint(
 /** Describes how the reviewed plan differs from the plan that would run now, or returns null if they match. */
 export function describePlanChange(seen: Plan, now: Plan): Message | null {
   if (seen.fingerprint === now.fingerprint) return null;
-  if (seen.risk !== now.risk) return createMessage("recovery/plan-risk-changed", { before: seen.risk, after: now.risk });
+  if (seen.risk !== now.risk)
+    return createMessage("recovery/plan-risk-changed", { before: seen.risk, after: now.risk });
   const at = seen.steps.findIndex((step, index) => formatStepCommand(step) !== formatStepCommand(now.steps[index]));
   const before = seen.steps[at];
   const after = now.steps[at];

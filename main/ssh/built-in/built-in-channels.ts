@@ -8,7 +8,10 @@ import { TunnelSocket } from "./tunnel";
 
 /** Opens an ssh2 session channel and starts the shell launcher on it. */
 export function openShellChannel(client: Client, node: string, onLost: SshConnection["onLost"]): Promise<ShellChannel> {
-  const openTimeout = { ms: channelOpenTimeoutMs, error: () => new SshError("silent", node, { stage: "ssh/stage.channel" }) };
+  const openTimeout = {
+    ms: channelOpenTimeoutMs,
+    error: () => new SshError("silent", node, { stage: "ssh/stage.channel" }),
+  };
   const discard = (late: ShellChannel): void => late.close();
   return awaitWhileConnected(onLost, openTimeout, discard, (resolve, reject) => {
     client.exec(shellLauncherCommand, (error, channel) => {
@@ -30,7 +33,8 @@ export function openForwardedStream(
   const late = { ms: deadlineMs, error: () => new SshError("deadline", node, { deadlineMs }) };
   return awaitWhileConnected(onLost, late, discard, (resolve, reject) => {
     const opened = (error: Error | undefined, channel: ClientChannel): void => {
-      if (error) reject(new SshError("dial-refused", node, { target: formatDialTarget(target), problem: error.message }));
+      if (error)
+        reject(new SshError("dial-refused", node, { target: formatDialTarget(target), problem: error.message }));
       else {
         const socket: TunnelSocket = new TunnelSocket(channel, () => stopListening());
         const stopListening = onLost((lost) => socket.lose(lost));

@@ -1,7 +1,7 @@
 import type { Client } from "ssh2";
 import { isCertificateType } from "../keys/public-key";
 import { getBaseKeyType } from "../keys/user-certificate";
-import { WireReader, encodeSshString } from "../keys/wire-form";
+import { WireReader, encodeSshString } from "../keys/wire-format";
 
 const userAuthRequest = 50;
 

@@ -16,15 +16,21 @@ import { createHandshakeLog, stopLogging, type HandshakeLog } from "./handshake-
 import type { HostKeyCheck } from "../host-keys/host-key-check";
 import { createHostVerifier } from "../host-keys/host-verifier";
 import { listenForPackets, getKeepaliveOptions, startFailureDetector } from "./keepalive";
-import { interceptAuthResponses } from "./login-answers";
+import { interceptAuthResponses } from "./auth-responses";
 import { createLoginAttempts, type LoginAttempts } from "./login-attempts";
 import { createPausableTimeout, type PausableTimeout } from "./pausable-timeout";
 import { isCertificateType } from "../keys/public-key";
 import type { ResolvedLogin } from "../config/resolved-login";
-import { createBannerBuffer } from "./server-words";
+import { createBannerBuffer } from "./server-banner";
 import type { SessionSecrets } from "../session-secrets";
 import { SshError } from "../ssh-error";
-import { createLossNotifier, closeOnAbort, inferSystemSshNeed, type SshConnection, type ConnectionLossNotifier } from "../transport";
+import {
+  createLossNotifier,
+  closeOnAbort,
+  inferSystemSshNeed,
+  type SshConnection,
+  type ConnectionLossNotifier,
+} from "../transport";
 
 export interface ConnectionDeps {
   readonly clock: Clock;
@@ -100,7 +106,12 @@ export async function connect(login: ResolvedLogin, deps: ConnectionDeps): Promi
   };
 }
 
-function closeWhenUnresponsive(loss: ConnectionLossNotifier, client: Client, host: string, { hostCount = 1, clock }: ConnectionDeps): void {
+function closeWhenUnresponsive(
+  loss: ConnectionLossNotifier,
+  client: Client,
+  host: string,
+  { hostCount = 1, clock }: ConnectionDeps,
+): void {
   const giveUp = (): void => loss.lose(new SshError("silent", host, { stage: "ssh/stage.keepalive" }));
   const { heard, end } = startFailureDetector(getKeepaliveOptions(hostCount).keepaliveInterval, clock, giveUp);
   loss.listen(end);
@@ -203,7 +214,12 @@ async function logIn(
       strictVendor: false,
       ...getKeepaliveOptions(deps.hostCount ?? 1),
       algorithms: { ...algorithms, serverHostKey: [...serverHostKey] as ServerHostKeyAlgorithm[] },
-      hostVerifier: createHostVerifier(hop, deps.hostKeys, pauseTimeoutWhilePrompting(timeout, prompter), (error) => (refusal = error)),
+      hostVerifier: createHostVerifier(
+        hop,
+        deps.hostKeys,
+        pauseTimeoutWhilePrompting(timeout, prompter),
+        (error) => (refusal = error),
+      ),
       authHandler: createAuthHandler(attempts),
       debug: handshake.note,
     });
@@ -220,7 +236,9 @@ async function logIn(
 function cancelPromptsOnLoss(loss: ConnectionLossNotifier, prompter: Prompter): Prompter {
   const cancellation = new AbortController();
   loss.listen(() => cancellation.abort());
-  return { ask: (question) => prompter.ask(question, question.kind === "passphrase" ? undefined : cancellation.signal) };
+  return {
+    ask: (question) => prompter.ask(question, question.kind === "passphrase" ? undefined : cancellation.signal),
+  };
 }
 
 /** Wraps a prompter so that the login timeout is paused while waiting for the user. */
@@ -257,7 +275,11 @@ function findNegotiationError(hop: ResolvedLogin, handshake: HandshakeLog): SshE
   return new SshError("no-common-algorithm", hop.host, { what: algorithmCategoryCodes[what] ?? what, ours, theirs });
 }
 
-function checkHandshakeSafety(hop: ResolvedLogin, agreed: NegotiatedAlgorithms, handshake: HandshakeLog): SshError | null {
+function checkHandshakeSafety(
+  hop: ResolvedLogin,
+  agreed: NegotiatedAlgorithms,
+  handshake: HandshakeLog,
+): SshError | null {
   const isStrict = handshake.isStrict();
   const { cipher, mac } = agreed.cs;
   const algorithm = findTerrapinWeakness({ cipher, mac, isStrict });

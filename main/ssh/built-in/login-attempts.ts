@@ -105,7 +105,10 @@ export function createLoginAttempts(login: ResolvedLogin, deps: LoginDeps): Logi
   /** The key that has been offered and is awaiting the server's response. */
   let pendingIdentity: SshIdentity | null = null;
   function recordAcceptedKey(): void {
-    certifiedUntilMs = Math.min(certifiedUntilMs, pendingIdentity?.certificate?.validBefore ?? Number.POSITIVE_INFINITY);
+    certifiedUntilMs = Math.min(
+      certifiedUntilMs,
+      pendingIdentity?.certificate?.validBefore ?? Number.POSITIVE_INFINITY,
+    );
     pendingIdentity = null;
   }
 
@@ -163,7 +166,8 @@ export function createLoginAttempts(login: ResolvedLogin, deps: LoginDeps): Logi
       }
     };
     try {
-      const publicKey = identity.reveal === undefined ? identity.publicKey : await runWithTimeoutPaused(identity.reveal);
+      const publicKey =
+        identity.reveal === undefined ? identity.publicKey : await runWithTimeoutPaused(identity.reveal);
       return { ...identity, publicKey, sign };
     } catch (error) {
       problem ??= toKeyError(identity, error);

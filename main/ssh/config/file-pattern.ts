@@ -1,6 +1,6 @@
 import { readdir } from "node:fs/promises";
 import { join, parse, sep } from "node:path";
-import { runFileOperation } from "../../files/file-turns";
+import { runFileOperation } from "../../files/directory-queue";
 
 const wildcard = /[*?[]/;
 

@@ -50,7 +50,10 @@ export interface MatchContext {
  * Evaluates `Match` criteria. Returns a criterion's name if only ssh itself can evaluate it and all the other criteria
  * match.
  */
-export function evaluateMatchCriteria(criteria: readonly MatchCriterion[], candidate: MatchContext): boolean | SystemSshKeyword {
+export function evaluateMatchCriteria(
+  criteria: readonly MatchCriterion[],
+  candidate: MatchContext,
+): boolean | SystemSshKeyword {
   let undecided: SystemSshKeyword | null = null;
   for (const { name, isNegated, value } of criteria) {
     const held =

@@ -1,5 +1,5 @@
 import type { KnownHost, Login } from "../../../contract/model/inventory";
-import { escapeInvisibleChars } from "../../../contract/logic/visible";
+import { escapeInvisibleChars } from "../../../contract/logic/escape-invisible";
 import { SshError } from "../ssh-error";
 import { needsFinalPass, selectBlocks } from "./block-index";
 import { parseProxyJump, parseSshPort } from "./jump-hops";
@@ -169,7 +169,11 @@ function listSystemSshNeeds(found: CollectedSettings["found"]): readonly (System
 const builtInMethods: readonly string[] = ["publickey", "keyboard-interactive", "password"];
 
 /** Builds the record of a setting that requires the system ssh client, with its file and line. */
-function buildSystemSshNeed(keyword: SystemSshKeyword, found: CollectedSettings["found"], hasOtherWays = false): SystemSshRequirement | null {
+function buildSystemSshNeed(
+  keyword: SystemSshKeyword,
+  found: CollectedSettings["found"],
+  hasOtherWays = false,
+): SystemSshRequirement | null {
   const at = found.get(keyword.toLowerCase())?.[0]?.at;
   return at === undefined ? null : { kind: "setting", keyword, ...at, hasOtherWays };
 }
@@ -195,7 +199,11 @@ function parseConnectTimeoutMs(value: string | null): number {
   return seconds === 0 ? defaultConnectTimeoutMs : Math.min(seconds * 1000, maxConnectTimeoutMs);
 }
 
-function resolveAgentSocket(value: string | null, desktop: LocalEnvironment, expand: (path: string) => string): string | null {
+function resolveAgentSocket(
+  value: string | null,
+  desktop: LocalEnvironment,
+  expand: (path: string) => string,
+): string | null {
   if (value === null || value === "SSH_AUTH_SOCK") return desktop.environment.SSH_AUTH_SOCK ?? null;
   if (value === "none") return null;
   return value.startsWith("$") ? (desktop.environment[value.slice(1)] ?? null) : expand(value);
@@ -221,7 +229,8 @@ function resolveJumpHosts(
   if (hops === null) throw createConfigError(place, "ssh/config.jump-broken", { jump: escapeInvisibleChars(value) });
   return hops.flatMap((hop, index) => {
     const written = getLoginKey(hop);
-    if (below.includes(written)) throw createConfigError(place, "ssh/config.jump-loop", { jump: escapeInvisibleChars(hop.host) });
+    if (below.includes(written))
+      throw createConfigError(place, "ssh/config.jump-loop", { jump: escapeInvisibleChars(hop.host) });
     const resolved = resolveHop(config, hop, { below: [...below, written], isCarried: index > 0 });
     return [...resolved.jumps, { ...resolved, jumps: [] }];
   });

@@ -1,5 +1,5 @@
 import type { MessageParam } from "../../../contract/i18n/message";
-import { escapeInvisibleChars } from "../../../contract/logic/visible";
+import { escapeInvisibleChars } from "../../../contract/logic/escape-invisible";
 import type { ConfigLine } from "./config-line";
 import { parseProxyJump, parseSshPort } from "./jump-hops";
 
@@ -16,7 +16,8 @@ const singleArgument =
   (validators: (word: string) => boolean): ArgumentValidator =>
   ([word = "", ...more]) =>
     more.length === 0 && validators(word);
-const oneOf = (choices: string): ArgumentValidator => singleArgument((word) => choices.split(" ").includes(word.toLowerCase()));
+const oneOf = (choices: string): ArgumentValidator =>
+  singleArgument((word) => choices.split(" ").includes(word.toLowerCase()));
 const booleanValues = "yes no true false";
 const isText = singleArgument((word) => word !== "");
 const isInteger = singleArgument((word) => /^\+?\d+$/.test(word) && Number(word) < 2 ** 31);

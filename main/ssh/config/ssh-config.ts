@@ -1,5 +1,5 @@
 import { dirname, isAbsolute, join } from "node:path";
-import { readFileBytes, readRegularFile } from "../../files/plain-file";
+import { readFileBytes, readRegularFile } from "../../files/regular-file";
 import { getErrorText, SshError } from "../ssh-error";
 import { parseConfigLine, type ConfigLine } from "./config-line";
 import { expandGlob } from "./file-pattern";
@@ -88,7 +88,11 @@ export async function readSshConfig(path: string | null, desktop: LocalEnvironme
       blocks.push(...(await readBlocks(file, from)));
     } catch (error) {
       if (!(error instanceof IncludeDepthError)) throw error;
-      blocks.push(createGlobalBlock(error.at, [createInvalidEntry(error.at, "ssh/config.include-deep", { most: maxIncludeDepth })]));
+      blocks.push(
+        createGlobalBlock(error.at, [
+          createInvalidEntry(error.at, "ssh/config.include-deep", { most: maxIncludeDepth }),
+        ]),
+      );
     }
   }
   return { blocks, desktop };
@@ -144,13 +148,19 @@ async function parseBlocks(text: string, file: string, from: ReadContext): Promi
     else if (keyword === "match") {
       const criteria = parseMatchCriteria(rest);
       // An invalid `Match` could apply to any host, so the error applies to all of them.
-      if ("problem" in criteria) begin({ kind: "always" }, at, [createInvalidEntry(at, criteria.problem, criteria.facts)]);
+      if ("problem" in criteria)
+        begin({ kind: "always" }, at, [createInvalidEntry(at, criteria.problem, criteria.facts)]);
       else begin({ kind: "match", criteria }, at);
     } else if (keyword === "include")
       current.entries.push({ kind: "include", blocks: await readIncluded(words ?? [], at, from) });
     // ssh treats `ConnectTimeout none` as unset, so a later line can still set it.
     else if (keyword !== "connecttimeout" || words?.[0] !== "none")
-      current.entries.push({ kind: "setting", keyword: keywordAliases[keyword] ?? keyword, words: getSettingArguments(line), at });
+      current.entries.push({
+        kind: "setting",
+        keyword: keywordAliases[keyword] ?? keyword,
+        words: getSettingArguments(line),
+        at,
+      });
   }
   return blocks;
 }
@@ -170,15 +180,30 @@ function createGlobalBlock(at: ConfigLocation, entries: ConfigEntry[]): ConfigBl
   return { condition: { kind: "always" }, at, entries };
 }
 
-function createInvalidEntry(at: InvalidConfigEntry["at"], problem: string, facts: SettingProblem["facts"] = {}): InvalidConfigEntry {
+function createInvalidEntry(
+  at: InvalidConfigEntry["at"],
+  problem: string,
+  facts: SettingProblem["facts"] = {},
+): InvalidConfigEntry {
   return { kind: "broken", problem, facts, unknown: null, at };
 }
 
-function createInvalidLineEntry({ keyword }: ConfigLine, { problem, facts }: SettingProblem, at: ConfigLocation): InvalidConfigEntry {
-  return { ...createInvalidEntry(at, problem, facts), unknown: problem === "ssh/config.keyword-unknown" ? keyword : null };
+function createInvalidLineEntry(
+  { keyword }: ConfigLine,
+  { problem, facts }: SettingProblem,
+  at: ConfigLocation,
+): InvalidConfigEntry {
+  return {
+    ...createInvalidEntry(at, problem, facts),
+    unknown: problem === "ssh/config.keyword-unknown" ? keyword : null,
+  };
 }
 
-async function readIncluded(patterns: readonly string[], at: ConfigLocation, from: ReadContext): Promise<readonly ConfigBlock[]> {
+async function readIncluded(
+  patterns: readonly string[],
+  at: ConfigLocation,
+  from: ReadContext,
+): Promise<readonly ConfigBlock[]> {
   if (from.depth >= maxIncludeDepth) throw new IncludeDepthError(at);
   const blocks: ConfigBlock[] = [];
   for (const pattern of patterns) {
@@ -214,7 +239,11 @@ async function readConfigText(file: string, isOwned: boolean): Promise<string | 
  * Creates the error for an invalid config. `problem` is either a message code with the parameters `facts`, or a system
  * error text.
  */
-export function createConfigError({ file, line }: InvalidConfigEntry["at"], problem: string, facts: SettingProblem["facts"] = {}): SshError {
+export function createConfigError(
+  { file, line }: InvalidConfigEntry["at"],
+  problem: string,
+  facts: SettingProblem["facts"] = {},
+): SshError {
   return new SshError("config-unreadable", "", { where: line === null ? file : `${file}:${line}`, problem, ...facts });
 }
 

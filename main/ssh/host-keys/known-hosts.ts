@@ -2,7 +2,7 @@ import { createHmac, randomBytes } from "node:crypto";
 import { constants } from "node:fs";
 import { copyFile, mkdir, open, realpath, rename, rm, stat } from "node:fs/promises";
 import { dirname } from "node:path";
-import { readFileBytes } from "../../files/plain-file";
+import { readFileBytes } from "../../files/regular-file";
 import { getKeyType, readPublicKey } from "../keys/public-key";
 
 /** One line of a known_hosts file, with its host names and key. */

@@ -2,7 +2,7 @@ import { execFile } from "node:child_process";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { readFileBytes } from "../../files/plain-file";
+import { readFileBytes } from "../../files/regular-file";
 import { getKeyType } from "../keys/public-key";
 import { getErrorText } from "../ssh-error";
 

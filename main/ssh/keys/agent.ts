@@ -1,7 +1,7 @@
 import { stat } from "node:fs/promises";
 import { connect } from "node:net";
-import { runFileOperation } from "../../files/file-turns";
-import { WireReader, encodeSshString, encodeUint32 } from "./wire-form";
+import { runFileOperation } from "../../files/directory-queue";
+import { WireReader, encodeSshString, encodeUint32 } from "./wire-format";
 
 const requestIdentities = 11;
 const identitiesAnswer = 12;
@@ -44,7 +44,12 @@ export async function signWithAgent(
   hash: "sha256" | "sha512" | null,
 ): Promise<Buffer> {
   const flags = hash === null ? 0 : hash === "sha256" ? rsaSha256 : rsaSha512;
-  const message = Buffer.concat([Buffer.from([signRequest]), encodeSshString(blob), encodeSshString(data), encodeUint32(flags)]);
+  const message = Buffer.concat([
+    Buffer.from([signRequest]),
+    encodeSshString(blob),
+    encodeSshString(data),
+    encodeUint32(flags),
+  ]);
   const reader = new WireReader(await sendAgentRequest(socketPath, message, signTimeoutMs));
   if (reader.byte() !== signResponse) throw new Error("ssh/agent.refused");
   const signature = new WireReader(reader.string());

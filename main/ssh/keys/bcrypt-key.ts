@@ -6,7 +6,12 @@ import { hash as bcryptBlock, HASHSIZE as blockBytes } from "bcrypt-pbkdf";
  * Derives a key from a passphrase with OpenSSH's bcrypt_pbkdf. Yields to the event loop between blocks, because each
  * takes about 10 ms and a key needs up to hundreds.
  */
-export async function deriveBcryptKey(passphrase: Buffer, salt: Buffer, rounds: number, length: number): Promise<Buffer> {
+export async function deriveBcryptKey(
+  passphrase: Buffer,
+  salt: Buffer,
+  rounds: number,
+  length: number,
+): Promise<Buffer> {
   const secret = sha512(passphrase);
   const blocks = Math.ceil(length / blockBytes);
   const key = Buffer.alloc(length);

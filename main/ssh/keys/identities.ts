@@ -102,7 +102,9 @@ function orderIdentities(
         });
   const named = files.flatMap((file) => findInAgent(file.publicKey) ?? []);
   const others = login.identitiesOnly ? [] : fromAgent.filter((identity) => !named.includes(identity));
-  const fileOnly = files.flatMap((file) => (findInAgent(file.publicKey) === undefined ? (createFileIdentity(file) ?? []) : []));
+  const fileOnly = files.flatMap((file) =>
+    findInAgent(file.publicKey) === undefined ? (createFileIdentity(file) ?? []) : [],
+  );
   const [agentCertificates, agentKeys] = [
     others.filter(({ certificate }) => certificate !== null),
     others.filter(({ certificate }) => certificate === null),

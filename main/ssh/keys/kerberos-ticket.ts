@@ -1,6 +1,6 @@
 import { execFile } from "node:child_process";
 import { access } from "node:fs/promises";
-import { runFileOperation } from "../../files/file-turns";
+import { runFileOperation } from "../../files/directory-queue";
 
 const klistTimeoutMs = 5_000;
 

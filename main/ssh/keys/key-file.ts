@@ -1,5 +1,5 @@
 import { createPrivateKey } from "node:crypto";
-import { readFileBytes } from "../../files/plain-file";
+import { readFileBytes } from "../../files/regular-file";
 import { readOpensshKey } from "./openssh-private-key";
 import { toPrivateKey, type KeyParseResult } from "./private-key";
 import { readPuttyKey } from "./putty-private-key";

@@ -25,7 +25,12 @@ export async function unlockPrivateKey(
   }
 }
 
-async function promptAndUnlock(node: string, identityFile: string, text: string, prompter: Prompter): Promise<PrivateKey> {
+async function promptAndUnlock(
+  node: string,
+  identityFile: string,
+  text: string,
+  prompter: Prompter,
+): Promise<PrivateKey> {
   for (let attempt = 1; attempt <= passphraseAttempts; attempt += 1) {
     const answer = await prompter.ask({ kind: "passphrase", node, identityFile, attempt });
     if (answer.kind !== "secret") throw new SshError("passphrase-missing", node, { file: identityFile });

@@ -2,7 +2,7 @@ import { createDecipheriv, getCiphers, type CipherGCMTypes } from "node:crypto";
 import { deriveBcryptKey } from "./bcrypt-key";
 import { createEcdsaKey, createEd25519Key, createRsaKey, type KeyParseResult, type PrivateKey } from "./private-key";
 import { getKeyType } from "./public-key";
-import { WireReader } from "./wire-form";
+import { WireReader } from "./wire-format";
 
 const magic = "openssh-key-v1\0";
 /** More KDF rounds than this would take minutes. ssh-keygen uses 16 or 24 by default. */
@@ -71,7 +71,8 @@ export async function readOpensshKey(bytes: Buffer, passphrase: Buffer | null): 
 /** Decrypts the private section. Returns null if an authenticated cipher rejects the key. */
 function decrypt(cipher: Cipher, derivedKey: Buffer, encrypted: Buffer, tag: Buffer): Buffer | null {
   const key = derivedKey.subarray(0, cipher.name === "chacha20" ? 32 : cipher.keyBytes);
-  const iv = cipher.name === "chacha20" ? Buffer.from([1, ...new Uint8Array(15)]) : derivedKey.subarray(cipher.keyBytes);
+  const iv =
+    cipher.name === "chacha20" ? Buffer.from([1, ...new Uint8Array(15)]) : derivedKey.subarray(cipher.keyBytes);
   if (cipher.tagBytes === undefined) {
     const decipher = createDecipheriv(cipher.name, key, iv).setAutoPadding(false);
     return Buffer.concat([decipher.update(encrypted), decipher.final()]);

@@ -1,6 +1,6 @@
 import { createPrivateKey, createPublicKey, sign as signWith, type JsonWebKey, type KeyObject } from "node:crypto";
 import { getKeyType } from "./public-key";
-import { encodeMpint, encodeSshString, stripLeadingZeros } from "./wire-form";
+import { encodeMpint, encodeSshString, stripLeadingZeros } from "./wire-format";
 
 /** A key that can sign. The secret key material stays inside the crypto library. */
 export interface PrivateKey {
@@ -55,12 +55,21 @@ function exportWirePublicKey(key: KeyObject): Buffer | null {
   if (!["rsa", "ec", "ed25519"].includes(key.asymmetricKeyType ?? "")) return null;
   const jwk = createPublicKey(key).export({ format: "jwk" });
   if (jwk.kty === "RSA")
-    return Buffer.concat([encodeSshString("ssh-rsa"), encodeMpint(decodeBase64Url(jwk.e)), encodeMpint(decodeBase64Url(jwk.n))]);
-  if (jwk.kty === "OKP") return Buffer.concat([encodeSshString("ssh-ed25519"), encodeSshString(decodeBase64Url(jwk.x))]);
+    return Buffer.concat([
+      encodeSshString("ssh-rsa"),
+      encodeMpint(decodeBase64Url(jwk.e)),
+      encodeMpint(decodeBase64Url(jwk.n)),
+    ]);
+  if (jwk.kty === "OKP")
+    return Buffer.concat([encodeSshString("ssh-ed25519"), encodeSshString(decodeBase64Url(jwk.x))]);
   const curve = ecdsaCurves.find((one) => one.jwk === jwk.crv);
   if (curve === undefined) return null;
   const point = Buffer.concat([Buffer.from([4]), decodeBase64Url(jwk.x), decodeBase64Url(jwk.y)]);
-  return Buffer.concat([encodeSshString(`ecdsa-sha2-${curve.ssh}`), encodeSshString(curve.ssh), encodeSshString(point)]);
+  return Buffer.concat([
+    encodeSshString(`ecdsa-sha2-${curve.ssh}`),
+    encodeSshString(curve.ssh),
+    encodeSshString(point),
+  ]);
 }
 
 function decodeBase64Url(text: string | undefined): Buffer {
@@ -79,7 +88,10 @@ export interface RsaNumbers {
 
 export function createRsaKey({ n, e, d, p, q, qi }: RsaNumbers): PrivateKey | null {
   const computeCrtExponent = (prime: Buffer): Buffer => hexToBytes((toBigInt(d) % (toBigInt(prime) - 1n)).toString(16));
-  return importJwk({ kty: "RSA", ...encodeJwkNumbers({ n, e, d, p, q, dp: computeCrtExponent(p), dq: computeCrtExponent(q), qi }) });
+  return importJwk({
+    kty: "RSA",
+    ...encodeJwkNumbers({ n, e, d, p, q, dp: computeCrtExponent(p), dq: computeCrtExponent(q), qi }),
+  });
 }
 
 export function createEd25519Key(publicHalf: Buffer, seed: Buffer): PrivateKey | null {

@@ -1,5 +1,5 @@
 import { createHash, createPublicKey } from "node:crypto";
-import { WireReader, stripLeadingZeros } from "./wire-form";
+import { WireReader, stripLeadingZeros } from "./wire-format";
 
 /** Returns a key's SHA-256 fingerprint, as `ssh-keygen -l` prints it. */
 export function computeKeyFingerprint(key: Buffer): string {

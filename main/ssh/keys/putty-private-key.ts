@@ -2,7 +2,7 @@ import { createDecipheriv, createHash, createHmac, timingSafeEqual } from "node:
 import { deriveArgon2Key, type Argon2Cost } from "./argon2-key";
 import { createEcdsaKey, createEd25519Key, createRsaKey, type KeyParseResult, type PrivateKey } from "./private-key";
 import { getKeyType } from "./public-key";
-import { WireReader, encodeSshString } from "./wire-form";
+import { WireReader, encodeSshString } from "./wire-format";
 
 const derivations: Readonly<Record<string, Argon2Cost["kind"]>> = {
   Argon2d: "argon2d",

@@ -1,5 +1,5 @@
 import { computeKeyFingerprint, isCertificateType, getKeyType } from "./public-key";
-import { WireReader, encodeSshString } from "./wire-form";
+import { WireReader, encodeSshString } from "./wire-format";
 
 /** An OpenSSH user certificate (PROTOCOL.certkeys). */
 export interface UserCertificate {

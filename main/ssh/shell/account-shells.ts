@@ -4,7 +4,7 @@ import type { CommandLimits, CommandOutput, SocketRelay } from "../access";
 import { TunnelSocket } from "../built-in/tunnel";
 import { SshError } from "../ssh-error";
 import type { SshConnection, ShellChannel } from "../transport";
-import { runWithDeadline } from "../within";
+import { runWithDeadline } from "../deadline";
 import { buildAccountScript, buildShellCommand, performShellHandshake } from "./account-channel";
 import { needsSudo } from "./launch";
 import type { SessionManager } from "./sessions";

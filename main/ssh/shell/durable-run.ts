@@ -52,7 +52,12 @@ export function buildClaimScript(ask: DurableCommandRequest): string {
 }
 
 /** Builds the script that reports on, withdraws or cancels the durable command with this ID. */
-export function buildDurableQueryScript(act: "report" | "withdraw" | "cancel", id: string, base: string, nonce: string): string {
+export function buildDurableQueryScript(
+  act: "report" | "withdraw" | "cancel",
+  id: string,
+  base: string,
+  nonce: string,
+): string {
   checkId(id);
   return frameScript(
     `{\nek_script=${quoteShellArgs([durableScript])}\neval "$ek_script"\nek_${act} ${base} ${quoteShellArgs([id])}\n}\n`,
@@ -103,7 +108,12 @@ function checkId(id: string): void {
  * <the command's output>
  * ```
  */
-export function parseDurableState(node: string, output: CommandOutput, account: string, command: Command | null): DurableState {
+export function parseDurableState(
+  node: string,
+  output: CommandOutput,
+  account: string,
+  command: Command | null,
+): DurableState {
   if (output.ending.kind !== "exited") return { kind: "unseen" };
   const at = output.stdout.indexOf("\n");
   const first = at < 0 ? output.stdout : output.stdout.slice(0, at);

@@ -21,7 +21,10 @@ export const environmentSetupScript =
  * Builds the quoted command line, prefixed with sudo or runuser if the command must run as an account other than the
  * login's.
  */
-export function buildCommandLine(command: Command, login: { readonly account: string; readonly isRoot: boolean }): string {
+export function buildCommandLine(
+  command: Command,
+  login: { readonly account: string; readonly isRoot: boolean },
+): string {
   if (command.runAs === undefined || command.runAs === login.account) return quoteShellArgs(command.argv);
   const change = login.isRoot ? ["runuser", "-u", command.runAs, "--"] : ["sudo", "-n", "-u", command.runAs, "--"];
   return quoteShellArgs([...change, ...command.argv]);

@@ -9,7 +9,7 @@ import { buildKillScript, type ShellProcess } from "./shell-process";
 import { createShellWorker, RequestNotSentError, type ShellWorker } from "./shell-worker";
 import { SshError } from "../ssh-error";
 import type { SshConnection, ShellChannel } from "../transport";
-import { runWithDeadline } from "../within";
+import { runWithDeadline } from "../deadline";
 
 /**
  * Manages the sessions of one connection, within the server's limit. One session is for the persistent shell and the
@@ -208,7 +208,13 @@ export function createSessionManager(
         if (!(error instanceof RequestNotSentError)) throw error;
       }
       const leftMs = limits.deadlineMs - (deps.clock.monotonicMs() - requestedAtMs);
-      return runWithDeadline(deps.node, limits.deadlineMs, (signal) => readWithRetry(script, limits, signal), undefined, leftMs);
+      return runWithDeadline(
+        deps.node,
+        limits.deadlineMs,
+        (signal) => readWithRetry(script, limits, signal),
+        undefined,
+        leftMs,
+      );
     },
     get places() {
       return limiter.places;

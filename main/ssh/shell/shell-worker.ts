@@ -2,7 +2,7 @@ import type { Clock } from "../../clock";
 import type { CommandLimits, CommandOutput } from "../access";
 import { FrameReader } from "./frame-reader";
 import { buildFramedCall, buildFunctionDefinition, buildWorkerPreamble } from "./launch";
-import { createShellExitError } from "./shell-ended";
+import { createShellExitError } from "./shell-exit";
 import { parseShellIdentity, type ShellProcess } from "./shell-process";
 import { SshError } from "../ssh-error";
 import type { ShellChannel } from "../transport";

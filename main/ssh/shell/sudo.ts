@@ -74,7 +74,9 @@ export function createSudoPasswords(prompter: Prompter): SudoPasswords {
       const remembered = known.get(key);
       if (remembered !== undefined && attempt === 1) return Promise.resolve(remembered.secret);
       if (attempt > 1) judge(node, account, false);
-      const pendingPrompt = pendingPrompts.get(key) ?? promptForPassword(key, node, account, attempt).finally(() => pendingPrompts.delete(key));
+      const pendingPrompt =
+        pendingPrompts.get(key) ??
+        promptForPassword(key, node, account, attempt).finally(() => pendingPrompts.delete(key));
       pendingPrompts.set(key, pendingPrompt);
       return pendingPrompt;
     },

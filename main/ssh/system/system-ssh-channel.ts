@@ -3,7 +3,7 @@ import type { Socket } from "node:net";
 import type { ShellChannel } from "../transport";
 import { sshMessageTypes, muxHello, buildMuxPacket, muxProxy, muxProxyAccepted, muxVersion } from "./system-ssh-wire";
 import { PacketSplitter, buildProxyPacket, readProxyPacket } from "./system-ssh-wire";
-import { WireReader, encodeSshString, encodeUint32 } from "../keys/wire-form";
+import { WireReader, encodeSshString, encodeUint32 } from "../keys/wire-format";
 
 /** Thrown if the server refuses a channel. The message is the reason that the server gave. */
 export class ChannelRefusedError extends Error {}
@@ -100,7 +100,8 @@ export async function openMuxProxy(socket: Socket, ended: (problem: string) => v
     },
     tcp: (host, port) =>
       open("direct-tcpip", [encodeSshString(host), encodeUint32(port), encodeSshString("127.0.0.1"), encodeUint32(0)]),
-    unixSocket: (path) => open("direct-streamlocal@openssh.com", [encodeSshString(path), encodeSshString(""), encodeUint32(0)]),
+    unixSocket: (path) =>
+      open("direct-streamlocal@openssh.com", [encodeSshString(path), encodeSshString(""), encodeUint32(0)]),
     abandon: () => {
       shutDown("abandoned");
       for (const channel of channels.values()) channel.lost(new MasterExitedError("ssh/system-ssh.gone"));

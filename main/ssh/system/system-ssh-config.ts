@@ -1,5 +1,5 @@
 import type { Login } from "../../../contract/model/inventory";
-import { escapeInvisibleChars } from "../../../contract/logic/visible";
+import { escapeInvisibleChars } from "../../../contract/logic/escape-invisible";
 import type { ResolvedLogin } from "../config/resolved-login";
 import { SshError } from "../ssh-error";
 
@@ -34,7 +34,11 @@ const safeHostPattern = /^[A-Za-z0-9_.:%+[\]][A-Za-z0-9_.:%+[\]-]*$/;
  * disabled on any hop: it is set here for jump hosts and on the command line for the target. Throws SshError if a name
  * contains special characters.
  */
-export function buildMasterConfig(host: string, hops: readonly ResolvedLogin[], configFiles: readonly string[]): string {
+export function buildMasterConfig(
+  host: string,
+  hops: readonly ResolvedLogin[],
+  configFiles: readonly string[],
+): string {
   const jumps = hops.map(({ host: hop, strictHostKeyChecking }) => [
     `Host ${validateHostName(hop)}`,
     `  StrictHostKeyChecking ${strictHostKeyChecking}`,

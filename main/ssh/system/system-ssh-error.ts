@@ -1,5 +1,5 @@
 import type { MessageParam } from "../../../contract/i18n/message";
-import { escapeInvisibleChars } from "../../../contract/logic/visible";
+import { escapeInvisibleChars } from "../../../contract/logic/escape-invisible";
 import type { ResolvedLogin } from "../config/resolved-login";
 import { SshError, type SshErrorKind } from "../ssh-error";
 
@@ -108,7 +108,12 @@ export function parseSshError(stderr: string, login: ResolvedLogin): SshError {
   );
 }
 
-export function createErrorFromMatch([, read]: ErrorPattern, found: readonly string[], stderr: string, login: ResolvedLogin): SshError {
+export function createErrorFromMatch(
+  [, read]: ErrorPattern,
+  found: readonly string[],
+  stderr: string,
+  login: ResolvedLogin,
+): SshError {
   const { kind, facts } = read(found);
   const problem = found[0]?.trim() ?? "";
   return new SshError(kind, login.host, escapeParams({ ...getDefaultErrorParams(stderr, login), problem, ...facts }));
@@ -121,7 +126,10 @@ function getDefaultErrorParams(stderr: string, login: ResolvedLogin): Readonly<R
 /** Escapes control characters in message parameters, because ssh's output can include text from the server. */
 function escapeParams(facts: Readonly<Record<string, MessageParam>>): Readonly<Record<string, MessageParam>> {
   return Object.fromEntries(
-    Object.entries(facts).map(([name, param]) => [name, typeof param === "string" ? escapeInvisibleChars(param) : param]),
+    Object.entries(facts).map(([name, param]) => [
+      name,
+      typeof param === "string" ? escapeInvisibleChars(param) : param,
+    ]),
   );
 }
 

@@ -8,7 +8,7 @@ import type { AskpassPrompt } from "./system-ssh-askpass";
 import { parseSshError, countAuthenticatedHops } from "./system-ssh-error";
 import { createLoginPasswordSource } from "./system-ssh-passwords";
 import type { SshProcess } from "./system-ssh-process";
-import { parseSshPrompt, type ParsedSshPrompt } from "./system-ssh-question";
+import { parseSshPrompt, type ParsedSshPrompt } from "./system-ssh-prompt";
 
 export interface SystemSshPromptDeps {
   readonly prompter: Prompter;
@@ -34,7 +34,11 @@ export interface LoginPromptHandler {
 /** Matches the NumberOfPasswordPrompts setting that is passed to ssh. */
 const passphraseAttempts = 2;
 
-export function createLoginPromptHandler(login: ResolvedLogin, deps: SystemSshPromptDeps, master: SshProcess): LoginPromptHandler {
+export function createLoginPromptHandler(
+  login: ResolvedLogin,
+  deps: SystemSshPromptDeps,
+  master: SshProcess,
+): LoginPromptHandler {
   const counts = new Map<string, number>();
   /**
    * The callback to call for the last passphrase if the login succeeds. Null if that passphrase has already been

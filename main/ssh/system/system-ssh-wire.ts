@@ -1,4 +1,4 @@
-import { WireReader, encodeSshString, encodeUint32 } from "../keys/wire-form";
+import { WireReader, encodeSshString, encodeUint32 } from "../keys/wire-format";
 
 /**
  * Constants for the control socket of an ssh master process. The socket first uses OpenSSH's multiplexing protocol

@@ -6,7 +6,7 @@ import type { Duplex } from "node:stream";
 import { setTimeout as pause } from "node:timers/promises";
 import type { Login } from "../../../contract/model/inventory";
 import type { DialTarget } from "../access";
-import { escapeInvisibleChars } from "../../../contract/logic/visible";
+import { escapeInvisibleChars } from "../../../contract/logic/escape-invisible";
 import { formatDialTarget } from "../built-in/built-in-channels";
 import { shellLauncherCommand } from "../shell/launch";
 import { createPausableTimeout, type PausableTimeout } from "../built-in/pausable-timeout";
@@ -40,7 +40,12 @@ export interface SystemSsh {
    * Opens a connection, or throws SshError. `why` describes the reason that the system client is needed, for the error
    * message if it is unavailable.
    */
-  connect(login: Login, resolved: ResolvedLogin, deps: SystemSshPromptDeps, why: SshMessageParams): Promise<SshConnection>;
+  connect(
+    login: Login,
+    resolved: ResolvedLogin,
+    deps: SystemSshPromptDeps,
+    why: SshMessageParams,
+  ): Promise<SshConnection>;
   /** Returns the reason that the system ssh client cannot be used, or null if it can. */
   unusable(): Promise<SshMessageParams | null>;
   /**
@@ -152,7 +157,8 @@ async function removeStaleMasters(runtimeDirectory: string): Promise<void> {
     // not own.
     const found = await lstat(directory).catch(() => null);
     if (found === null || !found.isDirectory() || found.uid !== process.getuid?.()) continue;
-    for (const connection of await readdir(directory)) await terminateMaster(getControlPath(join(directory, connection)));
+    for (const connection of await readdir(directory))
+      await terminateMaster(getControlPath(join(directory, connection)));
     await rm(directory, { recursive: true, force: true });
   }
 }
@@ -206,13 +212,18 @@ async function openMaster(
   const askpass = await installAskpass(directory);
   const controlPath = getControlPath(directory);
   const settings = { configPath, controlPath, strictHostKeyChecking: getHostKeyStrictness(result.stdout) };
-  const master = startSsh([...buildMasterArgs({ ...settings, connectTimeoutMs: resolved.connectTimeoutMs }), ...loginArgs], {
-    ...deps.environment,
-    ...askpass.environment,
-  });
+  const master = startSsh(
+    [...buildMasterArgs({ ...settings, connectTimeoutMs: resolved.connectTimeoutMs }), ...loginArgs],
+    {
+      ...deps.environment,
+      ...askpass.environment,
+    },
+  );
   if (master.pid !== null) writeFileSync(getPidPath(directory), `${master.pid}\n`);
   // A failure to remove the directory is ignored, because its parent is removed later.
-  trackMaster(master.ended.then(() => rm(directory, { recursive: true, force: true, maxRetries: 3 })).catch(() => undefined));
+  trackMaster(
+    master.ended.then(() => rm(directory, { recursive: true, force: true, maxRetries: 3 })).catch(() => undefined),
+  );
   const loss = createLossNotifier();
   const exchange = createLoginPromptHandler(resolved, promptDeps, master);
   void master.ended.then(() => loss.lose(exchange.explain(parseSshError(master.stderr(), resolved))));
@@ -277,7 +288,11 @@ async function waitForLogin(deps: {
   }).finally(() => (wait.isOver = true));
 }
 
-async function connectProxy(controlPath: string, loss: ConnectionLossNotifier, resolved: ResolvedLogin): Promise<ProxiedChannels> {
+async function connectProxy(
+  controlPath: string,
+  loss: ConnectionLossNotifier,
+  resolved: ResolvedLogin,
+): Promise<ProxiedChannels> {
   const socket = connectSocket(controlPath);
   return openMuxProxy(socket, (problem) => {
     // Wait briefly, because an exiting master prints a more specific reason just after its socket closes.
@@ -285,10 +300,17 @@ async function connectProxy(controlPath: string, loss: ConnectionLossNotifier, r
   });
 }
 
-function createConnection(channels: ProxiedChannels, login: ResolvedLogin, loss: ConnectionLossNotifier): SshConnection {
+function createConnection(
+  channels: ProxiedChannels,
+  login: ResolvedLogin,
+  loss: ConnectionLossNotifier,
+): SshConnection {
   const node = login.host;
   loss.listen(() => channels.abandon());
-  const openTimeout = { ms: channelOpenTimeoutMs, error: () => new SshError("silent", node, { stage: "ssh/stage.channel" }) };
+  const openTimeout = {
+    ms: channelOpenTimeoutMs,
+    error: () => new SshError("silent", node, { stage: "ssh/stage.channel" }),
+  };
   return {
     login,
     openShell: () =>
@@ -317,7 +339,9 @@ function createConnection(channels: ProxiedChannels, login: ResolvedLogin, loss:
             },
             (error: unknown) => {
               if (error instanceof ChannelRefusedError)
-                reject(new SshError("dial-refused", node, { target: formatDialTarget(target), problem: error.message }));
+                reject(
+                  new SshError("dial-refused", node, { target: formatDialTarget(target), problem: error.message }),
+                );
             },
           ),
       ),

@@ -3,9 +3,9 @@ import { useId, type ReactElement } from "react";
 import type { SlotMap } from "../../../contract/model/consistency";
 import { formatUnit } from "../../../contract/i18n/format";
 import type { MemberView } from "../../../contract/model/health";
-import { useTranslator } from "../../i18n/words";
+import { useTranslator } from "../../i18n/translator";
 import { useEvidence } from "../evidence-drawer";
-import { MetricValueText } from "../figure-text";
+import { MetricValueText } from "../metric-value-text";
 import { fillPatternCount, buildSlotRing } from "./slot-ring-model";
 
 const colours = ["blue", "teal", "violet", "yellow", "cyan", "indigo", "lime", "grape"];
@@ -69,7 +69,13 @@ export function SlotRing({ map, members }: SlotRingProps): ReactElement {
           </defs>
           {ring.owners.map(({ owner, look, arcs }) =>
             arcs.map(({ key, path }) => (
-              <path key={key} d={path} fill={getOwnerFill(owner, look)} stroke="var(--mantine-color-body)" strokeWidth="0.6">
+              <path
+                key={key}
+                d={path}
+                fill={getOwnerFill(owner, look)}
+                stroke="var(--mantine-color-body)"
+                strokeWidth="0.6"
+              >
                 <title>{owner}</title>
               </path>
             )),

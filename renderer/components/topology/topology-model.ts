@@ -35,9 +35,15 @@ export function computeMemberPositions({ members, links }: TopologyGroup): reado
 }
 
 /** Returns up to `most` items with the most severe levels, in their original order. */
-export function takeMostSevere<T>(all: readonly T[], maxCount: number, getLevel: (one: T) => HealthLevel): readonly T[] {
+export function takeMostSevere<T>(
+  all: readonly T[],
+  maxCount: number,
+  getLevel: (one: T) => HealthLevel,
+): readonly T[] {
   if (all.length <= maxCount) return all;
-  const selected = new Set(all.toSorted((one, other) => compareSeverity(getLevel(one), getLevel(other))).slice(0, maxCount));
+  const selected = new Set(
+    all.toSorted((one, other) => compareSeverity(getLevel(one), getLevel(other))).slice(0, maxCount),
+  );
   return all.filter((one) => selected.has(one));
 }
 

@@ -4,8 +4,8 @@ import type { Assessment } from "../../../contract/model/assessment";
 import type { HealthLevel } from "../../../contract/model/health";
 import { getMostSevereLevel } from "../../../contract/logic/level";
 import type { ReplicationLink, Topology, TopologyGroup } from "../../../contract/model/topology";
-import { escapeInvisibleChars } from "../../../contract/logic/visible";
-import { useTranslator } from "../../i18n/words";
+import { escapeInvisibleChars } from "../../../contract/logic/escape-invisible";
+import { useTranslator } from "../../i18n/translator";
 import { getMaxBoxLines, computeMemberPositions, takeMostSevere, type MemberPosition } from "./topology-model";
 
 const heights = { bare: 36, line: 17 };
@@ -39,7 +39,9 @@ export const TopologyDiagram = memo(function TopologyDiagram({ topology, members
         (group) =>
           group.title !== null && (
             <div key={group.title}>
-              <p className="dim small topology-title">{has(group.title) ? t(group.title) : escapeInvisibleChars(group.title)}</p>
+              <p className="dim small topology-title">
+                {has(group.title) ? t(group.title) : escapeInvisibleChars(group.title)}
+              </p>
               {group.links.length > 0 ? (
                 <ReplicationGroups groups={[group]} views={views} />
               ) : (
@@ -60,7 +62,13 @@ function getWorstLevel(views: MembersByName, some: readonly { readonly member: s
   return getMostSevereLevel(some.map(({ member }) => views.get(member) ?? { level: "unknown" }));
 }
 
-function ReplicationGroups({ groups, views }: { readonly groups: readonly TopologyGroup[]; readonly views: MembersByName }): ReactElement {
+function ReplicationGroups({
+  groups,
+  views,
+}: {
+  readonly groups: readonly TopologyGroup[];
+  readonly views: MembersByName;
+}): ReactElement {
   const [first] = groups;
   if (first !== undefined && groups.length === 1 && first.members.length <= maxHorizontalReplicas + 1)
     return <HorizontalGroup group={first} views={views} />;

@@ -2,7 +2,7 @@ import { Alert, Autocomplete, Button, Stack, Text } from "@mantine/core";
 import { useEffect, useState, type ReactElement } from "react";
 import type { AddressHosts, Discovery, KnownHost } from "../../../contract/model/inventory";
 import { request } from "../../api";
-import { useTranslator } from "../../i18n/words";
+import { useTranslator } from "../../i18n/translator";
 import { unwrapReply, useStore } from "../../state/store";
 
 export function useKnownHosts(): readonly KnownHost[] {
@@ -42,9 +42,7 @@ export function DiscoveryOutcome({ found, hosts, retry }: OutcomeProps): ReactEl
   const given = Object.entries(answers).flatMap(([address, host]) =>
     host.trim() === "" ? [] : [[address, host.trim()] as const],
   );
-  const tried = found.tried.map(({ node, isReached }) =>
-    isReached ? node : t("discover/ui.host-failed", { node }),
-  );
+  const tried = found.tried.map(({ node, isReached }) => (isReached ? node : t("discover/ui.host-failed", { node })));
   return (
     <>
       <Text size="sm">{t("discover/tried", { hosts: tried.join(", ") })}</Text>

@@ -2,7 +2,7 @@ import { Alert, Button, Group, Modal, NativeSelect, NumberInput, Stack, Text, Te
 import { useDeferredValue, useState, type SubmitEvent, type ReactElement } from "react";
 import type { AddressHosts, Discovery, Login, ServiceAccess, Transport } from "../../../contract/model/inventory";
 import { request } from "../../api";
-import { useTranslator } from "../../i18n/words";
+import { useTranslator } from "../../i18n/translator";
 import { ServiceAccessFields } from "../../components/service-access-fields";
 import { TransportSelect } from "../../components/transport-select";
 import { unwrapReply, useStore } from "../../state/store";
@@ -53,7 +53,9 @@ function AddClusterForm({ close }: { readonly close: () => void }): ReactElement
       ...(typeof port === "number" && { port }),
       ...(transport !== "auto" && { transport }),
     };
-    setFound(await unwrapReply(request("discovery:start", { discoveryId: crypto.randomUUID(), login, service, addressHosts })));
+    setFound(
+      await unwrapReply(request("discovery:start", { discoveryId: crypto.randomUUID(), login, service, addressHosts })),
+    );
     setRunning(false);
   }
 

@@ -2,9 +2,9 @@ import { Alert, Button, Checkbox, Code, Group, Modal, Paper, Stack, Text, TextIn
 import { useEffect, useState, type SubmitEvent, type ReactElement } from "react";
 import type { AddressHosts, Login, MemberChange, Rediscovery, ServiceAccess } from "../../../contract/model/inventory";
 import type { Message } from "../../../contract/i18n/message";
-import { escapeInvisibleChars } from "../../../contract/logic/visible";
+import { escapeInvisibleChars } from "../../../contract/logic/escape-invisible";
 import { request } from "../../api";
-import { useTranslator } from "../../i18n/words";
+import { useTranslator } from "../../i18n/translator";
 import { ServiceAccessFields } from "../../components/service-access-fields";
 import { unwrapReply, useStore } from "../../state/store";
 import { DiscoveryOutcome, DiscoveryProgress, useKnownHosts } from "./add-cluster-outcome";
@@ -74,7 +74,10 @@ async function readUnmonitoredCodes(): Promise<readonly string[]> {
 }
 
 /** Shows the rediscovery buttons and their dialog if the finding is about an unmonitored member. */
-export function UnmonitoredMemberActions(props: { readonly clusterId: string; readonly code: string }): ReactElement | null {
+export function UnmonitoredMemberActions(props: {
+  readonly clusterId: string;
+  readonly code: string;
+}): ReactElement | null {
   const [codes, setCodes] = useState<readonly string[]>([]);
   useEffect(() => {
     void (unmonitoredCodes ??= readUnmonitoredCodes()).then(setCodes);
@@ -94,9 +97,11 @@ function RediscoveryForm({ clusterId, mode, close }: FormProps): ReactElement {
   const [host, setHost] = useState("");
   const [user, setUser] = useState("");
   const [service, setService] = useState<ServiceAccess>({ user: "", certFile: "", keyFile: "" });
-  const [submitted, setSubmitted] = useState<{ logins: Login[]; addressHosts: AddressHosts; service?: ServiceAccess } | null>(
-    mode === "again" ? { logins: [], addressHosts: {} } : null,
-  );
+  const [submitted, setSubmitted] = useState<{
+    logins: Login[];
+    addressHosts: AddressHosts;
+    service?: ServiceAccess;
+  } | null>(mode === "again" ? { logins: [], addressHosts: {} } : null);
   const [found, setFound] = useState<Rediscovery | null>(null);
   const [refusal, setRefusal] = useState<Message | null>(null);
   const [remove, setRemove] = useState<string[]>([]);
@@ -163,7 +168,11 @@ function RediscoveryForm({ clusterId, mode, close }: FormProps): ReactElement {
       {refusal !== null && <Alert color="orange">{said(refusal)}</Alert>}
       {found !== null && (
         <>
-          <DiscoveryOutcome found={found} hosts={hosts} retry={(more) => start({ ...submitted?.addressHosts, ...more })} />
+          <DiscoveryOutcome
+            found={found}
+            hosts={hosts}
+            retry={(more) => start({ ...submitted?.addressHosts, ...more })}
+          />
           <Checkbox.Group value={remove} onChange={setRemove}>
             <Stack gap="xs">
               {found.changes.map((change) => (

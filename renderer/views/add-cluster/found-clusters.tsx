@@ -2,7 +2,7 @@ import { Button, Group, TextInput } from "@mantine/core";
 import { useState, type ReactElement } from "react";
 import type { DiscoveredCluster } from "../../../contract/model/inventory";
 import { request } from "../../api";
-import { useTranslator } from "../../i18n/words";
+import { useTranslator } from "../../i18n/translator";
 import { unwrapReply } from "../../state/store";
 import { startPreflightNotice } from "./found-clusters-preflight";
 

@@ -3,7 +3,7 @@ import { useEffect, useState, type ReactElement } from "react";
 import { channelDefaults, type Channel, type ChannelStatus } from "../../../contract/model/alerts";
 import type { Message } from "../../../contract/i18n/message";
 import { request } from "../../api";
-import { useTranslator } from "../../i18n/words";
+import { useTranslator } from "../../i18n/translator";
 import { unwrapReply } from "../../state/store";
 import { ChannelForm } from "./channel-form";
 
@@ -80,9 +80,7 @@ function ChannelCard({ status, onEdit, onRemove }: ChannelCardProps): ReactEleme
       <Stack gap="xs">
         <Text fw={600} style={{ overflowWrap: "anywhere" }}>{`${name} · ${t(`alerts/kind.${channel.kind}`)}`}</Text>
         <Text size="sm">
-          {lastDeliveredAt === null
-            ? t("alerts/status.unused")
-            : t("alerts/status.delivered", { at: lastDeliveredAt })}
+          {lastDeliveredAt === null ? t("alerts/status.unused") : t("alerts/status.delivered", { at: lastDeliveredAt })}
         </Text>
         {failure !== null && (
           <Alert color="red" title={t("alerts/status.failing", { name, count: queuedCount })}>

@@ -24,7 +24,7 @@ import {
 import { environments } from "../../../contract/model/inventory";
 import type { MessageCode, Message } from "../../../contract/i18n/message";
 import { request } from "../../api";
-import { useTranslator } from "../../i18n/words";
+import { useTranslator } from "../../i18n/translator";
 import { useStore } from "../../state/store";
 
 interface ChannelFormProps {
@@ -61,7 +61,11 @@ export function ChannelForm({ channel, isNew, onClose }: ChannelFormProps): Reac
     if (reply.ok) onClose(reply.value);
     else setProblem(reply.sentence);
   };
-  const renderText = (field: "url" | "key" | "proxy" | "from", label: MessageCode, isRequired: boolean): ReactElement => (
+  const renderText = (
+    field: "url" | "key" | "proxy" | "from",
+    label: MessageCode,
+    isRequired: boolean,
+  ): ReactElement => (
     <TextInput
       label={t(label)}
       required={isRequired}

@@ -12,11 +12,11 @@ import {
   type BarShapeProps,
 } from "recharts";
 import type { BalanceLimits } from "../../../contract/logic/balance-limits";
-import type { MetricUnit } from "../../../contract/model/figure";
+import type { MetricUnit } from "../../../contract/model/metric";
 import { formatUnit } from "../../../contract/i18n/format";
 import { chooseTicks, formatCompactValue } from "../../charts/axis-model";
 import { axisText } from "../../charts/shared";
-import { useTranslator } from "../../i18n/words";
+import { useTranslator } from "../../i18n/translator";
 import { countBins, maxBars, type ShareBar } from "./balance-model";
 
 interface BalanceChartProps {
@@ -161,7 +161,13 @@ function truncateMiddle(name: string, maxLetters: number): string {
   return name.length <= maxLetters + 1 ? name : `${name.slice(0, half)}…${name.slice(-half)}`;
 }
 
-function BarTooltip({ bar, unit }: { readonly bar: ShareBar | undefined; readonly unit: MetricUnit }): ReactElement | null {
+function BarTooltip({
+  bar,
+  unit,
+}: {
+  readonly bar: ShareBar | undefined;
+  readonly unit: MetricUnit;
+}): ReactElement | null {
   const { t, said, known, language } = useTranslator();
   if (bar === undefined) return null;
   return (
@@ -213,13 +219,7 @@ function Histogram({ label, unit, bars, limits, top }: BalanceChartProps & { rea
           height={22}
         />
         <YAxis allowDecimals={false} tick={axisText} tickLine={false} axisLine={false} width={40} />
-        <Bar
-          dataKey="inside"
-          name={t("ui/balance.inside")}
-          stackId="all"
-          fill="var(--bar)"
-          isAnimationActive={false}
-        />
+        <Bar dataKey="inside" name={t("ui/balance.inside")} stackId="all" fill="var(--bar)" isAnimationActive={false} />
         <Bar
           dataKey="outside"
           name={t("ui/balance.outside")}

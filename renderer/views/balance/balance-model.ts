@@ -1,6 +1,6 @@
 import type { Balance } from "../../../contract/model/balance";
 import { computeLimits, findOutliers, predictShares, readNumber } from "../../../contract/logic/balance-limits";
-import type { ObservedMetric } from "../../../contract/model/figure";
+import type { ObservedMetric } from "../../../contract/model/metric";
 import { compareSeverity } from "../../../contract/logic/level";
 import { rateBalance } from "../../../contract/logic/verdicts";
 

@@ -2,14 +2,14 @@ import { lazy, Suspense, useMemo, useState, type ReactElement } from "react";
 import type { Assessment } from "../../../contract/model/assessment";
 import type { Balance, BalancePlan } from "../../../contract/model/balance";
 import { computeLimits, readNumber } from "../../../contract/logic/balance-limits";
-import { buildSeriesId } from "../../../contract/model/history";
-import { listMetrics } from "../../../contract/logic/metrics";
+import { buildSeriesId } from "../../../contract/model/metric-history";
+import { listMetrics } from "../../../contract/logic/chart-metrics";
 import { evaluateBalance, rateBalance } from "../../../contract/logic/verdicts";
 import { formatCompactValue } from "../../charts/axis-model";
 import { MetricCard } from "../../charts/metric-card";
-import { useTranslator } from "../../i18n/words";
-import { MetricValueText } from "../../components/figure-text";
-import { LevelIcon } from "../../components/level-sign";
+import { useTranslator } from "../../i18n/translator";
+import { MetricValueText } from "../../components/metric-value-text";
+import { LevelIcon } from "../../components/level-icon";
 import { PlanButton } from "../../components/plan-button";
 import { VerdictBanner } from "../../components/verdict-banner";
 import { listBars, maxBars, pickMeasure, rankBars, type ShareBar } from "./balance-model";
@@ -121,7 +121,13 @@ function Legend({ bars, hasLimit }: { readonly bars: readonly ShareBar[]; readon
   );
 }
 
-function RebalanceEstimate({ plan, assessment }: { readonly plan: BalancePlan; readonly assessment: Assessment }): ReactElement {
+function RebalanceEstimate({
+  plan,
+  assessment,
+}: {
+  readonly plan: BalancePlan;
+  readonly assessment: Assessment;
+}): ReactElement {
   const { t, language } = useTranslator();
   const sizes = plan.moves.map(({ bytes }) => readNumber(bytes));
   const count = plan.moves.reduce((sum, move) => sum + move.count, 0);
@@ -147,7 +153,13 @@ function RebalanceEstimate({ plan, assessment }: { readonly plan: BalancePlan; r
   );
 }
 
-function BalanceTable({ balance, bars }: { readonly balance: Balance; readonly bars: readonly ShareBar[] }): ReactElement {
+function BalanceTable({
+  balance,
+  bars,
+}: {
+  readonly balance: Balance;
+  readonly bars: readonly ShareBar[];
+}): ReactElement {
   const { t, language } = useTranslator();
   const listed = bars.length > maxListed ? rankBars(balance, bars).slice(0, maxListed) : bars;
   const hasAfter = bars.some(({ after }) => after !== null);

@@ -2,7 +2,7 @@ import type { ReactElement } from "react";
 import type { Assessment } from "../../../contract/model/assessment";
 import type { Balance } from "../../../contract/model/balance";
 import { formatUnit } from "../../../contract/i18n/format";
-import { useTranslator } from "../../i18n/words";
+import { useTranslator } from "../../i18n/translator";
 import { PlanButton } from "../../components/plan-button";
 
 interface DiskMapProps {

@@ -6,18 +6,18 @@ import { environments } from "../../../contract/model/inventory";
 import { isStale } from "../../../contract/logic/level";
 import { applyStaleness, statusAspects, unknownStatus } from "../../../contract/model/status";
 import { request } from "../../api";
-import { useTranslator } from "../../i18n/words";
+import { useTranslator } from "../../i18n/translator";
 import { AutomaticTag } from "../../components/automatic-tag";
 import { useClock } from "../../state/clock";
 import { ClusterSettings } from "./settings/cluster-settings";
-import { ViewErrorBoundary } from "../../components/contained-view";
+import { ViewErrorBoundary } from "../../components/view-error-boundary";
 import { EnvironmentTag } from "../../components/environment-tag";
 import { EvidenceDrawer } from "../../components/evidence-drawer";
-import { LevelIcon } from "../../components/level-sign";
+import { LevelIcon } from "../../components/level-icon";
 import { MuteNotice, MuteMenu } from "../../components/mute-menu";
 import { ReportMenu } from "../../components/report-menu";
 import { DataAge } from "../../components/time";
-import { tabByAspect, clusterTabs, type ClusterTab, type RecoveryChoice } from "../../state/place";
+import { tabByAspect, clusterTabs, type ClusterTab, type RecoveryChoice } from "../../state/route";
 import { unwrapReply, navigate, loadCluster, useStore } from "../../state/store";
 import { Overview } from "./overview";
 
@@ -29,8 +29,12 @@ const ConsistencyPage = lazy(() =>
 const MetricsPage = lazy(() => import("../metrics/metrics-page").then((file) => ({ default: file.MetricsPage })));
 const LogsView = lazy(() => import("../logs/logs-view").then((file) => ({ default: file.LogsView })));
 const RecoveryView = lazy(() => import("../recovery/recovery-view").then((file) => ({ default: file.RecoveryView })));
-const LazyHistoryTimeBar = lazy(() => import("../history/moment-bar").then((file) => ({ default: file.HistoryTimeBar })));
-const LazyHistoricalCluster = lazy(() => import("../history/cluster-then").then((file) => ({ default: file.HistoricalClusterView })));
+const LazyHistoryTimeBar = lazy(() =>
+  import("../history/history-time-bar").then((file) => ({ default: file.HistoryTimeBar })),
+);
+const LazyHistoricalCluster = lazy(() =>
+  import("../history/historical-cluster-view").then((file) => ({ default: file.HistoricalClusterView })),
+);
 
 interface ClusterViewProps {
   readonly clusterId: string;
@@ -62,7 +66,12 @@ export function ClusterView({ clusterId, page, wanted, metric, atMs }: ClusterVi
       <Tabs
         value={page}
         onChange={(next) =>
-          navigate({ kind: "cluster", clusterId, page: clusterTabs.find((one) => one === next) ?? "overview", ...timeFields })
+          navigate({
+            kind: "cluster",
+            clusterId,
+            page: clusterTabs.find((one) => one === next) ?? "overview",
+            ...timeFields,
+          })
         }
         keepMounted={false}
         classNames={{ root: "stack grow", panel: "stack grow" }}
@@ -94,7 +103,13 @@ export function ClusterView({ clusterId, page, wanted, metric, atMs }: ClusterVi
 }
 
 /** Shows a tab's status icon, unless the status is "ok". */
-function TabStatusIcon({ clusterId, page }: { readonly clusterId: string; readonly page: ClusterTab }): ReactElement | null {
+function TabStatusIcon({
+  clusterId,
+  page,
+}: {
+  readonly clusterId: string;
+  readonly page: ClusterTab;
+}): ReactElement | null {
   const aspect = statusAspects.find((one) => tabByAspect[one] === page);
   const row = useStore(({ fleet }) => (aspect === undefined ? undefined : fleet?.get(clusterId)));
   const level = useClock((now) =>

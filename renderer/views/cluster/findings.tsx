@@ -1,22 +1,31 @@
 import { Button } from "@mantine/core";
 import { IconArrowRight, IconChevronDown } from "@tabler/icons-react";
 import { Fragment, memo, type ReactElement } from "react";
-import { listSuggestedActions, selectTopActions, type SuggestedAction } from "../../../contract/logic/acts";
+import {
+  listSuggestedActions,
+  selectTopActions,
+  type SuggestedAction,
+} from "../../../contract/logic/suggested-actions";
 import type { Assessment } from "../../../contract/model/assessment";
-import { listConsequenceChain, listDownMembers, getFindingMessage, listRootFindings } from "../../../contract/logic/findings";
+import {
+  listConsequenceChain,
+  listDownMembers,
+  getFindingMessage,
+  listRootFindings,
+} from "../../../contract/logic/findings";
 import { maxEvidencePerFinding, type Finding } from "../../../contract/model/health";
 import { formatNameList } from "../../../contract/logic/verdicts";
-import { useActionLabels } from "../../i18n/act-words";
-import { useTranslator } from "../../i18n/words";
+import { useActionLabels } from "../../i18n/action-labels";
+import { useTranslator } from "../../i18n/translator";
 import { useViewedTime } from "../../state/clock";
 import { useEvidence } from "../../components/evidence-drawer";
-import { LevelIcon } from "../../components/level-sign";
+import { LevelIcon } from "../../components/level-icon";
 import { Timestamp, useBriefAge } from "../../components/time";
-import type { RecoveryChoice } from "../../state/place";
+import type { RecoveryChoice } from "../../state/route";
 import { navigate, useStore } from "../../state/store";
 import { UnmonitoredMemberActions } from "../add-cluster/discover-again";
 import { useCandidateLagText } from "../recovery/last-lag";
-import { useLastRunDuration } from "../recovery/last-time";
+import { useLastRunDuration } from "../recovery/last-run-duration";
 
 const maxConsequences = 4;
 
@@ -211,12 +220,24 @@ function ActionRow({ act, isBest, clusterId }: ActionRowProps): ReactElement {
 }
 
 /** Shows a recovery's expected cost: the candidate's replication lag and the duration of the previous run. */
-function RecoveryCost({ clusterId, act }: { readonly clusterId: string; readonly act: RecoveryChoice }): ReactElement | null {
+function RecoveryCost({
+  clusterId,
+  act,
+}: {
+  readonly clusterId: string;
+  readonly act: RecoveryChoice;
+}): ReactElement | null {
   const assessment = useStore((state) => state.assessments[clusterId]);
   return assessment === undefined ? null : <RecoveryCostDetails assessment={assessment} act={act} />;
 }
 
-function RecoveryCostDetails({ assessment, act }: { readonly assessment: Assessment; readonly act: RecoveryChoice }): ReactElement {
+function RecoveryCostDetails({
+  assessment,
+  act,
+}: {
+  readonly assessment: Assessment;
+  readonly act: RecoveryChoice;
+}): ReactElement {
   const lag = useCandidateLagText(assessment, act, assessment.takenAt);
   const lastTime = useLastRunDuration(assessment.clusterId, act.action);
   return (

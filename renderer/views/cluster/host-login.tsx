@@ -2,7 +2,7 @@ import { Anchor, Button, Checkbox, Group, Modal, NumberInput, Stack, Text, TextI
 import { useState, type ReactElement } from "react";
 import type { Login, LoginChange, Node } from "../../../contract/model/inventory";
 import { request } from "../../api";
-import { useTranslator } from "../../i18n/words";
+import { useTranslator } from "../../i18n/translator";
 import { unwrapReply } from "../../state/store";
 import { TransportSelect } from "../../components/transport-select";
 
@@ -79,14 +79,7 @@ function LoginForm({
         <TransportSelect value={transport} change={setTransport} isFirst />
         <Group grow>
           <TextInput label={t("ui/user")} value={user} onChange={(event) => setUser(event.currentTarget.value)} />
-          <NumberInput
-            label={t("ui/port")}
-            value={port}
-            onChange={setPort}
-            min={1}
-            max={65535}
-            allowDecimal={false}
-          />
+          <NumberInput label={t("ui/port")} value={port} onChange={setPort} min={1} max={65535} allowDecimal={false} />
         </Group>
         <Checkbox
           label={t("ui/login.for-all")}

@@ -1,20 +1,20 @@
 import type { ReactElement } from "react";
 import type { Assessment } from "../../../contract/model/assessment";
-import { buildTopology } from "../../../contract/logic/topology-of";
+import { buildTopology } from "../../../contract/logic/build-topology";
 import type { AspectVerdict } from "../../../contract/logic/verdicts";
-import { useTranslator } from "../../i18n/words";
+import { useTranslator } from "../../i18n/translator";
 import { ViewedTimeContext } from "../../state/clock";
-import { useIsStale } from "../../components/level-sign";
+import { useIsStale } from "../../components/level-icon";
 import { TopologyDiagram } from "../../components/topology/topology";
 import { VerdictBanner } from "../../components/verdict-banner";
-import { useStableValue } from "../../state/use-unchanged";
+import { useStableValue } from "../../state/use-stable-value";
 import { Findings } from "./findings";
-import { KeyMetricTiles } from "./key-figures";
-import { LikelyCauses, ColocatedClusters } from "./platform";
+import { KeyMetricTiles } from "./key-metrics";
+import { LikelyCauses, ColocatedClusters } from "./colocated-clusters";
 import { ServerTable } from "./servers";
 import { Timeline } from "./timeline";
 import { selectWorkloadMetric } from "./timeline-model";
-import { FailureImpactCard } from "./what-if";
+import { FailureImpactCard } from "./failure-impact-card";
 
 /** No recoveries are offered while the data is stale. */
 const noRecoveries: Assessment["recoveries"] = [];

@@ -9,10 +9,10 @@ import {
   type PreflightRecovery,
   type PreflightStatus,
 } from "../../../contract/model/preflight";
-import { escapeInvisibleChars } from "../../../contract/logic/visible";
+import { escapeInvisibleChars } from "../../../contract/logic/escape-invisible";
 import { request } from "../../api";
-import { useTranslator } from "../../i18n/words";
-import { LevelIcon } from "../../components/level-sign";
+import { useTranslator } from "../../i18n/translator";
+import { LevelIcon } from "../../components/level-icon";
 
 const levelByStatus: Readonly<Record<PreflightStatus, HealthLevel>> = {
   blocked: "degraded",
@@ -117,9 +117,7 @@ export function PreflightNotice(props: { readonly clusterId: string; readonly di
       ) : (
         <Group justify="space-between" wrap="nowrap">
           <Text size="sm">
-            {reply.ok
-              ? t("discover/preflight.summary", { name: reply.value.name, ...counts })
-              : said(reply.sentence)}{" "}
+            {reply.ok ? t("discover/preflight.summary", { name: reply.value.name, ...counts }) : said(reply.sentence)}{" "}
             {reply.ok && reply.value.problems.slice(0, 1).map(said)}
           </Text>
           <PreflightButton clusterId={props.clusterId} result={reply} />

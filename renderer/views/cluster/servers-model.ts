@@ -1,5 +1,5 @@
 import type { Assessment } from "../../../contract/model/assessment";
-import type { ObservedMetric } from "../../../contract/model/figure";
+import type { ObservedMetric } from "../../../contract/model/metric";
 import type { HealthLevel, NamedMetric } from "../../../contract/model/health";
 import type { Message } from "../../../contract/i18n/message";
 

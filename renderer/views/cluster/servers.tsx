@@ -2,11 +2,11 @@ import { Button, Menu } from "@mantine/core";
 import { IconCheck, IconChevronDown, IconChevronUp, IconColumns3 } from "@tabler/icons-react";
 import { memo, useState, type CSSProperties, type ReactElement } from "react";
 import type { Assessment } from "../../../contract/model/assessment";
-import type { ObservedMetric } from "../../../contract/model/figure";
-import { useTranslator } from "../../i18n/words";
-import { MetricValueText } from "../../components/figure-text";
-import { LevelIcon } from "../../components/level-sign";
-import { useStableValue } from "../../state/use-unchanged";
+import type { ObservedMetric } from "../../../contract/model/metric";
+import { useTranslator } from "../../i18n/translator";
+import { MetricValueText } from "../../components/metric-value-text";
+import { LevelIcon } from "../../components/level-icon";
+import { useStableValue } from "../../state/use-stable-value";
 import {
   listColumns,
   isUtilisationMetric,
@@ -17,7 +17,7 @@ import {
   type SortOrder,
   type ServerRow,
 } from "./servers-model";
-import { useSavedColumns } from "./kept-columns";
+import { useSavedColumns } from "./use-saved-columns";
 
 /** A sortable table with one row per member and user-selectable columns. */
 export function ServerTable({ assessment }: { readonly assessment: Assessment }): ReactElement {
@@ -76,7 +76,13 @@ function SortableHeader(props: {
 }
 
 /** A member's row. If none of its metrics could be read, the reason is shown once across all columns. */
-function ServerTableRow({ row, columns }: { readonly row: ServerRow; readonly columns: readonly string[] }): ReactElement {
+function ServerTableRow({
+  row,
+  columns,
+}: {
+  readonly row: ServerRow;
+  readonly columns: readonly string[];
+}): ReactElement {
   const { said } = useTranslator();
   return (
     <div role="row">
@@ -96,7 +102,11 @@ function ServerTableRow({ row, columns }: { readonly row: ServerRow; readonly co
       ) : (
         columns.map((name) => (
           <span key={name} role="cell">
-            <MetricCell figure={row.figures.get(name)} isUse={isUtilisationMetric(name)} limit={findMetricLimit(name, row)} />
+            <MetricCell
+              figure={row.figures.get(name)}
+              isUse={isUtilisationMetric(name)}
+              limit={findMetricLimit(name, row)}
+            />
           </span>
         ))
       )}

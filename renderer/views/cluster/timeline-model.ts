@@ -1,9 +1,9 @@
 import type { Assessment } from "../../../contract/model/assessment";
-import type { MetricUnit } from "../../../contract/model/figure";
+import type { MetricUnit } from "../../../contract/model/metric";
 import type { HealthLevel } from "../../../contract/model/health";
-import type { MetricHistory } from "../../../contract/model/history";
+import type { MetricHistory } from "../../../contract/model/metric-history";
 import { compareSeverity } from "../../../contract/logic/level";
-import { listMetrics } from "../../../contract/logic/metrics";
+import { listMetrics } from "../../../contract/logic/chart-metrics";
 import { getDateFormat } from "../../../contract/i18n/format";
 import type { Language } from "../../../contract/i18n/message";
 import type { TimeSpan } from "../../charts/history-model";
@@ -43,7 +43,10 @@ export interface WorkloadPoint {
  * Returns the sum over all members for each time step, or the mean if the metric is a ratio. Steps without data are
  * omitted.
  */
-export function computeWorkloadPoints(history: MetricHistory, { series, unit }: WorkloadMetric): readonly WorkloadPoint[] {
+export function computeWorkloadPoints(
+  history: MetricHistory,
+  { series, unit }: WorkloadMetric,
+): readonly WorkloadPoint[] {
   const steps = new Map<number, { sum: number; count: number }>();
   for (const one of history.series) {
     if (!series.includes(one.series)) continue;
@@ -104,7 +107,11 @@ const maxMarkers = 24;
  * Positions the markers from left to right. The most severe get labels first, and no label overlaps another label or a
  * labelled marker.
  */
-export function positionMarkers(marks: readonly TimelineMarker[], range: TimeSpan, width: number): readonly PositionedMarker[] {
+export function positionMarkers(
+  marks: readonly TimelineMarker[],
+  range: TimeSpan,
+  width: number,
+): readonly PositionedMarker[] {
   const x = ({ atMs }: TimelineMarker): number => ((atMs - range.fromMs) / (range.untilMs - range.fromMs)) * width;
   const taken: { from: number; until: number }[] = [];
   return marks

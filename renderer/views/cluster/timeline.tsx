@@ -3,19 +3,27 @@ import { useElementSize } from "@mantine/hooks";
 import { IconHistory } from "@tabler/icons-react";
 import { memo, useState, type ReactElement } from "react";
 import { formatUnit } from "../../../contract/i18n/format";
-import { buildSeriesId, type MetricHistory } from "../../../contract/model/history";
-import type { EventHistory } from "../../../contract/model/past";
-import { buildEventTimeline, getTimelineEventLevel, type TimelineEvent } from "../../../contract/logic/story";
-import { useEventText } from "../../i18n/happening-words";
-import { useTranslator } from "../../i18n/words";
+import { buildSeriesId, type MetricHistory } from "../../../contract/model/metric-history";
+import type { EventHistory } from "../../../contract/model/event-history";
+import { buildEventTimeline, getTimelineEventLevel, type TimelineEvent } from "../../../contract/logic/timeline";
+import { useEventText } from "../../i18n/event-text";
+import { useTranslator } from "../../i18n/translator";
 import { AreaLine } from "./area-line";
 import { LevelStrip } from "../../components/day-strip";
 import { buildLevelSpans, getChartTimeSpan, type TimeSpan } from "../../charts/history-model";
-import { useMetricHistory } from "../../state/use-history";
-import { useEventHistory } from "../../state/use-past";
+import { useMetricHistory } from "../../state/use-metric-history";
+import { useEventHistory } from "../../state/use-event-history";
 import { navigate, showClusterAtTime, useStore } from "../../state/store";
-import { EventList } from "./happenings";
-import { computeWorkloadPoints, positionMarkers, formatTimeTick, computeTimeTicks, type WorkloadMetric, type TimelineMarker, type PositionedMarker } from "./timeline-model";
+import { EventList } from "./event-list";
+import {
+  computeWorkloadPoints,
+  positionMarkers,
+  formatTimeTick,
+  computeTimeTicks,
+  type WorkloadMetric,
+  type TimelineMarker,
+  type PositionedMarker,
+} from "./timeline-model";
 
 const spansMs = { hour: 3_600_000, day: 86_400_000, week: 7 * 86_400_000 } as const;
 type SpanName = keyof typeof spansMs;
@@ -39,7 +47,11 @@ export const Timeline = memo(function Timeline({ clusterId, load, atMs }: Timeli
   const past = useEventHistory(clusterId, spansMs[span]);
   const events = useClusterEvents(clusterId, past);
   const describeEvent = useEventText();
-  const marks = events.map((one): TimelineMarker => ({ atMs: one.fromMs, text: describeEvent(one), level: getTimelineEventLevel(one) }));
+  const marks = events.map((one): TimelineMarker => ({
+    atMs: one.fromMs,
+    text: describeEvent(one),
+    level: getTimelineEventLevel(one),
+  }));
   return (
     <section className="card pad">
       <div className="row between" style={{ marginBottom: 8 }}>
@@ -60,7 +72,11 @@ export const Timeline = memo(function Timeline({ clusterId, load, atMs }: Timeli
             </button>
           ))}
           {atMs === null && (
-            <button type="button" className="chip" onClick={() => showClusterAtTime(clusterId, Date.now() - defaultLookbackMs)}>
+            <button
+              type="button"
+              className="chip"
+              onClick={() => showClusterAtTime(clusterId, Date.now() - defaultLookbackMs)}
+            >
               <IconHistory size={14} aria-hidden />
               {t("ui/look-back")}
             </button>

@@ -1,10 +1,10 @@
 import { IconCheck } from "@tabler/icons-react";
 import { memo, type ReactElement } from "react";
 import type { MemberAgreement } from "../../../contract/model/consistency";
-import { useTranslator } from "../../i18n/words";
+import { useTranslator } from "../../i18n/translator";
 import { useEvidence } from "../../components/evidence-drawer";
-import { MetricValueText } from "../../components/figure-text";
-import { sortByVerdict, findMostCommonValue } from "../cluster/data-model";
+import { MetricValueText } from "../../components/metric-value-text";
+import { sortByVerdict, findMostCommonValue } from "../cluster/consistency-tables";
 
 /** With more servers than this, each check shows a count instead of one column per server. */
 const maxColumns = 8;
@@ -97,16 +97,18 @@ function AgreementRow({
   );
 }
 
-function AgreementMark({ witness }: { readonly witness: MemberAgreement["witnesses"][number] | undefined }): ReactElement | null {
+function AgreementMark({
+  witness,
+}: {
+  readonly witness: MemberAgreement["witnesses"][number] | undefined;
+}): ReactElement | null {
   const { t, said, known } = useTranslator();
   const showEvidence = useEvidence();
   if (witness === undefined) return null;
   const { member, says, agrees } = witness;
   const { evidence } = says;
   const result =
-    says.state === "known"
-      ? `${t(agrees === true ? "ui/agrees" : "ui/differs")} (${known(says)})`
-      : said(says.reason);
+    says.state === "known" ? `${t(agrees === true ? "ui/agrees" : "ui/differs")} (${known(says)})` : said(says.reason);
   const text = member + t("ui/colon") + result;
   return (
     <button

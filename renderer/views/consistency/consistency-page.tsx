@@ -1,16 +1,16 @@
 import { memo, useMemo, type ReactElement } from "react";
 import type { Assessment } from "../../../contract/model/assessment";
 import type { DetailTableData } from "../../../contract/model/consistency";
-import { listMetrics } from "../../../contract/logic/metrics";
+import { listMetrics } from "../../../contract/logic/chart-metrics";
 import { describesReplicas, evaluateConsistency } from "../../../contract/logic/verdicts";
 import { MetricCard } from "../../charts/metric-card";
-import { useTranslator } from "../../i18n/words";
+import { useTranslator } from "../../i18n/translator";
 import { DataTable, type DataColumn } from "../../components/data-table";
-import { MetricValueText } from "../../components/figure-text";
+import { MetricValueText } from "../../components/metric-value-text";
 import { SlotRing } from "../../components/topology/slot-ring";
 import { VerdictBanner } from "../../components/verdict-banner";
-import { useStableValue } from "../../state/use-unchanged";
-import { partitionEmptyTables } from "../cluster/data-model";
+import { useStableValue } from "../../state/use-stable-value";
+import { partitionEmptyTables } from "../cluster/consistency-tables";
 import { pickLagMetric } from "../metrics/key-metrics";
 import { AgreementTable } from "./agreement";
 import { Partitions } from "./partitions";
@@ -25,7 +25,9 @@ export function ConsistencyPage({ assessment }: { readonly assessment: Assessmen
   // Tables about data integrity come first. The partition table is omitted if the partition map shows the same data.
   const integrityTables = full.filter(({ name }) => /\.(?:lostFiles|replicas|repairs)$/.test(name));
   const others = full
-    .filter((table) => !integrityTables.includes(table) && !(partitions !== undefined && table.name.endsWith(".partitions")))
+    .filter(
+      (table) => !integrityTables.includes(table) && !(partitions !== undefined && table.name.endsWith(".partitions")),
+    )
     .toSorted((one, other) => Number(describesReplicas(other)) - Number(describesReplicas(one)));
   const lag = pickLagMetric(listMetrics(assessment));
   const members = useStableValue(assessment.members.map(({ member, role }) => ({ member, role })));

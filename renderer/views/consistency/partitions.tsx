@@ -2,9 +2,9 @@ import { useElementSize } from "@mantine/hooks";
 import { useVirtualizer } from "@tanstack/react-virtual";
 import { memo, useMemo, useRef, useState, type KeyboardEvent, type ReactElement } from "react";
 import type { DataStates, PartitionMap } from "../../../contract/model/consistency";
-import { useTranslator } from "../../i18n/words";
+import { useTranslator } from "../../i18n/translator";
 import { useEvidence } from "../../components/evidence-drawer";
-import { LevelIcon } from "../../components/level-sign";
+import { LevelIcon } from "../../components/level-icon";
 import { SearchField } from "../../components/search-field";
 import { findWorstPartition, layOutTopics, readPartitionState, type PartitionMapLine } from "./partition-model";
 import { StateCounts } from "./state-counts";
@@ -141,7 +141,11 @@ const PartitionLine = memo(function PartitionLine(props: {
   );
 });
 
-function PartitionDetails({ selected, map, states }: PartitionsProps & { readonly selected: SelectedPartition }): ReactElement {
+function PartitionDetails({
+  selected,
+  map,
+  states,
+}: PartitionsProps & { readonly selected: SelectedPartition }): ReactElement {
   const { t } = useTranslator();
   const showEvidence = useEvidence();
   const { topic, index } = selected;

@@ -1,8 +1,8 @@
 import type { ReactElement } from "react";
 import { readNumber } from "../../../contract/logic/balance-limits";
 import type { DataStates } from "../../../contract/model/consistency";
-import { useTranslator } from "../../i18n/words";
-import { MetricValueText } from "../../components/figure-text";
+import { useTranslator } from "../../i18n/translator";
+import { MetricValueText } from "../../components/metric-value-text";
 
 /**
  * Shows the number of partitions or blocks in each state. A problem state is highlighted only if its count is above

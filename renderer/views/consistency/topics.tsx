@@ -1,6 +1,6 @@
 import { memo, useMemo, type ReactElement } from "react";
 import { partitionStates, type PartitionMap } from "../../../contract/model/consistency";
-import { useTranslator } from "../../i18n/words";
+import { useTranslator } from "../../i18n/translator";
 import { DataTable, type DataColumn } from "../../components/data-table";
 
 type Topic = PartitionMap["topics"][number];

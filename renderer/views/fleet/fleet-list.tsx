@@ -3,14 +3,14 @@ import type { ClusterSummary } from "../../../contract/model/assessment";
 import { getFindingMessage } from "../../../contract/logic/findings";
 import { environments, type Environment } from "../../../contract/model/inventory";
 import { applyStaleness, unknownStatus } from "../../../contract/model/status";
-import { useTranslator } from "../../i18n/words";
+import { useTranslator } from "../../i18n/translator";
 import { AutomaticTag } from "../../components/automatic-tag";
 import { useClock, useViewedTime } from "../../state/clock";
 import { DayStrip } from "../../components/day-strip";
-import { LevelIcon, useIsStale, useCurrentLevel } from "../../components/level-sign";
+import { LevelIcon, useIsStale, useCurrentLevel } from "../../components/level-icon";
 import { MuteIcon } from "../../components/mute-menu";
 import { Timestamp, useBriefAge } from "../../components/time";
-import { useFilterShortcut } from "../../search/keys";
+import { useFilterShortcut } from "../../search/shortcuts";
 import { navigate } from "../../state/store";
 import { matchesSearch, type FleetStatusGroups } from "./fleet-model";
 
@@ -33,8 +33,13 @@ export function FleetList({ parts, cards }: FleetListProps): ReactElement {
   const isShown = (one: ClusterSummary): boolean =>
     (environment === null || one.environment === environment) &&
     (text === "" ||
-      matchesSearch(text, [one.name, getEngineTitle(one), one.worstFinding === null ? "" : said(getFindingMessage(one.worstFinding, has))]));
-  const getEngineTitle = ({ engine }: ClusterSummary): string => (has(`${engine}/title`) ? t(`${engine}/title`) : engine);
+      matchesSearch(text, [
+        one.name,
+        getEngineTitle(one),
+        one.worstFinding === null ? "" : said(getFindingMessage(one.worstFinding, has)),
+      ]));
+  const getEngineTitle = ({ engine }: ClusterSummary): string =>
+    has(`${engine}/title`) ? t(`${engine}/title`) : engine;
   const critical = parts.critical.filter((one) => text !== "" || !cards.includes(one));
   const groups = [
     { code: "ui/part.need-look", rows: [...critical, ...parts.needLook].filter(isShown) },
@@ -101,9 +106,7 @@ export function FleetList({ parts, cards }: FleetListProps): ReactElement {
           </div>
         ))}
       </div>
-      {groups.length === 0 && (text !== "" || environment !== null) && (
-        <p className="pad dim">{t("ui/filter-none")}</p>
-      )}
+      {groups.length === 0 && (text !== "" || environment !== null) && <p className="pad dim">{t("ui/filter-none")}</p>}
     </section>
   );
 }
@@ -183,7 +186,13 @@ function AspectCell(props: {
 }
 
 /** Shows a cluster's worst finding or, for a healthy cluster, the members that have no failover candidate. */
-function ClusterStatusCell({ cluster, isOld }: { readonly cluster: ClusterSummary; readonly isOld: boolean }): ReactElement | null {
+function ClusterStatusCell({
+  cluster,
+  isOld,
+}: {
+  readonly cluster: ClusterSummary;
+  readonly isOld: boolean;
+}): ReactElement | null {
   const { t, said, has } = useTranslator();
   const { worstFinding, takenAt } = cluster;
   // In a very large fleet, healthy clusters are polled minutes apart.

@@ -37,7 +37,10 @@ export interface FleetStatusGroups {
 }
 
 /** Groups clusters by status. `levels` holds each cluster's current level, in the same order as `fleet`. */
-export function groupFleetByStatus(fleet: readonly ClusterSummary[], levels: readonly HealthLevel[]): FleetStatusGroups {
+export function groupFleetByStatus(
+  fleet: readonly ClusterSummary[],
+  levels: readonly HealthLevel[],
+): FleetStatusGroups {
   const now = new Map(fleet.map((one, at) => [one, levels[at] ?? one.level]));
   const sorted = fleet.toSorted(
     (one, other) =>

@@ -4,7 +4,7 @@ import { lazy, Suspense, useMemo, useRef, useState, type ReactElement } from "re
 import type { ClusterSummary } from "../../../contract/model/assessment";
 import type { HealthLevel } from "../../../contract/model/health";
 import { getCurrentLevel } from "../../../contract/logic/level";
-import { useTranslator } from "../../i18n/words";
+import { useTranslator } from "../../i18n/translator";
 import { useClock } from "../../state/clock";
 import { ReportMenu } from "../../components/report-menu";
 import { useStore } from "../../state/store";
@@ -12,7 +12,7 @@ import { groupFleetByStatus } from "./fleet-model";
 import { FleetList } from "./fleet-list";
 import { FleetHeadline } from "./headline";
 import { IncidentCard } from "./incident-card";
-import { SinceLastVisit } from "./since-looked";
+import { SinceLastVisit } from "./since-last-visit";
 
 const AddCluster = lazy(() => import("../add-cluster/add-cluster").then((file) => ({ default: file.AddCluster })));
 const ImportHosts = lazy(() => import("../hosts/import-hosts").then((file) => ({ default: file.ImportHosts })));

@@ -1,9 +1,15 @@
 import type { ReactElement } from "react";
-import { useTranslator } from "../../i18n/words";
+import { useTranslator } from "../../i18n/translator";
 import type { FleetStatusGroups } from "./fleet-model";
 
 /** The fleet page's heading, which states how many clusters are critical or need attention. */
-export function FleetHeadline({ parts, isRead }: { readonly parts: FleetStatusGroups; readonly isRead: boolean }): ReactElement {
+export function FleetHeadline({
+  parts,
+  isRead,
+}: {
+  readonly parts: FleetStatusGroups;
+  readonly isRead: boolean;
+}): ReactElement {
   const { t } = useTranslator();
   const { critical, needLook, unread, well } = parts;
   if (!isRead) return <h1>{t("ui/loading")}</h1>;
@@ -20,8 +26,7 @@ export function FleetHeadline({ parts, isRead }: { readonly parts: FleetStatusGr
         </span>
       )}
       {critical.length > 0 && needLook.length > 0 && t("ui/comma")}
-      {needLook.length > 0 &&
-        t(critical.length > 0 ? "ui/more-need-look" : "ui/need-look", { count: needLook.length })}
+      {needLook.length > 0 && t(critical.length > 0 ? "ui/more-need-look" : "ui/need-look", { count: needLook.length })}
       {unread.length > 0 && t("ui/comma") + t("ui/more-unread", { count: unread.length })}
     </h1>
   );

@@ -2,11 +2,11 @@ import { Button } from "@mantine/core";
 import { memo, type ReactElement } from "react";
 import type { ClusterSummary } from "../../../contract/model/assessment";
 import { getFindingMessage } from "../../../contract/logic/findings";
-import { useActionLabels } from "../../i18n/act-words";
-import { useTranslator } from "../../i18n/words";
+import { useActionLabels } from "../../i18n/action-labels";
+import { useTranslator } from "../../i18n/translator";
 import { AutomaticTag } from "../../components/automatic-tag";
 import { useViewedTime } from "../../state/clock";
-import { LevelIcon, useIsStale } from "../../components/level-sign";
+import { LevelIcon, useIsStale } from "../../components/level-icon";
 import { MuteNotice } from "../../components/mute-menu";
 import { Timestamp, DataAge, useBriefAge } from "../../components/time";
 import { EnvironmentTag } from "../../components/environment-tag";
@@ -51,7 +51,10 @@ export const IncidentCard = memo(function IncidentCard({
         )}
       </div>
       <div className="row">
-        <Button variant="default" onClick={() => navigate({ kind: "cluster", clusterId, page: "overview", ...timeFields })}>
+        <Button
+          variant="default"
+          onClick={() => navigate({ kind: "cluster", clusterId, page: "overview", ...timeFields })}
+        >
           {t("ui/open")}
         </Button>
         {act !== null && (

@@ -1,5 +1,5 @@
 import type { ReactElement } from "react";
-import { listMetrics } from "../../../contract/logic/metrics";
+import { listMetrics } from "../../../contract/logic/chart-metrics";
 import { MetricCard } from "../../charts/metric-card";
 import { useStore } from "../../state/store";
 

@@ -4,8 +4,8 @@ import type { Assessment } from "../../../contract/model/assessment";
 import { getFindingMessage } from "../../../contract/logic/findings";
 import { listChangedMembers, type ChangedMember, type Maintenance } from "../../../contract/model/maintenance";
 import { request } from "../../api";
-import { useActionLabels } from "../../i18n/act-words";
-import { useTranslator } from "../../i18n/words";
+import { useActionLabels } from "../../i18n/action-labels";
+import { useTranslator } from "../../i18n/translator";
 import { useClock } from "../../state/clock";
 import { Timestamp } from "../../components/time";
 import { unwrapReply, navigate, useStore } from "../../state/store";
@@ -83,7 +83,10 @@ export function MaintenanceDurationPicker({
       aria-label={t("ui/maintenance.for")}
       value={String(forMs)}
       onChange={(value) => choose(Number(value))}
-      data={durationHours.map((one) => ({ value: String(one * hourMs), label: t("ui/maintenance.hours", { hours: one }) }))}
+      data={durationHours.map((one) => ({
+        value: String(one * hourMs),
+        label: t("ui/maintenance.hours", { hours: one }),
+      }))}
     />
   );
 }

@@ -3,8 +3,8 @@ import { useState, type ReactElement } from "react";
 import type { HostPlan } from "../../../contract/model/maintenance";
 import type { Message } from "../../../contract/i18n/message";
 import { request } from "../../api";
-import { useActionLabels } from "../../i18n/act-words";
-import { useTranslator } from "../../i18n/words";
+import { useActionLabels } from "../../i18n/action-labels";
+import { useTranslator } from "../../i18n/translator";
 import { unwrapReply, navigate, useStore } from "../../state/store";
 import { ApproveButton, TypedConfirmation } from "../recovery/confirm";
 import { RiskText } from "../recovery/offers";
@@ -81,7 +81,11 @@ export function HostPlanView({ node, plan, way, close }: Props): ReactElement {
   );
 }
 
-function ClusterPlanSection({ name, plan, number }: HostPlan["parts"][number] & { readonly number: number }): ReactElement {
+function ClusterPlanSection({
+  name,
+  plan,
+  number,
+}: HostPlan["parts"][number] & { readonly number: number }): ReactElement {
   const { t, said } = useTranslator();
   const { title, effect } = useActionLabels();
   const { clusterId } = plan;

@@ -4,11 +4,11 @@ import { assessHostStop, getHostStopVerdict, type HostShutdownImpact } from "../
 import { getMostSevereLevel } from "../../../contract/logic/level";
 import type { Message } from "../../../contract/i18n/message";
 import { request } from "../../api";
-import { useActionLabels } from "../../i18n/act-words";
-import { useTranslator } from "../../i18n/words";
+import { useActionLabels } from "../../i18n/action-labels";
+import { useTranslator } from "../../i18n/translator";
 import { useNow } from "../../state/clock";
 import { EnvironmentTag } from "../../components/environment-tag";
-import { LevelIcon } from "../../components/level-sign";
+import { LevelIcon } from "../../components/level-icon";
 import { unwrapReply, navigate, loadCluster, useStore } from "../../state/store";
 import { HostMaintenance } from "./host-maintenance";
 import { HostPlanView, type HostPlanSelection } from "./host-plan";
@@ -134,7 +134,11 @@ function PreparationAction({ act, stop: { clusterId, name } }: PreparationAction
   );
 }
 
-function ClusterStopImpact({ stop: { clusterId, name, members } }: { readonly stop: HostShutdownImpact }): ReactElement {
+function ClusterStopImpact({
+  stop: { clusterId, name, members },
+}: {
+  readonly stop: HostShutdownImpact;
+}): ReactElement {
   const { said } = useTranslator();
   const environment = useStore((state) => state.fleet?.get(clusterId)?.environment ?? null);
   return (

@@ -1,12 +1,12 @@
 import { useThrottledValue } from "@mantine/hooks";
 import { useMemo, type ReactElement } from "react";
-import type { MetricUnit } from "../../../contract/model/figure";
+import type { MetricUnit } from "../../../contract/model/metric";
 import { formatUnit } from "../../../contract/i18n/format";
 import { compareSeverity, isStale } from "../../../contract/logic/level";
-import { useTranslator } from "../../i18n/words";
+import { useTranslator } from "../../i18n/translator";
 import { useClock } from "../../state/clock";
 import { DataTable, type DataColumn } from "../../components/data-table";
-import { LevelIcon } from "../../components/level-sign";
+import { LevelIcon } from "../../components/level-icon";
 import { Timestamp } from "../../components/time";
 import { navigate, useStore } from "../../state/store";
 import { listHosts, type HostRow } from "./hosts-model";
@@ -59,7 +59,11 @@ function useColumns(): readonly DataColumn<HostRow>[] {
           return names.length === 0 ? name : `${name} (${names.join(t("ui/comma"))})`;
         })
         .join(t("ui/semicolon"));
-    const createMetricColumn = (key: "cpu" | "memory" | "disk" | "load", code: string, unit: MetricUnit): DataColumn<HostRow> => ({
+    const createMetricColumn = (
+      key: "cpu" | "memory" | "disk" | "load",
+      code: string,
+      unit: MetricUnit,
+    ): DataColumn<HostRow> => ({
       label: t(code),
       value: (row) => row[key] ?? undefined,
       cell: ({ [key]: value }) =>

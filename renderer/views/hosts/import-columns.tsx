@@ -6,8 +6,8 @@ import {
   type ColumnMeaning,
   type ImportColumn,
 } from "../../../contract/model/hosts";
-import { escapeInvisibleChars } from "../../../contract/logic/visible";
-import { useTranslator } from "../../i18n/words";
+import { escapeInvisibleChars } from "../../../contract/logic/escape-invisible";
+import { useTranslator } from "../../i18n/translator";
 
 interface ImportColumnsProps {
   readonly columns: readonly ImportColumn[];

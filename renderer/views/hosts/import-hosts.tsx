@@ -25,9 +25,9 @@ import {
   type ImportProblem,
 } from "../../../contract/model/hosts";
 import type { Message } from "../../../contract/i18n/message";
-import { escapeInvisibleChars } from "../../../contract/logic/visible";
+import { escapeInvisibleChars } from "../../../contract/logic/escape-invisible";
 import { request } from "../../api";
-import { useTranslator } from "../../i18n/words";
+import { useTranslator } from "../../i18n/translator";
 import { ImportColumns } from "./import-columns";
 import { countImportChanges, formatSshLogin } from "./import-hosts-model";
 

@@ -3,7 +3,7 @@ import { IconAlertTriangle, IconCircleCheck, IconCircleX, IconEye, IconHelpCircl
 import type { ReactElement } from "react";
 import type { HealthLevel } from "../../../contract/model/health";
 import { getCurrentLevel, type PollFreshness } from "../../../contract/logic/level";
-import { useTranslator } from "../../i18n/words";
+import { useTranslator } from "../../i18n/translator";
 import { useNow } from "../../state/clock";
 
 export const levelColours: Readonly<Record<HealthLevel, string>> = {

@@ -5,9 +5,9 @@ import { useEffect, useRef, useState, type CSSProperties, type ReactElement } fr
 import type { Assessment } from "../../../contract/model/assessment";
 import { toValidDate, formatUnit } from "../../../contract/i18n/format";
 import type { LogLine, Logs } from "../../../contract/model/logs";
-import { escapeInvisibleChars } from "../../../contract/logic/visible";
-import { useFilterShortcut } from "../../search/keys";
-import { useTranslator } from "../../i18n/words";
+import { escapeInvisibleChars } from "../../../contract/logic/escape-invisible";
+import { useFilterShortcut } from "../../search/shortcuts";
+import { useTranslator } from "../../i18n/translator";
 import { useClock } from "../../state/clock";
 import { LevelBadge } from "./level-badge";
 import { formatLocalTime, formatPreciseTime } from "../../charts/time-model";
@@ -116,9 +116,7 @@ function LogCoverageNotes({ logs, atMs, isLive }: LogCoverageNotesProps): ReactE
     <>
       {late.length > 0 && <Text size="sm">{t("ui/log-begins-later", { time, members: late.join(", ") })}</Text>}
       {untimed.length > 0 && <Text size="sm">{t("ui/log-without-time", { members: untimed.join(", ") })}</Text>}
-      {unfollowed.length > 0 && (
-        <Text size="sm">{t("ui/log-not-followed", { members: unfollowed.join(", ") })}</Text>
-      )}
+      {unfollowed.length > 0 && <Text size="sm">{t("ui/log-not-followed", { members: unfollowed.join(", ") })}</Text>}
     </>
   );
 }
@@ -140,7 +138,9 @@ function LogLineList({ lines: all, atMs }: LogLineListProps): ReactElement {
   const newLineCount = countNewLines(frozenLines?.[0], all);
   const targetIndex = atMs === null ? null : findLineIndexAt(lines, atMs);
   const oldest = lines.findLast(({ at }) => at !== null)?.at ?? null;
-  const isOfToday = useClock((now) => oldest === null || formatPreciseTime(oldest, now).length <= "00:00:00.000".length);
+  const isOfToday = useClock(
+    (now) => oldest === null || formatPreciseTime(oldest, now).length <= "00:00:00.000".length,
+  );
   const memberWidth = Math.min(22, Math.max(...lines.map(({ member }) => member.length)) + 2);
   const rows = useVirtualizer({
     count: lines.length,

@@ -2,21 +2,21 @@ import { Alert, Button, MultiSelect } from "@mantine/core";
 import { useElementSize } from "@mantine/hooks";
 import { IconDownload, IconZoomReset } from "@tabler/icons-react";
 import { memo, useDeferredValue, useMemo, useState, type ReactElement } from "react";
-import type { MetricHistory } from "../../../contract/model/history";
-import { buildEventTimeline, getTimelineEventLevel } from "../../../contract/logic/story";
+import type { MetricHistory } from "../../../contract/model/metric-history";
+import { buildEventTimeline, getTimelineEventLevel } from "../../../contract/logic/timeline";
 import { request } from "../../api";
 import { findPoints, levelSeries, listCsvRows, maxLines, type ChartSpec } from "../../charts/series-model";
 import { plotMargin, useMetricLabel, useOpenLogs } from "../../charts/shared";
 import { TimeChart, type ChartEvent } from "../../charts/time-chart";
 import { ZoomBar } from "../../charts/zoom-bar";
-import { useEventText } from "../../i18n/happening-words";
-import { useTranslator } from "../../i18n/words";
+import { useEventText } from "../../i18n/event-text";
+import { useTranslator } from "../../i18n/translator";
 import { LevelStrip } from "../../components/day-strip";
 import { buildLevelSpans, getChartTimeSpan, type TimeSpan } from "../../charts/history-model";
-import { useMetricHistory } from "../../state/use-history";
-import { useEventHistory } from "../../state/use-past";
+import { useMetricHistory } from "../../state/use-metric-history";
+import { useEventHistory } from "../../state/use-event-history";
 import { unwrapReply, useStore } from "../../state/store";
-import { useStableValue } from "../../state/use-unchanged";
+import { useStableValue } from "../../state/use-stable-value";
 
 const hourMs = 3_600_000;
 const spansMs = { hour: hourMs, "six-hours": 6 * hourMs, day: 24 * hourMs, week: 168 * hourMs } as const;
@@ -135,7 +135,13 @@ function useEvents(clusterId: string, spanMs: number): readonly ChartEvent[] {
   );
 }
 
-function HealthStrip({ history, window }: { readonly history: MetricHistory; readonly window: TimeSpan }): ReactElement {
+function HealthStrip({
+  history,
+  window,
+}: {
+  readonly history: MetricHistory;
+  readonly window: TimeSpan;
+}): ReactElement {
   const { t } = useTranslator();
   const { ref, width } = useElementSize();
   const spans = buildLevelSpans(findPoints(history, levelSeries), history.stepMs, history.gapMs).filter(

@@ -1,5 +1,5 @@
 import { readNumber } from "../../../contract/logic/balance-limits";
-import type { ChartMetric } from "../../../contract/logic/metrics";
+import type { ChartMetric } from "../../../contract/logic/chart-metrics";
 
 /** The key metrics of each engine, as metric ID suffixes. Engines that are not listed use `defaultKeyMetrics`. */
 const keyMetricsByEngine: Readonly<Record<string, readonly string[]>> = {

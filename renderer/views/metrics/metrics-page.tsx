@@ -1,13 +1,13 @@
 import { useState, type ReactElement } from "react";
 import type { Assessment } from "../../../contract/model/assessment";
-import { listMetrics, type ChartMetric } from "../../../contract/logic/metrics";
+import { listMetrics, type ChartMetric } from "../../../contract/logic/chart-metrics";
 import { formatCompactValue } from "../../charts/axis-model";
 import { useMetricLabel } from "../../charts/shared";
 import { useChartSpecs } from "../../charts/use-chart-specs";
-import { useTranslator } from "../../i18n/words";
+import { useTranslator } from "../../i18n/translator";
 import { ViewedTimeContext } from "../../state/clock";
 import { SearchField } from "../../components/search-field";
-import { useStableValue } from "../../state/use-unchanged";
+import { useStableValue } from "../../state/use-stable-value";
 import { matchesSearch } from "../fleet/fleet-model";
 import { MetricCharts } from "./charts";
 import { pickKeyMetrics, summarizeMetric } from "./key-metrics";

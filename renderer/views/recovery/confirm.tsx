@@ -1,6 +1,6 @@
 import { Button, TextInput } from "@mantine/core";
 import type { KeyboardEvent, ReactElement } from "react";
-import { useTranslator } from "../../i18n/words";
+import { useTranslator } from "../../i18n/translator";
 
 interface TypedProps {
   readonly text: string;

@@ -1,5 +1,5 @@
 import type { NamedMetric } from "../../../contract/model/health";
-import type { MetricHistory } from "../../../contract/model/history";
+import type { MetricHistory } from "../../../contract/model/metric-history";
 
 export interface ReplicationLag {
   readonly bytes: number;
@@ -29,7 +29,10 @@ export function getCurrentLag(figures: readonly NamedMetric[]): ReplicationLag |
  * Returns the last lag recorded at or before `untilMs`, from the history of the `selectLagMetrics` metrics. Lag is recorded
  * only while there is a leader.
  */
-export function findLastKnownLag([bytes, time]: MetricHistory["series"], untilMs: number): (ReplicationLag & { readonly atMs: number }) | null {
+export function findLastKnownLag(
+  [bytes, time]: MetricHistory["series"],
+  untilMs: number,
+): (ReplicationLag & { readonly atMs: number }) | null {
   const last = bytes?.points.findLast(({ atMs }) => atMs <= untilMs);
   if (last === undefined) return null;
   const step = time?.points.find(({ atMs }) => atMs === last.atMs);

@@ -1,12 +1,12 @@
 import type { ReactElement } from "react";
 import type { Assessment } from "../../../contract/model/assessment";
 import { formatUnit } from "../../../contract/i18n/format";
-import { buildSeriesId } from "../../../contract/model/history";
-import { isHandoverAction } from "../../../contract/logic/topology-of";
-import { useTranslator } from "../../i18n/words";
+import { buildSeriesId } from "../../../contract/model/metric-history";
+import { isHandoverAction } from "../../../contract/logic/build-topology";
+import { useTranslator } from "../../i18n/translator";
 import { formatLocalTime } from "../../charts/time-model";
-import type { RecoveryChoice } from "../../state/place";
-import { useMetricHistory } from "../../state/use-history";
+import type { RecoveryChoice } from "../../state/route";
+import { useMetricHistory } from "../../state/use-metric-history";
 import { selectLagMetrics, findLastKnownLag, getCurrentLag, type ReplicationLag } from "./lag-model";
 
 const lookbackMs = 86_400_000;
@@ -15,7 +15,11 @@ const lookbackMs = 86_400_000;
  * Describes the failover candidate's last known lag, which indicates the possible data loss. Returns null for other
  * recoveries or if no lag was recorded.
  */
-export function useCandidateLagText(assessment: Assessment, { action, target: member }: RecoveryChoice, untilMs: number): string | null {
+export function useCandidateLagText(
+  assessment: Assessment,
+  { action, target: member }: RecoveryChoice,
+  untilMs: number,
+): string | null {
   const { t, language } = useTranslator();
   const own = assessment.members.find((one) => one.member === member)?.figures ?? [];
   const figures = isHandoverAction(action) ? selectLagMetrics(own) : [];
@@ -27,7 +31,9 @@ export function useCandidateLagText(assessment: Assessment, { action, target: me
   const now = untilMs >= assessment.takenAt ? getCurrentLag(figures) : null;
   if (now !== null) return t("ui/lag-now", { member, lag: formatLag(now) });
   const last = findLastKnownLag(history?.series ?? [], untilMs);
-  return last && t("ui/lag-last", { member, lag: formatLag(last), at: formatLocalTime(last.atMs, untilMs, language, true) });
+  return (
+    last && t("ui/lag-last", { member, lag: formatLag(last), at: formatLocalTime(last.atMs, untilMs, language, true) })
+  );
 }
 
 /** Shows the last known lag as a list item, or nothing if it is unknown. */

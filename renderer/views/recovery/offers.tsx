@@ -1,10 +1,10 @@
 import { useMemo, type ReactElement } from "react";
-import { listSuggestedActions } from "../../../contract/logic/acts";
+import { listSuggestedActions } from "../../../contract/logic/suggested-actions";
 import type { Assessment } from "../../../contract/model/assessment";
 import { listRootFindings } from "../../../contract/logic/findings";
 import type { RecoveryOffer, Risk } from "../../../contract/model/recovery";
-import type { RecoveryChoice } from "../../state/place";
-import { useTranslator } from "../../i18n/words";
+import type { RecoveryChoice } from "../../state/route";
+import { useTranslator } from "../../i18n/translator";
 import { TargetPicker } from "../../components/target-picker";
 
 const maxFindings = 20;

@@ -1,4 +1,4 @@
-import type { EventHistory } from "../../../contract/model/past";
+import type { EventHistory } from "../../../contract/model/event-history";
 import { findPlannedRun, listIncidents, wasRunningAt, type Incident } from "../../../contract/model/period";
 import type { RunRecord } from "../../../contract/model/recovery";
 
@@ -8,7 +8,8 @@ import type { RunRecord } from "../../../contract/model/recovery";
  */
 export function findOutageAt(past: Pick<EventHistory, "episodes">, atMs: number): Incident | null {
   // An ongoing incident extends beyond its last reading.
-  const coversTime = ({ fromMs, untilMs, end }: Incident): boolean => fromMs <= atMs && (end === "lasts" || untilMs > atMs);
+  const coversTime = ({ fromMs, untilMs, end }: Incident): boolean =>
+    fromMs <= atMs && (end === "lasts" || untilMs > atMs);
   return listIncidents(past, []).find(coversTime) ?? null;
 }
 

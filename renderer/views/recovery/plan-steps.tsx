@@ -3,8 +3,8 @@ import { IconChevronRight, IconCode } from "@tabler/icons-react";
 import { useState, type ReactElement } from "react";
 import type { PlanStep } from "../../../contract/model/recovery";
 import type { Message } from "../../../contract/i18n/message";
-import { useTranslator } from "../../i18n/words";
-import { CommandBlock } from "../../components/shown-command";
+import { useTranslator } from "../../i18n/translator";
+import { CommandBlock } from "../../components/command-block";
 
 /** Lists a plan's steps. Each step expands to show its exact command and its checks. */
 export function PlanSteps({ steps }: { readonly steps: readonly PlanStep[] }): ReactElement {

@@ -8,20 +8,20 @@ import {
   IconTarget,
 } from "@tabler/icons-react";
 import { useState, type ReactElement } from "react";
-import { findNewPlanBlockers } from "../../../contract/logic/acts";
+import { findNewPlanBlockers } from "../../../contract/logic/suggested-actions";
 import type { Assessment } from "../../../contract/model/assessment";
 import type { Plan } from "../../../contract/model/recovery";
 import type { Message } from "../../../contract/i18n/message";
 import { request } from "../../api";
-import { useActionLabels } from "../../i18n/act-words";
-import { useTranslator } from "../../i18n/words";
+import { useActionLabels } from "../../i18n/action-labels";
+import { useTranslator } from "../../i18n/translator";
 import { useClock } from "../../state/clock";
 import { useBriefAge } from "../../components/time";
 import { unwrapReply, storeRun } from "../../state/store";
 import { ApproveButton, TypedConfirmation } from "./confirm";
 import { CandidateLagItem, useCandidateLagText } from "./last-lag";
-import { useLastRunDuration } from "./last-time";
-import { CustomCommandField } from "./own-command";
+import { useLastRunDuration } from "./last-run-duration";
+import { CustomCommandField } from "./custom-command-field";
 import { PlanSteps } from "./plan-steps";
 import { RecoveryStages } from "./stages";
 

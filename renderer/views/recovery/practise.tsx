@@ -1,7 +1,7 @@
 import { NativeSelect } from "@mantine/core";
 import { useState, type ReactElement } from "react";
 import type { Assessment } from "../../../contract/model/assessment";
-import { useTranslator } from "../../i18n/words";
+import { useTranslator } from "../../i18n/translator";
 
 /**
  * Shows the command for practising a recovery on a disposable cluster. The installed app cannot start one because it

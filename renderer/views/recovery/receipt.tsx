@@ -9,22 +9,22 @@ import {
   IconUser,
 } from "@tabler/icons-react";
 import { useState, type ReactElement } from "react";
-import { listSuggestedActions } from "../../../contract/logic/acts";
+import { listSuggestedActions } from "../../../contract/logic/suggested-actions";
 import type { Assessment } from "../../../contract/model/assessment";
 import { getFindingMessage, listRootFindings } from "../../../contract/logic/findings";
 import { formatUnit } from "../../../contract/i18n/format";
-import type { EventHistory, TimeInterval } from "../../../contract/model/past";
+import type { EventHistory, TimeInterval } from "../../../contract/model/event-history";
 import type { RunRecord, RunStep } from "../../../contract/model/recovery";
-import { buildEventTimeline } from "../../../contract/logic/story";
+import { buildEventTimeline } from "../../../contract/logic/timeline";
 import { request } from "../../api";
-import { useActionLabels } from "../../i18n/act-words";
-import { useEventText } from "../../i18n/happening-words";
-import { useTranslator } from "../../i18n/words";
+import { useActionLabels } from "../../i18n/action-labels";
+import { useEventText } from "../../i18n/event-text";
+import { useTranslator } from "../../i18n/translator";
 import { useClock } from "../../state/clock";
-import { LevelIcon } from "../../components/level-sign";
+import { LevelIcon } from "../../components/level-icon";
 import { formatLocalTime } from "../../charts/time-model";
-import { useEventHistory } from "../../state/use-past";
-import type { RecoveryChoice } from "../../state/place";
+import { useEventHistory } from "../../state/use-event-history";
+import type { RecoveryChoice } from "../../state/route";
 import { unwrapReply, navigate, storeRun, saveReport } from "../../state/store";
 import { useCandidateLagText } from "./last-lag";
 import { findOutage } from "./outage-model";
@@ -237,7 +237,9 @@ function NextSteps({
       {left.length === 0 && <p className="dim">{t(isReadSince ? "ui/nothing-left" : "ui/loading")}</p>}
       <ul className="events">
         {left.slice(0, maxRemainingFindings).map((one) => {
-          const [act] = listSuggestedActions(one, findings, recoveries).filter(({ objections }) => objections.length === 0);
+          const [act] = listSuggestedActions(one, findings, recoveries).filter(
+            ({ objections }) => objections.length === 0,
+          );
           const wanted = act?.target == null ? null : { action: act.action, target: act.target };
           return (
             <li key={one.code + JSON.stringify(one.subject)}>

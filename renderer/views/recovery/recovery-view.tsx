@@ -7,18 +7,18 @@ import { isStale } from "../../../contract/logic/level";
 import type { Plan, RunRecord } from "../../../contract/model/recovery";
 import { createMessage, type Language, type Message } from "../../../contract/i18n/message";
 import { request } from "../../api";
-import { useActionLabels } from "../../i18n/act-words";
-import { useTranslator } from "../../i18n/words";
+import { useActionLabels } from "../../i18n/action-labels";
+import { useTranslator } from "../../i18n/translator";
 import { useNow } from "../../state/clock";
 import { Timestamp } from "../../components/time";
-import type { RecoveryChoice } from "../../state/place";
+import type { RecoveryChoice } from "../../state/route";
 import { unwrapReply, navigateInPlace, useStore } from "../../state/store";
 import { PreflightCard } from "../cluster/preflight";
-import { AutoRecoveryCard } from "./by-itself-card";
+import { AutoRecoveryCard } from "./auto-recovery-card";
 import { RecoveryOfferList } from "./offers";
 import { PlanView } from "./plan-view";
 import { PracticeCard } from "./practise";
-import { AcknowledgePreviousRun, type PlanFollowUp } from "./run-asks";
+import { AcknowledgePreviousRun, type PlanFollowUp } from "./run-controls";
 import { RunView } from "./run-view";
 
 interface RecoveryViewProps {

@@ -11,9 +11,9 @@ import type { ReactElement } from "react";
 import type { Assessment } from "../../../contract/model/assessment";
 import { formatUnit } from "../../../contract/i18n/format";
 import type { RunStep } from "../../../contract/model/recovery";
-import { useTranslator } from "../../i18n/words";
+import { useTranslator } from "../../i18n/translator";
 import { useClock } from "../../state/clock";
-import { CommandBlock } from "../../components/shown-command";
+import { CommandBlock } from "../../components/command-block";
 import { Timestamp } from "../../components/time";
 import { CommandLocation } from "./plan-steps";
 

@@ -3,13 +3,13 @@ import { IconAlertTriangle, IconHelpCircle } from "@tabler/icons-react";
 import type { ReactElement } from "react";
 import type { Assessment } from "../../../contract/model/assessment";
 import type { RunRecord } from "../../../contract/model/recovery";
-import { getRollingProgress } from "../../../contract/logic/turns";
-import { useActionLabels } from "../../i18n/act-words";
-import { useTranslator } from "../../i18n/words";
-import { CommandBlock } from "../../components/shown-command";
+import { getRollingProgress } from "../../../contract/logic/rolling-progress";
+import { useActionLabels } from "../../i18n/action-labels";
+import { useTranslator } from "../../i18n/translator";
+import { CommandBlock } from "../../components/command-block";
 import { Timestamp } from "../../components/time";
 import { RunReceipt } from "./receipt";
-import { RunControls, activeRunStates, type PlanFollowUp } from "./run-asks";
+import { RunControls, activeRunStates, type PlanFollowUp } from "./run-controls";
 import { RunSteps } from "./run-steps";
 import { RecoveryStages } from "./stages";
 

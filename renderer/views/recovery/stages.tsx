@@ -1,5 +1,5 @@
 import type { ReactElement } from "react";
-import { useTranslator } from "../../i18n/words";
+import { useTranslator } from "../../i18n/translator";
 
 const stages = ["plan", "runs", "proven"] as const;
 

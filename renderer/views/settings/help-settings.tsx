@@ -1,7 +1,7 @@
 import { Button, Group, Stack, Switch, Text, Title } from "@mantine/core";
 import { useEffect, useState, type ReactElement } from "react";
 import { request } from "../../api";
-import { useTranslator } from "../../i18n/words";
+import { useTranslator } from "../../i18n/translator";
 import { unwrapReply, useStore } from "../../state/store";
 
 /** The Help section of Settings: the app version, the debug log switch and the diagnostics export. */

@@ -2,9 +2,9 @@ import { Button, Code, Group, Radio, Stack, Text, TextInput, Title } from "@mant
 import { useEffect, useState, type ReactElement } from "react";
 import type { RequestOutput } from "../../../contract/ipc/channels";
 import type { HostKeys } from "../../../contract/model/host-keys";
-import { escapeInvisibleChars } from "../../../contract/logic/visible";
+import { escapeInvisibleChars } from "../../../contract/logic/escape-invisible";
 import { request } from "../../api";
-import { useTranslator } from "../../i18n/words";
+import { useTranslator } from "../../i18n/translator";
 import { unwrapReply } from "../../state/store";
 
 /**

@@ -1,7 +1,7 @@
 import { Group, Switch, TextInput } from "@mantine/core";
 import type { ReactElement } from "react";
 import type { Preferences } from "../../../contract/model/preferences";
-import { useTranslator } from "../../i18n/words";
+import { useTranslator } from "../../i18n/translator";
 import { playAlertSound } from "../../state/alarm-sound";
 
 interface NotificationSettingsProps {

@@ -2,12 +2,12 @@ import { Input, NumberInput, SegmentedControl, Stack, Switch, Title } from "@man
 import type { ReactElement } from "react";
 import type { Preferences } from "../../../contract/model/preferences";
 import { request } from "../../api";
-import { useTranslator } from "../../i18n/words";
+import { useTranslator } from "../../i18n/translator";
 import { unwrapReply, useStore } from "../../state/store";
 import { AlertSettings } from "../alerts/alert-settings";
 import { HelpSettings } from "./help-settings";
 import { HostKeysSettings } from "./host-keys-settings";
-import { SavedSecretsSettings } from "./kept-secrets-settings";
+import { SavedSecretsSettings } from "./saved-secrets-settings";
 import { NotificationSettings } from "./notification-settings";
 
 export function SettingsView(): ReactElement {

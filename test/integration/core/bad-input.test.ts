@@ -21,7 +21,7 @@ import {
 import { findFreePort } from "../../../tools/lab/free-port";
 import { startSshd, getSshdPath } from "../../../tools/lab/sshd";
 import { makeAccount } from "../ssh/accounts";
-import { createFaultInjector, faultyNodeName, type FaultInjector } from "./trouble";
+import { createFaultInjector, faultyNodeName, type FaultInjector } from "./fault-injector";
 
 const cannotRun = (describeMissingPrerequisite() !== null || getSshdPath() === null) && process.env.CI !== "true";
 
@@ -93,7 +93,9 @@ describe.skipIf(cannotRun)("reporting a fault on one node", () => {
       }
       expect(level).not.toBe("ok");
       // Values that other members report about the node are allowed; values attributed to the node itself are not.
-      const own = figures.filter(({ figure }) => figure.state === "known" && figure.evidence.startsWith(`${faultyNodeName}/`));
+      const own = figures.filter(
+        ({ figure }) => figure.state === "known" && figure.evidence.startsWith(`${faultyNodeName}/`),
+      );
       if (!isHostRead) expect(own).toEqual([]);
       expect(figures.some(({ figure }) => figure.state === "missing")).toBe(true);
     }

@@ -6,7 +6,11 @@ import { createInterface } from "node:readline";
 import fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { stringify } from "yaml";
-import { createInventoryLookup, type FolderVariables, type AnsibleInventory } from "../../../main/import/ansible-inventory";
+import {
+  createInventoryLookup,
+  type FolderVariables,
+  type AnsibleInventory,
+} from "../../../main/import/ansible-inventory";
 import { readAnsibleIni } from "../../../main/import/ansible-ini";
 import type { AnsibleValue } from "../../../main/import/ansible-value";
 import { readAnsibleYaml } from "../../../main/import/ansible-yaml";

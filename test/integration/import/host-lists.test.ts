@@ -68,11 +68,14 @@ describe("importing a table", () => {
     });
   });
 
-  it.each([";", "\t", " | ", "   ", ", "])("detects the separator %j regardless of the file name", async (separator) => {
-    const text = `Host,IP,Port,User\n${row}\n`.replaceAll(",", separator);
-    for (const name of ["hosts", "hosts.ini", "hosts.xls"])
-      expect(await read({ [name]: text })).toMatchObject({ hosts: one, errors: [] });
-  });
+  it.each([";", "\t", " | ", "   ", ", "])(
+    "detects the separator %j regardless of the file name",
+    async (separator) => {
+      const text = `Host,IP,Port,User\n${row}\n`.replaceAll(",", separator);
+      for (const name of ["hosts", "hosts.ini", "hosts.xls"])
+        expect(await read({ [name]: text })).toMatchObject({ hosts: one, errors: [] });
+    },
+  );
 
   it.each([
     ["GBK", iconv.encode(`主机名,IP地址,端口,用户名,分组\n${row},核心库\n`, "gbk"), "核心库"],

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import type { ParsedHosts } from "../../../main/import/found";
+import type { ParsedHosts } from "../../../main/import/parse-result";
 import { readHosts } from "../../../main/import/read-hosts";
 
 let directory: string;

@@ -7,9 +7,9 @@ import type { Cluster, KnownHost } from "../../../contract/model/inventory";
 import { runCommand } from "../../../main/cli/command";
 import { systemClock } from "../../../main/clock";
 import { readHosts } from "../../../main/import/read-hosts";
-import type { ParsedHosts } from "../../../main/import/found";
+import type { ParsedHosts } from "../../../main/import/parse-result";
 import { openJournal } from "../../../main/recovery/journal/journal";
-import { createRunnerHarness } from "../../unit/recovery/world";
+import { createRunnerHarness } from "../../unit/recovery/runner-harness";
 
 let directory: string;
 beforeEach(() => {

@@ -185,39 +185,44 @@ for (const source of sources) {
   );
 }
 
-describe.skipIf(describeMissingPrerequisite() !== null && !inCi)("embedded cluster whose parent process is killed", () => {
-  it("leaves no process and no file", async () => {
-    const directory = mkdtempSync(join(tmpdir(), "keel-"));
-    const segmentsBefore = countSharedMemorySegments();
-    const script = join(import.meta.dirname, "../../../tools/lab/embedded/hold-cluster.ts");
-    const starter = spawn(process.execPath, ["--import", "tsx", script, directory], {
-      stdio: ["ignore", "pipe", "inherit"],
-    });
-    await new Promise<void>((resolve, reject) => {
-      starter.stdout.once("data", () => resolve());
-      starter.once("exit", (code) => reject(new Error(`the starter ended with ${code}`)));
-    });
-    const pids = postmasters(directory);
-    expect(pids.length).toBe(3);
-    starter.removeAllListeners("exit");
-    starter.kill("SIGKILL");
-    await until(() => !existsSync(directory), "the removal of the directory");
-    for (const pid of pids) expect(isAlive(pid)).toBe(false);
-    expect(findProcessesByDirectory(directory)).toEqual([]);
-    expect(countSharedMemorySegments()).toBe(segmentsBefore);
-  }, 60_000);
+describe.skipIf(describeMissingPrerequisite() !== null && !inCi)(
+  "embedded cluster whose parent process is killed",
+  () => {
+    it("leaves no process and no file", async () => {
+      const directory = mkdtempSync(join(tmpdir(), "keel-"));
+      const segmentsBefore = countSharedMemorySegments();
+      const script = join(import.meta.dirname, "../../../tools/lab/embedded/hold-cluster.ts");
+      const starter = spawn(process.execPath, ["--import", "tsx", script, directory], {
+        stdio: ["ignore", "pipe", "inherit"],
+      });
+      await new Promise<void>((resolve, reject) => {
+        starter.stdout.once("data", () => resolve());
+        starter.once("exit", (code) => reject(new Error(`the starter ended with ${code}`)));
+      });
+      const pids = postmasters(directory);
+      expect(pids.length).toBe(3);
+      starter.removeAllListeners("exit");
+      starter.kill("SIGKILL");
+      await until(() => !existsSync(directory), "the removal of the directory");
+      for (const pid of pids) expect(isAlive(pid)).toBe(false);
+      expect(findProcessesByDirectory(directory)).toEqual([]);
+      expect(countSharedMemorySegments()).toBe(segmentsBefore);
+    }, 60_000);
 
-  it("refuses a directory that is not empty", async () => {
-    const directory = mkdtempSync(join(tmpdir(), "keel-"));
-    execFileSync("touch", [join(directory, "kept")]);
-    await expect(startEmbeddedCluster({ directory })).rejects.toThrow("is not empty");
-    expect(readdirSync(directory)).toEqual(["kept"]);
-    rmSync(directory, { recursive: true });
-  });
-});
+    it("refuses a directory that is not empty", async () => {
+      const directory = mkdtempSync(join(tmpdir(), "keel-"));
+      execFileSync("touch", [join(directory, "kept")]);
+      await expect(startEmbeddedCluster({ directory })).rejects.toThrow("is not empty");
+      expect(readdirSync(directory)).toEqual(["kept"]);
+      rmSync(directory, { recursive: true });
+    });
+  },
+);
 
 function postmasters(directory: string): readonly number[] {
-  return ["keel-1", "keel-2", "keel-3"].flatMap((node) => findServerProcesses(join(directory, node, "data"))?.postmaster ?? []);
+  return ["keel-1", "keel-2", "keel-3"].flatMap(
+    (node) => findServerProcesses(join(directory, node, "data"))?.postmaster ?? [],
+  );
 }
 
 function isAlive(pid: number): boolean {

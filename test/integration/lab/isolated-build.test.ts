@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { listMountsUnder, removeUnfinishedBuild, runIsolatedBuild } from "../../../tools/lab/hosts/isolated-build";
-import { checkLabRequirements } from "../../../tools/lab/why-no-lab";
+import { checkLabRequirements } from "../../../tools/lab/lab-requirements";
 
 describe.skipIf(checkLabRequirements() !== null)("an isolated lab build", () => {
   let directory: string;

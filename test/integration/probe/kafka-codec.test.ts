@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { layoutFields } from "../../../main/engine/kafka/answers";
+import { layoutFields } from "../../../main/engine/kafka/parsers";
 import { decodeResponse, decodeResponseToJson } from "../../../main/probe/wire/kafka/codec";
 import { encodeMetadataResponse, metadataVersion } from "../../../tools/bench/kafka-frames";
 
@@ -45,7 +45,9 @@ describe("a partly decoded response", () => {
   it("is rejected if it is truncated or declares more data than it contains", () => {
     const frame = encodeMetadataResponse(brokers, [topicOf("orders", 1)]);
     for (const length of [1, 20, frame.length - 1])
-      expect(() => decodeResponseToJson("Metadata", metadataVersion, frame.subarray(0, length), layoutFields)).toThrow();
+      expect(() =>
+        decodeResponseToJson("Metadata", metadataVersion, frame.subarray(0, length), layoutFields),
+      ).toThrow();
     const claims = Buffer.from(frame);
     claims[5] = 120;
     expect(() => decodeResponseToJson("Metadata", metadataVersion, claims, layoutFields)).toThrow("a list of");

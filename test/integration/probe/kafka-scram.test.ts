@@ -23,6 +23,7 @@ it("rejects a reply with a foreign nonce, and an iteration count that is unsafel
 });
 
 it("does not normalize the password, like Kafka, so full-width and ASCII letters differ", async () => {
-  const proof = (password: string): Promise<string> => createScramClient("sha256", "user", password, nonce).reply(serverFirst);
+  const proof = (password: string): Promise<string> =>
+    createScramClient("sha256", "user", password, nonce).reply(serverFirst);
   expect(await proof("ｐencil")).not.toBe(await proof("pencil"));
 });

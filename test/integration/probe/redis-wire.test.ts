@@ -15,7 +15,7 @@ import { createSshAccess } from "../../../main/ssh/pool";
 import { findFreePort } from "../../../tools/lab/free-port";
 import { startRedis, getRedisServerPath, type RedisProcess } from "../../../tools/lab/redis-process";
 import { startSshd, getSshdPath, type SshdProcess } from "../../../tools/lab/sshd";
-import { trustAllCertificates, createFakePasswords } from "../../support/wire-parts";
+import { trustAllCertificates, createFakePasswords } from "../../support/wire-helpers";
 
 const missing = process.env.CI === "true" ? null : getRedisServerPath() === null || getSshdPath() === null;
 
@@ -42,7 +42,10 @@ describe.skipIf(missing === true)("calls to a real redis-server behind a real ss
       authorizedKeys: [readFileSync(`${key}.pub`, "utf8").trim()],
     });
     open = await startRedis(join(directory, "open"), await findFreePort(["127.0.0.1"]));
-    locked = await startRedis(join(directory, "locked"), await findFreePort(["127.0.0.1"]), ["--requirepass", "rightpw"]);
+    locked = await startRedis(join(directory, "locked"), await findFreePort(["127.0.0.1"]), [
+      "--requirepass",
+      "rightpw",
+    ]);
     locked.cli("-a", "rightpw", "ACL", "SETUSER", "reader", "on", ">readerpw", "+info", "+ping", "~*");
     access = createSshAccess({
       clock: systemClock,

@@ -16,10 +16,10 @@ import { createCertificateAuthority, type CertificateFiles } from "../../../tool
 import { findPostgresBinaries } from "../../../tools/lab/embedded/binaries";
 import { findFreePort } from "../../../tools/lab/free-port";
 import { ensureRootFileSystem } from "../../../tools/lab/hosts/root-filesystem";
-import { checkLabRequirements } from "../../../tools/lab/why-no-lab";
-import { createFakeUser, createSecretAnswer, type FakeUser } from "../ssh/person";
+import { checkLabRequirements } from "../../../tools/lab/lab-requirements";
+import { createFakeUser, createSecretAnswer, type FakeUser } from "../ssh/fake-user";
 import { isSshdMissing, createSshFixture, type SshFixture } from "../ssh/real-node";
-import { openWire } from "../../support/wire-parts";
+import { openWire } from "../../support/wire-helpers";
 
 const cluster: Cluster = { clusterId: "1", name: "orders", engine: "etcd", nodes: [], members: [], addedAt: 0 };
 /** PostgreSQL refuses to run as root, so the tests use an unprivileged account. */

@@ -19,9 +19,9 @@ import type { SshAccess, NodeAccess } from "../../../main/ssh/access";
 import { createCertificateAuthority, type CertificateFiles } from "../../../tools/lab/certificates";
 import { findFreePort } from "../../../tools/lab/free-port";
 import { startRedis, getRedisServerPath, type RedisProcess } from "../../../tools/lab/redis-process";
-import { createFakeUser, createSecretAnswer, type FakeUser } from "../ssh/person";
+import { createFakeUser, createSecretAnswer, type FakeUser } from "../ssh/fake-user";
 import { isSshdMissing, createSshFixture, type SshFixture } from "../ssh/real-node";
-import { openWire } from "../../support/wire-parts";
+import { openWire } from "../../support/wire-helpers";
 
 const lacksRedis = getRedisServerPath() === null && process.env.CI !== "true";
 
@@ -72,7 +72,12 @@ describe.skipIf(isSshdMissing || lacksRedis)("servers that require TLS, behind a
     members: [],
     addedAt: 0,
   };
-  const own = (): TlsOptions => ({ serverName: "", caFile: "", certFile: `host:${files.cert}`, keyFile: `host:${files.key}` });
+  const own = (): TlsOptions => ({
+    serverName: "",
+    caFile: "",
+    certFile: `host:${files.cert}`,
+    keyFile: `host:${files.key}`,
+  });
   const call = ({ port }: { readonly port: number }, tls: TlsOptions | null = own(), user = ""): RedisCall => ({
     kind: "redis",
     login: { target: { kind: "tcp", host: "127.0.0.1", port }, user, tls },
@@ -210,7 +215,10 @@ describe.skipIf(isSshdMissing || lacksRedis)("servers that require TLS, behind a
     const after = async (days: number): Promise<readonly (readonly [string, string | undefined])[]> =>
       redisClusterEngine.open(async (engine) => {
         const clock = { ...systemClock, nowMs: () => Date.now() + days * dayMs };
-        const parts = { access: { node: () => node } as unknown as SshAccess, take: createProbeRunner({ clock, wire }) };
+        const parts = {
+          access: { node: () => node } as unknown as SshAccess,
+          take: createProbeRunner({ clock, wire }),
+        };
         const { members } = await gatherReadings(parts, engine, [{ member: "a", node: "node", settings }], null);
         return certificateRules.flatMap((rule) => rule.find(members).map(({ level }) => [rule.code, level] as const));
       });

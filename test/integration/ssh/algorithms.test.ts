@@ -3,12 +3,16 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { listAllowedAlgorithms, findTerrapinWeakness, readCryptoCapabilities } from "../../../main/ssh/built-in/algorithms";
+import {
+  listAllowedAlgorithms,
+  findTerrapinWeakness,
+  readCryptoCapabilities,
+} from "../../../main/ssh/built-in/algorithms";
 import { formatMessage } from "../../../contract/i18n/format-message";
 import { catalogues } from "../../../main/core/catalogue";
 import { findFreePort } from "../../../tools/lab/free-port";
 import { startSshd, getSshdPath, type SshdOptions } from "../../../tools/lab/sshd";
-import { connectWithLogin, buildLoopbackLogin, getConnectError } from "./person";
+import { connectWithLogin, buildLoopbackLogin, getConnectError } from "./fake-user";
 
 interface Profile {
   readonly title: string;
@@ -67,76 +71,79 @@ const profiles: readonly Profile[] = [
   },
 ];
 
-describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("algorithm negotiation with real servers that support few algorithms", () => {
-  let directory: string;
-  beforeAll(() => {
-    directory = mkdtempSync(join(tmpdir(), "evenkeel-algorithms-"));
-    execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", join(directory, "id")]);
-  });
-  afterAll(() => rmSync(directory, { recursive: true, force: true }));
+describe.skipIf(getSshdPath() === null && process.env.CI !== "true")(
+  "algorithm negotiation with real servers that support few algorithms",
+  () => {
+    let directory: string;
+    beforeAll(() => {
+      directory = mkdtempSync(join(tmpdir(), "evenkeel-algorithms-"));
+      execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-f", join(directory, "id")]);
+    });
+    afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-  for (const [index, { title, config, refused, hostKeyTypes }] of profiles.entries())
-    it(title, async () => {
+    for (const [index, { title, config, refused, hostKeyTypes }] of profiles.entries())
+      it(title, async () => {
+        const sshd = await startSshd({
+          directory: join(directory, String(index)),
+          address: "127.0.0.1",
+          port: await findFreePort(["127.0.0.1"]),
+          authorizedKeys: [readFileSync(join(directory, "id.pub"), "utf8").trim()],
+          config,
+          ...(hostKeyTypes && { hostKeyTypes }),
+        });
+        const login = buildLoopbackLogin(sshd.port, {
+          identityFiles: [join(directory, "id")],
+          userKnownHostsFiles: [join(directory, "known_hosts")],
+        });
+        try {
+          if (refused === undefined) return (await connectWithLogin(login)).close();
+          const { kind, facts } = await getConnectError(login);
+          const theirs = String(facts.theirs).replace(/,?kex-strict-s-v00@openssh\.com/, "");
+          expect([kind, facts.what, theirs]).toEqual(["no-common-algorithm", refused.what, refused.theirs]);
+          expect(String(facts.ours).length).toBeGreaterThan(10);
+        } finally {
+          await sshd.stop();
+        }
+      });
+
+    it("names the jump host with no common algorithm, and the host that another SSH client could reach", async () => {
       const sshd = await startSshd({
-        directory: join(directory, String(index)),
+        directory: join(directory, "old-bastion"),
         address: "127.0.0.1",
         port: await findFreePort(["127.0.0.1"]),
-        authorizedKeys: [readFileSync(join(directory, "id.pub"), "utf8").trim()],
-        config,
-        ...(hostKeyTypes && { hostKeyTypes }),
+        authorizedKeys: [],
+        config: ["KexAlgorithms diffie-hellman-group1-sha1"],
       });
-      const login = buildLoopbackLogin(sshd.port, {
-        identityFiles: [join(directory, "id")],
-        userKnownHostsFiles: [join(directory, "known_hosts")],
-      });
+      const known = { userKnownHostsFiles: [join(directory, "known_hosts")] };
       try {
-        if (refused === undefined) return (await connectWithLogin(login)).close();
-        const { kind, facts } = await getConnectError(login);
-        const theirs = String(facts.theirs).replace(/,?kex-strict-s-v00@openssh\.com/, "");
-        expect([kind, facts.what, theirs]).toEqual(["no-common-algorithm", refused.what, refused.theirs]);
-        expect(String(facts.ours).length).toBeGreaterThan(10);
+        const bastion = buildLoopbackLogin(sshd.port, { host: "bastion", ...known });
+        const error = await getConnectError(buildLoopbackLogin(sshd.port, { jumps: [bastion], ...known }));
+        expect([error.kind, error.node, error.facts.hop]).toEqual(["no-common-algorithm", "node", "bastion"]);
+        const said = formatMessage(catalogues.en, "en", error.sentence);
+        expect(said).toMatch(/^bastion and Evenkeel have no key exchange in common\. bastion offers: /);
+        expect(said).toMatch(/in the sshd_config of bastion, or choose the system's ssh for node under Reached by/);
+        const own = await getConnectError(bastion);
+        expect([own.node, own.facts.hop]).toEqual(["bastion", "bastion"]);
       } finally {
         await sshd.stop();
       }
     });
 
-  it("names the jump host with no common algorithm, and the host that another SSH client could reach", async () => {
-    const sshd = await startSshd({
-      directory: join(directory, "old-bastion"),
-      address: "127.0.0.1",
-      port: await findFreePort(["127.0.0.1"]),
-      authorizedKeys: [],
-      config: ["KexAlgorithms diffie-hellman-group1-sha1"],
+    it("offers only algorithms that the runtime's crypto library supports", () => {
+      const none = { ciphers: new Set<string>(), curves: new Set<string>(), x25519: false, group14: false };
+      expect(listAllowedAlgorithms(none)).toMatchObject({ kex: [], cipher: [] });
+      const boring = { ...readCryptoCapabilities(), ciphers: new Set(["aes-128-gcm", "aes-128-ctr"]) };
+      expect(listAllowedAlgorithms(boring).cipher).toEqual(["aes128-gcm@openssh.com", "aes128-ctr"]);
     });
-    const known = { userKnownHostsFiles: [join(directory, "known_hosts")] };
-    try {
-      const bastion = buildLoopbackLogin(sshd.port, { host: "bastion", ...known });
-      const error = await getConnectError(buildLoopbackLogin(sshd.port, { jumps: [bastion], ...known }));
-      expect([error.kind, error.node, error.facts.hop]).toEqual(["no-common-algorithm", "node", "bastion"]);
-      const said = formatMessage(catalogues.en, "en", error.sentence);
-      expect(said).toMatch(/^bastion and Evenkeel have no key exchange in common\. bastion offers: /);
-      expect(said).toMatch(/in the sshd_config of bastion, or choose the system's ssh for node under Reached by/);
-      const own = await getConnectError(bastion);
-      expect([own.node, own.facts.hop]).toEqual(["bastion", "bastion"]);
-    } finally {
-      await sshd.stop();
-    }
-  });
 
-  it("offers only algorithms that the runtime's crypto library supports", () => {
-    const none = { ciphers: new Set<string>(), curves: new Set<string>(), x25519: false, group14: false };
-    expect(listAllowedAlgorithms(none)).toMatchObject({ kex: [], cipher: [] });
-    const boring = { ...readCryptoCapabilities(), ciphers: new Set(["aes-128-gcm", "aes-128-ctr"]) };
-    expect(listAllowedAlgorithms(boring).cipher).toEqual(["aes128-gcm@openssh.com", "aes128-ctr"]);
-  });
-
-  it("refuses algorithms vulnerable to prefix truncation: ChaCha20 and encrypt-then-MAC without strict key exchange", () => {
-    const chacha = "chacha20-poly1305@openssh.com";
-    const etm = "hmac-sha2-256-etm@openssh.com";
-    expect(findTerrapinWeakness({ cipher: chacha, mac: "", isStrict: false })).toBe(chacha);
-    expect(findTerrapinWeakness({ cipher: "aes128-ctr", mac: etm, isStrict: false })).toBe(etm);
-    expect(findTerrapinWeakness({ cipher: chacha, mac: "", isStrict: true })).toBeNull();
-    expect(findTerrapinWeakness({ cipher: "aes128-gcm@openssh.com", mac: "", isStrict: false })).toBeNull();
-    expect(findTerrapinWeakness({ cipher: "aes128-ctr", mac: "hmac-sha2-256", isStrict: false })).toBeNull();
-  });
-});
+    it("refuses algorithms vulnerable to prefix truncation: ChaCha20 and encrypt-then-MAC without strict key exchange", () => {
+      const chacha = "chacha20-poly1305@openssh.com";
+      const etm = "hmac-sha2-256-etm@openssh.com";
+      expect(findTerrapinWeakness({ cipher: chacha, mac: "", isStrict: false })).toBe(chacha);
+      expect(findTerrapinWeakness({ cipher: "aes128-ctr", mac: etm, isStrict: false })).toBe(etm);
+      expect(findTerrapinWeakness({ cipher: chacha, mac: "", isStrict: true })).toBeNull();
+      expect(findTerrapinWeakness({ cipher: "aes128-gcm@openssh.com", mac: "", isStrict: false })).toBeNull();
+      expect(findTerrapinWeakness({ cipher: "aes128-ctr", mac: "hmac-sha2-256", isStrict: false })).toBeNull();
+    });
+  },
+);

@@ -7,7 +7,7 @@ import { runCommand } from "../../../main/cli/command";
 import { systemClock } from "../../../main/clock";
 import { openJournal } from "../../../main/recovery/journal/journal";
 import { findFreePort } from "../../../tools/lab/free-port";
-import { createRunnerHarness } from "../../unit/recovery/world";
+import { createRunnerHarness } from "../../unit/recovery/runner-harness";
 import { isSshdMissing, createSshFixture, type SshFixture } from "./real-node";
 import { openTestCore, type TestCore } from "../core/open-core";
 

@@ -115,7 +115,9 @@ describe.skipIf(isSshdMissing)("a command that changes a node", () => {
     await Promise.all(nodes.map((node) => node.ready()));
     for (let round = 0; round < 10; round += 1) {
       const id = newId();
-      const states = await Promise.all(nodes.map((node) => node.runDurably(id, buildMarkerCommand(`race-${round}`), limits)));
+      const states = await Promise.all(
+        nodes.map((node) => node.runDurably(id, buildMarkerCommand(`race-${round}`), limits)),
+      );
       expect(states.some((state) => state.kind === "done")).toBe(true);
       expect(effects(`race-${round}`)).toBe(1);
     }
@@ -191,9 +193,12 @@ describe.skipIf(isSshdMissing)("a command that changes a node", () => {
         await access.node("node").ready();
         const id = newId();
         const state = { isRead: false };
-        const working = performDurably(parts(access), id, buildMarkerCommand(`cut-${at}`, "sleep 0.05; exit 5"), 20_000).finally(
-          () => (state.isRead = true),
-        );
+        const working = performDurably(
+          parts(access),
+          id,
+          buildMarkerCommand(`cut-${at}`, "sleep 0.05; exit 5"),
+          20_000,
+        ).finally(() => (state.isRead = true));
         const now = (): Moment => (state.isRead ? "after it was read" : momentOf(join(base, id)));
         // Half of the disconnects happen at a random time, and half target the stage that has been hit least often.
         if (at % 4 < 2) await pause(Math.random() * wholeMs);
@@ -248,7 +253,10 @@ describe.skipIf(isSshdMissing)("a command that changes a node", () => {
     // Connects first, because a login on a busy machine could use up the command's one-second deadline.
     await node.ready();
     const stubborn = `(trap '' TERM; echo $$ > "$1.pid"; while :; do sleep 1; done) & trap '' TERM; wait`;
-    const state = await node.runDurably(newId(), buildMarkerCommand("late-one", stubborn), { ...limits, deadlineMs: 1_000 });
+    const state = await node.runDurably(newId(), buildMarkerCommand("late-one", stubborn), {
+      ...limits,
+      deadlineMs: 1_000,
+    });
     expect(state).toMatchObject({ kind: "done", by: "deadline" });
     expect(findProcesses(join(ssh.directory, "late-one"))).toBe("");
   });

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { getSshdPath } from "../../../tools/lab/sshd";
-import { buildHostConfig, createTransportFixture, type Transport, type TransportFixture } from "./transport-world";
+import { buildHostConfig, createTransportFixture, type Transport, type TransportFixture } from "./transport-fixture";
 
 const limits = { deadlineMs: 120_000, maxBytes: 100_000 };
 const floodBytes = Number(process.env.EVENKEEL_FLOOD_BYTES ?? 256_000_000);
@@ -76,7 +76,9 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("a node tha
       const node = reach(transport);
       await node.ready();
       for (const [name, script] of Object.entries(floods)) {
-        const { result, grownBytes } = await measureMemoryGrowth(() => node.run({ argv: ["sh", "-c", script] }, limits));
+        const { result, grownBytes } = await measureMemoryGrowth(() =>
+          node.run({ argv: ["sh", "-c", script] }, limits),
+        );
         console.log(`flood of ${size(floodBytes)} on ${name}, ${transport}: ${size(grownBytes)} of memory`);
         expect([transport, name, result.ending.kind]).toEqual([transport, name, "truncated"]);
         expect(result.stdout.length + result.stderr.length).toBeLessThanOrEqual(2 * limits.maxBytes);

@@ -4,7 +4,13 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { findFreePort } from "../../../tools/lab/free-port";
 import { hasKerberos, startKerberos, type KerberosRealm } from "../../../tools/lab/kerberos";
 import { startSshd, getSshdPath, type SshdProcess } from "../../../tools/lab/sshd";
-import { buildHostConfig, getErrorKind, createTransportFixture, type Transport, type TransportFixture } from "./transport-world";
+import {
+  buildHostConfig,
+  getErrorKind,
+  createTransportFixture,
+  type Transport,
+  type TransportFixture,
+} from "./transport-fixture";
 
 const cannotRun = getSshdPath() === null || !hasKerberos();
 

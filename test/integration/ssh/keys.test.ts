@@ -8,7 +8,14 @@ import { readKeyFile } from "../../../main/ssh/keys/key-file";
 import { createSessionSecrets } from "../../../main/ssh/session-secrets";
 import { findFreePort } from "../../../tools/lab/free-port";
 import { startSshd, getSshdPath, type SshdProcess } from "../../../tools/lab/sshd";
-import { createFakeUser, listPromptKinds, buildLoopbackLogin, tryConnect, getConnectError, createSecretAnswer } from "./person";
+import {
+  createFakeUser,
+  listPromptKinds,
+  buildLoopbackLogin,
+  tryConnect,
+  getConnectError,
+  createSecretAnswer,
+} from "./fake-user";
 import { buildSecurityKeyFile } from "./security-key";
 
 const passphrase = "päss phrase";
@@ -99,7 +106,10 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("keys gener
         async () => {
           for (const sealed of [false, true]) {
             const person = createFakeUser(() => createSecretAnswer(passphrase));
-            const login = buildLoopbackLogin(sshd.port, { identityFiles: [convertKey(type, bits, format, sealed)], ...knownHosts() });
+            const login = buildLoopbackLogin(sshd.port, {
+              identityFiles: [convertKey(type, bits, format, sealed)],
+              ...knownHosts(),
+            });
             expect(await tryConnect(login, { prompter: person })).toBe("connected");
             expect(listPromptKinds(person)).toEqual(sealed ? ["passphrase"] : []);
           }
@@ -149,16 +159,19 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("keys gener
     const right = createFakeUser(() => createSecretAnswer(passphrase));
     const secrets = createSessionSecrets();
     const many = Array.from({ length: 6 }, () => tryConnect(login, { prompter: right, secrets }));
-    expect([...(await Promise.all(many)), listPromptKinds(right)]).toEqual([...many.map(() => "connected"), ["passphrase"]]);
+    expect([...(await Promise.all(many)), listPromptKinds(right)]).toEqual([
+      ...many.map(() => "connected"),
+      ["passphrase"],
+    ]);
   });
 
   it("asks for a passphrase only if the server accepts the key", async () => {
     const file = join(directory, "stranger");
     execFileSync("ssh-keygen", ["-q", "-t", "ed25519", "-N", passphrase, "-f", file]);
     const person = createFakeUser(() => createSecretAnswer(passphrase));
-    expect(await tryConnect(buildLoopbackLogin(sshd.port, { identityFiles: [file], ...knownHosts() }), { prompter: person })).toBe(
-      "login-refused",
-    );
+    expect(
+      await tryConnect(buildLoopbackLogin(sshd.port, { identityFiles: [file], ...knownHosts() }), { prompter: person }),
+    ).toBe("login-refused");
     expect(listPromptKinds(person)).toEqual([]);
   });
 
@@ -180,12 +193,14 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("keys gener
     const odd = await getConnectError(buildLoopbackLogin(sshd.port, { identityFiles: [path], ...knownHosts() }));
     expect([odd.kind, odd.facts.what]).toEqual(["key-unsupported", "ssh/key.ssh-com"]);
     execFileSync("ssh-keygen", ["-q", "-t", "dsa", "-N", "", "-f", `${path}-dsa`]);
-    const dsa = await getConnectError(buildLoopbackLogin(sshd.port, { identityFiles: [`${path}-dsa`], ...knownHosts() }));
+    const dsa = await getConnectError(
+      buildLoopbackLogin(sshd.port, { identityFiles: [`${path}-dsa`], ...knownHosts() }),
+    );
     expect([dsa.kind, dsa.facts.what]).toEqual(["key-unsupported", "ssh/key.of-type"]);
     writeFileSync(path, "hello");
-    expect((await getConnectError(buildLoopbackLogin(sshd.port, { identityFiles: [path], ...knownHosts() }))).kind).toBe(
-      "key-unreadable",
-    );
+    expect(
+      (await getConnectError(buildLoopbackLogin(sshd.port, { identityFiles: [path], ...knownHosts() }))).kind,
+    ).toBe("key-unreadable");
   });
 
   it("reads a corrupt key file without crashing", async () => {

@@ -164,25 +164,28 @@ describe("a host's lease", () => {
     }
   });
 
-  it.skipIf(!isRoot)("does not trust another user's file, follows no symbolic link, and reports the obstructing path", () => {
-    const victim = join(directory, "victim");
-    writeFileSync(victim, "untouched");
-    // Another user has already created a directory with root's name that contains a symbolic link.
-    mkdirSync(join(place, "evenkeel.0"));
-    symlinkSync(victim, join(place, "evenkeel.0", "lease"));
-    execFileSync("chown", ["-hR", `${one}:${one}`, join(place, "evenkeel.0")]);
-    expect(lease("take", "a")).toBe("unable place");
-    expect(readFileSync(victim, "utf8")).toBe("untouched");
-    expect(lease("take", "b", { uid: other })).toBe("held");
-    rmSync(join(place, "evenkeel.0"), { recursive: true });
-    symlinkSync(directory, join(place, "evenkeel.0"));
-    expect(lease("end", "b", { uid: other })).toBe("held");
-    expect(lease("take", "a")).toBe("unable place");
-    rmSync(join(place, "evenkeel.0"));
-    chmodSync(place, 0o777);
-    expect(lease("take", "a")).toBe("unable place");
-    expect(step("s", "a", ":")).toBe("refused lease place");
-  });
+  it.skipIf(!isRoot)(
+    "does not trust another user's file, follows no symbolic link, and reports the obstructing path",
+    () => {
+      const victim = join(directory, "victim");
+      writeFileSync(victim, "untouched");
+      // Another user has already created a directory with root's name that contains a symbolic link.
+      mkdirSync(join(place, "evenkeel.0"));
+      symlinkSync(victim, join(place, "evenkeel.0", "lease"));
+      execFileSync("chown", ["-hR", `${one}:${one}`, join(place, "evenkeel.0")]);
+      expect(lease("take", "a")).toBe("unable place");
+      expect(readFileSync(victim, "utf8")).toBe("untouched");
+      expect(lease("take", "b", { uid: other })).toBe("held");
+      rmSync(join(place, "evenkeel.0"), { recursive: true });
+      symlinkSync(directory, join(place, "evenkeel.0"));
+      expect(lease("end", "b", { uid: other })).toBe("held");
+      expect(lease("take", "a")).toBe("unable place");
+      rmSync(join(place, "evenkeel.0"));
+      chmodSync(place, 0o777);
+      expect(lease("take", "a")).toBe("unable place");
+      expect(step("s", "a", ":")).toBe("refused lease place");
+    },
+  );
 
   it.skipIf(!isRoot)("never evaluates content that another user wrote", () => {
     const mine = join(place, `evenkeel.${one}`);

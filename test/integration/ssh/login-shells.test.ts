@@ -4,11 +4,11 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { NodeAccess } from "../../../main/ssh/access";
 import { frameScript } from "../../../main/ssh/shell/launch";
 import { quoteShellArgs } from "../../../main/ssh/quote";
-import { connectWithLogin } from "./person";
+import { connectWithLogin } from "./fake-user";
 import type { SshdProcess } from "../../../tools/lab/sshd";
 import { canMakeAccounts, makeAccount, type TestAccount } from "./accounts";
 import { isSshdMissing, getErrorKind, createSshFixture, type SshFixture } from "./real-node";
-import { createArgumentGenerator } from "./words";
+import { createArgumentGenerator } from "./hostile-arguments";
 
 const limits = { deadlineMs: 60_000, maxBytes: 64 << 20 };
 /**
@@ -105,7 +105,9 @@ describe.skipIf((isSshdMissing || !canMakeAccounts || present.length < shells.le
         channel.on("data", (piece: Buffer) => pieces.push(piece));
         channel.stderr.resume();
         const closed = new Promise((resolve) => channel.once("close", resolve));
-        channel.end(Buffer.from(frameScript(`${quoteShellArgs(["/usr/bin/printf", "%s\\0", ...argv])}\n`, "mark"), "latin1"));
+        channel.end(
+          Buffer.from(frameScript(`${quoteShellArgs(["/usr/bin/printf", "%s\\0", ...argv])}\n`, "mark"), "latin1"),
+        );
         await closed;
         const framedAnswer = Buffer.concat(pieces).toString("latin1");
         wrong.push(...listMismatches(argv, framedAnswer.replace(/^[^]*?\nmark\+\n/, "").replace(/\nmark- 0\n$/, "")));
@@ -114,24 +116,20 @@ describe.skipIf((isSshdMissing || !canMakeAccounts || present.length < shells.le
       return wrong;
     }
 
-    it(
-      "passes any string unchanged as an argument, in every shell",
-      { timeout: 60_000 + strings * 2 },
-      async () => {
-        const mark = join(ssh.directory, "was-run");
-        const wrong = await Promise.all(
-          shells.map(async ({ name }, at) => [
-            name,
-            [...(await textThrough(name, at, mark)), ...(await sendRawBytes(name, at, mark))],
-          ]),
-        );
-        console.log(
-          `strings: ${strings} and ${Math.ceil(strings / 30)} of bytes through each of ${shells.length} login shells`,
-        );
-        expect(wrong).toEqual(shells.map(({ name }) => [name, []]));
-        expect(existsSync(mark)).toBe(false);
-      },
-    );
+    it("passes any string unchanged as an argument, in every shell", { timeout: 60_000 + strings * 2 }, async () => {
+      const mark = join(ssh.directory, "was-run");
+      const wrong = await Promise.all(
+        shells.map(async ({ name }, at) => [
+          name,
+          [...(await textThrough(name, at, mark)), ...(await sendRawBytes(name, at, mark))],
+        ]),
+      );
+      console.log(
+        `strings: ${strings} and ${Math.ceil(strings / 30)} of bytes through each of ${shells.length} login shells`,
+      );
+      expect(wrong).toEqual(shells.map(({ name }) => [name, []]));
+      expect(existsSync(mark)).toBe(false);
+    });
 
     /** Makes every kind of request to a node and returns the responses and how they were obtained. */
     async function collectResponses(shell: string): Promise<unknown> {

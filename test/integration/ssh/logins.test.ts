@@ -17,7 +17,7 @@ import { createSshAccess } from "../../../main/ssh/pool";
 import type { ResolvedLogin } from "../../../main/ssh/config/resolved-login";
 import { findFreePort } from "../../../tools/lab/free-port";
 import { startSshd, getSshdPath, type SshdProcess, type SshdOptions } from "../../../tools/lab/sshd";
-import { createFakeUser, buildLoopbackLogin, tryConnect, getConnectError } from "./person";
+import { createFakeUser, buildLoopbackLogin, tryConnect, getConnectError } from "./fake-user";
 
 const inCi = process.env.CI === "true";
 const isRoot = process.getuid?.() === 0;

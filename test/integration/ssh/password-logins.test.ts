@@ -11,7 +11,15 @@ import { createShellWorker } from "../../../main/ssh/shell/shell-worker";
 import { SshError } from "../../../main/ssh/ssh-error";
 import { findFreePort } from "../../../tools/lab/free-port";
 import { startSshd, getSshdPath, type SshdProcess } from "../../../tools/lab/sshd";
-import { connectWithLogin, createFakeUser, listPromptKinds, buildLoopbackLogin, tryConnect, getConnectError, createSecretAnswer } from "./person";
+import {
+  connectWithLogin,
+  createFakeUser,
+  listPromptKinds,
+  buildLoopbackLogin,
+  tryConnect,
+  getConnectError,
+  createSecretAnswer,
+} from "./fake-user";
 
 /** These tests need root to create real accounts and PAM rules, which are removed at the end. */
 const isRoot = process.getuid?.() === 0;

@@ -22,7 +22,11 @@ export interface SshFixture {
   sshd(config?: readonly string[]): Promise<SshdProcess>;
   login(port: number, change?: Partial<ResolvedLogin>): ResolvedLogin;
   /** Creates a separate SSH access with one node named `node`, or with several nodes that share the login. */
-  access(login: ResolvedLogin, answer?: PrompterResult, nodes?: readonly string[]): { access: SshAccess; asked: string[] };
+  access(
+    login: ResolvedLogin,
+    answer?: PrompterResult,
+    nodes?: readonly string[],
+  ): { access: SshAccess; asked: string[] };
   node(login: ResolvedLogin, answer?: PrompterResult): NodeAccess;
   close(): Promise<void>;
 }

@@ -28,7 +28,10 @@ export interface Relay {
   close(): void;
 }
 
-export async function startRelay(to: number, when?: { readonly fault: RelayFault; readonly after: number }): Promise<Relay> {
+export async function startRelay(
+  to: number,
+  when?: { readonly fault: RelayFault; readonly after: number },
+): Promise<Relay> {
   const pairs = new Set<Pair>();
   let standing: RelayFault | null = null;
   const server = createServer((near) => {

@@ -6,14 +6,18 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { hostKeyRecordSchema, type HostKeyRecord } from "../../../contract/model/host-keys";
 import { systemClock } from "../../../main/clock";
 import { RequestError } from "../../../main/core/ipc/dispatch";
-import { createHostKeyService, type HostKeyService, type HostKeyReplacement } from "../../../main/core/credentials/host-keys";
+import {
+  createHostKeyService,
+  type HostKeyService,
+  type HostKeyReplacement,
+} from "../../../main/core/credentials/host-keys";
 import type { ResolvedLogin } from "../../../main/ssh/config/resolved-login";
 import { createSessionSecrets } from "../../../main/ssh/session-secrets";
 import { openAuditLog, type AuditLog } from "../../../main/store/audit-log";
 import { StoreError } from "../../../main/store/durable-file";
 import { findFreePort } from "../../../tools/lab/free-port";
 import { startSshd, getSshdPath, type SshdProcess } from "../../../tools/lab/sshd";
-import { createFakeUser, listPromptKinds, buildLoopbackLogin, tryConnect, type FakeUser } from "./person";
+import { createFakeUser, listPromptKinds, buildLoopbackLogin, tryConnect, type FakeUser } from "./fake-user";
 
 describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("replacing a changed host key", () => {
   let directory: string;

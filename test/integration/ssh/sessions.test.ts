@@ -10,7 +10,7 @@ import { SshError } from "../../../main/ssh/ssh-error";
 import type { ShellProcess } from "../../../main/ssh/shell/shell-process";
 import type { SshConnection, ShellChannel } from "../../../main/ssh/transport";
 import { createFakeClock } from "../../support/fake-clock";
-import { buildLoopbackLogin } from "./person";
+import { buildLoopbackLogin } from "./fake-user";
 
 /** Starts a local sh in place of a node's shell. The script in `refusal` runs first. */
 function startLocalShell(refusal: string): ShellChannel {

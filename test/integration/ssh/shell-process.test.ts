@@ -9,7 +9,12 @@ const ask = (shell: readonly string[], script: string): string => {
   return execFileSync(program, [...flags, "-s"], { input: script, encoding: "utf8" });
 };
 /** Starts a shell that blocks, like a shell that is stuck reading a file. */
-const startBlockedShell = async (): Promise<{ pid: number; said: string; ended: Promise<unknown>; end: () => void }> => {
+const startBlockedShell = async (): Promise<{
+  pid: number;
+  said: string;
+  ended: Promise<unknown>;
+  end: () => void;
+}> => {
   const child = spawn("/bin/sh", ["-s"], { stdio: ["pipe", "pipe", "inherit"] });
   const ended = new Promise((resolve) => child.once("exit", (_code, signal) => resolve(signal)));
   child.stdin.write(buildIdentityScript("0123"));

@@ -41,10 +41,14 @@ describe("a control socket that violates the protocol", () => {
     ["ssh/system-ssh.no-proxy", [buildMuxPacket(muxHello, muxVersion), buildMuxPacket(muxTerminate, 1)]],
     [
       "ssh/system-ssh.not-its-protocol",
-      [buildMuxPacket(muxHello, muxVersion), Buffer.concat([buildMuxPacket(muxProxyAccepted, 1), Buffer.alloc(4, 0xff)])],
+      [
+        buildMuxPacket(muxHello, muxVersion),
+        Buffer.concat([buildMuxPacket(muxProxyAccepted, 1), Buffer.alloc(4, 0xff)]),
+      ],
     ],
   ])("is reported with a code that is translated in both languages: %s", async (code, answers) => {
     expect(await getProtocolError(...answers)).toBe(code);
-    for (const language of ["en", "zh-CN"] as const) expect(getMessageTemplate(catalogues[language], code)).toBeDefined();
+    for (const language of ["en", "zh-CN"] as const)
+      expect(getMessageTemplate(catalogues[language], code)).toBeDefined();
   });
 });

@@ -14,7 +14,7 @@ import { findFreePort } from "../../../tools/lab/free-port";
 import { startSshd, getSshdPath, type SshdProcess } from "../../../tools/lab/sshd";
 import { startFakeDeviceAgent } from "./fake-device-agent";
 import { buildSecurityKeyFile, buildSecurityPublicKey } from "./security-key";
-import { buildHostConfig, getErrorKind, createTransportFixture, type TransportFixture } from "./transport-world";
+import { buildHostConfig, getErrorKind, createTransportFixture, type TransportFixture } from "./transport-fixture";
 
 const limits = { deadlineMs: 10_000, maxBytes: 1_000 };
 
@@ -170,7 +170,8 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("automatic 
   const saidOf = (work: Promise<unknown>): Promise<string> =>
     work.then(
       () => "no error",
-      (error: unknown) => (error instanceof SshError ? formatMessage(catalogues.en, "en", error.sentence) : String(error)),
+      (error: unknown) =>
+        error instanceof SshError ? formatMessage(catalogues.en, "en", error.sentence) : String(error),
     );
   const hears = async (config: readonly string[]): Promise<string> => {
     const { node } = world.reach("auto", config);
@@ -194,10 +195,16 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("automatic 
     const byHand = world.reach("built-in", lines).node;
     expect(await getErrorKind(byHand.ready())).toBe("key-needs-system-ssh");
     const bastion = ["Host bastion", ...lines.slice(1)];
-    const behind = world.reach("built-in", [...buildHostConfig(world, "plain", ["ProxyJump bastion"]), ...bastion]).node;
+    const behind = world.reach("built-in", [
+      ...buildHostConfig(world, "plain", ["ProxyJump bastion"]),
+      ...bastion,
+    ]).node;
     expect(await saidOf(behind.ready())).toMatch(/^bastion refused what was tried.* Choose the system's ssh for node /);
     // If a host accepts an ordinary key, the built-in client uses that key even when a security key is present.
-    const ordinary = world.reach("auto", buildHostConfig(world, "plain", [...keys, `IdentityAgent ${device.path}`])).node;
+    const ordinary = world.reach(
+      "auto",
+      buildHostConfig(world, "plain", [...keys, `IdentityAgent ${device.path}`]),
+    ).node;
     await ordinary.ready();
     expect([ordinary.transport()?.how.code, device.signed()]).toEqual(["ssh/transport.built-in", 1]);
     device.close();

@@ -3,7 +3,14 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { getSshdPath } from "../../../tools/lab/sshd";
 import { conformanceCases, listLeftoverFiles } from "./transport.conformance";
-import { buildHostConfig, getErrorKind, createTransportFixture, type TestConnection, type Transport, type TransportFixture } from "./transport-world";
+import {
+  buildHostConfig,
+  getErrorKind,
+  createTransportFixture,
+  type TestConnection,
+  type Transport,
+  type TransportFixture,
+} from "./transport-fixture";
 
 const transports: readonly Transport[] = ["built-in", "system"];
 
@@ -43,7 +50,9 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("both trans
     execFileSync("mkfifo", [pipe]);
     for (const file of [pipe, "/dev/zero"]) {
       const keys = [`IdentityFile ${file}`, `IdentityFile ${world.key("id")}`];
-      expect(await getErrorKind(world.reach("built-in", buildHostConfig(world, "plain", keys)).node.ready())).toBe("no error");
+      expect(await getErrorKind(world.reach("built-in", buildHostConfig(world, "plain", keys)).node.ready())).toBe(
+        "no error",
+      );
       const alone = world.reach("built-in", buildHostConfig(world, "plain"), { login: { identityFile: file } });
       await expect(alone.node.ready()).rejects.toMatchObject({
         kind: "key-unreadable",

@@ -10,7 +10,10 @@ describe("an error from the system ssh", () => {
     const login = resolveLogin({ desktop, blocks: [] }, { host: "db1" });
     const unfilled = sshErrorPatterns.flatMap((reading) => {
       const { sentence } = createErrorFromMatch(reading, [], "", login);
-      const said = [formatMessage(catalogues.en, "en", sentence), formatMessage(catalogues["zh-CN"], "zh-CN", sentence)];
+      const said = [
+        formatMessage(catalogues.en, "en", sentence),
+        formatMessage(catalogues["zh-CN"], "zh-CN", sentence),
+      ];
       return said.filter((text) => text.includes("{{"));
     });
     expect(unfilled).toEqual([]);

@@ -5,7 +5,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { PromptResponse } from "../../../contract/model/inventory";
 import { getSshdPath } from "../../../tools/lab/sshd";
-import { buildHostConfig, getErrorKind, createTransportFixture, type TransportFixture } from "./transport-world";
+import { buildHostConfig, getErrorKind, createTransportFixture, type TransportFixture } from "./transport-fixture";
 
 const limits = { deadlineMs: 10_000, maxBytes: 100_000 };
 

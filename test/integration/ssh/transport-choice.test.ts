@@ -9,7 +9,7 @@ import { runCommand } from "../../../main/cli/command";
 import type { SystemSshRequirement } from "../../../main/ssh/config/resolved-login";
 import { describeTransport } from "../../../main/ssh/transport";
 import { getSshdPath } from "../../../tools/lab/sshd";
-import { buildHostConfig, getErrorKind, createTransportFixture, type TransportFixture } from "./transport-world";
+import { buildHostConfig, getErrorKind, createTransportFixture, type TransportFixture } from "./transport-fixture";
 
 describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("the transport of a login", () => {
   let world: TransportFixture;

@@ -10,7 +10,13 @@ import type { PromptResponse } from "../../../contract/model/inventory";
 import type { Command, NodeAccess, CommandOutput } from "../../../main/ssh/access";
 import { listDescendantPids } from "../../../tools/lab/sshd";
 import { startRelay } from "./relay";
-import { buildHostConfig, getErrorKind, type TestConnection, type Transport, type TransportFixture } from "./transport-world";
+import {
+  buildHostConfig,
+  getErrorKind,
+  type TestConnection,
+  type Transport,
+  type TransportFixture,
+} from "./transport-fixture";
 
 /** A behaviour that both transports must share. The result of `run` must equal `expected` for each transport. */
 export interface ConformanceCase {
@@ -48,7 +54,10 @@ function keyLine(path: string): string {
   return readFileSync(`${path}.pub`, "utf8").split(" ").slice(0, 2).join(" ");
 }
 
-function knownHosts(world: TransportFixture, ...lines: readonly string[]): { readonly path: string; readonly setting: string } {
+function knownHosts(
+  world: TransportFixture,
+  ...lines: readonly string[]
+): { readonly path: string; readonly setting: string } {
   const path = join(world.scratch(), "known_hosts");
   writeFileSync(path, lines.map((line) => `${line}\n`).join(""));
   return { path, setting: `UserKnownHostsFile ${path}` };
@@ -256,7 +265,9 @@ const reads: readonly ConformanceCase[] = [
     title: "tells a read that waits behind a slow one at its own deadline, and gives up nothing for it",
     run: async (world, _transport, { node }) => {
       const summarizeOutput: string[] = [];
-      const slow = getErrorKind(node.read(world.blocking, { ...limits, deadlineMs: 4_000 })).then((kind) => summarizeOutput.push(kind));
+      const slow = getErrorKind(node.read(world.blocking, { ...limits, deadlineMs: 4_000 })).then((kind) =>
+        summarizeOutput.push(kind),
+      );
       const behind = node.read("echo never", { ...limits, deadlineMs: 300 });
       summarizeOutput.push(await getErrorKind(behind), `${summarizeOutput.length} told before`);
       const last = node.read("echo last", limits);
@@ -273,7 +284,12 @@ const reads: readonly ConformanceCase[] = [
       const given = await getErrorKind(node.read(world.blocking, { ...limits, deadlineMs: 500 }));
       const next = await getReadShellPid(node);
       await expect.poll(() => existsSync(`/proc/${shell}`), { timeout: 20_000 }).toBe(false);
-      return [given, next === shell, existsSync(`/proc/${next}`), await getReadShellPid(node).then((still) => still === next)];
+      return [
+        given,
+        next === shell,
+        existsSync(`/proc/${next}`),
+        await getReadShellPid(node).then((still) => still === next),
+      ];
     },
     expected: ["deadline", false, true, true],
   },
@@ -347,7 +363,8 @@ const streams: readonly ConformanceCase[] = [
   },
   {
     title: "says that a name is unknown to the node",
-    run: (_world, _transport, { node }) => getErrorKind(node.dial({ kind: "tcp", host: "no.invalid", port: 1 }, limits)),
+    run: (_world, _transport, { node }) =>
+      getErrorKind(node.dial({ kind: "tcp", host: "no.invalid", port: 1 }, limits)),
     expected: "dial-refused",
   },
   {
@@ -546,14 +563,22 @@ const hostKeys: readonly ConformanceCase[] = [
     title: "asks nobody about an unknown host key where the config is strict",
     run: (world, transport) =>
       login(
-        world.reach(transport, buildHostConfig(world, "plain", [knownHosts(world).setting, "StrictHostKeyChecking yes"])),
+        world.reach(
+          transport,
+          buildHostConfig(world, "plain", [knownHosts(world).setting, "StrictHostKeyChecking yes"]),
+        ),
       ),
     expected: ["host-key-unknown", []],
   },
   {
     title: "asks about an unknown host key also where the config says not to check",
     run: (world, transport) =>
-      login(world.reach(transport, buildHostConfig(world, "plain", [knownHosts(world).setting, "StrictHostKeyChecking no"]))),
+      login(
+        world.reach(
+          transport,
+          buildHostConfig(world, "plain", [knownHosts(world).setting, "StrictHostKeyChecking no"]),
+        ),
+      ),
     expected: ["host-key-unknown", ["host-key-unknown"]],
   },
   {
@@ -653,7 +678,9 @@ const logins: readonly ConformanceCase[] = [
   {
     title: "says that the server refused the key",
     run: (world, transport) =>
-      login(world.reach(transport, buildHostConfig(world, "plain"), { login: { identityFile: world.key("stranger") } })),
+      login(
+        world.reach(transport, buildHostConfig(world, "plain"), { login: { identityFile: world.key("stranger") } }),
+      ),
     expected: ["login-refused", []],
   },
   {
@@ -717,7 +744,11 @@ const logins: readonly ConformanceCase[] = [
 ];
 
 /** The jump host is `plain`, the target `other`. */
-function buildJumpConfig(world: TransportFixture, jump: readonly string[] = [], target: readonly string[] = []): string[] {
+function buildJumpConfig(
+  world: TransportFixture,
+  jump: readonly string[] = [],
+  target: readonly string[] = [],
+): string[] {
   return [
     ...buildHostConfig(world, "other", ["ProxyJump bastion", ...target]),
     ...buildHostConfig(world, "plain", jump, "bastion"),
@@ -792,7 +823,10 @@ const jumps: readonly ConformanceCase[] = [
 ];
 
 /** Starts a command and waits for its marker file, which proves that the command is running. */
-async function startMarkedCommand(world: TransportFixture, node: NodeAccess): Promise<{ readonly output: Promise<CommandOutput> }> {
+async function startMarkedCommand(
+  world: TransportFixture,
+  node: NodeAccess,
+): Promise<{ readonly output: Promise<CommandOutput> }> {
   const mark = join(world.scratch(), "begun");
   const output = node.run({ argv: ["sh", "-c", `: >"$1"; exec sleep 5`, "sh", mark] }, limits);
   while (!existsSync(mark)) await pause(20);

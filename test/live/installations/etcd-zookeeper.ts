@@ -8,7 +8,10 @@ import { summarizeFindings, type LabConsole } from "../../../tools/lab/console";
  * machine.
  */
 export function waitUntilHealthy(app: LabConsole) {
-  return app.until((now) => summarizeFindings(now).every((line) => /linux\/|Slow|Latency|LeaderChanges/.test(line)), 120_000);
+  return app.until(
+    (now) => summarizeFindings(now).every((line) => /linux\/|Slow|Latency|LeaderChanges/.test(line)),
+    120_000,
+  );
 }
 
 export function waitUntilStopped(app: LabConsole, code: string) {

@@ -71,7 +71,9 @@ describe.skipIf(siteSkipReason !== null)("etcd installations", { timeout: 400_00
 
     const leader = await findLeader(app);
     await site.lab.run(leader, "docker kill etcd");
-    expect(summarizeFindings(await waitUntilStopped(app, "etcd/MemberStopped"))).toContain("degraded etcd/MemberStopped");
+    expect(summarizeFindings(await waitUntilStopped(app, "etcd/MemberStopped"))).toContain(
+      "degraded etcd/MemberStopped",
+    );
     expect(summarizeRun(await app.recover(restart, leader))).toBe("done");
     await waitUntilHealthy(app);
   });
@@ -109,7 +111,9 @@ END
     await setCommands(app, { stopCommand: "docker stop k8s_etcd" });
     expect(await getRefusalText(app, restart, host.name)).toMatch(/only one of a stop command and a start command/);
     await setCommands(app, { startCommand: "/usr/local/bin/start-pod etcd" });
-    expect(await getRefusalText(app, restart, host.name)).toMatch(/the program \/usr\/local\/bin\/start-pod is missing/);
+    expect(await getRefusalText(app, restart, host.name)).toMatch(
+      /the program \/usr\/local\/bin\/start-pod is missing/,
+    );
     await setCommands(app, { startCommand: "docker start k8s_etcd" });
     const run = await app.recover(restart, host.name);
     expect(summarizeRun(run)).toBe("done");
@@ -253,7 +257,8 @@ END
     await site.waitFor(host, "systemctl is-system-running --wait; systemctl is-active docker", /^active/m);
     expect(await site.run(host, "docker ps -q; ! systemctl start kv 2>/dev/null || echo started")).toBe("");
 
-    for (const control of controls) await site.run(host, quoteShellArgs(buildServiceStartCommand(control, "root").argv));
+    for (const control of controls)
+      await site.run(host, quoteShellArgs(buildServiceStartCommand(control, "root").argv));
     await site.waitFor(host, "docker ps -q | wc -l", "2");
     expect(await site.run(host, "docker inspect -f {{.HostConfig.RestartPolicy.Name}} by-policy")).toMatch(/^always/);
   });

@@ -68,7 +68,9 @@ async function switchOverAndRecover(site: Site, app: LabConsole, next: SiteHost)
   // Patroni 3.0 does not always rewind a former leader, so the member is always reinitialized.
   const isReplica = ({ member, role }: Assessment["members"][number]): boolean =>
     member === next.name && role.state === "known" && role.value === "patroni/role.replica";
-  await app.until((now) => now.members.some(isReplica) && listAvailableTargets(now, "patroni/reinitialize").includes(next.name));
+  await app.until(
+    (now) => now.members.some(isReplica) && listAvailableTargets(now, "patroni/reinitialize").includes(next.name),
+  );
   await recover(app, "patroni/reinitialize", next);
   await waitForHealthy(app);
   // PostgreSQL itself is read by peer authentication.

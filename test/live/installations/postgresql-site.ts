@@ -86,7 +86,11 @@ export function buildUnit(unit: string, bin: string, dataDirectory: string, line
 }
 
 /** The layout of the RPM packages: a unit for each version, and the configuration inside the data directory. */
-export async function installLikeRpm(site: Site, version: number, layout: Partial<Layout> = {}): Promise<PostgresqlInstallation> {
+export async function installLikeRpm(
+  site: Site,
+  version: number,
+  layout: Partial<Layout> = {},
+): Promise<PostgresqlInstallation> {
   const [bin, dataDirectory] = [`/usr/pgsql-${version}/bin`, `/var/lib/pgsql/${version}/data`];
   await site.removeDebianServers();
   await site.runOnAll(`ln -s /opt/builds/postgresql-${version} /usr/pgsql-${version}; mkdir -p /var/lib/pgsql

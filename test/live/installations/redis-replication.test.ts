@@ -138,7 +138,9 @@ ${redis6}/redis-server $port.conf --port $port --dir /data/$port --appendonly ye
       expect(JSON.stringify(plan)).toContain("warning.unfenced");
       await recover(console, "failover", candidate);
       await site.lab.faults.switchOn(first.name);
-      expect(listAvailableTargets(await waitForFinding(console, "SeveralMasters"), `${engine}/fence`)[0]).toBe(first.name);
+      expect(listAvailableTargets(await waitForFinding(console, "SeveralMasters"), `${engine}/fence`)[0]).toBe(
+        first.name,
+      );
       await recover(console, "fence", first.name);
       await recover(console, "rejoin", first.name);
       await waitUntilGreen(console);

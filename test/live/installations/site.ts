@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { powerOffHost, type ScriptResult } from "../../../tools/lab/hosts/host";
-import { runInLabNamespaces } from "../../../tools/lab/hosts/keeper";
+import { runInLabNamespaces } from "../../../tools/lab/hosts/lab-supervisor";
 import { listRunningLabs, type LabHostRecord } from "../../../tools/lab/hosts/labs";
 import { openLab, startLab, checkLabRequirements, type Lab } from "../../../tools/lab/start-lab";
 import type { LabConsole, openLabConsole } from "../../../tools/lab/console";
@@ -43,7 +43,11 @@ export interface Site {
   /** Writes an ssh_config with these three hosts and returns its path. */
   writeSshConfig(account?: string): string;
   /** Opens Evenkeel's core, logging in as `account` (root by default). `password` is typed when a server asks for one. */
-  openConsole(options?: { readonly account?: string; readonly password?: string; readonly watch?: boolean }): LabConsole;
+  openConsole(options?: {
+    readonly account?: string;
+    readonly password?: string;
+    readonly watch?: boolean;
+  }): LabConsole;
   close(): Promise<void>;
 }
 
@@ -120,7 +124,11 @@ export async function startSite(createConsole?: typeof openLabConsole): Promise<
   };
 }
 
-async function waitForOutput(attempt: () => Promise<ScriptResult>, expected: string | RegExp, what: string): Promise<void> {
+async function waitForOutput(
+  attempt: () => Promise<ScriptResult>,
+  expected: string | RegExp,
+  what: string,
+): Promise<void> {
   for (const deadline = Date.now() + 120_000; ; await sleep(400)) {
     const { code, stdout, stderr } = await attempt();
     if (code === 0 && (typeof expected === "string" ? stdout.includes(expected) : expected.test(stdout))) return;

@@ -37,7 +37,9 @@ describe.skipIf(siteSkipReason !== null)("ZooKeeper installations", { timeout: 4
     });
     const leader = await findLeader(app);
     await site.lab.run(leader, "kill -9 $(pidof java)");
-    expect(summarizeFindings(await waitUntilStopped(app, "zookeeper/ServerStopped"))).toContain("degraded zookeeper/ServerStopped");
+    expect(summarizeFindings(await waitUntilStopped(app, "zookeeper/ServerStopped"))).toContain(
+      "degraded zookeeper/ServerStopped",
+    );
     await findLeader(app);
     expect(summarizeRun(await app.recover(restart, leader))).toBe("done");
     const state = await site.lab.run(

@@ -7,10 +7,13 @@ import { checkChannel, isLiteralSecret } from "../../../main/alerts/channel-chec
 import { createDispatcher } from "../../../main/alerts/dispatcher";
 import { alertStateSchema, emptyAlertState } from "../../../main/alerts/state";
 import { catalogues } from "../../../main/core/catalogue";
-import { buildFindingAssessment } from "../store/assessments";
+import { buildFindingAssessment } from "../store/sample-assessments";
 import { startReceiver } from "./receiver";
 
-const wording = { has: (code) => code in catalogues.en, format: (message) => formatMessage(catalogues.en, "en", message) };
+const wording = {
+  has: (code) => code in catalogues.en,
+  format: (message) => formatMessage(catalogues.en, "en", message),
+};
 const makeCluster = (name, environment?) => ({ clusterId: name, name, engine: "postgresql", environment });
 
 /**
@@ -42,7 +45,12 @@ function openWorld(given, clusters = [makeCluster("db")]) {
     dispatcher: start(),
     clusters,
     poll: (level, { cluster = clusters[0], isMuted = false, isQuiet = false, ...assessment } = {}) =>
-      world.dispatcher.notePoll({ cluster, isMuted, isQuiet, assessment: buildFindingAssessment(world.nowMs, level, assessment) }),
+      world.dispatcher.notePoll({
+        cluster,
+        isMuted,
+        isQuiet,
+        assessment: buildFindingAssessment(world.nowMs, level, assessment),
+      }),
     pass: async (seconds) => {
       for (let second = 0; second < seconds; second += 1) {
         world.nowMs += 1_000;
@@ -94,7 +102,9 @@ describe("an alert", () => {
     const world = openWorld({ url: receiver.url });
     const [finding] = buildFindingAssessment(world.nowMs, "degraded").findings;
     world.poll("unknown", {
-      findings: [{ ...finding, level: "unknown", mayBeCritical: true, reason: createMessage("assess/seen-once.reason") }],
+      findings: [
+        { ...finding, level: "unknown", mayBeCritical: true, reason: createMessage("assess/seen-once.reason") },
+      ],
     });
     world.poll("degraded");
     await world.pass(16);

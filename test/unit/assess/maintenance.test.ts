@@ -5,7 +5,7 @@ import { getActiveMaintenance } from "../../../main/assess/maintenance";
 import { engines } from "../../../main/engine/registry";
 import { findAutoRecoveryBlocker } from "../../../main/recovery/automatic/policy";
 import { replayCase } from "../../../tools/record/case";
-import { assessMembers } from "../../../tools/record/judged";
+import { assessMembers } from "../../../tools/record/evaluate-case";
 
 const on = (node: string, untilMs: number): Maintenance => ({
   node,

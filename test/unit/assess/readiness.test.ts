@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import type { Assessment } from "../../../contract/model/assessment";
-import type { DayMean } from "../../../contract/model/history";
+import type { DayMean } from "../../../contract/model/metric-history";
 import type { HealthLevel } from "../../../contract/model/health";
 import type { FailureImpact } from "../../../contract/model/tolerance";
 import { buildAssessment } from "../../../main/assess/assess";
@@ -13,7 +13,11 @@ const yesterday = (mean: number, coverage = 1): readonly DayMean[] => [
   { daysAgo: 0, mean: 1, coverage: 0.2 },
   { daysAgo: 1, mean, coverage },
 ];
-const told = (now: readonly FailureImpact[], before: readonly FailureImpact[], days: readonly DayMean[]): readonly unknown[] =>
+const told = (
+  now: readonly FailureImpact[],
+  before: readonly FailureImpact[],
+  days: readonly DayMean[],
+): readonly unknown[] =>
   readinessRules.flatMap(({ find }) => find({ now, before, days }).map(({ facts }) => facts["members"]));
 
 it("reports members that have lost their failover candidate since yesterday, after two polls confirm it", () => {

@@ -1,8 +1,13 @@
 import { describe, expect, it } from "vitest";
-import type { ObservedMetric } from "../../../contract/model/figure";
+import type { ObservedMetric } from "../../../contract/model/metric";
 import { listUnfilledPlaceholders } from "../../../contract/i18n/format-message";
 import { findThroughputDrops } from "../../../main/assess/throughput-drops";
-import { listThroughput, appendMetricSamples, type PolledMetrics, type RecentSamples } from "../../../main/assess/watched-figures";
+import {
+  listThroughput,
+  appendMetricSamples,
+  type PolledMetrics,
+  type RecentSamples,
+} from "../../../main/assess/watched-metrics";
 import { catalogues } from "../../../main/core/catalogue";
 
 const brokers = ["k1", "k2"];
@@ -54,7 +59,9 @@ describe("a drop in throughput", () => {
     expect([found[0]?.second, found.at(-1)?.second]).toEqual([600, 895]);
     const { facts } = found[0]!.drop;
     expect(facts).toMatchObject({ rate: 0, usual: 200 });
-    expect(listUnfilledPlaceholders(catalogues.en, { code: "assess/ThroughputDropped", facts: { ...facts } })).toEqual([]);
+    expect(listUnfilledPlaceholders(catalogues.en, { code: "assess/ThroughputDropped", facts: { ...facts } })).toEqual(
+      [],
+    );
   });
 
   it.each<[string, Rates, (number | null)?]>([

@@ -10,7 +10,7 @@ import { catalogues } from "../../../main/core/catalogue";
 import { engines } from "../../../main/engine/registry";
 import { openJournal } from "../../../main/recovery/journal/journal";
 import { openAuditLog } from "../../../main/store/audit-log";
-import { createRunnerHarness } from "../recovery/world";
+import { createRunnerHarness } from "../recovery/runner-harness";
 
 let data: string;
 const cluster: Cluster = {

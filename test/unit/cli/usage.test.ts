@@ -282,7 +282,9 @@ describe("the shortcut commands", () => {
     ["cassandra", undefined, undefined],
   ])("of %s are %s and %s", (id, ...expected) => {
     const offers = engines.find((one) => one.id === id)!.open((engine) => engine.recoveries) as never;
-    const names = (["failover", "switchover"] as const).map((one) => findShortcutOffer(offers, one)?.action.split("/")[1]);
+    const names = (["failover", "switchover"] as const).map(
+      (one) => findShortcutOffer(offers, one)?.action.split("/")[1],
+    );
     expect(names).toEqual(expected);
   });
 

@@ -6,7 +6,7 @@ import type { RunRecord } from "../../../contract/model/recovery";
 import { runCommand } from "../../../main/cli/command";
 import { systemClock } from "../../../main/clock";
 import { openJournal } from "../../../main/recovery/journal/journal";
-import { createRunnerHarness } from "../recovery/world";
+import { createRunnerHarness } from "../recovery/runner-harness";
 
 /** The tests use a real journal file that contains a run and its undo, as the runner writes them. */
 describe("evenkeel verify-audit", () => {

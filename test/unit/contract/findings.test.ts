@@ -1,9 +1,14 @@
 import { expect, it } from "vitest";
-import { listConsequenceChain, listConsequences, shouldPollAgain, listRootFindings } from "../../../contract/logic/findings";
+import {
+  listConsequenceChain,
+  listConsequences,
+  shouldPollAgain,
+  listRootFindings,
+} from "../../../contract/logic/findings";
 import type { Finding, FindingCode } from "../../../contract/model/health";
 import { kafka } from "../../../main/engine/kafka";
 import { postgresql } from "../../../main/engine/postgresql";
-import { assessCase } from "../../../tools/record/judged";
+import { assessCase } from "../../../tools/record/evaluate-case";
 
 const finding = (code: FindingCode, by: FindingCode | null): Finding => ({
   code,
@@ -51,7 +56,8 @@ it("polls again immediately after a finding becomes critical or a member first s
 
 it("starts a cause chain with the stopped server, unless another finding was seen earlier", () => {
   const { findings } = kafka.open((opened) => assessCase(opened, "last-copy-killed"));
-  const first = (all: readonly Finding[]): string | undefined => listConsequenceChain(listRootFindings(all)[0]!, all)[0]?.code;
+  const first = (all: readonly Finding[]): string | undefined =>
+    listConsequenceChain(listRootFindings(all)[0]!, all)[0]?.code;
   expect(first(findings)).toBe("kafka/ServerStopped");
   const lacking = "kafka/PartitionsLackReplicas";
   expect(first(findings.map((one) => (one.code === lacking ? { ...one, firstSeenAt: -1 } : one)))).toBe(lacking);

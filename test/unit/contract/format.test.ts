@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { formatUnit, messageFormats } from "../../../contract/i18n/format";
-import { metricUnitSchema } from "../../../contract/model/figure";
+import { metricUnitSchema } from "../../../contract/model/metric";
 
 it.each([
   [0, "0 B"],

@@ -5,7 +5,7 @@ import { assessHostStop } from "../../../contract/logic/host-stop";
 import type { HealthLevel } from "../../../contract/model/health";
 import { engines } from "../../../main/engine/registry";
 import { replayCase } from "../../../tools/record/case";
-import { assessMembers } from "../../../tools/record/judged";
+import { assessMembers } from "../../../tools/record/evaluate-case";
 import { chooseLength } from "../../../tools/setup/property-runs";
 
 /** Counts how many of these members run on other hosts. */

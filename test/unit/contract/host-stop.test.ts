@@ -3,7 +3,7 @@ import { assessHostStop } from "../../../contract/logic/host-stop";
 import { formatMessage } from "../../../contract/i18n/format-message";
 import { catalogues } from "../../../main/core/catalogue";
 import { engines } from "../../../main/engine/registry";
-import { assessCase } from "../../../tools/record/judged";
+import { assessCase } from "../../../tools/record/evaluate-case";
 
 /** Returns the impact of stopping one host of a recorded cluster that was polled recently. */
 function describeHostStop(engineId: string, name: string, node: string, nowMs = 1_000): readonly string[] {

@@ -25,5 +25,8 @@ it.each<[HealthLevel, HealthLevel]>([
   // After this computer was suspended, all earlier readings are stale.
   expect(getCurrentLevel({ ...seen, staleAfterMs: 0 }, 1_000)).toBe(now);
   expect(getCurrentLevel({ ...seen, takenAt: null }, 1_000)).toBe(now);
-  expect([getCurrentLevel(seen, seen.takenAt - 2_000), getCurrentLevel(seen, seen.takenAt - 2_001)]).toEqual([level, now]);
+  expect([getCurrentLevel(seen, seen.takenAt - 2_000), getCurrentLevel(seen, seen.takenAt - 2_001)]).toEqual([
+    level,
+    now,
+  ]);
 });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { getPeriodLevel, summarizePeriod } from "../../../contract/model/period";
-import type { EventHistory } from "../../../contract/model/past";
+import type { EventHistory } from "../../../contract/model/event-history";
 
 const dayMs = 86_400_000;
 

@@ -28,5 +28,7 @@ it("lists each host once with its worst level, and shows no values from stale or
   expect(first?.clusters.map(({ roles }) => roles)).toEqual([["postgresql/role.primary"], ["postgresql/role.stopped"]]);
   const unknown = { level: "unknown", cpu: null, disk: null };
   expect(listHosts([healthy!], new Set([healthy!.clusterId]))[0]).toMatchObject(unknown);
-  expect(listHosts([buildClusterSummary(buildCaseCluster("postgresql/healthy"), null, null)], new Set())[0]).toMatchObject(unknown);
+  expect(
+    listHosts([buildClusterSummary(buildCaseCluster("postgresql/healthy"), null, null)], new Set())[0],
+  ).toMatchObject(unknown);
 });

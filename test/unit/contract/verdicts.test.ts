@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { assessmentSchema } from "../../../contract/model/assessment";
 import { findOutliers, predictShares } from "../../../contract/logic/balance-limits";
-import { listMetrics } from "../../../contract/logic/metrics";
+import { listMetrics } from "../../../contract/logic/chart-metrics";
 import { listUnfilledPlaceholders } from "../../../contract/i18n/format-message";
 import {
   assessStatus,
@@ -12,7 +12,7 @@ import {
 } from "../../../contract/logic/verdicts";
 import { catalogues } from "../../../main/core/catalogue";
 import { engines } from "../../../main/engine/registry";
-import { extractMetricSamples } from "../../../main/store/history-figures";
+import { extractMetricSamples } from "../../../main/store/metric-samples";
 import { listRecordedClusterIds, buildCaseAssessment } from "../../../tools/gallery/recorded-fleet";
 
 const nowMs = 1_800_000_000_000;

@@ -9,7 +9,7 @@ import { catalogues } from "../../../main/core/catalogue";
 import { findActiveMute, replaceMute } from "../../../main/core/handlers/mutes";
 import { buildClusterSummary } from "../../../main/core/summary";
 import { buildCaseAssessment } from "../../../tools/gallery/recorded-fleet";
-import { buildFindingAssessment } from "../store/assessments";
+import { buildFindingAssessment } from "../store/sample-assessments";
 
 const cluster: Cluster = { clusterId: "one", name: "db", engine: "postgresql", nodes: [], members: [], addedAt: 0 };
 
@@ -87,7 +87,10 @@ it("notifies of a second outage even if a host stayed unreachable after the firs
 it("does not report a problem as resolved just because the affected host became unreachable", () => {
   const alarms = createAlarms(never, never);
   alarms(buildFindingAssessment(0, "critical"));
-  expect([5_000, 10_000].map((atMs) => alarms(buildFindingAssessment(atMs, "degraded", { nodes: [] })))).toEqual([null, null]);
+  expect([5_000, 10_000].map((atMs) => alarms(buildFindingAssessment(atMs, "degraded", { nodes: [] })))).toEqual([
+    null,
+    null,
+  ]);
 });
 
 it("notifies after quiet hours of a problem that started during them and persists", () => {
@@ -96,7 +99,10 @@ it("notifies after quiet hours of a problem that started during them and persist
   expect(alarms(buildFindingAssessment(0, "critical"))).toBeNull();
   isQuiet = false;
   const alarm = alarms(buildFindingAssessment(5_000, "critical"));
-  expect(alarm && buildAlarmNotification(alarm, catalogues.en, "en")).toMatchObject({ clusterId: "one", title: "db is critical" });
+  expect(alarm && buildAlarmNotification(alarm, catalogues.en, "en")).toMatchObject({
+    clusterId: "one",
+    title: "db is critical",
+  });
 });
 
 it("notifies again when a mute ends and the problem persists", () => {
@@ -118,11 +124,11 @@ it("a mute ends when it expires, is cancelled or is replaced, and is saved for t
     reason: "INC-1",
   });
   const first = replaceMute([], "one", mute(0, 1_000), 0);
-  expect([findActiveMute(first, "one", 999), findActiveMute(first, "one", 1_000), findActiveMute(first, "two", 0)]).toEqual([
-    mute(0, 1_000),
-    null,
-    null,
-  ]);
+  expect([
+    findActiveMute(first, "one", 999),
+    findActiveMute(first, "one", 1_000),
+    findActiveMute(first, "two", 0),
+  ]).toEqual([mute(0, 1_000), null, null]);
   const second = replaceMute(first, "one", mute(500, 2_000), 500);
   expect(second).toEqual([mute(500, 2_000), mute(0, 500)]);
   expect(replaceMute(second, "one", null, 600)).toEqual([mute(500, 600), mute(0, 500)]);

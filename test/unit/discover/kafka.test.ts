@@ -37,7 +37,10 @@ log.dirs=${folder}/data
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
-async function discovered(): Promise<{ readonly process: HostProcess; readonly settings: KafkaMemberConfig["settings"] }> {
+async function discovered(): Promise<{
+  readonly process: HostProcess;
+  readonly settings: KafkaMemberConfig["settings"];
+}> {
   // A broker started from its installation directory, as in Kafka's quick start.
   const process: HostProcess = {
     pid: 214,

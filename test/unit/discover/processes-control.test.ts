@@ -1,10 +1,14 @@
 import { describe, expect, it } from "vitest";
 import { parseProcesses } from "../../../main/discover/processes";
 import { toDialAddress, mapPathToHost } from "../../../main/engine/shared/control/container";
-import { findControlBlockers } from "../../../main/engine/shared/control/objections";
+import { findControlBlockers } from "../../../main/engine/shared/control/blockers";
 import { evaluateUnitCheck } from "../../../main/engine/shared/control/unit-check";
 import { parseProcessTable } from "../../../main/engine/shared/control/process-table";
-import { applyOperatorCommands, parseServiceControl, serializeControl } from "../../../main/engine/shared/service-control";
+import {
+  applyOperatorCommands,
+  parseServiceControl,
+  serializeControl,
+} from "../../../main/engine/shared/service-control";
 
 /** Builds process table rows for one unit. Each row is given as `pid parent name [worker]`. */
 function listRows(cgroup: string, ...rows: string[]): string {
@@ -103,7 +107,9 @@ describe("a stored process control string", () => {
     "supervisor:shop:redis",
     "runit:/etc/sv/etcd",
     'plain:["/usr/bin/etcd","a] {"] /var/lib/my etcd',
-  ])("from an earlier release is read unchanged: %s", (text) => expect(serializeControl(parseServiceControl(text)!)).toBe(text));
+  ])("from an earlier release is read unchanged: %s", (text) =>
+    expect(serializeControl(parseServiceControl(text)!)).toBe(text),
+  );
 
   it.each(["", "pg_ctl", "plain:[] /", "plain:[1] /", "container:{}", "script:null", "systemd:{", "docker:etcd"])(
     "is parsed as null if malformed: %s",

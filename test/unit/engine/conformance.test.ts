@@ -18,7 +18,7 @@ import {
   writeExpected,
 } from "../../../tools/record/case";
 import { casesRoot, readSections } from "../../../tools/record/case-file";
-import { assessCase, evaluateCase, type CaseResult } from "../../../tools/record/judged";
+import { assessCase, evaluateCase, type CaseResult } from "../../../tools/record/evaluate-case";
 
 const needed = ["healthy", "one-node-silent", "refused", "garbled"];
 /**

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { engines } from "../../../main/engine/registry";
 import { listVersionBlockers } from "../../../main/engine/shared/versions";
 import { listCaseNames, replayCase } from "../../../tools/record/case";
-import { assessMembers } from "../../../tools/record/judged";
+import { assessMembers } from "../../../tools/record/evaluate-case";
 
 const manual = readFileSync(new URL("../../../docs/discovery.md", import.meta.url), "utf8");
 
@@ -19,7 +19,8 @@ describe.each(engines.map((engine) => ({ id: engine.id, engine })))("$id", ({ en
     const isRead = engine.open((opened) =>
       ["healthy", ...listCaseNames(engine.id)].some(
         (name) =>
-          opened.versions && listVersionBlockers(opened.versions, opened.snapshot(replayCase(opened, name))).length === 0,
+          opened.versions &&
+          listVersionBlockers(opened.versions, opened.snapshot(replayCase(opened, name))).length === 0,
       ),
     );
     expect(isRead).toBe(true);

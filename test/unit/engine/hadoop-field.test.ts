@@ -175,7 +175,9 @@ describe("HDFS without high availability", () => {
   });
 
   it("preserves the advice of a previously stored finding", () => {
-    expect(formatMessage(catalogues.en, "en", { code: "hdfs/NameNodeStopped.remedy", facts: {} })).toContain("as a standby");
+    expect(formatMessage(catalogues.en, "en", { code: "hdfs/NameNodeStopped.remedy", facts: {} })).toContain(
+      "as a standby",
+    );
   });
 
   it("leaves safe mode only when the disk has free space again", () => {
@@ -235,7 +237,9 @@ describe("older Hadoop releases", () => {
   ])("are healthy and can be restarted without the fields that %s lacks", (_, fields) => {
     const seen = editCase(hdfs, "healthy", (raw) => hide(raw, ...fields)).assess();
     expect(listFindingLevels(seen)).toEqual([]);
-    expect(listOfferedActions(seen)).toEqual(expect.arrayContaining(["hdfs/rolling-restart all", "hdfs/failover h2:namenode"]));
+    expect(listOfferedActions(seen)).toEqual(
+      expect.arrayContaining(["hdfs/rolling-restart all", "hdfs/failover h2:namenode"]),
+    );
   });
 
   it("are read with a NaN among their metrics", () => {

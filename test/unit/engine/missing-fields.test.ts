@@ -8,7 +8,7 @@ import { parseProbeResponse } from "../../../main/probe/run-probes";
 import { chooseLength } from "../../../tools/setup/property-runs";
 import { listCaseNames, findResponse, replayCase } from "../../../tools/record/case";
 import type { UntypedValue } from "../../support/field-cases";
-import { assessMembers } from "../../../tools/record/judged";
+import { assessMembers } from "../../../tools/record/evaluate-case";
 
 /**
  * Matches a JSON key, also in JSON nested in a string, or the first word of a line such as `name:1`, `name\t1` or

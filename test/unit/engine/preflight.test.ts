@@ -2,14 +2,18 @@ import { describe, expect, it } from "vitest";
 import { chooseTrials } from "../../../main/core/handlers/preflight-checks";
 import type { AnyEngine } from "../../../main/engine/engine";
 import { engines } from "../../../main/engine/registry";
-import { createObservation } from "../../../main/recovery/execute/look";
+import { createObservation } from "../../../main/recovery/execute/observe";
 import { replayCase, type ResponseModifier } from "../../../tools/record/case";
 
 /**
  * Returns the blocker codes of each trial plan, by recovery. A trial without blockers must have steps and satisfy its
  * own assumptions.
  */
-function planTrials(engine: AnyEngine, name: string, alter?: ResponseModifier): Record<string, readonly (readonly string[])[]> {
+function planTrials(
+  engine: AnyEngine,
+  name: string,
+  alter?: ResponseModifier,
+): Record<string, readonly (readonly string[])[]> {
   return engine.open((opened) =>
     Object.fromEntries(
       chooseTrials(opened, replayCase(opened, name, alter)).map(({ action, trials, blockers }) => {

@@ -1,12 +1,12 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { capacityRules } from "../../../main/assess/filling-up";
+import { capacityRules } from "../../../main/assess/capacity-forecast";
 import type { AnyEngine } from "../../../main/engine/engine";
 import { engines, hostEngine } from "../../../main/engine/registry";
 import { listCaseNames, readExpected } from "../../../tools/record/case";
-import { modifiedResponses, type ModifiedResponse } from "../../support/changed-answers";
-import { assessCase } from "../../../tools/record/judged";
+import { modifiedResponses, type ModifiedResponse } from "../../support/modified-responses";
+import { assessCase } from "../../../tools/record/evaluate-case";
 
 const all: readonly AnyEngine[] = [hostEngine, ...engines];
 
@@ -32,10 +32,13 @@ function findingsWith({ finding, recording, probe, figure, member }: ModifiedRes
 }
 
 describe("problems that the lab cannot produce on demand", () => {
-  it.each(modifiedResponses)("$finding is reported after one value is changed, and not for the original recording", (changed) => {
-    expect(findingsWith({ ...changed, figure: [changed.figure[0], "$&"] })).not.toContain(changed.finding);
-    expect(findingsWith(changed)).toContain(changed.finding);
-  });
+  it.each(modifiedResponses)(
+    "$finding is reported after one value is changed, and not for the original recording",
+    (changed) => {
+      expect(findingsWith({ ...changed, figure: [changed.figure[0], "$&"] })).not.toContain(changed.finding);
+      expect(findingsWith(changed)).toContain(changed.finding);
+    },
+  );
 });
 
 /** The findings that are covered by a recorded case of any engine with the rule, or by a modified response. */

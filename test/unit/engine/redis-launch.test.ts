@@ -68,7 +68,9 @@ describe("the start command of a manually started server", () => {
 
   it("starts in the data directory if an earlier release stored /", () => {
     const settings = { control: 'plain:["/opt/redis-server","/srv/7001/redis.conf"] /', dataDirectory: "/srv/7001" };
-    const repaired = migrateLegacyStartCommand({ member: "a", node: "a", settings } as Parameters<typeof migrateLegacyStartCommand>[0]);
+    const repaired = migrateLegacyStartCommand({ member: "a", node: "a", settings } as Parameters<
+      typeof migrateLegacyStartCommand
+    >[0]);
     expect(parseServiceControl(repaired.settings.control)).toMatchObject({ workingDirectory: "/srv/7001" });
   });
 });

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { redisReplicationEngine } from "../../../main/engine/redis-replication";
 import { assessAltered, listFindingCodes, listOfferedActions } from "../../support/altered";
 import { replayCase, type ResponseModifier } from "../../../tools/record/case";
-import { assessMembers } from "../../../tools/record/judged";
+import { assessMembers } from "../../../tools/record/evaluate-case";
 
 const id = "redis-replication";
 
@@ -52,7 +52,8 @@ describe("a switchover", () => {
   });
 
   it("is a critical finding if it is still pending at the second poll", () => {
-    const alter: ResponseModifier = (raw, _, member) => (member === "g1" ? raw.replace("no-failover", "waiting-for-sync") : raw);
+    const alter: ResponseModifier = (raw, _, member) =>
+      member === "g1" ? raw.replace("no-failover", "waiting-for-sync") : raw;
     expect(listFindingCodes(assessAltered(id, "healthy", alter))).toEqual([]);
     const twice = redisReplicationEngine.open((engine) =>
       assessMembers(

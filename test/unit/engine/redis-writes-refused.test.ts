@@ -20,7 +20,11 @@ const recorded: readonly Member[] = replayCase(
 /** Simulates a login that is not allowed to read settings. */
 function withoutSettings(one: Member): Member {
   const { replicasNeeded } = one.readings;
-  const reason = createMessage("wire/permission-denied", { user: "reader", node: one.memberConfig.node, problem: "NOPERM" });
+  const reason = createMessage("wire/permission-denied", {
+    user: "reader",
+    node: one.memberConfig.node,
+    problem: "NOPERM",
+  });
   return {
     ...one,
     readings: { ...one.readings, replicasNeeded: { kind: "failed", reason, evidence: replicasNeeded.evidence } },
@@ -30,7 +34,8 @@ function withoutSettings(one: Member): Member {
 /** Changes the number of good replicas that r1 reports. */
 function hearing(one: Member, goodReplicaCount: number): Member {
   const { info } = one.readings;
-  if (one.memberConfig.member !== "r1" || info.kind !== "value" || info.value.replication?.role !== "master") return one;
+  if (one.memberConfig.member !== "r1" || info.kind !== "value" || info.value.replication?.role !== "master")
+    return one;
   const replication = { ...info.value.replication, goodReplicaCount };
   return { ...one, readings: { ...one.readings, info: { ...info, value: { ...info.value, replication } } } };
 }

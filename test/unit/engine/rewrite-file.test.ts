@@ -51,7 +51,12 @@ it("adds a worker to a host list in Hadoop's format, and removes it under any of
   const edit = (how: "exclude" | "include"): number | null => {
     const master = { member: "y1", node: "y1", memberConfig: { settings: { excludeFile: file } } };
     const asked = { master, name: "y3", ways: ["y3", "10.0.0.3"], othersKept: conditions };
-    const { effect } = buildExcludeEditStep("yarn", { runs: any, listRead: any, excluded: any, notExcluded: any }, how, asked);
+    const { effect } = buildExcludeEditStep(
+      "yarn",
+      { runs: any, listRead: any, excluded: any, notExcluded: any },
+      how,
+      asked,
+    );
     return effect.kind === "run" ? run(effect.command.argv) : null;
   };
   writeFileSync(file, "# workers\ny1\t10.0.0.3 # bad disks\n10.0.0.3 # bad too\n");

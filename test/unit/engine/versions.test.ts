@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { engines } from "../../../main/engine/registry";
 import { compareVersion, isInRange } from "../../../main/engine/shared/versions";
-import { assessCase } from "../../../tools/record/judged";
+import { assessCase } from "../../../tools/record/evaluate-case";
 
 function assessAs(id: string, name: string, version: string) {
   const engine = engines.find((one) => one.id === id);

@@ -4,7 +4,7 @@ import { lookup } from "node:dns/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { readFileBytes } from "../../../main/files/plain-file";
+import { readFileBytes } from "../../../main/files/regular-file";
 
 let directory: string;
 beforeEach(() => {

@@ -133,7 +133,9 @@ describe("reading member logs", () => {
     host.isDown = true;
     const down = await read(10);
     expect(reasonsOf(down)).toEqual(["logs/not-read", "logs/not-read"]);
-    expect(formatMessage(catalogues.en, "en", down.sources[0]!.reason!)).toMatch(/^The log of z1 [^{]+ connection [^{]+reset/);
+    expect(formatMessage(catalogues.en, "en", down.sources[0]!.reason!)).toMatch(
+      /^The log of z1 [^{]+ connection [^{]+reset/,
+    );
     clock.pass(60_000);
     expect((await read(10, cursorsOf(down))).sources).toEqual([]);
     Object.assign(host, { isDown: false, since: 2 });

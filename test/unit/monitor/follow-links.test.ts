@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { createConnectionListener } from "../../../main/core/follow-links";
+import { createConnectionListener } from "../../../main/core/connection-listener";
 
 it("losing a host speeds up polling of its clusters, and its return triggers one check of their in-doubt runs", () => {
   const told: string[] = [];

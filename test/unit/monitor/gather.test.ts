@@ -30,7 +30,12 @@ describe("the previous reading used for comparison", () => {
     for (const passMs of [0, 31_000, 10_000, 31_000, 31_000, 31_000]) {
       clock.pass(passMs);
       fails = seen.length === 4;
-      const now: Counts = await gatherReadings({ access, take }, engine, [{ member: "m", node: "n1", settings: {} }], before);
+      const now: Counts = await gatherReadings(
+        { access, take },
+        engine,
+        [{ member: "m", node: "n1", settings: {} }],
+        before,
+      );
       const [member] = now.members;
       seen.push([valueOf(member?.readings.count), valueOf(member?.previous?.count)]);
       before = now;
@@ -116,7 +121,12 @@ describe("a reading without a value", () => {
     let before: Counted | null = null;
     for (const passMs of passes) {
       clock.pass(passMs);
-      const now: Counted = await gatherReadings({ access, take }, engine, [{ member: "m", node: "n1", settings: {} }], before);
+      const now: Counted = await gatherReadings(
+        { access, take },
+        engine,
+        [{ member: "m", node: "n1", settings: {} }],
+        before,
+      );
       const reading = now.members[0]?.readings.count;
       seen.push([count, reading?.kind === "value" ? reading.value : reading?.reason.code]);
       before = now;

@@ -98,7 +98,10 @@ describe("a new critical finding", () => {
     expect(levels(announced)).toEqual(["ok", "unknown", "critical"]);
     const [first] = announced[1]?.findings ?? [];
     expect(first?.reason?.code).toBe("assess/seen-once.reason");
-    expect(first && getFindingMessage(first, () => true)).toEqual({ code: "assess/seen-once", facts: { seenOnce: "fake/Lost" } });
+    expect(first && getFindingMessage(first, () => true)).toEqual({
+      code: "assess/seen-once",
+      facts: { seenOnce: "fake/Lost" },
+    });
     // Once the finding is confirmed, a single poll is enough to keep it critical.
     await looks(1);
     expect(levels(announced)).toEqual(["ok", "unknown", "critical", "critical"]);

@@ -2,8 +2,14 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { RunRecord } from "../../../contract/model/recovery";
 import { createMessage } from "../../../contract/i18n/message";
-import { sendFaults, fakeCluster, createSwitchCondition, type SendFault, type FakeStep } from "../../support/fake-service";
-import { createRunnerHarness, type RunnerHarness } from "./world";
+import {
+  sendFaults,
+  fakeCluster,
+  createSwitchCondition,
+  type SendFault,
+  type FakeStep,
+} from "../../support/fake-service";
+import { createRunnerHarness, type RunnerHarness } from "./runner-harness";
 
 const two: readonly FakeStep[] = [
   { name: "a", undo: "by" },

@@ -14,7 +14,7 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { RunRecord } from "../../../contract/model/recovery";
 import { systemClock } from "../../../main/clock";
 import { openJournal, readJournal } from "../../../main/recovery/journal/journal";
-import { listClosedSegments, verifyJournal } from "../../../main/recovery/journal/journal-parts";
+import { listClosedSegments, verifyJournal } from "../../../main/recovery/journal/journal-segments";
 import { RecoveryError } from "../../../main/recovery/recovery-error";
 import { canTransition } from "../../../main/recovery/journal/run-state";
 import { planStepSchema, runStateSchema } from "../../../contract/model/recovery";

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { getRollingProgress } from "../../../contract/logic/turns";
+import { getRollingProgress } from "../../../contract/logic/rolling-progress";
 import type { FakeStep } from "../../support/fake-service";
-import { createRunnerHarness, type RunnerHarness } from "./world";
+import { createRunnerHarness, type RunnerHarness } from "./runner-harness";
 
 const steps = ["a", "b", "c"].flatMap((turnOf): readonly FakeStep[] => [
   { name: `stop-${turnOf}`, undo: "by", takesBack: true, turnOf },

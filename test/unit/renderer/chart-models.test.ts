@@ -1,9 +1,15 @@
 import { describe, expect, it } from "vitest";
-import type { MetricHistory } from "../../../contract/model/history";
-import { listMetrics } from "../../../contract/logic/metrics";
-import { formatCsv } from "../../../main/report/as-csv";
+import type { MetricHistory } from "../../../contract/model/metric-history";
+import { listMetrics } from "../../../contract/logic/chart-metrics";
+import { formatCsv } from "../../../main/report/csv";
 import { chooseTicks } from "../../../renderer/charts/axis-model";
-import { buildChartRows, findGaps, createBaselineLookup, listCsvRows, buildChartSpec } from "../../../renderer/charts/series-model";
+import {
+  buildChartRows,
+  findGaps,
+  createBaselineLookup,
+  listCsvRows,
+  buildChartSpec,
+} from "../../../renderer/charts/series-model";
 import { countBins, listBars } from "../../../renderer/views/balance/balance-model";
 import { findWorstPartition, layOutTopics } from "../../../renderer/views/consistency/partition-model";
 import { pickKeyMetrics, summarizeMetric } from "../../../renderer/views/metrics/key-metrics";
@@ -62,11 +68,14 @@ describe("a time chart", () => {
 });
 
 describe("key metrics", () => {
-  it.each(listRecordedClusterIds().filter((id) => id.endsWith("/healthy")))("of %s include engine-specific metrics", (id) => {
-    const { engine } = read(id);
-    const own = pickKeyMetrics(engine, listMetrics(read(id))).filter(({ group }) => group !== "hosts");
-    expect(own.length).toBeGreaterThanOrEqual(2);
-  });
+  it.each(listRecordedClusterIds().filter((id) => id.endsWith("/healthy")))(
+    "of %s include engine-specific metrics",
+    (id) => {
+      const { engine } = read(id);
+      const own = pickKeyMetrics(engine, listMetrics(read(id))).filter(({ group }) => group !== "hosts");
+      expect(own.length).toBeGreaterThanOrEqual(2);
+    },
+  );
 
   it("count the servers that are missing from a total", () => {
     const metric = listMetrics(read("postgresql/standby-stopped")).find(({ id }) => id.endsWith("figure.connections"));

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { Assessment } from "../../../contract/model/assessment";
-import type { EventEpisode } from "../../../contract/model/past";
+import type { EventEpisode } from "../../../contract/model/event-history";
 import { engines } from "../../../main/engine/registry";
 import { formatBriefAge, formatLocalTime } from "../../../renderer/charts/time-model";
 import {
@@ -13,7 +13,7 @@ import {
 import { splitAtGaps } from "../../../renderer/charts/history-model";
 import { selectWorkloadMetric, computeWorkloadPoints } from "../../../renderer/views/cluster/timeline-model";
 import { findOutageAt } from "../../../renderer/views/recovery/outage-model";
-import { assessCase } from "../../../tools/record/judged";
+import { assessCase } from "../../../tools/record/evaluate-case";
 
 const recorded = (engine: string, name: string): Assessment =>
   engines.find(({ id }) => id === engine)!.open((opened) => assessCase(opened, name));
@@ -81,7 +81,12 @@ describe("the load chart", () => {
 });
 
 describe("outage duration", () => {
-  const was = (level: "ok" | "critical", fromMs: number, untilMs: number, end: EventEpisode["end"] = "over"): EventEpisode => ({
+  const was = (
+    level: "ok" | "critical",
+    fromMs: number,
+    untilMs: number,
+    end: EventEpisode["end"] = "over",
+  ): EventEpisode => ({
     fromMs,
     untilMs,
     end,

@@ -3,9 +3,9 @@ import type { ClusterSummary } from "../../../contract/model/assessment";
 import type { HealthLevel } from "../../../contract/model/health";
 import { getCurrentLevel } from "../../../contract/logic/level";
 import { serializeLastKnown, applyLastKnown } from "../../../renderer/state/last-known";
-import { reuseUnchangedParts, reuseUnchangedRows } from "../../../renderer/state/unchanged";
+import { reuseUnchangedParts, reuseUnchangedRows } from "../../../renderer/state/structural-sharing";
 import { groupByEnvironment, matchesSearch, groupFleetByStatus } from "../../../renderer/views/fleet/fleet-model";
-import { listProblemsSince } from "../../../renderer/views/fleet/troubles-model";
+import { listProblemsSince } from "../../../renderer/views/fleet/problem-spans";
 
 const cluster = (name: string, level: HealthLevel, more: Partial<ClusterSummary> = {}): ClusterSummary => ({
   clusterId: name,

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { levelsByRank } from "../../../contract/model/history";
-import { listMetrics } from "../../../contract/logic/metrics";
+import { levelsByRank } from "../../../contract/model/metric-history";
+import { listMetrics } from "../../../contract/logic/chart-metrics";
 import { findTimeGaps, buildLevelSpans, splitAtGaps } from "../../../renderer/charts/history-model";
-import { buildLagAssessment } from "../store/assessments";
+import { buildLagAssessment } from "../store/sample-assessments";
 
 const point = (atMs: number, value = 1) => ({ atMs, low: value, mean: value, high: value });
 

@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
-import type { MetricHistory } from "../../../contract/model/history";
+import type { MetricHistory } from "../../../contract/model/metric-history";
 import { postgresql } from "../../../main/engine/postgresql";
 import { redisClusterEngine } from "../../../main/engine/redis-cluster";
 import { selectLagMetrics, findLastKnownLag, getCurrentLag } from "../../../renderer/views/recovery/lag-model";
-import { assessCase } from "../../../tools/record/judged";
+import { assessCase } from "../../../tools/record/evaluate-case";
 
 it("reports PostgreSQL's lag as a time, and does not treat a Redis master's idle time as lag", () => {
   const times = [postgresql, redisClusterEngine].map((engine) => {

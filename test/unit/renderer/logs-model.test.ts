@@ -1,6 +1,11 @@
 import { describe, expect, it } from "vitest";
 import type { LogLine, Logs } from "../../../contract/model/logs";
-import { filterLogLines, countNewLines, listMembersStartingAfter, listUntimedMembers } from "../../../renderer/views/logs/logs-model";
+import {
+  filterLogLines,
+  countNewLines,
+  listMembersStartingAfter,
+  listUntimedMembers,
+} from "../../../renderer/views/logs/logs-model";
 
 const line = (member: string, at: number | null, text = ""): LogLine => ({
   member,

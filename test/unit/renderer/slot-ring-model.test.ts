@@ -27,7 +27,8 @@ describe("the slot ring", () => {
   });
 
   it("draws a sole owner as a full ring, and a single slot as a visible arc", () => {
-    const whole = buildSlotRing(map([{ owner: "one", ranges: [{ from: 0, to: 16383 }] }])).owners[0]?.arcs[0]?.path ?? "";
+    const whole =
+      buildSlotRing(map([{ owner: "one", ranges: [{ from: 0, to: 16383 }] }])).owners[0]?.arcs[0]?.path ?? "";
     const [, fromX, fromY] = /^M (\S+) (\S+)/.exec(whole) ?? [];
     const [, toX, toY] = /A 86 86 0 1 1 (\S+) (\S+) L/.exec(whole) ?? [];
     // An SVG arc whose end points coincide is not drawn.

@@ -3,11 +3,11 @@ import { redactAll } from "../../../contract/logic/redact";
 import { createMessage } from "../../../contract/i18n/message";
 import { catalogues } from "../../../main/core/catalogue";
 import { postgresql } from "../../../main/engine/postgresql";
-import { renderHtmlReport } from "../../../main/report/as-html";
-import { formatJsonReport } from "../../../main/report/as-json";
+import { renderHtmlReport } from "../../../main/report/html";
+import { formatJsonReport } from "../../../main/report/json";
 import { buildReport } from "../../../main/report/build-report";
-import { assessCase } from "../../../tools/record/judged";
-import { createRunnerHarness } from "../recovery/world";
+import { assessCase } from "../../../tools/record/evaluate-case";
+import { createRunnerHarness } from "../recovery/runner-harness";
 
 /** Characters that some syntax must escape. The canary follows them, so it leaks if redaction stops too early. */
 const specialCharacters = ["", "'", '"', "\\", " ", "=", "@", "%", "数", "$(x)"];

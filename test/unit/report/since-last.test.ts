@@ -6,7 +6,7 @@ import { getReportStartMs } from "../../../main/core/handlers/export-report";
 import { catalogues } from "../../../main/core/catalogue";
 import { postgresql } from "../../../main/engine/postgresql";
 import { compareReports, findPreviousReport, toReportRecord, addReportRecord } from "../../../main/report/since-last";
-import { assessCase } from "../../../tools/record/judged";
+import { assessCase } from "../../../tools/record/evaluate-case";
 
 const minuteMs = 60_000;
 const at = (minutes: number, clusterId = "orders"): ReportBaseline => ({

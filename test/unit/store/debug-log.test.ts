@@ -23,7 +23,13 @@ it("writes nothing while disabled, stays within its size limit, and contains no 
   expect(Math.max(statSync(path).size, statSync(`${path}.1`).size)).toBeLessThanOrEqual(2_000);
   const { lines, problem } = log.read();
   expect([JSON.parse(lines.at(-1) ?? ""), problem]).toEqual([
-    { at: "1970-01-01T00:00:00.000Z", event: "x", count: 199, said: "password=[removed]", format: currentFormatVersion },
+    {
+      at: "1970-01-01T00:00:00.000Z",
+      event: "x",
+      count: 199,
+      said: "password=[removed]",
+      format: currentFormatVersion,
+    },
     null,
   ]);
   expect(lines.join("\n")).not.toContain("hunter2");

@@ -1,5 +1,5 @@
-import { createMetricHistoryStore } from "../../../main/store/history";
-import { buildLagAssessment } from "./assessments";
+import { createMetricHistoryStore } from "../../../main/store/metrics";
+import { buildLagAssessment } from "./sample-assessments";
 
 /** Records one assessment per step and prints a line after each is on disk, until the process is killed. */
 const [path = ""] = process.argv.slice(2);

@@ -1,5 +1,5 @@
-import { createEventHistoryStore } from "../../../main/store/past";
-import { buildFindingAssessment } from "./assessments";
+import { createEventHistoryStore } from "../../../main/store/events";
+import { buildFindingAssessment } from "./sample-assessments";
 
 /**
  * Records a finding that appears and clears repeatedly, and prints a line after each change is on disk, until the

@@ -180,20 +180,23 @@ describe("a secrets file from another computer", () => {
     ["of a format that never existed", (text: string) => text.replace('"format": 1', '"format": 0')],
     ["not JSON", () => "\0\0\0\0"],
     ["of another shape", () => "[]"],
-  ])("that is corrupt (%s), along with its backup, is moved aside and reported without blocking the app", async (_name, damage) => {
-    await saveSecret(openTestVault(createFakeKeyStorage("me")), ofHost);
-    const damaged = damage(readFileSync(path, "utf8"));
-    writeFileSync(path, damaged);
-    rmSync(`${path}.bak`, { force: true });
-    const vault = openTestVault(createFakeKeyStorage("me"));
-    expect(await found(vault, ofHost)).toBeUndefined();
-    expect(await vault.read()).toMatchObject({ kept: [], problem: { code: "store/secrets-damaged" } });
-    const [aside] = readdirSync(join(directory, "damaged"));
-    expect(readFileSync(join(directory, "damaged", aside ?? ""), "utf8")).toBe(damaged);
-    await saveSecret(vault, ofHost);
-    expect(await found(vault, ofHost)).toBe(secret);
-    expect((await vault.read()).problem).toBeNull();
-  });
+  ])(
+    "that is corrupt (%s), along with its backup, is moved aside and reported without blocking the app",
+    async (_name, damage) => {
+      await saveSecret(openTestVault(createFakeKeyStorage("me")), ofHost);
+      const damaged = damage(readFileSync(path, "utf8"));
+      writeFileSync(path, damaged);
+      rmSync(`${path}.bak`, { force: true });
+      const vault = openTestVault(createFakeKeyStorage("me"));
+      expect(await found(vault, ofHost)).toBeUndefined();
+      expect(await vault.read()).toMatchObject({ kept: [], problem: { code: "store/secrets-damaged" } });
+      const [aside] = readdirSync(join(directory, "damaged"));
+      expect(readFileSync(join(directory, "damaged", aside ?? ""), "utf8")).toBe(damaged);
+      await saveSecret(vault, ofHost);
+      expect(await found(vault, ofHost)).toBe(secret);
+      expect((await vault.read()).problem).toBeNull();
+    },
+  );
 
   it("in a newer format is reported as newer and left unchanged", async () => {
     await saveSecret(openTestVault(createFakeKeyStorage("me")), ofHost);
@@ -240,7 +243,11 @@ describe("an unwritable disk", () => {
   it("an unwritable path: saving is refused with the reason", async () => {
     writeFileSync(join(directory, "file"), "");
     path = join(directory, "file", "secrets.json");
-    await expect(saveSecret(openTestVault(createFakeKeyStorage("me")), ofHost)).rejects.toMatchObject({ kind: "unwritable" });
-    expect((await openTestVault(createFakeKeyStorage("me")).read()).problem).toMatchObject({ code: "store/secrets-unreadable" });
+    await expect(saveSecret(openTestVault(createFakeKeyStorage("me")), ofHost)).rejects.toMatchObject({
+      kind: "unwritable",
+    });
+    expect((await openTestVault(createFakeKeyStorage("me")).read()).problem).toMatchObject({
+      code: "store/secrets-unreadable",
+    });
   });
 });

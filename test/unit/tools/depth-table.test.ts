@@ -8,7 +8,7 @@ import {
   parseEngineTestTitle,
   parseClaimedCoverage,
   type EngineTestResult,
-} from "../../../tools/setup/depth/depth-table";
+} from "../../../tools/setup/depth/coverage-table";
 import { readRecordedCoverage } from "../../../tools/setup/depth/recordings";
 import { writeRecordings } from "../../../tools/setup/depth/recordings-file";
 
@@ -21,7 +21,11 @@ function depthsOf(tests: readonly EngineTestResult[]): ReadonlyMap<string, strin
 
 describe("the engine coverage table", () => {
   it("parses the engine and row from a test title", () => {
-    expect(parseEngineTestTitle("live: etcd / A: finds it", "passed")).toMatchObject({ kind: "live", engine: "etcd", row: "A" });
+    expect(parseEngineTestTitle("live: etcd / A: finds it", "passed")).toMatchObject({
+      kind: "live",
+      engine: "etcd",
+      row: "A",
+    });
     expect(parseEngineTestTitle("says something else", "passed")).toBeNull();
     expect(() => parseEngineTestTitle("live: etcd: finds it", "passed")).toThrow("must read");
   });
@@ -60,7 +64,8 @@ describe("the engine coverage table", () => {
     const found = test("live: etcd / A: finds it", "passed");
     const hangs = "live: etcd / leader-hung: hangs";
     const page = renderCoveragePage(computeEngineCoverage(recordings, [found, test(hangs, "passed")]));
-    const check = (...tests: EngineTestResult[]) => findCoverageRegressions(page, computeEngineCoverage(recordings, tests), tests);
+    const check = (...tests: EngineTestResult[]) =>
+      findCoverageRegressions(page, computeEngineCoverage(recordings, tests), tests);
     expect(check(found, test(hangs, "skipped"), test("live: etcd / new-row: is new", "passed"))).toEqual([]);
     expect(check(found, test(hangs, "skipped"), test(hangs, "failed"))).toHaveLength(1);
     expect(check(found)).toHaveLength(1);
@@ -70,7 +75,9 @@ describe("the engine coverage table", () => {
     const all = engines.map((engine) => readRecordedCoverage(engine.id, engine.recoveries));
     writeRecordings(all);
     const promises = parseClaimedCoverage(readFileSync("docs/engines.md", "utf8"));
-    const rows = computeEngineCoverage(all, []).flatMap(({ engine, rows: own }) => own.map(({ row }) => `${engine} / ${row}`));
+    const rows = computeEngineCoverage(all, []).flatMap(({ engine, rows: own }) =>
+      own.map(({ row }) => `${engine} / ${row}`),
+    );
     expect(rows.filter((row) => !promises.has(row))).toEqual([]);
     const past = [...promises].filter(([row, depth]) => depth !== "shown live" && !rows.includes(row));
     expect(past).toEqual([]);

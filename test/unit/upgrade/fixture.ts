@@ -6,7 +6,7 @@ import { gunzipSync } from "node:zlib";
 import { onTestFinished, vi } from "vitest";
 import { runCommand } from "../../../main/cli/command";
 import { createCore } from "../../../main/core/core";
-import { buildChainedLine, initialChainDigest } from "../../../main/files/chained-lines";
+import { buildChainedLine, initialChainDigest } from "../../../main/files/hash-chain";
 import { noKeyStorage } from "../../../main/store/secrets";
 
 export const releasedFormats = [1, 2];

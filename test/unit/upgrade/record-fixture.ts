@@ -10,7 +10,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { gzipSync } from "node:zlib";
 import type { RequestOutput, RequestReply, RequestName, RequestInput } from "../../../contract/ipc/channels";
 import type { RunRecord } from "../../../contract/model/recovery";
-import type { MessageToElectron } from "../../../main/core/ipc/link";
+import type { MessageToElectron } from "../../../main/core/ipc/process-protocol";
 import { startEmbeddedCluster } from "../../../tools/lab/embedded/embedded-cluster";
 import { listKeys } from "./json-keys";
 
@@ -42,7 +42,11 @@ function startCore(watch: boolean) {
     if (!reply.ok) throw new Error(`${name}: ${JSON.stringify(reply.sentence)}`);
     return reply.value;
   }
-  async function recover(planRequest: RequestInput<"recovery:plan">, reason: string, until: (run: RunRecord) => boolean) {
+  async function recover(
+    planRequest: RequestInput<"recovery:plan">,
+    reason: string,
+    until: (run: RunRecord) => boolean,
+  ) {
     const answer = await ask("recovery:plan", planRequest);
     if (answer.state === "refused") throw new Error(JSON.stringify(answer.objections));
     const { planId, fingerprint, confirmation } = answer.plan;

@@ -10,7 +10,10 @@ export const hadoopHome = `/opt/hadoop-${version}`;
 export type HadoopProperties = Readonly<Record<string, string | number | boolean>>;
 
 /** Returns the script fragment that sets up Hadoop and its configuration files for one account. */
-export function buildHadoopSetupScript(account: "hdfs" | "yarn", files: Readonly<Record<string, HadoopProperties>>): string {
+export function buildHadoopSetupScript(
+  account: "hdfs" | "yarn",
+  files: Readonly<Record<string, HadoopProperties>>,
+): string {
   const written = Object.entries(files).map(
     ([name, settings]) => `cat > /etc/hadoop/conf/${name}.xml <<'END'\n${formatSiteXml(settings)}\nEND`,
   );

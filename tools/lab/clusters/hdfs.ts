@@ -1,6 +1,13 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { waitForOutput, type ClusterRecipe, type HostWithAddress } from "./cluster-recipe";
-import { joinHostPorts, hadoopHome, buildHadoopSetupScript, buildHadoopUnitScript, version, type HadoopProperties } from "./hadoop-host";
+import {
+  joinHostPorts,
+  hadoopHome,
+  buildHadoopSetupScript,
+  buildHadoopUnitScript,
+  version,
+  type HadoopProperties,
+} from "./hadoop-host";
 import { zookeeper } from "./zookeeper";
 
 /**
@@ -62,7 +69,11 @@ async function describeNameNode({ address }: HostWithAddress): Promise<string> {
   }
 }
 
-export function buildHdfsSetupScript(host: HostWithAddress, all: readonly HostWithAddress[], more: HadoopProperties = {}): string {
+export function buildHdfsSetupScript(
+  host: HostWithAddress,
+  all: readonly HostWithAddress[],
+  more: HadoopProperties = {},
+): string {
   const isMaster = all.indexOf(host) < 2;
   return `${zookeeper.prepare(host, all)}
 ${buildHadoopSetupScript("hdfs", { "core-site": buildCoreSite(all), "hdfs-site": { ...buildHdfsSite(all), ...more } })}

@@ -201,7 +201,9 @@ END`,
  * voters of a dynamic quorum.
  */
 function buildStorageFormatScript(controllers: readonly KafkaHost[]): string {
-  const voters = controllers.map((one) => `${one.id}@${one.name}:9093:${computeDirectoryId(one, "metadata")}`).join(",");
+  const voters = controllers
+    .map((one) => `${one.id}@${one.name}:9093:${computeDirectoryId(one, "metadata")}`)
+    .join(",");
   return `/opt/kafka/bin/kafka-storage.sh format -c /opt/kafka/config/server.properties -t ${clusterId} --initial-controllers ${voters}`;
 }
 
@@ -217,7 +219,11 @@ async function waitUntilHealthy(brokers: readonly HostWithAddress[], voters: num
   for (const end = Date.now() + startupTimeoutMs; Date.now() < end; await pause(100)) {
     try {
       // Try each broker in turn, because in ZooKeeper mode only the controller broker can create topics.
-      missing = await findHealthProblem(brokers[(turn += 1) % brokers.length] as HostWithAddress, brokers.length, voters);
+      missing = await findHealthProblem(
+        brokers[(turn += 1) % brokers.length] as HostWithAddress,
+        brokers.length,
+        voters,
+      );
       if (missing === "") return;
     } catch (error) {
       missing = String(error);
@@ -248,7 +254,10 @@ async function findHealthProblem(host: HostWithAddress, brokers: number, voters:
     const quorum = await kafka.ask("DescribeQuorum", {
       topics: [{ topicName: "__cluster_metadata", partitions: [{ partitionIndex: 0 }] }],
     });
-    const voterCount = getListField(getListField(getListField(quorum, "topics")[0], "partitions")[0], "currentVoters").length;
+    const voterCount = getListField(
+      getListField(getListField(quorum, "topics")[0], "partitions")[0],
+      "currentVoters",
+    ).length;
     return voterCount === voters ? "" : `the quorum has ${voterCount} voters`;
   } finally {
     kafka.drop();

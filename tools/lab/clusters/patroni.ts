@@ -1,4 +1,10 @@
-import { buildEnableUnitsScript, getNetworkCidr, waitForOutput, type ClusterRecipe, type HostWithAddress } from "./cluster-recipe";
+import {
+  buildEnableUnitsScript,
+  getNetworkCidr,
+  waitForOutput,
+  type ClusterRecipe,
+  type HostWithAddress,
+} from "./cluster-recipe";
 import { buildEtcdSetupScript } from "./etcd";
 
 /** Patroni 3.0 managing PostgreSQL 15 on hosts t1 to t3, with an etcd member on each host. */
@@ -54,7 +60,9 @@ sed -i 's/^  dcs:$/&\\n    synchronous_mode: true\\n    synchronous_mode_strict:
   bringUp: async (runOn, all) => {
     await patroni.bringUp(runOn, all);
     const statusCommand = "curl -s -m 2 http://127.0.0.1:8008/patroni http://127.0.0.1:8008/cluster";
-    await Promise.all(all.map((host) => waitForOutput(runOn, host.name, statusCommand, /"version": "4\.[^]*"role": "sync_standby"/)));
+    await Promise.all(
+      all.map((host) => waitForOutput(runOn, host.name, statusCommand, /"version": "4\.[^]*"role": "sync_standby"/)),
+    );
   },
 };
 

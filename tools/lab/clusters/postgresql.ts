@@ -1,4 +1,11 @@
-import { buildEnableUnitsScript, getNetworkCidr, waitForOutput, type ClusterRecipe, type HostWithAddress, type HostScriptRunner } from "./cluster-recipe";
+import {
+  buildEnableUnitsScript,
+  getNetworkCidr,
+  waitForOutput,
+  type ClusterRecipe,
+  type HostWithAddress,
+  type HostScriptRunner,
+} from "./cluster-recipe";
 
 const dataDirectory = "/var/lib/postgresql/15/main";
 const asPostgres = "cd / && runuser -u postgres --";
@@ -60,7 +67,11 @@ ${host.name === all[0]?.name ? buildEnableUnitsScript("postgresql.service") : `r
   },
 };
 
-async function addStandbys(runOn: HostScriptRunner, primary: HostWithAddress, standbys: readonly HostWithAddress[]): Promise<void> {
+async function addStandbys(
+  runOn: HostScriptRunner,
+  primary: HostWithAddress,
+  standbys: readonly HostWithAddress[],
+): Promise<void> {
   const slots = standbys.map(({ name }) => `select pg_create_physical_replication_slot('slot_${name}', true);`);
   await runOn(primary.name, `${asPostgres} psql -qX -v ON_ERROR_STOP=1 -c "${slots.join(" ")}"`);
   await Promise.all(

@@ -62,7 +62,9 @@ ${buildEnableUnitsScript("redis-server.service", "redis-sentinel.service")}
     const replicas = all.slice(1);
     await Promise.all([
       ...replicas.map((host) => waitForOutput(runOn, host.name, "redis-cli info replication", "master_link_status:up")),
-      ...all.map((host) => waitForOutput(runOn, host.name, "redis-cli -p 26379 info sentinel", buildSentinelReadyPattern(all.length))),
+      ...all.map((host) =>
+        waitForOutput(runOn, host.name, "redis-cli -p 26379 info sentinel", buildSentinelReadyPattern(all.length)),
+      ),
     ]);
   },
 };

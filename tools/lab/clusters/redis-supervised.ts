@@ -57,7 +57,9 @@ export const redisSupervised: ClusterRecipe = {
   bringUp: async (runOn, all) => {
     await runOn("x3", "redis-by-hand");
     await Promise.all(
-      all.slice(1).map((host) => waitForOutput(runOn, host.name, "redis-cli info replication", "master_link_status:up")),
+      all
+        .slice(1)
+        .map((host) => waitForOutput(runOn, host.name, "redis-cli info replication", "master_link_status:up")),
     );
   },
 };

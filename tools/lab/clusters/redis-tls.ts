@@ -35,7 +35,9 @@ ${buildEnableUnitsScript("redis-server.service")}
     await Promise.all(all.map((host) => waitForOutput(runOn, host.name, `${redisTlsCliCommand} ping`, "PONG")));
     const members = all.map((host) => `${host.address}:6379`).join(" ");
     await runOn("c1", `${redisTlsCliCommand} --cluster create ${members} --cluster-yes`);
-    await Promise.all(all.map((host) => waitForOutput(runOn, host.name, `${redisTlsCliCommand} cluster info`, "cluster_state:ok")));
+    await Promise.all(
+      all.map((host) => waitForOutput(runOn, host.name, `${redisTlsCliCommand} cluster info`, "cluster_state:ok")),
+    );
   },
 };
 

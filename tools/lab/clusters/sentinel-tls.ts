@@ -44,6 +44,8 @@ ${buildEnableUnitsScript("redis-server.service", "redis-sentinel.service")}
   },
   bringUp: async (runOn, all) => {
     const view = buildSentinelReadyPattern(all.length);
-    await Promise.all(all.map((host) => waitForOutput(runOn, host.name, `${redisTlsCliCommand} -p 26379 info sentinel`, view)));
+    await Promise.all(
+      all.map((host) => waitForOutput(runOn, host.name, `${redisTlsCliCommand} -p 26379 info sentinel`, view)),
+    );
   },
 };

@@ -1,5 +1,11 @@
 import { waitForOutput, type ClusterRecipe, type HostWithAddress } from "./cluster-recipe";
-import { joinHostPorts, buildHadoopSetupScript, buildHadoopUnitScript, version, type HadoopProperties } from "./hadoop-host";
+import {
+  joinHostPorts,
+  buildHadoopSetupScript,
+  buildHadoopUnitScript,
+  version,
+  type HadoopProperties,
+} from "./hadoop-host";
 import { zookeeper } from "./zookeeper";
 
 /**

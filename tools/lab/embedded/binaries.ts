@@ -45,7 +45,9 @@ export function chooseNewestBinaries(directories: readonly string[]): PostgresBi
 
 function listCandidates(source: PostgresSource): readonly string[] {
   if (source === "debian")
-    return isUnpacked(debianPostgresDirectory, []) ? listBinDirectories(join(debianPostgresDirectory, "usr/lib/postgresql")) : [];
+    return isUnpacked(debianPostgresDirectory, [])
+      ? listBinDirectories(join(debianPostgresDirectory, "usr/lib/postgresql"))
+      : [];
   if (source === "conda")
     return existsSync(condaMarkerFile) && readFileSync(condaMarkerFile, "utf8") === condaPostgresDirectory
       ? [join(condaPostgresDirectory, "bin")]

@@ -12,7 +12,7 @@ import { startInProcessSshServer } from "./in-process-ssh-server";
 import { describeMissingPostgres } from "./install-postgres";
 import { planNodeLayout, type EmbeddedNode } from "./node-layout";
 import { findServerProcesses, signalServer } from "./postmaster";
-import { createNodeSandbox, startSupervisor, type NodeSandbox } from "./room";
+import { createNodeSandbox, startSupervisor, type NodeSandbox } from "./sandbox";
 import {
   createRolesAndSlots,
   waitUntilStreaming,
@@ -165,7 +165,11 @@ function prepareDirectory(given: string | undefined): string {
   return directory;
 }
 
-async function createResources(directory: string, options: EmbeddedClusterOptions, binDirectory: string): Promise<ClusterResources> {
+async function createResources(
+  directory: string,
+  options: EmbeddedClusterOptions,
+  binDirectory: string,
+): Promise<ClusterResources> {
   const seclusion = options.seclusion ?? detectIsolationMode();
   const account = chooseNodeAccount(seclusion, directory);
   createOwnedDirectory(account, join(directory, "home"));
@@ -235,7 +239,12 @@ async function startReplication(resources: ClusterResources): Promise<void> {
   const replicationPassword = generatePassword();
   const passwordFile = getPasswordFilePath(resources.directory);
   writeOwnedFile(resources.account, passwordFile, `*:*:*:${replicationUser}:${replicationPassword}\n`);
-  await initDatabaseCluster(getNodeSandbox(resources, first.name), first, resources.account, resources.superuserPassword);
+  await initDatabaseCluster(
+    getNodeSandbox(resources, first.name),
+    first,
+    resources.account,
+    resources.superuserPassword,
+  );
   await startPostgresServer(getNodeSandbox(resources, first.name), first);
   await withClient(resources, first, async (primary) => {
     await createRolesAndSlots(primary, resources.account, standbys, replicationPassword);
@@ -251,7 +260,11 @@ function getNodeSandbox(resources: ClusterResources, node: string): NodeSandbox 
   return room;
 }
 
-async function withClient<T>(resources: ClusterResources, node: EmbeddedNode, use: (client: pg.Client) => Promise<T>): Promise<T> {
+async function withClient<T>(
+  resources: ClusterResources,
+  node: EmbeddedNode,
+  use: (client: pg.Client) => Promise<T>,
+): Promise<T> {
   const client = new pg.Client({
     host: node.address,
     port: node.postgresPort,

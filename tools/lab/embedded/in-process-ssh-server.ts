@@ -3,7 +3,7 @@ import { connect } from "node:net";
 import type { Duplex } from "node:stream";
 import ssh2, { type AuthContext, type Connection, type ServerChannel } from "ssh2";
 import type { NodeAccount } from "./account";
-import type { NodeSandbox } from "./room";
+import type { NodeSandbox } from "./sandbox";
 
 export interface InProcessSshServer {
   /** Public host key line, `<type> <base64>`, without comment. */

@@ -2,7 +2,13 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { installPackages, isDebian, unpackPackages } from "../../setup/debian.mjs";
-import { condaPostgresDirectory, condaMarkerFile, debianPostgresDirectory, findPostgresBinaries, minPostgresMajor } from "./binaries";
+import {
+  condaPostgresDirectory,
+  condaMarkerFile,
+  debianPostgresDirectory,
+  findPostgresBinaries,
+  minPostgresMajor,
+} from "./binaries";
 
 /**
  * Installs PostgreSQL from Debian or conda-forge if this machine has none. Returns whether PostgreSQL is available
@@ -45,9 +51,13 @@ export function installCondaPostgres(): void {
   console.log(`Installing conda-forge's PostgreSQL into ${condaPostgresDirectory}.`);
   rmSync(condaPostgresDirectory, { recursive: true, force: true });
   const channel = ["--override-channels", "--channel", "conda-forge"];
-  execFileSync("micromamba", ["create", "--quiet", "--yes", ...channel, "--prefix", condaPostgresDirectory, "postgresql=18"], {
-    stdio: ["ignore", "ignore", "inherit"],
-  });
+  execFileSync(
+    "micromamba",
+    ["create", "--quiet", "--yes", ...channel, "--prefix", condaPostgresDirectory, "postgresql=18"],
+    {
+      stdio: ["ignore", "ignore", "inherit"],
+    },
+  );
   writeFileSync(condaMarkerFile, condaPostgresDirectory);
 }
 

@@ -55,7 +55,11 @@ async function findEndpoints(
   const shared = "127.0.0.1";
   const endpoints = [];
   for (let index = 0; index < count; index += 1)
-    endpoints.push({ address: shared, sshPort: await findFreePort([shared]), postgresPort: await findFreePort([shared]) });
+    endpoints.push({
+      address: shared,
+      sshPort: await findFreePort([shared]),
+      postgresPort: await findFreePort([shared]),
+    });
   return endpoints;
 }
 

@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync, readdirSync, readlinkSync, realpathSync } from "node:fs";
 import { join } from "node:path";
 import { listDescendantPids } from "../sshd";
-import { readNamespacePids } from "./room";
+import { readNamespacePids } from "./sandbox";
 
 /** The PIDs of a running server in this process's PID namespace. */
 export interface ServerProcesses {
@@ -19,7 +19,10 @@ export function findServerProcesses(dataDirectory: string): ServerProcesses | nu
   const pidFile = join(dataDirectory, "postmaster.pid");
   if (!existsSync(pidFile)) return null;
   const recordedPid = Number(readFileSync(pidFile, "utf8").split("\n")[0]);
-  const postmaster = process.platform === "linux" ? findPostmasterViaProc(dataDirectory, recordedPid) : findPostmasterViaPs(dataDirectory, recordedPid);
+  const postmaster =
+    process.platform === "linux"
+      ? findPostmasterViaProc(dataDirectory, recordedPid)
+      : findPostmasterViaPs(dataDirectory, recordedPid);
   return postmaster === null ? null : { postmaster, children: listDescendantPids(postmaster) };
 }
 
@@ -29,7 +32,8 @@ function findPostmasterViaProc(dataDirectory: string, recordedPid: number): numb
     const pid = Number(entry);
     if (!Number.isInteger(pid)) continue;
     try {
-      if (readlinkSync(`/proc/${pid}/cwd`) === realDirectory && readNamespacePids(pid).at(-1) === recordedPid) return pid;
+      if (readlinkSync(`/proc/${pid}/cwd`) === realDirectory && readNamespacePids(pid).at(-1) === recordedPid)
+        return pid;
     } catch (error) {
       // The process has exited since the listing, or it belongs to another account and so is not part of the cluster.
       const code = (error as NodeJS.ErrnoException).code;

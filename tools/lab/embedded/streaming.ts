@@ -4,7 +4,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import type { Client } from "pg";
 import type { NodeAccount } from "./account";
 import type { EmbeddedNode } from "./node-layout";
-import type { NodeSandbox } from "./room";
+import type { NodeSandbox } from "./sandbox";
 
 /**
  * The conventional name of the PostgreSQL superuser. The role named after the node's OS account is also a superuser.
@@ -139,7 +139,15 @@ export async function copyToStandbys(
 
 // The directory contents and files that a base backup omits, according to the PostgreSQL manual's section on the
 // low-level API.
-const excludedDirectories = ["pg_replslot", "pg_dynshmem", "pg_notify", "pg_serial", "pg_snapshots", "pg_stat_tmp", "pg_subtrans"];
+const excludedDirectories = [
+  "pg_replslot",
+  "pg_dynshmem",
+  "pg_notify",
+  "pg_serial",
+  "pg_snapshots",
+  "pg_stat_tmp",
+  "pg_subtrans",
+];
 const excludedFiles = ["postmaster.pid", "postmaster.opts"];
 
 function copyData(source: string, target: string, account: NodeAccount): void {

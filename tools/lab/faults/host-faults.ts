@@ -23,7 +23,11 @@ export interface HostFaults {
 
 const fillerFileName = ".lab-fills-the-disk";
 
-export function createHostFaults(lab: LabRecord, getHost: (name: string) => LabHostRecord, run: HostScriptRunner): HostFaults {
+export function createHostFaults(
+  lab: LabRecord,
+  getHost: (name: string) => LabHostRecord,
+  run: HostScriptRunner,
+): HostFaults {
   const findDisk = (name: string, mountedOn?: string): string => {
     const { disks } = getHost(name);
     const disk = mountedOn ?? disks[0];

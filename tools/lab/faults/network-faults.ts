@@ -3,7 +3,7 @@ import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import { runInLabNamespaces } from "../hosts/keeper";
+import { runInLabNamespaces } from "../hosts/lab-supervisor";
 import type { LabRecord } from "../hosts/labs";
 import { readProcessIdentity, isProcessRunning, type ProcessIdentity } from "../hosts/process-identity";
 import { listDescendantPids } from "../sshd";
@@ -44,8 +44,10 @@ export interface NetworkFaults {
 const relayScript = join(dirname(fileURLToPath(import.meta.url)), "delay-relay.py");
 
 export function createNetworkFaults(lab: LabRecord): NetworkFaults {
-  const runInLab = (program: string, ...args: readonly string[]): Promise<string> => runInLabNamespaces(lab.inside, program, args);
-  const formatAddressSet = (names: readonly string[]): string => `{ ${names.map((name) => getHostAddress(lab, name)).join(", ")} }`;
+  const runInLab = (program: string, ...args: readonly string[]): Promise<string> =>
+    runInLabNamespaces(lab.inside, program, args);
+  const formatAddressSet = (names: readonly string[]): string =>
+    `{ ${names.map((name) => getHostAddress(lab, name)).join(", ")} }`;
   const drop = (from: readonly string[], to: readonly string[]): Promise<string> =>
     runNft(lab, [
       buildAddChainCommand("cuts"),

@@ -6,7 +6,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { listDescendantPids } from "../sshd";
-import { droppedCapabilities, runInLabNamespaces } from "./keeper";
+import { droppedCapabilities, runInLabNamespaces } from "./lab-supervisor";
 import type { LabHostRecord, LabRecord } from "./labs";
 import { readProcessIdentity, isProcessRunning, type ProcessIdentity } from "./process-identity";
 

@@ -1,6 +1,12 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import type { Reporter, TestModule } from "vitest/node";
-import { computeEngineCoverage, renderCoveragePage, mergeWithCommittedPage, parseEngineTestTitle, type EngineTestResult } from "./depth-table";
+import {
+  computeEngineCoverage,
+  renderCoveragePage,
+  mergeWithCommittedPage,
+  parseEngineTestTitle,
+  type EngineTestResult,
+} from "./coverage-table";
 import { saveTestResults, readRecordings } from "./recordings-file";
 
 const coveragePagePath = "docs/engines.md";
@@ -21,13 +27,18 @@ export class EngineCoverageReporter implements Reporter {
     const countLiveTests = (state: EngineTestResult["state"]): number =>
       tests.filter((test) => test.kind === "live" && test.state === state).length;
     if (tests.some(({ kind }) => kind === "live"))
-      console.log(`live scenarios: ${countLiveTests("passed")} passed, ${countLiveTests("failed")} failed, ${countLiveTests("skipped")} not run`);
+      console.log(
+        `live scenarios: ${countLiveTests("passed")} passed, ${countLiveTests("failed")} failed, ${countLiveTests("skipped")} not run`,
+      );
     if (process.env.EVENKEEL_KEEP_SHOWN === "true") saveTestResults(tests);
     // Updates docs/engines.md with the results of this run: `EVENKEEL_DEPTH=write npx vitest run test/setup/depth
     // test/live/etcd.test.ts`.
     if (process.env.EVENKEEL_DEPTH === "write") {
       const coverage = computeEngineCoverage(readRecordings(), tests);
-      writeFileSync(coveragePagePath, renderCoveragePage(mergeWithCommittedPage(readFileSync(coveragePagePath, "utf8"), coverage, tests)));
+      writeFileSync(
+        coveragePagePath,
+        renderCoveragePage(mergeWithCommittedPage(readFileSync(coveragePagePath, "utf8"), coverage, tests)),
+      );
     }
   }
 }

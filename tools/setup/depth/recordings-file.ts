@@ -1,6 +1,6 @@
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { EngineRecordings, EngineTestResult } from "./depth-table";
+import type { EngineRecordings, EngineTestResult } from "./coverage-table";
 
 /** A test writes this file, because tests can load the engines and reporters cannot. */
 const recordingsPath = "artifacts/recordings.json";
@@ -31,5 +31,7 @@ export function saveTestResults(tests: readonly EngineTestResult[]): void {
 
 /** Reads the results of all stages. A stage that exited before saving contributes no results. */
 export function readTestResults(): readonly EngineTestResult[] {
-  return readdirSync(resultsDirectory).flatMap((name) => JSON.parse(readFileSync(join(resultsDirectory, name), "utf8")) as EngineTestResult[]);
+  return readdirSync(resultsDirectory).flatMap(
+    (name) => JSON.parse(readFileSync(join(resultsDirectory, name), "utf8")) as EngineTestResult[],
+  );
 }

@@ -1,6 +1,6 @@
 import { listCaseNames, readExpected } from "../../record/case";
-import type { CaseResult } from "../../record/judged";
-import type { EngineRecordings } from "./depth-table";
+import type { CaseResult } from "../../record/evaluate-case";
+import type { EngineRecordings } from "./coverage-table";
 
 /**
  * Returns the table rows that an engine's recorded cases cover: faults with a case of the same name, recoveries offered

@@ -4,7 +4,7 @@ import type { TestProject } from "vitest/node";
 import { clusterRecipes } from "../../lab/clusters/recipes";
 import { buildClusterLayers } from "../../lab/hosts/layers";
 import { ensureRootFileSystem } from "../../lab/hosts/root-filesystem";
-import { checkLabRequirements } from "../../lab/why-no-lab";
+import { checkLabRequirements } from "../../lab/lab-requirements";
 import { electronProgram } from "../electron-runtime.mjs";
 import { findLabFiles, readWithHelpers } from "../test-files";
 
@@ -14,7 +14,9 @@ export async function downloadForLab(files: readonly string[]): Promise<void> {
   const source = files.map((file) => readWithHelpers(file)).join("\n");
   if (source.includes("electronProgram(")) electronProgram();
   const base = await ensureRootFileSystem(console.log);
-  const named = clusterRecipes.filter(({ name }) => source.includes(`"${name}"`) && checkLabRequirements(name) === null);
+  const named = clusterRecipes.filter(
+    ({ name }) => source.includes(`"${name}"`) && checkLabRequirements(name) === null,
+  );
   for (const recipe of named)
     try {
       await buildClusterLayers(recipe, base, console.log);

@@ -2,7 +2,7 @@
 import { describeMissingPrerequisite } from "../../lab/embedded/embedded-cluster";
 import { getSshdPath } from "../../lab/sshd";
 import { findLabSpecs } from "../test-files";
-import { checkWindowRequirements } from "../what-is-skipped";
+import { checkWindowRequirements } from "../skipped-tests";
 import { findStaleCoreRows } from "./core-scenarios";
 import { listScenarios } from "./list-scenarios";
 import { countSkipped, evaluateCheck, type TestOutcome } from "./outcome";
@@ -70,7 +70,10 @@ export async function planAll(): Promise<TestPlan> {
 export async function planCi(request: CiRequest, engines: readonly string[]): Promise<TestPlan> {
   const all = await listScenarios();
   const { scenarios, hasLongRuns, summary } = selectForCi(all, engines, request);
-  const labs = [...stages.defineLabStages("lab", scenarios, all), ...stages.defineLabStages("heavy-lab", scenarios, all)];
+  const labs = [
+    ...stages.defineLabStages("lab", scenarios, all),
+    ...stages.defineLabStages("heavy-lab", scenarios, all),
+  ];
   return {
     phases: [
       ...(request.only === undefined ? arrangeSuites(scenarios, all) : [[labs]]),

@@ -22,7 +22,9 @@ export function selectForCi(all: readonly LabScenario[], engines: readonly strin
   const share = request.share ?? chooseShard(request.commit, shares.length);
   const files = request.only === "core" ? [] : shares[share - 1];
   if (files === undefined) throw new Error(`There is no share ${share}. Choose one from 1 to ${shares.length}.`);
-  const scenarios = all.filter((one) => files.includes(one.file) || (request.only !== "share" && isCoreScenario(one, engines)));
+  const scenarios = all.filter(
+    (one) => files.includes(one.file) || (request.only !== "share" && isCoreScenario(one, engines)),
+  );
   const leftOut = all.filter((one) => !scenarios.includes(one));
   const describeLeftOut = (file: string): readonly string[] => {
     const count = leftOut.filter((one) => one.file === file).length;
@@ -40,7 +42,9 @@ export function selectForCi(all: readonly LabScenario[], engines: readonly strin
         : `Share ${share} of ${shares.length}${request.share === undefined ? `, for commit ${request.commit.slice(0, 7)}` : ""}: ${files.join(", ")}`,
       `Selected ${scenarios.length} of ${all.length} lab tests. Left out:`,
       ...[...new Set(leftOut.map(({ file }) => file))].flatMap(describeLeftOut),
-      ...(hasLongRuns ? [] : [`  ${longPropertyRuns} (share ${shares.findIndex((one) => one.includes(longPropertyRuns)) + 1})`]),
+      ...(hasLongRuns
+        ? []
+        : [`  ${longPropertyRuns} (share ${shares.findIndex((one) => one.includes(longPropertyRuns)) + 1})`]),
       "`.ci/run --list` names each test, `.ci/run --only share --share N` runs a share, `npm run test:all` runs everything.",
     ],
   };

@@ -31,7 +31,11 @@ export const staticCheckStages: readonly TestStage[] = [
   { name: "formatting", command: ["oxfmt", "--check", "."] },
 ];
 
-export const unitStage: TestStage = { name: "unit", command: ["vitest", "run", "--project", "pure*"], countsTests: true };
+export const unitStage: TestStage = {
+  name: "unit",
+  command: ["vitest", "run", "--project", "pure*"],
+  countsTests: true,
+};
 
 export const longUnitStage: TestStage = { ...unitStage, name: "long", environment: { EVENKEEL_LONG_RUNS: "true" } };
 

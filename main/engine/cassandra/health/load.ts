@@ -14,7 +14,11 @@ const fullHeapShare = 0.85;
 const gcPauseThresholds = { watch: 0.1, degraded: 0.3 };
 
 type EvidenceReading = "inbound" | "jvm";
-const defineNodeRule = createMemberRuleFactory<EvidenceReading, CassandraNode & Pick<CassandraNode["readings"], EvidenceReading>, CassandraSnapshot>(
+const defineNodeRule = createMemberRuleFactory<
+  EvidenceReading,
+  CassandraNode & Pick<CassandraNode["readings"], EvidenceReading>,
+  CassandraSnapshot
+>(
   // Skip stopped nodes, because JVM readings stay cached for a while after the process exits.
   ({ nodes }) =>
     nodes
@@ -41,7 +45,10 @@ export const loadRules: readonly HealthRule<CassandraSnapshot>[] = [
         return isUp(address) ? sum + Math.max(0, count - earlier) : sum;
       }, 0);
     const toInboundDrops = ({ address, dropped: count }: { address: string; dropped: number }) => ({ address, count });
-    const toOutboundDrops = ({ address, droppedOut: count }: { address: string; droppedOut: number }) => ({ address, count });
+    const toOutboundDrops = ({ address, droppedOut: count }: { address: string; droppedOut: number }) => ({
+      address,
+      count,
+    });
     const count =
       sumIncrease(inbound.value.map(toInboundDrops), before.inbound.value.map(toInboundDrops)) +
       sumIncrease(outbound.value.map(toOutboundDrops), before.outbound.value.map(toOutboundDrops));

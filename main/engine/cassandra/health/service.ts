@@ -1,6 +1,13 @@
 import type { Detection, HealthRule } from "../../engine";
 import { isLoopback } from "../../shared/loopback";
-import { isConfirmedDown, isServing, listClientKeyspaces, type CassandraSnapshot, type CassandraNode, type DistributedKeyspace } from "../snapshot";
+import {
+  isConfirmedDown,
+  isServing,
+  listClientKeyspaces,
+  type CassandraSnapshot,
+  type CassandraNode,
+  type DistributedKeyspace,
+} from "../snapshot";
 
 /**
  * Returns true if the node is running but reports that the replicas of `system_auth` are unavailable. This error does
@@ -20,7 +27,10 @@ export function areLoginsUnavailable({ nodes }: CassandraSnapshot): boolean {
 }
 
 /** Lists the data centres that appear in a keyspace's replication settings but have no node in the ring. */
-export function listUnknownDataCentres({ places }: CassandraSnapshot, { replication }: DistributedKeyspace): readonly string[] {
+export function listUnknownDataCentres(
+  { places }: CassandraSnapshot,
+  { replication }: DistributedKeyspace,
+): readonly string[] {
   if (replication.kind !== "by-data-centre" || places.length === 0) return [];
   return [...replication.copies].flatMap(([name, copies]) =>
     copies > 0 && !places.some(({ told }) => told.dataCentre === name) ? [name] : [],

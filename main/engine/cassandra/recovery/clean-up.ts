@@ -2,7 +2,7 @@ import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction, Step } from "../../engine";
 import { listRoleAssumptions } from "../../shared/member-process";
 import { listClientKeyspaces, type CassandraSnapshot, type CassandraNode } from "../snapshot";
-import { checks, conditions, listNodetoolBlockers } from "./judges";
+import { checks, conditions, listNodetoolBlockers } from "./conditions";
 import { buildNodetoolCommand } from "./nodetool";
 import { listSkippedNodeWarnings, listRingNodes } from "./whole-ring";
 

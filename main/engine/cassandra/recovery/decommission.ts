@@ -1,8 +1,14 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction, Step } from "../../engine";
 import { listControlBlockers, listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
-import { ringUnknownMessage, findRingMember, type CassandraSnapshot, type CassandraNode, type RingMember } from "../snapshot";
-import { checks, conditions, listNodetoolBlockers } from "./judges";
+import {
+  ringUnknownMessage,
+  findRingMember,
+  type CassandraSnapshot,
+  type CassandraNode,
+  type RingMember,
+} from "../snapshot";
+import { checks, conditions, listNodetoolBlockers } from "./conditions";
 import { streamingTimeoutMs, getNodeIdentity, listKeyspacesShortOfNodes, previewNodeRemoval } from "./leaving";
 import { buildNodetoolCommand } from "./nodetool";
 import { nodeSteps } from "./steps";

@@ -7,12 +7,18 @@ import type { NodeIdentityParams } from "./ring-checks";
 /** Streaming a full disk can take days. */
 export const streamingTimeoutMs = 7 * 24 * 3_600_000;
 
-export const getNodeIdentity = ({ name, told }: RingMember): NodeIdentityParams => ({ member: name, hostId: told.hostId });
+export const getNodeIdentity = ({ name, told }: RingMember): NodeIdentityParams => ({
+  member: name,
+  hostId: told.hostId,
+});
 
 /**
  * Lists the keyspaces, including system keyspaces, that would have fewer nodes than replicas after this node leaves.
  */
-export function listKeyspacesShortOfNodes(snapshot: CassandraSnapshot, { told }: RingMember): readonly DistributedKeyspace[] {
+export function listKeyspacesShortOfNodes(
+  snapshot: CassandraSnapshot,
+  { told }: RingMember,
+): readonly DistributedKeyspace[] {
   const { places, keyspaces } = snapshot;
   const inCentre = places.filter((one) => one.told.dataCentre === told.dataCentre).length;
   return keyspaces.filter(({ replication }) =>
@@ -45,14 +51,21 @@ export function previewNodeRemoval(
   return {
     warnings: [
       describeStreamingEstimate(moves, place.name),
-      ...listUnknownSpaceWarnings(moves.receivers.filter(({ name }) => getFreeBytes(snapshot, name) === null).map(({ name }) => name)),
-      ...(weaker.length === 0 ? [] : [createMessage("cassandra/warning.fewer-may-fail", { levels: weaker.join(", ") })]),
+      ...listUnknownSpaceWarnings(
+        moves.receivers.filter(({ name }) => getFreeBytes(snapshot, name) === null).map(({ name }) => name),
+      ),
+      ...(weaker.length === 0
+        ? []
+        : [createMessage("cassandra/warning.fewer-may-fail", { levels: weaker.join(", ") })]),
     ],
     objections: moves.receivers.flatMap(({ name, bytes }) => listDiskSpaceBlockers(snapshot, name, bytes)),
   };
 }
 
-function describeStreamingEstimate({ rangeCount: ranges, bytes, receivers: [most] }: StreamingEstimate, member: string): Message {
+function describeStreamingEstimate(
+  { rangeCount: ranges, bytes, receivers: [most] }: StreamingEstimate,
+  member: string,
+): Message {
   if (most === undefined) return createMessage("cassandra/warning.nothing-copied", { member });
   return bytes === null || most.bytes === null
     ? createMessage("cassandra/warning.copies-ranges", { ranges, most: most.name })
@@ -70,7 +83,11 @@ export function listUnknownSpaceWarnings(members: readonly string[]): readonly M
   return members.length === 0 ? [] : [createMessage("cassandra/warning.room-unread", { members: members.join(", ") })];
 }
 
-function listDiskSpaceBlockers(snapshot: CassandraSnapshot, member: string, neededBytes: number | null): readonly Message[] {
+function listDiskSpaceBlockers(
+  snapshot: CassandraSnapshot,
+  member: string,
+  neededBytes: number | null,
+): readonly Message[] {
   const availableBytes = getFreeBytes(snapshot, member);
   return neededBytes === null || availableBytes === null || availableBytes >= neededBytes
     ? []

@@ -16,7 +16,11 @@ case $info in *"ID "*": $id"*) ;; *) echo "JMX port $port did not answer as node
  * Builds a command that confirms the node's host ID and then runs a script in which `nodetool` addresses that node.
  * `words` become the script's arguments.
  */
-export function buildNodetoolScript({ memberConfig, local }: CassandraNode, script: string, ...args: readonly string[]): Command {
+export function buildNodetoolScript(
+  { memberConfig, local }: CassandraNode,
+  script: string,
+  ...args: readonly string[]
+): Command {
   const { nodetool, jmxPort, account, control } = memberConfig.settings;
   const hostId = local.kind === "value" ? local.value.hostId : "unknown";
   const argv = [

@@ -1,12 +1,24 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction, Step } from "../../engine";
-import { planMemberFencing } from "../../shared/keep-down";
+import { planMemberFencing } from "../../shared/fencing";
 import { listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
-import { isServing, ringUnknownMessage, type CassandraSnapshot, type CassandraNode, type RingMember } from "../snapshot";
-import { checks, conditions, listNodetoolBlockers } from "./judges";
-import { streamingTimeoutMs, getNodeIdentity, listKeyspacesShortOfNodes, previewNodeRemoval, listDataLossWarnings } from "./leaving";
+import {
+  isServing,
+  ringUnknownMessage,
+  type CassandraSnapshot,
+  type CassandraNode,
+  type RingMember,
+} from "../snapshot";
+import { checks, conditions, listNodetoolBlockers } from "./conditions";
+import {
+  streamingTimeoutMs,
+  getNodeIdentity,
+  listKeyspacesShortOfNodes,
+  previewNodeRemoval,
+  listDataLossWarnings,
+} from "./leaving";
 import { buildNodetoolScript } from "./nodetool";
-import { buildBlockStartupStep } from "./own-disks";
+import { buildBlockStartupStep } from "./storage-steps";
 import { findRingMemberByName } from "./ring-checks";
 import { listRingNodes } from "./whole-ring";
 
@@ -95,7 +107,11 @@ function buildRemoveStep(place: RingMember, by: CassandraNode): Step {
     },
     changes: true,
     deadlineMs: streamingTimeoutMs,
-    preconditions: [conditions.isDown(getNodeIdentity(place)), conditions.othersUp(member), conditions.copiedElsewhere(member)],
+    preconditions: [
+      conditions.isDown(getNodeIdentity(place)),
+      conditions.othersUp(member),
+      conditions.copiedElsewhere(member),
+    ],
     postconditions: [conditions.left(getNodeIdentity(place))],
     undo: { kind: "none", reason: createMessage("cassandra/no-undo.left", { member }) },
   };

@@ -1,7 +1,7 @@
-import { getMetricNumber } from "../../shared/figure-of";
-import type { Repair } from "../answers";
+import { getMetricNumber } from "../../shared/metric-values";
+import type { Repair } from "../parsers";
 import { getLoadMetric } from "../members";
-import { listSuccessfulRepairs } from "../repaired";
+import { listSuccessfulRepairs } from "../repair-status";
 import type { CassandraSnapshot, CassandraNode } from "../snapshot";
 import { isSpanWithin, splitIntoSubranges, type TokenSpan } from "../subranges";
 
@@ -89,5 +89,7 @@ function listCurrentRoundRepairs(snapshot: CassandraSnapshot, keyspace: string):
  */
 function getLatestStartTime({ nodes }: CassandraSnapshot): number {
   const gossipStates = nodes.flatMap(({ readings: { gossip } }) => (gossip.kind === "value" ? gossip.value : []));
-  return gossipStates.length === 0 ? Infinity : gossipStates.reduce((last, { generation }) => Math.max(last, generation), 0) * 1000;
+  return gossipStates.length === 0
+    ? Infinity
+    : gossipStates.reduce((last, { generation }) => Math.max(last, generation), 0) * 1000;
 }

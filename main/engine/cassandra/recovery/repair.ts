@@ -1,11 +1,11 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction, Step } from "../../engine";
 import { listRoleAssumptions } from "../../shared/member-process";
-import { listSuccessfulRepairs } from "../repaired";
+import { listSuccessfulRepairs } from "../repair-status";
 import { getReplicationFactor } from "../ring";
 import type { CassandraSnapshot, CassandraNode } from "../snapshot";
 import { formatTokenSpan } from "../subranges";
-import { checks, conditions, listNodetoolBlockers } from "./judges";
+import { checks, conditions, listNodetoolBlockers } from "./conditions";
 import { buildNodetoolScript } from "./nodetool";
 import { listRemainingSubranges, listSubrangesToRepair, type RepairSubrange } from "./repair-round";
 import { listRingNodes } from "./whole-ring";
@@ -35,7 +35,9 @@ export const repairKeyspace: RecoveryAction<CassandraSnapshot> = {
     );
     const reasons: readonly (Message | null)[] = [
       notUpReason,
-      unmonitoredNodes.length === 0 ? null : createMessage("cassandra/not-all-here", { members: unmonitoredNodes.join(", ") }),
+      unmonitoredNodes.length === 0
+        ? null
+        : createMessage("cassandra/not-all-here", { members: unmonitoredNodes.join(", ") }),
       running.length === 0
         ? null
         : createMessage("cassandra/repair-runs", { members: running.map(({ member }) => member).join(", ") }),
@@ -63,7 +65,9 @@ export const repairKeyspace: RecoveryAction<CassandraSnapshot> = {
     const size = Math.max(minSubrangesPerStep, Math.ceil(left.length / targetStepCount));
     const steps = snapshot.nodes.flatMap((node) => {
       const own = left.filter(({ by }) => by === node);
-      return own.flatMap((_, at) => (at % size === 0 ? [buildRepairStep(node, keyspace, own.slice(at, at + size))] : []));
+      return own.flatMap((_, at) =>
+        at % size === 0 ? [buildRepairStep(node, keyspace, own.slice(at, at + size))] : [],
+      );
     });
     const done = all.length - left.length;
     return {
@@ -106,7 +110,9 @@ function buildRepairStep(by: CassandraNode, keyspace: string, subranges: readonl
     changes: true,
     deadlineMs: repairTimeoutMs,
     preconditions: [conditions.allUp()],
-    postconditions: [conditions.repaired({ member, keyspace, after, subranges: subranges.map(formatTokenSpan).join(" ") })],
+    postconditions: [
+      conditions.repaired({ member, keyspace, after, subranges: subranges.map(formatTokenSpan).join(" ") }),
+    ],
     undo: { kind: "needless", reason: createMessage("cassandra/no-undo.repaired") },
   };
 }

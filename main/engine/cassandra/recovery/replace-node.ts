@@ -1,15 +1,27 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction, Step } from "../../engine";
-import { planMemberFencing } from "../../shared/keep-down";
+import { planMemberFencing } from "../../shared/fencing";
 import { listControlBlockers, listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
 import { createControlEffect } from "../../shared/service";
 import { parseServiceControl } from "../../shared/service-control";
-import { isRemoved } from "../away";
+import { isRemoved } from "../downtime";
 import { findGossipedLoadBytes } from "../moves";
-import { ringUnknownMessage, findRingMember, type CassandraSnapshot, type CassandraNode, type RingMember } from "../snapshot";
-import { checks, conditions } from "./judges";
+import {
+  ringUnknownMessage,
+  findRingMember,
+  type CassandraSnapshot,
+  type CassandraNode,
+  type RingMember,
+} from "../snapshot";
+import { checks, conditions } from "./conditions";
 import { streamingTimeoutMs, getNodeIdentity, listUnknownSpaceWarnings, listDataLossWarnings } from "./leaving";
-import { wrapWithSeedRemoval, isFreeSpaceKnown, buildMoveAsideSteps, getNextBackupSuffix, listStorageBlockers } from "./own-disks";
+import {
+  wrapWithSeedRemoval,
+  isFreeSpaceKnown,
+  buildMoveAsideSteps,
+  getNextBackupSuffix,
+  listStorageBlockers,
+} from "./storage-steps";
 
 /**
  * Replaces a dead node by starting it with empty data directories. It takes over its old tokens and streams its data

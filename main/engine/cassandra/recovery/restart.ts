@@ -1,10 +1,10 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../engine";
 import { listControlBlockers, listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
-import { findExcessiveDowntime, hasServedFor, isRemoved, getOldestHintAgeMs } from "../away";
+import { findExcessiveDowntime, hasServedFor, isRemoved, getOldestHintAgeMs } from "../downtime";
 import { findNode, countSchemaAgreement, type CassandraSnapshot, type CassandraNode } from "../snapshot";
-import { checks, conditions, checkGossipRead } from "./judges";
-import { describeIntolerantKeyspaces } from "./sparing";
+import { checks, conditions, checkGossipRead } from "./conditions";
+import { describeIntolerantKeyspaces } from "./level-tolerance";
 import { buildRestartSteps, startupTimeoutMs } from "./steps";
 import { getTopologyChange } from "./whole-ring";
 
@@ -32,7 +32,9 @@ export const restartNode: RecoveryAction<CassandraSnapshot> = {
     const node = findNode(snapshot, target);
     if (node === null) return emptyPlannedSteps;
     const isRunning = node.memberState.kind === "normal";
-    const recoveredConditions = [checkGossipRead(snapshot) === null ? conditions.serves(target) : conditions.answers(target)];
+    const recoveredConditions = [
+      checkGossipRead(snapshot) === null ? conditions.serves(target) : conditions.answers(target),
+    ];
     return {
       steps: buildRestartSteps(node, isRunning ? [conditions.rowsWithout(target)] : [], recoveredConditions),
       warnings: isRunning ? listStopWarnings(snapshot, target) : listStartWarnings(snapshot, node),
@@ -85,7 +87,10 @@ function listBlockers(snapshot: CassandraSnapshot, node: CassandraNode): readonl
     case "leaving":
     case "moving":
     case "left":
-      return [...always, createMessage("cassandra/ring-changes", { member, standing: `cassandra/role.${memberState.kind}` })];
+      return [
+        ...always,
+        createMessage("cassandra/ring-changes", { member, standing: `cassandra/role.${memberState.kind}` }),
+      ];
     case "normal": {
       const risk = checks.rowsWithout(snapshot, { member });
       return risk === null ? always : [...always, risk];

@@ -3,9 +3,16 @@ import type { MemberParams } from "../../shared/conditions";
 import { isServiceResponse } from "../../shared/member-process";
 import { isPossiblyPartitioned, listConsistencyLevels, computeLevelTolerance } from "../availability";
 import { getReplicationFactor } from "../ring";
-import { isServing, findNode, listClientKeyspaces, type CassandraSnapshot, type CassandraNode, type RingMember } from "../snapshot";
-import { hasOpenConnection } from "../views";
-import { describeStreamingProgress } from "./copying";
+import {
+  isServing,
+  findNode,
+  listClientKeyspaces,
+  type CassandraSnapshot,
+  type CassandraNode,
+  type RingMember,
+} from "../snapshot";
+import { hasOpenConnection } from "../peer-status";
+import { describeStreamingProgress } from "./streaming-progress";
 import { checkRingStable } from "./whole-ring";
 
 /** Identifies a ring member by host ID, because another node may take over its address or name. */
@@ -65,7 +72,9 @@ export const ringChecks = {
   isDown: (now: CassandraSnapshot, { member, hostId }: NodeIdentityParams): Message | null => {
     const place = now.places.find(({ told }) => told.hostId === hostId);
     const isUnheard = place !== undefined && place.state === "down" && place.heardBy.length === 0;
-    const isConnected = now.nodes.some(({ readings }) => hasOpenConnection(place?.told.address ?? "", readings.outbound));
+    const isConnected = now.nodes.some(({ readings }) =>
+      hasOpenConnection(place?.told.address ?? "", readings.outbound),
+    );
     return isUnheard && (place.node === null || mayBeDown(place.node)) && !(isConnected && isPossiblyPartitioned(place))
       ? null
       : createMessage("cassandra/not-proven-down", { member });
@@ -96,7 +105,8 @@ export const ringChecks = {
   copiedElsewhere: (now: CassandraSnapshot, { member }: MemberParams): Message | null => {
     const lost = now.keyspaces.filter((keyspace) => {
       const [one] = listConsistencyLevels(keyspace.replication);
-      const isCopied = getReplicationFactor(keyspace.replication) > 1 && keyspace.replicas.length > 0 && one !== undefined;
+      const isCopied =
+        getReplicationFactor(keyspace.replication) > 1 && keyspace.replicas.length > 0 && one !== undefined;
       return isCopied && computeLevelTolerance(now, keyspace, one, "node", member).tolerates < 0;
     });
     if (now.ring === null) return createMessage("cassandra/no-ring");
@@ -123,11 +133,15 @@ export const ringChecks = {
   /** Passes when the node's configuration prevents it from starting with its old data. */
   barred: (now: CassandraSnapshot, { member }: MemberParams): Message | null => {
     const storage = findNode(now, member)?.readings.storage;
-    return storage?.kind === "value" && storage.value.isBarred ? null : createMessage("cassandra/may-start", { member });
+    return storage?.kind === "value" && storage.value.isBarred
+      ? null
+      : createMessage("cassandra/may-start", { member });
   },
   notBarred: (now: CassandraSnapshot, { member }: MemberParams): Message | null => {
     const storage = findNode(now, member)?.readings.storage;
-    return storage?.kind === "value" && !storage.value.isBarred ? null : createMessage("cassandra/is-barred", { member });
+    return storage?.kind === "value" && !storage.value.isBarred
+      ? null
+      : createMessage("cassandra/is-barred", { member });
   },
   seedsAre: (now: CassandraSnapshot, { member, line }: MemberParams & { readonly line: string }): Message | null => {
     const storage = findNode(now, member)?.readings.storage;

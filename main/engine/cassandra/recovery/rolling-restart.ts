@@ -1,10 +1,10 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../engine";
 import { listControlBlockers, listRoleAssumptions } from "../../shared/member-process";
-import { groupMembersByRack, toMemberListParams, tagMemberSteps } from "../../shared/one-after-the-other";
+import { groupMembersByRack, toMemberListParams, tagMemberSteps } from "../../shared/rolling-restart";
 import type { CassandraSnapshot, CassandraNode } from "../snapshot";
-import { checks, conditions } from "./judges";
-import { getLevelTolerances, describeIntolerantKeyspaces } from "./sparing";
+import { checks, conditions } from "./conditions";
+import { getLevelTolerances, describeIntolerantKeyspaces } from "./level-tolerance";
 import { buildRestartSteps, startupTimeoutMs } from "./steps";
 import { listSkippedNodeWarnings, listRingNodes } from "./whole-ring";
 
@@ -76,12 +76,18 @@ export const rollingRestartByRack: RecoveryAction<CassandraSnapshot> = {
             : [conditions.runs(node.member)];
         return tagMemberSteps(
           node.member,
-          buildRestartSteps(node, [conditions.rackSpared({ ...toMemberListParams(rack), level }), ...earlier], recoveredConditions),
+          buildRestartSteps(
+            node,
+            [conditions.rackSpared({ ...toMemberListParams(rack), level }), ...earlier],
+            recoveredConditions,
+          ),
         );
       }),
     );
     // Check this only when planning and not on every poll, because it scans the whole ring for each rack.
-    const objections = racks.flatMap((rack) => checks.rackSpared(snapshot, { ...toMemberListParams(rack), level }) ?? []);
+    const objections = racks.flatMap(
+      (rack) => checks.rackSpared(snapshot, { ...toMemberListParams(rack), level }) ?? [],
+    );
     return { ...plan, steps, objections, warnings: [createMessage("cassandra/warning.whole-rack"), ...plan.warnings] };
   },
 };

@@ -2,7 +2,7 @@ import { createMessage } from "../../../../contract/i18n/message";
 import type { Condition, Step } from "../../engine";
 import { getHungPid, createProcessSteps } from "../../shared/member-process";
 import type { CassandraNode } from "../snapshot";
-import { conditions } from "./judges";
+import { conditions } from "./conditions";
 import { buildNodetoolCommand } from "./nodetool";
 
 /** A node replays its commit log before it serves requests, which takes minutes if the log is large. */
@@ -46,6 +46,7 @@ export function buildRestartSteps(
   preconditions: readonly Condition[],
   postconditions: readonly Condition[],
 ): readonly Step[] {
-  if (node.memberState.kind === "stopped" || getHungPid(node) !== null) return nodeSteps.restart(node, preconditions, postconditions);
+  if (node.memberState.kind === "stopped" || getHungPid(node) !== null)
+    return nodeSteps.restart(node, preconditions, postconditions);
   return [buildDrainAndStopStep(node, preconditions), nodeSteps.start(node, postconditions)];
 }

@@ -1,9 +1,9 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction, Step } from "../../engine";
 import { emptyPlannedSteps } from "../../shared/member-process";
-import { tagMemberSteps } from "../../shared/one-after-the-other";
+import { tagMemberSteps } from "../../shared/rolling-restart";
 import { findEtcdLeader, type EtcdMember, type EtcdSnapshot } from "../snapshot";
-import { checks, listEtcdControlBlockers, conditions, listLayoutAssumptions, chooseNextLeader } from "./judges";
+import { checks, listEtcdControlBlockers, conditions, listLayoutAssumptions, chooseNextLeader } from "./conditions";
 import { memberSteps, buildMoveLeaderStep } from "./steps";
 
 /** This recovery has a single target: all members. */
@@ -51,7 +51,10 @@ export const rollingRestart: RecoveryAction<EtcdSnapshot> = {
         ...snapshot.members
           .filter(({ member }) => member !== leader.member)
           .flatMap((one) => tagMemberSteps(one.member, restart(one))),
-        ...tagMemberSteps(leader.member, [buildMoveLeaderStep(leader, candidate, [conditions.allInSync()]), ...restart(leader)]),
+        ...tagMemberSteps(leader.member, [
+          buildMoveLeaderStep(leader, candidate, [conditions.allInSync()]),
+          ...restart(leader),
+        ]),
       ],
       warnings: [createMessage("etcd/warning.each-moves")],
       assumptions: listLayoutAssumptions(snapshot),

@@ -1,4 +1,4 @@
-import { listRunningBalancers, getDiskPlan, estimateBytesToMove } from "../fullness";
+import { listRunningBalancers, getDiskPlan, estimateBytesToMove } from "../utilization";
 import { findActiveNameNode } from "../snapshot";
 import { each, type HdfsRule } from "./rules";
 

@@ -16,7 +16,8 @@ import {
 export type HdfsRule = HealthRule<HdfsSnapshot>;
 
 export const clusterSubject: FindingSubject = { kind: "cluster" };
-export const joinMemberNames = (daemons: readonly HdfsDaemon[]): string => daemons.map(({ member }) => member).join(", ");
+export const joinMemberNames = (daemons: readonly HdfsDaemon[]): string =>
+  daemons.map(({ member }) => member).join(", ");
 
 export const { each, hung, notRead, keepsRestarting } = createDaemonRules<HdfsSnapshot, HdfsDaemon>(
   "hdfs",
@@ -49,7 +50,12 @@ export function createFileSystemRule(
 export function createDataNodeRule(
   code: FindingCode,
   level: NonNullable<Detection["level"]>,
-  detect: (node: ListedDataNode, isDown: boolean, active: NameNode, snapshot: HdfsSnapshot) => Detection["facts"] | null,
+  detect: (
+    node: ListedDataNode,
+    isDown: boolean,
+    active: NameNode,
+    snapshot: HdfsSnapshot,
+  ) => Detection["facts"] | null,
 ): HdfsRule {
   return {
     code,

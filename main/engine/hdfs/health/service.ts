@@ -2,8 +2,14 @@ import { createMessage } from "../../../../contract/i18n/message";
 import { parseAddress } from "../../shared/hadoop/configuration";
 import { isLoopback } from "../../shared/loopback";
 import { createUnmonitoredRule } from "../../shared/unmonitored";
-import { getOfflineDataNodes, findForeignClusterId, listServingDataNodes } from "../away";
-import { findActiveNameNode, findDataNodeMember, getFileSystemView, getDefaultReplication, type HdfsSnapshot } from "../snapshot";
+import { getOfflineDataNodes, findForeignClusterId, listServingDataNodes } from "../offline-data-nodes";
+import {
+  findActiveNameNode,
+  findDataNodeMember,
+  getFileSystemView,
+  getDefaultReplication,
+  type HdfsSnapshot,
+} from "../snapshot";
 import { clusterSubject, each, createFileSystemRule, type HdfsRule, createDataNodeRule } from "./rules";
 
 /** Five times the default of dfs.namenode.checkpoint.txns, after which a checkpoint is due. */
@@ -34,7 +40,11 @@ export const serviceRules: readonly HdfsRule[] = [
     code: "hdfs/BlocksUnavailable",
     level: "critical",
     find: (snapshot) => {
-      const [active, view, serving] = [findActiveNameNode(snapshot), getFileSystemView(snapshot), listServingDataNodes(snapshot)];
+      const [active, view, serving] = [
+        findActiveNameNode(snapshot),
+        getFileSystemView(snapshot),
+        listServingDataNodes(snapshot),
+      ];
       if (active === null || view === null || serving.length === 0) return [];
       const offline = getOfflineDataNodes(snapshot).counted;
       const { total, missing, unreported } = view.blocks;
@@ -74,7 +84,8 @@ export const serviceRules: readonly HdfsRule[] = [
     const unmatched = listed.filter((one) => findDataNodeMember(snapshot, one) === null);
     // A DataNode that did not answer at discovery may be in the inventory under another name.
     const unread = snapshot.dataNodes.filter(
-      ({ answer, memberConfig }) => answer.kind !== "value" && !listed.some(({ name }) => name === memberConfig.settings.name),
+      ({ answer, memberConfig }) =>
+        answer.kind !== "value" && !listed.some(({ name }) => name === memberConfig.settings.name),
     );
     const evidence = snapshot.nameNodes.map(({ answer }) => answer.evidence.id);
     return unmatched.length <= unread.length ? [] : unmatched.map(({ name, address }) => ({ name, address, evidence }));

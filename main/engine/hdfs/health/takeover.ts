@@ -1,9 +1,14 @@
 import type { FindingCode } from "../../../../contract/model/health";
 import { findNoOpMethod, checkKeyAuthorized, usesSsh, canFenceWithoutSsh, type SshFault } from "../fencing";
-import { findLostNameNode } from "../lost";
+import { findLostNameNode } from "../lost-name-node";
 import { getHealthCheckError } from "../probes";
 import { findStandbyLag, listReadinessBlockers, type NameNode } from "../snapshot";
-import { lacksZooKeeperSession, reliesOnSshFence, listUnfenceableNameNodes, listServersWithoutQuorum } from "../takeover";
+import {
+  lacksZooKeeperSession,
+  reliesOnSshFence,
+  listUnfenceableNameNodes,
+  listServersWithoutQuorum,
+} from "../takeover";
 import { clusterSubject, each, joinMemberNames, type HdfsRule } from "./rules";
 
 /** Rules that check whether a failover would succeed now, one for each prerequisite. */
@@ -69,7 +74,9 @@ export const takeoverRules: readonly HdfsRule[] = [
     level: "watch",
     find: (snapshot) => {
       // Skips NameNodes that cannot fence at all, because other rules report those.
-      const sshOnly = snapshot.nameNodes.filter((one) => reliesOnSshFence(one) && listUnfenceableNameNodes(snapshot, one).length === 0);
+      const sshOnly = snapshot.nameNodes.filter(
+        (one) => reliesOnSshFence(one) && listUnfenceableNameNodes(snapshot, one).length === 0,
+      );
       if (sshOnly.length === 0) return [];
       const evidence = sshOnly.map(({ fencing }) => fencing.evidence.id);
       return [{ subject: clusterSubject, facts: { members: joinMemberNames(sshOnly) }, evidence }];
@@ -91,7 +98,8 @@ export const takeoverRules: readonly HdfsRule[] = [
     const { readiness, health, answer } = daemon;
     // With Kerberos the readiness RPC is unavailable, so the safe mode status from JMX is the only source.
     const safeMode = answer.kind === "value" && answer.value.safeMode !== "" ? answer.value.safeMode : null;
-    const said = (readiness?.kind === "value" ? readiness.value.notReady : null) ?? getHealthCheckError(health) ?? safeMode;
+    const said =
+      (readiness?.kind === "value" ? readiness.value.notReady : null) ?? getHealthCheckError(health) ?? safeMode;
     return said === null || listReadinessBlockers(snapshot, daemon).length === 0 ? null : { facts: { said } };
   }),
   each("hdfs/StandbyBehind", "degraded", (daemon, snapshot) => {

@@ -11,13 +11,23 @@ export function buildDfsAdminEffect(
   ...args: readonly string[]
 ): StepEffect {
   const protocol = "org.apache.hadoop.hdfs.protocol.ClientProtocol";
-  return buildRpcOrCliEffect(memberConfig, { kind: "hadoop", login: buildRpcLogin(memberConfig), protocol, ...call }, [...buildDfsAdminArgs(memberConfig), ...args]);
+  return buildRpcOrCliEffect(memberConfig, { kind: "hadoop", login: buildRpcLogin(memberConfig), protocol, ...call }, [
+    ...buildDfsAdminArgs(memberConfig),
+    ...args,
+  ]);
 }
 
-const buildDfsAdminArgs = ({ settings }: HdfsMemberConfig): readonly string[] => ["dfsadmin", "-fs", `hdfs://${settings.name}`];
+const buildDfsAdminArgs = ({ settings }: HdfsMemberConfig): readonly string[] => [
+  "dfsadmin",
+  "-fs",
+  `hdfs://${settings.name}`,
+];
 
 export const addKerberosCheck = createKerberosWrapper<HdfsSnapshot, HdfsMemberConfig>(
   "hdfs",
   ({ nameNodes, dataNodes }) => [...nameNodes, ...dataNodes].map(({ memberConfig }) => memberConfig),
-  (memberConfig) => (getDaemonKind(memberConfig) === "namenode" ? [...buildDfsAdminArgs(memberConfig), "-safemode", "get"] : ["dfs", "-df", "/"]),
+  (memberConfig) =>
+    getDaemonKind(memberConfig) === "namenode"
+      ? [...buildDfsAdminArgs(memberConfig), "-safemode", "get"]
+      : ["dfs", "-df", "/"],
 );

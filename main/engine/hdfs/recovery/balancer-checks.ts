@@ -1,6 +1,6 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { MemberParams, ProcessParams } from "../../shared/conditions";
-import { listRunningBalancers, getDiskPlan, estimateBytesToMove, listDataNodeStores } from "../fullness";
+import { listRunningBalancers, getDiskPlan, estimateBytesToMove, listDataNodeStores } from "../utilization";
 import { findDaemon, findNameNode, type HdfsSnapshot } from "../snapshot";
 
 /** The conditions that recoveries check for the balancer and the disk balancer. */
@@ -34,6 +34,8 @@ export const balancerChecks = {
   },
   newDiskPlan: (now: HdfsSnapshot, { member, before }: MemberParams & { readonly before: string }): Message | null => {
     const plan = getDiskPlan(findDaemon(now, member));
-    return plan !== null && plan.id !== "" && plan.id !== before ? null : createMessage("hdfs/no-new-disk-plan", { member });
+    return plan !== null && plan.id !== "" && plan.id !== before
+      ? null
+      : createMessage("hdfs/no-new-disk-plan", { member });
   },
 };

@@ -3,7 +3,7 @@ import type { RecoveryAction, Step } from "../../engine";
 import { buildCliEffect, listCliBlockers } from "../../shared/hadoop/command-line";
 import { listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
 import { mostRounds, startBalancerScript } from "../balancer-process";
-import { balanceThresholdPercent, listRunningBalancers, estimateBytesToMove } from "../fullness";
+import { balanceThresholdPercent, listRunningBalancers, estimateBytesToMove } from "../utilization";
 import { findActiveNameNode, getFileSystemView, type HdfsSnapshot, type NameNode } from "../snapshot";
 import { buildDfsAdminEffect } from "./admin";
 import { checks, conditions } from "./conditions";
@@ -31,7 +31,11 @@ export const startBalancer: RecoveryAction<HdfsSnapshot> = {
   targets: () => Object.keys(bandwidths).map((target) => ({ target, objections: [] })),
 
   plan: (snapshot, target) => {
-    const [active, bytesPerSecond, leftBytes] = [findActiveNameNode(snapshot), bandwidths[target], estimateBytesToMove(snapshot)];
+    const [active, bytesPerSecond, leftBytes] = [
+      findActiveNameNode(snapshot),
+      bandwidths[target],
+      estimateBytesToMove(snapshot),
+    ];
     if (active === null || bytesPerSecond === undefined || leftBytes === null) return emptyPlannedSteps;
     return {
       steps: [
@@ -57,7 +61,8 @@ function listStaleWarnings(snapshot: HdfsSnapshot): readonly Message[] {
 function listBalancerBlockers(snapshot: HdfsSnapshot): readonly Message[] {
   const active = findActiveNameNode(snapshot);
   if (active === null) return [createMessage("hdfs/no-one-active")];
-  if (estimateBytesToMove(snapshot) === 0) return [createMessage("hdfs/is-balanced", { points: balanceThresholdPercent })];
+  if (estimateBytesToMove(snapshot) === 0)
+    return [createMessage("hdfs/is-balanced", { points: balanceThresholdPercent })];
   return [
     ...listCliBlockers("hdfs", active.memberConfig),
     checks.active(snapshot, active),
@@ -84,17 +89,31 @@ function buildBandwidthStep({ member, node, memberConfig }: NameNode, bytesPerSe
   };
 }
 
-function buildStartStep({ nameNodes }: HdfsSnapshot, { member, node, memberConfig }: NameNode, bytesPerSecond: number): Step {
+function buildStartStep(
+  { nameNodes }: HdfsSnapshot,
+  { member, node, memberConfig }: NameNode,
+  bytesPerSecond: number,
+): Step {
   // With Kerberos the DataNodes' limit cannot be read, so a separate step could not be verified. The limit is set in
   // this step instead.
-  const limitCommand = memberConfig.settings.kerberos ? `"$0" dfsadmin -setBalancerBandwidth ${bytesPerSecond} || exit 1\n` : "";
+  const limitCommand = memberConfig.settings.kerberos
+    ? `"$0" dfsadmin -setBalancerBandwidth ${bytesPerSecond} || exit 1\n`
+    : "";
   return {
     title: createMessage("hdfs/step.startBalancer", { node }),
     node,
-    effect: buildCliEffect(memberConfig, ["balancer", "-threshold", String(balanceThresholdPercent)], `${limitCommand}${startBalancerScript}`),
+    effect: buildCliEffect(
+      memberConfig,
+      ["balancer", "-threshold", String(balanceThresholdPercent)],
+      `${limitCommand}${startBalancerScript}`,
+    ),
     changes: true,
     deadlineMs,
-    preconditions: [conditions.active(member), conditions.blocksWhole(), ...nameNodes.map((one) => conditions.noBalancer(one.member))],
+    preconditions: [
+      conditions.active(member),
+      conditions.blocksWhole(),
+      ...nameNodes.map((one) => conditions.noBalancer(one.member)),
+    ],
     postconditions: [conditions.balancing()],
     undo: { kind: "none", reason: createMessage("hdfs/no-undo.balancing") },
   };

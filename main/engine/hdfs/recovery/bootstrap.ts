@@ -3,7 +3,7 @@ import type { RecoveryAction, Step } from "../../engine";
 import { findContainer } from "../../shared/control/container";
 import { listCliBlockers } from "../../shared/hadoop/command-line";
 import { splitCommaList } from "../../shared/hadoop/configuration";
-import { planMemberFencing } from "../../shared/keep-down";
+import { planMemberFencing } from "../../shared/fencing";
 import { listControlBlockers, listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
 import { parseServiceControl } from "../../shared/service-control";
 import { findActiveNameNode, hasNoImage, findNameNode, type HdfsSnapshot, type NameNode } from "../snapshot";

@@ -1,11 +1,16 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { defineConditions, type MemberParams } from "../../shared/conditions";
 import { parseAddress } from "../../shared/hadoop/configuration";
-import { createExcludeFileChecks, partitionExcludeEntries, type ExcludeFileEntries, type ExcludeEntryParams } from "../../shared/hadoop/exclude-file";
+import {
+  createExcludeFileChecks,
+  partitionExcludeEntries,
+  type ExcludeFileEntries,
+  type ExcludeEntryParams,
+} from "../../shared/hadoop/exclude-file";
 import { isUnknownState, createProcessChecks } from "../../shared/member-process";
-import { getOfflineDataNodes } from "../away";
+import { getOfflineDataNodes } from "../offline-data-nodes";
 import type { ListedDataNode } from "../name-node";
-import { listUnmonitoredNameNodes } from "../not-found";
+import { listUnmonitoredNameNodes } from "../unmonitored";
 import {
   listActiveNameNodes,
   findActiveNameNode,
@@ -40,7 +45,10 @@ export function listDataNodeAliases({ name, address }: Pick<ListedDataNode, "nam
  * Returns the entries of a NameNode's exclude file for this DataNode and for the others; null if the file could not be
  * read.
  */
-export function readDataNodeExclusion(now: HdfsSnapshot, { member, name }: ExcludeEntryParams): ExcludeFileEntries | null {
+export function readDataNodeExclusion(
+  now: HdfsSnapshot,
+  { member, name }: ExcludeEntryParams,
+): ExcludeFileEntries | null {
   const dataNode = getFileSystemView(now)?.dataNodes.find((one) => one.name === name) ?? { name, address: name };
   return partitionExcludeEntries(findNameNode(now, member)?.excluded ?? null, listDataNodeAliases(dataNode));
 }
@@ -122,7 +130,9 @@ export const {
     const nameNode = findNameNode(now, member);
     const controller = nameNode === null ? null : findFailoverController(now, nameNode);
     if (controller?.memberState.kind !== "running") return createMessage("hdfs/not-controlled", { member });
-    return lacksZooKeeperSession(now, controller) ? createMessage("hdfs/no-session", { member: controller.member }) : null;
+    return lacksZooKeeperSession(now, controller)
+      ? createMessage("hdfs/no-session", { member: controller.member })
+      : null;
   },
   /**
    * Passes if the failover controller is confirmed stopped on every NameNode host, so none can make a second NameNode
@@ -169,14 +179,20 @@ export const {
     );
     return isListed === true ? null : createMessage("hdfs/not-heard", { member });
   },
-  ...createExcludeFileChecks<HdfsSnapshot>("hdfs", (now, member) => findNameNode(now, member)?.excluded ?? null, readDataNodeExclusion),
+  ...createExcludeFileChecks<HdfsSnapshot>(
+    "hdfs",
+    (now, member) => findNameNode(now, member)?.excluded ?? null,
+    readDataNodeExclusion,
+  ),
   /** Passes if the NameNode reports the DataNode as decommissioning or decommissioned. */
   emptying: (now, { member, name }: ExcludeEntryParams): Message | null =>
     getDataNodeAdminState(now, member, name)?.startsWith("Decommission") === true
       ? null
       : createMessage("hdfs/not-emptying", { member, name }),
   inService: (now, { member, name }: ExcludeEntryParams): Message | null =>
-    getDataNodeAdminState(now, member, name) === "In Service" ? null : createMessage("hdfs/not-in-service", { member, name }),
+    getDataNodeAdminState(now, member, name) === "In Service"
+      ? null
+      : createMessage("hdfs/not-in-service", { member, name }),
   /** Passes if the other JournalNodes that have the latest transactions form a quorum without this one. */
   journalsWithout: (now, { member }: MemberParams): Message | null => {
     const has = listInSyncJournalNodes(now).filter((one) => one.member !== member).length;
@@ -256,7 +272,9 @@ function checkClusterHealthy(now: HdfsSnapshot): Message | null {
     ...now.nameNodes.flatMap((one) => [
       checks.safeModeOff(now, one),
       one === active || one.memberState.kind === "observer" ? null : checks.ready(now, one),
-      findFailoverController(now, one) === null || one.memberState.kind === "observer" ? null : checks.controlled(now, one),
+      findFailoverController(now, one) === null || one.memberState.kind === "observer"
+        ? null
+        : checks.controlled(now, one),
     ]),
     ...now.journalNodes.map((one) => checks.journalsWithout(now, one)),
     ...now.dataNodes.map((one) => checks.reported(now, one)),

@@ -4,9 +4,16 @@ import { buildExcludeEditStep, type ExcludeFileEdit } from "../../shared/hadoop/
 import { listPendingChangeBlockers, type WorkerNode } from "../../shared/hadoop/refresh";
 import { listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
 import type { ListedDataNode } from "../name-node";
-import { listUnmonitoredNameNodes } from "../not-found";
+import { listUnmonitoredNameNodes } from "../unmonitored";
 import { serviceNames } from "../settings";
-import { findActiveNameNode, findDataNodeMember, getFileSystemView, getDefaultReplication, type HdfsSnapshot, type NameNode } from "../snapshot";
+import {
+  findActiveNameNode,
+  findDataNodeMember,
+  getFileSystemView,
+  getDefaultReplication,
+  type HdfsSnapshot,
+  type NameNode,
+} from "../snapshot";
 import { buildDfsAdminEffect } from "./admin";
 import { checks, conditions, readDataNodeExclusion, listDataNodeAliases } from "./conditions";
 
@@ -82,8 +89,10 @@ export const recommissionDataNode: RecoveryAction<HdfsSnapshot> = {
   plan: (snapshot, target) => planExcludeChange(snapshot, target, recommissionChange),
 };
 
-const listDataNodes = (snapshot: HdfsSnapshot): readonly ListedDataNode[] => getFileSystemView(snapshot)?.dataNodes ?? [];
-const getTargetName = (snapshot: HdfsSnapshot, one: ListedDataNode): string => findDataNodeMember(snapshot, one) ?? one.name;
+const listDataNodes = (snapshot: HdfsSnapshot): readonly ListedDataNode[] =>
+  getFileSystemView(snapshot)?.dataNodes ?? [];
+const getTargetName = (snapshot: HdfsSnapshot, one: ListedDataNode): string =>
+  findDataNodeMember(snapshot, one) ?? one.name;
 
 export function listDataNodeWorkers(snapshot: HdfsSnapshot): readonly WorkerNode[] {
   return listDataNodes(snapshot).map((one) => ({
@@ -112,7 +121,9 @@ export function listRefreshBlockers(snapshot: HdfsSnapshot): readonly Message[] 
 /** Each block of an erasure-coded group needs its own DataNode. A policy wider than the cluster cannot be in full use. */
 function checkErasureCoding(snapshot: HdfsSnapshot, servingCount: number): readonly Message[] {
   const widths = (getFileSystemView(snapshot)?.erasureCoding ?? []).map(({ data, parity }) => data + parity);
-  return widths.includes(servingCount) ? [createMessage("hdfs/too-few-for-erasure-coding", { width: servingCount })] : [];
+  return widths.includes(servingCount)
+    ? [createMessage("hdfs/too-few-for-erasure-coding", { width: servingCount })]
+    : [];
 }
 
 /**
@@ -140,7 +151,12 @@ function planExcludeChange(snapshot: HdfsSnapshot, target: string, change: Exclu
   const lists = nameNodes.map((master) => {
     const { member } = master;
     const others = readDataNodeExclusion(snapshot, { member, name })?.others ?? "";
-    return { master, name, ways: listDataNodeAliases(dataNode), othersKept: conditions.othersKept({ member, name, others }) };
+    return {
+      master,
+      name,
+      ways: listDataNodeAliases(dataNode),
+      othersKept: conditions.othersKept({ member, name, others }),
+    };
   });
   const steps = [
     ...lists.map((one) => buildExcludeEditStep("hdfs", conditions, change.edit, one)),
@@ -150,7 +166,12 @@ function planExcludeChange(snapshot: HdfsSnapshot, target: string, change: Exclu
   return {
     steps,
     warnings: [createMessage("hdfs/warning.exclude-file", { files }), createMessage("hdfs/warning.include-file")],
-    objections: listPendingChangeBlockers("hdfs", findActiveNameNode(snapshot)?.excluded ?? null, listDataNodeWorkers(snapshot), name),
+    objections: listPendingChangeBlockers(
+      "hdfs",
+      findActiveNameNode(snapshot)?.excluded ?? null,
+      listDataNodeWorkers(snapshot),
+      name,
+    ),
     assumptions: listRoleAssumptions("hdfs", nameNodes),
     // The order is reversed because the first goal becomes the headline of the result.
     goal: steps.toReversed().flatMap(({ postconditions }) => postconditions),

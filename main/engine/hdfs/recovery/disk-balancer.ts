@@ -3,7 +3,14 @@ import type { RecoveryAction, Step } from "../../engine";
 import { buildCliEffect, buildRpcOrCliEffect, listCliBlockers } from "../../shared/hadoop/command-line";
 import { parseAddress, formatAddress } from "../../shared/hadoop/configuration";
 import { listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
-import { balanceThresholdPercent, sumMovedBytes, getDiskPlan, planBlockMoves, computeMaxDeviation, listVolumeStores } from "../fullness";
+import {
+  balanceThresholdPercent,
+  sumMovedBytes,
+  getDiskPlan,
+  planBlockMoves,
+  computeMaxDeviation,
+  listVolumeStores,
+} from "../utilization";
 import { dataNodeProtocol } from "../probes";
 import { buildRpcLogin, type HdfsMemberConfig } from "../settings";
 import { findActiveNameNode, findDaemon, type HdfsSnapshot } from "../snapshot";
@@ -74,7 +81,11 @@ export const startDiskBalancer: RecoveryAction<HdfsSnapshot> = {
     };
     return {
       steps: [step],
-      warnings: [createMessage("hdfs/warning.disk-balancer", { totalBytes: sumMovedBytes(planBlockMoves(listVolumeStores(dataNode), 0)) })],
+      warnings: [
+        createMessage("hdfs/warning.disk-balancer", {
+          totalBytes: sumMovedBytes(planBlockMoves(listVolumeStores(dataNode), 0)),
+        }),
+      ],
       assumptions: listRoleAssumptions("hdfs", [dataNode]),
       goal: step.postconditions,
     };
@@ -109,7 +120,13 @@ export const stopDiskBalancer: RecoveryAction<HdfsSnapshot> = {
           method: "cancelDiskBalancerPlan",
           request: { 1: plan.id },
         },
-        ["diskbalancer", "-cancel", plan.id, "-node", formatAddress({ host: getHostName(memberConfig), port: memberConfig.settings.port })],
+        [
+          "diskbalancer",
+          "-cancel",
+          plan.id,
+          "-node",
+          formatAddress({ host: getHostName(memberConfig), port: memberConfig.settings.port }),
+        ],
       ),
       changes: true,
       deadlineMs,
@@ -117,6 +134,11 @@ export const stopDiskBalancer: RecoveryAction<HdfsSnapshot> = {
       postconditions: [conditions.disksIdle(target)],
       undo: { kind: "none", reason: createMessage("hdfs/no-undo.balancer-stopped") },
     };
-    return { steps: [step], warnings: [], assumptions: listRoleAssumptions("hdfs", [dataNode]), goal: step.postconditions };
+    return {
+      steps: [step],
+      warnings: [],
+      assumptions: listRoleAssumptions("hdfs", [dataNode]),
+      goal: step.postconditions,
+    };
   },
 };

@@ -3,9 +3,16 @@ import type { StepEffect, RecoveryAction } from "../../engine";
 import { buildRpcOrCliEffect } from "../../shared/hadoop/command-line";
 import { listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
 import { buildRpcLogin } from "../settings";
-import { findActiveNameNode, findFailoverController, findNameNode, type FailoverController, type HdfsSnapshot, type NameNode } from "../snapshot";
+import {
+  findActiveNameNode,
+  findFailoverController,
+  findNameNode,
+  type FailoverController,
+  type HdfsSnapshot,
+  type NameNode,
+} from "../snapshot";
 import { isAutoFailoverEnabled } from "../takeover";
-import { buildManualFailoverSteps } from "./by-hand";
+import { buildManualFailoverSteps } from "./manual-failover";
 import { checks, conditions } from "./conditions";
 
 /** Allows for the ten-second timeouts between the two failover controllers and for a ZooKeeper session to expire. */
@@ -52,7 +59,10 @@ export const failover: RecoveryAction<HdfsSnapshot> = {
       goal: [conditions.active(to.member), conditions.standby(from.member)],
     };
     if (isAutoFailoverEnabled(snapshot) === false) return { ...plan, steps: buildManualFailoverSteps(from, to) };
-    const [fromController, toController] = [findFailoverController(snapshot, from), findFailoverController(snapshot, to)];
+    const [fromController, toController] = [
+      findFailoverController(snapshot, from),
+      findFailoverController(snapshot, to),
+    ];
     if (fromController === null || toController === null) return emptyPlannedSteps;
     const buildFailover = (by: FailoverController, source: NameNode, candidate: NameNode) => ({
       title: createMessage("hdfs/step.failover", { from: source.member, to: candidate.member }),
@@ -68,11 +78,18 @@ export const failover: RecoveryAction<HdfsSnapshot> = {
       postconditions: [conditions.active(candidate.member), conditions.standby(source.member)],
     });
     const step = buildFailover(toController, from, to);
-    return { ...plan, steps: [{ ...step, changes: true, undo: { kind: "by", ...buildFailover(fromController, to, from) } }] };
+    return {
+      ...plan,
+      steps: [{ ...step, changes: true, undo: { kind: "by", ...buildFailover(fromController, to, from) } }],
+    };
   },
 };
 
-function buildGracefulFailover({ memberConfig }: FailoverController, source: NameNode, candidate: NameNode): StepEffect {
+function buildGracefulFailover(
+  { memberConfig }: FailoverController,
+  source: NameNode,
+  candidate: NameNode,
+): StepEffect {
   const call = {
     kind: "hadoop",
     login: buildRpcLogin(memberConfig),
@@ -80,7 +97,13 @@ function buildGracefulFailover({ memberConfig }: FailoverController, source: Nam
     method: "gracefulFailover",
   } as const;
   const ids = [source, candidate].map((one) => one.memberConfig.settings.nameNodeId);
-  return buildRpcOrCliEffect(candidate.memberConfig, call, ["haadmin", "-ns", memberConfig.settings.nameservice, "-failover", ...ids]);
+  return buildRpcOrCliEffect(candidate.memberConfig, call, [
+    "haadmin",
+    "-ns",
+    memberConfig.settings.nameservice,
+    "-failover",
+    ...ids,
+  ]);
 }
 
 function collectBlockers(...reasons: readonly (Message | null)[]): readonly Message[] {

@@ -63,11 +63,19 @@ export const rollEdits: RecoveryAction<HdfsSnapshot> = {
       preconditions: [conditions.active(target), conditions.safeModeOff(target), conditions.journalMajority()],
       postconditions: [conditions.rolled({ member: target, after: active.answer.value.rollsAsked })],
     };
-    return { steps: [step], warnings: [], assumptions: listRoleAssumptions("hdfs", snapshot.nameNodes), goal: step.postconditions };
+    return {
+      steps: [step],
+      warnings: [],
+      assumptions: listRoleAssumptions("hdfs", snapshot.nameNodes),
+      goal: step.postconditions,
+    };
   },
 };
 
-function buildRollEditsStep({ node, memberConfig }: NameNode): Omit<Step, "title" | "preconditions" | "postconditions"> {
+function buildRollEditsStep({
+  node,
+  memberConfig,
+}: NameNode): Omit<Step, "title" | "preconditions" | "postconditions"> {
   return {
     node,
     effect: buildDfsAdminEffect(memberConfig, { method: "rollEdits" }, "-rollEdits"),
@@ -94,12 +102,15 @@ export const reformatJournalNode: RecoveryAction<HdfsSnapshot> = {
   answers: ["hdfs/JournalEmpty"],
   verifyWithinMs: 60_000,
 
-  objections: (snapshot) => (snapshot.journalNodes.some(isJournalUnformatted) ? [] : [createMessage("hdfs/no-journal-empty")]),
+  objections: (snapshot) =>
+    snapshot.journalNodes.some(isJournalUnformatted) ? [] : [createMessage("hdfs/no-journal-empty")],
   targets: (snapshot) =>
     snapshot.journalNodes.filter(isJournalUnformatted).map(({ member, memberConfig }) => {
       // Kerberos requires the `hdfs` command, which cannot format a single JournalNode.
       if (memberConfig.settings.kerberos) return { target: member, objections: [createMessage("hdfs/needs-ticket")] };
-      const reason = findRollEditsBlocker(snapshot, member) ?? (findAgreedStorageInfo(snapshot) === null ? createMessage("hdfs/no-mark") : null);
+      const reason =
+        findRollEditsBlocker(snapshot, member) ??
+        (findAgreedStorageInfo(snapshot) === null ? createMessage("hdfs/no-mark") : null);
       return { target: member, objections: reason === null ? [] : [reason] };
     }),
   plan: planJournalFormat,
@@ -132,7 +143,9 @@ function planJournalFormat(snapshot: HdfsSnapshot, target: string): PlannedSteps
 
 /** Returns the storage info shared by all in-sync JournalNodes; null if they disagree or none reports it. */
 function findAgreedStorageInfo(snapshot: HdfsSnapshot): JournalStorageInfo | null {
-  const storageInfos = listInSyncJournalNodes(snapshot).map(({ answer }) => (answer.kind === "value" ? answer.value.mark : null));
+  const storageInfos = listInSyncJournalNodes(snapshot).map(({ answer }) =>
+    answer.kind === "value" ? answer.value.mark : null,
+  );
   const [first = null, ...others] = storageInfos;
   return others.every((one) => JSON.stringify(one) === JSON.stringify(first)) ? first : null;
 }

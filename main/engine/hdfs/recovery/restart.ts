@@ -1,7 +1,14 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { Condition, RecoveryAction } from "../../engine";
-import { listControlBlockers, getHungPid, isUnknownState, listRoleAssumptions, emptyPlannedSteps, createProcessSteps } from "../../shared/member-process";
-import { findForeignClusterId } from "../away";
+import {
+  listControlBlockers,
+  getHungPid,
+  isUnknownState,
+  listRoleAssumptions,
+  emptyPlannedSteps,
+  createProcessSteps,
+} from "../../shared/member-process";
+import { findForeignClusterId } from "../offline-data-nodes";
 import { findEditsBacklog } from "../health/service";
 import {
   findActiveNameNode,
@@ -77,7 +84,10 @@ export const restartDaemon: RecoveryAction<HdfsSnapshot> = {
     const goal = [...recovered, ...segment.flatMap(({ postconditions }) => postconditions)];
     const peerWarnings = listUnreadablePeerWarnings(snapshot, daemon);
     return {
-      steps: [...daemonSteps.restart(daemon, isRunning ? listStopPreconditions(snapshot, daemon) : [], recovered), ...segment],
+      steps: [
+        ...daemonSteps.restart(daemon, isRunning ? listStopPreconditions(snapshot, daemon) : [], recovered),
+        ...segment,
+      ],
       warnings: daemon.kind === "namenode" ? listNameNodeWarnings(snapshot, daemon) : peerWarnings,
       ...(peerWarnings.length > 0 && { risk: "R3" }),
       assumptions: listRoleAssumptions("hdfs", snapshot.nameNodes),
@@ -97,14 +107,21 @@ export function listNameNodeWarnings(snapshot: HdfsSnapshot, { member, memberSta
 }
 
 /** Lists the conditions that must be true immediately before a running daemon is stopped. */
-function listStopPreconditions(snapshot: HdfsSnapshot, { kind, member, memberState }: HdfsDaemon): readonly Condition[] {
+function listStopPreconditions(
+  snapshot: HdfsSnapshot,
+  { kind, member, memberState }: HdfsDaemon,
+): readonly Condition[] {
   const active = findActiveNameNode(snapshot);
   switch (kind) {
     case "namenode":
-      if (hasSingleNameNode(snapshot)) return [conditions.active(member), conditions.safeModeOff(member), conditions.noneMissing()];
+      if (hasSingleNameNode(snapshot))
+        return [conditions.active(member), conditions.safeModeOff(member), conditions.noneMissing()];
       return active === null
         ? []
-        : [conditions.active(active.member), memberState.kind === "observer" ? conditions.observer(member) : conditions.standby(member)];
+        : [
+            conditions.active(active.member),
+            memberState.kind === "observer" ? conditions.observer(member) : conditions.standby(member),
+          ];
     case "secondarynamenode":
       return [];
     case "zkfc":
@@ -125,7 +142,8 @@ function listRestartBlockers(snapshot: HdfsSnapshot, daemon: HdfsDaemon): readon
   const needs = getJournalQuorumSize(snapshot) ?? 0;
   const has = countJournalNodes(snapshot) - listFailedJournalNodes(snapshot).length;
   // Without a JournalNode quorum, the NameNode would shut down again.
-  if (daemon.kind === "namenode" && has < needs) return [...controlBlockers, createMessage("hdfs/journals-short", { has, needs })];
+  if (daemon.kind === "namenode" && has < needs)
+    return [...controlBlockers, createMessage("hdfs/journals-short", { has, needs })];
   if (memberState.kind === "stopped" || memberState.kind === "hung") return controlBlockers;
   const reason = findStopBlocker(snapshot, daemon);
   return reason === null ? controlBlockers : [...controlBlockers, reason];
@@ -182,6 +200,10 @@ function listStartOrderBlockers(snapshot: HdfsSnapshot, daemon: HdfsDaemon): rea
 function listUnreadablePeerWarnings(snapshot: HdfsSnapshot, daemon: HdfsDaemon): readonly Message[] {
   if (daemon.kind !== "zkfc" || findActiveNameNode(snapshot) !== null) return [];
   return snapshot.nameNodes
-    .filter((one) => findFailoverController(snapshot, one) !== daemon && (isUnknownState(one.memberState) || getHungPid(one) !== null))
+    .filter(
+      (one) =>
+        findFailoverController(snapshot, one) !== daemon &&
+        (isUnknownState(one.memberState) || getHungPid(one) !== null),
+    )
     .map(({ member }) => createMessage("hdfs/warning.may-be-forced", { member }));
 }

@@ -1,8 +1,20 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../engine";
 import { listControlBlockers, listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
-import { buildLeaderTurn, createRollingRecovery, tagMemberSteps, buildRollingTurns, type RollingTurn } from "../../shared/one-after-the-other";
-import { findActiveNameNode, findFailoverController, type HdfsSnapshot, type NameNode, hasSingleNameNode } from "../snapshot";
+import {
+  buildLeaderTurn,
+  createRollingRecovery,
+  tagMemberSteps,
+  buildRollingTurns,
+  type RollingTurn,
+} from "../../shared/rolling-restart";
+import {
+  findActiveNameNode,
+  findFailoverController,
+  type HdfsSnapshot,
+  type NameNode,
+  hasSingleNameNode,
+} from "../snapshot";
 import { checks, conditions } from "./conditions";
 import { failover } from "./failover";
 import { daemonSteps, restartDaemon, listNameNodeWarnings } from "./restart";
@@ -38,7 +50,12 @@ export const restartDataNodes: RecoveryAction<HdfsSnapshot> = {
         daemonSteps.restart(
           one,
           [conditions.blocksWhole()],
-          [conditions.runs(one.member), conditions.heard(one.member), conditions.reported(one.member), conditions.blocksWhole()],
+          [
+            conditions.runs(one.member),
+            conditions.heard(one.member),
+            conditions.reported(one.member),
+            conditions.blocksWhole(),
+          ],
         ),
       ),
     );

@@ -32,7 +32,10 @@ export const leaveSafeMode: RecoveryAction<HdfsSnapshot> = {
   plan: (snapshot, target) => {
     const inSafeMode = snapshot.nameNodes.filter(needsManualLeave);
     // The active NameNode goes first, because it accepts the writes.
-    const members = [...inSafeMode.filter((one) => one.member === target), ...inSafeMode.filter((one) => one.member !== target)];
+    const members = [
+      ...inSafeMode.filter((one) => one.member === target),
+      ...inSafeMode.filter((one) => one.member !== target),
+    ];
     return {
       steps: members.map(buildLeaveStep),
       warnings: members
@@ -58,7 +61,8 @@ function isInSafeModeFor({ memberState, answer }: NameNode, reason: RegExp): boo
   return isServing && answer.kind === "value" && reason.test(answer.value.safeMode);
 }
 
-const needsManualLeave = (nameNode: NameNode): boolean => Object.values(safeModeReasons).some((reason) => isInSafeModeFor(nameNode, reason));
+const needsManualLeave = (nameNode: NameNode): boolean =>
+  Object.values(safeModeReasons).some((reason) => isInSafeModeFor(nameNode, reason));
 
 function buildLeaveStep(nameNode: NameNode): Step {
   const { member, node, memberState } = nameNode;
@@ -93,7 +97,9 @@ function listLeaveBlockers(snapshot: HdfsSnapshot, nameNode: NameNode): readonly
     // A NameNode that fails its health check would re-enter safe mode immediately.
     ...(unfit === null ? [] : [createMessage("hdfs/says-not-ready", { member, said: unfit })]),
     ...snapshot.nameNodes.flatMap((one) => checkFreeSpace(one) ?? []),
-    ...(needsManualLeave(nameNode) ? [] : [createMessage("hdfs/safe-mode-has-reason", { member, said: answer.value.safeMode })]),
+    ...(needsManualLeave(nameNode)
+      ? []
+      : [createMessage("hdfs/safe-mode-has-reason", { member, said: answer.value.safeMode })]),
     ...(missing > 0 ? [createMessage("hdfs/blocks-missing", { count: missing })] : []),
   ];
 }
@@ -104,7 +110,12 @@ function listLeaveBlockers(snapshot: HdfsSnapshot, nameNode: NameNode): readonly
  */
 function checkFreeSpace(nameNode: NameNode): Message | null {
   const { member, health, freeBytes, memberConfig } = nameNode;
-  if (!isInSafeModeFor(nameNode, safeModeReasons.forWantOfRoom) || health?.kind === "value" || getHealthCheckError(health) !== null) return null;
+  if (
+    !isInSafeModeFor(nameNode, safeModeReasons.forWantOfRoom) ||
+    health?.kind === "value" ||
+    getHealthCheckError(health) !== null
+  )
+    return null;
   if (freeBytes === null) return createMessage("hdfs/no-name-directories", { member });
   if (freeBytes.kind !== "value") return createMessage("hdfs/free-space-unread", { member });
   const { reservedBytes } = memberConfig.settings;
@@ -114,5 +125,10 @@ function checkFreeSpace(nameNode: NameNode): Message | null {
 }
 
 export function buildSafeModeEffect({ memberConfig }: NameNode, action: keyof typeof safeModeActions): StepEffect {
-  return buildDfsAdminEffect(memberConfig, { method: "setSafeMode", request: { 1: safeModeActions[action], 2: 0 } }, "-safemode", action);
+  return buildDfsAdminEffect(
+    memberConfig,
+    { method: "setSafeMode", request: { 1: safeModeActions[action], 2: 0 } },
+    "-safemode",
+    action,
+  );
 }

@@ -1,6 +1,6 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { MemberParams } from "../../shared/conditions";
-import { findLostNameNode } from "../lost";
+import { findLostNameNode } from "../lost-name-node";
 import { findActiveNameNode, findNameNode, type HdfsSnapshot } from "../snapshot";
 
 /** The conditions for taking over from an unreachable NameNode. */
@@ -23,7 +23,9 @@ export const takeOverChecks = {
   nobodyToFence: (now: HdfsSnapshot, { member }: MemberParams): Message | null => {
     const servers = now.controllers.find((one) => one.member === member)?.servers ?? [];
     const lastActiveIds = servers.flatMap(({ lastActive }) => (lastActive.kind === "value" ? [lastActive.value] : []));
-    return lastActiveIds.length > 0 && lastActiveIds.every((id) => id === "") ? null : createMessage("hdfs/still-noted");
+    return lastActiveIds.length > 0 && lastActiveIds.every((id) => id === "")
+      ? null
+      : createMessage("hdfs/still-noted");
   },
   /** Passes if the member is the only active NameNode among those that could be read. */
   tookOver: (now: HdfsSnapshot, { member }: MemberParams): Message | null =>

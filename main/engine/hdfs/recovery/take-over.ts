@@ -1,12 +1,23 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction, Step } from "../../engine";
 import { buildCliEffect, listCliBlockers } from "../../shared/hadoop/command-line";
-import { listControlBlockers, isUnknownState, listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
+import {
+  listControlBlockers,
+  isUnknownState,
+  listRoleAssumptions,
+  emptyPlannedSteps,
+} from "../../shared/member-process";
 import { canFenceWithoutSsh } from "../fencing";
-import { findLostNameNode, type LostNameNode } from "../lost";
-import { listUnmonitoredNameNodes } from "../not-found";
-import { findFailoverController, findNameNode, type FailoverController, type HdfsSnapshot, type NameNode } from "../snapshot";
-import { buildTransitionToActive } from "./by-hand";
+import { findLostNameNode, type LostNameNode } from "../lost-name-node";
+import { listUnmonitoredNameNodes } from "../unmonitored";
+import {
+  findFailoverController,
+  findNameNode,
+  type FailoverController,
+  type HdfsSnapshot,
+  type NameNode,
+} from "../snapshot";
+import { buildTransitionToActive } from "./manual-failover";
 import { checks, conditions } from "./conditions";
 import { daemonSteps } from "./restart";
 
@@ -36,7 +47,9 @@ export const takeOver: RecoveryAction<HdfsSnapshot> = {
       .filter(({ memberState }) => memberState.kind === "standby")
       .map((one) => ({
         target: one.member,
-        objections: [checks.ready(snapshot, one), ...listTakeoverBlockers(snapshot, lost, one)].filter((why) => why !== null),
+        objections: [checks.ready(snapshot, one), ...listTakeoverBlockers(snapshot, lost, one)].filter(
+          (why) => why !== null,
+        ),
       }));
   },
 
@@ -61,7 +74,11 @@ export const takeOver: RecoveryAction<HdfsSnapshot> = {
   },
 };
 
-function listTakeoverBlockers(snapshot: HdfsSnapshot, lost: LostNameNode, candidate: NameNode): readonly (Message | null)[] {
+function listTakeoverBlockers(
+  snapshot: HdfsSnapshot,
+  lost: LostNameNode,
+  candidate: NameNode,
+): readonly (Message | null)[] {
   const { member, fencing } = candidate;
   if (fencing.kind !== "value") return [fencing.reason];
   if (!fencing.value.isAutomatic) return [];
@@ -73,7 +90,9 @@ function listTakeoverBlockers(snapshot: HdfsSnapshot, lost: LostNameNode, candid
     checks.lockLeft(snapshot, lost.nameNode),
     ...listCliBlockers("hdfs", own.memberConfig),
     ...listSurvivingControllers(snapshot, lost.nameNode).flatMap((one) =>
-      isUnknownState(one.memberState) ? [createMessage("hdfs/not-read", { member: one.member })] : listControlBlockers("hdfs", one),
+      isUnknownState(one.memberState)
+        ? [createMessage("hdfs/not-read", { member: one.member })]
+        : listControlBlockers("hdfs", one),
     ),
   ];
 }
@@ -91,7 +110,11 @@ function buildReelectionSteps(snapshot: HdfsSnapshot, lost: NameNode, candidate:
   const own = findFailoverController(snapshot, candidate);
   if (own === null) return [];
   const left = listSurvivingControllers(snapshot, lost);
-  const safetyConditions = [conditions.lost(lost.member), conditions.lockLeft(lost.member), conditions.ready(candidate.member)];
+  const safetyConditions = [
+    conditions.lost(lost.member),
+    conditions.lockLeft(lost.member),
+    conditions.ready(candidate.member),
+  ];
   const formatZkStep: Step = {
     title: createMessage("hdfs/step.forgetActive", { member: lost.member }),
     node: own.node,
@@ -106,7 +129,11 @@ function buildReelectionSteps(snapshot: HdfsSnapshot, lost: NameNode, candidate:
     ...left.flatMap((one) => daemonSteps.restart(one, safetyConditions, []).slice(0, -1)),
     formatZkStep,
     // The first failover controller to start makes its own NameNode active.
-    daemonSteps.start(own, [conditions.runs(own.member), conditions.tookOver(candidate.member)], "hdfs/no-undo.taken-over"),
+    daemonSteps.start(
+      own,
+      [conditions.runs(own.member), conditions.tookOver(candidate.member)],
+      "hdfs/no-undo.taken-over",
+    ),
     ...left.filter((one) => one !== own).map((one) => daemonSteps.start(one, [conditions.runs(one.member)])),
   ];
 }

@@ -1,9 +1,16 @@
 import type { FindingCode, FindingSubject } from "../../../../contract/model/health";
 import type { MessageParam } from "../../../../contract/i18n/message";
 import type { Detection, HealthRule } from "../../engine";
-import { estimateLagMs, isGroupAbandoned, computeGroupProgress, listStalledPartitions, type ConsumerGroup, type PartitionProgress } from "../groups";
+import {
+  estimateLagMs,
+  isGroupAbandoned,
+  computeGroupProgress,
+  listStalledPartitions,
+  type ConsumerGroup,
+  type PartitionProgress,
+} from "../groups";
 import type { KafkaSnapshot } from "../snapshot";
-import { formatShortList } from "../told";
+import { formatShortList } from "../name-lists";
 import { groupHangingTransactions, listPossiblyHangingTransactions, type OpenTransaction } from "../transactions";
 
 type Rule = HealthRule<KafkaSnapshot>;
@@ -22,8 +29,13 @@ export const consumerGroupRules: readonly Rule[] = [
     level: "degraded",
     explains: ["kafka/GroupHeldBack"],
     find: ({ transactions }) => [
-      ...[...groupHangingTransactions(transactions).values()].map(([first]) => buildTransactionDetection(first, first.name)),
-      ...listPossiblyHangingTransactions(transactions).map(([one, cannotTell]) => ({ ...buildTransactionDetection(one, String(one.producerId)), cannotTell })),
+      ...[...groupHangingTransactions(transactions).values()].map(([first]) =>
+        buildTransactionDetection(first, first.name),
+      ),
+      ...listPossiblyHangingTransactions(transactions).map(([one, cannotTell]) => ({
+        ...buildTransactionDetection(one, String(one.producerId)),
+        cannotTell,
+      })),
     ],
   },
   defineGroupRule("kafka/GroupHeldBack", (group, snapshot) =>
@@ -51,7 +63,10 @@ export const consumerGroupRules: readonly Rule[] = [
   }),
 ];
 
-function buildTransactionDetection({ partition, leader, startOffset, evidence }: OpenTransaction, name: string): Detection {
+function buildTransactionDetection(
+  { partition, leader, startOffset, evidence }: OpenTransaction,
+  name: string,
+): Detection {
   return {
     subject: { kind: "object", object: partition, member: leader },
     facts: { partition, name, startOffset },
@@ -59,7 +74,10 @@ function buildTransactionDetection({ partition, leader, startOffset, evidence }:
   };
 }
 
-function defineGroupRule(code: FindingCode, evaluate: (group: ConsumerGroup, snapshot: KafkaSnapshot) => FindingParams | null): Rule {
+function defineGroupRule(
+  code: FindingCode,
+  evaluate: (group: ConsumerGroup, snapshot: KafkaSnapshot) => FindingParams | null,
+): Rule {
   return {
     code,
     level: "watch",

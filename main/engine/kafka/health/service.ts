@@ -2,7 +2,7 @@ import { createMessage } from "../../../../contract/i18n/message";
 import type { Detection, HealthRule } from "../../engine";
 import { isLoopback } from "../../shared/loopback";
 import { listUnmonitoredBrokers, type KafkaSnapshot } from "../snapshot";
-import { formatShortList } from "../told";
+import { formatShortList } from "../name-lists";
 
 type Rule = HealthRule<KafkaSnapshot>;
 

@@ -3,8 +3,14 @@ import type { Detection, HealthRule } from "../../engine";
 import { createDisagreementRule } from "../../shared/member-rule";
 import { markUnmonitoredRule } from "../../shared/unmonitored";
 import { listQuorumEvidence } from "../quorum";
-import { getServerName, listUnmonitoredServerNames, usesZooKeeper, type KafkaSnapshot, isControllerConfirmed } from "../snapshot";
-import { formatShortList } from "../told";
+import {
+  getServerName,
+  listUnmonitoredServerNames,
+  usesZooKeeper,
+  type KafkaSnapshot,
+  isControllerConfirmed,
+} from "../snapshot";
+import { formatShortList } from "../name-lists";
 
 type Rule = HealthRule<KafkaSnapshot>;
 
@@ -15,14 +21,20 @@ export const setupRules: readonly Rule[] = [
       const unwatched = listUnmonitoredServerNames(snapshot);
       if (unwatched.length === 0) return null;
       const reported = snapshot.layout === null ? [] : [snapshot.layout.from.layout.evidence.id];
-      return { facts: { members: formatShortList(unwatched) }, evidence: [...reported, ...listQuorumEvidence(snapshot)] };
+      return {
+        facts: { members: formatShortList(unwatched) },
+        evidence: [...reported, ...listQuorumEvidence(snapshot)],
+      };
     }),
   ),
   defineClusterRule("kafka/UncleanElectionAllowed", ({ layout }) => {
     const configs = layout?.from.configs;
     if (configs?.kind !== "value" || configs.value.unclean.length === 0) return null;
     const { unclean } = configs.value;
-    return { facts: { count: unclean.length, topics: formatShortList(unclean.toSorted()) }, evidence: [configs.evidence.id] };
+    return {
+      facts: { count: unclean.length, topics: formatShortList(unclean.toSorted()) },
+      evidence: [configs.evidence.id],
+    };
   }),
   defineClusterRule("kafka/RackMissing", (snapshot) => {
     const { layout } = snapshot;

@@ -3,9 +3,9 @@ import type { RecoveryAction, Step } from "../../engine";
 import { emptyPlannedSteps } from "../../shared/member-process";
 import { buildKafkaCall } from "../settings";
 import { findServer, findMissingReadingReason, type KafkaSnapshot, type KafkaServer } from "../snapshot";
-import { formatShortList } from "../told";
+import { formatShortList } from "../name-lists";
 import { groupHangingTransactions, type HangingTransaction, type OpenTransaction } from "../transactions";
-import { conditions } from "./judges";
+import { conditions } from "./conditions";
 
 const abortTimeoutMs = 30_000;
 
@@ -20,7 +20,9 @@ export const abortTransaction: RecoveryAction<KafkaSnapshot> = {
   verifyWithinMs: 60_000,
 
   objections: ({ transactions, servers }) =>
-    transactions.length > 0 ? [] : [findMissingReadingReason(servers, ({ openWrites }) => openWrites) ?? createMessage("kafka/none-open")],
+    transactions.length > 0
+      ? []
+      : [findMissingReadingReason(servers, ({ openWrites }) => openWrites) ?? createMessage("kafka/none-open")],
   targets: ({ transactions }) => {
     const hanging = groupHangingTransactions(transactions);
     return [...new Map(transactions.map((one) => [one.partition, one]))].map(([target, open]) => ({
@@ -39,10 +41,15 @@ export const abortTransaction: RecoveryAction<KafkaSnapshot> = {
         heldBack === null
           ? createMessage("kafka/warning.aborts-some", { partition, startOffset })
           : createMessage("kafka/warning.aborts", { partition, startOffset, heldBack }),
-        ...(groups.length === 0 ? [] : [createMessage("kafka/warning.groups-wait", { partition, groups: formatShortList(groups) })]),
+        ...(groups.length === 0
+          ? []
+          : [createMessage("kafka/warning.groups-wait", { partition, groups: formatShortList(groups) })]),
         createMessage("kafka/warning.producer-may-write", { partition, name }),
       ]),
-      assumptions: [conditions.serves(leader.member), ...hanging.map((one) => conditions.transactionHangs(getTransactionKey(one)))],
+      assumptions: [
+        conditions.serves(leader.member),
+        ...hanging.map((one) => conditions.transactionHangs(getTransactionKey(one))),
+      ],
       goal: hanging.map((one) => conditions.transactionEnded(getTransactionKey(one))),
     };
   },
@@ -50,11 +57,17 @@ export const abortTransaction: RecoveryAction<KafkaSnapshot> = {
 
 function listBlockers({ memberState, partition }: OpenTransaction): readonly Message[] {
   if (memberState.kind === "unsettled") return [memberState.reason];
-  return memberState.kind === "open" ? [createMessage("kafka/transaction-open", { partition, name: memberState.name })] : [];
+  return memberState.kind === "open"
+    ? [createMessage("kafka/transaction-open", { partition, name: memberState.name })]
+    : [];
 }
 
 /** Returns the fields that distinguish this transaction from a later one by the same producer. */
-const getTransactionKey = ({ partition, producerId, startOffset }: HangingTransaction) => ({ partition, producerId, startOffset });
+const getTransactionKey = ({ partition, producerId, startOffset }: HangingTransaction) => ({
+  partition,
+  producerId,
+  startOffset,
+});
 
 function buildAbortStep(leader: KafkaServer, transaction: HangingTransaction): Step {
   const { topic, index, partition, producerId, producerEpoch, coordinatorEpoch, startOffset } = transaction;

@@ -3,9 +3,9 @@ import type { RecoveryAction } from "../../engine";
 import { emptyPlannedSteps } from "../../shared/member-process";
 import { listPartitionPlacements, formatPlacement } from "../placement";
 import { getPartitionCounts, findServer, findAdminBroker, type KafkaSnapshot } from "../snapshot";
-import { planBrokerDemotion } from "../spread";
-import { summarizePartitions } from "../told";
-import { checks, conditions } from "./judges";
+import { planBrokerDemotion } from "../rebalance";
+import { summarizePartitions } from "../name-lists";
+import { checks, conditions } from "./conditions";
 import { buildReassignmentPlan } from "./moves";
 import { buildElectionStep } from "./steps";
 
@@ -32,7 +32,8 @@ export const demoteBroker: RecoveryAction<KafkaSnapshot> = {
     const [server, adminBroker] = [findServer(snapshot, member), findAdminBroker(snapshot)];
     if (server === null || adminBroker === null || snapshot.layout === null) return emptyPlannedSteps;
     const alone = snapshot.partitions.filter(({ leader, inSync }) => leader === server.nodeId && inSync.length === 1);
-    const stays = alone.length === 0 ? [] : [createMessage("kafka/warning.leads-alone", { member, ...summarizePartitions(alone) })];
+    const stays =
+      alone.length === 0 ? [] : [createMessage("kafka/warning.leads-alone", { member, ...summarizePartitions(alone) })];
     const all = planBrokerDemotion(snapshot.partitions, server.nodeId);
     if (all.length === 0) return { ...emptyPlannedSteps, objections: stays };
     const moves = all.filter(({ replicas, to }) => replicas[0] !== to[0]);
@@ -41,7 +42,13 @@ export const demoteBroker: RecoveryAction<KafkaSnapshot> = {
     const plan =
       moves.length === 0
         ? { ...emptyPlannedSteps, steps: [buildElectionStep(adminBroker, null)] }
-        : buildReassignmentPlan(adminBroker, moves, listPartitionPlacements(snapshot), places, conditions.noneLackingElsewhere(member));
+        : buildReassignmentPlan(
+            adminBroker,
+            moves,
+            listPartitionPlacements(snapshot),
+            places,
+            conditions.noneLackingElsewhere(member),
+          );
     return {
       ...plan,
       warnings: [...plan.warnings, ...stays, createMessage("kafka/warning.demoted", { member })],

@@ -2,7 +2,7 @@ import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../engine";
 import { emptyPlannedSteps } from "../../shared/member-process";
 import { listNonPreferredLeaders, findAdminBroker, type KafkaSnapshot } from "../snapshot";
-import { conditions } from "./judges";
+import { conditions } from "./conditions";
 import { buildElectionStep } from "./steps";
 
 /** The only target: all partitions that are not led by their preferred replica. */

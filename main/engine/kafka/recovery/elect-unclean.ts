@@ -4,8 +4,8 @@ import { emptyPlannedSteps } from "../../shared/member-process";
 import type { OfflinePartition } from "../offline";
 import { formatPlacement } from "../placement";
 import { getServerName, findServer, findAdminBroker, type KafkaSnapshot } from "../snapshot";
-import { summarizePartitions } from "../told";
-import { checks, conditions } from "./judges";
+import { summarizePartitions } from "../name-lists";
+import { checks, conditions } from "./conditions";
 import { buildElectionCall, electionTimeoutMs } from "./steps";
 
 /** The target that selects all topics. `*` is not a valid topic name. */
@@ -61,7 +61,9 @@ export const electUncleanLeaders: RecoveryAction<KafkaSnapshot> = {
           .filter((member) => (findServer(snapshot, member)?.memberState.kind ?? "unseen") === "unseen")
           .map((member) => createMessage("kafka/warning.holder-unseen", { member })),
         ...listDataLossWarnings(elected),
-        ...(elected.some(({ topic }) => topic.startsWith("__")) ? [createMessage("kafka/warning.internal-topics")] : []),
+        ...(elected.some(({ topic }) => topic.startsWith("__"))
+          ? [createMessage("kafka/warning.internal-topics")]
+          : []),
         createMessage("kafka/warning.start-instead", { members: holders.join(", ") }),
         ...(left.length === 0 ? [] : [createMessage("kafka/warning.stay-offline", summarizePartitions(left))]),
       ],
@@ -83,8 +85,11 @@ function listEligibleBrokerNames(snapshot: KafkaSnapshot, offline: readonly Offl
 function listBlockers(snapshot: KafkaSnapshot, elected: readonly OfflinePartition[]): readonly Message[] {
   if (elected.length === 0) return [createMessage("kafka/no-copy-runs")];
   const unknownEligibility = elected.filter(({ eligible }) => eligible.length === 0);
-  if (unknownEligibility.length > 0) return [createMessage("kafka/eligible-untold", summarizePartitions(unknownEligibility))];
-  return listEligibleBrokerNames(snapshot, elected).flatMap((member) => checks.notComingBack(snapshot, { member }) ?? []);
+  if (unknownEligibility.length > 0)
+    return [createMessage("kafka/eligible-untold", summarizePartitions(unknownEligibility))];
+  return listEligibleBrokerNames(snapshot, elected).flatMap(
+    (member) => checks.notComingBack(snapshot, { member }) ?? [],
+  );
 }
 
 /**
@@ -92,7 +97,8 @@ function listBlockers(snapshot: KafkaSnapshot, elected: readonly OfflinePartitio
  * are unknown. An election is therefore never described as lossless.
  */
 function listDataLossWarnings(elected: readonly OfflinePartition[]): readonly Message[] {
-  const countLostMessages = ({ knownEnd, copies: [candidate] }: OfflinePartition): number => Math.max(0, knownEnd - (candidate?.end ?? Infinity));
+  const countLostMessages = ({ knownEnd, copies: [candidate] }: OfflinePartition): number =>
+    Math.max(0, knownEnd - (candidate?.end ?? Infinity));
   const counted = elected.filter((one) => countLostMessages(one) > 0);
   const uncounted = elected.filter((one) => countLostMessages(one) === 0);
   const messages = counted.reduce((sum, one) => sum + countLostMessages(one), 0);

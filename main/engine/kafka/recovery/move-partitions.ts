@@ -4,9 +4,9 @@ import { emptyPlannedSteps } from "../../shared/member-process";
 import { listPartitionPlacements, listPlacementBrokers } from "../placement";
 import { compareWithReassignTool } from "../preview";
 import { getPartitionCounts, findServer, findAdminBroker, type KafkaSnapshot, type KafkaServer } from "../snapshot";
-import { maxMovesPerRun, type PlacementBroker, type PartitionPlacement } from "../board";
-import { planBrokerDrain, planRebalance, isUneven, planBrokerOffload, type RebalanceResult } from "../spread";
-import { checks, conditions } from "./judges";
+import { maxMovesPerRun, type PlacementBroker, type PartitionPlacement } from "../placement-model";
+import { planBrokerDrain, planRebalance, isUneven, planBrokerOffload, type RebalanceResult } from "../rebalance";
+import { checks, conditions } from "./conditions";
 import { buildReassignmentPlan } from "./moves";
 
 /** The only target of a rebalance: all partitions. */
@@ -61,7 +61,9 @@ export const offloadBroker: RecoveryAction<KafkaSnapshot> = {
     return brokers.map((server) => ({
       target: server.member,
       objections:
-        getUsedBytes(server) > overloadFactor * mean ? [] : [createMessage("kafka/not-heavier", { member: server.member, heavy: overloadFactor })],
+        getUsedBytes(server) > overloadFactor * mean
+          ? []
+          : [createMessage("kafka/not-heavier", { member: server.member, heavy: overloadFactor })],
     }));
   },
   plan: (snapshot, target) => {
@@ -109,7 +111,11 @@ function listReassignmentBlockers(snapshot: KafkaSnapshot): readonly Message[] {
 /**
  * Lists only the blockers that are cheap to check. Rack and disk space constraints are checked when the plan is built.
  */
-function listDrainBlockers(snapshot: KafkaSnapshot, { member, nodeId }: KafkaServer, lacking: number): readonly Message[] {
+function listDrainBlockers(
+  snapshot: KafkaSnapshot,
+  { member, nodeId }: KafkaServer,
+  lacking: number,
+): readonly Message[] {
   const { replicas, everywhere, lackingAlone, leaderless } = getPartitionCounts(snapshot, nodeId);
   if (snapshot.layout !== null && replicas === 0) return [createMessage("kafka/empty-already", { member })];
   const lackingElse = lacking - lackingAlone;
@@ -137,6 +143,7 @@ function buildPlan(snapshot: KafkaSnapshot, spread: MovePlanner, leaving: KafkaS
   const complete = leaving === null ? conditions.noneLacking() : conditions.noneLackingElsewhere(leaving.member);
   const staying = places.map(({ id }) => id).filter((id) => id !== leaving?.nodeId);
   const plan = buildReassignmentPlan(adminBroker, moves, partitions, places, complete);
-  const more = moves.length < maxMovesPerRun ? [] : [createMessage("kafka/warning.more-moves", { count: moves.length })];
+  const more =
+    moves.length < maxMovesPerRun ? [] : [createMessage("kafka/warning.more-moves", { count: moves.length })];
   return { ...plan, warnings: [...plan.warnings, compareWithReassignTool(partitions, staying), ...more] };
 }

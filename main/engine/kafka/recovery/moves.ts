@@ -5,8 +5,8 @@ import { formatPlacement } from "../placement";
 import { listAddedReplicas, sumBytesToCopy, previewMoves } from "../preview";
 import { buildKafkaCall } from "../settings";
 import type { KafkaServer } from "../snapshot";
-import type { PartitionMove, PlacementBroker, PartitionPlacement } from "../board";
-import { conditions } from "./judges";
+import type { PartitionMove, PlacementBroker, PartitionPlacement } from "../placement-model";
+import { conditions } from "./conditions";
 import { buildElectionCall, buildElectionStep } from "./steps";
 import { buildRemoveThrottlesCall, buildSetThrottlesCall, buildThrottles } from "./throttles";
 
@@ -23,7 +23,9 @@ type Placement = Pick<PartitionPlacement, "topic" | "index" | "replicas">;
 const toTargetPlacements = (moves: readonly PartitionMove[]): readonly Placement[] =>
   moves.map(({ topic, index, to }) => ({ topic, index, replicas: to }));
 
-const toPlacementParams = (partitions: readonly Placement[]): { readonly count: number; readonly placement: string } => ({
+const toPlacementParams = (
+  partitions: readonly Placement[],
+): { readonly count: number; readonly placement: string } => ({
   count: partitions.length,
   placement: formatPlacement(partitions),
 });
@@ -48,11 +50,18 @@ export function buildReassignmentPlan(
     steps: [
       ...(copied.length === 0 ? batches.map((batch) => buildReorderStep(by, batch)) : []),
       ...(copied.length === 0 ? [] : [begin, ...batches.flatMap((batch) => buildCopySteps(by, batch, complete)), end]),
-      { ...buildElectionStep(by, null), undo: { kind: "needless", reason: createMessage("kafka/no-undo.elected-anew") } },
+      {
+        ...buildElectionStep(by, null),
+        undo: { kind: "needless", reason: createMessage("kafka/no-undo.elected-anew") },
+      },
     ],
     warnings: previewMoves(moves, partitions, places, copyBytesPerSecond),
     assumptions: [conditions.placed(toPlacementParams(moves)), conditions.noThrottle()],
-    goal: [conditions.placed(toPlacementParams(toTargetPlacements(moves))), conditions.noThrottle(), conditions.preferredLead()],
+    goal: [
+      conditions.placed(toPlacementParams(toTargetPlacements(moves))),
+      conditions.noThrottle(),
+      conditions.preferredLead(),
+    ],
   };
 }
 
@@ -78,7 +87,10 @@ function buildReassignCall(by: KafkaServer, partitions: readonly Assignment[]): 
  * change the preferred leader. Assigning alone never finishes (4.4), because the new replica is then marked as both
  * adding and removing.
  */
-function buildMoveStep(by: KafkaServer, batch: readonly PartitionMove[]): Step & { readonly undo: { readonly kind: "by" } } {
+function buildMoveStep(
+  by: KafkaServer,
+  batch: readonly PartitionMove[],
+): Step & { readonly undo: { readonly kind: "by" } } {
   const count = batch.length;
   const cancelled = batch.map(({ topic, index }) => ({ topic, index, replicas: null }));
   return {
@@ -122,7 +134,11 @@ function buildCopySteps(by: KafkaServer, batch: readonly PartitionMove[], comple
   return [
     {
       ...move,
-      preconditions: [...preconditions, conditions.led(toPlacementParams(batch)), conditions.room(toPlacementParams(toTargetPlacements(batch)))],
+      preconditions: [
+        ...preconditions,
+        conditions.led(toPlacementParams(batch)),
+        conditions.room(toPlacementParams(toTargetPlacements(batch))),
+      ],
       // Wait for this condition instead of failing, because a briefly lagging replica should not end the run.
       awaited: [complete],
     },

@@ -1,10 +1,10 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction, Step } from "../../engine";
 import { emptyPlannedSteps } from "../../shared/member-process";
-import type { Throttle } from "../answers";
+import type { Throttle } from "../parsers";
 import { findAdminBroker, type KafkaSnapshot, type KafkaServer } from "../snapshot";
 import { groupThrottlesByBroker, listThrottles } from "../throttle";
-import { checks, conditions } from "./judges";
+import { checks, conditions } from "./conditions";
 import { buildRemoveThrottlesCall, buildSetThrottlesCall } from "./throttles";
 
 /** The only target: all brokers and topics. */

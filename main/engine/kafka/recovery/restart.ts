@@ -1,9 +1,14 @@
 import type { Message } from "../../../../contract/i18n/message";
 import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../engine";
-import { listControlBlockers, isUnknownState, listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
+import {
+  listControlBlockers,
+  isUnknownState,
+  listRoleAssumptions,
+  emptyPlannedSteps,
+} from "../../shared/member-process";
 import { findServer, type KafkaSnapshot, type KafkaServer, isControllerConfirmed } from "../snapshot";
-import { checks, conditions } from "./judges";
+import { checks, conditions } from "./conditions";
 import { serverSteps } from "./steps";
 
 /**
@@ -28,12 +33,16 @@ export const restartServer: RecoveryAction<KafkaSnapshot> = {
     if (server === null) return emptyPlannedSteps;
     // Without an active controller, a started server can only wait for the others, so require only that it runs.
     const recoveredCondition =
-      snapshot.quorum === null && !isControllerConfirmed(snapshot) ? conditions.runs(target) : conditions.serves(target);
+      snapshot.quorum === null && !isControllerConfirmed(snapshot)
+        ? conditions.runs(target)
+        : conditions.serves(target);
     const isDown = server.memberState.kind === "stopped" || server.memberState.kind === "hung";
     return {
-      steps: serverSteps.restart(server, isDown ? [] : [conditions.writesWithout(target), conditions.majorityWithout(target)], [
-        recoveredCondition,
-      ]),
+      steps: serverSteps.restart(
+        server,
+        isDown ? [] : [conditions.writesWithout(target), conditions.majorityWithout(target)],
+        [recoveredCondition],
+      ),
       warnings: isDown ? [] : [createMessage("kafka/warning.leaders-move", { member: target })],
       assumptions: listRoleAssumptions("kafka", snapshot.servers),
       goal: [recoveredCondition],

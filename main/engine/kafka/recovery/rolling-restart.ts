@@ -1,10 +1,22 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { PlannedSteps, RecoveryAction, Step } from "../../engine";
-import { listControlBlockers, isUnknownState, listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
-import { groupMembersByRack, toMemberListParams, tagMemberSteps } from "../../shared/one-after-the-other";
-import { listControllers, findAdminBroker, listUnmonitoredServerNames, type KafkaSnapshot, type KafkaServer, usesZooKeeper } from "../snapshot";
-import { formatShortList } from "../told";
-import { checks, conditions } from "./judges";
+import {
+  listControlBlockers,
+  isUnknownState,
+  listRoleAssumptions,
+  emptyPlannedSteps,
+} from "../../shared/member-process";
+import { groupMembersByRack, toMemberListParams, tagMemberSteps } from "../../shared/rolling-restart";
+import {
+  listControllers,
+  findAdminBroker,
+  listUnmonitoredServerNames,
+  type KafkaSnapshot,
+  type KafkaServer,
+  usesZooKeeper,
+} from "../snapshot";
+import { formatShortList } from "../name-lists";
+import { checks, conditions } from "./conditions";
 import { buildElectionStep, rollingRestartSteps } from "./steps";
 
 /** The only target: all brokers and controllers. */
@@ -67,7 +79,8 @@ function buildPlan(snapshot: KafkaSnapshot, batches: readonly (readonly KafkaSer
   const adminBroker = findAdminBroker(snapshot);
   if (adminBroker === null) return emptyPlannedSteps;
   const unwatched = listUnmonitoredServerNames(snapshot);
-  const leftOut = unwatched.length === 0 ? [] : [createMessage("kafka/warning.unwatched", { members: formatShortList(unwatched) })];
+  const leftOut =
+    unwatched.length === 0 ? [] : [createMessage("kafka/warning.unwatched", { members: formatShortList(unwatched) })];
   // Skip the final election in ZooKeeper mode. It must be sent to the controller, and which broker that will be is not
   // yet known.
   const elects = !usesZooKeeper(snapshot);
@@ -89,18 +102,26 @@ function buildBatchSteps(batch: readonly KafkaServer[], batchAt: number): readon
     const { member } = server;
     const isSafe =
       batch.length > 1
-        ? [conditions.rackSpared(toMemberListParams(batch)), ...batch.slice(0, at).map((one) => conditions.runs(one.member))]
+        ? [
+            conditions.rackSpared(toMemberListParams(batch)),
+            ...batch.slice(0, at).map((one) => conditions.runs(one.member)),
+          ]
         : [conditions.noneLacking(), conditions.majorityWithout(member), conditions.writesWithout(member)];
     // Also wait for the very first server to serve, so that a startup problem does not spread to other servers.
     const postconditions = server === batch.at(-1) || batchAt + at === 0 ? allBack : [conditions.runs(member)];
-    return tagMemberSteps(member, [rollingRestartSteps.stop(server, isSafe), rollingRestartSteps.start(server, postconditions)]);
+    return tagMemberSteps(member, [
+      rollingRestartSteps.stop(server, isSafe),
+      rollingRestartSteps.start(server, postconditions),
+    ]);
   });
 }
 
 function groupServersByRack(snapshot: KafkaSnapshot): readonly (readonly KafkaServer[])[] {
   const racks = new Map(snapshot.layout?.brokers.map(({ id, rack }) => [id, rack]));
   const controllers = listControllers(snapshot);
-  return groupMembersByRack(sortActiveControllerLast(snapshot), (one) => (controllers.includes(one) ? null : (racks.get(one.nodeId) ?? null)));
+  return groupMembersByRack(sortActiveControllerLast(snapshot), (one) =>
+    controllers.includes(one) ? null : (racks.get(one.nodeId) ?? null),
+  );
 }
 
 function listStopBlockers(snapshot: KafkaSnapshot, member: string): readonly Message[] {

@@ -2,10 +2,10 @@ import { createMessage } from "../../../../contract/i18n/message";
 import type { KafkaCall } from "../../../probe/probe";
 import type { Step } from "../../engine";
 import { createProcessSteps } from "../../shared/member-process";
-import type { Partition } from "../answers";
+import type { Partition } from "../parsers";
 import { buildKafkaCall } from "../settings";
 import type { KafkaServer } from "../snapshot";
-import { conditions } from "./judges";
+import { conditions } from "./conditions";
 
 /** The stop and start steps for one server. The start timeout allows for log recovery after an unclean shutdown. */
 export const serverSteps = createProcessSteps("kafka", conditions, { stopMs: 150_000, startMs: 180_000 });
@@ -22,7 +22,11 @@ const electionTypes = { preferred: 0, unclean: 1 };
 type ElectionTargets = readonly Pick<Partition, "topic" | "index">[] | null;
 
 /** Builds an `ElectLeaders` request for the partitions in `of`, or for all partitions if `of` is null. */
-export function buildElectionCall({ memberConfig }: KafkaServer, of: ElectionTargets, election: keyof typeof electionTypes = "preferred"): KafkaCall {
+export function buildElectionCall(
+  { memberConfig }: KafkaServer,
+  of: ElectionTargets,
+  election: keyof typeof electionTypes = "preferred",
+): KafkaCall {
   const wanted = new Map<string, number[]>();
   for (const { topic, index } of of ?? []) wanted.set(topic, [...(wanted.get(topic) ?? []), index]);
   const topicPartitions = of === null ? null : [...wanted].map(([topic, partitions]) => ({ topic, partitions }));
@@ -32,7 +36,8 @@ export function buildElectionCall({ memberConfig }: KafkaServer, of: ElectionTar
 
 export function buildElectionStep(by: KafkaServer, of: ElectionTargets): Step {
   return {
-    title: of === null ? createMessage("kafka/step.elect-all") : createMessage("kafka/step.elect", { count: of.length }),
+    title:
+      of === null ? createMessage("kafka/step.elect-all") : createMessage("kafka/step.elect", { count: of.length }),
     node: by.node,
     effect: buildElectionCall(by, of),
     changes: true,

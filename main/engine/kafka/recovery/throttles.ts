@@ -1,8 +1,14 @@
 import type { KafkaCall } from "../../../probe/probe";
-import { brokerResourceType, throttledReplicaSettings, throttleRateSettings, topicResourceType, type Throttle } from "../answers";
+import {
+  brokerResourceType,
+  throttledReplicaSettings,
+  throttleRateSettings,
+  topicResourceType,
+  type Throttle,
+} from "../parsers";
 import { buildKafkaCall } from "../settings";
 import type { KafkaServer } from "../snapshot";
-import type { PartitionMove } from "../board";
+import type { PartitionMove } from "../placement-model";
 
 const [set, remove] = [0, 1];
 
@@ -18,7 +24,12 @@ export function buildThrottles(moves: readonly PartitionMove[], bytesPerSecond: 
   }
   return [
     ...[...replicas].flatMap(([resourceName, copies]) =>
-      throttledReplicaSettings.map((name) => ({ resourceType: topicResourceType, resourceName, name, value: copies.join(",") })),
+      throttledReplicaSettings.map((name) => ({
+        resourceType: topicResourceType,
+        resourceName,
+        name,
+        value: copies.join(","),
+      })),
     ),
     ...throttleRateSettings.map((name) => ({
       resourceType: brokerResourceType,
@@ -37,7 +48,11 @@ export function buildRemoveThrottlesCall(by: KafkaServer, throttles: readonly Th
   return buildAlterConfigsCall(by, throttles, ({ name }) => ({ name, configOperation: remove, value: null }));
 }
 
-function buildAlterConfigsCall(by: KafkaServer, throttles: readonly Throttle[], change: (throttle: Throttle) => object): KafkaCall {
+function buildAlterConfigsCall(
+  by: KafkaServer,
+  throttles: readonly Throttle[],
+  change: (throttle: Throttle) => object,
+): KafkaCall {
   const resources = new Map<string, { resourceType: number; resourceName: string; configs: object[] }>();
   for (const throttle of throttles) {
     const { resourceType, resourceName } = throttle;

@@ -1,8 +1,15 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import { listFailoverCandidates, listSynchronousStandbys, listPossibleCandidates } from "../candidates";
-import { createMemberRule, listEvidenceIds, joinMemberNames, createClusterRule, createUnconfirmedClusterRule, type PatroniHealthRule } from "./rule";
+import {
+  createMemberRule,
+  listEvidenceIds,
+  joinMemberNames,
+  createClusterRule,
+  createUnconfirmedClusterRule,
+  type PatroniHealthRule,
+} from "./rule";
 import { listRespondingMembers, findSoleLeader } from "../snapshot";
-import { isDcsDown, hasValidDcsCheck, assessDcs } from "../store";
+import { isDcsDown, hasValidDcsCheck, assessDcs } from "../dcs";
 
 const flappingChangesPerDay = 3;
 const dayMs = 24 * 60 * 60_000;
@@ -48,11 +55,16 @@ export const clusterRules: readonly PatroniHealthRule[] = [
     const has = listSynchronousStandbys(snapshot).length;
     const wanted = snapshot.settings.synchronousCount;
     if (has === 0 || has >= wanted) return null;
-    return { facts: { leader: leader.member, has, wanted }, evidence: listEvidenceIds([leader], "cluster", "settings") };
+    return {
+      facts: { leader: leader.member, has, wanted },
+      evidence: listEvidenceIds([leader], "cluster", "settings"),
+    };
   }),
   createClusterRule("patroni/FailsafeActive", "degraded", (snapshot) => {
     const reporting = listRespondingMembers(snapshot).filter(({ memberState }) => memberState.status.isFailsafeActive);
-    return reporting.length === 0 ? null : { facts: { members: joinMemberNames(reporting) }, evidence: listEvidenceIds(reporting, "status") };
+    return reporting.length === 0
+      ? null
+      : { facts: { members: joinMemberNames(reporting) }, evidence: listEvidenceIds(reporting, "status") };
   }),
   {
     code: "patroni/StoreUnwell",
@@ -118,12 +130,16 @@ export const clusterRules: readonly PatroniHealthRule[] = [
     const { ttlMs, loopWaitMs, retryTimeoutMs } = settings;
     return { facts: { ttlMs, loopWaitMs, retryTimeoutMs }, evidence: listEvidenceIds(members, "settings") };
   }),
-  createMemberRule("patroni/KeepsRestarting", "degraded", (member) => (member.keepsRestarting ? { of: "liveness" } : null)),
+  createMemberRule("patroni/KeepsRestarting", "degraded", (member) =>
+    member.keepsRestarting ? { of: "liveness" } : null,
+  ),
   createClusterRule("patroni/VersionsDiffer", "watch", (snapshot) => {
     const reporting = listRespondingMembers(snapshot);
     if (new Set(reporting.map(({ memberState }) => memberState.status.version)).size < 2) return null;
     return {
-      facts: { members: reporting.map(({ member, memberState }) => `${member}: ${memberState.status.version}`).join(", ") },
+      facts: {
+        members: reporting.map(({ member, memberState }) => `${member}: ${memberState.status.version}`).join(", "),
+      },
     };
   }),
 ];

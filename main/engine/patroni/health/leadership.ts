@@ -1,6 +1,13 @@
 import type { FindingCode } from "../../../../contract/model/health";
 import { createMessage } from "../../../../contract/i18n/message";
-import { createMemberRule, listEvidenceIds, joinMemberNames, createClusterRule, createUnconfirmedClusterRule, type PatroniHealthRule } from "./rule";
+import {
+  createMemberRule,
+  listEvidenceIds,
+  joinMemberNames,
+  createClusterRule,
+  createUnconfirmedClusterRule,
+  type PatroniHealthRule,
+} from "./rule";
 import {
   listRespondingMembers,
   getLeaderName,
@@ -13,8 +20,8 @@ import {
   listWritableMembers,
 } from "../snapshot";
 import { listSystemIdentifiers } from "../candidates";
-import { assessDcs } from "../store";
-import { findMajorityValue } from "../../shared/told-by-most";
+import { assessDcs } from "../dcs";
+import { findMajorityValue } from "../../shared/majority";
 
 const leaderLossSymptoms: readonly FindingCode[] = [
   "patroni/PatroniStopped",
@@ -34,7 +41,9 @@ export const leadershipRules: readonly PatroniHealthRule[] = [
       const { asked, isLost } = assessDcs(snapshot);
       if (!isLost) return null;
       const isFailsafe = snapshot.settings?.isFailsafe === true;
-      const kind = snapshot.members.find(({ memberConfig }) => memberConfig.settings.storeKind !== "")?.memberConfig.settings.storeKind ?? "";
+      const kind =
+        snapshot.members.find(({ memberConfig }) => memberConfig.settings.storeKind !== "")?.memberConfig.settings
+          .storeKind ?? "";
       return {
         facts: {
           kind,
@@ -59,9 +68,14 @@ export const leadershipRules: readonly PatroniHealthRule[] = [
       // A member whose Patroni uses a different DCS can be the leader there, so trust the leader key that most members
       // see.
       const majorityValue = findMajorityValue(
-        snapshot.members.flatMap(({ cluster: view }) => (view.kind === "value" ? [getLeaderName(view.value) ?? ""] : [])),
+        snapshot.members.flatMap(({ cluster: view }) =>
+          view.kind === "value" ? [getLeaderName(view.value) ?? ""] : [],
+        ),
       );
-      const named = majorityValue === null || majorityValue === "" ? listReportedLeaders(snapshot).filter((name) => name !== null) : [majorityValue];
+      const named =
+        majorityValue === null || majorityValue === ""
+          ? listReportedLeaders(snapshot).filter((name) => name !== null)
+          : [majorityValue];
       return {
         facts: {
           members: writableMembers.map((member) => `${member.member} (${getTimeline(member) ?? "?"})`).join(", "),

@@ -1,7 +1,7 @@
-import type { EvidenceId } from "../../../../contract/model/figure";
+import type { EvidenceId } from "../../../../contract/model/metric";
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { UnconfirmedDetection } from "../../engine";
-import type { MemberStatus } from "../answers";
+import type { MemberStatus } from "../parsers";
 import { isUnknownState } from "../../shared/member-process";
 import { createMemberRule, type PatroniHealthRule } from "./rule";
 import {
@@ -29,7 +29,9 @@ function buildPartialReadFinding(member: string, evidence: EvidenceId, reason: M
 }
 
 /** Returns whether the member replays WAL from another server, as replicas and standby leaders do. */
-function isReplayingWal(memberState: PatroniMemberState): memberState is Extract<PatroniMemberState, { readonly status: MemberStatus }> {
+function isReplayingWal(
+  memberState: PatroniMemberState,
+): memberState is Extract<PatroniMemberState, { readonly status: MemberStatus }> {
   return memberState.kind === "replica" || memberState.kind === "standby-leader";
 }
 

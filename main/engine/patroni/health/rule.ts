@@ -11,12 +11,18 @@ type MemberReadings = Pick<
 >;
 
 const cluster: FindingSubject = { kind: "cluster" };
-export const joinMemberNames = (members: readonly PatroniMember[]): string => members.map(({ member }) => member).join(", ");
-export const listEvidenceIds = (members: readonly PatroniMember[], ...of: readonly (keyof MemberReadings)[]): readonly string[] =>
-  members.flatMap((member) => of.map((name) => member[name].evidence.id));
+export const joinMemberNames = (members: readonly PatroniMember[]): string =>
+  members.map(({ member }) => member).join(", ");
+export const listEvidenceIds = (
+  members: readonly PatroniMember[],
+  ...of: readonly (keyof MemberReadings)[]
+): readonly string[] => members.flatMap((member) => of.map((name) => member[name].evidence.id));
 
 /** Creates a health rule that is evaluated for each member. */
-export const createMemberRule = createMemberRuleFactory<keyof MemberReadings, PatroniMember, PatroniSnapshot>(({ members }) => members, "status");
+export const createMemberRule = createMemberRuleFactory<keyof MemberReadings, PatroniMember, PatroniSnapshot>(
+  ({ members }) => members,
+  "status",
+);
 
 type ClusterDetection<D> = Omit<D, "subject" | "evidence"> & { readonly evidence?: readonly string[] };
 

@@ -7,7 +7,10 @@ import type { PatroniHealthRule } from "./rule";
  * title. An inactive slot alone is not reported, because Patroni keeps a slot for every member, including those that
  * stream from another replica.
  */
-export const serverRules: readonly PatroniHealthRule[] = [...createSlotRules("patroni", toPostgresqlServers), ...createWorkloadRules("patroni", toPostgresqlServers)];
+export const serverRules: readonly PatroniHealthRule[] = [
+  ...createSlotRules("patroni", toPostgresqlServers),
+  ...createWorkloadRules("patroni", toPostgresqlServers),
+];
 
 function toPostgresqlServers({ members }: PatroniSnapshot): readonly PostgresqlServer[] {
   return members.map((member) => {

@@ -2,8 +2,22 @@ import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../engine";
 import { emptyPlannedSteps } from "../../shared/member-process";
 import { findPausedReplayBlocker, isSynchronous, listSynchronousStandbys, mayMissQuorumCommits } from "../candidates";
-import { findMember, toInventoryName, listPossiblyWritableMembers, type PatroniMember, type PatroniSnapshot } from "../snapshot";
-import { listRestApiBlockers, conditions, listTopologyConditions, checkMostAdvanced, checkNoLeader, listPauseWarnings, listDcsBlockers } from "./judges";
+import {
+  findMember,
+  toInventoryName,
+  listPossiblyWritableMembers,
+  type PatroniMember,
+  type PatroniSnapshot,
+} from "../snapshot";
+import {
+  listRestApiBlockers,
+  conditions,
+  listTopologyConditions,
+  checkMostAdvanced,
+  checkNoLeader,
+  listPauseWarnings,
+  listDcsBlockers,
+} from "./conditions";
 import { buildFailoverStep } from "./steps";
 
 /**
@@ -18,7 +32,9 @@ export const failoverAction: RecoveryAction<PatroniSnapshot> = {
 
   objections: (snapshot) => {
     const reason = checkNoLeader(snapshot);
-    const unknownWriterBlockers = listPossiblyWritableMembers(snapshot).map(({ member }) => createMessage("patroni/may-take-writes", { member }));
+    const unknownWriterBlockers = listPossiblyWritableMembers(snapshot).map(({ member }) =>
+      createMessage("patroni/may-take-writes", { member }),
+    );
     return [...(reason === null ? [] : [reason]), ...unknownWriterBlockers, ...listDcsBlockers(snapshot)];
   },
   targets: (snapshot) =>

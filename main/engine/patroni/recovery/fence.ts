@@ -4,8 +4,15 @@ import { listControlBlockers, getHungPid, emptyPlannedSteps } from "../../shared
 import { findContainer } from "../../shared/control/container";
 import { createKillEffect } from "../../shared/service";
 import { parseServiceControl } from "../../shared/service-control";
-import { findMember, getPostmasterPid, getTimeline, listWritableMembers, type PatroniMember, type PatroniSnapshot } from "../snapshot";
-import { checks, conditions } from "./judges";
+import {
+  findMember,
+  getPostmasterPid,
+  getTimeline,
+  listWritableMembers,
+  type PatroniMember,
+  type PatroniSnapshot,
+} from "../snapshot";
+import { checks, conditions } from "./conditions";
 import { markIrreversible, patroniProcessSteps } from "./steps";
 
 const killTimeoutMs = 30_000;
@@ -21,7 +28,8 @@ export const fenceOldLeader: RecoveryAction<PatroniSnapshot> = {
   verifyWithinMs: 60_000,
   byItself: { kind: "fence", answers: ["patroni/TwoPrimaries"] },
 
-  objections: (snapshot) => (listWritableMembers(snapshot).length === 2 ? [] : [createMessage("patroni/not-two-primaries")]),
+  objections: (snapshot) =>
+    listWritableMembers(snapshot).length === 2 ? [] : [createMessage("patroni/not-two-primaries")],
   targets: (snapshot) =>
     listWritableMembers(snapshot)
       .filter(({ memberState }) => memberState.kind === "stopped" || memberState.kind === "hung")
@@ -47,7 +55,8 @@ export const fenceOldLeader: RecoveryAction<PatroniSnapshot> = {
 };
 
 function listTargetBlockers(snapshot: PatroniSnapshot, target: PatroniMember): readonly Message[] {
-  const unreadBlocker = getPostmasterPid(target) === null ? createMessage("patroni/not-read", { member: target.member }) : null;
+  const unreadBlocker =
+    getPostmasterPid(target) === null ? createMessage("patroni/not-read", { member: target.member }) : null;
   return [...listControlBlockers("patroni", target), checks.replaced(snapshot, target), unreadBlocker].filter(
     (one) => one !== null,
   );

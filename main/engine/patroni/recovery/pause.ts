@@ -1,8 +1,14 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../engine";
 import { emptyPlannedSteps } from "../../shared/member-process";
-import { listRespondingMembers, findSoleLeader, listWritableMembers, type RespondingMember, type PatroniSnapshot } from "../snapshot";
-import { listRestApiBlockers, conditions, listTopologyConditions, listDcsBlockers } from "./judges";
+import {
+  listRespondingMembers,
+  findSoleLeader,
+  listWritableMembers,
+  type RespondingMember,
+  type PatroniSnapshot,
+} from "../snapshot";
+import { listRestApiBlockers, conditions, listTopologyConditions, listDcsBlockers } from "./conditions";
 import { buildPauseStep } from "./steps";
 
 /** Puts Patroni in maintenance mode. No member is promoted or demoted until Patroni is resumed. */
@@ -26,7 +32,8 @@ function createPauseAction(action: string, paused: boolean): Omit<RecoveryAction
       const apiMember = chooseApiMember(snapshot);
       if (apiMember === null) return [createMessage("patroni/nobody-answers")];
       const isPaused = snapshot.view?.isPaused === true;
-      const already = isPaused === paused ? [createMessage(paused ? "patroni/is-paused" : "patroni/is-not-paused")] : [];
+      const already =
+        isPaused === paused ? [createMessage(paused ? "patroni/is-paused" : "patroni/is-not-paused")] : [];
       return [...already, ...listRestApiBlockers(apiMember), ...listDcsBlockers(snapshot)];
     },
     targets: (snapshot) => {

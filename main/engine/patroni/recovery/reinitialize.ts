@@ -3,7 +3,14 @@ import type { RecoveryAction } from "../../engine";
 import { emptyPlannedSteps } from "../../shared/member-process";
 import { listRespondingMembers, findSoleLeader, type RespondingMember, type PatroniSnapshot } from "../snapshot";
 import { listFailoverCandidates, listCloneBlockers } from "../candidates";
-import { listRestApiBlockers, listReplicaCreationBlockers, conditions, listTopologyConditions, listDcsBlockers, listSynchronousWarnings } from "./judges";
+import {
+  listRestApiBlockers,
+  listReplicaCreationBlockers,
+  conditions,
+  listTopologyConditions,
+  listDcsBlockers,
+  listSynchronousWarnings,
+} from "./conditions";
 import { buildReinitializeStep } from "./steps";
 
 /**
@@ -37,7 +44,9 @@ export const reinitializeReplica: RecoveryAction<PatroniSnapshot> = {
       warnings: [
         createMessage("patroni/warning.data-thrown-away", { member: targetName, leader: leader.member }),
         ...listSynchronousWarnings(snapshot, target),
-        ...(isLastCandidate ? [createMessage("patroni/warning.no-candidate-meanwhile", { leader: leader.member })] : []),
+        ...(isLastCandidate
+          ? [createMessage("patroni/warning.no-candidate-meanwhile", { leader: leader.member })]
+          : []),
       ],
       assumptions: listTopologyConditions(snapshot),
       goal: [conditions.leads(leader.member), conditions.follows(targetName)],

@@ -1,8 +1,22 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { Condition, RecoveryAction } from "../../engine";
 import { listControlBlockers, emptyPlannedSteps } from "../../shared/member-process";
-import { isPaused, findMember, findSoleLeader, listWritableMembers, type PatroniMember, type PatroniSnapshot } from "../snapshot";
-import { checkOtherLeaderWritable, listReplicaCreationBlockers, conditions, listTopologyConditions, listDcsBlockers, listSynchronousWarnings } from "./judges";
+import {
+  isPaused,
+  findMember,
+  findSoleLeader,
+  listWritableMembers,
+  type PatroniMember,
+  type PatroniSnapshot,
+} from "../snapshot";
+import {
+  checkOtherLeaderWritable,
+  listReplicaCreationBlockers,
+  conditions,
+  listTopologyConditions,
+  listDcsBlockers,
+  listSynchronousWarnings,
+} from "./conditions";
 import { patroniProcessSteps } from "./steps";
 
 /** Starts a stopped Patroni, kills and starts a hung one, or restarts Patroni on a replica. */
@@ -33,11 +47,16 @@ export const restartPatroni: RecoveryAction<PatroniSnapshot> = {
           ? [conditions.follows(member)]
           : [conditions.answers(member), ...(leader.member === member ? [] : [conditions.takesNoWrites(member)])];
     return {
-      steps: patroniProcessSteps.restart(target, leader === null ? [] : [conditions.leads(leader.member)], [conditions.answers(member)]),
+      steps: patroniProcessSteps.restart(target, leader === null ? [] : [conditions.leads(leader.member)], [
+        conditions.answers(member),
+      ]),
       warnings: [
         // A paused Patroni leaves PostgreSQL running when it exits.
         ...(isRunning && !isPaused(snapshot)
-          ? [createMessage("patroni/warning.server-stops-too", { member }), ...listSynchronousWarnings(snapshot, target)]
+          ? [
+              createMessage("patroni/warning.server-stops-too", { member }),
+              ...listSynchronousWarnings(snapshot, target),
+            ]
           : []),
         ...(mayHaveDiverged ? [createMessage("patroni/warning.may-not-follow", { member })] : []),
       ],
@@ -57,7 +76,8 @@ export const demoteSecondPrimary: RecoveryAction<PatroniSnapshot> = {
   answers: ["patroni/TwoPrimaries"],
   verifyWithinMs: 180_000,
 
-  objections: (snapshot) => (listWritableMembers(snapshot).length === 2 ? [] : [createMessage("patroni/not-two-primaries")]),
+  objections: (snapshot) =>
+    listWritableMembers(snapshot).length === 2 ? [] : [createMessage("patroni/not-two-primaries")],
   targets: (snapshot) =>
     listWritableMembers(snapshot)
       .filter(({ memberState }) => memberState.kind === "stopped" || memberState.kind === "hung")

@@ -2,7 +2,14 @@ import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../engine";
 import { emptyPlannedSteps } from "../../shared/member-process";
 import { listRespondingMembers, isPaused, findSoleLeader, isStreaming, type PatroniSnapshot } from "../snapshot";
-import { listRestApiBlockers, conditions, listTopologyConditions, listShutdownWarnings, listDcsBlockers, listSynchronousWarnings } from "./judges";
+import {
+  listRestApiBlockers,
+  conditions,
+  listTopologyConditions,
+  listShutdownWarnings,
+  listDcsBlockers,
+  listSynchronousWarnings,
+} from "./conditions";
 import { buildRestartServerStep } from "./steps";
 
 /**

@@ -1,8 +1,8 @@
 import { listControlBlockers } from "../../shared/member-process";
-import { buildLeaderTurn, createRollingRecovery, buildRollingTurns } from "../../shared/one-after-the-other";
+import { buildLeaderTurn, createRollingRecovery, buildRollingTurns } from "../../shared/rolling-restart";
 import { isSynchronous } from "../candidates";
 import { findSoleLeader, type PatroniMember, type PatroniSnapshot } from "../snapshot";
-import { checks, conditions } from "./judges";
+import { checks, conditions } from "./conditions";
 import { restartPatroni } from "./restart-patroni";
 import { restartMember } from "./restart-server";
 import { patroniProcessSteps } from "./steps";
@@ -13,7 +13,10 @@ export const rollingRestart = createRollingRecovery<PatroniSnapshot>({
   action: "patroni/rolling-restart",
   turns: (snapshot) => {
     const leader = findSoleLeader(snapshot);
-    return buildRollingTurns(restartMember, snapshot, [...listReplicasToRestart(snapshot), ...(leader === null ? [] : [leader])]);
+    return buildRollingTurns(restartMember, snapshot, [
+      ...listReplicasToRestart(snapshot),
+      ...(leader === null ? [] : [leader]),
+    ]);
   },
 });
 

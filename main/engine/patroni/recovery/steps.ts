@@ -3,7 +3,7 @@ import type { Condition, StepEffect, Step } from "../../engine";
 import { createProcessSteps } from "../../shared/member-process";
 import { buildRestRequest } from "../settings";
 import { getTimeline, type RespondingMember, type PatroniMember } from "../snapshot";
-import { conditions } from "./judges";
+import { conditions } from "./conditions";
 
 /** Before it responds, Patroni 3.0 polls for the result for up to 20 seconds or twice loop_wait. */
 const leaderChangeTimeoutMs = 90_000;
@@ -110,7 +110,8 @@ function buildConfigToggleStep(
   { wanted, before: valueBefore }: { readonly wanted: boolean; readonly before: ConfigValue },
   { on, off }: { readonly on: ToggleState; readonly off: ToggleState },
 ): Step {
-  const effect = (value: ConfigValue): StepEffect => buildRestRequest(by.memberConfig, "PATCH", "/config", { [name]: value });
+  const effect = (value: ConfigValue): StepEffect =>
+    buildRestRequest(by.memberConfig, "PATCH", "/config", { [name]: value });
   const [after, before] = wanted ? [on, off] : [off, on];
   return {
     title: after.title,
@@ -145,7 +146,10 @@ export function buildReinitializeStep(target: RespondingMember, leader: PatroniM
     changes: true,
     deadlineMs: reinitializeTimeoutMs,
     preconditions: [conditions.leads(leader.member), conditions.takesNoWrites(member)],
-    postconditions: [conditions.follows(member), ...(startedAt === null ? [] : [conditions.startedAfter({ member, startedAt })])],
+    postconditions: [
+      conditions.follows(member),
+      ...(startedAt === null ? [] : [conditions.startedAfter({ member, startedAt })]),
+    ],
     undo: markIrreversible("patroni/no-undo.reinitialized", member),
   };
 }
@@ -160,11 +164,19 @@ export function buildRestartServerStep(target: RespondingMember, postconditions:
   return {
     title: createMessage("patroni/step.restartServer", { member }),
     node,
-    effect: buildRestRequest(memberConfig, "POST", "/restart", memberState.kind === "replica" ? { role: "replica" } : {}),
+    effect: buildRestRequest(
+      memberConfig,
+      "POST",
+      "/restart",
+      memberState.kind === "replica" ? { role: "replica" } : {},
+    ),
     changes: true,
     deadlineMs: restartTimeoutMs,
     preconditions: [conditions.standing({ member, standing: `patroni/role.${memberState.kind}` })],
-    postconditions: [...(startedAt === null ? [] : [conditions.startedAfter({ member, startedAt })]), ...postconditions],
+    postconditions: [
+      ...(startedAt === null ? [] : [conditions.startedAfter({ member, startedAt })]),
+      ...postconditions,
+    ],
     undo: { kind: "needless", reason: createMessage("patroni/no-undo.restarted", { member }) },
   };
 }

@@ -2,8 +2,23 @@ import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../engine";
 import { emptyPlannedSteps } from "../../shared/member-process";
 import { listPromotionBlockers } from "../candidates";
-import { findMember, findSoleLeader, isStreaming, listPossiblyWritableMembers, type PatroniMember, type PatroniSnapshot } from "../snapshot";
-import { listRestApiBlockers, conditions, listTopologyConditions, checkStreamsFromLeader, listPauseWarnings, listShutdownWarnings, listDcsBlockers } from "./judges";
+import {
+  findMember,
+  findSoleLeader,
+  isStreaming,
+  listPossiblyWritableMembers,
+  type PatroniMember,
+  type PatroniSnapshot,
+} from "../snapshot";
+import {
+  listRestApiBlockers,
+  conditions,
+  listTopologyConditions,
+  checkStreamsFromLeader,
+  listPauseWarnings,
+  listShutdownWarnings,
+  listDcsBlockers,
+} from "./conditions";
 import { buildSwitchoverStep } from "./steps";
 
 /**
@@ -26,7 +41,9 @@ export const switchoverAction: RecoveryAction<PatroniSnapshot> = {
     return [
       ...listRestApiBlockers(leader),
       ...listDcsBlockers(snapshot),
-      ...(unknownMembers.length === 0 ? [] : [createMessage("patroni/not-all-told", { members: unknownMembers.join(", ") })]),
+      ...(unknownMembers.length === 0
+        ? []
+        : [createMessage("patroni/not-all-told", { members: unknownMembers.join(", ") })]),
     ];
   },
   targets: (snapshot) =>
@@ -79,5 +96,7 @@ function listTargetBlockers(snapshot: PatroniSnapshot, target: PatroniMember): r
 /** Patroni stores only one switchover request, so this switchover replaces a scheduled one. */
 function listScheduleWarnings({ view }: PatroniSnapshot): readonly Message[] {
   const planned = view?.scheduledSwitchover ?? null;
-  return planned === null ? [] : [createMessage("patroni/warning.scheduled-is-dropped", { at: Date.parse(planned.at) })];
+  return planned === null
+    ? []
+    : [createMessage("patroni/warning.scheduled-is-dropped", { at: Date.parse(planned.at) })];
 }

@@ -2,7 +2,7 @@ import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../engine";
 import { emptyPlannedSteps } from "../../shared/member-process";
 import { findSoleLeader, isStreaming, type PatroniSnapshot } from "../snapshot";
-import { listRestApiBlockers, conditions, listTopologyConditions, listDcsBlockers } from "./judges";
+import { listRestApiBlockers, conditions, listTopologyConditions, listDcsBlockers } from "./conditions";
 import { buildSynchronousModeStep } from "./steps";
 
 /**

@@ -1,7 +1,7 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { Detection, TentativeDetection, HealthRule } from "../../engine";
 import { countSynchronousStandbys, getSynchronousRequirement } from "../commits";
-import { listStandbysOfClones } from "../strangers";
+import { listStandbysOfClones } from "../system-identifiers";
 import {
   isLogShippingStandby,
   isDelayed,
@@ -30,7 +30,10 @@ export const replicationRules: readonly HealthRule<ServersSnapshot>[] = [
     level: "degraded",
     find: (snapshot) =>
       listStandbys(snapshot)
-        .filter(({ memberState }) => memberState.state.receiver?.status !== "streaming" && !isLogShippingStandby(memberState.state))
+        .filter(
+          ({ memberState }) =>
+            memberState.state.receiver?.status !== "streaming" && !isLogShippingStandby(memberState.state),
+        )
         .map((server) => ({
           subject: toMemberSubject(server),
           facts: {
@@ -38,7 +41,9 @@ export const replicationRules: readonly HealthRule<ServersSnapshot>[] = [
             upstream: formatUpstreamName(server.memberState.state, snapshot.servers),
           },
           evidence: [server.state.evidence.id],
-          ...(server.memberState.state.activity === null && { cannotTell: explainMissingReceiver(server.memberState.state) }),
+          ...(server.memberState.state.activity === null && {
+            cannotTell: explainMissingReceiver(server.memberState.state),
+          }),
         })),
   },
   {

@@ -1,4 +1,4 @@
-import type { EvidenceId } from "../../../../contract/model/figure";
+import type { EvidenceId } from "../../../../contract/model/metric";
 import { createMessage, type MessageCode, type Message } from "../../../../contract/i18n/message";
 import type { UnconfirmedDetection, HealthRule } from "../../engine";
 import { isUnknownState, listUnknownMembers } from "../../shared/member-process";
@@ -12,7 +12,7 @@ import {
   type Server,
   type ServersSnapshot,
 } from "../snapshot";
-import { findIdentifierMismatches } from "../strangers";
+import { findIdentifierMismatches } from "../system-identifiers";
 import { clusterSubject, detectPerServer, toMemberSubject } from "./subjects";
 
 const joinServerNames = (servers: readonly Server[]): string => servers.map((server) => server.member).join(", ");
@@ -151,7 +151,13 @@ export const serverRules: readonly HealthRule<ServersSnapshot>[] = [
         ? []
         : [
             ...(server.state.value.activity === null
-              ? [buildPartialReadFinding(server, server.state.evidence.id, createMessage("postgresql/sessions-not-seen"))]
+              ? [
+                  buildPartialReadFinding(
+                    server,
+                    server.state.evidence.id,
+                    createMessage("postgresql/sessions-not-seen"),
+                  ),
+                ]
               : []),
             ...[server.replication, server.slots, server.prepared].flatMap((reading) =>
               reading.kind === "value" ? [] : [buildPartialReadFinding(server, reading.evidence.id, reading.reason)],

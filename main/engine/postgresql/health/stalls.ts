@@ -1,5 +1,11 @@
 import type { Detection, HealthRule } from "../../engine";
-import { getReceivedWalPosition, findSolePrimary, listStandbys, findUpstreamServer, type ServersSnapshot } from "../snapshot";
+import {
+  getReceivedWalPosition,
+  findSolePrimary,
+  listStandbys,
+  findUpstreamServer,
+  type ServersSnapshot,
+} from "../snapshot";
 import { toMemberSubject } from "./subjects";
 
 const silenceLimitMs = 10_000;

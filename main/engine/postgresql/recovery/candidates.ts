@@ -1,6 +1,13 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { isLoopback } from "../../shared/loopback";
-import { isDelayed, isReplayPaused, getReceivedWalPosition, listStandbys, type Server, type ServersSnapshot } from "../snapshot";
+import {
+  isDelayed,
+  isReplayPaused,
+  getReceivedWalPosition,
+  listStandbys,
+  type Server,
+  type ServersSnapshot,
+} from "../snapshot";
 import { compareTimelines } from "../timelines";
 
 /**
@@ -55,7 +62,9 @@ export function findTooLowSetting({ servers }: ServersSnapshot, server: Server):
 /** Standbys that hold WAL beyond the point where the target's new timeline begins. They cannot follow it without a rewind. */
 export function listStandbysAhead(snapshot: ServersSnapshot, target: Server): readonly Server[] {
   return listStandbys(snapshot).filter(
-    (other) => (getReceivedWalPosition(other) ?? 0) > (getReceivedWalPosition(target) ?? 0) || compareTimelines(other, target) > 0,
+    (other) =>
+      (getReceivedWalPosition(other) ?? 0) > (getReceivedWalPosition(target) ?? 0) ||
+      compareTimelines(other, target) > 0,
   );
 }
 
@@ -63,7 +72,10 @@ export function listStandbysAhead(snapshot: ServersSnapshot, target: Server): re
  * Returns a blocker if the candidate listens only on loopback, because the other servers would then be configured to
  * connect to themselves.
  */
-export function findUnreachableListener({ servers }: ServersSnapshot, { memberConfig, member }: Server): Message | null {
+export function findUnreachableListener(
+  { servers }: ServersSnapshot,
+  { memberConfig, member }: Server,
+): Message | null {
   const { host } = memberConfig.settings;
   return isLoopback(host) && servers.some((other) => !isLoopback(other.memberConfig.settings.host))
     ? createMessage("postgresql/listens-locally", { member, host })

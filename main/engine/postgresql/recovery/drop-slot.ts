@@ -1,8 +1,15 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { PlannedSteps, RecoveryAction, Step } from "../../engine";
 import type { ReplicationSlot } from "../../shared/postgresql-server/probes";
-import { isLeftoverSlot, findSolePrimary, listStandbys, getConfiguredSlot, type Server, type ServersSnapshot } from "../snapshot";
-import { conditions, listTopologyConditions } from "./judges";
+import {
+  isLeftoverSlot,
+  findSolePrimary,
+  listStandbys,
+  getConfiguredSlot,
+  type Server,
+  type ServersSnapshot,
+} from "../snapshot";
+import { conditions, listTopologyConditions } from "./conditions";
 import { buildDropSlotStep, getSlotName, dropIdleSlot } from "./steps";
 import { emptyPlannedSteps } from "../../shared/member-process";
 
@@ -24,7 +31,10 @@ export const dropSlotAction: RecoveryAction<ServersSnapshot> = {
 
   objections: (snapshot) => (findSolePrimary(snapshot) === null ? [createMessage("postgresql/no-sole-primary")] : []),
   targets: (snapshot) => [
-    ...listInactiveSlots(snapshot).map((slot) => ({ target: slot.name, objections: listTargetBlockers(snapshot, slot) })),
+    ...listInactiveSlots(snapshot).map((slot) => ({
+      target: slot.name,
+      objections: listTargetBlockers(snapshot, slot),
+    })),
     ...listLeftoverSlots(snapshot).map(({ target }) => ({ target, objections: [] })),
   ],
 
@@ -36,17 +46,24 @@ export const dropSlotAction: RecoveryAction<ServersSnapshot> = {
     if (primary === null || slot === undefined) return emptyPlannedSteps;
     const { member } = primary;
     const step: Step = buildDropSlotStep(primary, slot.name);
-    const undetermined = snapshot.servers.filter((server) => getConfiguredSlot(server) === null).map((server) => server.member);
+    const undetermined = snapshot.servers
+      .filter((server) => getConfiguredSlot(server) === null)
+      .map((server) => server.member);
     return {
       steps: [step],
       warnings: [
-        createMessage(slot.kind === "logical" ? "postgresql/warning.drops-logical-slot" : "postgresql/warning.drops-slot", {
-          slot: slot.name,
-          member,
-        }),
+        createMessage(
+          slot.kind === "logical" ? "postgresql/warning.drops-logical-slot" : "postgresql/warning.drops-slot",
+          {
+            slot: slot.name,
+            member,
+          },
+        ),
         ...(undetermined.length === 0
           ? []
-          : [createMessage("postgresql/warning.slot-may-be-of", { slot: slot.name, members: undetermined.join(", ") })]),
+          : [
+              createMessage("postgresql/warning.slot-may-be-of", { slot: slot.name, members: undetermined.join(", ") }),
+            ]),
       ],
       assumptions: [
         ...listTopologyConditions(snapshot),
@@ -84,7 +101,11 @@ function planLeftoverSlotDrop(snapshot: ServersSnapshot, { server, slot }: Lefto
   return {
     steps: [dropIdleSlot(server, slot)],
     warnings: [createMessage("postgresql/warning.drops-slot", { slot, member })],
-    assumptions: [...listTopologyConditions(snapshot), conditions.slot({ member, slot }), conditions.slotIdle({ member, slot })],
+    assumptions: [
+      ...listTopologyConditions(snapshot),
+      conditions.slot({ member, slot }),
+      conditions.slotIdle({ member, slot }),
+    ],
     goal: [conditions.standby(member), conditions.noSlot({ member, slot })],
     risk: "R2",
   };

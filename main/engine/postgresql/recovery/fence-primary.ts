@@ -2,10 +2,10 @@ import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../engine";
 import { emptyPlannedSteps } from "../../shared/member-process";
 import { listPrimaries, listStandbys, findUpstreamServer, type Server, type ServersSnapshot } from "../snapshot";
-import { checkSameIdentifier } from "../strangers";
+import { checkSameIdentifier } from "../system-identifiers";
 import { compareTimelines } from "../timelines";
-import { listFileAccessBlockers } from "./joining";
-import { conditions, listTopologyConditions, findServer } from "./judges";
+import { listFileAccessBlockers } from "./join-context";
+import { conditions, listTopologyConditions, findServer } from "./conditions";
 import { lockRunningPrimary } from "./start-lock";
 import { markIrreversible, buildStopStep } from "./steps";
 

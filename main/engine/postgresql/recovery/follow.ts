@@ -4,9 +4,15 @@ import { getConfiguredSlot, type Server } from "../snapshot";
 import { findTimeline } from "../timelines";
 import { isOlderThan } from "../versions";
 import { isPausedOrDelayed } from "./candidates";
-import { conditions } from "./judges";
+import { conditions } from "./conditions";
 import { quoteSqlLiteral, markIrreversible, getSlotName, buildStartStep, buildSqlCall, buildStopStep } from "./steps";
-import { buildSettingsEffect, buildUpstream, findCurrentUpstream, readConnection, type UpstreamConnection } from "./upstream";
+import {
+  buildSettingsEffect,
+  buildUpstream,
+  findCurrentUpstream,
+  readConnection,
+  type UpstreamConnection,
+} from "./upstream";
 
 const joinTimeoutMs = 60_000;
 
@@ -16,7 +22,9 @@ const joinTimeoutMs = 60_000;
  */
 export function listJoinedConditions(standby: Server, primary: Server): readonly Condition[] {
   const { member } = standby;
-  return isPausedOrDelayed(standby) ? [conditions.standby(member)] : [conditions.streams({ member, primary: primary.member })];
+  return isPausedOrDelayed(standby)
+    ? [conditions.standby(member)]
+    : [conditions.streams({ member, primary: primary.member })];
 }
 
 /** Points a running standby at a primary and keeps its other settings. PostgreSQL 12 reads `primary_conninfo` only at start. */
@@ -116,6 +124,12 @@ export function buildStandbyMarker({ liveness }: Server, connection: string, slo
 }
 
 /** Builds the standby.signal marker for a server that was rewound or rebuilt. */
-export function buildResyncMarker(how: string, server: Server, primary: Server, connection: string, slot: string): string {
+export function buildResyncMarker(
+  how: string,
+  server: Server,
+  primary: Server,
+  connection: string,
+  slot: string,
+): string {
   return buildStandbyMarker(server, `${how}/${findTimeline(primary) ?? "?"}/${connection}`, slot);
 }

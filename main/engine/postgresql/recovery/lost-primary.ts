@@ -1,7 +1,14 @@
-import { listStandbys, findUpstreamServer, wasStandby, findUpstreamAddressOwner, type Server, type ServersSnapshot } from "../snapshot";
+import {
+  listStandbys,
+  findUpstreamServer,
+  wasStandby,
+  findUpstreamAddressOwner,
+  type Server,
+  type ServersSnapshot,
+} from "../snapshot";
 import { findTimeline } from "../timelines";
 import { isOlderThan } from "../versions";
-import { mayBePrimary } from "./judges";
+import { mayBePrimary } from "./conditions";
 
 export function isDown({ memberState }: Server): boolean {
   return memberState.kind === "stopped" || memberState.kind === "hung";
@@ -33,7 +40,9 @@ export function wouldStartAsPrimary(server: Server): boolean {
  */
 export function findFailedPrimary(snapshot: ServersSnapshot): Server | null {
   const followed = listDownUpstreams(snapshot);
-  const down = snapshot.servers.filter(({ memberState }) => memberState.kind !== "primary" && memberState.kind !== "standby");
+  const down = snapshot.servers.filter(
+    ({ memberState }) => memberState.kind !== "primary" && memberState.kind !== "standby",
+  );
   const newest = Math.max(...snapshot.servers.map((server) => findTimeline(server) ?? 0));
   const latest = down.filter((server) => wouldStartAsPrimary(server) && findTimeline(server) === newest);
   // Standbys that follow an unknown address may have a primary that is not monitored. Before 12 an idle standby shows no address at all.
@@ -72,7 +81,11 @@ function findPrimaryAfterVipMove(snapshot: ServersSnapshot): Server | null {
   const { servers } = snapshot;
   const hasMoved = (standby: StandbyServer): boolean => {
     const { state } = standby.memberState;
-    return state.activity !== null && !isStreaming(standby) && findUpstreamAddressOwner(state, servers)?.memberState.kind === "standby";
+    return (
+      state.activity !== null &&
+      !isStreaming(standby) &&
+      findUpstreamAddressOwner(state, servers)?.memberState.kind === "standby"
+    );
   };
   const downServers = servers.filter(
     (server) =>

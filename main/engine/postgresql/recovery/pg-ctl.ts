@@ -41,7 +41,8 @@ function describePgCtlControl({
 }
 
 export function buildStartEffect(memberConfig: PostgresqlMemberConfig, withinMs: number): StepEffect {
-  const { control, logFile, binDirectory, dataDirectory, configFile, account, port, environment } = memberConfig.settings;
+  const { control, logFile, binDirectory, dataDirectory, configFile, account, port, environment } =
+    memberConfig.settings;
   const service = parseServiceControl(control);
   if (service !== null) return createStartEffect(service, account);
   // Make pg_ctl time out before the step does, so that its error message is shown.
@@ -62,7 +63,8 @@ export function buildStopEffect({ memberConfig, liveness }: Server): StepEffect 
     return addSigint(createStopEffect(service, account, pid), pid);
   // Use pg_ctl for a process without a service manager. It would otherwise get SIGTERM, which makes PostgreSQL wait for
   // every client to disconnect.
-  if (service !== null && service.kind !== "plain") return addFastShutdown(memberConfig, createStopEffect(service, account, pid));
+  if (service !== null && service.kind !== "plain")
+    return addFastShutdown(memberConfig, createStopEffect(service, account, pid));
   const command = buildPgCtlCommand(memberConfig, "stop", "-m", "fast", "-w", "-t", "60");
   return createControlEffect(command, "stop", service ?? describePgCtlControl(memberConfig), account, pid);
 }

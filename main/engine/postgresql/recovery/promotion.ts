@@ -3,7 +3,7 @@ import type { PlannedSteps } from "../../engine";
 import { isDelayed, listStandbys, type Server, type ServersSnapshot } from "../snapshot";
 import { isPausedOrDelayed } from "./candidates";
 import { buildRepointSteps, listJoinedConditions } from "./follow";
-import { hasReadableConninfo, conditions } from "./judges";
+import { hasReadableConninfo, conditions } from "./conditions";
 import { isCascading } from "./lost-primary";
 import { buildCheckpointStep, ensureConfiguredSlot } from "./steps";
 
@@ -26,7 +26,8 @@ export function planStandbyRepoint(
     (server) => server.member !== target.member && server.member !== oldPrimary && !diverged.includes(server),
   );
   const canBeUpstream = (source: Server): boolean =>
-    source.member === target.member || (hasReadableConninfo(source) && !isPausedOrDelayed(source) && !diverged.includes(source));
+    source.member === target.member ||
+    (hasReadableConninfo(source) && !isPausedOrDelayed(source) && !diverged.includes(source));
   const cascading = others.filter((server) => isCascading(snapshot, server, canBeUpstream));
   const moved = others.filter((server) => !cascading.includes(server) && hasReadableConninfo(server));
   const stranded = others.filter((server) => !cascading.includes(server) && !moved.includes(server));
@@ -55,7 +56,10 @@ export function warnOfDelay(standby: Server, primary: Server): readonly Message[
   if (!isPausedOrDelayed(standby)) return [];
   const facts = { member: standby.member, primary: primary.member };
   return [
-    createMessage(isDelayed(standby) ? "postgresql/warning.delayed-follower" : "postgresql/warning.paused-follower", facts),
+    createMessage(
+      isDelayed(standby) ? "postgresql/warning.delayed-follower" : "postgresql/warning.paused-follower",
+      facts,
+    ),
   ];
 }
 
@@ -65,5 +69,7 @@ export function warnOfUnloggedTables({ unlogged, member }: Server): readonly Mes
     return unlogged.value.length === 0
       ? []
       : [createMessage("postgresql/warning.unlogged-tables", { member, databases: unlogged.value.join(", ") })];
-  return unlogged.reason.code.startsWith("wire/") ? [createMessage("postgresql/warning.unlogged-unknown", { member })] : [];
+  return unlogged.reason.code.startsWith("wire/")
+    ? [createMessage("postgresql/warning.unlogged-unknown", { member })]
+    : [];
 }

@@ -1,7 +1,7 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../engine";
 import type { ServersSnapshot } from "../snapshot";
-import { conditions, listTopologyConditions } from "./judges";
+import { conditions, listTopologyConditions } from "./conditions";
 import {
   buildJoinContext,
   listFileAccessBlockers,
@@ -9,7 +9,7 @@ import {
   listLostSlotBlockers,
   listStartBlockers,
   listLostSlotWarnings,
-} from "./joining";
+} from "./join-context";
 import { buildMakeStandbyStep, buildStandbyMarker } from "./follow";
 import { ensureSlot, buildStartStep, dropLeftoverSlots } from "./steps";
 import { unlockIfLocked } from "./start-lock";
@@ -46,7 +46,10 @@ export const rejoinAsStandby: RecoveryAction<ServersSnapshot> = {
         buildMakeStandbyStep(target, upstream, slot),
         // Removing the start lock is safe here, because the server can only start as a standby.
         ...unlockIfLocked(target, [
-          conditions.setAsStandby({ member: target.member, mark: buildStandbyMarker(target, upstream.connection, slot) }),
+          conditions.setAsStandby({
+            member: target.member,
+            mark: buildStandbyMarker(target, upstream.connection, slot),
+          }),
         ]),
         buildStartStep(target, [conditions.solePrimary(primary.member)], joined),
         ...dropLeftoverSlots(snapshot, target),

@@ -1,9 +1,15 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../engine";
-import { isConfirmedNotStreaming, findSolePrimary, listStandbys, findUpstreamServer, type ServersSnapshot } from "../snapshot";
-import { checkSameIdentifier } from "../strangers";
-import { hasReadableConninfo, conditions, listTopologyConditions, findServer } from "./judges";
-import { listApplyDelayBlockers, listLostSlotBlockers, listLostSlotWarnings } from "./joining";
+import {
+  isConfirmedNotStreaming,
+  findSolePrimary,
+  listStandbys,
+  findUpstreamServer,
+  type ServersSnapshot,
+} from "../snapshot";
+import { checkSameIdentifier } from "../system-identifiers";
+import { hasReadableConninfo, conditions, listTopologyConditions, findServer } from "./conditions";
+import { listApplyDelayBlockers, listLostSlotBlockers, listLostSlotWarnings } from "./join-context";
 import { buildRepointSteps, listJoinedConditions } from "./follow";
 import { warnOfDelay } from "./promotion";
 import { ensureConfiguredSlot } from "./steps";
@@ -21,14 +27,20 @@ export const repointStandby: RecoveryAction<ServersSnapshot> = {
   targets: (snapshot) => {
     const primary = findSolePrimary(snapshot);
     return listStandbys(snapshot)
-      .filter(({ memberState }) => primary === null || isConfirmedNotStreaming(memberState.state, primary.memberState.state))
+      .filter(
+        ({ memberState }) => primary === null || isConfirmedNotStreaming(memberState.state, primary.memberState.state),
+      )
       .map((server) => ({
         target: server.member,
         objections: [
-          ...(hasReadableConninfo(server) ? [] : [createMessage("postgresql/connection-not-readable", { member: server.member })]),
+          ...(hasReadableConninfo(server)
+            ? []
+            : [createMessage("postgresql/connection-not-readable", { member: server.member })]),
           ...(primary === null ? [] : checkSameIdentifier(primary, server)),
           ...listLostSlotBlockers(snapshot, server),
-          ...(findUpstreamServer(server.memberState.state, snapshot.servers) === primary ? listApplyDelayBlockers(server) : []),
+          ...(findUpstreamServer(server.memberState.state, snapshot.servers) === primary
+            ? listApplyDelayBlockers(server)
+            : []),
         ],
       }));
   },

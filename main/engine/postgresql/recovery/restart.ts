@@ -1,10 +1,10 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../engine";
 import { isDelayed, isStreamingFrom, findSolePrimary, type Server, type ServersSnapshot } from "../snapshot";
-import { conditions, listTopologyConditions, checkNoReachablePrimary, findServer } from "./judges";
-import { listStartBlockers } from "./joining";
+import { conditions, listTopologyConditions, checkNoReachablePrimary, findServer } from "./conditions";
+import { listStartBlockers } from "./join-context";
 import { getPrimaryRestartConditions, buildPreStopCheckpointStep, buildStartStep, buildStopStep } from "./steps";
-import { assessHaManagerRisk, warnOfHiddenHaManagers } from "./beside-managers";
+import { assessHaManagerRisk, warnOfHiddenHaManagers } from "./ha-manager-warnings";
 import { emptyPlannedSteps } from "../../shared/member-process";
 
 /** Restarts a responding server in the same role. */
@@ -30,24 +30,35 @@ export const restartServerAction: RecoveryAction<ServersSnapshot> = {
     const { member, memberState } = server;
     const isPrimary = memberState.kind === "primary";
     const streamed =
-      memberState.kind === "standby" && !isDelayed(server) && isStreamingFrom(memberState.state, primary.memberState.state);
+      memberState.kind === "standby" &&
+      !isDelayed(server) &&
+      isStreamingFrom(memberState.state, primary.memberState.state);
     const roleConditions = isPrimary
       ? [conditions.solePrimary(member)]
       : [conditions.standby(member), ...(streamed ? [conditions.streams({ member, primary: primary.member })] : [])];
     // Start the primary again only if no other server was promoted while it was stopped.
-    const startPreconditions = isPrimary ? getPrimaryRestartConditions(server).atOnce : [conditions.solePrimary(primary.member)];
+    const startPreconditions = isPrimary
+      ? getPrimaryRestartConditions(server).atOnce
+      : [conditions.solePrimary(primary.member)];
     const haManagerRisk = isPrimary ? assessHaManagerRisk(snapshot) : { warnings: [] };
     return {
       steps: [
         ...(isPrimary ? [buildPreStopCheckpointStep(server)] : []),
         // If the shutdown outlasts this step's deadline, the server is still started again once it has stopped.
-        buildStopStep(server, isPrimary ? roleConditions : [...roleConditions, ...startPreconditions], startPreconditions),
+        buildStopStep(
+          server,
+          isPrimary ? roleConditions : [...roleConditions, ...startPreconditions],
+          startPreconditions,
+        ),
         buildStartStep(server, startPreconditions, roleConditions),
       ],
       warnings: [
         ...haManagerRisk.warnings,
         ...(isPrimary
-          ? [createMessage("postgresql/warning.writes-stop-meanwhile", { primary: member }), ...warnOfHiddenHaManagers(snapshot)]
+          ? [
+              createMessage("postgresql/warning.writes-stop-meanwhile", { primary: member }),
+              ...warnOfHiddenHaManagers(snapshot),
+            ]
           : []),
       ],
       assumptions: listTopologyConditions(snapshot),

@@ -2,8 +2,8 @@ import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { parseConnection } from "../conninfo";
 import { rewindFunctions } from "../recovery-probes";
 import type { Server } from "../snapshot";
-import type { JoinContext } from "./joining";
-import { chooseRewindLogin } from "./renew-steps";
+import type { JoinContext } from "./join-context";
+import { chooseRewindLogin } from "./resync-steps";
 
 export function checkProgramInstalled(
   { missingPrograms, node, memberConfig }: Server,
@@ -19,7 +19,9 @@ export function listRewindBlockers(joinContext: JoinContext): readonly Message[]
   const { primary, target } = joinContext;
   const isLockedOut = primary.isLocalOnlyUser.kind === "value" && primary.isLocalOnlyUser.value;
   return [
-    ...(lacksHintLogging(joinContext) ? [createMessage("postgresql/rewind-needs-hints", { member: target.member })] : []),
+    ...(lacksHintLogging(joinContext)
+      ? [createMessage("postgresql/rewind-needs-hints", { member: target.member })]
+      : []),
     ...(isLockedOut ? describeRewindLogin(joinContext, "postgresql/rewind-cannot-log-in") : []),
   ];
 }

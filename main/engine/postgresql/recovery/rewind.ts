@@ -1,8 +1,14 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../engine";
-import { isLogShippingStandby, isConfirmedNotStreaming, findSolePrimary, type Server, type ServersSnapshot } from "../snapshot";
-import { checkSameIdentifier } from "../strangers";
-import { canBeAttestedOff, conditions, listTopologyConditions, mayBePrimary } from "./judges";
+import {
+  isLogShippingStandby,
+  isConfirmedNotStreaming,
+  findSolePrimary,
+  type Server,
+  type ServersSnapshot,
+} from "../snapshot";
+import { checkSameIdentifier } from "../system-identifiers";
+import { canBeAttestedOff, conditions, listTopologyConditions, mayBePrimary } from "./conditions";
 import {
   findConninfoSource,
   buildJoinContext,
@@ -12,8 +18,8 @@ import {
   listLostSlotBlockers,
   listStartBlockers,
   listLostSlotWarnings,
-} from "./joining";
-import { chooseRewindLogin, buildBaseBackupStep, buildRewindStep } from "./renew-steps";
+} from "./join-context";
+import { chooseRewindLogin, buildBaseBackupStep, buildRewindStep } from "./resync-steps";
 import { checkProgramInstalled, listRewindBlockers, warnOfRewindLogin } from "./rewind-checks";
 import { buildCheckpointStep, ensureSlot, buildStartStep, buildStopStep, dropLeftoverSlots } from "./steps";
 import { emptyPlannedSteps } from "../../shared/member-process";
@@ -132,7 +138,8 @@ function listRewindTargetBlockers(snapshot: ServersSnapshot, server: Server): re
   const primary = findSolePrimary(snapshot);
   const joinContext = buildJoinContext(snapshot, member);
   const version = primary?.memberState.state.versionNumber ?? 0;
-  const cannotFindConfig = configFile !== "" && !configFile.startsWith(`${dataDirectory}/`) && version < configFileMinVersion;
+  const cannotFindConfig =
+    configFile !== "" && !configFile.startsWith(`${dataDirectory}/`) && version < configFileMinVersion;
   return [
     ...(primary === null ? [] : checkSameIdentifier(primary, server)),
     ...(cannotFindConfig ? [createMessage("postgresql/rewind-finds-no-configuration", { member, configFile })] : []),

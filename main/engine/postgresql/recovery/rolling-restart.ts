@@ -1,9 +1,9 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../engine";
-import { createRollingRecovery, buildRollingTurns } from "../../shared/one-after-the-other";
+import { createRollingRecovery, buildRollingTurns } from "../../shared/rolling-restart";
 import { getSynchronousRequirement } from "../commits";
 import { findSolePrimary, listStandbys, type ServersSnapshot } from "../snapshot";
-import { checks, conditions } from "./judges";
+import { checks, conditions } from "./conditions";
 import { restartServerAction } from "./restart";
 
 const baseRollingRestart = createRollingRecovery<ServersSnapshot>({
@@ -11,7 +11,9 @@ const baseRollingRestart = createRollingRecovery<ServersSnapshot>({
   between: { holds: conditions.allStream, check: checks.allStream },
   turns: (snapshot) => {
     const primary = findSolePrimary(snapshot);
-    return primary === null ? [] : buildRollingTurns(restartServerAction, snapshot, [...listStandbys(snapshot), primary]);
+    return primary === null
+      ? []
+      : buildRollingTurns(restartServerAction, snapshot, [...listStandbys(snapshot), primary]);
   },
 });
 

@@ -6,7 +6,7 @@ import { failoverLockPrefix, type StartLock } from "../on-disk";
 import type { PostgresqlMemberConfig } from "../settings";
 import type { Server } from "../snapshot";
 import { findHostAccount, findHostDataDirectory } from "../tools";
-import { conditions } from "./judges";
+import { conditions } from "./conditions";
 import { getPrimaryRestartConditions, markIrreversible } from "./steps";
 
 const lockTimeoutMs = 15_000;
@@ -22,7 +22,10 @@ export function buildLockCommands(
   const file = `${findHostDataDirectory(memberConfig)}/recovery.conf`;
   const service = parseServiceControl(memberConfig.settings.control);
   return lock === "masked" && service?.kind === "systemd"
-    ? { command: quoteShellArgs(["systemctl", "mask", service.unit]), back: quoteShellArgs(["systemctl", "unmask", service.unit]) }
+    ? {
+        command: quoteShellArgs(["systemctl", "mask", service.unit]),
+        back: quoteShellArgs(["systemctl", "unmask", service.unit]),
+      }
     : { command: quoteShellArgs(["touch", file]), back: quoteShellArgs(["rm", file]) };
 }
 
@@ -96,20 +99,32 @@ export function lockFailedPrimary(lost: Server): Step {
   const { member, memberState } = lost;
   const rollback = { preconditions: [conditions.noOtherPrimary(member)] };
   return memberState.kind === "hung" || memberState.kind === "silent"
-    ? buildLockStep(lost, memberState.pid, [conditions.noPrimary(), conditions.silentAs({ member, pid: memberState.pid })], rollback)
+    ? buildLockStep(
+        lost,
+        memberState.pid,
+        [conditions.noPrimary(), conditions.silentAs({ member, pid: memberState.pid })],
+        rollback,
+      )
     : buildLockStep(lost, null, [conditions.noPrimary(), conditions.stopped(member)], rollback);
 }
 
 /** Builds the lock step for a primary that the previous step stopped. */
 export function lockStoppedPrimary(primary: Server): Step {
-  return buildLockStep(primary, null, [conditions.noPrimary(), conditions.stopped(primary.member)], getPrimaryRestartConditions(primary));
+  return buildLockStep(
+    primary,
+    null,
+    [conditions.noPrimary(), conditions.stopped(primary.member)],
+    getPrimaryRestartConditions(primary),
+  );
 }
 
 /** Builds the lock step for a running second primary, which the next step stops. */
 export function lockRunningPrimary(primary: Server, preconditions: readonly Condition[]): Step {
   const { liveness, member } = primary;
   const pid = liveness.kind === "value" && liveness.value.kind === "running" ? liveness.value.pid : 0;
-  return buildLockStep(primary, pid, [conditions.primary(member), ...preconditions], { preconditions: [conditions.primary(member)] });
+  return buildLockStep(primary, pid, [conditions.primary(member), ...preconditions], {
+    preconditions: [conditions.primary(member)],
+  });
 }
 
 /** Builds the step that removes the start lock from a stopped server. */
@@ -130,5 +145,7 @@ export function buildUnlockStep(server: Server, preconditions: readonly Conditio
 /** Builds an unlock step if the server has Evenkeel's failover lock. Other locks are reported as blockers instead. */
 export function unlockIfLocked(server: Server, preconditions: readonly Condition[]): readonly Step[] {
   const { liveness } = server;
-  return liveness.kind === "value" && liveness.value.locks.includes("own") ? [buildUnlockStep(server, preconditions)] : [];
+  return liveness.kind === "value" && liveness.value.locks.includes("own")
+    ? [buildUnlockStep(server, preconditions)]
+    : [];
 }

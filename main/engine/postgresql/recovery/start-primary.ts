@@ -11,12 +11,12 @@ import {
   type Server,
   type ServersSnapshot,
 } from "../snapshot";
-import { assessHaManagerRisk, warnOfHiddenHaManagers } from "./beside-managers";
-import { listStartBlockers } from "./joining";
-import { conditions, listTopologyConditions, findServer } from "./judges";
+import { assessHaManagerRisk, warnOfHiddenHaManagers } from "./ha-manager-warnings";
+import { listStartBlockers } from "./join-context";
+import { conditions, listTopologyConditions, findServer } from "./conditions";
 import { findFailedPrimary, joinServerNames, listOtherPossiblePrimaries } from "./lost-primary";
-import { assessUnknownSlots } from "./other-slots";
-import { findReplacementEvidence } from "./replaced";
+import { assessUnknownSlots } from "./unknown-slots";
+import { findReplacementEvidence } from "./replacement-checks";
 import { buildLockCommands } from "./start-lock";
 import { buildStartStep } from "./steps";
 
@@ -51,7 +51,11 @@ export const startPrimary: RecoveryAction<ServersSnapshot> = {
     const target = findServer(snapshot, targetName);
     if (target?.memberState.kind !== "stopped") return emptyPlannedSteps;
     const { member } = target;
-    const startPreconditions = [conditions.unlocked(member), conditions.noOtherPrimary(member), conditions.notReplaced(member)];
+    const startPreconditions = [
+      conditions.unlocked(member),
+      conditions.noOtherPrimary(member),
+      conditions.notReplaced(member),
+    ];
     const haManagerRisk = assessHaManagerRisk(snapshot);
     const slots = assessUnknownSlots(snapshot, target);
     return {
@@ -67,7 +71,9 @@ export const startPrimary: RecoveryAction<ServersSnapshot> = {
       assumptions: [...listTopologyConditions(snapshot), ...startPreconditions],
       goal: [
         conditions.solePrimary(member),
-        ...listRecentStandbys(snapshot, target).map((one) => conditions.streams({ member: one.member, primary: member })),
+        ...listRecentStandbys(snapshot, target).map((one) =>
+          conditions.streams({ member: one.member, primary: member }),
+        ),
       ],
       ...((haManagerRisk.risk ?? slots.risk) !== undefined && { risk: "R3" }),
     };
@@ -79,12 +85,15 @@ export const startPrimary: RecoveryAction<ServersSnapshot> = {
  * mark it as a standby.
  */
 function findLastPrimary(snapshot: ServersSnapshot): Server | Message {
-  if (listStandbys(snapshot).length > 0) return findFailedPrimary(snapshot) ?? createMessage("postgresql/lost-primary-unknown");
+  if (listStandbys(snapshot).length > 0)
+    return findFailedPrimary(snapshot) ?? createMessage("postgresql/lost-primary-unknown");
   const unmarked = snapshot.servers.filter((server) => !wasStandby(server));
   const [only] = unmarked;
   return only !== undefined && unmarked.length === 1
     ? only
-    : createMessage("postgresql/any-was-primary", { members: joinServerNames(only === undefined ? snapshot.servers : unmarked) });
+    : createMessage("postgresql/any-was-primary", {
+        members: joinServerNames(only === undefined ? snapshot.servers : unmarked),
+      });
 }
 
 function listTargetBlockers(snapshot: ServersSnapshot, last: Server): readonly Message[] {
@@ -95,7 +104,8 @@ function listTargetBlockers(snapshot: ServersSnapshot, last: Server): readonly M
   if (isDirectoryClosed) return [createMessage("postgresql/role-not-seen", { member, node })];
   if (wasStandby(last)) return [createMessage("postgresql/was-standby", { member })];
   const undetermined = listOtherPossiblePrimaries(snapshot, last);
-  if (undetermined.length > 0) return [createMessage("postgresql/may-be-primary", { members: joinServerNames(undetermined) })];
+  if (undetermined.length > 0)
+    return [createMessage("postgresql/may-be-primary", { members: joinServerNames(undetermined) })];
   const masked = buildLockCommands(memberConfig, "masked");
   const replaced = findReplacementEvidence(snapshot, last);
   return [

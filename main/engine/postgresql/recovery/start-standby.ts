@@ -2,8 +2,8 @@ import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../engine";
 import { emptyPlannedSteps } from "../../shared/member-process";
 import { wasStandby, type ServersSnapshot } from "../snapshot";
-import { listStartBlockers } from "./joining";
-import { conditions, listTopologyConditions, findServer } from "./judges";
+import { listStartBlockers } from "./join-context";
+import { conditions, listTopologyConditions, findServer } from "./conditions";
 import { buildStartStep } from "./steps";
 
 /**

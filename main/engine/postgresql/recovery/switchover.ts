@@ -9,8 +9,16 @@ import {
   type Server,
   type ServersSnapshot,
 } from "../snapshot";
-import { hasReadableConninfo, checkNoLaterTimeline, conditions, listTopologyConditions, checkReceiveLag, findServer, checkReplayLag } from "./judges";
-import { listFileAccessBlockers, listStartBlockers } from "./joining";
+import {
+  hasReadableConninfo,
+  checkNoLaterTimeline,
+  conditions,
+  listTopologyConditions,
+  checkReceiveLag,
+  findServer,
+  checkReplayLag,
+} from "./conditions";
+import { listFileAccessBlockers, listStartBlockers } from "./join-context";
 import { chooseStandbyName, findStandbyName } from "../standby-names";
 import { findTooLowSetting, findUnreachableListener } from "./candidates";
 import { listJoinedConditions, buildMakeStandbyStep, buildStandbyMarker } from "./follow";
@@ -26,9 +34,9 @@ import {
   buildStopStep,
   dropLeftoverSlots,
 } from "./steps";
-import { listStandbysOfClones } from "../strangers";
+import { listStandbysOfClones } from "../system-identifiers";
 import { lockStoppedPrimary, buildUnlockStep } from "./start-lock";
-import { assessHaManagerRisk, warnOfHiddenHaManagers } from "./beside-managers";
+import { assessHaManagerRisk, warnOfHiddenHaManagers } from "./ha-manager-warnings";
 import { emptyPlannedSteps } from "../../shared/member-process";
 
 /**
@@ -89,7 +97,10 @@ export const switchoverAction: RecoveryAction<ServersSnapshot> = {
         ...ensureSlot(target, slot),
         buildMakeStandbyStep(primary, upstream, slot),
         buildUnlockStep(primary, [
-          conditions.setAsStandby({ member: primary.member, mark: buildStandbyMarker(primary, upstream.connection, slot) }),
+          conditions.setAsStandby({
+            member: primary.member,
+            mark: buildStandbyMarker(primary, upstream.connection, slot),
+          }),
         ]),
         buildStartStep(primary, [conditions.solePrimary(target.member)], rejoined),
         ...dropLeftoverSlots(snapshot, primary),
@@ -117,7 +128,13 @@ function listLogicalSlotWarnings({ slots, member }: Server, target: Server): rea
   const names = logical.map(({ name }) => name).join(", ");
   return logical.length === 0
     ? []
-    : [createMessage("postgresql/warning.logical-slots-stay", { slots: names, primary: member, target: target.member })];
+    : [
+        createMessage("postgresql/warning.logical-slots-stay", {
+          slots: names,
+          primary: member,
+          target: target.member,
+        }),
+      ];
 }
 
 function listTargetBlockers(snapshot: ServersSnapshot, server: Server): readonly Message[] {
@@ -136,7 +153,8 @@ function listTargetBlockers(snapshot: ServersSnapshot, server: Server): readonly
   if (behind !== null) reasons.push(behind);
   for (const { member: other } of listStandbys(snapshot).filter((one) => one.member !== member)) {
     const late = checkReceiveLag(snapshot, other, maxSwitchoverLagBytes);
-    if (late !== null) reasons.push(createMessage("postgresql/stop-would-wait", { primary: primary.member, other }), late);
+    if (late !== null)
+      reasons.push(createMessage("postgresql/stop-would-wait", { primary: primary.member, other }), late);
   }
   // A standby that paused because its settings are lower than the primary's cannot be promoted, which would leave the
   // cluster without a primary.
@@ -155,6 +173,7 @@ function listTargetBlockers(snapshot: ServersSnapshot, server: Server): readonly
   );
   if (!hasReadableConninfo(server)) reasons.push(createMessage("postgresql/connection-not-readable", { member }));
   reasons.push(...listFileAccessBlockers(primary), ...listStartBlockers(primary));
-  if (listStandbys(snapshot).length + 1 < snapshot.servers.length) reasons.push(createMessage("postgresql/not-all-well"));
+  if (listStandbys(snapshot).length + 1 < snapshot.servers.length)
+    reasons.push(createMessage("postgresql/not-all-well"));
   return reasons;
 }

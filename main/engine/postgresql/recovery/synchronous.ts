@@ -2,7 +2,7 @@ import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { PlannedSteps, Step } from "../../engine";
 import { isListedAsSynchronous, getSynchronousRequirement } from "../commits";
 import type { Server } from "../snapshot";
-import { conditions } from "./judges";
+import { conditions } from "./conditions";
 import { quoteSqlLiteral, buildSqlCall } from "./steps";
 
 /**
@@ -27,7 +27,13 @@ export function warnOfAsynchronousCommits(old: Server, target: Server): readonly
   const wanted = old.lastState === null ? stored : (getSynchronousRequirement(old.lastState)?.wanted ?? "");
   return wanted === "" || target.lastState === null || getSynchronousRequirement(target.lastState) !== null
     ? []
-    : [createMessage("postgresql/warning.becomes-asynchronous", { primary: old.member, member: target.member, wanted })];
+    : [
+        createMessage("postgresql/warning.becomes-asynchronous", {
+          primary: old.member,
+          member: target.member,
+          wanted,
+        }),
+      ];
 }
 
 /**
@@ -42,7 +48,8 @@ export function planDisablingSynchronous(
   if (shortage === null) return { steps: [], warnings: [] };
   const { member, node } = target;
   const wanted = String(shortage.facts["wanted"]);
-  const buildSetting = (value: string): string => `ALTER SYSTEM SET synchronous_standby_names = ${quoteSqlLiteral(value)}`;
+  const buildSetting = (value: string): string =>
+    `ALTER SYSTEM SET synchronous_standby_names = ${quoteSqlLiteral(value)}`;
   const restore = `${buildSetting(wanted)}; SELECT pg_reload_conf();`;
   const step: Step = {
     title: createMessage("postgresql/step.disableSynchronous", { member }),

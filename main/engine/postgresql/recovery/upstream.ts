@@ -90,6 +90,10 @@ export function buildSettingsEffect(
     .join("");
   const command = { ...buildServerCommand(server.memberConfig, argv, run.state), stdin };
   if (secretsFrom === null || isOwn) return { kind: "run", command };
-  const call = { kind: "postgres", login: buildPostgresLogin(secretsFrom.memberConfig), statement: conninfoSecretsSql } as const;
+  const call = {
+    kind: "postgres",
+    login: buildPostgresLogin(secretsFrom.memberConfig),
+    statement: conninfoSecretsSql,
+  } as const;
   return { kind: "run", command, secretInput: { node: secretsFrom.node, call } };
 }

@@ -1,10 +1,23 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { Detection } from "../../engine";
-import { getMetricNumber } from "../../shared/figure-of";
-import { isFullSyncInProgress, buildLastContactParams, buildLinkDownParams, createMemberSubject } from "../../shared/redis-server/health";
+import { getMetricNumber } from "../../shared/metric-values";
+import {
+  isFullSyncInProgress,
+  buildLastContactParams,
+  buildLinkDownParams,
+  createMemberSubject,
+} from "../../shared/redis-server/health";
 import { getReplicationInfo } from "../../shared/redis-server/server";
 import { getClusterLagMetric } from "../members";
-import { canAutoFailOver, isPromotableReplica, hasNoFailoverFlag, isReplicaStateUnknown, getNodeName, getNodeNameById, findNodeById } from "../snapshot";
+import {
+  canAutoFailOver,
+  isPromotableReplica,
+  hasNoFailoverFlag,
+  isReplicaStateUnknown,
+  getNodeName,
+  getNodeNameById,
+  findNodeById,
+} from "../snapshot";
 import { formatSlotRanges } from "../topology";
 import { listShardEvidence } from "./shards";
 import { clusterSubject, type RedisClusterRule, listViewEvidence } from "./views";
@@ -65,7 +78,9 @@ export const shardWithoutReplicaRule: RedisClusterRule = {
     snapshot.shards
       .filter(({ replicas }) => !replicas.some((one) => isPromotableReplica(snapshot, one)))
       .map(({ master, replicas }) => {
-        const unreachable = replicas.filter((one) => isReplicaStateUnknown(snapshot, one)).map((one) => getNodeName(snapshot, one));
+        const unreachable = replicas
+          .filter((one) => isReplicaStateUnknown(snapshot, one))
+          .map((one) => getNodeName(snapshot, one));
         const spare = snapshot.shards.filter(
           (other) => other.replicas.filter((one) => canAutoFailOver(snapshot, one)).length > 1,
         );

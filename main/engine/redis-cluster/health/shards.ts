@@ -46,7 +46,11 @@ export const shardWithoutMasterRule: RedisClusterRule = {
 /** Returns true if the node is serving, reports `cluster_state:ok` and has no peer flagged as failed. */
 function hasRejoined(node: ClusterNode): boolean {
   const known = node.nodes.kind === "value" ? node.nodes.value : [];
-  return node.memberState.kind === "serving" && !reportsClusterFail(node) && known.every(({ failure }) => failure !== "agreed");
+  return (
+    node.memberState.kind === "serving" &&
+    !reportsClusterFail(node) &&
+    known.every(({ failure }) => failure !== "agreed")
+  );
 }
 
 /**

@@ -4,7 +4,14 @@ import type { Detection, HealthRule } from "../../engine";
 import { createPartialReadRule } from "../../shared/member-rule";
 import { createMemberSubject } from "../../shared/redis-server/health";
 import { isServerStateUnknown, joinMemberNames, isServerDown } from "../../shared/redis-server/server";
-import { findSlotConflicts, getNodeName, isOutsideCluster, findNodeById, type ClusterNode, type ClusterSnapshot } from "../snapshot";
+import {
+  findSlotConflicts,
+  getNodeName,
+  isOutsideCluster,
+  findNodeById,
+  type ClusterNode,
+  type ClusterSnapshot,
+} from "../snapshot";
 import { formatSlotRanges, type KnownNode } from "../topology";
 import { markUnmonitoredRule } from "../../shared/unmonitored";
 
@@ -35,7 +42,9 @@ export const clusterDownRule: RedisClusterRule = {
         facts: { members: joinMemberNames(failing) },
         evidence: nodes.flatMap(listViewEvidence),
         // The nodes that Evenkeel cannot reach may be the partition that is still serving.
-        ...(unreachable.length > 0 && { cannotTell: createMessage("redis-cluster/not-all-seen", { members: joinMemberNames(unreachable) }) }),
+        ...(unreachable.length > 0 && {
+          cannotTell: createMessage("redis-cluster/not-all-seen", { members: joinMemberNames(unreachable) }),
+        }),
       },
     ];
   },
@@ -47,7 +56,13 @@ export const allNodesDownRule: RedisClusterRule = {
   level: "critical",
   find: ({ nodes }) =>
     nodes.length > 0 && nodes.every(isServerDown)
-      ? [{ subject: clusterSubject, facts: { members: joinMemberNames(nodes) }, evidence: nodes.flatMap(listViewEvidence) }]
+      ? [
+          {
+            subject: clusterSubject,
+            facts: { members: joinMemberNames(nodes) },
+            evidence: nodes.flatMap(listViewEvidence),
+          },
+        ]
       : [],
 };
 
@@ -78,7 +93,11 @@ export const nodeNotInClusterRule: RedisClusterRule = {
   find: (snapshot) =>
     snapshot.nodes
       .filter((node) => isOutsideCluster(snapshot, node))
-      .map((node) => ({ subject: createMemberSubject(node), facts: { member: node.member }, evidence: listViewEvidence(node) })),
+      .map((node) => ({
+        subject: createMemberSubject(node),
+        facts: { member: node.member },
+        evidence: listViewEvidence(node),
+      })),
 };
 
 /** Reports slots that two masters both claim in their own CLUSTER NODES entries. */
@@ -128,7 +147,11 @@ export const slotMapMismatchRule: RedisClusterRule = {
         layout,
       };
       return [
-        { subject: createMemberSubject(node), facts, evidence: [node.nodes.evidence.id, leading.node.nodes.evidence.id] },
+        {
+          subject: createMemberSubject(node),
+          facts,
+          evidence: [node.nodes.evidence.id, leading.node.nodes.evidence.id],
+        },
       ];
     });
   },

@@ -1,7 +1,7 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { Condition, RecoveryAction, Step } from "../../engine";
-import { assessUnreadableReplicas } from "../../shared/copies-left-out";
-import { planMemberFencing } from "../../shared/keep-down";
+import { assessUnreadableReplicas } from "../../shared/unreadable-replicas";
+import { planMemberFencing } from "../../shared/fencing";
 import { emptyPlannedSteps } from "../../shared/member-process";
 import { getServerInfo, isServerDown, joinMemberNames } from "../../shared/redis-server/server";
 import { getRedisLogin } from "../../shared/redis-server/settings";
@@ -30,7 +30,7 @@ import {
   buildShardAssumptions,
   checkClusterReplicaLag,
   checkFailoverCooldown,
-} from "./judges";
+} from "./conditions";
 
 /** The maximum lag of the replica to promote. The master waits at most five seconds for it to catch up. */
 const maxFailoverLagBytes = 1 << 20;
@@ -87,7 +87,10 @@ export const clusterFailoverAction: RecoveryAction<ClusterSnapshot> = {
               conditions.settled(master.member),
               conditions.majority(),
             ],
-            postconditions: [conditions.master(master.member), conditions.copies({ member: target, master: master.member })],
+            postconditions: [
+              conditions.master(master.member),
+              conditions.copies({ member: target, master: master.member }),
+            ],
           },
         },
       ],
@@ -111,7 +114,11 @@ function listFailoverBlockers(snapshot: ClusterSnapshot, node: ClusterNode): rea
 /**
  * Returns the conditions that the promoted replica owns the old master's slots and that the other replicas follow it.
  */
-function buildPromotionConditions(snapshot: ClusterSnapshot, replica: ClusterNode, master: ClusterNode): readonly Condition[] {
+function buildPromotionConditions(
+  snapshot: ClusterSnapshot,
+  replica: ClusterNode,
+  master: ClusterNode,
+): readonly Condition[] {
   const ranges = snapshot.shards.find((shard) => shard.master.id === master.id)?.master.ranges ?? [];
   const others = snapshot.nodes.filter(
     (node) => node !== replica && node.own?.masterId === master.id && isReplica(node),
@@ -130,7 +137,11 @@ function buildFailoverStep(
   return {
     title: createMessage("redis-cluster/step.failover", { member: replica.member }),
     node: replica.node,
-    effect: { kind: "redis", login: getRedisLogin(replica.memberConfig), command: ["CLUSTER", "FAILOVER", ...failoverMode] },
+    effect: {
+      kind: "redis",
+      login: getRedisLogin(replica.memberConfig),
+      command: ["CLUSTER", "FAILOVER", ...failoverMode],
+    },
     changes: true,
     deadlineMs: failoverTimeoutMs,
   };
@@ -163,10 +174,15 @@ export const takeoverAction: RecoveryAction<ClusterSnapshot> = {
       .map(({ master }) => findNodeById(snapshot, master.id))
       .filter(
         (node) =>
-          node !== null && node.memberState.kind !== "serving" && !isServerDown(node) && node.reachability.state === "reachable",
+          node !== null &&
+          node.memberState.kind !== "serving" &&
+          !isServerDown(node) &&
+          node.reachability.state === "reachable",
       )
       .filter((node) => node !== null);
-    return hostReachableNodes.length === 0 ? [] : [createMessage("redis-cluster/host-answers", { members: joinMemberNames(hostReachableNodes) })];
+    return hostReachableNodes.length === 0
+      ? []
+      : [createMessage("redis-cluster/host-answers", { members: joinMemberNames(hostReachableNodes) })];
   },
 };
 
@@ -201,14 +217,19 @@ function createEmergencyFailover(
       ),
     plan: (snapshot, target) => {
       const replica = findClusterNode(snapshot, target);
-      const shard = listShardsToFailOver(snapshot, failoverMode).find(({ master }) => master.id === replica?.own?.masterId);
+      const shard = listShardsToFailOver(snapshot, failoverMode).find(
+        ({ master }) => master.id === replica?.own?.masterId,
+      );
       const copy = replica === null ? null : assessReplicaData(snapshot, replica);
       if (replica === null || shard === undefined || copy === null) return emptyPlannedSteps;
       const master = findNodeById(snapshot, shard.master.id);
       const isProven = master !== null && isServerDown(master);
       // If the old master restarts anyway, the other nodes demote it to a replica before it accepts writes.
       const down = isProven ? planMemberFencing("redis-cluster", master, { isDemotedByOthers: true }) : null;
-      const taken = [conditions.master(target), conditions.owns({ member: target, slots: formatSlotRanges(shard.master.ranges) })];
+      const taken = [
+        conditions.master(target),
+        conditions.owns({ member: target, slots: formatSlotRanges(shard.master.ranges) }),
+      ];
       const leftOut = assessUnreadableReplicas("redis-cluster", target, listUnresponsiveReplicas(snapshot, shard));
       return {
         steps: [
@@ -281,7 +302,10 @@ function listEmergencyFailoverBlockers(
       ? createMessage("redis-cluster/not-proven-stopped", { member: getNodeNameById(snapshot, shard.master.id) })
       : null;
   const empty = isReplicaEmpty(assessReplicaData(snapshot, node))
-    ? createMessage("redis-cluster/never-copied", { member: node.member, master: getNodeNameById(snapshot, shard.master.id) })
+    ? createMessage("redis-cluster/never-copied", {
+        member: node.member,
+        master: getNodeNameById(snapshot, shard.master.id),
+      })
     : null;
   return [unproven, empty, checkHasHighestOffset(snapshot, node.member)].filter((reason) => reason !== null);
 }

@@ -5,7 +5,7 @@ import { getRedisLogin } from "../../shared/redis-server/settings";
 import { emptyPlannedSteps } from "../../shared/member-process";
 import { listFailedNodes, getNodeName, type ClusterNode, type ClusterSnapshot } from "../snapshot";
 import type { KnownNode } from "../topology";
-import { conditions, checkNodeStopped } from "./judges";
+import { conditions, checkNodeStopped } from "./conditions";
 
 const commandTimeoutMs = 10_000;
 /**
@@ -21,13 +21,17 @@ export const forgetNodeAction: RecoveryAction<ClusterSnapshot> = {
   verifyWithinMs: 90_000,
   objections: (snapshot) => {
     const unreachable = snapshot.nodes.filter(isServerStateUnknown);
-    if (unreachable.length > 0) return [createMessage("redis-cluster/not-all-seen", { members: joinMemberNames(unreachable) })];
+    if (unreachable.length > 0)
+      return [createMessage("redis-cluster/not-all-seen", { members: joinMemberNames(unreachable) })];
     return snapshot.nodes.length > maxMembers
       ? [createMessage("redis-cluster/too-many-to-forget", { count: snapshot.nodes.length, most: maxMembers })]
       : [];
   },
   targets: (snapshot) =>
-    listFailedNodes(snapshot).map((node) => ({ target: getNodeName(snapshot, node), objections: listForgetBlockers(snapshot, node) })),
+    listFailedNodes(snapshot).map((node) => ({
+      target: getNodeName(snapshot, node),
+      objections: listForgetBlockers(snapshot, node),
+    })),
   plan: (snapshot, target) => {
     const node = listFailedNodes(snapshot).find((one) => getNodeName(snapshot, one) === target);
     if (node === undefined) return emptyPlannedSteps;
@@ -65,7 +69,9 @@ function listForgetBlockers(snapshot: ClusterSnapshot, node: KnownNode): readonl
   const followers = snapshot.nodes.filter(({ own }) => own?.masterId === node.id);
   return [
     node.ranges.length > 0 ? createMessage("redis-cluster/still-owns-slots", { name }) : null,
-    followers.length > 0 ? createMessage("redis-cluster/still-copied", { name, members: joinMemberNames(followers) }) : null,
+    followers.length > 0
+      ? createMessage("redis-cluster/still-copied", { name, members: joinMemberNames(followers) })
+      : null,
     checkNodeStopped(snapshot, node.id, name),
   ].filter((reason) => reason !== null);
 }

@@ -12,7 +12,7 @@ import {
   type ClusterSnapshot,
   type Shard,
 } from "../snapshot";
-import { conditions, checkIsClusterMaster, buildShardAssumptions } from "./judges";
+import { conditions, checkIsClusterMaster, buildShardAssumptions } from "./conditions";
 
 /** The replica discards its data and performs a full resync. */
 const fullResyncTimeoutMs = 300_000;
@@ -46,18 +46,27 @@ export const moveReplicaAction: RecoveryAction<ClusterSnapshot> = {
         {
           ...replicate(master),
           changes: true,
-          preconditions: [conditions.copies({ member: target, master: before.member }), conditions.master(master.member)],
+          preconditions: [
+            conditions.copies({ member: target, master: before.member }),
+            conditions.master(master.member),
+          ],
           postconditions: [conditions.copies({ member: target, master: master.member })],
           undo: {
             kind: "by",
             ...replicate(before),
-            preconditions: [conditions.copies({ member: target, master: master.member }), conditions.master(before.member)],
+            preconditions: [
+              conditions.copies({ member: target, master: master.member }),
+              conditions.master(before.member),
+            ],
             postconditions: [conditions.copies({ member: target, master: before.member })],
           },
         },
       ],
       warnings: [createMessage("redis-cluster/warning.whole-copy", { member: target, master: master.member })],
-      assumptions: [...buildShardAssumptions(snapshot, before.id), conditions.copies({ member: target, master: before.member })],
+      assumptions: [
+        ...buildShardAssumptions(snapshot, before.id),
+        conditions.copies({ member: target, master: before.member }),
+      ],
       goal: [conditions.copies({ member: target, master: master.member })],
     };
   },
@@ -67,7 +76,8 @@ export const moveReplicaAction: RecoveryAction<ClusterSnapshot> = {
 function findMasterWithoutReplica(snapshot: ClusterSnapshot): ClusterNode | null {
   const shard = snapshot.shards.find(
     ({ master, replicas }) =>
-      !replicas.some((one) => canAutoFailOver(snapshot, one)) && findNodeById(snapshot, master.id)?.memberState.kind === "serving",
+      !replicas.some((one) => canAutoFailOver(snapshot, one)) &&
+      findNodeById(snapshot, master.id)?.memberState.kind === "serving",
   );
   return shard === undefined ? null : findNodeById(snapshot, shard.master.id);
 }

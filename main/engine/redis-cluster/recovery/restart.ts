@@ -1,13 +1,30 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { Condition, RecoveryAction } from "../../engine";
 import { isServerDown } from "../../shared/redis-server/server";
-import { listControlBlockers, listRoleAssumptions, emptyPlannedSteps, createProcessSteps } from "../../shared/member-process";
+import {
+  listControlBlockers,
+  listRoleAssumptions,
+  emptyPlannedSteps,
+  createProcessSteps,
+} from "../../shared/member-process";
 import { mayStartEmpty, redisServerTimeouts } from "../../shared/redis-server/steps";
-import { canAutoFailOver, isReplica, getNodeName, findNodeById, findClusterNode, type ClusterNode, type ClusterSnapshot } from "../snapshot";
+import {
+  canAutoFailOver,
+  isReplica,
+  getNodeName,
+  findNodeById,
+  findClusterNode,
+  type ClusterNode,
+  type ClusterSnapshot,
+} from "../snapshot";
 import { countSlots } from "../topology";
-import { conditions, listFailedMasters } from "./judges";
+import { conditions, listFailedMasters } from "./conditions";
 
-export const clusterNodeSteps = createProcessSteps("redis-cluster", { ...conditions, runs: conditions.joined }, redisServerTimeouts);
+export const clusterNodeSteps = createProcessSteps(
+  "redis-cluster",
+  { ...conditions, runs: conditions.joined },
+  redisServerTimeouts,
+);
 
 /** Restarts a replica or a hung node. A master must fail over to a replica first. */
 export const restartNodeAction: RecoveryAction<ClusterSnapshot> = {
@@ -86,7 +103,10 @@ function listEmptyStartWarnings(snapshot: ClusterSnapshot, node: ClusterNode): r
  */
 function listDataLossWarnings(snapshot: ClusterSnapshot, node: ClusterNode): readonly Message[] {
   return holdsOnlyCopyOfShard(snapshot, node) && mayStartEmpty(node)
-    ? [createMessage("redis-cluster/warning.memory-only", { member: node.member }), ...listEmptyStartWarnings(snapshot, node)]
+    ? [
+        createMessage("redis-cluster/warning.memory-only", { member: node.member }),
+        ...listEmptyStartWarnings(snapshot, node),
+      ]
     : [];
 }
 
@@ -101,7 +121,8 @@ function holdsOnlyCopyOfShard(snapshot: ClusterSnapshot, node: ClusterNode): boo
   );
   if (shard === undefined) return false;
   const others = shard.replicas.filter(({ id }) => id !== node.id);
-  const isMasterThere = shard.master.id !== node.id && findNodeById(snapshot, shard.master.id)?.memberState.kind === "serving";
+  const isMasterThere =
+    shard.master.id !== node.id && findNodeById(snapshot, shard.master.id)?.memberState.kind === "serving";
   return !isMasterThere && !others.some((one) => canAutoFailOver(snapshot, one));
 }
 
@@ -110,7 +131,9 @@ function listReplicasAtRisk(snapshot: ClusterSnapshot, node: ClusterNode): reado
   if (!mayStartEmpty(node)) return [];
   // The replication topology is unknown, so any node that is not known to be stopped may be a replica.
   if (snapshot.leading === null)
-    return snapshot.nodes.filter((one) => one !== node && one.memberState.kind !== "stopped").map(({ member }) => member);
+    return snapshot.nodes
+      .filter((one) => one !== node && one.memberState.kind !== "stopped")
+      .map(({ member }) => member);
   const replicas = snapshot.shards.find(({ master }) => master.id === node.id)?.replicas ?? [];
   return replicas.filter(({ id }) => !isStopped(snapshot, id)).map((one) => getNodeName(snapshot, one));
 }
@@ -129,7 +152,8 @@ function listRestartBlockers(snapshot: ClusterSnapshot, node: ClusterNode): read
   const slots = countSlots(shard?.master.ranges ?? node.own?.ranges ?? []);
   const uncontrolled = listControlBlockers("redis-cluster", node);
   // The node's CLUSTER NODES entry is unavailable, so it may own slots.
-  if (!isServerDown(node) && node.own === null) return [createMessage("redis-cluster/not-told", { member: node.member })];
+  if (!isServerDown(node) && node.own === null)
+    return [createMessage("redis-cluster/not-told", { member: node.member })];
   if (slots === 0) return uncontrolled;
   const canHandOver = shard?.replicas.some((one) => canAutoFailOver(snapshot, one)) ?? true;
   // A hung master serves no clients. If no replica can take over, restarting it is the only option.

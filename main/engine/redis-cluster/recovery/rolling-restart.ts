@@ -1,8 +1,13 @@
 import { listControlBlockers } from "../../shared/member-process";
-import { buildLeaderTurn, createRollingRecovery, buildRollingTurns, type RollingTurn } from "../../shared/one-after-the-other";
+import {
+  buildLeaderTurn,
+  createRollingRecovery,
+  buildRollingTurns,
+  type RollingTurn,
+} from "../../shared/rolling-restart";
 import { isReplica, getNodeTimeoutMs, type ClusterNode, type ClusterSnapshot } from "../snapshot";
 import { clusterFailoverAction } from "./failover";
-import { checks, conditions } from "./judges";
+import { checks, conditions } from "./conditions";
 import { clusterNodeSteps, restartNodeAction } from "./restart";
 
 /** Restarts every server: first the replicas, then each master after it has failed over to a replica. */
@@ -27,7 +32,11 @@ export const clusterRollingRestartAction = createRollingRecovery<ClusterSnapshot
   },
 });
 
-function buildMasterRestartStage(snapshot: ClusterSnapshot, master: ClusterNode, failoverOptions: readonly RollingTurn[]): RollingTurn {
+function buildMasterRestartStage(
+  snapshot: ClusterSnapshot,
+  master: ClusterNode,
+  failoverOptions: readonly RollingTurn[],
+): RollingTurn {
   const { member } = master;
   return buildLeaderTurn(member, failoverOptions, listControlBlockers("redis-cluster", master), ({ steps }) => [
     // A replica that was just restarted gets no votes for twice the node timeout.
@@ -37,6 +46,10 @@ function buildMasterRestartStage(snapshot: ClusterSnapshot, master: ClusterNode,
       awaited: step.preconditions,
       deadlineMs: step.deadlineMs + 2 * getNodeTimeoutMs(snapshot),
     })),
-    ...clusterNodeSteps.restart(master, [conditions.allCopy(), conditions.ownsCount({ member, count: 0 })], [conditions.joined(member)]),
+    ...clusterNodeSteps.restart(
+      master,
+      [conditions.allCopy(), conditions.ownsCount({ member, count: 0 })],
+      [conditions.joined(member)],
+    ),
   ]);
 }

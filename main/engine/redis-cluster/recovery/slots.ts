@@ -5,9 +5,16 @@ import { isServerStateUnknown, getServerInfo, joinMemberNames } from "../../shar
 import { getRedisServiceControl, getRedisLogin } from "../../shared/redis-server/settings";
 import { emptyPlannedSteps } from "../../shared/member-process";
 import { planSlotMoves, roundToStableCount, allMastersTarget, type BalanceMeasure, type SlotMove } from "../balance";
-import { listSlotOwningMasters, findSlotConflicts, findClusterNode, findUnassignedSlots, type ClusterNode, type ClusterSnapshot } from "../snapshot";
+import {
+  listSlotOwningMasters,
+  findSlotConflicts,
+  findClusterNode,
+  findUnassignedSlots,
+  type ClusterNode,
+  type ClusterSnapshot,
+} from "../snapshot";
 import { countSlots, formatSlotRanges, type SlotRange } from "../topology";
-import { conditions, checkMemoryHeadroom, checkAllMastersServing, checkNoOpenSlots } from "./judges";
+import { conditions, checkMemoryHeadroom, checkAllMastersServing, checkNoOpenSlots } from "./conditions";
 import { findContainer, buildToolCommand } from "../../shared/control/container";
 
 const commandTimeoutMs = 15_000;
@@ -23,7 +30,10 @@ const maxChunks = 40;
  * given by the address that its peers use. redis-cli tells masters to send keys to that exact address, and 127.0.0.1
  * would point at the sender itself.
  */
-function buildClusterManagerCommand(node: ClusterNode, ...words: readonly string[]): Extract<StepEffect, { readonly kind: "run" }> {
+function buildClusterManagerCommand(
+  node: ClusterNode,
+  ...words: readonly string[]
+): Extract<StepEffect, { readonly kind: "run" }> {
   const { programDirectory, host, port, tls, certFile, keyFile } = node.memberConfig.settings;
   const address = node.own === null || node.own.host === "" ? `${host}:${port}` : `${node.own.host}:${node.own.port}`;
   const [verb = "", ...rest] = words;
@@ -71,7 +81,9 @@ export const assignSlotsAction: RecoveryAction<ClusterSnapshot> = {
     if (snapshot.leading === null) return [createMessage("redis-cluster/nobody-tells")];
     if (findUnassignedSlots(snapshot).length === 0) return [createMessage("redis-cluster/no-slot-unowned")];
     const unreachable = snapshot.nodes.filter(isServerStateUnknown);
-    return unreachable.length === 0 ? [] : [createMessage("redis-cluster/not-all-seen", { members: joinMemberNames(unreachable) })];
+    return unreachable.length === 0
+      ? []
+      : [createMessage("redis-cluster/not-all-seen", { members: joinMemberNames(unreachable) })];
   },
   targets: (snapshot) => listRespondingMasters(snapshot).map(({ member }) => ({ target: member, objections: [] })),
   plan: (snapshot, target) => {
@@ -109,7 +121,9 @@ export const assignSlotsAction: RecoveryAction<ClusterSnapshot> = {
 
 /** Lists the masters that respond, including those without slots. */
 function listRespondingMasters(snapshot: ClusterSnapshot): readonly ClusterNode[] {
-  return snapshot.nodes.filter((node) => node.own?.role === "master" && getServerInfo(node)?.replication?.role === "master");
+  return snapshot.nodes.filter(
+    (node) => node.own?.role === "master" && getServerInfo(node)?.replication?.role === "master",
+  );
 }
 
 /** Completes unfinished slot migrations. */
@@ -149,7 +163,9 @@ export const finishSlotMigrationAction: RecoveryAction<ClusterSnapshot> = {
 
 function checkNoSlotConflict(snapshot: ClusterSnapshot): Message | null {
   const twice = findSlotConflicts(snapshot)[0];
-  return twice === undefined ? null : createMessage("redis-cluster/claimed-twice", { members: joinMemberNames(twice.by) });
+  return twice === undefined
+    ? null
+    : createMessage("redis-cluster/claimed-twice", { members: joinMemberNames(twice.by) });
 }
 
 export const rebalanceBySlotsAction = createRebalanceAction("slots");
@@ -185,7 +201,9 @@ function createRebalanceAction(balanceBy: BalanceMeasure): RecoveryAction<Cluste
     plan: (snapshot) => {
       const chunks = (planSlotMoves(snapshot, balanceBy) ?? []).flatMap(splitIntoChunks);
       const made = chunks.slice(0, maxChunks);
-      const counts = new Map(listRespondingMasters(snapshot).map(({ member, own }) => [member, countSlots(own?.ranges ?? [])]));
+      const counts = new Map(
+        listRespondingMasters(snapshot).map(({ member, own }) => [member, countSlots(own?.ranges ?? [])]),
+      );
       const buildSlotCountConditions = (members: readonly string[]): readonly Condition[] =>
         members.map((member) => conditions.ownsCount({ member, count: counts.get(member) ?? 0 }));
       const assumptions = buildSlotCountConditions([...counts.keys()]);
@@ -227,7 +245,10 @@ function checkDestinationMemory(snapshot: ClusterSnapshot, moves: readonly SlotM
 
 function splitIntoChunks(move: SlotMove): readonly SlotMove[] {
   const bytesPerSlot = move.bytes === null || move.count === 0 ? 0 : move.bytes / move.count;
-  const size = Math.max(1, Math.min(chunkSlots, bytesPerSlot === 0 ? chunkSlots : roundToStableCount(chunkBytes / bytesPerSlot)));
+  const size = Math.max(
+    1,
+    Math.min(chunkSlots, bytesPerSlot === 0 ? chunkSlots : roundToStableCount(chunkBytes / bytesPerSlot)),
+  );
   return Array.from({ length: Math.ceil(move.count / size) }, (_, at) => {
     const count = Math.min(size, move.count - at * size);
     return { ...move, count, bytes: move.bytes === null ? null : Math.round(bytesPerSlot * count) };

@@ -1,6 +1,6 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { defineConditions, type MemberParams } from "../../shared/conditions";
-import { getMetricNumber } from "../../shared/figure-of";
+import { getMetricNumber } from "../../shared/metric-values";
 import { detectPersistenceFailure, detectTooFewReplicas } from "../../shared/redis-server/health";
 import { isServerDown, joinMemberNames, getReplicationInfo } from "../../shared/redis-server/server";
 import { createRedisServerChecks } from "../../shared/redis-server/steps";
@@ -124,7 +124,9 @@ function checkFollows(now: Snapshot, { member, master }: WithMaster): Message | 
   const server = findServer(now, member);
   if (server === null || getReplicaState(server) === null)
     return createMessage("redis-replication/is-not-replica", { member });
-  return getReplicationSourceName(now, server) === master ? null : createMessage("redis-replication/copies-other", { member, master });
+  return getReplicationSourceName(now, server) === master
+    ? null
+    : createMessage("redis-replication/copies-other", { member, master });
 }
 
 function checkLinkUp(now: Snapshot, facts: WithMaster): Message | null {
@@ -139,11 +141,16 @@ function checkNoLiveSource(now: Snapshot): Message | null {
     const state = getReplicaState(replica);
     const source = findReplicationSource(now, replica);
     if (source !== null && (isServerDown(source) || getReplicaState(source) !== null)) return false;
-    return state?.isSyncing === true || (state?.isLinkUp === true && (state.lastHeardSeconds ?? 0) < maxLinkIdleSeconds);
+    return (
+      state?.isSyncing === true || (state?.isLinkUp === true && (state.lastHeardSeconds ?? 0) < maxLinkIdleSeconds)
+    );
   });
   return receiver === undefined
     ? null
-    : createMessage("redis-replication/source-alive", { member: receiver.member, source: getReplicationSourceName(now, receiver) });
+    : createMessage("redis-replication/source-alive", {
+        member: receiver.member,
+        source: getReplicationSourceName(now, receiver),
+      });
 }
 
 /**

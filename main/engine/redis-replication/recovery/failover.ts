@@ -1,7 +1,7 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../engine";
-import { assessUnreadableReplicas } from "../../shared/copies-left-out";
-import { planMemberFencing } from "../../shared/keep-down";
+import { assessUnreadableReplicas } from "../../shared/unreadable-replicas";
+import { planMemberFencing } from "../../shared/fencing";
 import { listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
 import { formatAddress } from "../../shared/redis-server/address";
 import { getServerInfo, isServerDown, isServerStateUnknown, joinMemberNames } from "../../shared/redis-server/server";
@@ -42,11 +42,15 @@ export const replicationFailoverAction: RecoveryAction<ReplicationSnapshot> = {
   verifyWithinMs: resyncTimeoutMs,
   objections: (snapshot) => {
     if (listMasters(snapshot).length > 0) return [createMessage("redis-replication/master-is-up")];
-    const undecided = snapshot.servers.filter((one) => isServerStateUnknown(one) && one.reachability.state === "reachable");
+    const undecided = snapshot.servers.filter(
+      (one) => isServerStateUnknown(one) && one.reachability.state === "reachable",
+    );
     return collectBlockers(
       checks.noSentinel(snapshot),
       listReplicas(snapshot).length === 0 ? createMessage("redis-replication/no-replica") : null,
-      undecided.length === 0 ? null : createMessage("redis-replication/not-proven-down", { members: joinMemberNames(undecided) }),
+      undecided.length === 0
+        ? null
+        : createMessage("redis-replication/not-proven-down", { members: joinMemberNames(undecided) }),
       checks.noLiveSource(snapshot),
     );
   },
@@ -63,7 +67,9 @@ export const replicationFailoverAction: RecoveryAction<ReplicationSnapshot> = {
     const others = listReplicas(snapshot).filter((one) => one !== candidate && needsRepointing(snapshot, one));
     const cutOff = new Map(others.map((replica) => [replica, checkCanFollow(replica, candidate)]));
     const followers = others.filter((replica) => cutOff.get(replica) === null);
-    const existingFollowers = listReplicas(snapshot).filter((replica) => findReplicationSource(snapshot, replica) === candidate);
+    const existingFollowers = listReplicas(snapshot).filter(
+      (replica) => findReplicationSource(snapshot, replica) === candidate,
+    );
     const fenced = fences.flatMap(({ goal = [] }) => goal);
     return {
       assumptions: [conditions.noMaster(), ...listRoleAssumptions("redis-replication", snapshot.servers)],
@@ -80,7 +86,9 @@ export const replicationFailoverAction: RecoveryAction<ReplicationSnapshot> = {
         // Replication is restored before any file is written, because a failed write ends the run.
         ...followers.map((replica) => planRepoint(replica, candidate)),
         planSaveRole(candidate, null, [conditions.soleMaster(target)]),
-        ...followers.map((replica) => planSaveRole(replica, getAnnouncedAddress(candidate), [conditions.replica(replica.member)])),
+        ...followers.map((replica) =>
+          planSaveRole(replica, getAnnouncedAddress(candidate), [conditions.replica(replica.member)]),
+        ),
       ),
     };
   },
@@ -100,7 +108,10 @@ function mayBeMaster(snapshot: ReplicationSnapshot, server: ReplicationServer): 
 
 /** The configuration file fences a server across restarts and reboots. Stopping its service alone lasts only until the next boot. */
 function planFence(server: ReplicationServer): PlanFragment & { readonly watchMs: number } {
-  const saved = planSaveRole(server, fenceAddress, [conditions.noMaster(), ...listRoleAssumptions("redis-replication", [server])]);
+  const saved = planSaveRole(server, fenceAddress, [
+    conditions.noMaster(),
+    ...listRoleAssumptions("redis-replication", [server]),
+  ]);
   const [lock] = saved.steps ?? [];
   const down = planMemberFencing("redis-replication", server, lock === undefined ? {} : { lock });
   const writable = collectBlockers(checkReadOnlyAsReplica(server));
@@ -135,13 +146,17 @@ function describeLoss(snapshot: ReplicationSnapshot, candidate: ReplicationServe
       (!sharesHistory(candidate, other) || getOffset(other) > getOffset(candidate)),
   );
   const risks: readonly Message[] = [
-    ...(unfenced.length > 0 ? [createMessage("redis-replication/warning.unfenced", { members: unfenced.join(", ") })] : []),
+    ...(unfenced.length > 0
+      ? [createMessage("redis-replication/warning.unfenced", { members: unfenced.join(", ") })]
+      : []),
     ...assessUnreadableReplicas(
       "redis-replication",
       member,
       leftOut.map((server) => server.member),
     ).warnings,
-    ...(rivals.length > 0 ? [createMessage("redis-replication/warning.rivals", { member, members: joinMemberNames(rivals) })] : []),
+    ...(rivals.length > 0
+      ? [createMessage("redis-replication/warning.rivals", { member, members: joinMemberNames(rivals) })]
+      : []),
     ...(hasNeverSynced(candidate) || isFenced(candidate)
       ? [createMessage("redis-replication/warning.old-data", { member })]
       : []),

@@ -142,7 +142,9 @@ export const rejoinAction: RecoveryAction<ReplicationSnapshot> = {
 function describeRestartPolicy(server: ReplicationServer): readonly Message[] {
   const container = findContainer(getRedisServiceControl(server.memberConfig));
   if (container === null || !isFenced(server) || ["", "no"].includes(container.restartPolicy)) return [];
-  const command = quoteShellArgs(buildRuntimeCommand(container, "update", "--restart", container.restartPolicy, container.name).argv);
+  const command = quoteShellArgs(
+    buildRuntimeCommand(container, "update", "--restart", container.restartPolicy, container.name).argv,
+  );
   return [createMessage("redis-replication/warning.restart-policy", { node: server.node, command })];
 }
 

@@ -1,7 +1,12 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { PlannedSteps, RecoveryAction } from "../../engine";
 import { listControlBlockers, listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
-import { buildLeaderTurn, createRollingRecovery, buildRollingTurns, type RollingTurn } from "../../shared/one-after-the-other";
+import {
+  buildLeaderTurn,
+  createRollingRecovery,
+  buildRollingTurns,
+  type RollingTurn,
+} from "../../shared/rolling-restart";
 import { getServerInfo, joinMemberNames, getReplicationInfo } from "../../shared/redis-server/server";
 import { listSuccessors } from "../candidates";
 import {
@@ -18,7 +23,14 @@ import {
 } from "../snapshot";
 import { checks, collectBlockers, conditions } from "./conditions";
 import { findSavedSource, planStartAsReplica, planStartWithoutMaster, serverSteps } from "./start";
-import { getAnnouncedAddress, joinPlanFragments, planRepoint, resyncTimeoutMs, planSaveRole, type PlanFragment } from "./steps";
+import {
+  getAnnouncedAddress,
+  joinPlanFragments,
+  planRepoint,
+  resyncTimeoutMs,
+  planSaveRole,
+  type PlanFragment,
+} from "./steps";
 import { switchoverAction } from "./switchover";
 
 export const startServerAction: RecoveryAction<ReplicationSnapshot> = {
@@ -41,7 +53,10 @@ export const startServerAction: RecoveryAction<ReplicationSnapshot> = {
     if (server === null) return emptyPlannedSteps;
     const master = findSoleMaster(snapshot);
     return {
-      assumptions: [conditions.stopped(target), master === null ? conditions.noMaster() : conditions.soleMaster(master.member)],
+      assumptions: [
+        conditions.stopped(target),
+        master === null ? conditions.noMaster() : conditions.soleMaster(master.member),
+      ],
       ...(master === null ? planStartWithoutMaster(snapshot, server) : planStartAsReplica(snapshot, server, master)),
     };
   },
@@ -92,7 +107,8 @@ function planSingleRestart(server: ReplicationServer): PlannedSteps {
   const goal = [conditions.acceptsWrites(member)];
   // SIGTERM saves a snapshot if save points are set. A hung server is killed and saves nothing.
   const savesData =
-    getServerInfo(server)?.persistence?.usesAppendOnlyFile === true || (saving?.kind === "value" && !saving.value.isOff);
+    getServerInfo(server)?.persistence?.usesAppendOnlyFile === true ||
+    (saving?.kind === "value" && !saving.value.isOff);
   return {
     steps: serverSteps.restart(server, [...assumptions, conditions.noSentinel()], goal),
     warnings: [
@@ -105,7 +121,11 @@ function planSingleRestart(server: ReplicationServer): PlannedSteps {
   };
 }
 
-function planReplicaRestart(snapshot: ReplicationSnapshot, server: ReplicationServer, master: ReplicationServer): PlannedSteps {
+function planReplicaRestart(
+  snapshot: ReplicationSnapshot,
+  server: ReplicationServer,
+  master: ReplicationServer,
+): PlannedSteps {
   const assumptions = [conditions.soleMaster(master.member), ...listRoleAssumptions("redis-replication", [server])];
   const source = findReplicationSource(snapshot, server) ?? master;
   const isSaved = findSavedSource(snapshot, server) === source;
@@ -114,7 +134,13 @@ function planReplicaRestart(snapshot: ReplicationSnapshot, server: ReplicationSe
     assumptions,
     ...joinPlanFragments(
       saved,
-      { steps: serverSteps.restart(server, [...assumptions, conditions.noSentinel()], [conditions.serving(server.member)]) },
+      {
+        steps: serverSteps.restart(
+          server,
+          [...assumptions, conditions.noSentinel()],
+          [conditions.serving(server.member)],
+        ),
+      },
       isSaved || source !== master ? {} : planRepoint(server, master),
       describeCascadeRisk(snapshot, server, saved),
       { goal: [conditions.copies({ member: server.member, master: source.member })] },
@@ -123,7 +149,11 @@ function planReplicaRestart(snapshot: ReplicationSnapshot, server: ReplicationSe
 }
 
 /** A replica that starts as an empty master would empty its own replicas. */
-function describeCascadeRisk(snapshot: ReplicationSnapshot, server: ReplicationServer, saved: PlanFragment): PlanFragment {
+function describeCascadeRisk(
+  snapshot: ReplicationSnapshot,
+  server: ReplicationServer,
+  saved: PlanFragment,
+): PlanFragment {
   const replicas = joinMemberNames(listFollowers(snapshot, server));
   return saved.risk === undefined || replicas === ""
     ? {}

@@ -35,6 +35,10 @@ export function planRoleEdit(server: ReplicationServer, master: Address | null):
     return createMessage("redis-replication/unsaved.several-files", { member, files: roleFiles.join(", ") });
   const file = roleFiles[0] ?? memberConfig.settings.configFile;
   if (!writableFiles.includes(file)) return createMessage("redis-replication/unsaved.read-only", { member, file });
-  const argv = buildRewriteFileArgv(file, replaceRoleAwkScript, master === null ? [] : [master.host, String(master.port)]);
+  const argv = buildRewriteFileArgv(
+    file,
+    replaceRoleAwkScript,
+    master === null ? [] : [master.host, String(master.port)],
+  );
   return { kind: "run", command: { argv, runAs: configAccount } };
 }

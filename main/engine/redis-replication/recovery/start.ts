@@ -15,11 +15,22 @@ import {
 } from "../snapshot";
 import { collectBlockers, conditions } from "./conditions";
 import { readSavedMaster } from "./saved-role";
-import { checkCanFollow, getAnnouncedAddress, joinPlanFragments, planRepoint, planSaveRole, type PlanFragment } from "./steps";
+import {
+  checkCanFollow,
+  getAnnouncedAddress,
+  joinPlanFragments,
+  planRepoint,
+  planSaveRole,
+  type PlanFragment,
+} from "./steps";
 
 type Plan = Omit<PlannedSteps, "assumptions">;
 
-export const serverSteps = createProcessSteps("redis-replication", { ...conditions, runs: conditions.serving }, redisServerTimeouts);
+export const serverSteps = createProcessSteps(
+  "redis-replication",
+  { ...conditions, runs: conditions.serving },
+  redisServerTimeouts,
+);
 
 /** Allows for the short delay between a server saving its RDB file and closing its replica links at shutdown. */
 const shutdownSlackSeconds = 2;
@@ -37,7 +48,11 @@ export function findSavedSource(snapshot: ReplicationSnapshot, server: Replicati
 }
 
 /** Starts a stopped server while a master is running. Its role is saved first, so that it never runs as a second master. */
-export function planStartAsReplica(snapshot: ReplicationSnapshot, server: ReplicationServer, master: ReplicationServer): Plan {
+export function planStartAsReplica(
+  snapshot: ReplicationSnapshot,
+  server: ReplicationServer,
+  master: ReplicationServer,
+): Plan {
   const { member } = server;
   const isSoleMaster = [conditions.soleMaster(master.member), conditions.noSentinel()];
   const facts = { member, master: master.member };
@@ -98,7 +113,10 @@ export function planStartWithoutMaster(snapshot: ReplicationSnapshot, server: Re
         ...(saved === "" || followers.length > 0 ? [conditions.acceptsWrites(member)] : []),
         ...followers.map((replica) => conditions.copies({ member: replica.member, master: member })),
       ],
-      warnings: isCurrent || unreadable.length > 0 ? [] : [createMessage("redis-replication/warning.last-snapshot", { member })],
+      warnings:
+        isCurrent || unreadable.length > 0
+          ? []
+          : [createMessage("redis-replication/warning.last-snapshot", { member })],
     },
     holders.length > 0 ? { warnings: [createMessage("redis-replication/warning.replicas-reload", facts)] } : {},
     unreadable.length === 0 ? {} : describeUnreadablePeers(server, unreadable),

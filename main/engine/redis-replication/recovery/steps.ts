@@ -43,7 +43,11 @@ export function getAnnouncedAddress({ memberConfig }: ReplicationServer): Addres
  * that is impossible, the plan explains why and is marked as risking data loss, because the next restart would restore
  * the old role.
  */
-export function planSaveRole(server: ReplicationServer, master: Address | null, preconditions: readonly Condition[]): PlanFragment {
+export function planSaveRole(
+  server: ReplicationServer,
+  master: Address | null,
+  preconditions: readonly Condition[],
+): PlanFragment {
   const { member, node } = server;
   const address = master === null ? "" : formatAddress(master);
   const saved = conditions.savedMaster({ member, address });
@@ -66,7 +70,9 @@ export function planSaveRole(server: ReplicationServer, master: Address | null, 
   // The SSH user cannot read the file, but the running server may be able to write it. The result can be verified only
   // from the server's reply.
   if (canRewriteConfig(server))
-    return { steps: [{ ...step, effect: buildRedisCall(server, "CONFIG", "REWRITE"), changes: false, postconditions: [] }] };
+    return {
+      steps: [{ ...step, effect: buildRedisCall(server, "CONFIG", "REWRITE"), changes: false, postconditions: [] }],
+    };
   return { warnings: [edit, describeManualSave(member, master)], risk: "R3" };
 }
 
@@ -84,7 +90,11 @@ function describeSave(member: string, master: Address | null): Message {
 function describeManualSave(member: string, master: Address | null): Message {
   return master === null
     ? createMessage("redis-replication/warning.remove-replicaof", { member })
-    : createMessage("redis-replication/warning.add-replicaof", { member, host: master.host, port: String(master.port) });
+    : createMessage("redis-replication/warning.add-replicaof", {
+        member,
+        host: master.host,
+        port: String(master.port),
+      });
 }
 
 /** Points a server at the master. The goal waits for the link, so that one slow resync does not delay the other servers. */
@@ -126,7 +136,8 @@ export function buildPromoteStep(server: ReplicationServer, preconditions: reado
 export function checkCanFollow(replica: ReplicationServer, master: ReplicationServer): Message | null {
   const facts = { member: replica.member, master: master.member, address: master.memberConfig.settings.announced };
   const isUnreachable =
-    master.announcedPing.kind !== "value" || (isLoopback(getAnnouncedAddress(master).host) && replica.node !== master.node);
+    master.announcedPing.kind !== "value" ||
+    (isLoopback(getAnnouncedAddress(master).host) && replica.node !== master.node);
   if (isUnreachable) return createMessage("redis-replication/master-unreachable", facts);
   // A running link proves that the replica has a password. Masters often have requirepass without masterauth.
   const lacksPassword =
@@ -151,8 +162,15 @@ function hasDirective({ config }: ReplicationServer, name: string): boolean | nu
 }
 
 /** Fails if the new master would reject writes because `followerCount` is below `min-replicas-to-write`. */
-export function checkEnoughFollowers({ member, replicasNeeded }: ReplicationServer, followerCount: number): Message | null {
+export function checkEnoughFollowers(
+  { member, replicasNeeded }: ReplicationServer,
+  followerCount: number,
+): Message | null {
   return replicasNeeded?.kind === "value" && replicasNeeded.value > followerCount
-    ? createMessage("redis-replication/too-few-replicas", { member, needed: replicasNeeded.value, count: followerCount })
+    ? createMessage("redis-replication/too-few-replicas", {
+        member,
+        needed: replicasNeeded.value,
+        count: followerCount,
+      })
     : null;
 }

@@ -94,7 +94,12 @@ export const switchoverAction: RecoveryAction<ReplicationSnapshot> = {
           warnings:
             unmonitored === ""
               ? []
-              : [createMessage("redis-replication/warning.unmonitored", { addresses: unmonitored, master: master.member })],
+              : [
+                  createMessage("redis-replication/warning.unmonitored", {
+                    addresses: unmonitored,
+                    master: master.member,
+                  }),
+                ],
         },
       ),
     };
@@ -132,7 +137,15 @@ function planFailoverCommand(
   const step: Step = {
     title: createMessage("redis-replication/step.handOver", facts),
     node: master.node,
-    effect: buildRedisCall(master, "FAILOVER", "TO", listed.host, String(listed.port), "TIMEOUT", String(catchUpTimeoutMs)),
+    effect: buildRedisCall(
+      master,
+      "FAILOVER",
+      "TO",
+      listed.host,
+      String(listed.port),
+      "TIMEOUT",
+      String(catchUpTimeoutMs),
+    ),
     changes: true,
     deadlineMs: catchUpTimeoutMs * 2,
     preconditions,
@@ -152,7 +165,9 @@ function planFailoverCommand(
   return joinPlanFragments(
     {
       steps: [step],
-      warnings: [createMessage("redis-replication/warning.writes-paused", { master: master.member, pauseMs: catchUpTimeoutMs })],
+      warnings: [
+        createMessage("redis-replication/warning.writes-paused", { master: master.member, pauseMs: catchUpTimeoutMs }),
+      ],
     },
     // Repoint the old master, because the address in INFO may differ from the announced one. The run cannot be rolled
     // back after this step.
@@ -161,11 +176,16 @@ function planFailoverCommand(
 }
 
 /** If FAILOVER is unavailable, an unsatisfiable `min-replicas-to-write` blocks writes while replication continues. */
-function planWriteBlock(master: ReplicationServer, candidate: ReplicationServer, preconditions: readonly Condition[]): PlanFragment {
+function planWriteBlock(
+  master: ReplicationServer,
+  candidate: ReplicationServer,
+  preconditions: readonly Condition[],
+): PlanFragment {
   const { member, node, replicasNeeded } = master;
   if (replicasNeeded?.kind !== "value")
     return { objections: [createMessage("redis-replication/needs-config-command", { member })] };
-  const setMinReplicas = (count: number) => buildRedisCall(master, "CONFIG", "SET", "min-replicas-to-write", String(count));
+  const setMinReplicas = (count: number) =>
+    buildRedisCall(master, "CONFIG", "SET", "min-replicas-to-write", String(count));
   const restore = {
     title: createMessage("redis-replication/step.unblock", { member }),
     node,
@@ -206,7 +226,10 @@ function planWriteBlock(master: ReplicationServer, candidate: ReplicationServer,
       ...restore,
       changes: true,
       preconditions: [conditions.replica(member)],
-      undo: { kind: "needless", reason: createMessage("redis-replication/no-undo.promoted", { member: candidate.member }) },
+      undo: {
+        kind: "needless",
+        reason: createMessage("redis-replication/no-undo.promoted", { member: candidate.member }),
+      },
     },
   ];
   // Lua scripts ignore min-replicas-to-write in Redis 5 and in early releases of 6.0.

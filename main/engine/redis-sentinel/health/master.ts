@@ -3,8 +3,21 @@ import { createMessage } from "../../../../contract/i18n/message";
 import type { Detection, HealthRule } from "../../engine";
 import { isLoopback } from "../../shared/loopback";
 import { createMemberSubject } from "../../shared/redis-server/health";
-import { listServerEvidence, getServerInfo, isServerDown, isServerStateUnknown, joinMemberNames, getReplicationInfo } from "../../shared/redis-server/server";
-import { findDataServerByAddress, listMasters, getServerNameByAddress, type Sentinel, type SentinelSnapshot } from "../snapshot";
+import {
+  listServerEvidence,
+  getServerInfo,
+  isServerDown,
+  isServerStateUnknown,
+  joinMemberNames,
+  getReplicationInfo,
+} from "../../shared/redis-server/server";
+import {
+  findDataServerByAddress,
+  listMasters,
+  getServerNameByAddress,
+  type Sentinel,
+  type SentinelSnapshot,
+} from "../snapshot";
 
 export const clusterSubject: FindingSubject = { kind: "cluster" };
 
@@ -45,7 +58,8 @@ export const noMasterRule: SentinelRule = {
     if (listMasters(snapshot).length > 0) return [];
     const { told } = snapshot;
     // The master that the sentinels advertise may be missing from the inventory, in which case it was not polled.
-    const isElsewhere = told !== null && !snapshot.data.some(({ member }) => member === getServerNameByAddress(snapshot, told.address));
+    const isElsewhere =
+      told !== null && !snapshot.data.some(({ member }) => member === getServerNameByAddress(snapshot, told.address));
     const unreachable = [
       ...snapshot.data.filter(isServerStateUnknown).map(({ member }) => member),
       ...(isElsewhere ? [told.address] : []),
@@ -90,7 +104,9 @@ export const advertisedMasterIsReplicaRule: SentinelRule = {
     const server = told === null ? null : findDataServerByAddress(snapshot, told.address);
     if (told === null || server === null || getReplicationInfo(server)?.role !== "replica") return [];
     const facts = { member: server.member, masters: joinMemberNames(listMasters(snapshot)) };
-    return [{ subject: createMemberSubject(server), facts, evidence: [server.info.evidence.id, told.by.master.evidence.id] }];
+    return [
+      { subject: createMemberSubject(server), facts, evidence: [server.info.evidence.id, told.by.master.evidence.id] },
+    ];
   },
 };
 

@@ -1,6 +1,6 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { Detection } from "../../engine";
-import { getMetricNumber } from "../../shared/figure-of";
+import { getMetricNumber } from "../../shared/metric-values";
 import { createMemberSubject } from "../../shared/redis-server/health";
 import { detectLag, detectLinkDown } from "../../shared/redis-server/replica-health";
 import { isServerStateUnknown, joinMemberNames, getReplicationInfo } from "../../shared/redis-server/server";
@@ -23,7 +23,9 @@ function detectPerReplica(
   return (snapshot) =>
     listReplicas(snapshot).flatMap((server) => {
       const detected = detect(server, snapshot);
-      return detected === null ? [] : [{ subject: createMemberSubject(server), evidence: [server.info.evidence.id], ...detected }];
+      return detected === null
+        ? []
+        : [{ subject: createMemberSubject(server), evidence: [server.info.evidence.id], ...detected }];
     });
 }
 
@@ -40,7 +42,11 @@ export const wrongMasterRule: SentinelRule = {
     if (findDataServerByAddress(snapshot, source ?? "") === master) return null;
     if (isChainedReplica(snapshot, server)) return null;
     return {
-      facts: { member: server.member, copies: getServerNameByAddress(snapshot, source ?? "?"), told: getServerNameByAddress(snapshot, told.address) },
+      facts: {
+        member: server.member,
+        copies: getServerNameByAddress(snapshot, source ?? "?"),
+        told: getServerNameByAddress(snapshot, told.address),
+      },
     };
   }),
 };
@@ -56,7 +62,9 @@ export const replicaLinkDownRule: SentinelRule = {
 export const replicaLaggingRule: SentinelRule = {
   code: "redis-sentinel/ReplicaLagging",
   level: "watch",
-  find: detectPerReplica((server, snapshot) => detectLag("redis-sentinel", server, getMetricNumber(getReplicaLagMetric(snapshot, server)))),
+  find: detectPerReplica((server, snapshot) =>
+    detectLag("redis-sentinel", server, getMetricNumber(getReplicaLagMetric(snapshot, server))),
+  ),
 };
 
 function hasLostLink(server: DataServer): boolean {
@@ -77,7 +85,9 @@ export const noPromotableReplicaRule: SentinelRule = {
         subject: clusterSubject,
         facts: { replicas: joinMemberNames(listReplicas(snapshot)) },
         evidence: snapshot.data.map(({ info }) => info.evidence.id),
-        ...(unreachable.length > 0 && { cannotTell: createMessage("redis-sentinel/not-all-seen", { members: joinMemberNames(unreachable) }) }),
+        ...(unreachable.length > 0 && {
+          cannotTell: createMessage("redis-sentinel/not-all-seen", { members: joinMemberNames(unreachable) }),
+        }),
       },
     ];
   },

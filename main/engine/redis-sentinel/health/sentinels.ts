@@ -2,7 +2,14 @@ import { createMessage, type MessageParam } from "../../../../contract/i18n/mess
 import type { Detection, TentativeDetection } from "../../engine";
 import { createPartialReadRule } from "../../shared/member-rule";
 import { createMemberSubject } from "../../shared/redis-server/health";
-import { listServerEvidence, getServerInfo, isServerDown, isServerStateUnknown, joinMemberNames, getReplicationInfo } from "../../shared/redis-server/server";
+import {
+  listServerEvidence,
+  getServerInfo,
+  isServerDown,
+  isServerStateUnknown,
+  joinMemberNames,
+  getReplicationInfo,
+} from "../../shared/redis-server/server";
 import {
   findDataServerByAddress,
   hasFailoverQuorum,
@@ -22,7 +29,12 @@ export const sentinelsDisagreeRule: SentinelRule = {
   find: (snapshot) => {
     const told = snapshot.sentinels.flatMap((one) =>
       one.master.kind === "value"
-        ? [{ one, says: `${getServerNameByAddress(snapshot, one.master.value.address)} (${one.master.value.configEpoch})` }]
+        ? [
+            {
+              one,
+              says: `${getServerNameByAddress(snapshot, one.master.value.address)} (${one.master.value.configEpoch})`,
+            },
+          ]
         : [],
     );
     if (new Set(told.map(({ says }) => says)).size < 2) return [];
@@ -54,7 +66,9 @@ export const missingSentinelPeersRule: SentinelRule = {
   code: "redis-sentinel/SentinelsUnknown",
   level: "degraded",
   find: (snapshot) => {
-    const establishedSentinels = listActiveSentinels(snapshot).filter((one) => (getServerInfo(one)?.uptimeSeconds ?? 0) > peerDiscoverySeconds);
+    const establishedSentinels = listActiveSentinels(snapshot).filter(
+      (one) => (getServerInfo(one)?.uptimeSeconds ?? 0) > peerDiscoverySeconds,
+    );
     const others = establishedSentinels.length - 1;
     return establishedSentinels.flatMap((one): readonly Detection[] => {
       const known = one.master.kind === "value" ? one.master.value.otherSentinelCount : others;
@@ -79,7 +93,9 @@ export function createMasterDownRule(
     code: `redis-sentinel/${name}`,
     level,
     find: (snapshot) => {
-      const seen = snapshot.sentinels.filter(({ master }) => master.kind === "value" && matchesFlags(master.value.flags));
+      const seen = snapshot.sentinels.filter(
+        ({ master }) => master.kind === "value" && matchesFlags(master.value.flags),
+      );
       const first = seen[0];
       if (first?.master.kind !== "value") return [];
       const master = findDataServerByAddress(snapshot, first.master.value.address);
@@ -221,18 +237,24 @@ export const staleEntryRule: SentinelRule = {
   find: (snapshot) =>
     listStaleEntries(snapshot).map(({ kind, address, by }) => ({
       subject: { kind: "object", object: address, member: getMemberNameByAddress(snapshot, address) },
-      facts: { name: getMemberNameByAddress(snapshot, address), kind: `redis-sentinel/role.${kind}`, by: joinMemberNames(by) },
+      facts: {
+        name: getMemberNameByAddress(snapshot, address),
+        kind: `redis-sentinel/role.${kind}`,
+        by: joinMemberNames(by),
+      },
       evidence: by.map((one) => (kind === "sentinel" ? one.sentinels : one.replicas).evidence.id),
     })),
 };
 
-export const nodePartlyReadRule = createPartialReadRule<SentinelSnapshot>("redis-sentinel/NodePartlyRead", ({ sentinels }) =>
-  sentinels
-    .filter(({ info }) => info.kind === "value")
-    .map(({ member, master, replicas, sentinels: others, quorum }) => ({
-      member,
-      readings: [master, replicas, others, quorum],
-    })),
+export const nodePartlyReadRule = createPartialReadRule<SentinelSnapshot>(
+  "redis-sentinel/NodePartlyRead",
+  ({ sentinels }) =>
+    sentinels
+      .filter(({ info }) => info.kind === "value")
+      .map(({ member, master, replicas, sentinels: others, quorum }) => ({
+        member,
+        readings: [master, replicas, others, quorum],
+      })),
 );
 
 /** Reports that no sentinel is monitoring the master, so a failed master would not be replaced. */
@@ -247,7 +269,9 @@ export const noActiveSentinelRule: SentinelRule = {
         subject: clusterSubject,
         facts: { gone: joinMemberNames(snapshot.sentinels.filter(isServerDown)) },
         evidence: snapshot.sentinels.flatMap(listServerEvidence),
-        ...(unreachable.length > 0 && { cannotTell: createMessage("redis-sentinel/not-all-seen", { members: joinMemberNames(unreachable) }) }),
+        ...(unreachable.length > 0 && {
+          cannotTell: createMessage("redis-sentinel/not-all-seen", { members: joinMemberNames(unreachable) }),
+        }),
       },
     ];
   },

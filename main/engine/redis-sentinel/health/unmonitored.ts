@@ -1,7 +1,13 @@
 import { formatAddress } from "../../shared/redis-server/address";
 import { isServerDown, getReplicationInfo } from "../../shared/redis-server/server";
 import { createUnmonitoredRule, type UnmonitoredMember } from "../../shared/unmonitored";
-import { findDataServerByAddress, getReplicationSource, type DataServer, type Sentinel, type SentinelSnapshot } from "../snapshot";
+import {
+  findDataServerByAddress,
+  getReplicationSource,
+  type DataServer,
+  type Sentinel,
+  type SentinelSnapshot,
+} from "../snapshot";
 
 export const memberNotMonitoredRule = createUnmonitoredRule<SentinelSnapshot>((snapshot) => {
   const members = [
@@ -38,7 +44,9 @@ function listUnknownSentinels(snapshot: SentinelSnapshot, { sentinels }: Sentine
   const listed = sentinels.kind === "value" ? sentinels.value.filter(isUp) : [];
   if (listed.length < snapshot.sentinels.length) return [];
   return listed
-    .filter(({ address }) => !snapshot.sentinels.some(({ memberConfig }) => memberConfig.settings.announced === address))
+    .filter(
+      ({ address }) => !snapshot.sentinels.some(({ memberConfig }) => memberConfig.settings.announced === address),
+    )
     .map(({ address }) => toUnmonitoredMember(address, sentinels.evidence.id));
 }
 
@@ -49,7 +57,10 @@ function listUnknownSentinels(snapshot: SentinelSnapshot, { sentinels }: Sentine
 function listUnknownReplicas(snapshot: SentinelSnapshot, server: DataServer): readonly UnmonitoredMember[] {
   const listed = (getReplicationInfo(server)?.replicas ?? []).map(formatAddress);
   const possibleFollowers = snapshot.data.filter(
-    (one) => one !== server && !isServerDown(one) && [server, null].includes(findDataServerByAddress(snapshot, getReplicationSource(one) ?? "")),
+    (one) =>
+      one !== server &&
+      !isServerDown(one) &&
+      [server, null].includes(findDataServerByAddress(snapshot, getReplicationSource(one) ?? "")),
   );
   if (listed.length <= possibleFollowers.length) return [];
   return listed

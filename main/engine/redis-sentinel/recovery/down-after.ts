@@ -4,7 +4,7 @@ import type { Condition, StepEffect, Step } from "../../engine";
 import { parseAddress } from "../../shared/redis-server/address";
 import { getRedisLogin } from "../../shared/redis-server/settings";
 import { listActiveSentinels, type Sentinel, type SentinelSnapshot } from "../snapshot";
-import { conditions } from "./judges";
+import { conditions } from "./conditions";
 
 /** A write pause must end at least this long before `down-after-milliseconds`. */
 const marginMs = 5_000;
@@ -35,7 +35,13 @@ export function planDownAfterChange(
   preconditions: readonly Condition[],
 ): DownAfterChange {
   const neededMs = pauseMs + marginMs;
-  const unchanged = { raise: [], restore: [], warnings: [], objections: [], isPatient: conditions.patient({ neededMs }) };
+  const unchanged = {
+    raise: [],
+    restore: [],
+    warnings: [],
+    objections: [],
+    isPatient: conditions.patient({ neededMs }),
+  };
   const watching = listActiveSentinels(snapshot);
   const saved = watching.map(getDownAfterMs);
   if (saved.every((ms) => ms >= neededMs)) return unchanged;
@@ -46,7 +52,11 @@ export function planDownAfterChange(
     .toSorted();
   const peerValues = peers.map((address) => {
     const member = watching.find(({ memberConfig }) => memberConfig.settings.announced === address);
-    return member === undefined ? (new Set(saved).size === 1 ? getDownAfterMs(coordinator) : null) : getDownAfterMs(member);
+    return member === undefined
+      ? new Set(saved).size === 1
+        ? getDownAfterMs(coordinator)
+        : null
+      : getDownAfterMs(member);
   });
   if (peers.length !== watching.length - 1 || peerValues.includes(null))
     return { ...unchanged, objections: [createMessage("redis-sentinel/down-after-unchangeable", { neededMs })] };
@@ -81,7 +91,11 @@ export function planDownAfterChange(
     ...unchanged,
     raise: [raise],
     restore: [
-      { ...restore, changes: true, undo: { kind: "needless", reason: createMessage("redis-sentinel/no-undo.promoted") } },
+      {
+        ...restore,
+        changes: true,
+        undo: { kind: "needless", reason: createMessage("redis-sentinel/no-undo.promoted") },
+      },
     ],
     warnings: [createMessage("redis-sentinel/warning.down-after-raised", { raisedMs, command })],
   };

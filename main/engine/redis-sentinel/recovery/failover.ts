@@ -1,8 +1,8 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RedisCall } from "../../../probe/probe";
 import type { RecoveryAction, Step } from "../../engine";
-import { assessUnreadableReplicas } from "../../shared/copies-left-out";
-import { planMemberFencing } from "../../shared/keep-down";
+import { assessUnreadableReplicas } from "../../shared/unreadable-replicas";
+import { planMemberFencing } from "../../shared/fencing";
 import { listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
 import { getServerInfo, isServerDown, isServerStateUnknown, joinMemberNames } from "../../shared/redis-server/server";
 import { getRedisLogin } from "../../shared/redis-server/settings";
@@ -27,7 +27,7 @@ import {
   checkSentinelsLostMaster,
   checkCandidatesReachable,
   checkNoSentinelQuorum,
-} from "./judges";
+} from "./conditions";
 import { splitHostAndPort } from "./replica";
 import { canPauseWrites } from "../../shared/redis-server/version";
 import { planDownAfterChange } from "./down-after";
@@ -73,9 +73,16 @@ export const sentinelFailoverAction: RecoveryAction<SentinelSnapshot> = {
     listMasters(snapshot).map(({ member }) => ({ target: member, objections: [], relieves: member })),
   plan: (snapshot, target) => {
     const master = findSoleMaster(snapshot);
-    const coordinator = master === null ? null : (findSentinelOnHost(snapshot, master.node) ?? findSentinelOnOtherHost(snapshot, master.node));
-    if (master === null || master.member !== target || coordinator === null || snapshot.told === null) return emptyPlannedSteps;
-    const done = [conditions.movedOn({ member: target, configEpoch: snapshot.told.configEpoch }), conditions.demoted(target)];
+    const coordinator =
+      master === null
+        ? null
+        : (findSentinelOnHost(snapshot, master.node) ?? findSentinelOnOtherHost(snapshot, master.node));
+    if (master === null || master.member !== target || coordinator === null || snapshot.told === null)
+      return emptyPlannedSteps;
+    const done = [
+      conditions.movedOn({ member: target, configEpoch: snapshot.told.configEpoch }),
+      conditions.demoted(target),
+    ];
     const isSafe = [
       conditions.soleMaster(target),
       conditions.agree(target),
@@ -114,7 +121,11 @@ export const sentinelFailoverAction: RecoveryAction<SentinelSnapshot> = {
           effect: buildPauseCommand(master, firstHoldMs),
           changes: true,
           deadlineMs: catchUpTimeoutMs,
-          preconditions: [...isSafe, downAfter.isPatient, conditions.goodReplica({ allowedBytes: maxFailoverLagBytes })],
+          preconditions: [
+            ...isSafe,
+            downAfter.isPatient,
+            conditions.goodReplica({ allowedBytes: maxFailoverLagBytes }),
+          ],
           postconditions: [all],
           takesBack: true,
           undo: {
@@ -133,7 +144,10 @@ export const sentinelFailoverAction: RecoveryAction<SentinelSnapshot> = {
           // If the sentinel is on the master's host, renew the pause together with the failover command, so the time
           // spent on checks does not shorten it.
           ...(isOnMasterHost && {
-            effect: { kind: "calls", calls: [buildPauseCommand(master, holdMs - firstHoldMs), buildFailoverCommand(coordinator)] },
+            effect: {
+              kind: "calls",
+              calls: [buildPauseCommand(master, holdMs - firstHoldMs), buildFailoverCommand(coordinator)],
+            },
           }),
           withinMs: failoverStartWindowMs,
           preconditions: [...isSafe, all],
@@ -155,7 +169,10 @@ export const sentinelFailoverAction: RecoveryAction<SentinelSnapshot> = {
         },
         ...downAfter.restore,
       ],
-      warnings: [createMessage("redis-sentinel/warning.writes-held", { master: target, holdMs }), ...downAfter.warnings],
+      warnings: [
+        createMessage("redis-sentinel/warning.writes-held", { master: target, holdMs }),
+        ...downAfter.warnings,
+      ],
       ...rest,
     };
   },
@@ -197,9 +214,13 @@ export const emergencyFailoverAction: RecoveryAction<SentinelSnapshot> = {
     if (listMasters(snapshot).length > 0) return [createMessage("redis-sentinel/a-master-is-there")];
     if (listActiveSentinels(snapshot).length === 0) return [createMessage("redis-sentinel/nobody-watches")];
     if (listReplicas(snapshot).length === 0) return [createMessage("redis-sentinel/no-good-replica")];
-    const hostReachableMembers = snapshot.members.filter((one) => isServerStateUnknown(one) && one.reachability.state === "reachable");
+    const hostReachableMembers = snapshot.members.filter(
+      (one) => isServerStateUnknown(one) && one.reachability.state === "reachable",
+    );
     return [
-      hostReachableMembers.length === 0 ? null : createMessage("redis-sentinel/host-answers", { members: joinMemberNames(hostReachableMembers) }),
+      hostReachableMembers.length === 0
+        ? null
+        : createMessage("redis-sentinel/host-answers", { members: joinMemberNames(hostReachableMembers) }),
       checkNoSentinelQuorum(snapshot),
       checkSentinelsIdle(snapshot),
     ].filter((reason) => reason !== null);
@@ -211,12 +232,15 @@ export const emergencyFailoverAction: RecoveryAction<SentinelSnapshot> = {
   plan: (snapshot, target) => {
     const lost = findAdvertisedMaster(snapshot);
     const coordinator = findSentinelOnOtherHost(snapshot, lost?.node ?? "");
-    if (lost === null || lost.member !== target || coordinator === null || snapshot.told === null) return emptyPlannedSteps;
+    if (lost === null || lost.member !== target || coordinator === null || snapshot.told === null)
+      return emptyPlannedSteps;
     const moved = conditions.movedOn({ member: target, configEpoch: snapshot.told.configEpoch });
     // Fence the old master, because after a restart it would accept writes for about ten seconds until a sentinel
     // demotes it.
     const down = planMemberFencing("redis-sentinel", lost);
-    const unresponsive = snapshot.data.filter((one) => one !== lost && getServerInfo(one) === null).map(({ member }) => member);
+    const unresponsive = snapshot.data
+      .filter((one) => one !== lost && getServerInfo(one) === null)
+      .map(({ member }) => member);
     return {
       steps: [
         ...down.steps,
@@ -281,7 +305,11 @@ function findSentinelOnOtherHost(snapshot: SentinelSnapshot, host: string): Sent
 }
 
 function buildFailoverCommand({ memberConfig }: Sentinel): RedisCall {
-  return { kind: "redis", login: getRedisLogin(memberConfig), command: ["SENTINEL", "FAILOVER", memberConfig.settings.masterName] };
+  return {
+    kind: "redis",
+    login: getRedisLogin(memberConfig),
+    command: ["SENTINEL", "FAILOVER", memberConfig.settings.masterName],
+  };
 }
 
 function buildFailoverStep(coordinator: Sentinel): Omit<Step, "preconditions" | "postconditions"> {

@@ -1,12 +1,18 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction, Step } from "../../engine";
-import { planMemberFencing } from "../../shared/keep-down";
+import { planMemberFencing } from "../../shared/fencing";
 import { isServerDown, isServerStateUnknown, joinMemberNames } from "../../shared/redis-server/server";
 import { getRedisLogin } from "../../shared/redis-server/settings";
 import { emptyPlannedSteps } from "../../shared/member-process";
 import { listStaleEntries, getMemberNameByAddress } from "../health/sentinels";
-import { findDataServerByAddress, findSoleMaster, listActiveSentinels, type DataServer, type SentinelSnapshot } from "../snapshot";
-import { checkSentinelsAgree, conditions, checkSentinelsIdle } from "./judges";
+import {
+  findDataServerByAddress,
+  findSoleMaster,
+  listActiveSentinels,
+  type DataServer,
+  type SentinelSnapshot,
+} from "../snapshot";
+import { checkSentinelsAgree, conditions, checkSentinelsIdle } from "./conditions";
 
 /** The target of the action, which applies to all stale entries and not to one member. */
 const allStaleEntriesTarget = "all that are dead";
@@ -36,7 +42,9 @@ export const forgetStaleEntriesAction: RecoveryAction<SentinelSnapshot> = {
       (one) => isServerStateUnknown(one) || (isServerDown(one) && one.member === master.member),
     );
     return [
-      unproven.length === 0 ? null : createMessage("redis-sentinel/not-all-seen", { members: joinMemberNames(unproven) }),
+      unproven.length === 0
+        ? null
+        : createMessage("redis-sentinel/not-all-seen", { members: joinMemberNames(unproven) }),
       checkNoStaleEntryServing(snapshot),
       ...listDeadDataServers(snapshot)
         .filter(({ memberState }) => memberState.kind === "hung")
@@ -50,13 +58,16 @@ export const forgetStaleEntriesAction: RecoveryAction<SentinelSnapshot> = {
       checkSentinelsIdle(snapshot),
     ].filter((reason) => reason !== null);
   },
-  targets: (snapshot) => (listStaleEntries(snapshot).length === 0 ? [] : [{ target: allStaleEntriesTarget, objections: [] }]),
+  targets: (snapshot) =>
+    listStaleEntries(snapshot).length === 0 ? [] : [{ target: allStaleEntriesTarget, objections: [] }],
   plan: (snapshot) => {
     const master = findSoleMaster(snapshot);
     const watching = listActiveSentinels(snapshot);
     if (master === null) return emptyPlannedSteps;
     const replicas = countServingReplicas(snapshot, master);
-    const counts = watching.map(({ member }) => conditions.countsOnly({ member, sentinels: watching.length, replicas }));
+    const counts = watching.map(({ member }) =>
+      conditions.countsOnly({ member, sentinels: watching.length, replicas }),
+    );
     const dead = listStaleEntries(snapshot).filter(({ kind }) => kind === "replica");
     const dataWarnings =
       dead.length === 0
@@ -71,7 +82,10 @@ export const forgetStaleEntriesAction: RecoveryAction<SentinelSnapshot> = {
     const fencedConditions = down.flatMap(({ goal }) => goal);
     const names = listStaleEntries(snapshot).map(({ address }) => getMemberNameByAddress(snapshot, address));
     const resets = watching.map((one, at): Step => ({
-      title: createMessage("redis-sentinel/step.reset", { member: one.member, name: one.memberConfig.settings.masterName }),
+      title: createMessage("redis-sentinel/step.reset", {
+        member: one.member,
+        name: one.memberConfig.settings.masterName,
+      }),
       node: one.node,
       effect: {
         kind: "redis",
@@ -89,7 +103,9 @@ export const forgetStaleEntriesAction: RecoveryAction<SentinelSnapshot> = {
       ],
       postconditions: [
         conditions.countsOnly({ member: one.member, sentinels: watching.length, replicas }),
-        ...(at === watching.length - 1 ? [] : [conditions.watchedFor({ member: one.member, neededMs: resetIntervalMs })]),
+        ...(at === watching.length - 1
+          ? []
+          : [conditions.watchedFor({ member: one.member, neededMs: resetIntervalMs })]),
       ],
       undo: { kind: "needless", reason: createMessage("redis-sentinel/no-undo.reset") },
     }));
@@ -111,7 +127,9 @@ export const forgetStaleEntriesAction: RecoveryAction<SentinelSnapshot> = {
 /** Lists the data servers that the sentinels flag as down and that their hosts confirm are down. */
 function listDeadDataServers(snapshot: SentinelSnapshot): readonly DataServer[] {
   const addresses = listStaleEntries(snapshot).map(({ address }) => address);
-  return snapshot.data.filter((one) => isServerDown(one) && addresses.some((address) => findDataServerByAddress(snapshot, address) === one));
+  return snapshot.data.filter(
+    (one) => isServerDown(one) && addresses.some((address) => findDataServerByAddress(snapshot, address) === one),
+  );
 }
 
 function countServingReplicas({ data }: SentinelSnapshot, master: DataServer): number {
@@ -124,6 +142,10 @@ function countServingReplicas({ data }: SentinelSnapshot, master: DataServer): n
  */
 function checkNoStaleEntryServing(snapshot: SentinelSnapshot): Message | null {
   const names = new Set(listStaleEntries(snapshot).map(({ address }) => getMemberNameByAddress(snapshot, address)));
-  const serving = snapshot.members.filter(({ member, memberState }) => memberState.kind === "serving" && names.has(member));
-  return serving.length === 0 ? null : createMessage("redis-sentinel/dead-serves", { members: joinMemberNames(serving) });
+  const serving = snapshot.members.filter(
+    ({ member, memberState }) => memberState.kind === "serving" && names.has(member),
+  );
+  return serving.length === 0
+    ? null
+    : createMessage("redis-sentinel/dead-serves", { members: joinMemberNames(serving) });
 }

@@ -12,7 +12,7 @@ import {
   type DataServer,
   type SentinelSnapshot,
 } from "../snapshot";
-import { checkSentinelsAgree, conditions, checkSentinelsIdle } from "./judges";
+import { checkSentinelsAgree, conditions, checkSentinelsIdle } from "./conditions";
 
 const fullResyncTimeoutMs = 300_000;
 
@@ -26,7 +26,9 @@ export const repointReplicaAction: RecoveryAction<SentinelSnapshot> = {
   objections: (snapshot) => {
     const master = findSoleMaster(snapshot);
     if (master === null) return [createMessage("redis-sentinel/no-sole-master")];
-    return [checkSentinelsAgree(snapshot, master.member), checkSentinelsIdle(snapshot)].filter((reason) => reason !== null);
+    return [checkSentinelsAgree(snapshot, master.member), checkSentinelsIdle(snapshot)].filter(
+      (reason) => reason !== null,
+    );
   },
   targets: (snapshot) =>
     listReplicas(snapshot).map((one) => ({ target: one.member, objections: listRepointBlockers(snapshot, one) })),
@@ -45,7 +47,12 @@ export const repointReplicaAction: RecoveryAction<SentinelSnapshot> = {
           conditions.serving(target),
         ]),
       ],
-      warnings: [createMessage("redis-sentinel/warning.whole-copy", { member: target, source: getServerNameByAddress(snapshot, before) })],
+      warnings: [
+        createMessage("redis-sentinel/warning.whole-copy", {
+          member: target,
+          source: getServerNameByAddress(snapshot, before),
+        }),
+      ],
       assumptions: [conditions.soleMaster(master.member), conditions.serving(target)],
       goal: [conditions.copies({ member: target, master: master.member })],
     };

@@ -1,7 +1,12 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { Condition, PlannedSteps, RecoveryAction } from "../../engine";
 import { isServerDown, joinMemberNames, getReplicationInfo } from "../../shared/redis-server/server";
-import { listControlBlockers, listRoleAssumptions, emptyPlannedSteps, createProcessSteps } from "../../shared/member-process";
+import {
+  listControlBlockers,
+  listRoleAssumptions,
+  emptyPlannedSteps,
+  createProcessSteps,
+} from "../../shared/member-process";
 import { mayStartEmpty, redisServerTimeouts } from "../../shared/redis-server/steps";
 import {
   findDataServerByAddress,
@@ -15,10 +20,14 @@ import {
   type SentinelSnapshot,
 } from "../snapshot";
 import { countRequiredVotes } from "../tolerance";
-import { conditions } from "./judges";
+import { conditions } from "./conditions";
 import { buildRepointStep } from "./replica";
 
-export const sentinelMemberSteps = createProcessSteps("redis-sentinel", { ...conditions, runs: conditions.serving }, redisServerTimeouts);
+export const sentinelMemberSteps = createProcessSteps(
+  "redis-sentinel",
+  { ...conditions, runs: conditions.serving },
+  redisServerTimeouts,
+);
 type Member = SentinelSnapshot["members"][number];
 
 /** Restarts a replica, a sentinel or a hung member. A master must fail over first. */
@@ -75,7 +84,10 @@ export const startMemberAction: RecoveryAction<SentinelSnapshot> = {
     const starts = isTopologyUnknown(snapshot) ? "may-be-copied" : "starts-empty";
     const replaced = planDemotionAfterStart(snapshot, one);
     return {
-      steps: [{ ...sentinelMemberSteps.start(one, recovered), preconditions: [conditions.stopped(target)] }, ...replaced.steps],
+      steps: [
+        { ...sentinelMemberSteps.start(one, recovered), preconditions: [conditions.stopped(target)] },
+        ...replaced.steps,
+      ],
       warnings: [
         ...(emptied.length > 0
           ? [createMessage(`redis-sentinel/warning.${starts}`, { member: target, replicas: joinMemberNames(emptied) })]
@@ -93,7 +105,10 @@ export const startMemberAction: RecoveryAction<SentinelSnapshot> = {
  * A data server that was down may start as a second master. The sentinels demote it only after about ten seconds, and
  * writes accepted in that time are lost, so the plan repoints it immediately.
  */
-function planDemotionAfterStart(snapshot: SentinelSnapshot, one: Member): Pick<PlannedSteps, "steps" | "warnings" | "goal"> {
+function planDemotionAfterStart(
+  snapshot: SentinelSnapshot,
+  one: Member,
+): Pick<PlannedSteps, "steps" | "warnings" | "goal"> {
   if (one.kind === "sentinel" || !isServerDown(one)) return { steps: [], warnings: [], goal: [] };
   const warnings = [createMessage("redis-sentinel/warning.writes-dropped", { member: one.member })];
   const master = findSoleMaster(snapshot);
@@ -102,7 +117,10 @@ function planDemotionAfterStart(snapshot: SentinelSnapshot, one: Member): Pick<P
   const wasReplica = one.before?.info.replication?.role === "replica";
   if (wasReplica || master === null || told === null || findDataServerByAddress(snapshot, told.address) !== master)
     return { steps: [], warnings, goal: [] };
-  const step = buildRepointStep(one, master, told.address, [conditions.serving(one.member), conditions.agree(master.member)]);
+  const step = buildRepointStep(one, master, told.address, [
+    conditions.serving(one.member),
+    conditions.agree(master.member),
+  ]);
   return { steps: [step], warnings, goal: step.postconditions };
 }
 
@@ -116,7 +134,9 @@ function listReplicasAtRisk(snapshot: SentinelSnapshot, one: DataServer): readon
   const isMaster =
     isTopologyUnknown(snapshot) ||
     findDataServerByAddress(snapshot, snapshot.told?.address ?? "") === one ||
-    listReplicas(snapshot).some((replica) => findDataServerByAddress(snapshot, getReplicationSource(replica) ?? "") === one);
+    listReplicas(snapshot).some(
+      (replica) => findDataServerByAddress(snapshot, getReplicationSource(replica) ?? "") === one,
+    );
   return isMaster && mayStartEmpty(one) ? snapshot.data.filter((other) => other !== one && !isServerDown(other)) : [];
 }
 
@@ -129,7 +149,9 @@ function buildRecoveredConditions(snapshot: SentinelSnapshot, one: Member): read
   const source = getReplicationSource(one);
   return [
     conditions.serving(one.member),
-    ...(source === null ? [] : [conditions.copies({ member: one.member, master: getServerNameByAddress(snapshot, source) })]),
+    ...(source === null
+      ? []
+      : [conditions.copies({ member: one.member, master: getServerNameByAddress(snapshot, source) })]),
   ];
 }
 

@@ -1,11 +1,11 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { Step } from "../../engine";
 import { listControlBlockers } from "../../shared/member-process";
-import { buildLeaderTurn, createRollingRecovery, buildRollingTurns } from "../../shared/one-after-the-other";
+import { buildLeaderTurn, createRollingRecovery, buildRollingTurns } from "../../shared/rolling-restart";
 import { getRedisLogin } from "../../shared/redis-server/settings";
 import { listReplicas, findSoleMaster, type DataServer, type SentinelSnapshot } from "../snapshot";
 import { sentinelFailoverAction } from "./failover";
-import { checks, conditions } from "./judges";
+import { checks, conditions } from "./conditions";
 import { sentinelMemberSteps, restartMemberAction } from "./restart";
 
 /** Restarts the sentinels, then the replicas, then the master after it has failed over. */

@@ -1,10 +1,16 @@
 // The result of comparing the server at the client address with the leader.
-import type { EvidenceId } from "../../../../contract/model/figure";
+import type { EvidenceId } from "../../../../contract/model/metric";
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { isTimeoutReason } from "../../../probe/probe";
 import type { Detection, HealthRule } from "../../engine";
 import { isLoopback } from "../loopback";
-import { findRoutedLeader, qualifyMessageCode, type RoutedSnapshot, type RoutedEngine, type RoutedMember } from "./routing";
+import {
+  findRoutedLeader,
+  qualifyMessageCode,
+  type RoutedSnapshot,
+  type RoutedEngine,
+  type RoutedMember,
+} from "./routing";
 
 type RouteOutcome =
   | { readonly kind: "leader" | "read-only" | "stranger" }
@@ -32,7 +38,8 @@ function listAttempts(members: readonly RoutedMember[]): readonly RouteAttempt[]
     if (answer.kind !== "value") {
       const { reason } = answer;
       // A timeout counts against the route only if the host responded to another probe in the same poll.
-      const isDead = deadRouteCodes.includes(reason.code) || (isTimeoutReason(reason) && hostAddresses?.kind === "value");
+      const isDead =
+        deadRouteCodes.includes(reason.code) || (isTimeoutReason(reason) && hostAddresses?.kind === "value");
       return [{ ...attempt, kind: isDead ? "unreachable" : "unchecked", reason }];
     }
     const { instanceId, acceptsWrites } = answer.value;
@@ -100,7 +107,9 @@ export function createClientAddressRules<S>(engine: RoutedEngine): readonly Heal
       level: "unknown",
       find: ({ clientRouting }) => {
         const cannotTell = findUncheckedReason(clientRouting);
-        return cannotTell === null ? [] : detectOutcome(clientRouting, "unchecked").map((seen) => ({ ...seen, cannotTell }));
+        return cannotTell === null
+          ? []
+          : detectOutcome(clientRouting, "unchecked").map((seen) => ({ ...seen, cannotTell }));
       },
     },
   ];
@@ -112,7 +121,8 @@ export function checkClientsReachLeader(engine: RoutedEngine, members: readonly 
   if (members.every(({ clientAddress }) => clientAddress === null)) return null;
   for (const [name, find] of routingFaults) {
     const [seen] = find(members);
-    if (seen !== undefined && seen.level !== "degraded") return createMessage(qualifyMessageCode(engine, name), seen.facts);
+    if (seen !== undefined && seen.level !== "degraded")
+      return createMessage(qualifyMessageCode(engine, name), seen.facts);
   }
   if (listAttempts(members).some(({ kind }) => kind === "leader")) return null;
   return findUncheckedReason(members) ?? createMessage(qualifyMessageCode(engine, "client-address-not-checked"));

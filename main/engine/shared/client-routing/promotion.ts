@@ -29,14 +29,21 @@ export function addClientRouting(
   return {
     ...plan,
     steps: [...(commands?.before ?? []), ...plan.steps, ...(commands?.after ?? [])],
-    goal: [...plan.goal, ...(address === undefined ? [] : [createMessage(qualifyMessageCode(engine, "holds.clients-reach-leader"))])],
+    goal: [
+      ...plan.goal,
+      ...(address === undefined ? [] : [createMessage(qualifyMessageCode(engine, "holds.clients-reach-leader"))]),
+    ],
     warnings: [
       ...plan.warnings,
       ...(commands?.warnings ?? []),
       ...(movesClients ? [] : warnClientsNotMoved(engine, members, change.kind, address)),
     ],
     ...(unchecked !== null && {
-      objections: [...(plan.objections ?? []), createMessage(qualifyMessageCode(engine, "client-address-blocks")), unchecked],
+      objections: [
+        ...(plan.objections ?? []),
+        createMessage(qualifyMessageCode(engine, "client-address-blocks")),
+        unchecked,
+      ],
     }),
   };
 }
@@ -52,8 +59,11 @@ function warnClientsNotMoved(
   );
   const routers = [...new Set(seen)].join(", ");
   const named = routers === "" ? [] : [createMessage(qualifyMessageCode(engine, "warning.routers-seen"), { routers })];
-  if (address !== undefined) return [createMessage(qualifyMessageCode(engine, "warning.address-not-moved"), { address }), ...named];
-  return kind === "election" ? named : [createMessage(qualifyMessageCode(engine, "warning.clients-not-moved")), ...named];
+  if (address !== undefined)
+    return [createMessage(qualifyMessageCode(engine, "warning.address-not-moved"), { address }), ...named];
+  return kind === "election"
+    ? named
+    : [createMessage(qualifyMessageCode(engine, "warning.clients-not-moved")), ...named];
 }
 
 interface PromotionCommandSteps {

@@ -31,4 +31,6 @@ export const fenceSettings = {
 
 /** Every routed engine has a client address; its adapter declares which of the other settings it supports. */
 export type RoutingSettings = MemberConfig<typeof clientAddressSettings>["settings"] &
-  Partial<MemberConfig<typeof clientDatabaseSettings & typeof promotionCommandSettings & typeof fenceSettings>["settings"]>;
+  Partial<
+    MemberConfig<typeof clientDatabaseSettings & typeof promotionCommandSettings & typeof fenceSettings>["settings"]
+  >;

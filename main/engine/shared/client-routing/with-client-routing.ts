@@ -6,7 +6,13 @@ import { checkClientsReachLeader, createClientAddressRules } from "./client-addr
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
 import { addClientRouting, checkLeadsAlone, type LeaderChange } from "./promotion";
-import { qualifyMessageCode, type RoutedSnapshot, type RoutedEngine, type RoutedMember, type ServerIdentity } from "./routing";
+import {
+  qualifyMessageCode,
+  type RoutedSnapshot,
+  type RoutedEngine,
+  type RoutedMember,
+  type ServerIdentity,
+} from "./routing";
 import { clientAddressSettings, type RoutingSettings } from "./settings";
 
 /** What client routing needs to know about an engine. */
@@ -95,7 +101,9 @@ export function withClientRouting<F extends SettingFields, P extends Probes, S e
 }
 
 /** The cast is safe because `withClientRouting` adds these fields to every member's settings. */
-function readSettings<F extends SettingFields>(memberConfig: MemberConfig<F>): MemberConfig<F>["settings"] & RoutingSettings {
+function readSettings<F extends SettingFields>(
+  memberConfig: MemberConfig<F>,
+): MemberConfig<F>["settings"] & RoutingSettings {
   return memberConfig.settings as MemberConfig<F>["settings"] & RoutingSettings;
 }
 

@@ -54,7 +54,11 @@ export function fenceContainer(container: Container, isHung: boolean): Command {
     );
   }
   return changesPolicy(container)
-    ? chainRuntimeCommands(container, ["update", "--restart=no", name], ["stop", "-t", isHung ? "0" : stopSeconds, name])
+    ? chainRuntimeCommands(
+        container,
+        ["update", "--restart=no", name],
+        ["stop", "-t", isHung ? "0" : stopSeconds, name],
+      )
     : stopContainer(container, isHung);
 }
 

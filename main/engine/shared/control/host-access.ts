@@ -43,7 +43,10 @@ export async function checkPermissions(
  * Lists the commands that the login user may not run. Prompts for the sudo password if sudo requires it. Throws
  * SshError.
  */
-export async function findForbiddenCommands(access: NodeAccess, commands: readonly Command[]): Promise<readonly Command[]> {
+export async function findForbiddenCommands(
+  access: NodeAccess,
+  commands: readonly Command[],
+): Promise<readonly Command[]> {
   const permissions = await checkPermissions(access, commands);
   const forbidden: Command[] = [];
   let hasPassword = true;

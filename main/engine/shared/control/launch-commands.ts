@@ -55,7 +55,12 @@ function getStateFileName(control: LaunchedControl): string {
   return (hash >>> 0).toString(16);
 }
 
-function buildScriptCommand(control: LaunchedControl, account: string, script: string, ...words: readonly string[]): Command {
+function buildScriptCommand(
+  control: LaunchedControl,
+  account: string,
+  script: string,
+  ...words: readonly string[]
+): Command {
   const { environment = {} } = control;
   const variables = Object.entries(environment).map(([name, value]) => `${name}=${value}`);
   const shell = ["/bin/sh", "-c", script, "sh", getStateFileName(control), ...words] as const;
@@ -80,7 +85,12 @@ const saveVariablesScript = `${createStateScript}
 (umask 077; tr '\\n\\0' ' \\n' <"/proc/$2/environ" | grep -E "^($3)=" >"$at.new"; mv "$at.new" "$at.env") || exit; PATH=$given`;
 
 /** Builds the command that stops the process, or that runs `kill` instead for a process that hangs. */
-export function buildTerminateCommand(control: LaunchedControl, account: string, pid: number, kill?: Command["argv"]): Command {
+export function buildTerminateCommand(
+  control: LaunchedControl,
+  account: string,
+  pid: number,
+  kill?: Command["argv"],
+): Command {
   const vendor = kill === undefined && control.kind === "script" ? control.stop : null;
   const argv = kill ?? vendor ?? ["kill", "-TERM", String(pid)];
   const withheld = pid === 0 ? [] : (control.withheld ?? []);
@@ -89,7 +99,15 @@ export function buildTerminateCommand(control: LaunchedControl, account: string,
   const run = `${vendor === null ? "" : 'cd "$4" || exit; '}shift 4; "$@"`;
   const script = withheld.length === 0 ? run : `${saveVariablesScript}\n${run}`;
   const launchContext = vendor === null ? { ...control, environment: {} } : control;
-  return buildScriptCommand(launchContext, account, script, String(pid), withheld.join("|"), control.workingDirectory, ...argv);
+  return buildScriptCommand(
+    launchContext,
+    account,
+    script,
+    String(pid),
+    withheld.join("|"),
+    control.workingDirectory,
+    ...argv,
+  );
 }
 
 const checkScript = `${locateStateScript}
@@ -124,7 +142,9 @@ export function buildLaunchStatusCommand(control: LaunchedControl, account: stri
     ...control,
     ...(control.kind === "plain" && { match: control.match ?? [] }),
   });
-  const matches = fragments.map((text) => `case $line in *${quoteShellArgs([text])}*) ;; *) continue;; esac; `).join("");
+  const matches = fragments
+    .map((text) => `case $line in *${quoteShellArgs([text])}*) ;; *) continue;; esac; `)
+    .join("");
   const script = `${locateStateScript}/$1 log=$2
 code=$(cat "$at.rc" 2>/dev/null) || exit 0
 if [ "$code" = 0 ]; then [ "$3" ] || exit 0

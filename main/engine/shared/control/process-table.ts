@@ -60,7 +60,8 @@ export function listProcessTree(table: readonly ProcessRow[], pid: number): read
   return [...family];
 }
 
-const wrapperPattern = /^(sh|bash|dash|ash|su|sudo|runuser|tini|docker-init|dumb-init|catatonit|jsvc|.*\.sh|\(sd-pam\))$/;
+const wrapperPattern =
+  /^(sh|bash|dash|ash|su|sudo|runuser|tini|docker-init|dumb-init|catatonit|jsvc|.*\.sh|\(sd-pam\))$/;
 const logWriterPattern = /^(tee|cat|tail|logger|rotatelogs|cronolog|svlogd|multilog|systemd-cat|ts)$/;
 const serverNamePattern = /^((redis|valkey)-(server|sentinel)|etcd|java|postgres|postmaster)$/;
 
@@ -91,7 +92,8 @@ export function findUnrelatedProcesses(
     (row.parentPid === server.pid || row.pid === server.parentPid);
   return group.filter(
     (row) =>
-      isSecondServer(row) || !(own.has(row) || row.isWorker || logWriterPattern.test(row.name) || wrapperPattern.test(row.name)),
+      isSecondServer(row) ||
+      !(own.has(row) || row.isWorker || logWriterPattern.test(row.name) || wrapperPattern.test(row.name)),
   );
 }
 

@@ -14,7 +14,11 @@ const limits: CommandLimits = { deadlineMs: 15_000, maxBytes: 8 << 10 };
  * Returns the first output of a server that the effect started `elapsedMs` ago and that has exited since.
  * Returns null if the server runs, if that cannot be determined, or if the effect is not a start. Throws SshError.
  */
-export async function readStartFailure(access: NodeAccess, effect: StepEffect, elapsedMs: number): Promise<string | null> {
+export async function readStartFailure(
+  access: NodeAccess,
+  effect: StepEffect,
+  elapsedMs: number,
+): Promise<string | null> {
   if (effect.kind !== "run" || effect.controls?.act !== "start") return null;
   const control = parseServiceControl(effect.controls.control);
   // Use a relative time, because the host's clock may differ from this computer's.
@@ -30,7 +34,8 @@ export async function readStartFailure(access: NodeAccess, effect: StepEffect, e
       return text.startsWith("failed\n") ? text.slice("failed\n".length) : null;
     }
     case "supervisor": {
-      const runSupervisorctl = (...words: readonly string[]) => readCommandOutput(access, { argv: ["supervisorctl", ...words], runAs: "root" });
+      const runSupervisorctl = (...words: readonly string[]) =>
+        readCommandOutput(access, { argv: ["supervisorctl", ...words], runAs: "root" });
       if (!/\s(BACKOFF|EXITED|FATAL)\b/.test(await runSupervisorctl("status", control.program))) return null;
       return `${await runSupervisorctl("tail", control.program, "stdout")}${await runSupervisorctl("tail", control.program, "stderr")}`;
     }
@@ -49,13 +54,19 @@ async function readCommandOutput(access: NodeAccess, command: Command): Promise<
 }
 
 async function readUnitFailure(access: NodeAccess, unit: SystemdUnit, seconds: number): Promise<string | null> {
-  const shown = parseKeyValueLines(await readCommandOutput(access, buildShowUnitCommand(unit, ["ActiveState", "SubState", "Result", "ExecMainStatus"])));
+  const shown = parseKeyValueLines(
+    await readCommandOutput(
+      access,
+      buildShowUnitCommand(unit, ["ActiveState", "SubState", "Result", "ExecMainStatus"]),
+    ),
+  );
   const state = shown.get("ActiveState");
   if (state !== "failed" && state !== "inactive" && shown.get("SubState") !== "auto-restart") return null;
   const which =
     unit.user === undefined ? ["-u", unit.unit] : [`_SYSTEMD_USER_UNIT=${unit.unit}`, `_UID=${unit.user.uid}`];
   const argv = ["journalctl", "--no-pager", "--quiet", "-o", "cat", `--since=-${seconds}s`, ...which] as const;
-  const journal = (await readCommandOutput(access, { argv, runAs: "root" })) || (await readCommandOutput(access, { argv }));
+  const journal =
+    (await readCommandOutput(access, { argv, runAs: "root" })) || (await readCommandOutput(access, { argv }));
   return journal || `${unit.unit}: ${shown.get("Result") ?? state}, status ${shown.get("ExecMainStatus") ?? "?"}`;
 }
 

@@ -9,7 +9,7 @@ import { lacksRuntime } from "./container";
 import { describeMissingRights, findForbiddenCommands, hasSucceeded, runElevated, runIfAllowed } from "./host-access";
 import { buildInspectCommand, parseInspection } from "./inspect-container";
 import { buildLaunchCheckCommand, getStartArguments, type LaunchedControl } from "./launch-commands";
-import { findControlBlockers } from "./objections";
+import { findControlBlockers } from "./blockers";
 import {
   findUnrelatedProcesses,
   listProcessTree,
@@ -20,7 +20,13 @@ import {
   type ProcessRow,
 } from "./process-table";
 import { findCgroupUnit, findUnitManager, isGeneralPurposeUnit, buildShowUnitCommand } from "./systemd";
-import { pathAbsentFunction, evaluateUnitCheck, listMissingPrerequisites, buildUnitCheckCommand, type ControlIntent } from "./unit-check";
+import {
+  pathAbsentFunction,
+  evaluateUnitCheck,
+  listMissingPrerequisites,
+  buildUnitCheckCommand,
+  type ControlIntent,
+} from "./unit-check";
 
 const limits: CommandLimits = { deadlineMs: 30_000, maxBytes: 4 << 20 };
 
@@ -112,11 +118,17 @@ async function verifyTools(access: NodeAccess, programs: readonly string[]): Pro
 async function listAbsentPaths(access: NodeAccess, paths: readonly string[]): Promise<readonly string[]> {
   if (paths.length === 0) return [];
   const script = `${pathAbsentFunction}\nfor path; do absent "$path" && echo "$path"; done; exit 0`;
-  const text = requireSuccessOutput(access, await runCheckCommand(access, { argv: ["/bin/sh", "-c", script, "sh", ...paths] }));
+  const text = requireSuccessOutput(
+    access,
+    await runCheckCommand(access, { argv: ["/bin/sh", "-c", script, "sh", ...paths] }),
+  );
   return text.split("\n").filter((line) => line !== "");
 }
 
-function listPrivilegedChecks(control: ServiceControl, { account, pid, needsStart }: ControlIntent): readonly Command[] {
+function listPrivilegedChecks(
+  control: ServiceControl,
+  { account, pid, needsStart }: ControlIntent,
+): readonly Command[] {
   if (control.kind === "container") return [buildInspectCommand(control.container, control.container.name)];
   if (control.kind === "systemd") return [buildUnitCheckCommand(control, true)];
   if (!needsStart) return [];
@@ -124,7 +136,11 @@ function listPrivilegedChecks(control: ServiceControl, { account, pid, needsStar
   return control.kind === "plain" || control.kind === "script" ? [buildLaunchCheckCommand(control, account, pid)] : [];
 }
 
-function verifyControl(access: NodeAccess, control: ServiceControl, intent: ControlIntent): Promise<readonly Message[]> {
+function verifyControl(
+  access: NodeAccess,
+  control: ServiceControl,
+  intent: ControlIntent,
+): Promise<readonly Message[]> {
   switch (control.kind) {
     case "systemd":
       return verifyUnit(access, control, intent, true);
@@ -191,7 +207,11 @@ async function findMissingPaths(
   return absent.map((name) => createMessage(`control/start-needs.${part}`, { node, name }));
 }
 
-async function verifyContainer(access: NodeAccess, container: Container, intent: ControlIntent): Promise<readonly Message[]> {
+async function verifyContainer(
+  access: NodeAccess,
+  container: Container,
+  intent: ControlIntent,
+): Promise<readonly Message[]> {
   const { node, pid, stops, needsStart } = intent;
   const { name, unit, restartPolicy } = container;
   const facts = { node, name };
@@ -216,22 +236,34 @@ async function verifyContainer(access: NodeAccess, container: Container, intent:
     if (table.some((row) => row.pid === pid) && !group.some((row) => row.pid === pid))
       objections.push(createMessage("control/container-changed", facts));
     else if (bystanders.length > 0)
-      objections.push(createMessage("control/container-shared", { ...facts, processes: formatProcessList(bystanders) }));
+      objections.push(
+        createMessage("control/container-shared", { ...facts, processes: formatProcessList(bystanders) }),
+      );
   }
   // The runtime would create a missing source as an empty directory, and the server would start without its data.
   const sources = now.mounts.map(({ source }) => source).filter((source) => source.startsWith("/"));
   return [...objections, ...(await findMissingPaths(access, intent, "file", sources))];
 }
 
-async function verifyLaunch(access: NodeAccess, control: LaunchedControl, intent: ControlIntent): Promise<readonly Message[]> {
+async function verifyLaunch(
+  access: NodeAccess,
+  control: LaunchedControl,
+  intent: ControlIntent,
+): Promise<readonly Message[]> {
   const { node, account, pid, stops, needsStart } = intent;
   const [program] = getStartArguments(control);
   // `kill 0` would signal the whole process group.
   if (stops && pid === 0 && (control.kind === "plain" || control.stop === null))
     return [createMessage("control/pid-unknown", { node, program })];
   if (!needsStart) return [];
-  const text = requireSuccessOutput(access, await runCheckCommand(access, buildLaunchCheckCommand(control, account, pid)));
-  const objections = [...listMissingPrerequisites(text, node), ...(stops ? await verifyOutsideUnit(access, intent, text) : [])];
+  const text = requireSuccessOutput(
+    access,
+    await runCheckCommand(access, buildLaunchCheckCommand(control, account, pid)),
+  );
+  const objections = [
+    ...listMissingPrerequisites(text, node),
+    ...(stops ? await verifyOutsideUnit(access, intent, text) : []),
+  ];
   const owner = /^owner (.+)$/m.exec(text)?.[1] ?? account;
   if (owner !== account) objections.push(createMessage("control/other-account", { node, pid, owner, account }));
   const directory = /^cwd (.+)$/m.exec(text)?.[1] ?? control.workingDirectory;
@@ -261,7 +293,9 @@ async function verifyOutsideUnit(
   if (isGeneralPurposeUnit(unit.unit)) return [];
   // If the cgroup names come from another system's systemd, the unit does not exist on this host and the query returns
   // nothing.
-  const mainPid = Number(parseKeyValueLines((await runCheckCommand(access, buildShowUnitCommand(unit, ["MainPID"]))).stdout).get("MainPID"));
+  const mainPid = Number(
+    parseKeyValueLines((await runCheckCommand(access, buildShowUnitCommand(unit, ["MainPID"]))).stdout).get("MainPID"),
+  );
   if (mainPid !== pid) return [];
   const bystanders = findUnrelatedProcesses(
     listUnitProcesses(await readProcessTable(access), unit.unit, unit.user?.uid),
@@ -297,7 +331,10 @@ async function verifySupervisor(
 ): Promise<readonly Message[]> {
   if (!needsStart) return [];
   // The exit code is nonzero for a stopped program, so check the output instead.
-  const { stdout, stderr } = await runCheckCommand(access, { argv: ["supervisorctl", "status", program], runAs: "root" });
+  const { stdout, stderr } = await runCheckCommand(access, {
+    argv: ["supervisorctl", "status", program],
+    runAs: "root",
+  });
   if (/\s(STOPPED|STARTING|RUNNING|BACKOFF|STOPPING|EXITED|FATAL)\b/.test(stdout)) return [];
   return [createMessage("control/check-failed", { node, said: `${stdout}${stderr}`.trim().split("\n").at(-1) ?? "" })];
 }

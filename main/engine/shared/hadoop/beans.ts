@@ -1,5 +1,5 @@
 import { createMessage } from "../../../../contract/i18n/message";
-import { parseHttpResponse } from "../../../probe/parse/http-answer";
+import { parseHttpResponse } from "../../../probe/parse/http-response";
 import { parseJsonObject, type JsonObject } from "../../../probe/parse/json";
 import { readOptional, requireField } from "../../../probe/parse/optional";
 import { ValueUnavailableError, type HttpCall, type HttpLogin } from "../../../probe/probe";

@@ -36,7 +36,11 @@ export function buildCliEffect({ settings }: CliMemberConfig, args: readonly str
 /**
  * Uses the RPC, which avoids starting a JVM, unless the cluster uses Kerberos, which requires the command-line tool.
  */
-export function buildRpcOrCliEffect(memberConfig: CliMemberConfig, call: HadoopCall, args: readonly string[]): StepEffect {
+export function buildRpcOrCliEffect(
+  memberConfig: CliMemberConfig,
+  call: HadoopCall,
+  args: readonly string[],
+): StepEffect {
   return memberConfig.settings.kerberos ? buildCliEffect(memberConfig, args) : call;
 }
 
@@ -79,7 +83,10 @@ export function createKerberosWrapper<S, T extends CliMemberConfig>(
         ...plan,
         steps: [...sites.map(buildTicketCheckStep), ...plan.steps],
         warnings: [...ticketWarnings, ...plan.warnings],
-        objections: [...(plan.objections ?? []), ...sites.flatMap((memberConfig) => listCliBlockers(engine, memberConfig))],
+        objections: [
+          ...(plan.objections ?? []),
+          ...sites.flatMap((memberConfig) => listCliBlockers(engine, memberConfig)),
+        ],
       };
     },
   });

@@ -70,7 +70,11 @@ export function equalsIgnoreCase(value: string | null, word: string): boolean {
   return value?.toLowerCase() === word.toLowerCase();
 }
 
-function expandVariables(written: string, settings: ReadonlyMap<string, string>, variables: SubstitutionVariables): string {
+function expandVariables(
+  written: string,
+  settings: ReadonlyMap<string, string>,
+  variables: SubstitutionVariables,
+): string {
   let value = written;
   for (let count = 0; count < maxSubstitutions; count++) {
     const [reference, name] = /\$\{([^}$\s]+)\}/.exec(value) ?? [];

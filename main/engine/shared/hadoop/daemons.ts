@@ -5,7 +5,12 @@ import { findContainer } from "../control/container";
 import { findSystemProperty, mapAddress, mapToHost, resolvePath } from "../java-process";
 import { readAsOwner } from "../read-as-owner";
 import type { ServiceControl } from "../service-control";
-import { parseConfiguration, type HadoopConfiguration, deprecatedKeys, type SubstitutionVariables } from "./configuration";
+import {
+  parseConfiguration,
+  type HadoopConfiguration,
+  deprecatedKeys,
+  type SubstitutionVariables,
+} from "./configuration";
 import { findHadoopControl } from "./launch";
 import type { HadoopEngine } from "./messages";
 import { defineSiteFilter } from "./site-filter";

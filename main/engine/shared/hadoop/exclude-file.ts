@@ -44,7 +44,10 @@ export interface ExcludeFileEntries {
 }
 
 /** `ways` lists all names that the file may use for the worker. Returns null if the file could not be read. */
-export function partitionExcludeEntries(excluded: Reading<readonly string[]> | null, ways: readonly string[]): ExcludeFileEntries | null {
+export function partitionExcludeEntries(
+  excluded: Reading<readonly string[]> | null,
+  ways: readonly string[],
+): ExcludeFileEntries | null {
   if (excluded?.kind !== "value") return null;
   return {
     own: excluded.value.filter((one) => ways.includes(one)),
@@ -147,5 +150,9 @@ const removeNamesProgram = `{
 
 /** Splits fields on the same whitespace characters that Hadoop accepts between names. */
 function buildRewriteCommand(file: string, program: string, names: readonly string[]): readonly [string, ...string[]] {
-  return buildRewriteFileArgv(file, `BEGIN { FS = "[ \\t\\f\\r]+"; for (at in word) named[word[at]] }\n${program}`, names);
+  return buildRewriteFileArgv(
+    file,
+    `BEGIN { FS = "[ \\t\\f\\r]+"; for (at in word) named[word[at]] }\n${program}`,
+    names,
+  );
 }

@@ -5,7 +5,7 @@ import { createMemberRuleFactory, createPartialReadRule } from "../member-rule";
 import type { Reading } from "../../../probe/probe";
 import { markUnmonitoredRule } from "../unmonitored";
 import type { HadoopEngine } from "./messages";
-import type { DaemonStatus } from "./standing";
+import type { DaemonStatus } from "./daemon-state";
 
 /** A daemon that belongs to the cluster and is not in the inventory. */
 export interface UnmonitoredDaemon {

@@ -19,7 +19,11 @@ interface RefreshPreview {
 }
 
 /** Predicts what happens when a master reloads its current exclude file. */
-export function previewNodeRefresh(engine: HadoopEngine, list: readonly string[], workers: readonly WorkerNode[]): RefreshPreview {
+export function previewNodeRefresh(
+  engine: HadoopEngine,
+  list: readonly string[],
+  workers: readonly WorkerNode[],
+): RefreshPreview {
   const isNamed = ({ ways }: WorkerNode): boolean => ways.some((alias) => list.includes(alias));
   const leaving = workers
     .filter((one) => one.isServing && isNamed(one))
@@ -36,7 +40,9 @@ export function previewNodeRefresh(engine: HadoopEngine, list: readonly string[]
     returning: unknownNames.length === 0 ? returning : [],
     warnings: [
       createMessage(`${engine}/warning.refresh`, { leaving: leaving.join(", "), returning: returning.join(", ") }),
-      ...(unknownNames.length === 0 ? [] : [createMessage(`${engine}/warning.strangers`, { names: unknownNames.join(", ") })]),
+      ...(unknownNames.length === 0
+        ? []
+        : [createMessage(`${engine}/warning.strangers`, { names: unknownNames.join(", ") })]),
       createMessage(`${engine}/warning.include-file`),
     ],
   };

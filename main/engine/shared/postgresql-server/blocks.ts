@@ -1,7 +1,7 @@
-import type { ObservedMetric } from "../../../../contract/model/figure";
+import type { ObservedMetric } from "../../../../contract/model/metric";
 import { createMessage } from "../../../../contract/i18n/message";
 import type { Reading } from "../../../probe/probe";
-import { extractMetric, markNotApplicable } from "../figure-of";
+import { extractMetric, markNotApplicable } from "../metric-values";
 
 /**
  * Block counters from pg_stat_database, summed over all databases since the last statistics reset, with the server's
@@ -25,7 +25,10 @@ export interface BlockAccessDelta {
  * Returns the change between two readings. Returns null if a reading is missing, the server restarted, or the counters
  * were reset.
  */
-export function computeBlockDelta(before: Reading<BlockCounters>, now: Reading<BlockCounters>): BlockAccessDelta | null {
+export function computeBlockDelta(
+  before: Reading<BlockCounters>,
+  now: Reading<BlockCounters>,
+): BlockAccessDelta | null {
   if (before.kind !== "value" || now.kind !== "value") return null;
   if (before.value.startedAt !== now.value.startedAt) return null;
   const getIncrease = (of: "hitBlocks" | "readBlocks"): number | null => {

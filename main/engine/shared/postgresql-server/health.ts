@@ -1,8 +1,8 @@
-import type { Evidence } from "../../../../contract/model/figure";
+import type { Evidence } from "../../../../contract/model/metric";
 import type { Detection, TentativeDetection, HealthRule } from "../../engine";
 import type { ArchivingStatus, PostgresqlEngine, PreparedTransaction, ReplicationSlot } from "./probes";
 import { forecastDiskFull, estimateMsUntilSlotLost, findUnconfirmedDiskRisk, type ServerSlotUsage } from "./slots";
-import type { HealthIndicators } from "./work";
+import type { HealthIndicators } from "./health-indicators";
 import type { Reading } from "../../../probe/probe";
 
 const mebibyte = 1 << 20;
@@ -104,7 +104,10 @@ function listSlots({ slots }: PostgresqlServer): readonly ReplicationSlot[] {
   return slots.kind === "value" ? slots.value : [];
 }
 
-function buildSlotSubject({ member, slots }: PostgresqlServer, { name }: ReplicationSlot): Pick<Detection, "subject" | "evidence"> {
+function buildSlotSubject(
+  { member, slots }: PostgresqlServer,
+  { name }: ReplicationSlot,
+): Pick<Detection, "subject" | "evidence"> {
   return { subject: { kind: "object", object: name, member }, evidence: [slots.evidence.id] };
 }
 
@@ -125,10 +128,17 @@ export function detectPerSlot<S>(
     );
 }
 
-function detectWalFillingDisk(engine: PostgresqlEngine, server: PostgresqlServer, slot: ReplicationSlot): TentativeDetection | null {
+function detectWalFillingDisk(
+  engine: PostgresqlEngine,
+  server: PostgresqlServer,
+  slot: ReplicationSlot,
+): TentativeDetection | null {
   const filler = forecastDiskFull(server, slot);
   const undetermined = findUnconfirmedDiskRisk(server, slot);
-  const detection = { ...buildSlotSubject(server, slot), evidence: [server.slots.evidence.id, server.walDisk.evidence.id] };
+  const detection = {
+    ...buildSlotSubject(server, slot),
+    evidence: [server.slots.evidence.id, server.walDisk.evidence.id],
+  };
   const facts = { member: server.member, slot: slot.name };
   if (undetermined !== null) {
     const { bytesPerSecond, reason } = undetermined;
@@ -274,7 +284,8 @@ function detectArchivingBacklog(
   engine: PostgresqlEngine,
   { archiving, role }: PostgresqlServer,
 ): (PartialDetection & { readonly by: Evidence }) | null {
-  if (archiving.kind !== "value" || archiving.value.isFailing || !isArchivingEnabled(archiving.value, role)) return null;
+  if (archiving.kind !== "value" || archiving.value.isFailing || !isArchivingEnabled(archiving.value, role))
+    return null;
   const { hasCommand, waitingBytes } = archiving.value;
   const by = archiving.evidence;
   if (!hasCommand) return { facts: { why: `${engine}/archiving.no-command` }, by };

@@ -73,7 +73,8 @@ export function parseConfigFile(text: string): ConfigFile {
   const select = (word: string): readonly string[] =>
     lines.filter((line) => line.startsWith(`${word} `)).map((line) => line.slice(word.length + 1));
   const [file] = select("unreadable");
-  if (file !== undefined) throw new ValueUnavailableError(createMessage("redis-replication/config-unreadable", { file }));
+  if (file !== undefined)
+    throw new ValueUnavailableError(createMessage("redis-replication/config-unreadable", { file }));
   const [age] = select("snapshot");
   return {
     directives: new Map(select("set").map((line) => [line.replace(/ .*/, ""), line.replace(/^\S+ ?/, "")])),

@@ -42,7 +42,10 @@ const titleAddress = /\s-?(\S+):(\d+)(?:\s|$)/;
  * ```
  * The last one is a background save process and is skipped.
  */
-export function findRedisServers(processes: readonly HostProcess[], names: readonly string[]): readonly RedisServerProcess[] {
+export function findRedisServers(
+  processes: readonly HostProcess[],
+  names: readonly string[],
+): readonly RedisServerProcess[] {
   return processes
     .filter(({ name }) => names.includes(name))
     .flatMap((process): readonly RedisServerProcess[] => {
@@ -224,7 +227,10 @@ export async function readSetting(
   isSentinel = false,
 ): Promise<string | null> {
   try {
-    return parseRedisMap(name, await ask.call(buildDiscoveryCall(found, ["CONFIG", "GET", name], isSentinel))).get(name) ?? null;
+    return (
+      parseRedisMap(name, await ask.call(buildDiscoveryCall(found, ["CONFIG", "GET", name], isSentinel))).get(name) ??
+      null
+    );
   } catch (error) {
     // If the server refuses the query, anything that depends on the setting is reported as unknown.
     if (error instanceof ValueUnavailableError || ask.reasonOf(error).code === "wire/permission-denied") return null;

@@ -2,7 +2,14 @@ import type { FindingCode, HealthLevel, FindingSubject } from "../../../../contr
 import type { MessageParam } from "../../../../contract/i18n/message";
 import type { RedisInfo } from "../../../probe/parse/redis-info";
 import type { Detection, UnconfirmedDetection, HealthRule } from "../../engine";
-import { listServerEvidence, getCounterIncrease, getServerInfo, isServerStateUnknown, getReplicationInfo, type RedisServer } from "./server";
+import {
+  listServerEvidence,
+  getCounterIncrease,
+  getServerInfo,
+  isServerStateUnknown,
+  getReplicationInfo,
+  type RedisServer,
+} from "./server";
 
 const memoryWatchRatio = 0.8;
 const memoryDegradedRatio = 0.95;
@@ -15,7 +22,10 @@ const slowForkMicroseconds = 1_000_000;
 type Replica = Extract<RedisInfo["replication"], { readonly role: "replica" }>;
 
 /** Returns message parameters for how long a replica's link has been down. A link that was never up has no duration. */
-export function buildLinkDownParams(engine: string, { linkDownSeconds }: Replica): Readonly<Record<string, MessageParam>> {
+export function buildLinkDownParams(
+  engine: string,
+  { linkDownSeconds }: Replica,
+): Readonly<Record<string, MessageParam>> {
   return linkDownSeconds === null
     ? { since: `${engine}/link-down.never-up` }
     : { since: `${engine}/link-down.since`, sinceMs: linkDownSeconds * 1000 };
@@ -47,7 +57,9 @@ export function createRedisServerRules<S>(
     (snapshot: S) =>
       listServers(snapshot).flatMap((server) => {
         const detected = detect(server);
-        return detected === null ? [] : [{ subject: createMemberSubject(server), evidence: listServerEvidence(server), ...detected }];
+        return detected === null
+          ? []
+          : [{ subject: createMemberSubject(server), evidence: listServerEvidence(server), ...detected }];
       });
 
   const createRule = (
@@ -67,7 +79,11 @@ export function createRedisServerRules<S>(
     createRule("NodeHung", "degraded", detectHung),
     createRule("ScriptRuns", "degraded", detectBusyScript),
     createRule("ConnectionsUsedUp", "critical", detectMaxClientsReached),
-    { code: buildFindingCode(engine, "NodeNotRead"), level: "unknown", find: detectPerServer<UnconfirmedDetection>(detectUnreadable) },
+    {
+      code: buildFindingCode(engine, "NodeNotRead"),
+      level: "unknown",
+      find: detectPerServer<UnconfirmedDetection>(detectUnreadable),
+    },
     createRule("NodeLoading", "degraded", detectLoading),
     createRule("ReplicaCopying", "watch", detectFullSyncInProgress),
     createRule("PersistenceFails", "critical", (server) => detectPersistenceFailure(engine, server)),
@@ -131,7 +147,9 @@ function detectLoading(server: RedisServer): ServerDetection | null {
 /** A replica reports its link as down until the full sync has finished. */
 function detectFullSyncInProgress(server: RedisServer): ServerDetection | null {
   const replication = getReplicationInfo(server);
-  return replication?.role === "replica" && isFullSyncInProgress(replication) ? { facts: { member: server.member } } : null;
+  return replication?.role === "replica" && isFullSyncInProgress(replication)
+    ? { facts: { member: server.member } }
+    : null;
 }
 
 export function isFullSyncInProgress({ isLinkUp, isSyncing }: Replica): boolean {
@@ -154,7 +172,8 @@ export function detectPersistenceFailure(engine: string, server: RedisServer): S
   // A failed AOF rewrite does not block writes, and a replica always applies what its master sends.
   const saving = server.saving?.kind === "value" ? server.saving.value : { isOff: false, stopsWrites: true };
   const isRefusing =
-    getReplicationInfo(server)?.role !== "replica" && (!persistence.appendWorked || (!persistence.lastSaveWorked && saving.stopsWrites));
+    getReplicationInfo(server)?.role !== "replica" &&
+    (!persistence.appendWorked || (!persistence.lastSaveWorked && saving.stopsWrites));
   const isWanted = !saving.isOff || !persistence.appendWorked || !persistence.rewriteWorked;
   return {
     facts: {

@@ -35,7 +35,9 @@ type Launch =
 /** Finds the directory and the options with which the configuration file starts the same server again. */
 export function reconstructLaunch(evidence: LaunchEvidence): Launch {
   const { saved, running, dataDirectory, requiresPassword } = evidence;
-  const differing = checkedDirectives.filter((name) => differsFromSaved(name, saved.get(name), running.get(name) ?? null));
+  const differing = checkedDirectives.filter((name) =>
+    differsFromSaved(name, saved.get(name), running.get(name) ?? null),
+  );
   const savesPassword = ["client-login", "aclfile", "user"].some((name) => (saved.get(name) ?? "") !== "");
   const missing = [
     ...(requiresPassword && !savesPassword ? ["requirepass"] : []),

@@ -54,7 +54,10 @@ export async function findRedisServiceControl(
   const argv = [program, info.configFile, ...launch.options, ...mode] as const;
   const { workingDirectory } = launch;
   const match = [`:${info.port}`];
-  return { control: createPlainControl(process, { argv, workingDirectory, files: [info.configFile], match }), problems: [] };
+  return {
+    control: createPlainControl(process, { argv, workingDirectory, files: [info.configFile], match }),
+    problems: [],
+  };
 }
 
 async function readConfigFile(access: NodeAccess, { account }: HostProcess, file: string): Promise<ConfigFile | null> {

@@ -63,7 +63,11 @@ export function createRedisLogPatterns(engine: string): readonly LogPattern[] {
       "critical",
       /Fatal error loading the DB|Bad file format reading the append only file|Unexpected end of file reading the append only file/,
     ),
-    createPattern("overcommit-off", "watch", /WARNING (?:Memory overcommit must be enabled|overcommit_memory is set to 0)/),
+    createPattern(
+      "overcommit-off",
+      "watch",
+      /WARNING (?:Memory overcommit must be enabled|overcommit_memory is set to 0)/,
+    ),
     createPattern("max-clients", "degraded", /max number of clients reached/),
     createPattern("started", "watch", /Ready to accept connections/),
     createPattern("stopping", "watch", /User requested shutdown|Received SIG(?:TERM|INT) scheduling shutdown/),

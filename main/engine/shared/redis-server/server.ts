@@ -1,11 +1,11 @@
-import type { EvidenceId } from "../../../../contract/model/figure";
+import type { EvidenceId } from "../../../../contract/model/metric";
 import type { Reachability } from "../../../../contract/model/health";
 import { createMessage } from "../../../../contract/i18n/message";
 import { parseRedisInfo, type RedisInfo, type RedisReplication } from "../../../probe/parse/redis-info";
 import { parseRedisMap, parseSlowLog, type SlowLogEntry } from "../../../probe/parse/redis-lists";
 import { ValueUnavailableError, ParseError, type Probe, type Reading, type Readings } from "../../../probe/probe";
-import type { ReplacedMember } from "../keep-down";
-import { createServiceManagerProbe, type ServiceManagerState } from "../keeper";
+import type { ReplacedMember } from "../fencing";
+import { createServiceManagerProbe, type ServiceManagerState } from "../service-manager";
 import { isUnknownState, classifyNotServing, type NotServingState } from "../member-process";
 import type { ProcessActivityStats } from "../process-activity";
 import type { Liveness } from "../process-liveness";
@@ -53,7 +53,12 @@ export function createRedisCommandProbe<T>(
   parse: (text: string) => T,
   everyMs = 0,
 ): Probe<T> {
-  return { ask: { kind: "redis", login: getRedisLogin(memberConfig), command }, parse, everyMs, deadlineMs: responseTimeoutMs };
+  return {
+    ask: { kind: "redis", login: getRedisLogin(memberConfig), command },
+    parse,
+    everyMs,
+    deadlineMs: responseTimeoutMs,
+  };
 }
 
 export function createCommonRedisProbes(memberConfig: RedisServerConfig): ServerProbes {

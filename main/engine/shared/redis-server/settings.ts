@@ -48,7 +48,9 @@ export function getRedisServiceControl({ settings }: RedisServerConfig): Service
 /** The port inside the server's container, which may differ from the published one. */
 export function findInternalPort(memberConfig: RedisServerConfig): number {
   const { port } = memberConfig.settings;
-  return findContainer(getRedisServiceControl(memberConfig))?.ports.find(({ hostPort }) => hostPort === port)?.port ?? port;
+  return (
+    findContainer(getRedisServiceControl(memberConfig))?.ports.find(({ hostPort }) => hostPort === port)?.port ?? port
+  );
 }
 
 /**
@@ -58,7 +60,8 @@ export function findInternalPort(memberConfig: RedisServerConfig): number {
 export function migrateLegacyStartCommand<S extends RedisServerConfig>(memberConfig: S): S {
   const control = getRedisServiceControl(memberConfig);
   const { settings } = memberConfig;
-  if (control?.kind !== "plain" || control.environment !== undefined || control.workingDirectory !== "/") return memberConfig;
+  if (control?.kind !== "plain" || control.environment !== undefined || control.workingDirectory !== "/")
+    return memberConfig;
   const needsMode = "kind" in settings && settings.kind === "sentinel" && !control.argv[0].endsWith("-sentinel");
   const argv = [...control.argv, ...(needsMode ? ["--sentinel"] : [])] as const;
   const repaired = serializeControl({ ...control, argv, workingDirectory: settings.dataDirectory });

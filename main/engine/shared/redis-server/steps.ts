@@ -19,7 +19,10 @@ export function mayStartEmpty(server: RedisServer): boolean {
 }
 
 /** Creates the condition checks that apply to any data server or sentinel. */
-export function createRedisServerChecks<S>(engine: RedisEngine, findServer: (now: S, member: string) => RedisServer | null) {
+export function createRedisServerChecks<S>(
+  engine: RedisEngine,
+  findServer: (now: S, member: string) => RedisServer | null,
+) {
   return {
     ...createProcessChecks(engine, findServer),
     serving: (now: S, { member }: MemberParams): Message | null => {
@@ -29,7 +32,9 @@ export function createRedisServerChecks<S>(engine: RedisEngine, findServer: (now
           member,
           standing: `${engine}/role.${memberState?.kind ?? "unseen"}`,
         });
-      return memberState.info.persistence?.isLoading === true ? createMessage(`${engine}/still-loads`, { member }) : null;
+      return memberState.info.persistence?.isLoading === true
+        ? createMessage(`${engine}/still-loads`, { member })
+        : null;
     },
     /** Passes if the old master is stopped or has become a replica. */
     replaced: (now: S, { member }: MemberParams): Message | null => {

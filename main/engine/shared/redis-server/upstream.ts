@@ -14,7 +14,10 @@ const maxHops = 4;
  * Finds the nearest server with a connected sentinel, starting at `server` and following its masters. Sentinel takes up
  * to ten seconds to learn of a new replica and never learns of a chained one, yet both belong to its deployment.
  */
-export async function findSentinelManagedServer(ask: DiscoveryContext, server: ReplicationChainLink): Promise<ReplicationChainLink | null> {
+export async function findSentinelManagedServer(
+  ask: DiscoveryContext,
+  server: ReplicationChainLink,
+): Promise<ReplicationChainLink | null> {
   let link: ReplicationChainLink | null = server;
   for (let hops = 0; link !== null && hops < maxHops; hops += 1) {
     const { place } = link;
@@ -27,8 +30,14 @@ export async function findSentinelManagedServer(ask: DiscoveryContext, server: R
   return null;
 }
 
-async function readMaster(ask: DiscoveryContext, { place, info: { replication } }: ReplicationChainLink): Promise<ReplicationChainLink | null> {
+async function readMaster(
+  ask: DiscoveryContext,
+  { place, info: { replication } }: ReplicationChainLink,
+): Promise<ReplicationChainLink | null> {
   if (replication?.role !== "replica" || !replication.isLinkUp) return null;
   const master = { ...place, host: replication.masterHost, port: replication.masterPort };
-  return tryOptionalQuery(async () => ({ place: master, info: parseRedisInfo(await ask.call(buildDiscoveryCall(master, ["INFO"]))) }));
+  return tryOptionalQuery(async () => ({
+    place: master,
+    info: parseRedisInfo(await ask.call(buildDiscoveryCall(master, ["INFO"]))),
+  }));
 }

@@ -1,6 +1,11 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { defineConditions, type MemberParams } from "../../shared/conditions";
-import { createExcludeFileChecks, partitionExcludeEntries, type ExcludeFileEntries, type ExcludeEntryParams } from "../../shared/hadoop/exclude-file";
+import {
+  createExcludeFileChecks,
+  partitionExcludeEntries,
+  type ExcludeFileEntries,
+  type ExcludeEntryParams,
+} from "../../shared/hadoop/exclude-file";
 import { isUnknownState, createProcessChecks } from "../../shared/member-process";
 import {
   listActiveResourceManagers,
@@ -17,7 +22,10 @@ import {
  * Returns the entries of a ResourceManager's exclude file for this NodeManager's host and for the others; null if the
  * file could not be read.
  */
-export function readNodeManagerExclusion(now: YarnSnapshot, { member, name }: ExcludeEntryParams): ExcludeFileEntries | null {
+export function readNodeManagerExclusion(
+  now: YarnSnapshot,
+  { member, name }: ExcludeEntryParams,
+): ExcludeFileEntries | null {
   return partitionExcludeEntries(findResourceManager(now, member)?.excluded ?? null, [name]);
 }
 
@@ -37,7 +45,9 @@ export const {
    * unreadable one may also be active.
    */
   active: (now, { member }: MemberParams): Message | null => {
-    const unreadable = now.resourceManagers.filter(({ memberState }) => isUnknownState(memberState)).map((one) => one.member);
+    const unreadable = now.resourceManagers
+      .filter(({ memberState }) => isUnknownState(memberState))
+      .map((one) => one.member);
     if (unreadable.length > 0) return createMessage("yarn/not-all-seen", { members: unreadable.join(", ") });
     const active = listActiveResourceManagers(now).map((one) => one.member);
     return findActiveResourceManager(now)?.member === member
@@ -73,7 +83,8 @@ export const {
   /** Passes if stopping the NodeManager would kill no containers. */
   idle: (now, { member }: MemberParams): Message | null => {
     const daemon = findDaemon(now, member);
-    if (daemon?.kind !== "nodemanager" || daemon.answer.kind !== "value") return createMessage("yarn/not-read", { member });
+    if (daemon?.kind !== "nodemanager" || daemon.answer.kind !== "value")
+      return createMessage("yarn/not-read", { member });
     const { containers } = daemon.answer.value;
     return containers === 0 || daemon.memberConfig.settings.keepsContainers
       ? null
@@ -101,7 +112,11 @@ export const {
     const hasCandidate = now.resourceManagers.length === 1 || listFailoverCandidates(now).length > 0;
     return hasCandidate ? null : createMessage("yarn/no-heir", { member: active.member });
   },
-  ...createExcludeFileChecks<YarnSnapshot>("yarn", (now, member) => findResourceManager(now, member)?.excluded ?? null, readNodeManagerExclusion),
+  ...createExcludeFileChecks<YarnSnapshot>(
+    "yarn",
+    (now, member) => findResourceManager(now, member)?.excluded ?? null,
+    readNodeManagerExclusion,
+  ),
   /** Passes if the host's NodeManagers are decommissioning or decommissioned, so they receive no new containers. */
   emptying: (now, { name }: { readonly name: string }): Message | null => {
     const states = listNodeManagerStates(now, name);

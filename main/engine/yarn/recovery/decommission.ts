@@ -3,7 +3,12 @@ import type { StepEffect, PlannedSteps, RecoveryAction, Step } from "../../engin
 import { buildRpcOrCliEffect } from "../../shared/hadoop/command-line";
 import { buildExcludeEditStep } from "../../shared/hadoop/exclude-file";
 import { listPendingChangeBlockers, type WorkerNode } from "../../shared/hadoop/refresh";
-import { listControlBlockers, listRoleAssumptions, emptyPlannedSteps, createProcessSteps } from "../../shared/member-process";
+import {
+  listControlBlockers,
+  listRoleAssumptions,
+  emptyPlannedSteps,
+  createProcessSteps,
+} from "../../shared/member-process";
 import type { ListedNodeManager } from "../resource-manager";
 import { buildRpcLogin, serviceNames } from "../settings";
 import {
@@ -85,7 +90,9 @@ export function listRefreshBlockers(snapshot: YarnSnapshot): readonly Message[] 
     // ResourceManager from becoming active.
     ...resourceManagers
       .filter(({ memberConfig }) => /\.xml$/i.test(memberConfig.settings.excludeFile))
-      .map(({ member, memberConfig }) => createMessage("yarn/exclude-file-xml", { member, file: memberConfig.settings.excludeFile })),
+      .map(({ member, memberConfig }) =>
+        createMessage("yarn/exclude-file-xml", { member, file: memberConfig.settings.excludeFile }),
+      ),
   ];
 }
 
@@ -98,7 +105,8 @@ function listDecommissionBlockers(snapshot: YarnSnapshot, target: ListedNodeMana
 function listRecommissionBlockers(snapshot: YarnSnapshot, target: ListedNodeManager): readonly Message[] {
   if (target.state === "DECOMMISSIONING") return [];
   const found = findNodeManagerMember(snapshot, target);
-  if (found === null) return [createMessage("yarn/not-found", { service: serviceNames.nodemanager, name: target.name })];
+  if (found === null)
+    return [createMessage("yarn/not-found", { service: serviceNames.nodemanager, name: target.name })];
   return listControlBlockers("yarn", found);
 }
 
@@ -130,7 +138,9 @@ function planExcludeChange(snapshot: YarnSnapshot, target: string, edit: "exclud
     warnings: [
       createMessage("yarn/warning.exclude-file", { files }),
       createMessage("yarn/warning.include-file"),
-      ...(edit === "exclude" ? [createMessage("yarn/warning.grace", { graceMs: decommissionTimeoutSeconds * 1_000 })] : []),
+      ...(edit === "exclude"
+        ? [createMessage("yarn/warning.grace", { graceMs: decommissionTimeoutSeconds * 1_000 })]
+        : []),
     ],
     objections: listPendingChangeBlockers("yarn", active.excluded, listNodeManagerWorkers(snapshot), name),
     assumptions: listRoleAssumptions("yarn", resourceManagers),
@@ -159,7 +169,10 @@ function buildRefreshStep(
     undo:
       postconditions.length === 0
         ? { kind: "needless", reason: createMessage("yarn/no-undo.refreshed") }
-        : { kind: "none", reason: createMessage(isExclude ? "yarn/no-undo.emptying" : "yarn/no-undo.returned", { name }) },
+        : {
+            kind: "none",
+            reason: createMessage(isExclude ? "yarn/no-undo.emptying" : "yarn/no-undo.returned", { name }),
+          },
   };
 }
 

@@ -1,6 +1,11 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../engine";
-import { listControlBlockers, listRoleAssumptions, emptyPlannedSteps, createProcessSteps } from "../../shared/member-process";
+import {
+  listControlBlockers,
+  listRoleAssumptions,
+  emptyPlannedSteps,
+  createProcessSteps,
+} from "../../shared/member-process";
 import { findActiveResourceManager, getClusterView, type YarnSnapshot } from "../snapshot";
 import { checks, conditions } from "./conditions";
 import { hasStateStore } from "./restart";
@@ -33,7 +38,9 @@ export const failover: RecoveryAction<YarnSnapshot> = {
   plan: (snapshot, target) => {
     const active = findActiveResourceManager(snapshot);
     if (active?.member !== target) return emptyPlannedSteps;
-    const decommissioning = (getClusterView(snapshot)?.nodeManagers ?? []).filter(({ state }) => state === "DECOMMISSIONING");
+    const decommissioning = (getClusterView(snapshot)?.nodeManagers ?? []).filter(
+      ({ state }) => state === "DECOMMISSIONING",
+    );
     const hosts = decommissioning
       .map(({ host }) => host)
       .toSorted()

@@ -3,9 +3,19 @@ import type { PlannedSteps, RecoveryAction, Step } from "../../engine";
 import { formatExcludeList } from "../../shared/hadoop/exclude-file";
 import { previewNodeRefresh } from "../../shared/hadoop/refresh";
 import { listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
-import { listActiveResourceManagers, findActiveResourceManager, listKnownNodeManagers, type YarnSnapshot } from "../snapshot";
+import {
+  listActiveResourceManagers,
+  findActiveResourceManager,
+  listKnownNodeManagers,
+  type YarnSnapshot,
+} from "../snapshot";
 import { checks, conditions } from "./conditions";
-import { decommissionTimeoutSeconds, listRefreshBlockers, buildRefreshNodesEffect, listNodeManagerWorkers } from "./decommission";
+import {
+  decommissionTimeoutSeconds,
+  listRefreshBlockers,
+  buildRefreshNodesEffect,
+  listNodeManagerWorkers,
+} from "./decommission";
 
 /**
  * Makes the active ResourceManager reload include and exclude files that were edited outside Evenkeel. A standby
@@ -31,7 +41,10 @@ function planRefreshNodes(snapshot: YarnSnapshot): PlannedSteps {
   const { member, node, memberConfig, excluded } = active;
   if (excluded.kind !== "value") return { ...emptyPlannedSteps, objections: [excluded.reason] };
   const { leaving, returning, warnings } = previewNodeRefresh("yarn", excluded.value, listNodeManagerWorkers(snapshot));
-  const lists = snapshot.resourceManagers.map((one) => ({ member: one.member, names: formatExcludeList(excluded.value) }));
+  const lists = snapshot.resourceManagers.map((one) => ({
+    member: one.member,
+    names: formatExcludeList(excluded.value),
+  }));
   const listsMatch = lists.map((one) => conditions.listIs(one));
   const postconditions = [
     ...leaving.map((name) => conditions.emptying({ name })),

@@ -1,7 +1,20 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { Condition, RecoveryAction } from "../../engine";
-import { listControlBlockers, getHungPid, isUnknownState, listRoleAssumptions, emptyPlannedSteps, createProcessSteps } from "../../shared/member-process";
-import { findActiveResourceManager, findDaemon, listFailoverCandidates, type YarnDaemon, type YarnSnapshot } from "../snapshot";
+import {
+  listControlBlockers,
+  getHungPid,
+  isUnknownState,
+  listRoleAssumptions,
+  emptyPlannedSteps,
+  createProcessSteps,
+} from "../../shared/member-process";
+import {
+  findActiveResourceManager,
+  findDaemon,
+  listFailoverCandidates,
+  type YarnDaemon,
+  type YarnSnapshot,
+} from "../snapshot";
 import { checks, conditions } from "./conditions";
 
 /** A ResourceManager that becomes active must first recover all applications. */
@@ -37,7 +50,8 @@ export const restartDaemon: RecoveryAction<YarnSnapshot> = {
     ];
     return {
       steps: daemonSteps.restart(daemon, isRunning ? listStopPreconditions(daemon, active?.member ?? null) : [], goal),
-      warnings: isRunning && daemon.kind === "resourcemanager" ? [buildRestartWarning(daemon, active?.member ?? null)] : [],
+      warnings:
+        isRunning && daemon.kind === "resourcemanager" ? [buildRestartWarning(daemon, active?.member ?? null)] : [],
       assumptions: listRoleAssumptions("yarn", snapshot.resourceManagers),
       goal,
     };
@@ -48,7 +62,8 @@ export const restartDaemon: RecoveryAction<YarnSnapshot> = {
 function listStopPreconditions(daemon: YarnDaemon, active: string | null): readonly Condition[] {
   const { kind, member } = daemon;
   if (kind === "nodemanager") return [conditions.idle(member)];
-  if (active === member && !hasStateStore(daemon)) return [conditions.active(member), conditions.noApplications(member)];
+  if (active === member && !hasStateStore(daemon))
+    return [conditions.active(member), conditions.noApplications(member)];
   return active === null ? [] : [conditions.active(active)];
 }
 

@@ -1,4 +1,4 @@
-import { createRollingRecovery, buildRollingTurns } from "../../shared/one-after-the-other";
+import { createRollingRecovery, buildRollingTurns } from "../../shared/rolling-restart";
 import { findActiveResourceManager, type YarnSnapshot } from "../snapshot";
 import { checks, conditions } from "./conditions";
 import { failover } from "./failover";

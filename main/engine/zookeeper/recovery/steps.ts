@@ -4,7 +4,7 @@ import { buildToolCommand } from "../../shared/control/container";
 import { createProcessSteps } from "../../shared/member-process";
 import { parseServiceControl } from "../../shared/service-control";
 import type { ZookeeperServer } from "../snapshot";
-import { conditions } from "./judges";
+import { conditions } from "./conditions";
 
 export const serverSteps = createProcessSteps("zookeeper", conditions);
 
@@ -28,7 +28,10 @@ export function buildDataBackupStep(server: ZookeeperServer): Step {
   const buildMoveEffect = (from: string, to: string): StepEffect => {
     const script = `for one in "$@"; do [ ! -e "$one/${to}" ] && mv "$one/${from}" "$one/${to}" || exit 1; done`;
     const argv = ["/bin/sh", "-c", script, "sh", ...directories] as const;
-    return { kind: "run", command: buildToolCommand(parseServiceControl(memberConfig.settings.control), account, argv, "stopped") };
+    return {
+      kind: "run",
+      command: buildToolCommand(parseServiceControl(memberConfig.settings.control), account, argv, "stopped"),
+    };
   };
   return {
     title: createMessage("zookeeper/step.keepAside", { member, kept }),

@@ -43,9 +43,12 @@ export async function queryAllItems(
     return ask(request, { resources: topics.map(({ name }) => ({ ...named, resourceName: name })) });
   }
   if ("partition" in ofEvery) return queryOfflinePartitions(ask, request, topics);
-  if ("partitionLedBy" in ofEvery) return ask(request, buildEndOffsetsRequest(topics, ofEvery.partitionLedBy, uncommitted));
+  if ("partitionLedBy" in ofEvery)
+    return ask(request, buildEndOffsetsRequest(topics, ofEvery.partitionLedBy, uncommitted));
   const [ends, readable] = await Promise.all(
-    [uncommitted, committed].map((level) => ask("ListOffsets", buildEndOffsetsRequest(topics, ofEvery.partitionHeldBackOn, level))),
+    [uncommitted, committed].map((level) =>
+      ask("ListOffsets", buildEndOffsetsRequest(topics, ofEvery.partitionHeldBackOn, level)),
+    ),
   );
   const heldBack = findBlockedPartitions(ends ?? {}, readable ?? {});
   return heldBack.length === 0 ? { topics: [] } : ask(request, { topics: heldBack });
@@ -53,9 +56,14 @@ export async function queryAllItems(
 
 type SendRequest = (asked: KafkaRequest, body: KafkaFields, newest?: number) => Promise<KafkaFields>;
 
-const getListField = (fields: KafkaFields, name: string): readonly KafkaFields[] => (fields[name] ?? []) as readonly KafkaFields[];
+const getListField = (fields: KafkaFields, name: string): readonly KafkaFields[] =>
+  (fields[name] ?? []) as readonly KafkaFields[];
 
-async function queryAllGroups(ask: SendRequest, request: KafkaRequest, kind: "all" | "classic" | "consumer"): Promise<KafkaFields> {
+async function queryAllGroups(
+  ask: SendRequest,
+  request: KafkaRequest,
+  kind: "all" | "classic" | "consumer",
+): Promise<KafkaFields> {
   const groups = getListField(await ask("ListGroups", {}), "groups")
     // Brokers that support only classic groups do not report a group type.
     .filter(
@@ -89,7 +97,11 @@ const debuggingReplicaId = -2;
 /** The maximum number of pages to fetch, at 2,000 partitions per page. */
 const maxPages = 100;
 
-async function queryOfflinePartitions(ask: SendRequest, request: KafkaRequest, topics: readonly KafkaFields[]): Promise<KafkaFields> {
+async function queryOfflinePartitions(
+  ask: SendRequest,
+  request: KafkaRequest,
+  topics: readonly KafkaFields[],
+): Promise<KafkaFields> {
   const offline = buildEndOffsetsRequest(topics, noLeaderId, uncommitted);
   const named = getListField(offline, "topics").map(({ name }) => ({ name: String(name) }));
   if (named.length === 0) return { topics: [] };
@@ -99,7 +111,10 @@ async function queryOfflinePartitions(ask: SendRequest, request: KafkaRequest, t
   for (let page = 0; page < maxPages; page += 1) {
     const answer = await ask(request, { topics: named, cursor });
     for (const topic of getListField(answer, "topics"))
-      results.push({ ...topic, partitions: getListField(topic, "partitions").filter(({ leaderId }) => leaderId === noLeaderId) });
+      results.push({
+        ...topic,
+        partitions: getListField(topic, "partitions").filter(({ leaderId }) => leaderId === noLeaderId),
+      });
     cursor = answer["nextCursor"] as KafkaFields | null;
     if (cursor === null) break;
   }

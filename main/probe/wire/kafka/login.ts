@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { WireError } from "../../wire-error";
-import type { ServiceIdentity } from "../contain";
+import type { ServiceIdentity } from "../stream-guard";
 import type { KafkaSession } from "./session";
 import { createScramClient, type ScramHash } from "./scram";
 

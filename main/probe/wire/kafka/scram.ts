@@ -45,7 +45,9 @@ export function createScramClient(hash: ScramHash, user: string, password: strin
     },
     isProven: (serverLast) => {
       const serverSignature = Buffer.from(/^v=([^,]+)/.exec(serverLast)?.[1] ?? "", "base64");
-      return expected !== null && serverSignature.length === expected.length && timingSafeEqual(serverSignature, expected);
+      return (
+        expected !== null && serverSignature.length === expected.length && timingSafeEqual(serverSignature, expected)
+      );
     },
   };
 }

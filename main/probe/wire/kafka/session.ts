@@ -1,6 +1,6 @@
 import type { Duplex } from "node:stream";
 import { WireError } from "../../wire-error";
-import { guardStream, attachStreamListeners, type ServiceIdentity } from "../contain";
+import { guardStream, attachStreamListeners, type ServiceIdentity } from "../stream-guard";
 import {
   decodeResponse,
   encodeRequest,

@@ -152,7 +152,12 @@ async function connectAndLogIn(
   try {
     if (tried.secret === null) throw new WireError("password-missing", { ...about, user });
     const endpointKey = JSON.stringify([access.node, target, user]);
-    const loggingIn = openAuthenticatedSession(connectSession, { ...about, user }, tried.secret, !scrammed.has(endpointKey));
+    const loggingIn = openAuthenticatedSession(
+      connectSession,
+      { ...about, user },
+      tried.secret,
+      !scrammed.has(endpointKey),
+    );
     const { session, lifetimeMs, wasTold } = await withDeadline(loggingIn, deadlineMs, about, () => {
       stage = "given up";
       current?.drop();

@@ -1,9 +1,9 @@
 import { Alert, Button, Code, Group, Stack, Text, TextInput } from "@mantine/core";
 import { useEffect, useState, type ReactElement } from "react";
 import type { Certificate, ServiceCertificate } from "../../../../contract/model/certificates";
-import { escapeInvisibleChars } from "../../../../contract/logic/visible";
+import { escapeInvisibleChars } from "../../../../contract/logic/escape-invisible";
 import { request } from "../../../api";
-import { useTranslator } from "../../../i18n/words";
+import { useTranslator } from "../../../i18n/translator";
 import { unwrapReply } from "../../../state/store";
 
 /**
@@ -38,7 +38,9 @@ export function CertificateList({
           {one.problem !== null && <Alert color="orange">{said(one.problem)}</Alert>}
         </Stack>
       ))}
-      {others.length > 0 && <AcceptCertificatesForm clusterId={clusterId} name={name} others={others} accepted={setServices} />}
+      {others.length > 0 && (
+        <AcceptCertificatesForm clusterId={clusterId} name={name} others={others} accepted={setServices} />
+      )}
     </Stack>
   );
 }
@@ -49,7 +51,13 @@ function isCertificateChanged(one: ServiceCertificate): one is ChangedCertificat
   return one.known !== null && one.presented !== null && one.known.fingerprint !== one.presented.fingerprint;
 }
 
-function CertificateDetails({ label, certificate }: { readonly label: string; readonly certificate: Certificate }): ReactElement {
+function CertificateDetails({
+  label,
+  certificate,
+}: {
+  readonly label: string;
+  readonly certificate: Certificate;
+}): ReactElement {
   const { t } = useTranslator();
   const { fingerprint, subject, issuer, validUntil } = certificate;
   return (

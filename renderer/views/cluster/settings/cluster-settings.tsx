@@ -1,11 +1,11 @@
 import { Button, Modal, Stack, Tabs } from "@mantine/core";
 import { IconSettings } from "@tabler/icons-react";
 import { useState, type ReactElement } from "react";
-import { useTranslator } from "../../../i18n/words";
+import { useTranslator } from "../../../i18n/translator";
 import { DiscoveryActions } from "../../add-cluster/discover-again";
 import { CertificateList } from "./certificate-list";
 import { MemberSettingsForm } from "./member-settings-form";
-import { RenameOrRemoveForm } from "./name-and-end";
+import { RenameOrRemoveForm } from "./rename-or-remove-form";
 
 interface Props {
   readonly clusterId: string;

@@ -14,7 +14,7 @@ import { useEffect, useState, type ReactElement } from "react";
 import type { SettingValue } from "../../../../contract/model/inventory";
 import type { MemberSetting, MemberSettings, SettingsChange } from "../../../../contract/model/settings";
 import { request } from "../../../api";
-import { useTranslator } from "../../../i18n/words";
+import { useTranslator } from "../../../i18n/translator";
 import { unwrapReply } from "../../../state/store";
 
 interface Props {
@@ -92,7 +92,11 @@ export function MemberSettingsForm({ clusterId, engine }: Props): ReactElement {
  * Records an edit, or drops it if it equals the saved value, so that saving for all members does not overwrite their
  * own values.
  */
-function applySettingEdit(now: SettingsChange, { name, value }: MemberSetting, given: SettingValue | null): SettingsChange {
+function applySettingEdit(
+  now: SettingsChange,
+  { name, value }: MemberSetting,
+  given: SettingValue | null,
+): SettingsChange {
   const { [name]: _, ...others } = now;
   return given === value ? others : { ...others, [name]: given };
 }

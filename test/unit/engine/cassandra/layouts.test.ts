@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { parseLocal } from "../../../../main/engine/cassandra/answers";
-import { isRemoved } from "../../../../main/engine/cassandra/away";
+import { parseLocal } from "../../../../main/engine/cassandra/parsers";
+import { isRemoved } from "../../../../main/engine/cassandra/downtime";
 import { createCassandraProbes, type CassandraProbes } from "../../../../main/engine/cassandra/probes";
 import { cleanUp } from "../../../../main/engine/cassandra/recovery/clean-up";
 import { repairKeyspace } from "../../../../main/engine/cassandra/recovery/repair";
@@ -8,7 +8,11 @@ import { replaceNode } from "../../../../main/engine/cassandra/recovery/replace-
 import { restartNode } from "../../../../main/engine/cassandra/recovery/restart";
 import { rollingRestart, rollingRestartByRack } from "../../../../main/engine/cassandra/recovery/rolling-restart";
 import { cassandraSettings } from "../../../../main/engine/cassandra/settings";
-import { listClientKeyspaces, buildCassandraSnapshot, type CassandraSnapshot } from "../../../../main/engine/cassandra/snapshot";
+import {
+  listClientKeyspaces,
+  buildCassandraSnapshot,
+  type CassandraSnapshot,
+} from "../../../../main/engine/cassandra/snapshot";
 import type { Engine } from "../../../../main/engine/engine";
 import { ParseError } from "../../../../main/probe/probe";
 import { assessAltered, listOfferedActions } from "../../../support/altered";
@@ -19,7 +23,8 @@ const engine = { id: "cassandra", settings: cassandraSettings, probes: createCas
   CassandraProbes,
   unknown
 >;
-const snapshotOf = (name: string, alter?: ResponseModifier): CassandraSnapshot => buildCassandraSnapshot(replayCase(engine, name, alter));
+const snapshotOf = (name: string, alter?: ResponseModifier): CassandraSnapshot =>
+  buildCassandraSnapshot(replayCase(engine, name, alter));
 const codes = (said: readonly { readonly code: string }[]): readonly string[] => said.map(({ code }) => code);
 
 type Row = Readonly<Record<string, unknown>>;
@@ -63,7 +68,9 @@ describe("actions on all nodes", () => {
     expect(codes(restartNode.plan(snapshotOf("healthy", joining), "cs1").warnings)).toEqual([
       "cassandra/warning.ring-changes",
     ]);
-    expect(listOfferedActions(assessAltered("cassandra", "node-killed", joining))).toEqual(["cassandra/restart-node cs3"]);
+    expect(listOfferedActions(assessAltered("cassandra", "node-killed", joining))).toEqual([
+      "cassandra/restart-node cs3",
+    ]);
   });
 });
 
@@ -117,7 +124,7 @@ describe("the keyspaces that are checked", () => {
     expect(served(firstBehind)).toEqual(["shop"]);
   });
 
-  it("include user keyspaces whose names start with \"system\"", () => {
+  it('include user keyspaces whose names start with "system"', () => {
     expect(served((raw) => raw.replaceAll('"shop"', '"system_events"'))).toEqual(["system_events"]);
   });
 });

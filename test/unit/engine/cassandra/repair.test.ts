@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
-import type { Repair } from "../../../../main/engine/cassandra/answers";
+import type { Repair } from "../../../../main/engine/cassandra/parsers";
 import { createCassandraProbes, type CassandraProbes } from "../../../../main/engine/cassandra/probes";
-import { cassandraEvaluators } from "../../../../main/engine/cassandra/recovery/judges";
+import { cassandraEvaluators } from "../../../../main/engine/cassandra/recovery/conditions";
 import { repairKeyspace } from "../../../../main/engine/cassandra/recovery/repair";
 import { listRemainingSubranges, listSubrangesToRepair } from "../../../../main/engine/cassandra/recovery/repair-round";
 import { findFullCoverageTime } from "../../../../main/engine/cassandra/repair-history";
-import { getLastRepairTime } from "../../../../main/engine/cassandra/repaired";
+import { getLastRepairTime } from "../../../../main/engine/cassandra/repair-status";
 import { cassandraSettings } from "../../../../main/engine/cassandra/settings";
 import { buildCassandraSnapshot, type CassandraSnapshot } from "../../../../main/engine/cassandra/snapshot";
 import { isSpanWithin, type TokenSpan } from "../../../../main/engine/cassandra/subranges";
@@ -86,7 +86,10 @@ describe("an interrupted repair", () => {
 
 it("reports the progress of a step without counting earlier repairs", () => {
   const told = (planned: CassandraSnapshot, now: CassandraSnapshot): unknown =>
-    createConditionEvaluator(cassandraEvaluators)(now, repairKeyspace.plan(planned, "stock").steps[0]!.postconditions[0]!);
+    createConditionEvaluator(cassandraEvaluators)(
+      now,
+      repairKeyspace.plan(planned, "stock").steps[0]!.postconditions[0]!,
+    );
   expect(told(after([]), after(all.slice(0, 1)))).toMatchObject({ facts: { done: 1, all: 2 } });
   expect(told(after([]), interrupted())).toBeNull();
   expect(told(after(all), after(all))).toMatchObject({ facts: { done: 0 } });

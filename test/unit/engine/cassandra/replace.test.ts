@@ -18,7 +18,11 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { createCleanupsProbe } from "../../../../main/engine/cassandra/cleanups";
 import { createHintFilesProbe } from "../../../../main/engine/cassandra/hint-files";
 import { createCassandraProbes, type CassandraProbes } from "../../../../main/engine/cassandra/probes";
-import { buildBlockStartupStep, buildMoveAsideSteps, listStorageBlockers } from "../../../../main/engine/cassandra/recovery/own-disks";
+import {
+  buildBlockStartupStep,
+  buildMoveAsideSteps,
+  listStorageBlockers,
+} from "../../../../main/engine/cassandra/recovery/storage-steps";
 import { replaceNode } from "../../../../main/engine/cassandra/recovery/replace-node";
 import { restartNode } from "../../../../main/engine/cassandra/recovery/restart";
 import { cassandraSettings } from "../../../../main/engine/cassandra/settings";
@@ -174,7 +178,9 @@ describe("the directories of a node that must start empty", () => {
 it("does not start a node whose last write is older than gc_grace_seconds", () => {
   const offered = (): readonly string[] | undefined => {
     const node = stopped(look());
-    const members = recorded.map((one) => (one.memberConfig.member === "cs3" ? { ...one, readings: node.readings } : one));
+    const members = recorded.map((one) =>
+      one.memberConfig.member === "cs3" ? { ...one, readings: node.readings } : one,
+    );
     const target = restartNode.targets(buildCassandraSnapshot(members)).find((one) => one.target === "cs3");
     return target?.objections.map(({ code }) => code);
   };

@@ -109,7 +109,9 @@ describe("the ring", () => {
           const shown = ring.nodes.flatMap((_, node) =>
             replicas.some((nodes) => isLive(node) && nodes.includes(node) && isLostWith(nodes, node)) ? [node] : [],
           );
-          expect([...findCriticalNodes(replicas, needs, isLive, ended)].toSorted((one, other) => one - other)).toEqual(shown);
+          expect([...findCriticalNodes(replicas, needs, isLive, ended)].toSorted((one, other) => one - other)).toEqual(
+            shown,
+          );
         },
       ),
       { numRuns: 300 },
@@ -143,7 +145,9 @@ describe("the repair history", () => {
     const first = { startedAt: 1, ranges: [span(0, 10), span(10, 0)] };
     expect(findFullCoverageTime([first])).toBe(1);
     expect(findFullCoverageTime([first, { startedAt: 5, ranges: [span(0, 5)] }])).toBe(1);
-    expect(findFullCoverageTime([first, { startedAt: 5, ranges: [span(0, 5)] }, { startedAt: 7, ranges: [span(5, 0)] }])).toBe(5);
+    expect(
+      findFullCoverageTime([first, { startedAt: 5, ranges: [span(0, 5)] }, { startedAt: 7, ranges: [span(5, 0)] }]),
+    ).toBe(5);
     expect(findFullCoverageTime([{ startedAt: 3, ranges: [span(4, 4)] }])).toBe(3);
   });
 

@@ -6,7 +6,7 @@ import type { DataDirectorySpace } from "../../../../main/engine/etcd/directory"
 import { createEtcdProbes, type EtcdProbes, type KeyHash } from "../../../../main/engine/etcd/probes";
 import { clearNoSpace } from "../../../../main/engine/etcd/recovery/clear-no-space";
 import { defragmentMember } from "../../../../main/engine/etcd/recovery/defragment";
-import { etcdConditionChecks } from "../../../../main/engine/etcd/recovery/judges";
+import { etcdConditionChecks } from "../../../../main/engine/etcd/recovery/conditions";
 import { etcdSettings } from "../../../../main/engine/etcd/settings";
 import { findEtcdLeader, buildEtcdSnapshot, type EtcdSnapshot } from "../../../../main/engine/etcd/snapshot";
 import type { Reading } from "../../../../main/probe/probe";
@@ -35,7 +35,11 @@ function changed<T>(members: Members, part: Part, valueOf: (member: string, now:
 }
 
 const mebibyte = 1 << 20;
-const having = (insideBytes: number): DataDirectorySpace => ({ availableBytes: 2 ** 40, insideBytes, isMountPoint: true });
+const having = (insideBytes: number): DataDirectorySpace => ({
+  availableBytes: 2 ** 40,
+  insideBytes,
+  isMountPoint: true,
+});
 const withRoom = (name: string, room: DataDirectorySpace | null): EtcdSnapshot =>
   buildEtcdSnapshot(changed(recorded(name), "room", () => room));
 

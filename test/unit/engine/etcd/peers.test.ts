@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import type { Engine, MemberReadings } from "../../../../main/engine/engine";
 import { etcdHealthRules } from "../../../../main/engine/etcd/health";
 import { createEtcdProbes, type EtcdProbes } from "../../../../main/engine/etcd/probes";
-import { checks } from "../../../../main/engine/etcd/recovery/judges";
+import { checks } from "../../../../main/engine/etcd/recovery/conditions";
 import { moveLeaderRecovery } from "../../../../main/engine/etcd/recovery/move-leader";
 import { etcdSettings } from "../../../../main/engine/etcd/settings";
 import { findEtcdLeader, buildEtcdSnapshot } from "../../../../main/engine/etcd/snapshot";

@@ -14,10 +14,15 @@ import {
 } from "../../../../main/engine/etcd/directory";
 import { etcdHealthRules } from "../../../../main/engine/etcd/health";
 import { createEtcdProbes, type EtcdProbes, type ListedMember } from "../../../../main/engine/etcd/probes";
-import { etcdConditionChecks } from "../../../../main/engine/etcd/recovery/judges";
+import { etcdConditionChecks } from "../../../../main/engine/etcd/recovery/conditions";
 import { replaceMember } from "../../../../main/engine/etcd/recovery/replace";
 import { etcdSettings, type EtcdMemberConfig } from "../../../../main/engine/etcd/settings";
-import { findEtcdLeader, buildEtcdSnapshot, type EtcdMember, type EtcdSnapshot } from "../../../../main/engine/etcd/snapshot";
+import {
+  findEtcdLeader,
+  buildEtcdSnapshot,
+  type EtcdMember,
+  type EtcdSnapshot,
+} from "../../../../main/engine/etcd/snapshot";
 import type { Reading } from "../../../../main/probe/probe";
 import { createMessage } from "../../../../contract/i18n/message";
 import { replayCase } from "../../../../tools/record/case";
@@ -177,7 +182,8 @@ describe.each([
   });
 
   it("is refused if the WAL is outside the data directory", () => {
-    const data = before.members.find(({ member }) => member === target(before))?.memberConfig.settings.dataDirectory ?? "";
+    const data =
+      before.members.find(({ member }) => member === target(before))?.memberConfig.settings.dataDirectory ?? "";
     const withWal = (walDirectory: string): readonly string[] =>
       objections(looking(name, inPlace, roomy, { walDirectory }));
     expect(withWal("/srv/log/")).toEqual(["etcd/wal-directory-elsewhere"]);
@@ -302,7 +308,11 @@ describe("permission to rename a data directory, checked on real directories", (
     const settings = {
       ...Object.fromEntries(Object.entries(etcdSettings).map(([key, field]) => [key, field.default])),
     };
-    const memberConfig = { member: "e1", node: "e1", settings: { ...settings, dataDirectory: data, account } } as EtcdMemberConfig;
+    const memberConfig = {
+      member: "e1",
+      node: "e1",
+      settings: { ...settings, dataDirectory: data, account },
+    } as EtcdMemberConfig;
     const { ask, parse } = createEtcdProbes(memberConfig).rights;
     if (ask.kind !== "run") throw new Error("it is not asked by a command");
     const [program, ...words] = ask.command.argv;

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import type { Engine } from "../../../../main/engine/engine";
 import { createEtcdProbes, type EtcdProbes } from "../../../../main/engine/etcd/probes";
-import { etcdConditionChecks } from "../../../../main/engine/etcd/recovery/judges";
+import { etcdConditionChecks } from "../../../../main/engine/etcd/recovery/conditions";
 import { rollingRestart } from "../../../../main/engine/etcd/recovery/rolling-restart";
 import { etcdSettings } from "../../../../main/engine/etcd/settings";
 import { findEtcdLeader, buildEtcdSnapshot, type EtcdSnapshot } from "../../../../main/engine/etcd/snapshot";
@@ -18,7 +18,9 @@ it("a rolling restart never stops the current leader, even after a new election"
   const refused = (seen: EtcdSnapshot): readonly unknown[] =>
     stops
       .filter(({ preconditions }) =>
-        preconditions.some(({ code, facts }) => etcdConditionChecks[code]?.(seen, facts)?.code === "etcd/no-other-leader"),
+        preconditions.some(
+          ({ code, facts }) => etcdConditionChecks[code]?.(seen, facts)?.code === "etcd/no-other-leader",
+        ),
       )
       .map(({ title }) => title.facts["member"]);
   expect(stops).toHaveLength(3);

@@ -5,9 +5,9 @@ import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { hdfs } from "../../../../main/engine/hdfs";
 import { mostRounds, balancerLoopScript } from "../../../../main/engine/hdfs/balancer-process";
-import { planBlockMoves } from "../../../../main/engine/hdfs/fullness";
+import { planBlockMoves } from "../../../../main/engine/hdfs/utilization";
 import type { ResponseModifier } from "../../../../tools/record/case";
-import { assessCase } from "../../../../tools/record/judged";
+import { assessCase } from "../../../../tools/record/evaluate-case";
 
 const moves = (...stores: readonly (readonly [usedBytes: number, capacityBytes?: number])[]): readonly string[] =>
   planBlockMoves(

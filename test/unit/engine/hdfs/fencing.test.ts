@@ -8,7 +8,7 @@ import { createFencingProbe } from "../../../../main/engine/hdfs/fencing";
 import { hdfsSettings } from "../../../../main/engine/hdfs/settings";
 import { buildMemberConfig } from "../../../../main/monitor/gather";
 import { readCase } from "../../../../tools/record/case";
-import { assessCase } from "../../../../tools/record/judged";
+import { assessCase } from "../../../../tools/record/evaluate-case";
 
 /**
  * Runs the probe's script on these two files in a shell that cannot start programs. Returns the output and the parsed

@@ -9,7 +9,9 @@ import { readResponse, replayCase } from "../../../../tools/record/case";
 const recorded = (member: string, probe: string): string => readResponse("hdfs", "healthy", member, probe);
 
 function siteOf(member: string, settings: Partial<HdfsMemberConfig["settings"]>): HdfsMemberConfig {
-  const found = hdfs.open((opened) => replayCase(opened, "healthy").find(({ memberConfig }) => memberConfig.member === member)?.memberConfig);
+  const found = hdfs.open(
+    (opened) => replayCase(opened, "healthy").find(({ memberConfig }) => memberConfig.member === member)?.memberConfig,
+  );
   const memberConfig = found as unknown as HdfsMemberConfig;
   return { ...memberConfig, settings: { ...memberConfig.settings, ...settings } };
 }

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { hdfs } from "../../../../main/engine/hdfs";
 import { replayCase, type ResponseModifier } from "../../../../tools/record/case";
-import { assessCase } from "../../../../tools/record/judged";
+import { assessCase } from "../../../../tools/record/evaluate-case";
 
 /** h1 ran the active NameNode and has lost power. h2 has sshfence as its only fencing method. */
 const recording = "host-lost";

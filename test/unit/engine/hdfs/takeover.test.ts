@@ -4,9 +4,10 @@ import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { hdfs } from "../../../../main/engine/hdfs";
 import type { Reading } from "../../../../main/probe/probe";
 import { replayCase, type ResponseModifier } from "../../../../tools/record/case";
-import { assessCase, assessMembers } from "../../../../tools/record/judged";
+import { assessCase, assessMembers } from "../../../../tools/record/evaluate-case";
 
-const seen = (alter: ResponseModifier): Assessment => hdfs.open((opened) => assessCase(opened, "healthy-uneven", alter));
+const seen = (alter: ResponseModifier): Assessment =>
+  hdfs.open((opened) => assessCase(opened, "healthy-uneven", alter));
 /** Returns the findings and the number of NameNode failures that can be tolerated. */
 const told = ({ findings, tolerances }: Assessment): readonly unknown[] => [
   ...new Set(findings.map(({ code }) => code)),
@@ -133,7 +134,9 @@ describe("without automatic failover", () => {
 
   it("no standby is made active while another NameNode is not monitored", () => {
     const alone = hdfs.open((opened) => {
-      const members = replayCase(opened, "both-standby").filter(({ memberConfig }) => memberConfig.member !== "h1:namenode");
+      const members = replayCase(opened, "both-standby").filter(
+        ({ memberConfig }) => memberConfig.member !== "h1:namenode",
+      );
       return assessMembers(opened, "changed", members);
     });
     expect(objections(alone)).toEqual(["hdfs/not-all-seen"]);

@@ -7,10 +7,10 @@ import type { Engine, MemberReadings } from "../../../../main/engine/engine";
 import { listLostReplicas } from "../../../../main/engine/kafka/directories";
 import { createDiskInspectionProbe, parseDirectoriesOnDisk } from "../../../../main/engine/kafka/on-disk";
 import { createKafkaProbes, type KafkaProbes } from "../../../../main/engine/kafka/probes";
-import { restoreLogDirectories } from "../../../../main/engine/kafka/recovery/renew-directories";
+import { restoreLogDirectories } from "../../../../main/engine/kafka/recovery/restore-directories";
 import { kafkaSettings, type KafkaMemberConfig } from "../../../../main/engine/kafka/settings";
 import { findServer, buildKafkaSnapshot, type KafkaSnapshot } from "../../../../main/engine/kafka/snapshot";
-import { getMetricNumber } from "../../../../main/engine/shared/figure-of";
+import { getMetricNumber } from "../../../../main/engine/shared/metric-values";
 import { assessAltered } from "../../../support/altered";
 import { replayCase, type ResponseModifier } from "../../../../tools/record/case";
 
@@ -107,7 +107,9 @@ describe("an offline log directory", () => {
       const { ask } = createDiskInspectionProbe({ member: "k3", node: "k3", settings: settingsWith(paths.join(",")) });
       if (ask.kind !== "run") throw new Error("not run as Kafka's account");
       const [command, ...words] = ask.command.argv;
-      const told = parseDirectoriesOnDisk(execFileSync(command, words, { encoding: "utf8", stdio: ["ignore", "pipe", "ignore"] }));
+      const told = parseDirectoriesOnDisk(
+        execFileSync(command, words, { encoding: "utf8", stdio: ["ignore", "pipe", "ignore"] }),
+      );
       expect(told.map(({ path, holds }) => [path, holds])).toEqual([
         [paths[0], "formatted"],
         [paths[1], "nothing"],

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { kafka } from "../../../../main/engine/kafka";
-import { parseCommittedOffsets } from "../../../../main/engine/kafka/group-answers";
+import { parseCommittedOffsets } from "../../../../main/engine/kafka/group-parsers";
 import { WireError } from "../../../../main/probe/wire-error";
 import { decodeResponse, encodeRequest } from "../../../../main/probe/wire/kafka/codec";
 import { queryAllItems } from "../../../../main/probe/wire/kafka/lists";
@@ -24,7 +24,8 @@ const editAnswer = (name: string, wanted: string, edit: (answer: UntypedValue) =
     edit(answer);
     return JSON.stringify(answer);
   }).assess();
-const findOffsets = (topics: UntypedValue[]) => topics.find(({ name }) => name === "__consumer_offsets")?.partitions ?? [];
+const findOffsets = (topics: UntypedValue[]) =>
+  topics.find(({ name }) => name === "__consumer_offsets")?.partitions ?? [];
 
 describe("addresses that Kafka advertises", () => {
   it("are reported if one broker advertises a loopback address", () => {
@@ -132,7 +133,9 @@ describe("brokers before 3.0", () => {
     expect(await sendWithMetadataFallback({ ask } as never, "DescribeCluster", { endpointType: 1 }, 1)).toEqual({
       clusterId: "c",
     });
-    await expect(sendWithMetadataFallback({ ask } as never, "DescribeCluster", { endpointType: 2 }, 1)).rejects.toBe(unknown);
+    await expect(sendWithMetadataFallback({ ask } as never, "DescribeCluster", { endpointType: 2 }, 1)).rejects.toBe(
+      unknown,
+    );
   });
 });
 
@@ -168,11 +171,14 @@ describe("Kafka with ZooKeeper", () => {
     expect(readAdvice(lose().assess())).toContain("w1:2181");
   });
 
-  it.each(["w1", "w2", "w3"])("has offline partitions when %s also dies, and advises restoring ZooKeeper first", (broker) => {
-    const seen = lose().kill(new RegExp(broker)).assess();
-    expect(listFindingLevels(seen)).toContain("critical kafka/PartitionsOffline");
-    expect(listBlockerCodes(seen, "kafka/restart-server", broker)).toEqual(["kafka/zookeeper-first"]);
-  });
+  it.each(["w1", "w2", "w3"])(
+    "has offline partitions when %s also dies, and advises restoring ZooKeeper first",
+    (broker) => {
+      const seen = lose().kill(new RegExp(broker)).assess();
+      expect(listFindingLevels(seen)).toContain("critical kafka/PartitionsOffline");
+      expect(listBlockerCodes(seen, "kafka/restart-server", broker)).toEqual(["kafka/zookeeper-first"]);
+    },
+  );
 });
 
 it("shows a reassignment, whoever started it", () => {

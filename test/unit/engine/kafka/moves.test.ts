@@ -1,10 +1,20 @@
 import { describe, expect, it } from "vitest";
-import { createConditionEvaluator, type Condition, type StepEffect, type Engine, type MemberReadings } from "../../../../main/engine/engine";
-import type { LogDirectory, Partition, Throttle } from "../../../../main/engine/kafka/answers";
+import {
+  createConditionEvaluator,
+  type Condition,
+  type StepEffect,
+  type Engine,
+  type MemberReadings,
+} from "../../../../main/engine/engine";
+import type { LogDirectory, Partition, Throttle } from "../../../../main/engine/kafka/parsers";
 import { kafkaHealthRules } from "../../../../main/engine/kafka/health";
 import { createKafkaProbes, type KafkaProbes } from "../../../../main/engine/kafka/probes";
-import { kafkaEvaluators } from "../../../../main/engine/kafka/recovery/judges";
-import { drainBroker, offloadBroker, rebalancePartitions } from "../../../../main/engine/kafka/recovery/move-partitions";
+import { kafkaEvaluators } from "../../../../main/engine/kafka/recovery/conditions";
+import {
+  drainBroker,
+  offloadBroker,
+  rebalancePartitions,
+} from "../../../../main/engine/kafka/recovery/move-partitions";
 import { removeThrottle } from "../../../../main/engine/kafka/recovery/remove-throttle";
 import { kafkaSettings } from "../../../../main/engine/kafka/settings";
 import { buildKafkaSnapshot, type KafkaSnapshot } from "../../../../main/engine/kafka/snapshot";

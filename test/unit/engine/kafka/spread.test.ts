@@ -1,8 +1,14 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import type { PartitionMove, PlacementBroker, PartitionPlacement } from "../../../../main/engine/kafka/board";
+import type { PartitionMove, PlacementBroker, PartitionPlacement } from "../../../../main/engine/kafka/placement-model";
 import { computeRackDistribution as judgeRacks } from "../../../../main/engine/kafka/racks";
-import { planBrokerDemotion, planBrokerDrain, planRebalance, isUneven, planBrokerOffload } from "../../../../main/engine/kafka/spread";
+import {
+  planBrokerDemotion,
+  planBrokerDrain,
+  planRebalance,
+  isUneven,
+  planBrokerOffload,
+} from "../../../../main/engine/kafka/rebalance";
 
 const lots = 1e15;
 
@@ -46,7 +52,10 @@ function expectRulesKept(moves: readonly PartitionMove[], places: readonly Place
   for (const { id, roomBytes } of places) expect(taken.get(id) ?? 0).toBeLessThanOrEqual(roomBytes);
 }
 
-function after(partitions: readonly PartitionPlacement[], moves: readonly PartitionMove[]): readonly PartitionPlacement[] {
+function after(
+  partitions: readonly PartitionPlacement[],
+  moves: readonly PartitionMove[],
+): readonly PartitionPlacement[] {
   const moved = new Map(moves.map(({ index, to }) => [index, to]));
   return partitions.map((one) => ({ ...one, replicas: moved.get(one.index) ?? one.replicas }));
 }
@@ -73,7 +82,12 @@ describe("draining a broker", () => {
 
   it("moves a dead broker's replicas to the remaining brokers", () => {
     const places = [1, 2, 3].map((id): PlacementBroker => ({ id, rack: null, roomBytes: lots }));
-    const partitions = [0, 1, 2, 3, 4, 5].map((index): PartitionPlacement => ({ topic: "a", index, replicas: [4, 1], bytes: 7 }));
+    const partitions = [0, 1, 2, 3, 4, 5].map((index): PartitionPlacement => ({
+      topic: "a",
+      index,
+      replicas: [4, 1],
+      bytes: 7,
+    }));
     const { moves } = planBrokerDrain(partitions, places, 4);
     expect(moves.map(({ to }) => to.toSorted())).toEqual(Array.from({ length: 6 }, (_, at) => [1, 2 + (at % 2)]));
     expect([1, 2, 3].map((id) => moves.filter(({ to }) => to[0] === id).length)).toEqual([2, 2, 2]);
@@ -165,7 +179,8 @@ describe("reducing the data on a broker", () => {
         expect(moves.every(({ replicas, to }) => replicas.includes(1) && !to.includes(1))).toBe(true);
         const dataOn = (all: readonly PartitionPlacement[], id: number): number =>
           all.reduce((sum, { replicas, bytes }) => sum + (replicas.includes(id) ? bytes : 0), 0);
-        const most = (all: readonly PartitionPlacement[]): number => Math.max(...places.map(({ id }) => dataOn(all, id)));
+        const most = (all: readonly PartitionPlacement[]): number =>
+          Math.max(...places.map(({ id }) => dataOn(all, id)));
         if (moves.length > 0) expect(most(after(partitions, moves))).toBeLessThanOrEqual(most(partitions));
       }),
     );

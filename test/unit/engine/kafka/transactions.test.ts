@@ -3,7 +3,7 @@ import type { Engine, MemberReadings } from "../../../../main/engine/engine";
 import { consumerGroupRules } from "../../../../main/engine/kafka/health/groups";
 import { createKafkaProbes, type KafkaProbes } from "../../../../main/engine/kafka/probes";
 import { abortTransaction } from "../../../../main/engine/kafka/recovery/abort-transaction";
-import { kafkaEvaluators } from "../../../../main/engine/kafka/recovery/judges";
+import { kafkaEvaluators } from "../../../../main/engine/kafka/recovery/conditions";
 import { kafkaSettings } from "../../../../main/engine/kafka/settings";
 import { buildKafkaSnapshot } from "../../../../main/engine/kafka/snapshot";
 import type { Probe } from "../../../../main/probe/probe";

@@ -1,17 +1,22 @@
 import { describe, expect, it } from "vitest";
 import type { Engine, MemberReadings } from "../../../../main/engine/engine";
-import type { MemberStatus } from "../../../../main/engine/patroni/answers";
+import type { MemberStatus } from "../../../../main/engine/patroni/parsers";
 import { patroniHealthRules } from "../../../../main/engine/patroni/health";
 import { createPatroniProbes } from "../../../../main/engine/patroni/probes";
 import { failoverAction } from "../../../../main/engine/patroni/recovery/failover";
 import { fenceOldLeader } from "../../../../main/engine/patroni/recovery/fence";
-import { conditions, patroniConditionChecks } from "../../../../main/engine/patroni/recovery/judges";
+import { conditions, patroniConditionChecks } from "../../../../main/engine/patroni/recovery/conditions";
 import { restartPatroni } from "../../../../main/engine/patroni/recovery/restart-patroni";
 import { restartMember } from "../../../../main/engine/patroni/recovery/restart-server";
 import { switchoverAction } from "../../../../main/engine/patroni/recovery/switchover";
 import { disableSynchronousMode, enableSynchronousMode } from "../../../../main/engine/patroni/recovery/synchronous";
 import { patroniSettings } from "../../../../main/engine/patroni/settings";
-import { getLagBytes, buildPatroniSnapshot, findSoleLeader, type PatroniSnapshot } from "../../../../main/engine/patroni/snapshot";
+import {
+  getLagBytes,
+  buildPatroniSnapshot,
+  findSoleLeader,
+  type PatroniSnapshot,
+} from "../../../../main/engine/patroni/snapshot";
 import { replayCase, type ResponseModifier } from "../../../../tools/record/case";
 
 type Members = readonly MemberReadings<typeof patroniSettings, ReturnType<typeof createPatroniProbes>>[];
@@ -19,7 +24,11 @@ type Members = readonly MemberReadings<typeof patroniSettings, ReturnType<typeof
 const parts = { id: "patroni", settings: patroniSettings, probes: createPatroniProbes };
 /** Loads a recording. The tests modify it to simulate states that the lab cannot produce on demand. */
 const recorded = (name: string, alter?: ResponseModifier): Members =>
-  replayCase(parts as unknown as Engine<typeof patroniSettings, ReturnType<typeof createPatroniProbes>, unknown>, name, alter);
+  replayCase(
+    parts as unknown as Engine<typeof patroniSettings, ReturnType<typeof createPatroniProbes>, unknown>,
+    name,
+    alter,
+  );
 
 /** Changes each member's self-reported status, by index. */
 function saying(members: Members, change: (status: MemberStatus, index: number) => Partial<MemberStatus>): Members {
@@ -131,7 +140,9 @@ describe("while Patroni is paused", () => {
   });
 
   it("the cluster counts as paused only after every member reports the pause", () => {
-    const late = buildPatroniSnapshot(saying(recorded("paused"), (_, index) => (index === 1 ? { isPaused: false } : {})));
+    const late = buildPatroniSnapshot(
+      saying(recorded("paused"), (_, index) => (index === 1 ? { isPaused: false } : {})),
+    );
     expect(patroniConditionChecks["patroni/holds.paused"]?.(paused, {})).toBeNull();
     expect(patroniConditionChecks["patroni/holds.paused"]?.(late, {})?.code).toBe("patroni/is-not-paused");
     expect(patroniConditionChecks["patroni/holds.not-paused"]?.(late, {})?.code).toBe("patroni/is-paused");
@@ -255,7 +266,8 @@ describe("a planned switchover", () => {
 
 describe("synchronous mode", () => {
   const stepWith = (mode: string, action: typeof enableSynchronousMode) => {
-    const set: ResponseModifier = (raw, probe) => (probe === "settings" ? raw.replace('"ttl": 20', `"ttl": 20${mode}`) : raw);
+    const set: ResponseModifier = (raw, probe) =>
+      probe === "settings" ? raw.replace('"ttl": 20', `"ttl": 20${mode}`) : raw;
     const [step] = action.plan(buildPatroniSnapshot(recorded("healthy", set)), "lab").steps;
     const bodyOf = (effect: unknown): unknown => (effect as { readonly body?: string } | undefined)?.body;
     const undo = step?.undo.kind === "by" ? step.undo : undefined;

@@ -3,14 +3,18 @@ import type { Condition, Engine, MemberReadings } from "../../../../main/engine/
 import { checkPostgresqlConsistency } from "../../../../main/engine/postgresql/consistency";
 import { postgresqlHealthRules } from "../../../../main/engine/postgresql/health";
 import { parseSynchronousCount } from "../../../../main/engine/postgresql/commits";
-import { createPostgresqlProbes, type PostgresqlProbes, type ServerState } from "../../../../main/engine/postgresql/probes";
+import {
+  createPostgresqlProbes,
+  type PostgresqlProbes,
+  type ServerState,
+} from "../../../../main/engine/postgresql/probes";
 import { failoverAction, attestedFailoverAction } from "../../../../main/engine/postgresql/recovery/failover";
-import { postgresqlConditionChecks } from "../../../../main/engine/postgresql/recovery/judges";
+import { postgresqlConditionChecks } from "../../../../main/engine/postgresql/recovery/conditions";
 import { rejoinAsStandby } from "../../../../main/engine/postgresql/recovery/rejoin";
 import { repointStandby } from "../../../../main/engine/postgresql/recovery/repoint";
 import { restartServerAction } from "../../../../main/engine/postgresql/recovery/restart";
 import { rebuildAction, rewindAction } from "../../../../main/engine/postgresql/recovery/rewind";
-import { commitPrepared } from "../../../../main/engine/postgresql/recovery/settle-prepared";
+import { commitPrepared } from "../../../../main/engine/postgresql/recovery/resolve-prepared";
 import { switchoverAction } from "../../../../main/engine/postgresql/recovery/switchover";
 import { postgresqlSettings } from "../../../../main/engine/postgresql/settings";
 import { buildServersSnapshot, type ServersSnapshot } from "../../../../main/engine/postgresql/snapshot";
@@ -51,7 +55,9 @@ function withReadingsOf(members: Members, name: string, other: Members, otherNam
   const from = other.find(({ memberConfig }) => memberConfig.member === otherName);
   if (from === undefined) throw new Error(`no ${otherName} in the recording`);
   const { readings, previous } = from;
-  return members.map((one) => (one.memberConfig.member === name ? { ...one, readings, ...(previous && { previous }) } : one));
+  return members.map((one) =>
+    one.memberConfig.member === name ? { ...one, readings, ...(previous && { previous }) } : one,
+  );
 }
 
 /** Simulates a second poll in which the server's processes have used no CPU time since the first. */
@@ -83,7 +89,11 @@ function judged(snapshot: ServersSnapshot, claim: Condition): string | null {
 }
 
 /** Returns the preconditions that are checked on fresh readings just before the plan's promotion step. */
-function beforePromotion(recovery: typeof failoverAction, snapshot: ServersSnapshot, target: string): readonly Condition[] {
+function beforePromotion(
+  recovery: typeof failoverAction,
+  snapshot: ServersSnapshot,
+  target: string,
+): readonly Condition[] {
   const step = recovery.plan(snapshot, target).steps.find(({ title }) => title.code === "postgresql/step.promote");
   return step?.preconditions ?? [];
 }
@@ -172,7 +182,10 @@ describe("a failover after the primary was killed", () => {
     const titles = codes(steps.map(({ title }) => title));
     expect(titles.slice(0, 2)).toEqual(["postgresql/step.lock", "postgresql/step.promote"]);
     expect(goal).toContainEqual({ code: "postgresql/holds.locked", facts: { member: "pg-1" } });
-    const { warnings, steps: blind } = attestedFailoverAction.plan(buildServersSnapshot(without(killed, "pg-1")), "pg-2");
+    const { warnings, steps: blind } = attestedFailoverAction.plan(
+      buildServersSnapshot(without(killed, "pg-1")),
+      "pg-2",
+    );
     expect(codes(warnings)).toContain("postgresql/warning.starts-when-switched-on");
     expect(blind[0]?.title.code).toBe("postgresql/step.promote");
   });
@@ -240,7 +253,11 @@ describe("a failover after the primary was killed", () => {
   });
 
   it("requires attestation if the primary is only unresponsive, stops it first, and lists the risks", () => {
-    const once = recorded("server-hung").map(({ memberConfig, reachability, readings }) => ({ memberConfig, reachability, readings }));
+    const once = recorded("server-hung").map(({ memberConfig, reachability, readings }) => ({
+      memberConfig,
+      reachability,
+      readings,
+    }));
     const silent = buildServersSnapshot(withReadingsOf(killed, "pg-1", once, "pg-3"));
     expect(codes(failoverAction.objections(silent))).toEqual(["postgresql/primary-may-work", "postgresql/silent.once"]);
     expect(codes(attestedFailoverAction.objections(silent))).toEqual([]);
@@ -296,7 +313,10 @@ describe("a planned switchover", () => {
       "postgresql/step.stop",
     ]);
     const against = (members: Members): readonly string[] =>
-      codes(switchoverAction.targets(buildServersSnapshot(members)).find(({ target }) => target === "pg-2")?.objections ?? []);
+      codes(
+        switchoverAction.targets(buildServersSnapshot(members)).find(({ target }) => target === "pg-2")?.objections ??
+          [],
+      );
     const far = saying(healthy, "pg-3", { receiveBytes: 1 << 20, replayBytes: 1 << 20 });
     expect([against(healthy), against(saying(healthy, "pg-3", { replayBytes: 1 << 20 }))]).toEqual([[], []]);
     expect(against(far)).toEqual(["postgresql/stop-would-wait", "postgresql/too-far-behind"]);
@@ -391,7 +411,10 @@ describe("a planned switchover", () => {
 
   it("does not stop the primary for a restart while another server's role is unknown, because the start would be blocked", () => {
     const against = (members: Members): readonly string[] =>
-      codes(restartServerAction.targets(buildServersSnapshot(members)).find(({ target }) => target === "pg-1")?.objections ?? []);
+      codes(
+        restartServerAction.targets(buildServersSnapshot(members)).find(({ target }) => target === "pg-1")
+          ?.objections ?? [],
+      );
     const hung = withReadingsOf(healthy, "pg-3", standingStill(recorded("server-hung")), "pg-3");
     expect([against(healthy), against(hung)]).toEqual([[], ["postgresql/may-be-primary"]]);
     const stop = restartServerAction.plan(buildServersSnapshot(healthy), "pg-1").steps[1]?.preconditions ?? [];
@@ -553,7 +576,10 @@ describe("a lost slot with the name that a standby uses", () => {
     const slotless = saying(gone, "p2", { primarySlotName: "", primaryConnection: "host=198.18.1.31 user=replicator" });
     expect(against(rewindAction, slotless, "p2")).toEqual([]);
     // A rewind rewrites the standby's settings, so it creates a slot named after the standby.
-    expect(stepsFor(rewindAction, slotless).slice(1, 3)).toEqual(["postgresql/step.dropSlot", "postgresql/step.createSlot"]);
+    expect(stepsFor(rewindAction, slotless).slice(1, 3)).toEqual([
+      "postgresql/step.dropSlot",
+      "postgresql/step.createSlot",
+    ]);
     expect(stepsFor(repointStandby, slotless)).toEqual(["postgresql/step.pointAt"]);
   });
 
@@ -571,7 +597,11 @@ describe("a lost slot with the name that a standby uses", () => {
 
   it("has a different remedy on a standby than on a primary", () => {
     const told = (name: string): string =>
-      (postgresqlHealthRules.find(({ code }) => code === "postgresql/SlotLost")?.find(buildServersSnapshot(recorded(name))) ?? [])
+      (
+        postgresqlHealthRules
+          .find(({ code }) => code === "postgresql/SlotLost")
+          ?.find(buildServersSnapshot(recorded(name))) ?? []
+      )
         .map(({ facts }) => formatMessage(catalogues.en, "en", createMessage("postgresql/SlotLost.remedy", facts)))
         .join("\n");
     expect(told("cascade-upstream-gone")).toMatch(/which creates the slot anew; if there is none, drop the slot\.$/);

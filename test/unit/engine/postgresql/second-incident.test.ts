@@ -6,7 +6,7 @@ import { postgresqlHealthRules } from "../../../../main/engine/postgresql/health
 import { createPostgresqlProbes, type PostgresqlProbes } from "../../../../main/engine/postgresql/probes";
 import { failoverAction, attestedFailoverAction } from "../../../../main/engine/postgresql/recovery/failover";
 import { fencePrimary } from "../../../../main/engine/postgresql/recovery/fence-primary";
-import { postgresqlConditionChecks } from "../../../../main/engine/postgresql/recovery/judges";
+import { postgresqlConditionChecks } from "../../../../main/engine/postgresql/recovery/conditions";
 import { findFailedPrimary } from "../../../../main/engine/postgresql/recovery/lost-primary";
 import { rebuildAction, rewindAction } from "../../../../main/engine/postgresql/recovery/rewind";
 import { switchoverAction } from "../../../../main/engine/postgresql/recovery/switchover";
@@ -121,7 +121,10 @@ describe("standby names and synchronous commits", () => {
   });
 
   it("refuses a switchover after which commits would hang", () => {
-    expect(listTargets(switchoverAction, requiring(renamed, "pg-2", "x, y"))).toEqual(["pg-2 commits-would-hang", "pg-3"]);
+    expect(listTargets(switchoverAction, requiring(renamed, "pg-2", "x, y"))).toEqual([
+      "pg-2 commits-would-hang",
+      "pg-3",
+    ]);
   });
 
   it("warns if only the old primary is synchronous", () => {
@@ -139,7 +142,8 @@ describe("standby names and synchronous commits", () => {
 
   it("fails verification of a primary whose commits are waiting", () => {
     const check = (members: Members) =>
-      postgresqlConditionChecks["postgresql/holds.commits-complete"]!(buildServersSnapshot(members), { member: "pg-1" })?.code;
+      postgresqlConditionChecks["postgresql/holds.commits-complete"]!(buildServersSnapshot(members), { member: "pg-1" })
+        ?.code;
     expect([check(healthy), check(load("synchronous-standby-missing"))]).toEqual([
       undefined,
       "postgresql/commits-wait",
@@ -209,7 +213,9 @@ it("treats a WAL receiver as proof of a running primary only if its last message
       since: takenAt - unreachableMs,
     } as const;
     const members = change(cutOff, "p2", { state: { receiver, receiverSilentMs } });
-    const snapshot = buildServersSnapshot(members.map((one) => (one.memberConfig.member === "p1" ? { ...one, reachability } : one)));
+    const snapshot = buildServersSnapshot(
+      members.map((one) => (one.memberConfig.member === "p1" ? { ...one, reachability } : one)),
+    );
     return listCodes(attestedFailoverAction.objections(snapshot));
   };
   expect(listObjections(500, 5_000)).toEqual(["standby-still-receives"]);
@@ -284,7 +290,10 @@ it("refuses a rewind or a rebuild that is certain to fail", () => {
   expect(listTargets(rewindAction, localOnly)).toEqual([`${name} rewind-cannot-log-in`]);
   expect(listTargets(rewindAction, change(localOnly, "pg-1", { rewindRoles: ["replicator"] }))).toEqual([name]);
   const partial = change(stopped, name, { missingPrograms: ["pg_basebackup"] });
-  expect([listTargets(rewindAction, partial), listTargets(rebuildAction, partial)]).toEqual([[name], [`${name} program-missing`]]);
+  expect([listTargets(rewindAction, partial), listTargets(rebuildAction, partial)]).toEqual([
+    [name],
+    [`${name} program-missing`],
+  ]);
 });
 
 it("finds the lost primary in a primary_conninfo that lists every host", () => {

@@ -6,10 +6,18 @@ import { describe, expect, it } from "vitest";
 import { createMessage } from "../../../../contract/i18n/message";
 import type { Condition, Engine, MemberReadings } from "../../../../main/engine/engine";
 import type { Liveness } from "../../../../main/engine/postgresql/on-disk";
-import { buildTimelineHistoryScript, parseControlFile, parseLatestTimeline } from "../../../../main/engine/postgresql/on-disk";
-import { createPostgresqlProbes, type PostgresqlProbes, type ServerState } from "../../../../main/engine/postgresql/probes";
+import {
+  buildTimelineHistoryScript,
+  parseControlFile,
+  parseLatestTimeline,
+} from "../../../../main/engine/postgresql/on-disk";
+import {
+  createPostgresqlProbes,
+  type PostgresqlProbes,
+  type ServerState,
+} from "../../../../main/engine/postgresql/probes";
 import { failoverAction } from "../../../../main/engine/postgresql/recovery/failover";
-import { postgresqlConditionChecks } from "../../../../main/engine/postgresql/recovery/judges";
+import { postgresqlConditionChecks } from "../../../../main/engine/postgresql/recovery/conditions";
 import { startPrimary } from "../../../../main/engine/postgresql/recovery/start-primary";
 import { postgresqlSettings } from "../../../../main/engine/postgresql/settings";
 import { buildServersSnapshot } from "../../../../main/engine/postgresql/snapshot";
@@ -25,7 +33,9 @@ const recorded = (name: string): Members =>
 
 /** Changes the readings of the named servers. */
 const having = (members: Members, names: readonly string[], change: (readings: Read) => Read): Members =>
-  members.map((one): Member => (names.includes(one.memberConfig.member) ? { ...one, readings: change(one.readings) } : one));
+  members.map((one): Member =>
+    names.includes(one.memberConfig.member) ? { ...one, readings: change(one.readings) } : one,
+  );
 const onTimeline = (members: Members, name: string, timeline: number): Members =>
   having(members, [name], (readings) => ({
     ...readings,
@@ -211,7 +221,10 @@ describe("starting a stopped primary", () => {
   it("has a higher risk if a slot indicates a standby that is not in the inventory", () => {
     const { readings } = inCycle.find(({ memberConfig }) => memberConfig.member === "pg-1")!;
     const own = readings.liveness.kind === "value" && "keptSlots" in readings.liveness.value;
-    const plan = startPrimary.plan(buildServersSnapshot(onDisk(killed, ["pg-1"], { keptSlots: ["slot_far_away"] })), "pg-1");
+    const plan = startPrimary.plan(
+      buildServersSnapshot(onDisk(killed, ["pg-1"], { keptSlots: ["slot_far_away"] })),
+      "pg-1",
+    );
     expect([own, plan.risk, plan.warnings[0]]).toEqual([
       true,
       "R3",
@@ -232,7 +245,8 @@ describe("starting a stopped primary", () => {
 
 it("reads a server's latest timeline from its history files, and returns none if they are unreadable", () => {
   const data = mkdtempSync(join(tmpdir(), "evenkeel history-"));
-  const told = (): number => parseLatestTimeline(execFileSync("/bin/sh", ["-c", buildTimelineHistoryScript(data)], { encoding: "utf8" }));
+  const told = (): number =>
+    parseLatestTimeline(execFileSync("/bin/sh", ["-c", buildTimelineHistoryScript(data)], { encoding: "utf8" }));
   try {
     expect(told).toThrow();
     mkdirSync(join(data, "pg_wal"));

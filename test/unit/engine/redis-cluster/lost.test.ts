@@ -4,7 +4,7 @@ import { isShardMasterDown } from "../../../../main/engine/redis-cluster/health/
 import { createRedisClusterProbes, type RedisClusterProbes } from "../../../../main/engine/redis-cluster/probes";
 import { redisClusterSettings } from "../../../../main/engine/redis-cluster/settings";
 import { buildRedisClusterSnapshot } from "../../../../main/engine/redis-cluster/snapshot";
-import { redisClusterEvaluators } from "../../../../main/engine/redis-cluster/recovery/judges";
+import { redisClusterEvaluators } from "../../../../main/engine/redis-cluster/recovery/conditions";
 import { restartNodeAction, startNodeAction } from "../../../../main/engine/redis-cluster/recovery/restart";
 import type { KnownNode } from "../../../../main/engine/redis-cluster/topology";
 import { replayCase } from "../../../../tools/record/case";
@@ -26,15 +26,21 @@ function lost(change: (viewer: string) => Partial<KnownNode>, members: Members =
     members.map((one): Members[number] => {
       const { nodes } = one.readings;
       if (nodes.kind !== "value") return one;
-      const value = nodes.value.map((known) => (known.id === id ? { ...known, ...change(one.memberConfig.member) } : known));
+      const value = nodes.value.map((known) =>
+        known.id === id ? { ...known, ...change(one.memberConfig.member) } : known,
+      );
       return { ...one, readings: { ...one.readings, nodes: { ...nodes, value } } };
     }),
   );
-  return snapshot.shards.filter((shard) => isShardMasterDown(snapshot, shard)).map(({ master }) => master.id.slice(0, 4));
+  return snapshot.shards
+    .filter((shard) => isShardMasterDown(snapshot, shard))
+    .map(({ master }) => master.id.slice(0, 4));
 }
 
 describe("a master whose host shows no process", () => {
-  const name = killed.find(({ memberConfig }) => memberConfig.member === victim)?.memberConfig.settings.nodeId.slice(0, 4);
+  const name = killed
+    .find(({ memberConfig }) => memberConfig.member === victim)
+    ?.memberConfig.settings.nodeId.slice(0, 4);
 
   it("is lost as soon as no node is connected to it, even before any node suspects a failure", () => {
     expect(lost(() => ({ failure: "none", isLinked: false }))).toEqual([name]);
@@ -143,7 +149,8 @@ describe("starting a master whose shard has not failed over", () => {
 describe("a former master that was restarted", () => {
   it("does not count as rejoined while it still claims its successor's slots", () => {
     const joined = (members: Members): string | undefined =>
-      redisClusterEvaluators["redis-cluster/holds.joined"]?.(buildRedisClusterSnapshot(members), { member: victim })?.code;
+      redisClusterEvaluators["redis-cluster/holds.joined"]?.(buildRedisClusterSnapshot(members), { member: victim })
+        ?.code;
     const healthy: Members = replayCase(
       parts as unknown as Engine<typeof redisClusterSettings, RedisClusterProbes, unknown>,
       "healthy",

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import type { Engine, MemberReadings } from "../../../../main/engine/engine";
 import { createRedisClusterProbes, type RedisClusterProbes } from "../../../../main/engine/redis-cluster/probes";
 import { forgetNodeAction } from "../../../../main/engine/redis-cluster/recovery/forget";
-import { redisClusterEvaluators } from "../../../../main/engine/redis-cluster/recovery/judges";
+import { redisClusterEvaluators } from "../../../../main/engine/redis-cluster/recovery/conditions";
 import { rebalanceBySlotsAction } from "../../../../main/engine/redis-cluster/recovery/slots";
 import { redisClusterSettings } from "../../../../main/engine/redis-cluster/settings";
 import { buildRedisClusterSnapshot, type ClusterSnapshot } from "../../../../main/engine/redis-cluster/snapshot";

@@ -34,6 +34,8 @@ describe("a replica of a replica", () => {
   });
 
   it("does not count as a replica that a sentinel could promote", () => {
-    expect(listFindingCodes(assessAltered("redis-sentinel", "healthy", chained("0")))).toContain("redis-sentinel/NoGoodReplica");
+    expect(listFindingCodes(assessAltered("redis-sentinel", "healthy", chained("0")))).toContain(
+      "redis-sentinel/NoGoodReplica",
+    );
   });
 });

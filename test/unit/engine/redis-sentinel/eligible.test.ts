@@ -4,7 +4,7 @@ import { sentinelHealthRules } from "../../../../main/engine/redis-sentinel/heal
 import { createSentinelProbes, type RedisSentinelProbes } from "../../../../main/engine/redis-sentinel/probes";
 import { redisSentinelSettings } from "../../../../main/engine/redis-sentinel/settings";
 import { isPromotableReplica, buildSentinelSnapshot } from "../../../../main/engine/redis-sentinel/snapshot";
-import type { SentinelMasterEntry, SentinelReplicaEntry } from "../../../../main/engine/redis-sentinel/watched";
+import type { SentinelMasterEntry, SentinelReplicaEntry } from "../../../../main/engine/redis-sentinel/parsers";
 import type { RedisInfo } from "../../../../main/probe/parse/redis-info";
 import type { Reading } from "../../../../main/probe/probe";
 import { replayCase } from "../../../../tools/record/case";
@@ -79,7 +79,9 @@ function eligible(members: readonly Member[]): readonly string[] {
   return snapshot.data.filter((one) => isPromotableReplica(snapshot, one)).map(({ member }) => member);
 }
 
-const replicas = killed.filter((one) => !isSentinel(one) && !isGone(one)).map(({ memberConfig }) => memberConfig.member);
+const replicas = killed
+  .filter((one) => !isSentinel(one) && !isGone(one))
+  .map(({ memberConfig }) => memberConfig.member);
 
 describe("a replica whose link is down", () => {
   it("is eligible for promotion while its master is down or unreachable, as in Sentinel", () => {

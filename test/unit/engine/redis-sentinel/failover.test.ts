@@ -1,8 +1,11 @@
 import { describe, expect, it } from "vitest";
 import type { Engine, MemberReadings } from "../../../../main/engine/engine";
 import { createSentinelProbes, type RedisSentinelProbes } from "../../../../main/engine/redis-sentinel/probes";
-import { sentinelFailoverAction, emergencyFailoverAction } from "../../../../main/engine/redis-sentinel/recovery/failover";
-import { redisSentinelEvaluators } from "../../../../main/engine/redis-sentinel/recovery/judges";
+import {
+  sentinelFailoverAction,
+  emergencyFailoverAction,
+} from "../../../../main/engine/redis-sentinel/recovery/failover";
+import { redisSentinelEvaluators } from "../../../../main/engine/redis-sentinel/recovery/conditions";
 import { redisSentinelSettings } from "../../../../main/engine/redis-sentinel/settings";
 import {
   listMasters,
@@ -10,7 +13,7 @@ import {
   buildSentinelSnapshot,
   type SentinelSnapshot,
 } from "../../../../main/engine/redis-sentinel/snapshot";
-import type { SentinelMasterEntry } from "../../../../main/engine/redis-sentinel/watched";
+import type { SentinelMasterEntry } from "../../../../main/engine/redis-sentinel/parsers";
 import { replayCase } from "../../../../tools/record/case";
 
 type Members = readonly MemberReadings<typeof redisSentinelSettings, RedisSentinelProbes>[];
@@ -23,7 +26,10 @@ const recorded = (name: string): Members =>
   replayCase(parts as unknown as Engine<typeof redisSentinelSettings, RedisSentinelProbes, unknown>, name);
 
 /** Changes what the sentinels report about the master. */
-function told(members: Members, change: (master: SentinelMasterEntry, node: string) => Partial<SentinelMasterEntry>): Members {
+function told(
+  members: Members,
+  change: (master: SentinelMasterEntry, node: string) => Partial<SentinelMasterEntry>,
+): Members {
   return members.map((one): Members[number] => {
     const { master } = one.readings;
     if (master?.kind !== "value") return one;
@@ -41,14 +47,18 @@ describe("a manual failover", () => {
     const healthy = recorded("healthy");
     const behind = told(healthy, ({ configEpoch }, node) => ({ configEpoch: configEpoch + (node === "s3" ? 0 : 1) }));
     expect(codes(sentinelFailoverAction.objections(buildSentinelSnapshot(healthy)))).toEqual([]);
-    expect(codes(sentinelFailoverAction.objections(buildSentinelSnapshot(behind)))).toEqual(["redis-sentinel/knows-earlier"]);
+    expect(codes(sentinelFailoverAction.objections(buildSentinelSnapshot(behind)))).toEqual([
+      "redis-sentinel/knows-earlier",
+    ]);
   });
 
   it("is refused while a server that could be promoted is unreachable", () => {
     expect(codes(sentinelFailoverAction.objections(buildSentinelSnapshot(recorded("refused"))))).toEqual([
       "redis-sentinel/promotable-unseen",
     ]);
-    const unknown = recorded("healthy").filter(({ memberConfig }) => memberConfig.node !== "s3" || memberConfig.settings.kind !== "data");
+    const unknown = recorded("healthy").filter(
+      ({ memberConfig }) => memberConfig.node !== "s3" || memberConfig.settings.kind !== "data",
+    );
     expect(sentinelFailoverAction.objections(buildSentinelSnapshot(unknown))).toMatchObject([
       { code: "redis-sentinel/promotable-unseen", facts: { members: expect.stringMatching(/:6379$/) as string } },
     ]);

@@ -2,9 +2,13 @@ import { describe, expect, it } from "vitest";
 import type { Engine, MemberReadings } from "../../../../main/engine/engine";
 import { createSentinelProbes, type RedisSentinelProbes } from "../../../../main/engine/redis-sentinel/probes";
 import { forgetStaleEntriesAction } from "../../../../main/engine/redis-sentinel/recovery/forget";
-import { conditions } from "../../../../main/engine/redis-sentinel/recovery/judges";
+import { conditions } from "../../../../main/engine/redis-sentinel/recovery/conditions";
 import { redisSentinelSettings } from "../../../../main/engine/redis-sentinel/settings";
-import { findSoleMaster, buildSentinelSnapshot, type SentinelSnapshot } from "../../../../main/engine/redis-sentinel/snapshot";
+import {
+  findSoleMaster,
+  buildSentinelSnapshot,
+  type SentinelSnapshot,
+} from "../../../../main/engine/redis-sentinel/snapshot";
 import { replayCase } from "../../../../tools/record/case";
 
 const parts = { id: "redis-sentinel", settings: redisSentinelSettings, probes: createSentinelProbes };
@@ -23,7 +27,9 @@ describe("making the sentinels forget dead members", () => {
   });
 
   it("is refused if no replica is serving", () => {
-    const alone = members.filter(({ memberConfig }) => memberConfig.settings.kind !== "data" || memberConfig.member === master);
+    const alone = members.filter(
+      ({ memberConfig }) => memberConfig.settings.kind !== "data" || memberConfig.member === master,
+    );
     expect(codes(buildSentinelSnapshot(alone))).toContain("redis-sentinel/nobody-copies");
   });
 

@@ -101,7 +101,8 @@ describe("sentinels that do not know each other", () => {
 
 describe("no master among the servers in the inventory", () => {
   const noMaster = (members: Members): readonly TentativeDetection[] =>
-    sentinelHealthRules.find(({ code }) => code === "redis-sentinel/NoMaster")?.find(buildSentinelSnapshot(members)) ?? [];
+    sentinelHealthRules.find(({ code }) => code === "redis-sentinel/NoMaster")?.find(buildSentinelSnapshot(members)) ??
+    [];
 
   it("is unconfirmed if the sentinels report a master that is not monitored", () => {
     const sentinels = recorded("healthy").filter(({ readings }) => readings.master?.kind === "value");

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import type { Condition, Engine, MemberReadings } from "../../../../main/engine/engine";
 import { createSentinelProbes, type RedisSentinelProbes } from "../../../../main/engine/redis-sentinel/probes";
 import { restartMemberAction, startMemberAction } from "../../../../main/engine/redis-sentinel/recovery/restart";
-import { conditions, redisSentinelEvaluators } from "../../../../main/engine/redis-sentinel/recovery/judges";
+import { conditions, redisSentinelEvaluators } from "../../../../main/engine/redis-sentinel/recovery/conditions";
 import { redisSentinelSettings } from "../../../../main/engine/redis-sentinel/settings";
 import {
   listMasters,
@@ -90,7 +90,8 @@ describe("restarting a stopped or hung former master", () => {
     one.member === former ? { ...one, memberState: listMasters(after)[0]?.memberState ?? one.memberState } : one,
   );
   const judged = ({ code, facts }: Condition): string | null =>
-    redisSentinelEvaluators[code]?.({ ...after, data: back, members: [...back, ...after.sentinels] }, facts)?.code ?? null;
+    redisSentinelEvaluators[code]?.({ ...after, data: back, members: [...back, ...after.sentinels] }, facts)?.code ??
+    null;
 
   it("makes it a replica of the new master immediately, and warns that writes in between are lost", () => {
     for (const { steps, warnings, goal } of [

@@ -1,7 +1,11 @@
 import { describe, expect, it } from "vitest";
 import type { Engine, MemberReadings } from "../../../../main/engine/engine";
 import { zookeeperHealthRules } from "../../../../main/engine/zookeeper/health";
-import { createZookeeperProbes, type ServerMetrics, type ZookeeperProbes } from "../../../../main/engine/zookeeper/probes";
+import {
+  createZookeeperProbes,
+  type ServerMetrics,
+  type ZookeeperProbes,
+} from "../../../../main/engine/zookeeper/probes";
 import { zookeeperSettings } from "../../../../main/engine/zookeeper/settings";
 import { buildEnsembleSnapshot } from "../../../../main/engine/zookeeper/snapshot";
 import type { Reading } from "../../../../main/probe/probe";
@@ -19,7 +23,10 @@ const recorded = replayCase(
  * Returns the recorded reading with different request counters. Null means that the server's version does not report
  * the counter.
  */
-function measuring(reading: Reading<ServerMetrics>, counts: Readonly<Record<string, number | null>>): Reading<ServerMetrics> {
+function measuring(
+  reading: Reading<ServerMetrics>,
+  counts: Readonly<Record<string, number | null>>,
+): Reading<ServerMetrics> {
   if (reading.kind !== "value") return reading;
   const { value } = reading;
   const number = (name: string): number | null => {

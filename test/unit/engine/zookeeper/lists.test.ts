@@ -4,7 +4,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import type { Engine, MemberReadings } from "../../../../main/engine/engine";
-import { createZookeeperProbes, type OnDiskState, type ZookeeperProbes } from "../../../../main/engine/zookeeper/probes";
+import {
+  createZookeeperProbes,
+  type OnDiskState,
+  type ZookeeperProbes,
+} from "../../../../main/engine/zookeeper/probes";
 import { restartServer } from "../../../../main/engine/zookeeper/recovery/restart";
 import { resyncServer } from "../../../../main/engine/zookeeper/recovery/resync";
 import { zookeeperSettings, type ZookeeperMemberConfig } from "../../../../main/engine/zookeeper/settings";
@@ -81,7 +85,11 @@ describe("the server list's version, read from real configuration files", () => 
       `initLimit=10\n${dynamicName === null ? list : `dynamicConfigFile=${join(folder, dynamicName)}\n`}`,
     );
     const standards = Object.fromEntries(Object.entries(zookeeperSettings).map(([key, field]) => [key, field.default]));
-    const memberConfig = { member: "z1", node: "z1", settings: { ...standards, configFile, dataDirectory } } as ZookeeperMemberConfig;
+    const memberConfig = {
+      member: "z1",
+      node: "z1",
+      settings: { ...standards, configFile, dataDirectory },
+    } as ZookeeperMemberConfig;
     const { ask, parse } = createZookeeperProbes(memberConfig).disk;
     if (ask.kind !== "read") throw new Error("it is not asked by a script");
     return parse(execFileSync("/bin/sh", ["-c", ask.script], { encoding: "utf8" }));

@@ -6,7 +6,11 @@ describe("server weights in an ensemble with hierarchical quorums", () => {
   const recorded = (probe: string): string => readResponse("zookeeper", "weights", "z1", probe);
   const compared = (configuration: string): readonly string[] =>
     formatListsForComparison(
-      [recorded("conf"), configuration].map((text) => ({ servers: parseServerLines(text), isWhole: true, version: null })),
+      [recorded("conf"), configuration].map((text) => ({
+        servers: parseServerLines(text),
+        isWhole: true,
+        version: null,
+      })),
     );
 
   it("default to one if the configuration omits them, as on the running server", () => {

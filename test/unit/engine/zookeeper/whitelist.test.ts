@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { zookeeper } from "../../../../main/engine/zookeeper";
 import type { ResponseModifier } from "../../../../tools/record/case";
-import { assessCase } from "../../../../tools/record/judged";
+import { assessCase } from "../../../../tools/record/evaluate-case";
 
 const notFound = "HTTP/1.1 404 Not Found\r\n\r\n";
 

@@ -1,0 +1,132 @@
+import type { Assessment } from "../model/assessment";
+import type { DetailTableData } from "../model/consistency";
+import type { ObservedMetric } from "../model/metric";
+import type { ReplicationLink, Topology } from "../model/topology";
+
+const leaderRolePattern = /\/role\.(?:primary|(?:combined-|standby-)?leader|master|active)$/;
+const columnPatterns = {
+  giver: /\.(?:upstream|master)$/,
+  link: /\.(?:receiver|link)$/,
+  lag: /\.(?:lagBytes|lag|behind)$/,
+};
+
+/** Returns true if a member with this role accepts writes or is the replication source. */
+export function isLeaderRole(role: string): boolean {
+  return leaderRolePattern.test(role);
+}
+
+/** Returns true if a recovery gives the leader role to its target. */
+export function isHandoverAction(action: string): boolean {
+  return /\/(?:failover|switchover|forced-failover|takeover|move-leader)$/.test(action);
+}
+
+type TopologyInput = Pick<Assessment, "members" | "consistency" | "recoveries" | "drawing">;
+
+/**
+ * Builds the replication topology. The engine's own groups come first. Other members are linked using a table that
+ * lists each member's upstream or its lag behind the leader. Members without links each form their own group.
+ */
+export function buildTopology(assessment: TopologyInput): Topology {
+  const { parts = [], figures = [] } = assessment.drawing ?? {};
+  const shown = new Map(
+    assessment.members.map((one) => [one.member, one.figures.filter(({ name }) => figures.includes(name))]),
+  );
+  const placed = new Set(parts.flatMap(({ members }) => members));
+  const rest = new Set([...shown.keys()].filter((member) => !placed.has(member)));
+  const links = listReplicationLinks(assessment).filter(({ from, to }) => rest.has(from) && rest.has(to));
+  const joined = groupConnectedMembers([...rest], links).map((members) => ({
+    title: null,
+    members,
+    links: links.filter(({ to }) => members.includes(to)),
+  }));
+  const successors = findSuccessors(assessment);
+  return {
+    groups: [...parts.filter(({ members }) => members.length > 0), ...joined].map((group) => ({
+      ...group,
+      members: group.members.map((member) => ({
+        member,
+        figures: shown.get(member) ?? [],
+        isSuccessor: successors.has(member),
+      })),
+    })),
+  };
+}
+
+function listReplicationLinks(assessment: TopologyInput): readonly ReplicationLink[] {
+  const { tables } = assessment.consistency;
+  const upstreamTable = tables.find(({ columns }) => columns.some(({ name }) => columnPatterns.giver.test(name)));
+  if (upstreamTable !== undefined) return upstreamTable.rows.flatMap((_row, at) => parseLinkRow(upstreamTable, at));
+  const leader = findOnlyLeader(assessment);
+  const behind = tables.find(({ columns }) => columns.some(({ name }) => columnPatterns.lag.test(name)));
+  if (leader === null || behind === undefined) return [];
+  return behind.rows
+    .filter(({ subject }) => subject !== leader)
+    .map((row): ReplicationLink => {
+      const lag = findCell(behind, row, columnPatterns.lag);
+      return { from: leader, to: row.subject, state: lag?.state === "known" ? "flows" : "unknown", lag };
+    });
+}
+
+function parseLinkRow(table: DetailTableData, at: number): readonly ReplicationLink[] {
+  const row = table.rows[at];
+  const from = row === undefined ? null : findCell(table, row, columnPatterns.giver);
+  if (row === undefined || from?.state !== "known") return [];
+  const link = findCell(table, row, columnPatterns.link);
+  const isUp = link?.state === "known" && /(?:^streaming|\.up)$/.test(String(link.value));
+  // A standby without a WAL receiver is disconnected. If the standby could not be read, the link state is unknown.
+  const isCut = link?.state === "known" ? !isUp : link?.state === "missing" && /no-receiver$/.test(link.reason.code);
+  return [
+    {
+      from: String(from.value),
+      to: row.subject,
+      state: isUp ? "flows" : isCut ? "cut" : "unknown",
+      lag: findCell(table, row, columnPatterns.lag),
+    },
+  ];
+}
+
+function findCell(
+  { columns }: DetailTableData,
+  row: DetailTableData["rows"][number],
+  name: RegExp,
+): ObservedMetric | null {
+  return row.cells[columns.findIndex((column) => name.test(column.name))] ?? null;
+}
+
+function findOnlyLeader({ members }: TopologyInput): string | null {
+  const leaders = members.filter(({ role }) => role.state === "known" && leaderRolePattern.test(String(role.value)));
+  return leaders.length === 1 ? (leaders[0]?.member ?? null) : null;
+}
+
+/**
+ * Returns the members that could take over a leader role now. With a single leader, only the best candidate is
+ * returned; engines list it first.
+ */
+function findSuccessors({ recoveries, members }: TopologyInput): ReadonlySet<string> {
+  const offers = recoveries.filter(({ action, objections }) => isHandoverAction(action) && objections.length === 0);
+  const leaders = new Set(
+    members.flatMap(({ member, role }) =>
+      role.state === "known" && leaderRolePattern.test(String(role.value)) ? [member] : [],
+    ),
+  );
+  const possible = offers.flatMap(({ targets }) =>
+    targets.filter((one) => one.objections.length === 0 && !leaders.has(one.target)).map(({ target }) => target),
+  );
+  return new Set(leaders.size > 1 ? possible : possible.slice(0, 1));
+}
+
+/** Groups members that are connected by links, preserving their order. */
+function groupConnectedMembers(
+  members: readonly string[],
+  links: readonly ReplicationLink[],
+): readonly (readonly string[])[] {
+  const groupByMember = new Map(members.map((member) => [member, member]));
+  for (const { from, to } of links) {
+    const [kept, given] = [groupByMember.get(from), groupByMember.get(to)];
+    for (const [member, group] of groupByMember)
+      if (group === given && kept !== undefined) groupByMember.set(member, kept);
+  }
+  return [...new Set(groupByMember.values())].map((group) =>
+    members.filter((member) => groupByMember.get(member) === group),
+  );
+}

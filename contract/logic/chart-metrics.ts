@@ -1,0 +1,153 @@
+import type { Assessment } from "../model/assessment";
+import { readNumber } from "./balance-limits";
+import type { ObservedMetric, MetricUnit } from "../model/metric";
+import type { NamedMetric } from "../model/health";
+import { buildSeriesId } from "../model/metric-history";
+
+export interface MetricLine {
+  /** A member, a host or a table row; empty for a value of the whole cluster. */
+  readonly subject: string;
+  readonly series: string;
+  readonly figure: ObservedMetric;
+}
+
+/** A quantity with stored history, such as replication lag, and its chart lines. */
+export interface ChartMetric {
+  readonly id: string;
+  /** Message codes that make up its label. */
+  readonly labels: readonly string[];
+  readonly group: "cluster" | "servers" | "hosts" | "balance";
+  readonly unit: MetricUnit;
+  readonly lines: readonly MetricLine[];
+  /** The lowest limit among the metric's lines, or null. */
+  readonly limit: number | null;
+}
+
+/** Table columns whose history is stored, one series per row. */
+const storedColumns = new Set([
+  "kafka/column.waiting",
+  "kafka/column.behind",
+  "kafka/column.read",
+  "etcd/column.behind",
+  "etcd/column.unapplied",
+  "zookeeper/column.behind",
+  "postgresql/column.retainedBytes",
+  "yarn/table.queues yarn/column.used",
+  "yarn/table.queues yarn/column.wanted",
+]);
+/** Engines list the worst rows first. The history file has a fixed size, so the rest are not stored. */
+const maxStoredRows = 20;
+
+/** Metrics of the whole cluster: data states and selected table columns. The history store records these by their series. */
+export function listClusterMetrics({ consistency }: Pick<Assessment, "consistency">): readonly ChartMetric[] {
+  const states = (consistency.states ?? []).flatMap(({ of, counts }) =>
+    counts.map(({ state, count }): ChartMetric => {
+      const id = `state/${of}/${state}`;
+      const labels = [`report/data.${of}`, `report/state.${state}`];
+      const lines = [{ subject: "", series: id, figure: count }];
+      return { id, labels, group: "cluster", unit: "count", lines, limit: null };
+    }),
+  );
+  const columns = consistency.tables.flatMap((table) =>
+    table.columns.flatMap(({ name, unit }, at): readonly ChartMetric[] => {
+      if (!storedColumns.has(name) && !storedColumns.has(`${table.name} ${name}`)) return [];
+      const id = `row/${name}`;
+      const labels = name === "postgresql/column.retainedBytes" ? ["report/metric.slot-wal"] : [table.name, name];
+      const lines = table.rows.slice(0, maxStoredRows).flatMap(({ subject, cells }) => {
+        const figure = cells[at];
+        return figure === undefined ? [] : [{ subject, series: `${id}/${subject}`, figure }];
+      });
+      return lines.length === 0 ? [] : [{ id, labels, group: "cluster", unit, lines, limit: null }];
+    }),
+  );
+  return [...states, ...columns];
+}
+
+/** Every metric of a cluster that has a stored history. */
+export function listMetrics(assessment: Assessment): readonly ChartMetric[] {
+  const members = assessment.members.map(({ member, figures }) => ({ subject: member, figures }));
+  const hosts = assessment.nodes.map(({ node, figures }) => ({ subject: node, figures }));
+  return [
+    ...listClusterMetrics(assessment),
+    ...collectMetrics("member", members),
+    ...collectMetrics("node", hosts),
+    ...assessment.balances.map(({ measure, skew, tolerance }): ChartMetric => {
+      const id = buildSeriesId({ kind: "skew", measure });
+      const lines = [{ subject: "", series: id, figure: skew }];
+      return { id, labels: [measure, "report/skew"], group: "balance", unit: "count", lines, limit: tolerance };
+    }),
+  ];
+}
+
+/** Maps a metric's short name to the name of the metric that contains its limit. This applies to all engines. */
+const limitNames: Readonly<Record<string, string>> = {
+  connections: "connectionLimit",
+  usedMemory: "memoryLimit",
+  clients: "clientLimit",
+  openFiles: "maxFiles",
+};
+
+/** A column heading such as "Behind" is clear beside its server, but not as the title of a chart. */
+const lagLabels: Readonly<Record<string, string>> = {
+  lag: "report/metric.lag",
+  lagBytes: "report/metric.lag",
+  lagTime: "report/metric.lag-time",
+};
+
+/**
+ * A missing value has no unit. These metrics matter most while their server is down, so their units are listed here.
+ */
+const knownUnits: Readonly<Record<string, MetricUnit>> = {
+  "kafka/figure.messages": "per-second",
+  "kafka/figure.data": "bytes",
+  "cassandra/figure.requests": "per-second",
+  "cassandra/figure.load": "bytes",
+  "hdfs/figure.used": "ratio",
+  "yarn/figure.memoryUsed": "bytes",
+  "zookeeper/figure.latency": "duration",
+  "zookeeper/figure.connections": "count",
+  "etcd/figure.fsync": "duration",
+};
+
+function collectMetrics(
+  kind: "member" | "node",
+  rows: readonly { readonly subject: string; readonly figures: readonly NamedMetric[] }[],
+): readonly ChartMetric[] {
+  const byName = new Map<string, (NamedMetric & { readonly subject: string })[]>();
+  for (const { subject, figures } of rows)
+    for (const figure of figures) {
+      const all = byName.get(figure.name) ?? [];
+      all.push({ ...figure, subject });
+      byName.set(figure.name, all);
+    }
+  return [...byName].flatMap(([name, all]): readonly ChartMetric[] => {
+    const [prefix = "", short = ""] = name.split("figure.");
+    const unit = findUnit(all) ?? knownUnits[name];
+    if (unit === undefined || Object.values(limitNames).includes(short)) return [];
+    const limits = (byName.get(`${prefix}figure.${limitNames[short] ?? ""}`) ?? [])
+      .flatMap(({ figure }) => readNumber(figure) ?? [])
+      .filter((limit) => limit > 0);
+    return [
+      {
+        id: `${kind}/${name}`,
+        labels: [lagLabels[short] ?? name],
+        group: kind === "member" ? "servers" : "hosts",
+        unit,
+        lines: all.map(({ subject, figure }) => ({
+          subject,
+          series: buildSeriesId({ kind, name: subject, figure: name }),
+          figure,
+        })),
+        limit: limits.length > 0 ? Math.min(...limits) : all.some(({ fillsUp }) => fillsUp) ? 1 : null,
+      },
+    ];
+  });
+}
+
+function findUnit(all: readonly NamedMetric[]): MetricUnit | undefined {
+  for (const { figure, charted } of all) {
+    if (charted !== undefined) return charted;
+    if (figure.state === "known" && typeof figure.value === "number" && figure.unit !== "instant") return figure.unit;
+  }
+  return undefined;
+}

@@ -1,0 +1,36 @@
+import type { Finding, HealthLevel } from "../model/health";
+import type { EventEpisode, EventHistory } from "../model/event-history";
+
+/** What Evenkeel knew about a cluster at a point in time. */
+export interface HistoricalState {
+  /** Null if the cluster was not monitored at that time. */
+  readonly level: HealthLevel | null;
+  /** The active findings, each with the parameters that it had when it was first raised. */
+  readonly findings: readonly Finding[];
+  /** Roles by member. A member is absent if its role could not be read. */
+  readonly roles: ReadonlyMap<string, string>;
+}
+
+/** Returns the state of a cluster at `atMs`, without any information that was learned later. */
+export function getHistoricalState(
+  { episodes, watched }: Pick<EventHistory, "episodes" | "watched">,
+  atMs: number,
+): HistoricalState {
+  // While monitoring continues, the last reading remains valid until the next one.
+  const isOngoing = episodes.some((one) => one.end === "lasts" && wasActiveAt(one, atMs));
+  const wasWatched = isOngoing || watched.some(({ fromMs, untilMs }) => fromMs <= atMs && atMs <= untilMs);
+  const events = wasWatched ? episodes.filter((one) => wasActiveAt(one, atMs)).map((one) => one.told) : [];
+  return {
+    level: events.flatMap((one) => (one.kind === "level" ? [one.level] : [])).at(-1) ?? null,
+    findings: events.flatMap((one) => (one.kind === "finding" ? [one.finding] : [])),
+    roles: new Map(events.flatMap((one) => (one.kind === "role" ? [[one.member, one.role] as const] : []))),
+  };
+}
+
+/**
+ * If the end was observed, `untilMs` is the first poll without the event and is excluded. Otherwise it is the last poll
+ * with the event and is included. An ongoing episode has no end.
+ */
+function wasActiveAt({ fromMs, untilMs, end }: EventEpisode, atMs: number): boolean {
+  return fromMs <= atMs && (end === "lasts" || (end === "over" ? atMs < untilMs : atMs <= untilMs));
+}

@@ -1,0 +1,135 @@
+import type { Assessment } from "../model/assessment";
+import { listConsequences } from "./findings";
+import type { Finding } from "../model/health";
+import type { Plan, RecoveryOffer } from "../model/recovery";
+import { createMessage, type Message } from "../i18n/message";
+import { isHandoverAction } from "./build-topology";
+
+/** A recovery suggested for a finding, with its target and anything that blocks it. */
+export interface SuggestedAction {
+  readonly action: string;
+  readonly risk: RecoveryOffer["risk"];
+  readonly target: string | null;
+  /** The reasons why the recovery cannot run now; empty if it can. */
+  readonly objections: readonly Message[];
+}
+
+/**
+ * Lists the recoveries that resolve a finding, unblocked ones first. Each engine lists its best target first. An
+ * unconfirmed finding gets no suggestions, because recoveries change the cluster.
+ */
+export function listSuggestedActions(
+  finding: Finding,
+  findings: readonly Finding[],
+  recoveries: readonly RecoveryOffer[],
+): readonly SuggestedAction[] {
+  if (finding.level === "unknown") return [];
+  const relatedFindings = [finding, ...listConsequences(finding, findings)].filter(({ level }) => level !== "unknown");
+  // Recoveries for the finding itself come before those for its consequences. Each recovery is offered once.
+  const offered = new Map<string, SuggestedAction>();
+  for (const one of relatedFindings)
+    for (const offer of recoveries) {
+      if (offered.has(offer.action) || !offer.answers.includes(one.code) || !hasApplicableTarget(offer)) continue;
+      const target = chooseTarget(offer, one, findings);
+      if (target === undefined && offer.targets.length > 0) continue;
+      const objections = [...offer.objections, ...(target?.objections ?? [])];
+      offered.set(offer.action, { action: offer.action, risk: offer.risk, target: target?.target ?? null, objections });
+    }
+  const suggestions = [...offered.values()];
+  return suggestions.toSorted((one, other) => Number(one.objections.length > 0) - Number(other.objections.length > 0));
+}
+
+const maxAvailableActions = 3;
+const maxBlockedActions = 2;
+
+/**
+ * Picks the few suggestions to show next to a finding; the Recoveries page lists them all. An action that may lose data
+ * is hidden if a safer one exists for the same server. If any action is available, blocked actions are shown only if
+ * they resolve the finding itself.
+ */
+export function selectTopActions(
+  finding: Finding,
+  findings: readonly Finding[],
+  recoveries: readonly RecoveryOffer[],
+): readonly SuggestedAction[] {
+  const suggestions = listSuggestedActions(finding, findings, recoveries);
+  const open = suggestions.filter(({ objections }) => objections.length === 0);
+  const hasSaferAlternative = (act: SuggestedAction): boolean =>
+    act.risk === "R3" &&
+    suggestions
+      .slice(0, suggestions.indexOf(act))
+      .some((one) => open.includes(one) && one.target === act.target && one.risk !== "R3");
+  const resolvesFinding = (act: SuggestedAction): boolean =>
+    recoveries.some(({ action, answers }) => action === act.action && answers.includes(finding.code));
+  const needed = suggestions.filter((act) => !hasSaferAlternative(act));
+  return [
+    ...needed.filter((act) => open.includes(act)).slice(0, maxAvailableActions),
+    ...needed
+      .filter((act) => !open.includes(act) && (open.length === 0 || resolvesFinding(act)))
+      .slice(0, maxBlockedActions),
+  ];
+}
+
+/**
+ * Returns false if the recovery applies to no member, such as starting a standby when none is stopped. Such a recovery
+ * is irrelevant, not blocked.
+ */
+function hasApplicableTarget({ targets, objections }: RecoveryOffer): boolean {
+  return targets.length > 0 || objections.some(({ code }) => code !== "recovery/nobody-to-act-on");
+}
+
+type OfferTarget = RecoveryOffer["targets"][number];
+
+/** Returns the target that matches the finding's subject, or undefined if the recovery has none. */
+function chooseTarget(offer: RecoveryOffer, finding: Finding, findings: readonly Finding[]): OfferTarget | undefined {
+  const { action, risk, targets } = offer;
+  const pick = (some: readonly OfferTarget[]): OfferTarget | undefined =>
+    some.find(({ objections }) => objections.length === 0) ?? some[0];
+  if (finding.subject.kind === "cluster" || finding.subject.kind === "node") return pick(targets);
+  const own = pick(findOwnTargets(offer, finding));
+  // Any other target would be a guess. Never guess if data may be lost or if another shard could be failed over.
+  if (own !== undefined || risk === "R3" || (isHandoverAction(action) && finding.subject.kind === "object")) return own;
+  const affectedTargets = new Set(
+    findings.flatMap(({ code, subject }) =>
+      code === finding.code && "member" in subject ? ["object" in subject ? subject.object : subject.member] : [],
+    ),
+  );
+  return pick(targets.filter(({ target }) => !affectedTargets.has(target)));
+}
+
+function findOwnTargets({ action, targets }: RecoveryOffer, { subject, facts }: Finding): readonly OfferTarget[] {
+  if (!("member" in subject)) return [];
+  const { member } = subject;
+  const object = "object" in subject ? subject.object : null;
+  const replicas = String(facts["replicas"] ?? "").split(", ");
+  const tests: readonly ((one: OfferTarget) => boolean)[] = [
+    // Two servers may each have a replication slot of the same name.
+    ({ target }) => target === `${object} (${member})`,
+    ({ target }) => target === object,
+    // Recoveries target a whole keyspace, so the table `shop.orders` matches the target `shop`.
+    ({ target }) => object?.startsWith(`${target}.`) === true,
+    // If the leader has the problem, choose a target that takes over its role.
+    ({ relieves }) => isHandoverAction(action) && relieves === member,
+    ({ target }) => isHandoverAction(action) && replicas.includes(target),
+    ({ target }) => target.split(", ").includes(member),
+  ];
+  return tests.map((test) => targets.filter(test)).find(({ length }) => length > 0) ?? [];
+}
+
+/**
+ * Returns the blockers that have appeared since a plan was made. Approval re-reads the cluster regardless of this
+ * result.
+ */
+export function findNewPlanBlockers(
+  { action, target, madeAt, undoes }: Pick<Plan, "action" | "target" | "madeAt" | "undoes">,
+  { takenAt, recoveries }: Pick<Assessment, "takenAt" | "recoveries">,
+): readonly Message[] {
+  const offer = recoveries.find((one) => one.action === action);
+  if (offer === undefined || undoes !== null || takenAt <= madeAt) return [];
+  if (offer.objections.length > 0) return offer.objections;
+  return (
+    offer.targets.find((one) => one.target === target)?.objections ?? [
+      createMessage("recovery/target-unknown", { target }),
+    ]
+  );
+}

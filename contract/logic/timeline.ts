@@ -1,0 +1,199 @@
+import { listRootFindings } from "./findings";
+import type { Finding, HealthLevel } from "../model/health";
+import { compareSeverity } from "./level";
+import type { EventEpisode, EventHistory, TimeInterval, HistoryEvent } from "../model/event-history";
+import type { RunRecord } from "../model/recovery";
+import { isLeaderRole } from "./build-topology";
+
+/** A finding from its first occurrence to its last. If it clears briefly and returns, it still counts as one span. */
+export interface FindingSpan extends TimeInterval {
+  /** The finding at its most severe level. */
+  readonly finding: Finding;
+  readonly end: EventEpisode["end"];
+  /** How many times the finding was raised during the span. */
+  readonly times: number;
+}
+
+export interface Takeover {
+  readonly kind: "leads";
+  readonly fromMs: number;
+  readonly member: string;
+  readonly role: string;
+  /**
+   * The previous leader and the time without a leader. Null if this cannot be determined, for example if several
+   * leaders stopped at once.
+   */
+  readonly before: { readonly member: string; readonly gapMs: number } | null;
+  /**
+   * If the takeover was not observed, the time at which monitoring stopped. The takeover happened between this time and
+   * `fromMs`.
+   */
+  readonly unwatchedFromMs?: number;
+}
+
+/** A log line that matches a known pattern. */
+export type LoggedEvent = Extract<HistoryEvent, { kind: "log" }> & { readonly fromMs: number };
+
+/** An event on a cluster's timeline. */
+export type TimelineEvent =
+  | ({ readonly kind: "finding" } & FindingSpan)
+  /** A member took over the leader role. */
+  | Takeover
+  | LoggedEvent
+  | { readonly kind: "run"; readonly fromMs: number; readonly run: RunRecord };
+
+const spanMergeGapMs = 60_000;
+/** Unconfirmed findings shorter than this are left off the timeline, because a single slow response can cause one. */
+const minUnconfirmedMs = 60_000;
+
+/** Merges the episodes of each finding into spans, sorted by start time. */
+export function listFindingSpans({ episodes }: Pick<EventHistory, "episodes">): readonly FindingSpan[] {
+  const spans = new Map<string, FindingSpan[]>();
+  for (const { told, ...episode } of episodes) {
+    if (told.kind !== "finding") continue;
+    const { finding } = told;
+    const key = `${finding.code} ${JSON.stringify(finding.subject)}`;
+    const own = spans.get(key) ?? [];
+    spans.set(key, own);
+    const last = own.at(-1);
+    if (last === undefined || episode.fromMs - last.untilMs > spanMergeGapMs)
+      own.push({ ...episode, finding, times: 1 });
+    else own[own.length - 1] = mergeSpans(last, { ...episode, finding, times: episode.fromMs > last.untilMs ? 1 : 0 });
+  }
+  return [...spans.values()].flat().sort((one, other) => one.fromMs - other.fromMs);
+}
+
+function mergeSpans(one: FindingSpan, next: FindingSpan): FindingSpan {
+  const isWorse = compareSeverity(next.finding.level, one.finding.level) < 0;
+  return {
+    fromMs: one.fromMs,
+    untilMs: Math.max(one.untilMs, next.untilMs),
+    end: next.end,
+    finding: isWorse ? next.finding : one.finding,
+    times: one.times + next.times,
+  };
+}
+
+/**
+ * Builds the chronological timeline of findings, takeovers, recovery runs and logged problems. Findings that another
+ * finding explains are omitted.
+ */
+export function buildEventTimeline(
+  past: Pick<EventHistory, "episodes">,
+  runs: readonly RunRecord[],
+): readonly TimelineEvent[] {
+  const spans = listFindingSpans(past);
+  const cyclicRootCodes = findCyclicRootCodes(spans);
+  const found = spans
+    .filter(({ finding }) => finding.explainedBy === null || cyclicRootCodes.has(finding.code))
+    .filter(({ finding, fromMs, untilMs }) => finding.level !== "unknown" || untilMs - fromMs >= minUnconfirmedMs)
+    .map((span): TimelineEvent => ({ kind: "finding", ...span }));
+  const done = runs.map((run): TimelineEvent => ({ kind: "run", fromMs: run.approvedAt, run }));
+  return [...found, ...listTakeovers(past), ...done, ...listLoggedProblems(past)].sort(
+    (one, other) => one.fromMs - other.fromMs,
+  );
+}
+
+/** Returns the stored log lines in the order in which they were written. */
+export function listLoggedEvents({ episodes }: Pick<EventHistory, "episodes">): readonly LoggedEvent[] {
+  return episodes
+    .flatMap(({ told }) => (told.kind === "log" ? [{ ...told, fromMs: told.atMs }] : []))
+    .sort((one, other) => one.fromMs - other.fromMs);
+}
+
+const logRepeatWindowMs = 10 * 60_000;
+
+/** Returns logged problems. A line that keeps repeating, on any member, is reported only at its first occurrence. */
+function listLoggedProblems(past: Pick<EventHistory, "episodes">): readonly LoggedEvent[] {
+  const lastAt = new Map<string, number>();
+  return listLoggedEvents(past).filter(({ code, level, fromMs }) => {
+    const isNew = fromMs - (lastAt.get(code) ?? -Infinity) > logRepeatWindowMs;
+    lastAt.set(code, fromMs);
+    return isNew && level !== "ok";
+  });
+}
+
+/**
+ * Returns the codes of findings that must be shown although another finding explains them, as in a cycle. Only one
+ * finding per code is examined, because there may be thousands.
+ */
+function findCyclicRootCodes(spans: readonly FindingSpan[]): ReadonlySet<string> {
+  const kinds = new Map<string, Finding>();
+  for (const { finding } of spans)
+    if (finding.explainedBy === null || !kinds.has(finding.code)) kinds.set(finding.code, finding);
+  return new Set(listRootFindings([...kinds.values()]).flatMap((one) => (one.explainedBy === null ? [] : [one.code])));
+}
+
+/** A leader that lost its role longer ago than this is not considered the direct predecessor. */
+const maxLeaderGapMs = 60 * 60_000;
+/** Allows for two members being read at slightly different times. */
+const pollSkewMs = 15_000;
+
+/** Finds the member whose leadership ended shortly before `atMs`. Returns null if there is none or more than one. */
+function findPreviousLeader(
+  leads: ReadonlyMap<string, EventEpisode>,
+  atMs: number,
+  resumed: ReadonlySet<EventEpisode>,
+): Takeover["before"] {
+  const ended = [...leads].filter(
+    ([, { end, untilMs }]) => end === "over" && untilMs <= atMs + pollSkewMs && untilMs > atMs - maxLeaderGapMs,
+  );
+  const [only, ...others] = ended.length > 1 ? ended.filter(([, one]) => !resumed.has(one)) : ended;
+  if (only === undefined || others.length > 0) return null;
+  return { member: only[0], gapMs: Math.max(0, atMs - only[1].untilMs) };
+}
+
+/**
+ * Finds role episodes that ended only because the member could not be read for a while: its next observed role is the
+ * same.
+ */
+function findResumedRoles(episodes: readonly EventEpisode[]): ReadonlySet<EventEpisode> {
+  const last = new Map<string, { readonly episode: EventEpisode; readonly role: string }>();
+  const resumed = new Set<EventEpisode>();
+  for (const episode of episodes) {
+    if (episode.told.kind !== "role") continue;
+    const { member, role } = episode.told;
+    const before = last.get(member);
+    if (before?.role === role) resumed.add(before.episode);
+    last.set(member, { episode, role });
+  }
+  return resumed;
+}
+
+/** Lists the times at which a member changed from another role to a leader role. */
+export function listTakeovers({ episodes }: Pick<EventHistory, "episodes">): readonly Takeover[] {
+  const roles = new Map<string, EventEpisode & { readonly role: string }>();
+  /** The last leadership episode of each member that has no successor yet. */
+  const leads = new Map<string, EventEpisode>();
+  const resumed = findResumedRoles(episodes);
+  return episodes.flatMap((episode): readonly Takeover[] => {
+    const { fromMs, told } = episode;
+    if (told.kind !== "role") return [];
+    const { member, role } = told;
+    const earlier = roles.get(member);
+    roles.set(member, { ...episode, role });
+    if (!isLeaderRole(role)) return [];
+    leads.delete(member);
+    const before = findPreviousLeader(leads, fromMs, resumed);
+    leads.set(member, episode);
+    if (earlier === undefined || isLeaderRole(earlier.role)) return [];
+    if (before !== null) leads.delete(before.member);
+    return [
+      {
+        kind: "leads",
+        fromMs,
+        member,
+        role,
+        before,
+        ...(earlier.end === "unwatched" && { unwatchedFromMs: earlier.untilMs }),
+      },
+    ];
+  });
+}
+
+/** Returns the level used to prioritize an event when not all events can be shown. */
+export function getTimelineEventLevel(event: TimelineEvent): HealthLevel {
+  if (event.kind === "finding") return event.finding.level;
+  if (event.kind === "log") return event.level;
+  return event.kind === "run" && event.run.state !== "done" ? "unknown" : "ok";
+}

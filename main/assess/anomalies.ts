@@ -1,0 +1,161 @@
+import type { FindingSubject } from "../../contract/model/health";
+import type { MessageParam } from "../../contract/i18n/message";
+import type { Detection, HealthRule } from "../engine/engine";
+import {
+  exceedsBaseline,
+  computeMedian,
+  getTypicalRange,
+  getOutlierAllowance,
+  mergeValueRanges,
+  type ValueRange,
+} from "./baseline";
+import {
+  smoothingSampleCount,
+  listWatchedMetrics,
+  appendMetricSamples,
+  type PolledMetrics,
+  type RecentSamples,
+  type WatchedMetric,
+} from "./watched-metrics";
+
+/** The baselines and recent readings from before this poll, by series. */
+export interface AnomalyHistory {
+  /** The baseline for this time of day; null or absent if there is too little history. */
+  readonly usual: ReadonlyMap<string, ValueRange | null>;
+  readonly last: RecentSamples;
+}
+
+/** A metric's current value: the median of its recent readings, which a single spike does not affect. */
+interface SmoothedMetric {
+  readonly of: WatchedMetric;
+  readonly value: number;
+  readonly own: ValueRange | null;
+}
+
+interface MetricAnomaly {
+  readonly one: SmoothedMetric;
+  /** The ratio of the value to its baseline. */
+  readonly times: number;
+  readonly facts: Readonly<Record<string, MessageParam>>;
+}
+
+export interface AnomalyDetections {
+  readonly alone: readonly Detection[];
+  readonly together: readonly Detection[];
+}
+
+/**
+ * Peers are compared only in groups of at least this size. With three members, one is the leader and the other two may
+ * differ by chance.
+ */
+const minPeerCount = 4;
+
+/**
+ * Detects metric anomalies that may precede a failure. For each host, and for rises on many hosts at once, only the
+ * worst metric is reported, with a mention of the second worst. Hosts in `ailing` already have a more serious finding
+ * and are skipped.
+ */
+export function detectAnomalies(
+  now: PolledMetrics,
+  before: AnomalyHistory,
+  unhealthyHosts: ReadonlySet<string>,
+): AnomalyDetections {
+  const together: MetricAnomaly[] = [];
+  const alone = new Map<string, MetricAnomaly[]>();
+  for (const group of groupSmoothedMetrics(now, before)) {
+    const risen = group.filter((one) => one.own !== null && isAnomalous(one, one.own));
+    if (risen.length > Math.max(1, getOutlierAllowance(group.length)))
+      together.push(describeGroupRise(risen, group.length));
+    else
+      for (const anomaly of findIndividualAnomalies(group)) {
+        const { node } = anomaly.one.of;
+        if (!unhealthyHosts.has(node)) alone.set(node, [...(alone.get(node) ?? []), anomaly]);
+      }
+  }
+  return {
+    alone: [...alone.values()].flatMap((all) => reportWorstAnomaly(all)),
+    // A rise on many hosts is expected if they are taking over the work of a host that is down.
+    together: unhealthyHosts.size > 0 ? [] : reportWorstAnomaly(together, { kind: "cluster" }),
+  };
+}
+
+/** Groups the current values by metric name, keeping only groups in which some value reaches the anomaly threshold. */
+function groupSmoothedMetrics(
+  now: PolledMetrics,
+  { usual, last }: AnomalyHistory,
+): readonly (readonly SmoothedMetric[])[] {
+  const seen = appendMetricSamples(last, now);
+  const byName = new Map<string, SmoothedMetric[]>();
+  for (const of of listWatchedMetrics(now)) {
+    const readings = seen.get(of.series) ?? [];
+    if (readings.length < smoothingSampleCount) continue;
+    const group = byName.get(of.name) ?? [];
+    byName.set(of.name, group);
+    group.push({ of, value: computeMedian(readings.map(({ value }) => value)), own: usual.get(of.series) ?? null });
+  }
+  return [...byName.values()].filter((group) => group.some(({ of, value }) => value >= of.notableRise));
+}
+
+function isAnomalous({ of, value }: Pick<SmoothedMetric, "of" | "value">, range: ValueRange): boolean {
+  return exceedsBaseline(value, range, of.notableRise);
+}
+
+/**
+ * Finds values far above both most peers and their own baseline. If there are too few peers, the value must exceed
+ * every server's baseline for this time of day.
+ */
+function findIndividualAnomalies(group: readonly SmoothedMetric[]): readonly MetricAnomaly[] {
+  const baselines = group.flatMap(({ own }) => own ?? []);
+  const combinedBaseline = baselines.length === 0 ? null : mergeValueRanges(baselines);
+  return [...new Set(group.map(({ of }) => of.kind))].flatMap((kind) => {
+    const alike = group.filter(({ of }) => of.kind === kind);
+    const peers =
+      alike.length < minPeerCount ? null : getTypicalRange(alike.map(({ value }) => ({ low: value, high: value })));
+    return alike.flatMap((one) => {
+      const past = peers === null ? combinedBaseline : one.own;
+      const compared = [peers, past].flatMap((range) => range ?? []);
+      if (compared.length === 0 || !compared.every((range) => isAnomalous(one, range))) return [];
+      const how = peers === null ? "assess/odd.past" : past === null ? "assess/odd.peers" : "assess/odd.both";
+      const facts = {
+        compared: how,
+        now: one.value,
+        ...(peers !== null && { peersLow: peers.low, peersHigh: peers.high }),
+        ...(past !== null && { pastLow: past.low, pastHigh: past.high }),
+      };
+      return [{ one, times: getRatioToBaseline(one, mergeValueRanges(compared)), facts }];
+    });
+  });
+}
+
+function describeGroupRise(risen: readonly SmoothedMetric[], of: number): MetricAnomaly {
+  const now = mergeValueRanges(risen.map(({ value }) => ({ low: value, high: value })));
+  const past = mergeValueRanges(risen.flatMap(({ own }) => own ?? []));
+  const one = risen.reduce((most, other) => (other.value > most.value ? other : most));
+  const facts = { count: risen.length, of, low: now.low, high: now.high, pastLow: past.low, pastHigh: past.high };
+  return { one, times: getRatioToBaseline(one, past), facts };
+}
+
+function getRatioToBaseline({ of, value }: SmoothedMetric, { high }: ValueRange): number {
+  return value / Math.max(high, of.notableRise);
+}
+
+/** Server metrics take priority over host metrics, because clients notice them. */
+function reportWorstAnomaly(anomaly: readonly MetricAnomaly[], subject?: FindingSubject): readonly Detection[] {
+  const isOfHost = ({ one }: MetricAnomaly): number => Number(one.of.subject.kind === "node");
+  const [worst, next] = anomaly.toSorted((a, b) => isOfHost(a) - isOfHost(b) || b.times - a.times);
+  if (worst?.one.of.figure.state !== "known") return [];
+  const { who, name, notableRise, figure } = worst.one.of;
+  return [
+    {
+      subject: subject ?? worst.one.of.subject,
+      facts: { who, figure: name, unit: figure.unit, rise: notableRise, also: next?.one.of.name ?? "", ...worst.facts },
+      evidence: [figure.evidence],
+    },
+  ];
+}
+
+/** Anomalies are only hints, so their level never exceeds `watch`. */
+export const anomalyRules: readonly HealthRule<AnomalyDetections>[] = [
+  { code: "assess/OddTogether", level: "watch", explains: ["assess/OddFigure"], find: ({ together }) => together },
+  { code: "assess/OddFigure", level: "watch", find: ({ alone }) => alone },
+];

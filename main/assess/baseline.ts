@@ -1,0 +1,60 @@
+import type { HourRange } from "../../contract/model/metric-history";
+
+export interface ValueRange {
+  readonly low: number;
+  readonly high: number;
+}
+
+const hourMs = 3_600_000;
+/** Fewer days are not enough to establish a daily pattern. */
+const minBaselineDays = 3;
+/** With this many samples of the same weekday, other weekdays are ignored. */
+const minSameWeekdays = 2;
+/** A value 25% above the baseline is just a busy day, so an anomaly starts at 50%. */
+const anomalyFactor = 1.5;
+
+/**
+ * Returns a metric's normal range for this time of day. Once the same weekday has two samples, only those are used;
+ * until then, most days and that weekday are combined. Outlier days are excluded. Returns null if there is too little
+ * history.
+ */
+export function computeBaseline(hours: readonly HourRange[], nowMs: number): ValueRange | null {
+  const byDaysAgo = new Map<number, ValueRange>();
+  for (const hour of hours) {
+    const hoursAgo = Math.floor(nowMs / hourMs) - Math.floor(hour.atMs / hourMs);
+    const daysAgo = Math.round(hoursAgo / 24);
+    // Include the hour before and after, because scheduled jobs start slightly early or late and daylight saving time
+    // shifts the clock.
+    if (daysAgo < 1 || Math.abs(hoursAgo - 24 * daysAgo) > 1) continue;
+    byDaysAgo.set(daysAgo, mergeValueRanges([hour, byDaysAgo.get(daysAgo) ?? hour]));
+  }
+  const weekdays = [...byDaysAgo].filter(([daysAgo]) => daysAgo % 7 === 0).map(([, range]) => range);
+  if (weekdays.length >= minSameWeekdays) return getTypicalRange(weekdays);
+  return byDaysAgo.size < minBaselineDays
+    ? null
+    : mergeValueRanges([getTypicalRange([...byDaysAgo.values()]), ...weekdays]);
+}
+
+/** Returns how many samples may be discarded as outliers: a quarter, or none if there are fewer than four. */
+export function getOutlierAllowance(count: number): number {
+  return count < 4 ? 0 : Math.ceil(count / 4);
+}
+
+/** Returns the range that covers all samples except the highest outliers. */
+export function getTypicalRange(ranges: readonly ValueRange[]): ValueRange {
+  const byHigh = ranges.toSorted((one, other) => one.high - other.high);
+  return mergeValueRanges(byHigh.slice(0, byHigh.length - getOutlierAllowance(byHigh.length)));
+}
+
+export function mergeValueRanges(ranges: readonly ValueRange[]): ValueRange {
+  return { low: Math.min(...ranges.map(({ low }) => low)), high: Math.max(...ranges.map(({ high }) => high)) };
+}
+
+/** Returns the median; for an even count, the lower of the two middle values. */
+export function computeMedian(values: readonly number[]): number {
+  return values.toSorted((one, other) => one - other)[Math.floor((values.length - 1) / 2)] ?? NaN;
+}
+
+export function exceedsBaseline(value: number, { high }: ValueRange, notableRise: number): boolean {
+  return value >= anomalyFactor * high && value - high >= notableRise;
+}

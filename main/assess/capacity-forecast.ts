@@ -1,0 +1,120 @@
+import type { DayMean } from "../../contract/model/metric-history";
+import type { Detection, HealthRule } from "../engine/engine";
+import { selectMetrics, type WatchedMetric, type ClusterMetrics } from "./watched-metrics";
+
+const dayMs = 86_400_000;
+/** With fewer days, daily or weekly cycles of growth and cleanup could be mistaken for a trend. */
+const minTrendDays = 4;
+const horizonMs = 30 * dayMs;
+const urgentWithinMs = 2 * dayMs;
+/** Readings must cover this fraction of a day, or the day's mean would represent only a few hours. */
+const minDayCoverage = 0.5;
+
+/** The daily means of each series over the last few days. */
+export type DailyMeansBySeries = ReadonlyMap<string, readonly DayMean[]>;
+
+export interface CapacityForecast {
+  readonly perDay: number;
+  /**
+   * The time until the capacity is full, based on the median slope. The earliest and latest times use the quartiles.
+   */
+  readonly inMs: number;
+  readonly earliestMs: number;
+  readonly latestMs: number;
+}
+
+/**
+ * Forecasts when a capacity will be full, using the median of the slopes between all daily means (Theil-Sen estimator),
+ * which a single unusual day does not affect. Returns null if growth is not steady or the capacity will not fill within
+ * 30 days.
+ */
+export function forecastCapacity(days: readonly DayMean[], usedRatio: number): CapacityForecast | null {
+  const means = days
+    .filter(({ coverage }) => coverage >= minDayCoverage)
+    .toSorted((one, other) => other.daysAgo - one.daysAgo);
+  if (means.length < minTrendDays || isCleanedUp(means)) return null;
+  const slopes = means
+    .flatMap((one, at) => means.slice(at + 1).map((later) => (later.mean - one.mean) / (one.daysAgo - later.daysAgo)))
+    .toSorted((one, other) => one - other);
+  const at = (share: number): number => slopes[Math.round(share * (slopes.length - 1))] ?? 0;
+  const [lowSlope, perDay, highSlope] = [at(1 / 4), at(1 / 2), at(3 / 4)];
+  if (lowSlope <= 0) return null;
+  const left = Math.max(0, 1 - usedRatio);
+  const inMs = (left / perDay) * dayMs;
+  return inMs > horizonMs
+    ? null
+    : { perDay, inMs, earliestMs: (left / highSlope) * dayMs, latestMs: (left / lowSlope) * dayMs };
+}
+
+/** If at least half of the growth was freed again, assume that the cleanup will recur. */
+function isCleanedUp(means: readonly DayMean[]): boolean {
+  const steps = means.slice(1).map(({ mean }, at) => mean - (means[at]?.mean ?? mean));
+  const total = (sign: 1 | -1): number => steps.reduce((sum, one) => sum + Math.max(0, sign * one), 0);
+  return total(-1) >= total(1) / 2;
+}
+
+/** Returns the metrics that the engine marks as the used fraction of a capacity. */
+export function listCapacityMetrics(shown: ClusterMetrics): readonly WatchedMetric[] {
+  return selectMetrics(shown, ({ fillsUp }) => fillsUp === true);
+}
+
+interface CapacityWarning {
+  readonly of: WatchedMetric;
+  readonly inMs: number;
+  readonly detection: Detection;
+}
+
+function listCapacityWarnings(shown: ClusterMetrics, days: DailyMeansBySeries): readonly CapacityWarning[] {
+  return listCapacityMetrics(shown).flatMap((of) => {
+    const { series, subject, who, name, figure } = of;
+    if (figure.state !== "known" || typeof figure.value !== "number") return [];
+    const forecast = forecastCapacity(days.get(series) ?? [], figure.value);
+    if (forecast === null) return [];
+    const facts = { who, figure: name, ratio: figure.value, ...roundForecast(forecast) };
+    const level = forecast.inMs < urgentWithinMs ? "degraded" : "watch";
+    return [{ of, inMs: forecast.inMs, detection: { subject, facts, evidence: [figure.evidence], level } }];
+  });
+}
+
+export interface CapacityInput {
+  readonly shown: ClusterMetrics;
+  readonly days: DailyMeansBySeries;
+}
+
+export const capacityRules: readonly HealthRule<CapacityInput>[] = [
+  {
+    code: "assess/DiskFilling",
+    level: "watch",
+    find: ({ shown, days }) =>
+      listCapacityWarnings({ ...shown, members: [] }, days).map(({ detection }) => ({
+        ...detection,
+        facts: { ...detection.facts, node: detection.facts["who"] ?? "" },
+      })),
+  },
+  {
+    code: "assess/FillingUp",
+    level: "watch",
+    // Replicas of the same data fill up at the same rate, so only the one that will be full first is reported.
+    find: ({ shown, days }) => {
+      const first = new Map<string, CapacityWarning>();
+      for (const one of listCapacityWarnings({ ...shown, nodes: [] }, days))
+        if (one.inMs < (first.get(one.of.name)?.inMs ?? Infinity)) first.set(one.of.name, one);
+      return [...first.values()].map(({ detection }) => detection);
+    },
+  },
+];
+
+/** Rounds the times to hours or days, because the forecast is not more precise than that. */
+function roundForecast({
+  perDay,
+  ...times
+}: CapacityForecast): Omit<CapacityForecast, "perDay"> & { readonly perDay: number } {
+  const unitMs = times.inMs < 2 * urgentWithinMs ? 3_600_000 : dayMs;
+  const rounded = (ms: number): number => Math.max(1, Math.round(ms / unitMs)) * unitMs;
+  return {
+    perDay,
+    inMs: rounded(times.inMs),
+    earliestMs: rounded(times.earliestMs),
+    latestMs: rounded(times.latestMs),
+  };
+}

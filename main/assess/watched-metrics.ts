@@ -1,0 +1,122 @@
+import type { Evidence, ObservedMetric } from "../../contract/model/metric";
+import type { NamedMetric, FindingSubject } from "../../contract/model/health";
+import { buildSeriesId } from "../../contract/model/metric-history";
+
+/**
+ * The metrics of a cluster's members and nodes. Both a finished assessment and one under construction have this shape.
+ */
+export interface ClusterMetrics {
+  readonly members: readonly {
+    readonly member: string;
+    readonly node: string;
+    readonly role: ObservedMetric;
+    readonly figures: readonly NamedMetric[];
+  }[];
+  readonly nodes: readonly { readonly node: string; readonly figures: readonly NamedMetric[] }[];
+}
+
+export interface PolledMetrics extends ClusterMetrics {
+  readonly evidence: readonly Evidence[];
+}
+
+/** One metric of one server or host. */
+export interface WatchedMetric {
+  readonly series: string;
+  readonly name: string;
+  readonly figure: ObservedMetric;
+  readonly who: string;
+  readonly subject: FindingSubject;
+  readonly node: string;
+  /**
+   * The peer group, based on roles. A leader and its host are not compared with followers, because their workloads
+   * differ.
+   */
+  readonly kind: string;
+  readonly notableRise: number;
+}
+
+/** Returns the metrics for which the engine sets an anomaly threshold. Higher values are worse. */
+export function listWatchedMetrics(shown: ClusterMetrics): readonly WatchedMetric[] {
+  return selectMetrics(shown, ({ notableRise }) => notableRise !== undefined);
+}
+
+/** Returns each server's throughput metric. Lower values are worse. */
+export function listThroughput({ members }: ClusterMetrics): readonly WatchedMetric[] {
+  return selectMetrics({ members, nodes: [] }, ({ name }) => /\/figure\.(?:commandRate|requests|messages)$/.test(name));
+}
+
+export function selectMetrics(
+  { members, nodes }: ClusterMetrics,
+  isMarked: (figure: NamedMetric) => boolean,
+): readonly WatchedMetric[] {
+  const toWatchedMetrics = (
+    kind: "member" | "node",
+    figures: readonly NamedMetric[],
+    owner: Pick<WatchedMetric, "who" | "subject" | "node" | "kind">,
+  ): readonly WatchedMetric[] =>
+    figures.filter(isMarked).map(({ name, figure, notableRise = 0 }) => ({
+      series: buildSeriesId({ kind, name: owner.who, figure: name }),
+      name,
+      figure,
+      notableRise,
+      ...owner,
+    }));
+  const rolesOn = new Map<string, string[]>();
+  const ofMembers = members.flatMap(({ member, node, role, figures }) => {
+    const kind = role.state === "known" ? String(role.value) : "";
+    rolesOn.set(node, [...(rolesOn.get(node) ?? []), kind]);
+    return toWatchedMetrics("member", figures, { who: member, subject: { kind: "member", member }, node, kind });
+  });
+  const ofNodes = nodes.flatMap(({ node, figures }) => {
+    const kind = (rolesOn.get(node) ?? []).toSorted().join(" ");
+    return toWatchedMetrics("node", figures, { who: node, subject: { kind: "node", node }, node, kind });
+  });
+  return [...ofMembers, ...ofNodes];
+}
+
+interface MetricSample {
+  readonly takenAt: number;
+  readonly value: number;
+}
+
+/** The recent readings of each watched metric by series, oldest first. */
+export type RecentSamples = ReadonlyMap<string, readonly MetricSample[]>;
+
+export const smoothingSampleCount = 5;
+/** The current minute and the five before it. */
+export const throughputWindowMinutes = 6;
+/**
+ * Readings further apart than this indicate a monitoring gap, for example while the computer was asleep. Polls of a
+ * large fleet can be minutes apart.
+ */
+const maxSampleGapMs = 600_000;
+
+/**
+ * Appends the current reading to each series. A series that could not be read starts over, and a cached reading is
+ * counted only once.
+ */
+export function appendMetricSamples(before: RecentSamples, now: PolledMetrics): RecentSamples {
+  const takenAt = new Map(now.evidence.map((one) => [one.id, one.takenAt]));
+  const last = new Map<string, readonly MetricSample[]>();
+  for (const { series, figure } of listWatchedMetrics(now)) {
+    if (figure.state !== "known" || typeof figure.value !== "number") continue;
+    const atMs = takenAt.get(figure.evidence) ?? NaN;
+    const earlier = before.get(series) ?? [];
+    const sinceMs = atMs - (earlier.at(-1)?.takenAt ?? -Infinity);
+    const retained = sinceMs > 0 && sinceMs <= maxSampleGapMs ? earlier.slice(1 - smoothingSampleCount) : [];
+    last.set(series, sinceMs === 0 ? earlier : [...retained, { takenAt: atMs, value: figure.value }]);
+  }
+  // A drop must last for minutes, so only the highest throughput reading of each minute is stored.
+  for (const { series, figure } of listThroughput(now)) {
+    if (figure.state !== "known" || typeof figure.value !== "number") continue;
+    const minuteMs = Math.floor((takenAt.get(figure.evidence) ?? NaN) / 60_000) * 60_000;
+    const earlier = before.get(series) ?? [];
+    const newest = earlier.at(-1);
+    const sinceMs = minuteMs - (newest?.takenAt ?? -Infinity);
+    const earlierMinutes =
+      sinceMs === 0 ? earlier.slice(0, -1) : sinceMs > 0 && sinceMs <= maxSampleGapMs ? earlier : [];
+    const value = sinceMs === 0 ? Math.max(figure.value, newest?.value ?? 0) : figure.value;
+    last.set(series, [...earlierMinutes, { takenAt: minuteMs, value }].slice(-throughputWindowMinutes));
+  }
+  return last;
+}

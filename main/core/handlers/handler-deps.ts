@@ -1,0 +1,69 @@
+import type { EventName, EventPayload } from "../../../contract/ipc/channels";
+import type { ImportedHost } from "../../../contract/model/hosts";
+import type { Cluster } from "../../../contract/model/inventory";
+import type { Maintenance } from "../../../contract/model/maintenance";
+import type { ClusterChange } from "../../../contract/model/settings";
+import type { Mute } from "../../../contract/model/mutes";
+import type { Preferences } from "../../../contract/model/preferences";
+import type { ReportBaseline } from "../../../contract/model/report";
+import type { Handlers } from "../ipc/dispatch";
+import type { AutoRecoveryScheduler } from "../automatic/scheduler";
+import type { Clock } from "../../clock";
+import type { CoreDeps } from "../ipc/port";
+import type { AnyEngine } from "../../engine/engine";
+import type { Monitor } from "../../monitor/monitor";
+import type { ServiceClient } from "../../probe/wire/wire";
+import type { Runner } from "../../recovery/runner";
+import type { SshAccess } from "../../ssh/access";
+import type { SessionSecrets } from "../../ssh/session-secrets";
+import type { SshConfig } from "../../ssh/config/ssh-config";
+import type { AuditLog } from "../../store/audit-log";
+import type { CorruptionLog } from "../../store/corruption-log";
+import type { DebugLog } from "../../store/debug-log";
+import type { MetricHistoryStore } from "../../store/metrics";
+import type { AssessmentHistoryStore } from "../../store/assessments";
+import type { EventHistoryStore } from "../../store/events";
+import type { JsonDocument } from "../../store/durable-file";
+import type { SecretVault } from "../../store/secrets";
+import type { HostKeyService } from "../credentials/host-keys";
+import type { CertificateStore } from "../credentials/certificates";
+import type { PasswordCache } from "../credentials/passwords";
+import type { PromptQueue } from "../credentials/prompts";
+
+/** The dependencies of the request handlers. */
+export interface HandlerDeps {
+  readonly core: CoreDeps;
+  readonly alerting: { readonly requests: Pick<Handlers, Extract<keyof Handlers, `alerts:${string}`>> };
+  readonly clock: Clock;
+  readonly inventory: JsonDocument<Cluster[]>;
+  readonly preferences: JsonDocument<Preferences>;
+  readonly damage: CorruptionLog;
+  readonly debugLog: DebugLog;
+  readonly history: MetricHistoryStore;
+  readonly past: EventHistoryStore;
+  readonly knownThen: AssessmentHistoryStore;
+  readonly questions: PromptQueue;
+  readonly access: SshAccess;
+  readonly secrets: SessionSecrets;
+  readonly passwords: PasswordCache;
+  readonly vault: SecretVault;
+  readonly hostKeys: HostKeyService;
+  readonly certificates: CertificateStore;
+  /** Maps each host to the ID of the discovery that last reached it. */
+  readonly walks: Map<string, string>;
+  /** The audit log of user changes to saved clusters. */
+  readonly log: AuditLog<ClusterChange>;
+  readonly operator: string;
+  readonly engineOf: (cluster: Cluster) => AnyEngine;
+  readonly hosts: JsonDocument<ImportedHost[]>;
+  readonly maintenance: JsonDocument<Maintenance[]>;
+  readonly reported: JsonDocument<ReportBaseline[]>;
+  readonly mutes: JsonDocument<Mute[]>;
+  readonly config: () => Promise<SshConfig>;
+  readonly sshConfigPath: string;
+  readonly wire: ServiceClient;
+  readonly monitor: Monitor;
+  readonly runner: Runner;
+  readonly byItself: AutoRecoveryScheduler;
+  readonly announce: <N extends EventName>(name: N, payload: EventPayload<N>) => void;
+}

@@ -1,0 +1,189 @@
+import { utilityProcess, ipcMain, type BrowserWindow, type IpcMainInvokeEvent, type UtilityProcess } from "electron";
+import { eventChannel, requestChannel } from "../../contract/ipc/channel-names";
+import type { EventName, EventPayload, RequestFailure, RequestReply, RequestName } from "../../contract/ipc/channels";
+import type { Language } from "../../contract/i18n/message";
+import type {
+  ElectronHandlers,
+  ElectronResponse,
+  MessageToCore,
+  MessageToElectron,
+} from "../core/ipc/process-protocol";
+import type { CoreDeps } from "../core/ipc/port";
+import { keyStorageHandlers } from "./key-storage";
+import { showMenu } from "./menu";
+import { showNotification } from "./notify";
+import { printPdf } from "./print";
+import { createTray } from "./tray";
+import { createFailure, validateIpcRequest, type IpcSender } from "./validate-request";
+
+export interface CoreHostDeps {
+  readonly corePath: string;
+  readonly core: Omit<CoreDeps, "shell">;
+  /** The only origin from which requests are accepted. */
+  readonly origin: string;
+  readonly window: () => BrowserWindow | null;
+  readonly chooseSavePath: (suggestedName: string) => Promise<string | null>;
+  readonly chooseOpenPath: () => Promise<string | null>;
+}
+
+/** A crashed core is restarted with exponential backoff, to avoid a tight restart loop. */
+const firstRestartMs = 500;
+const maxRestartMs = 30_000;
+/** The maximum time to wait for the core to shut down when the user quits. */
+const shutdownTimeoutMs = 5_000;
+
+/**
+ * Limits heap growth. On a machine with a lot of memory, V8 otherwise lets the heap reach four times its live size
+ * before collecting.
+ */
+const heapGrowthFlag = "--js-flags=--heap-growing-percent=30";
+
+/**
+ * Starts the core process and relays requests and events between it and the renderer, after validating each request.
+ */
+export function startCoreHost(parts: CoreHostDeps): {
+  readonly power: (state: "suspended" | "resumed") => void;
+  /**
+   * Resolves when the core has exited. The core normally flushes its data and releases its lock, but is killed if that
+   * takes too long.
+   */
+  readonly stop: () => Promise<void>;
+} {
+  const waiting = new Map<number, (reply: unknown) => void>();
+  let core: UtilityProcess | null = null;
+  let nextId = 0;
+  let restartMs = firstRestartMs;
+  let stopped = false;
+  /** The error that prevented the core from starting. Null after a successful start. */
+  let startupError: string | null = null;
+
+  const send = (name: EventName, payload: unknown): void =>
+    parts.window()?.webContents.send(eventChannel, name, payload);
+  const postToCore = (message: MessageToCore): void => core?.postMessage(message);
+  const createUnavailableFailure = (): RequestFailure =>
+    startupError === null
+      ? createFailure("unavailable", "request/core-stopped", {})
+      : createFailure("unavailable", "request/core-not-started", { problem: startupError });
+
+  function sendCoreRequest(name: RequestName, argument: unknown): Promise<unknown> {
+    if (core === null) return Promise.resolve(createUnavailableFailure());
+    return new Promise((resolve) => {
+      nextId += 1;
+      waiting.set(nextId, resolve);
+      postToCore({ kind: "request", id: nextId, name, argument });
+    });
+  }
+
+  const updateMenu = (language: Language): void => showMenu(language, (item) => send("menu:chosen", { item }));
+  async function translateMenu(): Promise<void> {
+    const reply = (await sendCoreRequest("preferences:read", undefined)) as RequestReply<"preferences:read">;
+    if (reply.ok) updateMenu(reply.value.language);
+  }
+
+  function start(): void {
+    const child = utilityProcess.fork(parts.corePath, [], { serviceName: "Evenkeel core", execArgv: [heapGrowthFlag] });
+    core = child;
+    child.on("message", (message: MessageToElectron) => void handleCoreMessage(message));
+    child.once("exit", () => {
+      if (core === child) core = null;
+      for (const [id, settle] of waiting) {
+        waiting.delete(id);
+        settle(createUnavailableFailure());
+      }
+      if (stopped) return;
+      tray.doubt();
+      send("core:state", { state: "stopped" });
+      setTimeout(() => !stopped && start(), restartMs);
+      restartMs = Math.min(maxRestartMs, restartMs * 2);
+    });
+    child.postMessage({ kind: "start", parts: parts.core } satisfies MessageToCore);
+  }
+
+  const open = (): void => {
+    if (parts.window()?.isMinimized() === true) parts.window()?.restore();
+    parts.window()?.show();
+    parts.window()?.focus();
+  };
+  const tray = createTray(open);
+
+  /** Shows a notification even if the window has focus, because the user may be away or viewing another cluster. */
+  function notifyUser(alarm: EventPayload<"alarm:raised">): void {
+    showNotification(alarm, () => {
+      open();
+      send("cluster:wanted", { clusterId: alarm.clusterId });
+    });
+  }
+
+  async function handleCoreMessage(message: MessageToElectron): Promise<void> {
+    switch (message.kind) {
+      case "started":
+        restartMs = firstRestartMs;
+        startupError = null;
+        send("core:state", { state: "running" });
+        return translateMenu();
+      case "failed":
+        console.error(message.problem);
+        startupError = message.problem;
+        core?.kill();
+        return;
+      case "reply":
+        waiting.get(message.id)?.(message.reply);
+        waiting.delete(message.id);
+        return;
+      case "event":
+        if (message.name === "alarm:raised") notifyUser(message.payload as EventPayload<"alarm:raised">);
+        if (message.name === "attention:changed") tray.show(message.payload as EventPayload<"attention:changed">);
+        if (message.name === "preferences:changed")
+          updateMenu((message.payload as EventPayload<"preferences:changed">).language);
+        send(message.name, message.payload);
+        return;
+      case "ask-shell":
+        postToCore({ kind: "shell-answer", id: message.id, answer: await handleShellRequest(message) });
+        return;
+    }
+  }
+
+  const shellHandlers: ElectronHandlers = {
+    ...keyStorageHandlers,
+    "choose-save-path": parts.chooseSavePath,
+    "choose-open-path": parts.chooseOpenPath,
+    "print-pdf": printPdf,
+  };
+  async function handleShellRequest({
+    ask,
+    taken,
+  }: Extract<MessageToElectron, { kind: "ask-shell" }>): Promise<ElectronResponse> {
+    try {
+      const act: (given: never) => Promise<unknown> = shellHandlers[ask];
+      return { ok: true, value: await act(taken as never) };
+    } catch (error) {
+      return { ok: false, problem: (error as Error).message };
+    }
+  }
+
+  // A destroyed frame has no URL and is treated as an unknown sender.
+  const getSender = ({ senderFrame }: IpcMainInvokeEvent): IpcSender => ({
+    isWindow: senderFrame !== null && senderFrame === parts.window()?.webContents.mainFrame,
+    url: senderFrame?.url ?? "",
+  });
+  ipcMain.handle(requestChannel, (event, name: unknown, argument: unknown) => {
+    const rejection = validateIpcRequest(parts.origin, getSender(event), name, argument);
+    if (rejection !== null) return rejection;
+    return sendCoreRequest(name as RequestName, argument);
+  });
+  start();
+  updateMenu("en");
+  return {
+    power: (state) => postToCore({ kind: "power", state }),
+    stop: async () => {
+      stopped = true;
+      const child = core;
+      if (child === null) return;
+      const ended = new Promise<void>((resolve) => child.once("exit", () => resolve()));
+      const killTimer = setTimeout(() => child.kill(), shutdownTimeoutMs);
+      postToCore({ kind: "close" });
+      await ended;
+      clearTimeout(killTimer);
+    },
+  };
+}

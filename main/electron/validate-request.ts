@@ -1,0 +1,57 @@
+import { requests, type RequestFailure, type RequestName } from "../../contract/ipc/channels";
+import { createMessage, type MessageCode } from "../../contract/i18n/message";
+
+/** The sender of an IPC request, as reported by Electron. */
+export interface IpcSender {
+  /** Whether the sender is the main frame of the app's window. */
+  readonly isWindow: boolean;
+  readonly url: string;
+}
+
+/**
+ * Returns the scheme and host of a URL, such as `app://evenkeel`, or null if it has no host. `URL.origin` cannot be
+ * used because it is "null" for every custom scheme.
+ */
+export function parseOrigin(address: string): string | null {
+  try {
+    const { protocol, host } = new URL(address);
+    return host === "" ? null : `${protocol}//${host}`;
+  } catch {
+    return null;
+  }
+}
+
+/**
+ * Validates an IPC request. Returns null if it comes from the app's window and origin and has a known name and a valid
+ * argument; otherwise returns a failure.
+ */
+export function validateIpcRequest(
+  origin: string,
+  sender: IpcSender,
+  name: unknown,
+  argument: unknown,
+): RequestFailure | null {
+  if (!sender.isWindow || parseOrigin(sender.url) !== origin)
+    return createRejection("", "the sender is not the window");
+  if (typeof name !== "string" || !Object.hasOwn(requests, name))
+    return createRejection(typeof name === "string" ? name : typeof name, "no such request");
+  const checked = requests[name as RequestName].takes.safeParse(argument);
+  if (checked.success) return null;
+  return createRejection(
+    name,
+    checked.error.issues.map((issue) => `${issue.path.join(".")}: ${issue.message}`).join("; "),
+  );
+}
+
+function createRejection(request: string, problem: string): RequestFailure {
+  const facts = { request: request.slice(0, 80), problem: problem.slice(0, 500) };
+  return createFailure("argument-refused", "request/argument-refused", facts);
+}
+
+export function createFailure(
+  kind: RequestFailure["kind"],
+  code: MessageCode,
+  facts: Record<string, string>,
+): RequestFailure {
+  return { ok: false, kind, sentence: createMessage(code, facts) };
+}

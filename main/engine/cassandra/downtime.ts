@@ -1,0 +1,75 @@
+import { listRepairableTables } from "./repair-status";
+import { isServing, findRingMember, type CassandraSnapshot, type CassandraNode } from "./snapshot";
+
+/**
+ * Returns true if most serving nodes do not list this node as a peer, which means it was removed or replaced while it
+ * was down.
+ */
+export function isRemoved({ nodes }: CassandraSnapshot, node: CassandraNode): boolean {
+  // A node that did not respond during discovery may be known only by its configured host name, which cannot be
+  // compared with peer addresses.
+  if (isServing(node) || !/^(?:[\d.]+|[\da-f]*:[\da-f:]+):\d+$/.test(node.address)) return false;
+  const peerLists = nodes.flatMap(({ memberState, readings: { peers } }) =>
+    isServing({ memberState }) && peers.kind === "value" ? [peers.value] : [],
+  );
+  const listing = peerLists.filter((peers) => peers.some(({ address }) => address === node.address));
+  return listing.length * 2 < peerLists.length;
+}
+
+/**
+ * Returns the age of the oldest hint that other nodes store for this node. Returns null if there are no hints, which
+ * does not prove that it missed no writes.
+ */
+export function getOldestHintAgeMs(snapshot: CassandraSnapshot, node: CassandraNode): number | null {
+  const hostId = findRingMember(snapshot, node.member)?.told.hostId;
+  const agesMs = snapshot.nodes.flatMap(({ readings: { hints } }) =>
+    hints.kind !== "value"
+      ? []
+      : hints.value.flatMap((hint) =>
+          hint.oldest !== null && (hint.address === node.address || hint.hostId === hostId)
+            ? [hints.evidence.takenAt - hint.oldest]
+            : [],
+        ),
+  );
+  return agesMs.length === 0 ? null : Math.max(...agesMs);
+}
+
+/**
+ * Returns a lower bound for the node's downtime, from the age of its hints and the last write to its disk (read only
+ * during a recovery). The disk is needed because no hints exist if there were no writes during the hint window. A
+ * failed start attempt makes the downtime appear shorter.
+ */
+function estimateMinDowntimeMs(snapshot: CassandraSnapshot, node: CassandraNode): number {
+  const { storage } = node.readings;
+  const idleMs = storage.kind === "value" ? storage.value.idleMs : null;
+  return Math.max(getOldestHintAgeMs(snapshot, node) ?? 0, idleMs ?? 0);
+}
+
+interface ExcessiveDowntime {
+  readonly member: string;
+  readonly awayMs: number;
+  /** The table with the shortest `gc_grace_seconds`. */
+  readonly table: string;
+  readonly graceMs: number;
+}
+
+/**
+ * Returns details if the node has been down longer than `gc_grace_seconds` of a replicated table, so it may have missed
+ * deletions whose tombstones are purged. Otherwise returns null.
+ */
+export function findExcessiveDowntime(snapshot: CassandraSnapshot, node: CassandraNode): ExcessiveDowntime | null {
+  const [first] = listRepairableTables(snapshot).toSorted((one, other) => one.graceMs - other.graceMs);
+  const awayMs = estimateMinDowntimeMs(snapshot, node);
+  if (first === undefined || awayMs < first.graceMs) return null;
+  return { member: node.member, awayMs, table: `${first.keyspace}.${first.table}`, graceMs: first.graceMs };
+}
+
+/** Returns true if at least one serving node has been running for `spanMs` or longer. */
+export function hasServedFor({ nodes }: CassandraSnapshot, spanMs: number): boolean {
+  return nodes
+    .filter(isServing)
+    .some(
+      ({ liveness }) =>
+        liveness.kind === "value" && liveness.value.kind === "running" && (liveness.value.ageMs ?? 0) >= spanMs,
+    );
+}

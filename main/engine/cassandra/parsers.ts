@@ -1,0 +1,349 @@
+import { parseJsonObject, type JsonObject } from "../../probe/parse/json";
+import { requireField } from "../../probe/parse/optional";
+import { ParseError } from "../../probe/probe";
+import type { Replication, RingNode } from "./ring";
+import { parseTokenSpan, type TokenSpan } from "./subranges";
+
+/** A node as reported by `system.local` on the node itself or by `system.peers_v2` on another node. */
+export interface ReportedNode extends RingNode {
+  readonly release: string;
+  readonly schema: string | null;
+  /** The address on which the node accepts client connections. */
+  readonly clientAddress: string;
+}
+
+export interface LocalNode extends ReportedNode {
+  readonly clusterName: string;
+  readonly partitioner: string;
+}
+
+/** Parses the rows returned by a `SELECT JSON` statement. */
+export function parseJsonRows(what: string, text: string): readonly JsonObject[] {
+  return parseJsonObject(what, `{"rows":${text}}`).objects("rows");
+}
+
+/** Reads a timestamp column such as `2026-12-17 16:47:41.748Z` as milliseconds since the epoch. */
+export function readTimestamp(row: JsonObject, name: string): number | null {
+  const text = row.textOrNull(name);
+  if (text === null) return null;
+  const timestampMs = Date.parse(text.replace(" ", "T"));
+  if (Number.isNaN(timestampMs)) throw new ParseError(name, text);
+  return timestampMs;
+}
+
+const nodeColumns = "host_id, data_center, rack, release_version, schema_version, tokens";
+
+export const localStatement = `SELECT JSON cluster_name, partitioner, broadcast_address, broadcast_port, rpc_address, ${nodeColumns} FROM system.local`;
+
+export const peersStatement = `SELECT JSON peer, peer_port, native_address, ${nodeColumns} FROM system.peers_v2`;
+
+function parseNodeRow(row: JsonObject, address: string, port: string, client: string): ReportedNode {
+  const tokens = row.texts("tokens");
+  const invalidToken = tokens.find((token) => !/^-?\d{1,39}$/.test(token));
+  if (invalidToken !== undefined) throw new ParseError("a token", invalidToken);
+  const hostId = row.text("host_id");
+  // Validate the host ID, because it may be passed to `nodetool removenode`, which also accepts `force` in that
+  // position.
+  if (!/^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/.test(hostId))
+    throw new ParseError("the identity of a node", hostId);
+  return {
+    hostId,
+    address: `${row.text(address)}:${row.count(port)}`,
+    dataCentre: row.text("data_center"),
+    rack: row.text("rack"),
+    tokens,
+    release: row.textOrNull("release_version") ?? "",
+    schema: row.textOrNull("schema_version"),
+    clientAddress: row.textOrNull(client) ?? "",
+  };
+}
+
+/**
+ * ```
+ * [{"cluster_name": "lab", "partitioner": "org.apache.cassandra.dht.Murmur3Partitioner", "broadcast_address": "10.0.0.31",
+ *   "broadcast_port": 7000, "host_id": "0daee56d-…", "data_center": "dc1", "rack": "rack1", "tokens": ["-2305843009213693958"], …}]
+ * ```
+ */
+export function parseLocal(text: string): LocalNode {
+  const what = "what the node tells of itself";
+  const [row] = parseJsonRows(what, text);
+  if (row === undefined) throw new ParseError(what, text);
+  return {
+    ...parseNodeRow(row, "broadcast_address", "broadcast_port", "rpc_address"),
+    clusterName: row.text("cluster_name"),
+    partitioner: row.text("partitioner").replace(/^.*\./, ""),
+  };
+}
+
+/**
+ * Parses `system.peers_v2`. Skips rows without a host ID, data centre or rack, which Cassandra 5.0 returns for a newly
+ * discovered peer.
+ */
+export function parsePeers(text: string): readonly ReportedNode[] {
+  const what = "the other nodes";
+  return parseJsonRows(what, text)
+    .map((row) =>
+      ["host_id", "data_center", "rack", "tokens"].reduce((checked, name) => requireField(what, checked, name), row),
+    )
+    .filter(
+      (row) =>
+        row.textOrNull("host_id") !== null && row.textOrNull("data_center") !== null && row.textOrNull("rack") !== null,
+    )
+    .map((row) => parseNodeRow(row, "peer", "peer_port", "native_address"));
+}
+
+/** The gossip state that a node holds for a peer or for itself. */
+export interface GossipState {
+  readonly address: string;
+  /** Increases each time the node starts. */
+  readonly generation: number;
+  /** Increases every second while the node is alive and its gossip messages arrive. */
+  readonly heartbeat: number;
+  /**
+   * The gossip status, such as `NORMAL`, `BOOT`, `LEAVING` or `shutdown`; empty if not reported. Remains `NORMAL` for a
+   * dead node (4.1, 5.0).
+   */
+  readonly status: string;
+  readonly hostId: string | null;
+  readonly schema: string | null;
+  readonly loadBytes: number | null;
+}
+
+/** `[{"address": "10.0.0.31", "port": 7000, "generation": 1797525871, "heartbeat": 979, "status_with_port": "NORMAL,-230584…", "load": "187417.0", …}]` */
+export function parseGossip(text: string): readonly GossipState[] {
+  return parseJsonRows("what was heard of the nodes", text).map((row) => {
+    const load = Number(row.textOrNull("load") ?? Number.NaN);
+    return {
+      address: readAddress(row),
+      generation: row.count("generation"),
+      heartbeat: row.count("heartbeat"),
+      status: (row.textOrNull("status_with_port") ?? row.textOrNull("status") ?? "").replace(/,.*$/, ""),
+      hostId: row.textOrNull("host_id"),
+      schema: row.textOrNull("schema"),
+      loadBytes: Number.isFinite(load) ? load : null,
+    };
+  });
+}
+
+function readAddress(row: JsonObject): string {
+  return `${row.text("address")}:${row.count("port")}`;
+}
+
+/** A node's outbound connections to one peer. */
+export interface OutboundConnection {
+  readonly address: string;
+  readonly connections: number;
+  /** The number of messages dropped before sending, because they expired or the connection was overloaded. */
+  readonly droppedOut: number;
+}
+
+export function parseOutbound(text: string): readonly OutboundConnection[] {
+  return parseJsonRows("the connections to other nodes", text).map((row) => ({
+    address: readAddress(row),
+    connections: row.count("active_connections"),
+    droppedOut: row.count("expired_count") + row.count("overload_count"),
+  }));
+}
+
+export interface InboundConnection {
+  readonly address: string;
+  /** The number of received messages that expired before they could be processed. */
+  readonly dropped: number;
+}
+
+export function parseInbound(text: string): readonly InboundConnection[] {
+  return parseJsonRows("the connections from other nodes", text).map((row) => ({
+    address: readAddress(row),
+    dropped: row.count("expired_count"),
+  }));
+}
+
+export interface ThreadPoolStats {
+  readonly name: string;
+  readonly limit: number;
+  readonly active: number;
+  readonly waiting: number;
+  readonly done: number;
+  /** The number of tasks blocked since the node started. */
+  readonly blocked: number;
+}
+
+export function parsePools(text: string): readonly ThreadPoolStats[] {
+  return parseJsonRows("the thread pools", text).map((row) => ({
+    name: row.text("name"),
+    limit: row.count("active_tasks_limit"),
+    active: row.count("active_tasks"),
+    waiting: row.count("pending_tasks"),
+    done: row.count("completed_tasks"),
+    blocked: row.count("blocked_tasks_all_time"),
+  }));
+}
+
+/** The hints (undelivered writes) that a node stores for one peer. */
+export interface PendingHints {
+  readonly hostId: string;
+  readonly address: string;
+  readonly files: number;
+  readonly oldest: number | null;
+}
+
+export function parseHints(text: string): readonly PendingHints[] {
+  return parseJsonRows("the hints", text).map((row) => ({
+    hostId: row.text("host_id"),
+    address: row.textOrNull("address") === null ? "" : readAddress(row),
+    files: row.count("files"),
+    oldest: readTimestamp(row, "oldest"),
+  }));
+}
+
+/** A running compaction, cleanup or similar SSTable task. */
+export interface CompactionTask {
+  readonly table: string;
+  readonly kind: string;
+  readonly done: number;
+  readonly total: number;
+}
+
+export function parseTasks(text: string): readonly CompactionTask[] {
+  return parseJsonRows("the running compactions", text).map((row) => ({
+    table: `${row.text("keyspace_name")}.${row.text("table_name")}`,
+    kind: row.text("kind"),
+    done: row.count("progress"),
+    total: row.count("total"),
+  }));
+}
+
+export interface Keyspace {
+  readonly name: string;
+  readonly replication: Replication;
+}
+
+/** `{"keyspace_name": "shop", "replication": {"class": "org.apache.cassandra.locator.NetworkTopologyStrategy", "dc1": "3"}}` */
+export function parseKeyspaces(text: string): readonly Keyspace[] {
+  return parseJsonRows("the keyspaces", text).map((row) => {
+    const name = row.text("keyspace_name");
+    // Cassandra allows only word characters in a keyspace name. Validate the name, because it may be passed to
+    // nodetool.
+    if (!/^\w+$/.test(name)) throw new ParseError("the name of a keyspace", name);
+    return { name, replication: parseReplication(row.object("replication")) };
+  });
+}
+
+function parseReplication(row: JsonObject): Replication {
+  const name = row.text("class").replace(/^.*\./, "");
+  /** A replication factor of `3/1` means three replicas, one of which is transient. */
+  const copies = (key: string): number => {
+    const value = row.text(key);
+    if (!/^\d+(?:\/\d+)?$/.test(value)) throw new ParseError(`the copies in ${key}`, value);
+    return Number.parseInt(value, 10);
+  };
+  switch (name) {
+    case "SimpleStrategy":
+      return { kind: "simple", copies: copies("replication_factor") };
+    case "NetworkTopologyStrategy": {
+      const centres = row.names().filter((key) => key !== "class");
+      return { kind: "by-data-centre", copies: new Map(centres.map((centre) => [centre, copies(centre)])) };
+    }
+    case "LocalStrategy":
+      return { kind: "local" };
+    default:
+      return { kind: "other", name };
+  }
+}
+
+export interface Table {
+  readonly keyspace: string;
+  readonly table: string;
+  /**
+   * How long tombstones are kept (`gc_grace_seconds`). A replica that misses a deletion for longer never learns of it.
+   */
+  readonly graceMs: number;
+  /** The creation time, or null if the table ID is not a time-based UUID. */
+  readonly createdAt: number | null;
+}
+
+export function parseTables(text: string): readonly Table[] {
+  return parseJsonRows("the tables", text).map((row) => ({
+    keyspace: row.text("keyspace_name"),
+    table: row.text("table_name"),
+    graceMs: row.count("gc_grace_seconds") * 1000,
+    createdAt: parseUuidTimestamp(row.text("id")),
+  }));
+}
+
+/**
+ * Returns the timestamp of a version 1 UUID in epoch milliseconds. The UUID counts 100 ns intervals since October 1582.
+ */
+export function parseUuidTimestamp(uuid: string): number | null {
+  const found = /^([0-9a-f]{8})-([0-9a-f]{4})-1([0-9a-f]{3})-/.exec(uuid);
+  if (found === null) return null;
+  const ticks = BigInt(`0x${found[3] ?? ""}${found[2] ?? ""}${found[1] ?? ""}`);
+  return Number((ticks - 0x01b21dd213814000n) / 10_000n);
+}
+
+/** A repair that this node has coordinated since it started. */
+export interface Repair {
+  readonly keyspace: string;
+  readonly tables: readonly string[];
+  readonly startedAt: number;
+  readonly isDone: boolean;
+  readonly hasSucceeded: boolean;
+  readonly problem: string | null;
+  readonly ranges: readonly TokenSpan[];
+  /** True for a full repair, false for an incremental repair. */
+  readonly isFull: boolean;
+  /** The number of participating nodes, including the coordinator. */
+  readonly copies: number;
+  /**
+   * True if the repair covered all replicas of its ranges: it was not a preview, was not limited to some hosts or data
+   * centres, and did not skip down nodes.
+   */
+  readonly isWhole: boolean;
+}
+
+export function parseRepairs(text: string): readonly Repair[] {
+  return parseJsonRows("the repairs", text).map((row) => ({
+    keyspace: row.textOrNull("keyspace_name") ?? "",
+    tables: row.texts("table_names"),
+    startedAt: readTimestamp(row, "state_init_timestamp") ?? 0,
+    isDone: row.flag("completed"),
+    hasSucceeded: row.textOrNull("status") === "success",
+    problem: row.textOrNull("failure_cause"),
+    ranges: row.texts("options_ranges").map(parseTokenSpan),
+    // Use the `type` column, because Cassandra 4.1 and 5.0 never fill in `options_incremental`.
+    isFull: row.textOrNull("type") === "full",
+    copies: row.texts("participants").length + 1,
+    isWhole:
+      row.textOrNull("options_preview_kind") === "NONE" &&
+      !row.flag("options_force_repair") &&
+      [...row.texts("options_data_centers"), ...row.texts("options_hosts")].length === 0,
+  }));
+}
+
+export interface NodeOptions {
+  /**
+   * Hints are no longer stored for a node that is down longer than this. Null if this Cassandra version does not report
+   * the setting.
+   */
+  readonly hintWindowMs: number | null;
+  readonly hasLogins: boolean;
+}
+
+const msPerUnit: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 };
+
+/**
+ * Parses settings such as `[{"name": "max_hint_window", "value": "3h"}, {"name": "authenticator", "value": null}]`. A
+ * null authenticator is Cassandra's default, which requires no login.
+ */
+export function parseOptions(text: string): NodeOptions {
+  const values = new Map(
+    parseJsonRows("the settings", text).map((row) => [row.text("name"), row.textOrNull("value") ?? ""]),
+  );
+  const [, amount, unit = "ms"] = /^(\d+)(ms|s|m|h|d)?$/.exec(values.get("max_hint_window") ?? "") ?? [];
+  return {
+    hintWindowMs: amount === undefined ? null : Number(amount) * (msPerUnit[unit] ?? 1),
+    hasLogins: ["authenticator", "authenticator.class_name"]
+      .map((name) => values.get(name) ?? "")
+      .some((name) => name !== "" && !name.includes("AllowAllAuthenticator")),
+  };
+}

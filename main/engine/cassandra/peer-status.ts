@@ -1,0 +1,56 @@
+import type { Reading } from "../../probe/probe";
+import type { GossipState, OutboundConnection } from "./parsers";
+
+/** Whether one node sees another as up or down. May be `unknown` until two polls can be compared. */
+export type PeerStatus = "up" | "down" | "unknown";
+
+interface GossipObservation {
+  readonly gossip: Reading<readonly GossipState[]>;
+  readonly outbound: Reading<readonly OutboundConnection[]>;
+}
+
+/**
+ * The gossip statuses of a node that has stopped gossip or is being replaced at the same address. Such a node gets no
+ * read requests, even if connections to it are open.
+ */
+const inactiveStatuses = ["shutdown", "hibernate"];
+
+export function findGossipState(
+  address: string,
+  gossip: Reading<readonly GossipState[]> | undefined,
+): GossipState | null {
+  return (gossip?.kind === "value" && gossip.value.find((one) => one.address === address)) || null;
+}
+
+export function hasHeartbeatAdvanced(then: GossipState, now: GossipState): boolean {
+  return now.generation > then.generation || (now.generation === then.generation && now.heartbeat > then.heartbeat);
+}
+
+export function hasOpenConnection(address: string, links: Reading<readonly OutboundConnection[]>): boolean {
+  return links.kind === "value" && links.value.some((one) => one.address === address && one.connections > 0);
+}
+
+/**
+ * Computes how one node sees each peer. A peer is down or unreachable if, over two polls, its heartbeat did not advance
+ * and no connection to it was open. This also covers a hung peer, because Cassandra closes its connections after
+ * marking it down.
+ */
+export function computePeerStatuses(
+  own: string,
+  { gossip, outbound }: GossipObservation,
+  previous: GossipObservation | undefined,
+): ReadonlyMap<string, PeerStatus> {
+  if (gossip.kind !== "value" || outbound.kind !== "value") return new Map();
+  return new Map(
+    gossip.value
+      .filter(({ address }) => address !== own)
+      .map((now): readonly [string, PeerStatus] => {
+        if (inactiveStatuses.includes(now.status)) return [now.address, "down"];
+        const then = findGossipState(now.address, previous?.gossip);
+        if (hasOpenConnection(now.address, outbound) || (then !== null && hasHeartbeatAdvanced(then, now)))
+          return [now.address, "up"];
+        const isSeenTwice = then !== null && previous?.outbound.kind === "value";
+        return [now.address, isSeenTwice && !hasOpenConnection(now.address, previous.outbound) ? "down" : "unknown"];
+      }),
+  );
+}

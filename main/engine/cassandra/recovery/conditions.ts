@@ -1,0 +1,141 @@
+import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { defineConditions, type MemberParams } from "../../shared/conditions";
+import { createProcessChecks } from "../../shared/member-process";
+import { getReplicasForLevel } from "../availability";
+import { listSuccessfulRepairs } from "../repair-status";
+import { isServing, findNode, findRingMember, type CassandraSnapshot } from "../snapshot";
+import { formatTokenSpan } from "../subranges";
+import { ringChecks } from "./ring-checks";
+import {
+  listTolerancesAtLevel,
+  getLevelTolerances,
+  formatKeyspaceLevels,
+  type LevelTolerance,
+} from "./level-tolerance";
+import { checkRingStable } from "./whole-ring";
+
+/** The parameters of the condition that a new repair has completed. */
+interface RepairParams extends MemberParams {
+  readonly keyspace: string;
+  /** The start time of the latest earlier repair, by the node's clock, or 0 if there was none. */
+  readonly after: number;
+  /** The token subranges in Cassandra's notation, separated by spaces. */
+  readonly subranges: string;
+}
+
+/** The preconditions and postconditions used by Cassandra's recovery actions. */
+export const {
+  conditions,
+  checks,
+  judges: cassandraEvaluators,
+} = defineConditions<CassandraSnapshot>("cassandra")({
+  ...createProcessChecks("cassandra", findNode),
+  ...ringChecks,
+  othersUp: (now, facts: MemberParams): Message | null => ringChecks.othersUp(now, facts) ?? checkGossipRead(now),
+  /** Passes when the node responds to CQL. Nothing more can be verified for a started node if gossip cannot be read. */
+  answers: (now, { member }: MemberParams) =>
+    findNode(now, member)?.memberState.kind === "normal" ? null : createMessage("cassandra/does-not-serve", { member }),
+  /** Passes when the process is running. The node serves requests only after it has joined the ring. */
+  runs: (now, { member }: MemberParams) => {
+    const liveness = findNode(now, member)?.liveness;
+    return liveness?.kind === "value" && liveness.value.kind === "running"
+      ? null
+      : createMessage("cassandra/does-not-run", { member });
+  },
+  /** Passes when the node accepts requests and every other serving node sees it as up. */
+  serves: (now, { member }: MemberParams) => {
+    const [node, place] = [findNode(now, member), findRingMember(now, member)];
+    if (node?.memberState.kind !== "normal" || place === null)
+      return createMessage("cassandra/does-not-serve", { member });
+    const unawareNodes = now.nodes.filter((one) => one !== node && isServing(one) && !place.heardBy.includes(one));
+    return unawareNodes.length === 0
+      ? null
+      : createMessage("cassandra/not-heard-yet", { member, by: unawareNodes.map((one) => one.member).join(", ") });
+  },
+  /**
+   * Passes if, without this node, all rows stay available at quorum and keep a live replica. Ignores keyspaces that
+   * cannot tolerate the loss of any node.
+   */
+  rowsWithout: (now, { member }: MemberParams) =>
+    checkLevelsWithout(
+      now,
+      member,
+      getLevelTolerances(now).filter(
+        ({ maySpare, isMajority, level }) => maySpare && (isMajority || level.name === "ONE"),
+      ),
+    ),
+  levelWithout: (now, { member, level }: MemberParams & { readonly level: string }) =>
+    checkLevelsWithout(now, member, listTolerancesAtLevel(now, level)),
+  /**
+   * Passes if all nodes outside this rack are serving, see each other as up, and can serve every row at the given
+   * consistency level.
+   */
+  rackSpared: (now, { members, level }: { readonly members: string; readonly level: string }): Message | null => {
+    const own = members.split(", ");
+    const isOwn = (node: MemberParams | null | undefined): boolean => own.includes(node?.member ?? "");
+    const away = now.places.filter(({ node, state, missedBy }) =>
+      node === null ? state !== "up" : !isOwn(node) && (node.memberState.kind !== "normal" || !missedBy.every(isOwn)),
+    );
+    if (away.length > 0)
+      return createMessage("cassandra/not-all-up", { members: away.map(({ name }) => name).join(", ") });
+    const levels = listTolerancesAtLevel(now, level).map((one) => ({
+      ...one,
+      refusesWithout: () =>
+        getReplicasForLevel(now, one.keyspace, one.level).some(
+          (nodes) => nodes.filter((at) => !isOwn(now.places[at]?.node)).length < one.level.needs,
+        ),
+    }));
+    return checkRingStable(now) ?? checkLevelsWithout(now, members, levels);
+  },
+  allUp: (now) => {
+    const away = now.places.filter(({ node, state, missedBy }) =>
+      node === null ? state !== "up" : node.memberState.kind !== "normal" || missedBy.length > 0,
+    );
+    if (now.places.length === 0) return createMessage("cassandra/no-ring");
+    return away.length === 0
+      ? (checkRingStable(now) ?? checkGossipRead(now))
+      : createMessage("cassandra/not-all-up", { members: away.map(({ name }) => name).join(", ") });
+  },
+  repaired: (now, { member, keyspace, after, subranges }: RepairParams) => {
+    const node = findNode(now, member);
+    if (node === null) return createMessage("cassandra/not-in-ring", { member });
+    if (node.readings.repairs.kind !== "value") return node.readings.repairs.reason;
+    const newer = listSuccessfulRepairs(node, keyspace).filter(({ isFull, startedAt }) => isFull && startedAt > after);
+    const repaired = new Set(newer.flatMap(({ ranges }) => ranges.map(formatTokenSpan)));
+    const wanted = subranges.split(" ");
+    const [done, all] = [wanted.filter((one) => repaired.has(one)).length, wanted.length];
+    return done === all ? null : createMessage("cassandra/repairing", { member, keyspace, done, all });
+  },
+});
+
+/**
+ * Fails if gossip cannot be read from a serving node. A node that responds to CQL may still be partitioned or have
+ * gossip disabled, so it cannot be counted as a live replica without gossip.
+ */
+export function checkGossipRead({ nodes }: CassandraSnapshot): Message | null {
+  const nodesWithoutGossip = nodes
+    .filter(isServing)
+    .filter(({ readings }) => readings.gossip.kind !== "value" || readings.outbound.kind !== "value");
+  return nodesWithoutGossip.length === 0
+    ? null
+    : createMessage("cassandra/gossip-unread", { members: nodesWithoutGossip.map(({ member }) => member).join(", ") });
+}
+
+function checkLevelsWithout(now: CassandraSnapshot, member: string, levels: readonly LevelTolerance[]): Message | null {
+  if (now.ring === null) return createMessage("cassandra/no-ring");
+  // Cassandra always has system keyspaces, so an empty list means that the keyspaces could not be read.
+  if (now.keyspaces.length === 0) return createMessage("cassandra/table.keyspaces.empty");
+  const refused = levels.filter((one) => one.refusesWithout(member));
+  return refused.length === 0
+    ? checkGossipRead(now)
+    : createMessage("cassandra/rows-at-risk", { member, keyspaces: formatKeyspaceLevels(refused) });
+}
+
+/** Returns a blocker for each of the given members that has no nodetool path configured. */
+export function listNodetoolBlockers(now: CassandraSnapshot, members: readonly string[]): readonly Message[] {
+  return members.flatMap((member) =>
+    (findNode(now, member)?.memberConfig.settings.nodetool ?? "") === ""
+      ? [createMessage("cassandra/no-nodetool", { member })]
+      : [],
+  );
+}

@@ -1,0 +1,26 @@
+import { createMessage } from "../../../../contract/i18n/message";
+import type { RecoveryAction } from "../../engine";
+import { planMemberFencing } from "../../shared/fencing";
+import { getHungPid, listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
+import { findNode, type CassandraSnapshot } from "../snapshot";
+
+/** Kills a hung node and leaves it stopped, so that clients and other nodes stop waiting for it immediately. */
+export const killHungNode: RecoveryAction<CassandraSnapshot> = {
+  action: "cassandra/end-hung-node",
+  risk: "R2",
+  answers: ["cassandra/NodeHung"],
+  verifyWithinMs: 60_000,
+
+  objections: () => [],
+  targets: (snapshot) =>
+    snapshot.nodes.map((node) => ({
+      target: node.member,
+      objections: getHungPid(node) === null ? [createMessage("cassandra/does-not-hang", { member: node.member })] : [],
+    })),
+
+  plan: (snapshot, target) => {
+    const node = findNode(snapshot, target);
+    if (node === null) return emptyPlannedSteps;
+    return { ...planMemberFencing("cassandra", node), assumptions: listRoleAssumptions("cassandra", snapshot.nodes) };
+  },
+};

@@ -1,0 +1,160 @@
+import { createMessage, type Message } from "../../../../contract/i18n/message";
+import type { StepEffect, Operation, Step } from "../../engine";
+import { buildRewriteFileArgv } from "../../shared/rewrite-file";
+import type { CassandraNode } from "../snapshot";
+import { startupBlockLine, type NodeStorage } from "../storage";
+import { conditions } from "./conditions";
+
+const fileEditTimeoutMs = 30_000;
+
+const getStorage = ({ readings: { storage } }: CassandraNode): NodeStorage | null =>
+  storage.kind === "value" ? storage.value : null;
+
+/**
+ * Lists the reasons why a node cannot be started with empty data directories. Uses the storage probe, which runs only
+ * for recoveries.
+ */
+export function listStorageBlockers(node: CassandraNode, neededBytes: number | null): readonly Message[] {
+  const { member, memberConfig, readings } = node;
+  if (readings.storage.kind !== "value") return [readings.storage.reason];
+  const { directories, seeds, isBarred } = readings.storage.value;
+  const availableBytes = directories[0]?.availableBytes ?? null;
+  return [
+    ...(isBarred ? [createMessage("cassandra/is-barred", { member })] : []),
+    ...directories.flatMap(({ path, holds: content, isDiskOrLink }): readonly Message[] => {
+      if (!path.startsWith("/")) return [createMessage("cassandra/directory-untold", { member, path })];
+      if (content === "closed") return [createMessage("cassandra/directory-closed", { member, path })];
+      return content === "files" && isDiskOrLink
+        ? [createMessage("cassandra/directory-is-disk", { member, path })]
+        : [];
+    }),
+    ...(neededBytes !== null && availableBytes !== null && availableBytes < neededBytes
+      ? [createMessage("cassandra/no-room", { member, availableBytes, neededBytes })]
+      : []),
+    ...(seeds?.namesItself === true && seeds.lineWithout === null
+      ? [createMessage("cassandra/only-seed", { member, file: memberConfig.settings.configFile })]
+      : []),
+  ];
+}
+
+export function isFreeSpaceKnown(node: CassandraNode): boolean {
+  return (getStorage(node)?.directories[0]?.availableBytes ?? null) !== null;
+}
+
+/**
+ * Returns an unused suffix for renamed directories. Earlier suffixes may be taken, because a failed replacement also
+ * leaves files behind.
+ */
+export function getNextBackupSuffix(node: CassandraNode): string {
+  return `.kept-${(getStorage(node)?.lastKept ?? 0) + 1}`;
+}
+
+/**
+ * Renames all directories or none: if one rename fails, the earlier renames are reverted. An empty directory at the
+ * destination is removed first.
+ */
+const renameScript = `from=$1 to=$2 renamed=0; shift 2
+for one; do [ ! -e "$one$to" ] || rmdir "$one$to" || exit 1; done
+for one; do mv -T "$one$from" "$one$to" || break; renamed=$((renamed + 1)); done
+[ "$renamed" = $# ] && exit
+for one; do [ "$renamed" = 0 ] && break; mv -T "$one$to" "$one$from"; renamed=$((renamed - 1)); done
+exit 1`;
+
+/** Builds the step that renames each non-empty data directory by appending `suffix`. Nothing is deleted. */
+export function buildMoveAsideSteps(node: CassandraNode, suffix: string): readonly Step[] {
+  const { member, memberConfig } = node;
+  const filled = (getStorage(node)?.directories ?? []).filter(({ holds: content }) => content === "files");
+  if (filled.length === 0) return [];
+  const paths = filled.map(({ path }) => path);
+  const rename = (from: string, to: string): StepEffect => ({
+    kind: "run",
+    command: { argv: ["/bin/sh", "-c", renameScript, "sh", from, to, ...paths], runAs: memberConfig.settings.account },
+  });
+  const common = { node: node.node, deadlineMs: fileEditTimeoutMs, preconditions: [conditions.stopped(member)] };
+  const kept = `*${suffix}`;
+  return [
+    {
+      ...common,
+      title: createMessage("cassandra/step.keepAside", { member, kept }),
+      effect: rename("", suffix),
+      changes: true,
+      postconditions: [conditions.emptied(member)],
+      undo: {
+        ...common,
+        kind: "by",
+        title: createMessage("cassandra/step.putBack", { member, kept }),
+        effect: rename(suffix, ""),
+        postconditions: [conditions.hasData(member)],
+      },
+    },
+  ];
+}
+
+/**
+ * An awk program that replaces one exact line. It fails, so the file stays unchanged, unless that line occurs exactly
+ * once.
+ */
+const replaceLineProgram = "$0 == word[1] { $0 = word[2]; found++ } { print } END { exit found != 1 }";
+
+/**
+ * Removes the node from its own seed list until it has joined, because a seed does not bootstrap and Cassandra refuses
+ * to start a replacement that is a seed. The other nodes' seed lists are unchanged.
+ */
+export function wrapWithSeedRemoval(node: CassandraNode, join: readonly Step[]): readonly Step[] {
+  const seeds = getStorage(node)?.seeds;
+  if (seeds === undefined || seeds === null || seeds.lineWithout === null) return join;
+  const { member, memberConfig } = node;
+  const file = memberConfig.settings.configFile;
+  const write = (code: "step.leave-seeds" | "step.return-seeds", before: string, line: string): Operation => ({
+    title: createMessage(`cassandra/${code}`, { member, file }),
+    node: node.node,
+    effect: {
+      kind: "run",
+      command: { argv: buildRewriteFileArgv(file, replaceLineProgram, [before, line]), runAs: "root" },
+    },
+    deadlineMs: fileEditTimeoutMs,
+    preconditions: [conditions.seedsAre({ member, line: before })],
+    postconditions: [conditions.seedsAre({ member, line })],
+  });
+  const leave = write("step.leave-seeds", seeds.line, seeds.lineWithout);
+  const back = write("step.return-seeds", seeds.lineWithout, seeds.line);
+  return [
+    { ...leave, changes: true, undo: { ...back, kind: "by" } },
+    ...join,
+    {
+      ...back,
+      changes: true,
+      undo: { kind: "needless", reason: createMessage("cassandra/no-undo.seeds", { member }) },
+    },
+  ];
+}
+
+/**
+ * Builds the step that prevents a removed node from starting. If a reboot or an operator started it with its old data,
+ * it would reclaim its tokens and resurrect deleted rows.
+ */
+export function buildBlockStartupStep(node: CassandraNode): Step | undefined {
+  if (getStorage(node) === null) return undefined;
+  const { member, memberConfig } = node;
+  const file = memberConfig.settings.configFile;
+  const write = (program: string): StepEffect => ({
+    kind: "run",
+    command: { argv: buildRewriteFileArgv(file, program, [startupBlockLine]), runAs: "root" },
+  });
+  const common = { node: node.node, deadlineMs: fileEditTimeoutMs, preconditions: [conditions.stopped(member)] };
+  return {
+    ...common,
+    title: createMessage("cassandra/step.bar", { member, file }),
+    // Avoid a duplicate, because an earlier failed removal may have added the line already.
+    effect: write("$0 != word[1] { print } END { print word[1] }"),
+    changes: true,
+    postconditions: [conditions.barred(member)],
+    undo: {
+      ...common,
+      kind: "by",
+      title: createMessage("cassandra/step.unbar", { member, file }),
+      effect: write("$0 != word[1]"),
+      postconditions: [conditions.notBarred(member)],
+    },
+  };
+}

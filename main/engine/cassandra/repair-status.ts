@@ -1,0 +1,64 @@
+import { createMessage, type Message } from "../../../contract/i18n/message";
+import type { Repair, Table } from "./parsers";
+import { findFullCoverageTime } from "./repair-history";
+import { getReplicationFactor } from "./ring";
+import type { CassandraSnapshot, CassandraNode } from "./snapshot";
+
+/**
+ * Lists the tables in which a replica could miss a deletion: replicated user tables with a non-zero `gc_grace_seconds`.
+ */
+export function listRepairableTables({ tables, keyspaces }: CassandraSnapshot): readonly Table[] {
+  const copied = new Set(
+    keyspaces
+      .filter(({ isOwn, replication }) => !isOwn && getReplicationFactor(replication) > 1)
+      .map(({ name }) => name),
+  );
+  return tables.filter(({ keyspace, graceMs }) => copied.has(keyspace) && graceMs > 0);
+}
+
+/**
+ * Returns the time since which every row of the table has been repaired, null if it was never repaired, or a message if
+ * the time is unknown.
+ */
+export function getLastRepairTime(snapshot: CassandraSnapshot, table: Table): number | null | Message {
+  const [history] = snapshot.nodes.flatMap(({ readings: { repairHistory } }) =>
+    repairHistory.kind === "value" ? [repairHistory.value] : [],
+  );
+  const recent = getRecentRepairTime(snapshot, table);
+  if (history === undefined) return recent ?? createMessage("cassandra/history-unread");
+  const key = `${table.keyspace}.${table.table}`;
+  const replication = snapshot.keyspaces.find(({ name }) => name === table.keyspace)?.replication;
+  const [dataCentre, ...others] = new Set(
+    snapshot.places
+      .map(({ told }) => told.dataCentre)
+      .filter((name) => replication?.kind !== "by-data-centre" || (replication.copies.get(name) ?? 0) > 0),
+  );
+  // A repair limited to one data centre is complete if all replicas are in that data centre.
+  const old = (others.length === 0 ? history.get(`${key} ${dataCentre ?? ""}`) : null) ?? history.get(key) ?? null;
+  return old === null || recent === null ? (old ?? recent) : Math.max(old, recent);
+}
+
+/** Lists the successful repairs that this node coordinated and that covered all replicas of their ranges. */
+export function listSuccessfulRepairs({ readings: { repairs } }: CassandraNode, keyspace: string): readonly Repair[] {
+  return repairs.kind === "value"
+    ? repairs.value.filter((one) => one.isWhole && one.hasSucceeded && one.keyspace === keyspace)
+    : [];
+}
+
+/** Caches the ring coverage per set of repairs, because the tables of a keyspace usually share the same repairs. */
+const coverageCache = new WeakMap<CassandraSnapshot, Map<string, number | null>>();
+
+/**
+ * Computes the last repair time from the nodes' own repair records, which are polled more often than the repair
+ * history.
+ */
+function getRecentRepairTime(snapshot: CassandraSnapshot, { keyspace, table }: Table): number | null {
+  const repairs = snapshot.nodes.flatMap((node) => listSuccessfulRepairs(node, keyspace));
+  const isOwn = repairs.map(({ tables }) => tables.includes(table));
+  const key = `${keyspace} ${isOwn.map(Number).join("")}`;
+  const since = coverageCache.get(snapshot) ?? new Map<string, number | null>();
+  coverageCache.set(snapshot, since);
+  if (!since.has(key))
+    since.set(key, findFullCoverageTime(repairs.filter(({ ranges }, at) => isOwn[at] === true && ranges.length > 0)));
+  return since.get(key) ?? null;
+}

@@ -1,0 +1,268 @@
+import { createMessage, type Message, type MessageCode } from "../../../../contract/i18n/message";
+import { defineConditions, type MemberParams } from "../../shared/conditions";
+import * as memberProcess from "../../shared/member-process";
+import { parseServiceControl } from "../../shared/service-control";
+import { createQuorumChecks } from "../../shared/voting";
+import { listDivergentMembers } from "../consistency";
+import type { DataDirectory } from "../directory";
+import {
+  listAlarms,
+  listRespondingMembers,
+  etcdVoting,
+  findEtcdLeader,
+  findEtcdMember,
+  getMemberNameById,
+  getQuorumSize,
+  getQuotaBytes,
+  listVoters,
+  listInSyncVoters,
+  type RespondingMember,
+  type EtcdMember,
+  type EtcdSnapshot,
+} from "../snapshot";
+import { getEtcdDataDirectory } from "../settings";
+
+const maxLagEntries = 100;
+const maxQuotaRatio = 0.9;
+
+interface MovedDataParams extends MemberParams {
+  readonly kept: string;
+}
+
+/** The conditions that etcd recoveries check. */
+export const {
+  conditions,
+  checks,
+  judges: etcdConditionChecks,
+} = defineConditions<EtcdSnapshot>("etcd")({
+  ...memberProcess.createProcessChecks("etcd", findEtcdMember),
+  ...createQuorumChecks("etcd", etcdVoting),
+  /** The member is the leader, or a follower or learner that has caught up with it. */
+  inSync: (now, { member }: MemberParams) => {
+    const leader = findEtcdLeader(now);
+    const own = listRespondingMembers(now).find((one) => one.member === member);
+    const isClose =
+      leader !== null &&
+      own?.memberState.status.leaderId === leader.memberState.status.memberId &&
+      leader.memberState.status.index - own.memberState.status.appliedIndex <= maxLagEntries;
+    return isClose ? null : createMessage("etcd/not-in-sync", { member });
+  },
+  runs: (now, { member }: MemberParams) =>
+    listRespondingMembers(now).some((one) => one.member === member)
+      ? null
+      : createMessage("etcd/does-not-answer", { member }),
+  compacted: (now, { revision }: { readonly revision: number }) => {
+    const leader = findEtcdLeader(now);
+    const at = leader?.metrics.kind === "value" ? leader.metrics.value.compactRevision : null;
+    return at !== null && at >= revision ? null : createMessage("etcd/not-compacted", { revision, at: at ?? "?" });
+  },
+  compact: (now, { member }: MemberParams) => {
+    const status = findEtcdMember(now, member)?.status;
+    if (status?.kind !== "value") return createMessage("etcd/does-not-answer", { member });
+    return isDefragmented(status.value) ? null : createMessage("etcd/not-compact", { member });
+  },
+  roomToDefragment: (now, { member }: MemberParams) => {
+    const own = listRespondingMembers(now).find((one) => one.member === member);
+    if (own === undefined) return createMessage("etcd/does-not-answer", { member });
+    return own.room.kind === "value"
+      ? checkDefragmentSpace(own)
+      : createMessage("etcd/defragment-room-unknown", { member });
+  },
+  /** If the alarm were disarmed while a member is near its quota, the next write would raise it again. */
+  roomEverywhere: (now) => {
+    for (const own of now.members) {
+      const [{ member, status }, quotaBytes] = [own, getQuotaBytes(own)];
+      if (status.kind !== "value" || quotaBytes === null) return createMessage("etcd/room-unknown", { member });
+      const { dbBytes } = status.value;
+      if (dbBytes > maxQuotaRatio * quotaBytes) return createMessage("etcd/no-room", { member, dbBytes, quotaBytes });
+    }
+    return null;
+  },
+  noAlarm: (now) =>
+    listRespondingMembers(now).length > 0 && listAlarms(now).every(({ kind }) => kind !== "NOSPACE")
+      ? null
+      : createMessage("etcd/alarm-there"),
+  listed: (now, { id }: { readonly id: string }) =>
+    now.listed?.some((one) => one.id === id) === true ? null : createMessage("etcd/not-in-list", { id }),
+  notListed: (now, { id }: { readonly id: string }) =>
+    findEtcdLeader(now) !== null && now.listed?.every((one) => one.id !== id) === true
+      ? null
+      : createMessage("etcd/in-list", { id }),
+  waitsFor: (now, { peerUrl }: { readonly peerUrl: string }) =>
+    now.listed?.some(({ name, peerUrls }) => name === "" && peerUrls.includes(peerUrl)) === true
+      ? null
+      : createMessage("etcd/not-added", { peerUrl }),
+  /**
+   * The member is connected to every voter except the one being replaced. Its process has not restarted and no
+   * connection has dropped since planning.
+   */
+  linksKept: (now, { member, without, pid, breaks }: StableLinksParams) => {
+    const links = getPeerLinkState(now, member, without);
+    if ("code" in links) return links;
+    return links.pid === pid && links.breaks === breaks
+      ? null
+      : createMessage("etcd/link-broke", { member, before: breaks, breaks: links.breaks });
+  },
+  /** The member could lead, because it is itself connected to enough voters to form a quorum. */
+  reachesMajority: (now, { member }: MemberParams) => {
+    const own = findEtcdMember(now, member);
+    const needs = getQuorumSize(now);
+    if (own?.metrics.kind !== "value" || needs === null) return createMessage("etcd/links-unknown", { member });
+    const { links } = own.metrics.value;
+    const linked = listVoters(now).filter(({ id }) => id === own.id || links.get(id)?.isUp === true).length;
+    return linked >= needs ? null : createMessage("etcd/reaches-too-few", { member, linked, needs });
+  },
+  /** The member's data is not known to be corrupt. This matters for a leader, because new members copy its data. */
+  soundKeys: (now, { member }: MemberParams) => {
+    const isAlarmed = listAlarms(now).some(
+      ({ kind, memberId }) => kind === "CORRUPT" && getMemberNameById(now, memberId) === member,
+    );
+    return isAlarmed || listDivergentMembers(now).includes(member)
+      ? createMessage("etcd/keys-damaged", { member })
+      : null;
+  },
+  /**
+   * The member being removed as dead must have no connection to this member, because a connection proves that it is
+   * alive.
+   */
+  notLinked: (now, { member, id }: MemberParams & { readonly id: string }) => {
+    const metrics = findEtcdMember(now, member)?.metrics;
+    if (metrics?.kind !== "value") return createMessage("etcd/links-unknown", { member });
+    return metrics.value.links.get(id)?.isUp === true ? createMessage("etcd/link-up", { member, id }) : null;
+  },
+  votes: (now, { member }: MemberParams) => {
+    const id = findEtcdMember(now, member)?.id;
+    return listVoters(now).some((voter) => voter.id === id) ? null : createMessage("etcd/does-not-vote", { member });
+  },
+  /** The data directory has been renamed to `kept`, and its original path is free. */
+  keptAside: (now, facts: MovedDataParams) =>
+    checkDataDirectory(now, facts, ({ isThere, kept }, name) => !isThere && kept.includes(name), "etcd/not-kept-aside"),
+  putBack: (now, facts: MovedDataParams) =>
+    checkDataDirectory(now, facts, ({ isThere, kept }, name) => isThere && !kept.includes(name), "etcd/not-put-back"),
+  emptied: (now, facts: MemberParams) => checkDataDirectory(now, facts, ({ isThere }) => !isThere, "etcd/data-there"),
+  /** The member's account has permission to rename its data directory. */
+  mayRename: (now, { member }: MemberParams) => {
+    const own = findEtcdMember(now, member);
+    if (own?.rights.kind !== "value") return createMessage("etcd/rights-not-seen", { member });
+    return own.rights.value.mayRename ? null : describeRenameDenied(own);
+  },
+});
+
+interface StableLinksParams extends MemberParams {
+  readonly without: string;
+  readonly pid: number;
+  readonly breaks: string;
+}
+
+export function describeRenameDenied({ member, memberConfig }: EtcdMember): Message {
+  const directory = getEtcdDataDirectory(memberConfig);
+  const folder = directory.slice(0, directory.lastIndexOf("/")) || "/";
+  return createMessage("etcd/may-not-rename", { member, account: memberConfig.settings.account, folder });
+}
+
+function checkDataDirectory(
+  now: EtcdSnapshot,
+  facts: MemberParams & Partial<MovedDataParams>,
+  predicate: (directory: DataDirectory, name: string) => boolean,
+  otherwise: MessageCode,
+): Message | null {
+  const directory = findEtcdMember(now, facts.member)?.directory;
+  if (directory?.kind !== "value") return createMessage("etcd/directory-not-seen", { member: facts.member });
+  const { kept = "" } = facts;
+  return predicate(directory.value, kept.slice(kept.lastIndexOf("/") + 1))
+    ? null
+    : createMessage(otherwise, { ...facts });
+}
+
+/**
+ * etcd 3.4 accepts a new voter only if the member that handles the request has been connected to all other voters for
+ * five seconds. It does not report connection age, but a connection that was up in two polls and did not drop in
+ * between is at least as old as their interval.
+ */
+export function getPeerLinkState(
+  now: EtcdSnapshot,
+  member: string,
+  without: string,
+): { readonly pid: number; readonly breaks: string } | Message {
+  const own = findEtcdMember(now, member);
+  const left = findEtcdMember(now, without)?.id ?? null;
+  if (own?.metrics.kind !== "value" || own.liveness.kind !== "value" || own.liveness.value.kind !== "running")
+    return createMessage("etcd/links-unknown", { member });
+  const { links } = own.metrics.value;
+  const others = listVoters(now).filter(({ id }) => id !== own.id && id !== left);
+  const down = others.find(({ id }) => links.get(id)?.isUp !== true);
+  if (down !== undefined) return createMessage("etcd/link-down", { member, other: getMemberNameById(now, down.id) });
+  const breaks = others.map(({ id }) => `${getMemberNameById(now, id)} ${links.get(id)?.breaks ?? 0}`).join(", ");
+  return { pid: own.liveness.value.pid, breaks };
+}
+
+const spareBytes = 4 << 20;
+
+/** Returns true if defragmenting would free too little space to justify the pause. */
+export function isDefragmented({
+  dbBytes,
+  dbInUseBytes,
+}: {
+  readonly dbBytes: number;
+  readonly dbInUseBytes: number;
+}): boolean {
+  return dbBytes <= 1.5 * dbInUseBytes + spareBytes;
+}
+
+/** etcd preallocates its next WAL segment whenever it needs one. */
+const walSegmentBytes = 64 << 20;
+
+/** Defragmenting temporarily writes a copy of the data in use next to the old file. */
+export function estimateDefragmentBytes({ memberState }: RespondingMember): number {
+  return memberState.status.dbInUseBytes + walSegmentBytes;
+}
+
+/**
+ * Returns a blocker if the disk has too little free space, because etcd exits if the disk fills during defragmentation
+ * (3.4, etcd-io/etcd#18810). Also returns null if the free space is unknown.
+ */
+export function checkDefragmentSpace(member: RespondingMember): Message | null {
+  if (member.room.kind !== "value") return null;
+  const [availableBytes, neededBytes] = [member.room.value.insideBytes, estimateDefragmentBytes(member)];
+  return availableBytes < neededBytes
+    ? createMessage("etcd/no-room-to-defragment", { member: member.member, availableBytes, neededBytes })
+    : null;
+}
+
+export function listDefragmentWarnings(members: readonly RespondingMember[]): readonly Message[] {
+  return members
+    .filter(({ room }) => room.kind !== "value")
+    .map((one) =>
+      createMessage("etcd/warning.defragment-room-unknown", {
+        member: one.member,
+        neededBytes: estimateDefragmentBytes(one),
+      }),
+    );
+}
+
+export function listLayoutAssumptions({ members }: EtcdSnapshot): readonly Message[] {
+  return memberProcess.listRoleAssumptions("etcd", members);
+}
+
+/** Returns the reasons why a member cannot be stopped or started. */
+export function listEtcdControlBlockers(target: EtcdMember): readonly Message[] {
+  const { control, configuredBy } = target.memberConfig.settings;
+  // If restarted with only its arguments, the member would lose its environment settings and bootstrap a new cluster.
+  const found = parseServiceControl(control);
+  const lacksVariables =
+    found?.kind === "plain" && !Object.keys(found.environment ?? {}).some((name) => name.startsWith("ETCD_"));
+  return lacksVariables && configuredBy === "environment"
+    ? [createMessage("etcd/environment-lost", { member: target.member })]
+    : memberProcess.listControlBlockers("etcd", target);
+}
+
+/** Chooses the most up-to-date eligible follower to take over when the leader is about to stop. */
+export function chooseNextLeader(now: EtcdSnapshot): RespondingMember | null {
+  const followers = listInSyncVoters(now).filter(
+    ({ member, memberState }) =>
+      memberState.kind === "follower" &&
+      checks.reachesMajority(now, { member }) === null &&
+      checks.soundKeys(now, { member }) === null,
+  );
+  return [...followers].sort((one, other) => other.memberState.status.index - one.memberState.status.index)[0] ?? null;
+}

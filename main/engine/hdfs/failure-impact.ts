@@ -1,0 +1,138 @@
+import type { FailureImpact } from "../../../contract/model/tolerance";
+import { createMessage, type Message } from "../../../contract/i18n/message";
+import { assessFailoverImpact } from "../shared/failover-impact";
+import { getOfflineDataNodes } from "./offline-data-nodes";
+import { listDataNodeStores } from "./utilization";
+import type { NameNodeView } from "./name-node";
+import {
+  findActiveNameNode,
+  findFailoverController,
+  getFileSystemView,
+  getJournalQuorumSize,
+  listInSyncJournalNodes,
+  getDefaultReplication,
+  type HdfsSnapshot,
+  type NameNode,
+  hasSingleNameNode,
+} from "./snapshot";
+import { wouldLoseZooKeeperQuorum, reliesOnSshFence } from "./takeover";
+import { estimateMinReplicas, isTakeoverUncertain, canTakeOverAutomatically } from "./tolerance";
+
+export function assessHdfsFailureImpact(
+  snapshot: HdfsSnapshot,
+  failedMembers: ReadonlySet<string>,
+): readonly FailureImpact[] {
+  const active = findActiveNameNode(snapshot);
+  const view = getFileSystemView(snapshot);
+  if (active === null || view === null) return [];
+  const heirs = snapshot.nameNodes.filter(
+    (one) => canTakeOverAutomatically(snapshot, one) && !failedMembers.has(one.member),
+  );
+  // The active NameNode is among the failed members only when the loss of its entire host is being assessed.
+  const blockers = heirs.map((heir) =>
+    failedMembers.has(active.member) ? findTakeoverBlocker(snapshot, heir, active) : null,
+  );
+  const unblocked = heirs.filter((_, at) => blockers[at] === null);
+  const outcome = unblocked.length === 0 ? (blockers[0] ?? null) : null;
+  const nameNodeImpacts = assessFailoverImpact(
+    "hdfs",
+    {
+      leader: active.member,
+      copies: snapshot.nameNodes
+        .filter(({ memberState }) => memberState.kind === "standby")
+        .map(({ member }) => member),
+      heirs: (outcome === null ? unblocked : heirs).map(({ member }) => member),
+      mayMiss: isTakeoverUncertain(snapshot),
+    },
+    outcome && { level: "watch", outcome },
+  );
+  return [
+    ...(hasSingleNameNode(snapshot)
+      ? [{ member: active.member, level: "critical", outcome: createMessage("hdfs/gone.only-namenode") } as const]
+      : nameNodeImpacts),
+    ...snapshot.daemons
+      .filter(({ kind, memberState }) => kind === "secondarynamenode" && memberState.kind === "running")
+      .map(({ member }) => ({ member, level: "ok", outcome: createMessage("hdfs/gone.no-checkpoints") }) as const),
+    ...assessControllerLoss(snapshot, nameNodeImpacts),
+    ...assessJournalNodeLoss(snapshot, failedMembers),
+    ...assessDataNodeLoss(snapshot, view, failedMembers),
+  ];
+}
+
+/**
+ * Returns the reason why a standby that could take over after a process crash cannot do so if the active NameNode's
+ * entire host is down.
+ */
+function findTakeoverBlocker(snapshot: HdfsSnapshot, heir: NameNode, active: NameNode): Message | null {
+  const facts = { heir: heir.member };
+  if (wouldLoseZooKeeperQuorum(snapshot, heir, active)) return createMessage("hdfs/gone.no-election", facts);
+  return reliesOnSshFence(heir) ? createMessage("hdfs/gone.no-fencing", facts) : null;
+}
+
+/** A failed DataNode's blocks are re-replicated only if enough DataNodes with enough free space remain. */
+function assessDataNodeLoss(
+  snapshot: HdfsSnapshot,
+  view: NameNodeView,
+  failedMembers: ReadonlySet<string>,
+): readonly FailureImpact[] {
+  const running = snapshot.dataNodes
+    .filter(({ memberState }) => memberState.kind === "running")
+    .map(({ member }) => member);
+  const [replicas, replication] = [estimateMinReplicas(snapshot, view), getDefaultReplication(snapshot)];
+  const countLostWith = createLossCounter(running, failedMembers);
+  const offline = new Set(getOfflineDataNodes(snapshot).all);
+  const stores = new Map(
+    listDataNodeStores(snapshot).flatMap((one) => (offline.has(one.member) ? [] : [[one.member, one]])),
+  );
+  // DataNodes that fail at the same time offer no free space, and their own blocks need space too.
+  const getSpareBytes = (one: ReturnType<typeof listDataNodeStores>[number]): number =>
+    failedMembers.has(one.member) ? -one.usedBytes : one.remainingBytes;
+  const spareBytes = [...stores.values()].reduce((sum, one) => sum + getSpareBytes(one), 0);
+  return running.map((member): FailureImpact => {
+    if (replicas <= countLostWith(member))
+      return { member, level: "critical", outcome: createMessage("hdfs/gone.last-replicas") };
+    const own = stores.get(member);
+    if (own === undefined || own.blocks === 0)
+      return { member, level: "ok", outcome: createMessage("hdfs/gone.others") };
+    const spaceOutcome = spareBytes - getSpareBytes(own) < own.usedBytes ? "hdfs/gone.no-room" : "hdfs/gone.copied";
+    const code = stores.size - countLostWith(member) < replication ? "hdfs/gone.no-host" : spaceOutcome;
+    const outcome = createMessage(code, { count: own.blocks, usedBytes: own.usedBytes });
+    return { member, level: code === "hdfs/gone.no-room" ? "watch" : "ok", outcome };
+  });
+}
+
+/**
+ * If the active NameNode loses its failover controller, the standby takes over as if that NameNode had failed. If no
+ * standby can take over, the active NameNode keeps running without failover protection.
+ */
+function assessControllerLoss(
+  snapshot: HdfsSnapshot,
+  nameNodeImpacts: readonly FailureImpact[],
+): readonly FailureImpact[] {
+  return snapshot.nameNodes.flatMap((one) => {
+    const controller = findFailoverController(snapshot, one);
+    const impact = nameNodeImpacts.find(({ member }) => member === one.member);
+    if (impact === undefined || controller?.memberState.kind !== "running") return [];
+    const alone = { level: "ok", outcome: createMessage("hdfs/gone.no-successor", { leader: one.member }) } as const;
+    return [{ ...impact, ...(impact.level === "critical" && alone), member: controller.member }];
+  });
+}
+
+/** The active NameNode shuts down if it loses the JournalNode quorum. */
+function assessJournalNodeLoss(snapshot: HdfsSnapshot, failedMembers: ReadonlySet<string>): readonly FailureImpact[] {
+  const journals = listInSyncJournalNodes(snapshot).map(({ member }) => member);
+  const needs = getJournalQuorumSize(snapshot);
+  if (needs === null || journals.length < needs) return [];
+  const countLostWith = createLossCounter(journals, failedMembers);
+  return journals.map((member) => {
+    const isEnough = journals.length - countLostWith(member) >= needs;
+    const outcome = createMessage(isEnough ? "hdfs/gone.others" : "hdfs/gone.journals");
+    return { member, level: isEnough ? "ok" : "critical", outcome };
+  });
+}
+
+/** Returns a function that counts how many of `members` would be down if the given member also failed. */
+function createLossCounter(members: readonly string[], failedMembers: ReadonlySet<string>): (member: string) => number {
+  const others = members.filter((one) => failedMembers.has(one)).length;
+  return (member) => others + (failedMembers.has(member) ? 0 : 1);
+}

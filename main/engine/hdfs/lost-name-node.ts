@@ -1,0 +1,50 @@
+import {
+  listActiveNameNodes,
+  isNameNodeAddress,
+  heartbeatWarningMs,
+  type DataNode,
+  type HdfsSnapshot,
+  type NameNode,
+} from "./snapshot";
+
+/**
+ * A NameNode that neither Evenkeel nor the DataNodes can reach. This proves only that it is not serving them, not that
+ * it is down.
+ */
+export interface LostNameNode {
+  readonly nameNode: NameNode;
+  /** Time since any DataNode last had a response from this NameNode. */
+  readonly silentMs: number;
+  readonly witnesses: readonly DataNode[];
+}
+
+const lostAfterMs = 2 * heartbeatWarningMs;
+
+/**
+ * Returns null if a NameNode is known to be active, a DataNode still reaches the unreachable one, or too few DataNodes
+ * confirm the loss.
+ */
+export function findLostNameNode(snapshot: HdfsSnapshot): LostNameNode | null {
+  const { nameNodes, dataNodes } = snapshot;
+  const read = ["standby", "observer", "starting", "stopped"];
+  const [nameNode, ...others] = nameNodes.filter(({ memberState }) => !read.includes(memberState.kind));
+  if (nameNode?.memberState.kind !== "unseen" || nameNode.reachability.state === "reachable") return null;
+  if (others.length > 0 || listActiveNameNodes(snapshot).length > 0) return null;
+  const silentMs = Math.min(...dataNodes.map((one) => getLastContactMs(one, nameNode)));
+  // Ignores DataNodes that reach no NameNode at all, because they may be partitioned themselves.
+  const witnesses = dataNodes.filter(
+    (one) =>
+      Number.isFinite(getLastContactMs(one, nameNode)) &&
+      nameNodes.some((other) => getLastContactMs(one, other) < heartbeatWarningMs),
+  );
+  const isMajority = witnesses.length * 2 > dataNodes.filter(({ node }) => node !== nameNode.node).length;
+  return isMajority && silentMs >= lostAfterMs ? { nameNode, silentMs, witnesses } : null;
+}
+
+/**
+ * Returns the time since the NameNode last responded to this DataNode, or Infinity if the DataNode does not report it.
+ */
+function getLastContactMs({ answer }: DataNode, { memberConfig }: NameNode): number {
+  const heartbeats = answer.kind === "value" ? answer.value.nameNodes : [];
+  return heartbeats.find(({ address }) => isNameNodeAddress(memberConfig, address))?.silentMs ?? Infinity;
+}

@@ -1,0 +1,77 @@
+import type { ListedDataNode } from "./name-node";
+import {
+  findActiveNameNode,
+  findDataNodeMember,
+  getFileSystemView,
+  heartbeatWarningMs,
+  type HdfsSnapshot,
+  type DataNode,
+} from "./snapshot";
+
+/**
+ * DataNodes whose replicas cannot be read. Decommissioned DataNodes are excluded, because they are safe to shut down.
+ */
+interface OfflineDataNodes {
+  /** All offline DataNodes, including those that the NameNode has not yet declared dead. */
+  readonly all: readonly string[];
+  /**
+   * Offline DataNodes whose replicas the NameNode still counts as live, so its block counters do not yet reflect the
+   * outage.
+   */
+  readonly counted: readonly string[];
+}
+
+const offlineCache = new WeakMap<HdfsSnapshot, OfflineDataNodes>();
+
+export function getOfflineDataNodes(snapshot: HdfsSnapshot): OfflineDataNodes {
+  // The result is cached because the restart check of every DataNode needs it.
+  const away = offlineCache.get(snapshot) ?? findOfflineDataNodes(snapshot);
+  offlineCache.set(snapshot, away);
+  return away;
+}
+
+function findOfflineDataNodes(snapshot: HdfsSnapshot): OfflineDataNodes {
+  const collectNames = (is: (one: ListedDataNode) => boolean): ReadonlySet<string> =>
+    new Set(
+      (getFileSystemView(snapshot)?.dataNodes ?? [])
+        .filter(is)
+        .map((one) => findDataNodeMember(snapshot, one) ?? one.name),
+    );
+  const unresponsive = collectNames(({ isDead, silentMs }) => isDead || silentMs >= heartbeatWarningMs);
+  const decommissioned = collectNames(({ state }) => state === "Decommissioned");
+  const discounted = collectNames((one) => areReplicasDiscounted(snapshot, one));
+  const down = snapshot.dataNodes.filter(
+    ({ memberState }) => memberState.kind === "stopped" || memberState.kind === "hung",
+  );
+  const all = [...new Set([...unresponsive, ...down.map(({ member }) => member)])].filter(
+    (one) => !decommissioned.has(one),
+  );
+  return { all, counted: all.filter((one) => !discounted.has(one)) };
+}
+
+/**
+ * Returns true if the NameNode has stopped counting this DataNode's replicas. A DataNode is listed as dead as soon as
+ * it times out, but its replicas are removed only at the NameNode's next heartbeat check, up to half the timeout later.
+ * Replicas of a DataNode in maintenance are never removed.
+ */
+function areReplicasDiscounted(snapshot: HdfsSnapshot, { isDead, silentMs, state }: ListedDataNode): boolean {
+  const [active, view] = [findActiveNameNode(snapshot), getFileSystemView(snapshot)];
+  if (active === null || view === null || !isDead || state.includes("Maintenance")) return false;
+  return view.blocks.lowRedundancy > 0 || silentMs > 2 * active.memberConfig.settings.deadAfterMs;
+}
+
+/** DataNodes that the active NameNode lists as live and whose hosts do not show them to be stopped or hung. */
+export function listServingDataNodes(snapshot: HdfsSnapshot): readonly ListedDataNode[] {
+  const isDown = (one: ListedDataNode): boolean =>
+    ["stopped", "hung"].includes(
+      snapshot.byMember.get(findDataNodeMember(snapshot, one) ?? "")?.memberState.kind ?? "",
+    );
+  return (getFileSystemView(snapshot)?.dataNodes ?? []).filter((one) => !one.isDead && !isDown(one));
+}
+
+/** The cluster ID in a stopped DataNode's directories, if none of them belongs to the active NameNode's cluster. */
+export function findForeignClusterId(snapshot: HdfsSnapshot, { memberState, storedIds }: DataNode): string | null {
+  const clusterId = getFileSystemView(snapshot)?.clusterId;
+  if (clusterId === undefined || memberState.kind !== "stopped" || storedIds?.kind !== "value") return null;
+  return storedIds.value.includes(clusterId) ? null : (storedIds.value[0] ?? null);
+}

@@ -1,0 +1,160 @@
+import { createMessage } from "../../../../contract/i18n/message";
+import type { StepEffect, Operation, RecoveryAction, Step } from "../../engine";
+import { buildCliEffect } from "../../shared/hadoop/command-line";
+import { planMemberFencing } from "../../shared/fencing";
+import { listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
+import { buildRpcLogin } from "../settings";
+import { listActiveNameNodes, findNameNode, type HdfsSnapshot, type NameNode } from "../snapshot";
+import { isAutoFailoverEnabled } from "../takeover";
+import { checks, conditions } from "./conditions";
+
+const deadlineMs = 60_000;
+
+/**
+ * Makes a standby NameNode active, like `hdfs haadmin -transitionToActive`. Without failover controllers, every
+ * NameNode starts as a standby and stays one until an operator does this.
+ */
+export const makeActive: RecoveryAction<HdfsSnapshot> = {
+  action: "hdfs/make-active",
+  risk: "R2",
+  answers: ["hdfs/NoActiveNameNode"],
+  verifyWithinMs: 60_000,
+
+  objections: (snapshot) => {
+    if (listActiveNameNodes(snapshot).length > 0) return [createMessage("hdfs/one-is-active")];
+    const unreadableBlocker = checks.noneActive(snapshot);
+    // With automatic failover, the ZooKeeper lock determines the active NameNode. A manual transition could conflict
+    // with it.
+    const automaticBlocker =
+      isAutoFailoverEnabled(snapshot) === false ? null : createMessage("hdfs/controllers-decide");
+    return [unreadableBlocker, automaticBlocker].filter((one) => one !== null);
+  },
+  targets: (snapshot) =>
+    snapshot.nameNodes
+      .filter(({ memberState }) => memberState.kind === "standby")
+      .map((one) => {
+        const reason = checks.ready(snapshot, one);
+        return { target: one.member, objections: reason === null ? [] : [reason] };
+      }),
+
+  plan: (snapshot, target) => {
+    const nameNode = findNameNode(snapshot, target);
+    if (nameNode === null) return emptyPlannedSteps;
+    const step: Step = {
+      ...buildTransitionToActive(nameNode),
+      changes: true,
+      undo: { kind: "by", ...buildTransitionToStandby(nameNode) },
+    };
+    return {
+      steps: [step],
+      warnings: [],
+      assumptions: listRoleAssumptions("hdfs", snapshot.nameNodes),
+      goal: step.postconditions,
+    };
+  },
+};
+
+/**
+ * Makes a NameNode active with `--forcemanual` when the failover controllers cannot run, for example without ZooKeeper.
+ * It is refused while any controller is running, because that controller may be activating its own NameNode at the same
+ * time.
+ */
+export const forceActive: RecoveryAction<HdfsSnapshot> = {
+  action: "hdfs/force-active",
+  risk: "R3",
+  answers: ["hdfs/NoActiveNameNode"],
+  verifyWithinMs: 60_000,
+
+  objections: (snapshot) => {
+    const reason =
+      checks.noneActive(snapshot) ??
+      (isAutoFailoverEnabled(snapshot) === true ? checks.uncontrolled(snapshot) : createMessage("hdfs/not-automatic"));
+    return reason === null ? [] : [reason];
+  },
+  targets: (snapshot) => makeActive.targets(snapshot),
+
+  plan: (snapshot, target) => {
+    const nameNode = findNameNode(snapshot, target);
+    if (nameNode === null) return emptyPlannedSteps;
+    const forceOperation = (operation: Operation, method: Transition): Operation => ({
+      ...operation,
+      effect: buildTransitionEffect(nameNode, method, true),
+      preconditions: [...operation.preconditions, conditions.uncontrolled()],
+    });
+    const step: Step = {
+      ...forceOperation(buildTransitionToActive(nameNode), "transitionToActive"),
+      changes: true,
+      undo: { kind: "by", ...forceOperation(buildTransitionToStandby(nameNode), "transitionToStandby") },
+    };
+    // Keeps the failover controllers stopped. A controller in a restart loop because ZooKeeper is down appears stopped
+    // most of the time.
+    const fencePlans = snapshot.daemons
+      .filter(({ kind }) => kind === "zkfc")
+      .map((one) => planMemberFencing("hdfs", one));
+    return {
+      steps: [...fencePlans.flatMap(({ steps }) => steps), step],
+      warnings: [createMessage("hdfs/warning.forced", { member: target })],
+      assumptions: listRoleAssumptions("hdfs", snapshot.nameNodes),
+      goal: step.postconditions,
+    };
+  },
+};
+
+/** Demotes the active NameNode first and then promotes the standby. No NameNode serves clients in between. */
+export function buildManualFailoverSteps(from: NameNode, to: NameNode): readonly Step[] {
+  const demotion = buildTransitionToStandby(from);
+  return [
+    {
+      ...demotion,
+      preconditions: [...demotion.preconditions, conditions.ready(to.member), conditions.rolesTold()],
+      changes: true,
+      takesBack: true,
+      undo: { kind: "by", ...buildTransitionToActive(from) },
+    },
+    { ...buildTransitionToActive(to), changes: true, undo: { kind: "by", ...buildTransitionToStandby(to) } },
+  ];
+}
+
+export function buildTransitionToActive(nameNode: NameNode): Operation {
+  const { member, node } = nameNode;
+  return {
+    title: createMessage("hdfs/step.makeActive", { member }),
+    node,
+    effect: buildTransitionEffect(nameNode, "transitionToActive"),
+    deadlineMs,
+    preconditions: [conditions.noneActive(), conditions.ready(member)],
+    postconditions: [conditions.active(member)],
+  };
+}
+
+function buildTransitionToStandby(nameNode: NameNode): Operation {
+  const { member, node } = nameNode;
+  return {
+    title: createMessage("hdfs/step.makeStandby", { member }),
+    node,
+    effect: buildTransitionEffect(nameNode, "transitionToStandby"),
+    deadlineMs,
+    preconditions: [conditions.active(member)],
+    postconditions: [conditions.standby(member)],
+  };
+}
+
+type Transition = "transitionToActive" | "transitionToStandby";
+
+function buildTransitionEffect({ memberConfig }: NameNode, method: Transition, isForced = false): StepEffect {
+  const { kerberos, nameservice, nameNodeId } = memberConfig.settings;
+  const args = ["haadmin", "-ns", nameservice, `-${method}`];
+  // With `--forcemanual` the command prompts for confirmation.
+  if (kerberos && isForced)
+    return buildCliEffect(memberConfig, [...args, "--forcemanual", nameNodeId], 'echo Y | "$0" "$@"');
+  if (kerberos) return buildCliEffect(memberConfig, [...args, nameNodeId]);
+  return {
+    kind: "hadoop",
+    login: buildRpcLogin(memberConfig),
+    protocol: "org.apache.hadoop.ha.HAServiceProtocol",
+    method,
+    // The request source is USER (0) or USER_FORCED (1). With automatic failover enabled, a NameNode rejects an
+    // unforced user request.
+    request: { 1: { 1: isForced ? 1 : 0 } },
+  };
+}

@@ -1,0 +1,48 @@
+import type { DaemonKind } from "./settings";
+import {
+  findFailoverController,
+  isNameNodeAddress,
+  countJournalNodes,
+  heartbeatWarningMs,
+  type HdfsSnapshot,
+} from "./snapshot";
+
+/** Returns the addresses of NameNodes that DataNodes report to but that are not in the inventory. */
+export function listUnmonitoredNameNodes({ nameNodes, dataNodes }: HdfsSnapshot, isActive: boolean): readonly string[] {
+  const heartbeats = dataNodes.flatMap(({ answer }) => (answer.kind === "value" ? answer.value.nameNodes : []));
+  const others = new Set(
+    dataNodes.flatMap(({ answer }) => (answer.kind === "value" ? answer.value.nameNodeAddresses : [])),
+  );
+  // If the inventory has at least as many NameNodes, assume that they are the same ones under different names.
+  if (others.size <= nameNodes.length) return [];
+  return [...others].filter(
+    (address) =>
+      !nameNodes.some(({ memberConfig }) => isNameNodeAddress(memberConfig, address)) &&
+      // Before Hadoop 3.3.5, DataNodes do not report which NameNode is active, so any of them may be.
+      (!isActive ||
+        !heartbeats.some((one) => one.address === address) ||
+        heartbeats.some(
+          (one) => one.address === address && one.state === "active" && one.silentMs < heartbeatWarningMs,
+        )),
+  );
+}
+
+/** Lists the daemons that the cluster's configuration or members refer to but that are not in the inventory. */
+export function listUnmonitoredDaemons(
+  snapshot: HdfsSnapshot,
+): readonly { readonly kind: DaemonKind; readonly name: string }[] {
+  const { nameNodes, journalNodes } = snapshot;
+  const journals = new Set(nameNodes.flatMap(({ memberConfig }) => memberConfig.settings.journalNodes.split(",")));
+  const known = new Set(["", ...journalNodes.map(({ memberConfig }) => memberConfig.settings.name)]);
+  const unknownJournals =
+    journalNodes.length < countJournalNodes(snapshot) ? [...journals].filter((name) => !known.has(name)) : [];
+  const uncontrolled = nameNodes.filter(
+    (one) =>
+      one.fencing.kind === "value" && one.fencing.value.isAutomatic && findFailoverController(snapshot, one) === null,
+  );
+  return [
+    ...listUnmonitoredNameNodes(snapshot, false).map((name) => ({ kind: "namenode", name }) as const),
+    ...uncontrolled.map(({ node }) => ({ kind: "zkfc", name: node }) as const),
+    ...unknownJournals.map((name) => ({ kind: "journalnode", name }) as const),
+  ];
+}

@@ -1,0 +1,155 @@
+import type { DiskPlan } from "./data-node";
+import {
+  findDataNodeMember,
+  getFileSystemView,
+  type HdfsDaemon,
+  type DataNode,
+  type HdfsSnapshot,
+  type NameNode,
+} from "./snapshot";
+
+/**
+ * The threshold of Hadoop's balancer: a cluster is balanced if every node's utilization is within this many percentage
+ * points of the mean.
+ */
+export const balanceThresholdPercent = 10;
+
+/** The space usage of a DataNode, a rack or a volume. */
+export interface StorageUnit {
+  readonly member: string;
+  readonly usedBytes: number;
+  readonly capacityBytes: number;
+  readonly blocks: number;
+}
+
+export interface BlockMove {
+  readonly from: StorageUnit;
+  readonly to: StorageUnit;
+  readonly bytes: number;
+}
+
+const sum = (values: readonly number[]): number => values.reduce((one, other) => one + other, 0);
+
+export function combineStores(member: string, stores: readonly StorageUnit[]): StorageUnit {
+  const all = (name: Exclude<keyof StorageUnit, "member">): number => sum(stores.map((one) => one[name]));
+  return { member, usedBytes: all("usedBytes"), capacityBytes: all("capacityBytes"), blocks: all("blocks") };
+}
+
+export function getUtilization({ usedBytes, capacityBytes }: StorageUnit): number {
+  return usedBytes / capacityBytes;
+}
+
+/** Returns the largest deviation from the mean utilization, in percentage points. */
+export function computeMaxDeviation(stores: readonly StorageUnit[]): number {
+  const mean = getUtilization(combineStores("", stores));
+  return 100 * Math.max(0, ...stores.map((one) => Math.abs(getUtilization(one) - mean)));
+}
+
+/**
+ * Estimates the minimum moves that bring every store within `points` percentage points of the mean. Hadoop's balancer
+ * has no dry run and chooses its own source and target pairs.
+ */
+export function planBlockMoves(stores: readonly StorageUnit[], points: number): readonly BlockMove[] {
+  const [above, below] = [listDeviations(stores, points, 1), listDeviations(stores, points, -1)];
+  const totalBytes = Math.max(...[above, below].map((side) => sum(side.map(({ mustBytes }) => mustBytes))));
+  const destinations = allocateBytes(below, totalBytes);
+  const moves: BlockMove[] = [];
+  for (const source of allocateBytes(above, totalBytes))
+    for (
+      let destination = destinations[0];
+      destination !== undefined && source.bytes > 0;
+      destination = destinations[0]
+    ) {
+      const bytes = Math.min(source.bytes, destination.bytes);
+      moves.push({ from: source.store, to: destination.store, bytes });
+      source.bytes -= bytes;
+      destination.bytes -= bytes;
+      if (destination.bytes === 0) destinations.shift();
+    }
+  return moves;
+}
+
+interface StoreDeviation {
+  readonly store: StorageUnit;
+  /** `mustBytes` brings the store within the threshold; `mayBytes` brings it to the mean. */
+  readonly mustBytes: number;
+  readonly mayBytes: number;
+}
+
+/** Lists the stores above the mean (sign 1) or below it (sign -1), largest deviation first. */
+function listDeviations(stores: readonly StorageUnit[], points: number, sign: 1 | -1): readonly StoreDeviation[] {
+  const mean = getUtilization(combineStores("", stores));
+  return stores
+    .map((store) => {
+      const mayBytes = Math.round(sign * (store.usedBytes - mean * store.capacityBytes));
+      return { store, mayBytes, mustBytes: Math.max(0, Math.round(mayBytes - (store.capacityBytes * points) / 100)) };
+    })
+    .filter(({ mayBytes }) => mayBytes > 0)
+    .sort((one, other) => other.mayBytes - one.mayBytes);
+}
+
+/**
+ * Assigns each store its required bytes, then assigns the rest of `totalBytes` to the stores farthest from the mean.
+ */
+function allocateBytes(
+  side: readonly StoreDeviation[],
+  totalBytes: number,
+): { readonly store: StorageUnit; bytes: number }[] {
+  let restBytes = totalBytes - sum(side.map(({ mustBytes }) => mustBytes));
+  return side.flatMap(({ store, mustBytes, mayBytes }) => {
+    const bytes = Math.min(mayBytes, mustBytes + restBytes);
+    restBytes -= bytes - mustBytes;
+    return bytes === 0 ? [] : [{ store, bytes }];
+  });
+}
+
+export function sumMovedBytes(moves: readonly BlockMove[]): number {
+  return sum(moves.map(({ bytes }) => bytes));
+}
+
+/** Lists the in-service DataNodes as reported by the active NameNode. */
+export function listDataNodeStores(
+  snapshot: HdfsSnapshot,
+): readonly (StorageUnit & { readonly rack: string; readonly remainingBytes: number })[] {
+  return (getFileSystemView(snapshot)?.dataNodes ?? []).flatMap((node) => {
+    const { space, state, blocks, rack } = node;
+    if (space === null || blocks === null || space.capacityBytes === 0 || state !== "In Service") return [];
+    return [{ member: findDataNodeMember(snapshot, node) ?? node.name, ...space, blocks, rack }];
+  });
+}
+
+/** Returns null if there is no report from an active NameNode. */
+export function estimateBytesToMove(snapshot: HdfsSnapshot): number | null {
+  return getFileSystemView(snapshot) === null
+    ? null
+    : sumMovedBytes(planBlockMoves(listDataNodeStores(snapshot), balanceThresholdPercent));
+}
+
+/** Lists a DataNode's volumes of its most unbalanced storage type; empty if the DataNode could not be read. */
+export function listVolumeStores({ member, answer }: DataNode): readonly StorageUnit[] {
+  const volumes = (answer.kind === "value" ? answer.value.volumes : [])
+    .map(({ directory, kind, usedBytes, freeBytes, blocks }) => ({
+      member: `${member} ${directory}`,
+      kind,
+      usedBytes,
+      capacityBytes: usedBytes + freeBytes,
+      blocks,
+    }))
+    .filter(({ capacityBytes }) => capacityBytes > 0);
+  const kinds = [...new Set(volumes.map(({ kind }) => kind))].map((kind) => volumes.filter((one) => one.kind === kind));
+  return kinds.sort((one, other) => computeMaxDeviation(other) - computeMaxDeviation(one))[0] ?? [];
+}
+
+export function getDiskPlan(daemon: HdfsDaemon | null): DiskPlan | null {
+  return daemon?.kind === "datanode" && daemon.answer.kind === "value" ? daemon.answer.value.diskPlan : null;
+}
+
+/** Lists the balancers running on the NameNode hosts. */
+export function listRunningBalancers({
+  nameNodes,
+}: HdfsSnapshot): readonly { readonly beside: NameNode; readonly pid: number }[] {
+  return nameNodes.flatMap((beside) => {
+    const { balancer } = beside;
+    return balancer.kind === "value" && balancer.value.kind === "running" ? [{ beside, pid: balancer.value.pid }] : [];
+  });
+}

@@ -1,0 +1,18 @@
+import { formatPartitionName, type Partition } from "./parsers";
+
+const maxListedNames = 5;
+
+/** Joins the first few names and appends an ellipsis if there are more. */
+export const formatShortList = (names: readonly string[]): string =>
+  `${names.slice(0, maxListedNames).join(", ")}${names.length > maxListedNames ? ", …" : ""}`;
+
+/** Returns the number of partitions and the names of the first few. */
+export function summarizePartitions(found: readonly Pick<Partition, "topic" | "index">[]): {
+  readonly count: number;
+  readonly partitions: string;
+} {
+  return {
+    count: found.length,
+    partitions: formatShortList(found.slice(0, maxListedNames + 1).map(formatPartitionName)),
+  };
+}

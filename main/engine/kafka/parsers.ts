@@ -1,0 +1,362 @@
+import { createMessage } from "../../../contract/i18n/message";
+import { parseJsonObject, type JsonObject } from "../../probe/parse/json";
+import { requireField } from "../../probe/parse/optional";
+import { ValueUnavailableError, ParseError } from "../../probe/probe";
+
+/** Parses a Kafka response. Throws `ValueUnavailableError` if the response contains an error code. */
+export function parseKafkaResponse(what: string, text: string): JsonObject {
+  const response = parseJsonObject(what, text);
+  throwOnErrorCode(response);
+  return response;
+}
+
+/**
+ * `NOT_LEADER_OR_FOLLOWER`. Controllers return this error because only the active controller can describe the quorum.
+ */
+export const notLeaderErrorCode = 6;
+/** `UNKNOWN_TOPIC_OR_PARTITION`: the topic was deleted after it was listed. */
+export const unknownTopicErrorCode = 3;
+
+export function throwOnErrorCode(part: JsonObject): void {
+  const error = part.has("errorCode") ? part.number("errorCode") : 0;
+  if (error === notLeaderErrorCode) throw new ValueUnavailableError(createMessage("kafka/not-leading"));
+  if (error !== 0) throw new ValueUnavailableError(createMessage("kafka/answered-error", { error }));
+}
+
+export interface Partition {
+  readonly topic: string;
+  readonly index: number;
+  /** The leader's broker ID, or -1 if the partition has no leader. */
+  readonly leader: number;
+  /** The broker IDs of the replicas. The first is the preferred leader. */
+  readonly replicas: readonly number[];
+  readonly inSync: readonly number[];
+}
+
+export interface ClusterLayout {
+  /** The active brokers. Fenced brokers are not listed. */
+  readonly brokers: readonly { readonly id: number; readonly host: string; readonly rack: string | null }[];
+  readonly partitions: readonly Partition[];
+}
+
+const partitionFields = { errorCode: {}, partitionIndex: {}, leaderId: {}, replicaNodes: {}, isrNodes: {} };
+export const layoutFields = {
+  errorCode: {},
+  brokers: { nodeId: {}, host: {}, rack: {} },
+  topics: { name: {}, partitions: partitionFields },
+};
+
+/**
+ * Recently parsed layouts, newest first. Several are cached because brokers report different layouts while partitions
+ * change.
+ */
+let layoutCache: readonly { readonly text: string; readonly layout: ClusterLayout }[] = [];
+const maxCachedLayouts = 4;
+
+/**
+ * Parses a `Metadata` response:
+ * `{"brokers":[{"nodeId":1,"host":"k1","rack":"rack-1"}],"topics":[{"name":"orders","partitions":[…]}]}`. All brokers
+ * usually return the same text, so the result is cached and shared. Separate copies would take gigabytes for a large
+ * cluster.
+ */
+export function parseLayout(text: string): ClusterLayout {
+  const known = layoutCache.find((one) => one.text === text);
+  const layout = known?.layout ?? parseUncachedLayout(text);
+  layoutCache = [known ?? { text, layout }, ...layoutCache.filter((one) => one !== known)].slice(0, maxCachedLayouts);
+  return layout;
+}
+
+function parseUncachedLayout(text: string): ClusterLayout {
+  const response = parseKafkaResponse("the partitions", text);
+  requireField("the partitions", response, "brokers");
+  requireField("the partitions", response, "topics");
+  return {
+    brokers: response
+      .objects("brokers")
+      .map((broker) => ({
+        id: broker.count("nodeId"),
+        host: broker.text("host"),
+        rack: broker.textOrNull("rack"),
+      }))
+      .sort((one, other) => one.id - other.id),
+    partitions: reuseUnchangedPartitions(
+      response
+        .objects("topics")
+        .map((found) => [found.text("name"), found] as const)
+        // Sort the topics, because each broker returns its own order, and both the responses and regenerated plans are
+        // compared.
+        .sort(([one], [other]) => (one < other ? -1 : 1))
+        .flatMap(([topic, found]) =>
+          requireField("a topic", found, "partitions")
+            .objects("partitions")
+            .map((partition) => ({
+              topic,
+              index: partition.count("partitionIndex"),
+              leader: readLeader(partition),
+              replicas: requireField("a partition", partition, "replicaNodes").numbers("replicaNodes"),
+              inSync: requireField("a partition", partition, "isrNodes").numbers("isrNodes"),
+            }))
+            .sort((one, other) => one.index - other.index),
+        ),
+    ),
+  };
+}
+
+/** Kafka's `LISTENER_NOT_FOUND` error code. */
+const listenerNotFoundErrorCode = 72;
+
+/**
+ * Reads a partition's leader. Throws if a broker lacks the caller's listener, because that broker is omitted from the
+ * response and its partitions wrongly appear leaderless.
+ */
+function readLeader(partition: JsonObject): number {
+  if (partition.has("errorCode") && partition.number("errorCode") === listenerNotFoundErrorCode)
+    throw new ValueUnavailableError(createMessage("kafka/listener-not-on-all"));
+  return partition.number("leaderId");
+}
+
+const isSameList = (one: readonly number[], other: readonly number[]): boolean =>
+  one.length === other.length && one.every((id, at) => id === other[at]);
+
+export function isSamePartition(one: Partition, other: Partition | undefined): boolean {
+  if (one === other) return true;
+  const isNamedSame = other !== undefined && one.topic === other.topic && one.index === other.index;
+  return (
+    isNamedSame &&
+    one.leader === other.leader &&
+    isSameList(one.replicas, other.replicas) &&
+    isSameList(one.inSync, other.inSync)
+  );
+}
+
+/** Reuses the objects of unchanged partitions from the previous layout, to save memory. */
+function reuseUnchangedPartitions(partitions: readonly Partition[]): readonly Partition[] {
+  const before = layoutCache[0]?.layout.partitions ?? [];
+  return partitions.map((one, at) => {
+    const earlier = before[at];
+    return earlier !== undefined && isSamePartition(one, earlier) ? earlier : one;
+  });
+}
+
+export interface Voter {
+  readonly id: number;
+  /** The time since the voter was last caught up with the leader, or null if this Kafka version does not report it. */
+  readonly behindMs: number | null;
+}
+
+export interface Quorum {
+  readonly leader: number;
+  readonly epoch: number;
+  readonly voters: readonly Voter[];
+  /** True before Kafka 3.9, where brokers honour only per-broker throttles and ignore a cluster-wide default. */
+  readonly isBefore39: boolean;
+  /**
+   * The metadata lag of each broker and controller in milliseconds, by node ID. Null if this Kafka version does not
+   * report it.
+   */
+  readonly read: ReadonlyMap<number, number | null>;
+}
+
+/** `DescribeQuorum`: `{"topics":[{"partitions":[{"errorCode":0,"leaderId":101,"leaderEpoch":6,"currentVoters":[…],"observers":[…]}]}]}` */
+export function parseQuorum(text: string): Quorum {
+  const what = "the controllers' quorum";
+  const response = parseKafkaResponse(what, text);
+  const [partition] = response.objects("topics")[0]?.objects("partitions") ?? [];
+  if (partition === undefined) throw new ParseError(what, text);
+  throwOnErrorCode(partition);
+  if (partition.number("leaderId") < 0) throw new ValueUnavailableError(createMessage("kafka/not-leading"));
+  const leader = partition.count("leaderId");
+  const voters = requireField(what, partition, "currentVoters").objects("currentVoters");
+  const readCaughtUpTime = (voter: JsonObject): number =>
+    voter.has("lastCaughtUpTimestamp") ? voter.number("lastCaughtUpTimestamp") : -1;
+  const now = Math.max(...voters.map(readCaughtUpTime));
+  const parseVoter = (one: JsonObject): Voter => {
+    const id = one.count("replicaId");
+    return { id, behindMs: id === leader ? 0 : now < 0 ? null : Math.max(0, now - readCaughtUpTime(one)) };
+  };
+  return {
+    leader,
+    epoch: partition.count("leaderEpoch"),
+    voters: voters.map(parseVoter),
+    // Kafka 3.9 added the `nodes` field with the controllers' endpoints.
+    isBefore39: !response.has("nodes"),
+    read: new Map(
+      [...voters, ...partition.objects("observers")].map(parseVoter).map(({ id, behindMs }) => [id, behindMs]),
+    ),
+  };
+}
+
+/** The partitions being reassigned, keyed by `topic-index`, with the replicas that are still being added. */
+export type Reassignments = ReadonlyMap<string, readonly number[]>;
+
+export const formatPartitionName = ({ topic, index }: Pick<Partition, "topic" | "index">): string =>
+  `${topic}-${index}`;
+
+/** Parses a `ListPartitionReassignments` response. */
+export function parseReassignments(text: string): Reassignments {
+  return new Map(
+    parseKafkaResponse("partitions that are being moved", text)
+      .objects("topics")
+      .flatMap((topic) =>
+        topic.objects("partitions").map((partition) => {
+          const name = formatPartitionName({ topic: topic.text("name"), index: partition.count("partitionIndex") });
+          return [name, partition.numbers("addingReplicas")] as const;
+        }),
+      ),
+  );
+}
+
+/**
+ * A replication throttle setting on a topic, on one broker, or on all brokers (in which case the resource name is
+ * empty).
+ */
+export interface Throttle {
+  readonly resourceType: number;
+  readonly resourceName: string;
+  readonly name: string;
+  readonly value: string;
+}
+
+export const topicResourceType = 2;
+export const brokerResourceType = 4;
+export const throttledReplicaSettings = [
+  "leader.replication.throttled.replicas",
+  "follower.replication.throttled.replicas",
+];
+export const throttleRateSettings = ["leader.replication.throttled.rate", "follower.replication.throttled.rate"];
+
+export interface TopicConfigs {
+  /** The `min.insync.replicas` of each topic: the number of in-sync replicas required for a write with `acks=all`. */
+  readonly leastInSync: ReadonlyMap<string, number>;
+  /** The topics that have unclean leader election enabled. */
+  readonly unclean: readonly string[];
+  readonly throttles: readonly Throttle[];
+}
+
+const uncleanElectionSetting = "unclean.leader.election.enable";
+export const topicSettings = ["min.insync.replicas", uncleanElectionSetting, ...throttledReplicaSettings];
+
+/** Parses the `DescribeConfigs` response for all topics. */
+export function parseConfigs(text: string): TopicConfigs {
+  const topics = parseKafkaResponse("the topics' settings", text)
+    .objects("results")
+    .filter((topic) => topic.number("errorCode") !== unknownTopicErrorCode);
+  topics.forEach(throwOnErrorCode);
+  return {
+    leastInSync: new Map(
+      topics.map((topic) => {
+        const value = Number(findConfigValue(topic, "min.insync.replicas"));
+        if (!Number.isInteger(value) || value < 1) throw new ParseError("min.insync.replicas", text);
+        return [topic.text("resourceName"), value];
+      }),
+    ),
+    unclean: topics
+      .filter((topic) => findConfigValue(topic, uncleanElectionSetting)?.toLowerCase() === "true")
+      .map((topic) => topic.text("resourceName")),
+    throttles: topics.flatMap((topic) => parseThrottles(topic, throttledReplicaSettings)),
+  };
+}
+
+const findConfigValue = (resource: JsonObject, name: string): string | null =>
+  resource
+    .objects("configs")
+    .find((one) => one.text("name") === name)
+    ?.textOrNull("value") ?? null;
+
+/** Parses the throttle rates from a broker's `DescribeConfigs` response, which includes a rate only if one is set. */
+export function parseThrottleRates(text: string): readonly Throttle[] {
+  const brokers = parseKafkaResponse("how fast the broker may copy", text).objects("results");
+  brokers.forEach(throwOnErrorCode);
+  return brokers.flatMap((broker) => parseThrottles(broker, throttleRateSettings));
+}
+
+/** The `configSource` value of a setting that was set as the default for all brokers. */
+const clusterDefaultConfigSource = 3;
+
+function parseThrottles(resource: JsonObject, names: readonly string[]): readonly Throttle[] {
+  return resource.objects("configs").flatMap((config) => {
+    const [name, value] = [config.text("name"), config.textOrNull("value") ?? ""];
+    if (value === "" || !names.includes(name)) return [];
+    const resourceName =
+      config.number("configSource") === clusterDefaultConfigSource ? "" : resource.text("resourceName");
+    return [{ resourceType: resource.number("resourceType"), resourceName, name, value }];
+  });
+}
+
+export interface LogDirectory {
+  readonly path: string;
+  /** True if the broker took the directory offline because of a read or write error. */
+  readonly hasFailed: boolean;
+  readonly usedBytes: number;
+  /**
+   * Partition sizes by topic and partition index. A partition that is moving between two directories of a broker
+   * appears in both.
+   */
+  readonly sizes: ReadonlyMap<string, ReadonlyMap<number, number>>;
+  /** The disk capacity, or null if this Kafka version does not report it or the directory has failed. */
+  readonly disk: { readonly totalBytes: number; readonly freeBytes: number } | null;
+}
+
+/** Kafka's `KAFKA_STORAGE_ERROR` error code. */
+const storageErrorCode = 56;
+
+/** `DescribeLogDirs`: `{"results":[{"errorCode":0,"logDir":"/var/lib/kafka/a","topics":[…],"totalBytes":…,"usableBytes":…}]}` */
+export function parseLogDirectories(text: string): readonly LogDirectory[] {
+  const results = parseKafkaResponse("the log directories", text).objects("results");
+  // Every broker has at least one directory. Before 3.2, a login without permission to describe them gets an empty list
+  // instead of an error.
+  if (results.length === 0) throw new ValueUnavailableError(createMessage("kafka/directories-denied"));
+  return results.map((directory) => {
+    const hasFailed = directory.number("errorCode") === storageErrorCode;
+    if (!hasFailed) throwOnErrorCode(directory);
+    const total = directory.has("totalBytes") ? directory.number("totalBytes") : -1;
+    const sizes = new Map(
+      directory
+        .objects("topics")
+        .map((topic) => [
+          topic.text("name"),
+          new Map(topic.objects("partitions").map((one) => [one.count("partitionIndex"), one.count("partitionSize")])),
+        ]),
+    );
+    return {
+      path: directory.text("logDir"),
+      hasFailed,
+      usedBytes: [...sizes.values()].flatMap((own) => [...own.values()]).reduce((sum, size) => sum + size, 0),
+      sizes,
+      disk:
+        total <= 0 || !directory.has("usableBytes")
+          ? null
+          : { totalBytes: total, freeBytes: directory.number("usableBytes") },
+    };
+  });
+}
+
+/** A server's response to `DescribeCluster`, which is used to check that the server is serving. */
+export interface ClusterDescription {
+  /**
+   * The ID of the active controller, or -1 if there is none. Null for a KRaft broker, which returns an arbitrary broker
+   * in this field.
+   */
+  readonly leader: number | null;
+  readonly clusterId: string;
+}
+
+/** `DescribeCluster`: `{"errorCode":0,"endpointType":2,"clusterId":"ZXZlbmtlZWwta2Fma2EtMQ","controllerId":102,"brokers":[…]}` */
+export function parseClusterDescription(text: string, usesZooKeeper: boolean): ClusterDescription {
+  const response = parseKafkaResponse("what the server knows of its cluster", text);
+  const isOfController = usesZooKeeper || (response.has("endpointType") && response.number("endpointType") === 2);
+  return { leader: isOfController ? response.number("controllerId") : null, clusterId: response.text("clusterId") };
+}
+
+/** The quorum leader and epoch as recorded in a controller's local state file. */
+export interface LocalQuorumState {
+  readonly leader: number;
+  readonly epoch: number;
+}
+
+/** `{"leaderId":102,"leaderEpoch":11,"votedId":-1,"data_version":1}` */
+export function parseLocalQuorumState(text: string): LocalQuorumState {
+  if (text.trim() === "closed") throw new ValueUnavailableError(createMessage("kafka/file-closed"));
+  const state = parseJsonObject("the controller's own view", text);
+  return { leader: state.number("leaderId"), epoch: state.count("leaderEpoch") };
+}

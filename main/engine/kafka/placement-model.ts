@@ -1,0 +1,246 @@
+/** An active broker that can host partitions. */
+export interface PlacementBroker {
+  readonly id: number;
+  readonly rack: string | null;
+  /** The number of bytes that may still be placed on the broker's disks. */
+  readonly roomBytes: number;
+}
+
+export interface PartitionPlacement {
+  readonly topic: string;
+  readonly index: number;
+  /** The broker IDs of the replicas. The first is the preferred leader. */
+  readonly replicas: readonly number[];
+  /** The size of one replica. */
+  readonly bytes: number;
+}
+
+export interface PartitionMove extends PartitionPlacement {
+  readonly to: readonly number[];
+}
+
+/** Limits the moves in one run so that an operator can review the plan. Further moves are left for the next run. */
+export const maxMovesPerRun = 500;
+
+/**
+ * Brokers that differ by less than this fraction of the mean count as balanced, because moving data would not be
+ * worthwhile.
+ */
+const imbalanceTolerance = 0.1;
+
+export const computeAllowedSpread = (counts: readonly number[]): number =>
+  Math.max(1, (imbalanceTolerance * counts.reduce((sum, count) => sum + count, 0)) / counts.length);
+
+const replaceReplica = (replicas: readonly number[], source: number, destination: number): readonly number[] =>
+  replicas.map((id) => (id === source ? destination : id));
+
+/** A transfer of a partition's preferred leadership from one broker to another. */
+interface LeaderTransfer {
+  readonly placed: PartitionPlacement;
+  readonly from: number;
+  readonly to: number;
+}
+
+/** Tracks the placement of all replicas while a reassignment plan is being computed. */
+export class PlacementModel {
+  private readonly held = new Map<number, Map<string, Set<PartitionPlacement>>>();
+  private readonly counts = new Map<number, number>();
+  private readonly led = new Map<number, number>();
+  private readonly now = new Map<PartitionPlacement, readonly number[]>();
+  private readonly room: Map<number, number>;
+  private readonly racks: ReadonlyMap<number, string> | null;
+  private readonly mostRacks: number;
+
+  constructor(
+    partitions: readonly PartitionPlacement[],
+    private readonly places: readonly PlacementBroker[],
+  ) {
+    this.room = new Map(places.map(({ id, roomBytes }) => [id, roomBytes]));
+    // Use racks only if every broker has one, as Kafka does.
+    const racks = places.flatMap(({ id, rack }) => (rack === null ? [] : [[id, rack] as const]));
+    this.racks = racks.length === places.length ? new Map(racks) : null;
+    this.mostRacks = new Set(racks.map(([, rack]) => rack)).size;
+    for (const placed of partitions) {
+      for (const id of placed.replicas) this.count(placed, id, 1);
+      this.lead(placed.replicas[0], 1);
+    }
+  }
+
+  on(broker: number): readonly PartitionPlacement[] {
+    return [...(this.held.get(broker)?.values() ?? [])].flatMap((partitions) => [...partitions]);
+  }
+
+  ofTopic(broker: number, topic: string): number {
+    return this.held.get(broker)?.get(topic)?.size ?? 0;
+  }
+
+  fewer(one: PlacementBroker, other: PlacementBroker): number {
+    return this.countOf(one.id) - this.countOf(other.id) || one.id - other.id;
+  }
+
+  movedCount(): number {
+    return this.now.size;
+  }
+
+  isMoved(placed: PartitionPlacement): boolean {
+    return this.now.has(placed);
+  }
+
+  moves(): readonly PartitionMove[] {
+    return [...this.now]
+      .map(([placed, to]) => ({ ...placed, to }))
+      .filter(({ replicas, to }) => replicas.some((id, at) => id !== to[at]))
+      .sort((one, other) => one.topic.localeCompare(other.topic) || one.index - other.index);
+  }
+
+  /**
+   * Returns true if the destination has no replica of the partition, has enough space, and the partition would span as
+   * many racks as before or all racks. A dead broker's rack is unknown and counts as an extra rack.
+   */
+  mayTake(placed: PartitionPlacement, source: number, destination: number): boolean {
+    const replicas = this.replicasOf(placed);
+    if (replicas.includes(destination) || (this.room.get(destination) ?? 0) < placed.bytes) return false;
+    const least = Math.min(this.rackCount(replicas), this.mostRacks);
+    return this.racks === null || this.rackCount(replaceReplica(replicas, source, destination)) >= least;
+  }
+
+  give(placed: PartitionPlacement, source: number, destination: number): void {
+    const replicas = this.replicasOf(placed);
+    this.place(placed, replaceReplica(replicas, source, destination));
+    this.count(placed, source, -1);
+    this.count(placed, destination, 1);
+    this.room.set(destination, (this.room.get(destination) ?? 0) - placed.bytes);
+  }
+
+  /** Moves each replica that shares a rack with an earlier replica to an unused rack, if a broker there has space. */
+  spreadOverRacks(placed: PartitionPlacement): void {
+    const { racks } = this;
+    if (racks === null || this.rackCount(placed.replicas) >= Math.min(placed.replicas.length, this.mostRacks)) return;
+    placed.replicas.forEach((source, at) => {
+      const used = this.replicasOf(placed).map((id) => racks.get(id));
+      if (used.indexOf(used[at]) === at || this.movedCount() >= maxMovesPerRun) return;
+      const [destination] = this.places
+        .filter(({ id }) => !used.includes(racks.get(id)) && this.mayTake(placed, source, id))
+        .sort((one, other) => this.fewer(one, other));
+      if (destination !== undefined) this.give(placed, source, destination.id);
+    });
+  }
+
+  evenReplicas(): void {
+    this.even(
+      (id) => this.countOf(id),
+      (source, destination) => {
+        const found = this.worstSpread(source, destination);
+        if (found !== null) this.give(found, source, destination);
+        return found !== null;
+      },
+    );
+  }
+
+  /**
+   * Returns the first movable partition of the topic in which the source broker most exceeds the destination broker.
+   */
+  private worstSpread(source: number, destination: number): PartitionPlacement | null {
+    let found: PartitionPlacement | null = null;
+    let greatest = -Infinity;
+    for (const [topic, partitions] of this.held.get(source) ?? []) {
+      const excess = partitions.size - this.ofTopic(destination, topic);
+      if (excess <= greatest) continue;
+      for (const placed of partitions) {
+        if (!this.mayTake(placed, source, destination)) continue;
+        found = placed;
+        greatest = excess;
+        break;
+      }
+    }
+    return found;
+  }
+
+  /** Balances the preferred leaders by reordering replica lists, which moves no data. */
+  evenLeaders(isAmong: (placed: PartitionPlacement) => boolean): void {
+    this.even(
+      (id) => this.led.get(id) ?? 0,
+      (source, destination) => {
+        const transferPath = this.wayOfLead(source, destination, isAmong);
+        for (const { placed, from, to } of transferPath) {
+          const others = this.replicasOf(placed).slice(1);
+          this.place(placed, [to, ...others.map((id) => (id === to ? from : id))]);
+        }
+        return transferPath.length > 0;
+      },
+    );
+  }
+
+  /**
+   * Finds a chain of leadership transfers between two brokers. If they share no partition, the chain passes through
+   * other brokers, each of which gains and loses one leader.
+   */
+  private wayOfLead(
+    source: number,
+    destination: number,
+    isAmong: (placed: PartitionPlacement) => boolean,
+  ): readonly LeaderTransfer[] {
+    const reached = new Map<number, LeaderTransfer | null>([[source, null]]);
+    for (const from of reached.keys()) {
+      if (from === destination) break;
+      for (const placed of this.on(from)) {
+        const [leader, ...others] = this.replicasOf(placed);
+        if (leader !== from || !isAmong(placed)) continue;
+        for (const to of others) if (!reached.has(to)) reached.set(to, { placed, from, to });
+      }
+    }
+    const transferPath: LeaderTransfer[] = [];
+    for (let last = reached.get(destination) ?? null; last !== null; last = reached.get(last.from) ?? null)
+      transferPath.push(last);
+    return transferPath;
+  }
+
+  /**
+   * Repeatedly transfers from the broker with the highest count to the broker with the lowest, until they are balanced
+   * or nothing can move.
+   */
+  private even(countOf: (id: number) => number, give: (source: number, destination: number) => boolean): void {
+    const ids = this.places.map(({ id }) => id);
+    const most = computeAllowedSpread(ids.map(countOf));
+    const exhausted = new Set<number>();
+    while (this.movedCount() < maxMovesPerRun) {
+      const ranked = ids.toSorted((one, other) => countOf(one) - countOf(other) || one - other);
+      const source = ranked.findLast((id) => !exhausted.has(id));
+      if (source === undefined) return;
+      const destinations = ranked.filter((destination) => countOf(source) - countOf(destination) > most);
+      if (!destinations.some((destination) => give(source, destination))) exhausted.add(source);
+    }
+  }
+
+  private place(placed: PartitionPlacement, to: readonly number[]): void {
+    this.lead(this.replicasOf(placed)[0], -1);
+    this.lead(to[0], 1);
+    this.now.set(placed, to);
+  }
+
+  private replicasOf(placed: PartitionPlacement): readonly number[] {
+    return this.now.get(placed) ?? placed.replicas;
+  }
+
+  private countOf(broker: number): number {
+    return this.counts.get(broker) ?? 0;
+  }
+
+  private rackCount(replicas: readonly number[]): number {
+    return new Set(replicas.map((id) => this.racks?.get(id))).size;
+  }
+
+  private lead(broker: number | undefined, change: number): void {
+    if (broker !== undefined) this.led.set(broker, (this.led.get(broker) ?? 0) + change);
+  }
+
+  private count(placed: PartitionPlacement, broker: number, change: 1 | -1): void {
+    const topics = this.held.get(broker) ?? new Map<string, Set<PartitionPlacement>>();
+    const partitions = topics.get(placed.topic) ?? new Set<PartitionPlacement>();
+    if (topics.size === 0) this.held.set(broker, topics);
+    if (partitions.size === 0) topics.set(placed.topic, partitions);
+    if (change === 1) partitions.add(placed);
+    else partitions.delete(placed);
+    this.counts.set(broker, this.countOf(broker) + change);
+  }
+}

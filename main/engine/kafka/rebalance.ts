@@ -1,0 +1,134 @@
+import type { Partition } from "./parsers";
+import {
+  PlacementModel,
+  computeAllowedSpread,
+  maxMovesPerRun,
+  type PartitionMove,
+  type PlacementBroker,
+  type PartitionPlacement,
+} from "./placement-model";
+
+export interface RebalanceResult {
+  readonly moves: readonly PartitionMove[];
+  /** The partitions that no other broker can take. Partitions deferred by the per-run move limit are not included. */
+  readonly stuck: readonly PartitionPlacement[];
+}
+
+/** Returns true if the brokers' replica counts or preferred leader counts differ by more than the tolerance. */
+export function isUneven(
+  partitions: readonly Pick<PartitionPlacement, "replicas">[],
+  places: readonly PlacementBroker[],
+): boolean {
+  const [held, led] = [new Map(places.map(({ id }) => [id, 0])), new Map(places.map(({ id }) => [id, 0]))];
+  for (const { replicas } of partitions)
+    replicas.forEach((id, at) => {
+      held.set(id, (held.get(id) ?? 0) + 1);
+      if (at === 0) led.set(id, (led.get(id) ?? 0) + 1);
+    });
+  return [held, led].some((counts) => {
+    const all = places.map(({ id }) => counts.get(id) ?? 0);
+    return Math.max(...all) - Math.min(...all) > computeAllowedSpread(all);
+  });
+}
+
+/**
+ * Plans moving all replicas off a broker, for example before maintenance. Each replica goes to the broker with the
+ * fewest replicas of its topic, then the fewest overall. It keeps its position in the replica list, so that the drained
+ * broker's leaderships are spread over the other brokers.
+ */
+export function planBrokerDrain(
+  partitions: readonly PartitionPlacement[],
+  places: readonly PlacementBroker[],
+  broker: number,
+): RebalanceResult {
+  const model = new PlacementModel(partitions, places);
+  const stuck: PartitionPlacement[] = [];
+  for (const placed of model.on(broker)) {
+    if (model.movedCount() >= maxMovesPerRun) break;
+    const destinations = places
+      .filter(({ id }) => id !== broker && model.mayTake(placed, broker, id))
+      .sort(
+        (one, other) =>
+          model.ofTopic(one.id, placed.topic) - model.ofTopic(other.id, placed.topic) || model.fewer(one, other),
+      );
+    const [destination] = destinations;
+    if (destination === undefined) stuck.push(placed);
+    else model.give(placed, broker, destination.id);
+  }
+  model.evenLeaders((placed) => model.isMoved(placed));
+  return { moves: model.moves(), stuck };
+}
+
+/**
+ * Plans a rebalance: fixes rack placement first, then balances replica counts (including new brokers), then leaders. To
+ * keep moves few, replicas move only from heavier to lighter brokers, from the most unevenly spread topic.
+ */
+export function planRebalance(
+  partitions: readonly PartitionPlacement[],
+  places: readonly PlacementBroker[],
+  mayShareRacks = true,
+): RebalanceResult {
+  const model = new PlacementModel(partitions, places);
+  if (mayShareRacks) for (const placed of partitions) model.spreadOverRacks(placed);
+  model.evenReplicas();
+  model.evenLeaders(() => true);
+  return { moves: model.moves(), stuck: [] };
+}
+
+/**
+ * Plans moving a broker to the end of the replica list of every partition that it leads or is the preferred leader of.
+ * The other in-sync replica with the fewest leaderships goes first.
+ */
+export function planBrokerDemotion(partitions: readonly Partition[], broker: number): readonly PartitionMove[] {
+  const led = new Map<number, number>();
+  const getLeaderCount = (id: number): number => led.get(id) ?? 0;
+  for (const { leader } of partitions) led.set(leader, getLeaderCount(leader) + 1);
+  return partitions.flatMap(({ topic, index, leader, replicas, inSync }) => {
+    if (leader !== broker && replicas[0] !== broker) return [];
+    const able = replicas.filter((id) => id !== broker && inSync.includes(id));
+    const [candidate] =
+      able[0] === replicas[0] ? able : able.sort((one, other) => getLeaderCount(one) - getLeaderCount(other));
+    if (candidate === undefined) return [];
+    led.set(candidate, getLeaderCount(candidate) + 1);
+    const to = [candidate, ...replicas.filter((id) => id !== candidate && id !== broker), broker];
+    return [{ topic, index, replicas, bytes: 0, to }];
+  });
+}
+
+/** Rounds a size to a power of two, so that small changes between polls rarely change the plan. */
+const roundToPowerOfTwo = (bytes: number): number => (bytes < 1 ? 0 : 2 ** Math.round(Math.log2(bytes)));
+
+/** Plans moving a few large partitions from a broker with more than its share of data to brokers that hold less. */
+export function planBrokerOffload(
+  partitions: readonly PartitionPlacement[],
+  places: readonly PlacementBroker[],
+  broker: number,
+): RebalanceResult {
+  const model = new PlacementModel(partitions, places);
+  const data = new Map(places.map(({ id }) => [id, 0]));
+  for (const { replicas, bytes } of partitions) for (const id of replicas) data.set(id, (data.get(id) ?? 0) + bytes);
+  const getBrokerBytes = (id: number): number => data.get(id) ?? 0;
+  const mean = places.reduce((sum, { id }) => sum + getBrokerBytes(id), 0) / places.length;
+  const taken = new Map<number, number>();
+  const getReceivedBytes = ({ id }: PlacementBroker): number => taken.get(id) ?? 0;
+  let left = roundToPowerOfTwo(getBrokerBytes(broker) - mean);
+  const largest = model
+    .on(broker)
+    .toSorted((one, other) => roundToPowerOfTwo(other.bytes) - roundToPowerOfTwo(one.bytes));
+  for (const placed of largest) {
+    const bytes = roundToPowerOfTwo(placed.bytes);
+    if (bytes === 0 || bytes > left || model.movedCount() >= maxMovesPerRun) continue;
+    // The destination must end up with less data than the source broker currently holds.
+    const isLighter = ({ id }: PlacementBroker): boolean => getBrokerBytes(id) + placed.bytes < getBrokerBytes(broker);
+    const [destination] = places
+      .filter((place) => place.id !== broker && isLighter(place) && model.mayTake(placed, broker, place.id))
+      .sort((one, other) => getReceivedBytes(one) - getReceivedBytes(other) || model.fewer(one, other));
+    if (destination === undefined) continue;
+    model.give(placed, broker, destination.id);
+    taken.set(destination.id, getReceivedBytes(destination) + bytes);
+    data.set(destination.id, getBrokerBytes(destination.id) + placed.bytes);
+    data.set(broker, getBrokerBytes(broker) - placed.bytes);
+    left -= bytes;
+  }
+  return { moves: model.moves(), stuck: [] };
+}

@@ -1,0 +1,233 @@
+import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { defineConditions, type MemberParams } from "../../shared/conditions";
+import { createProcessChecks } from "../../shared/member-process";
+import { createQuorumChecks } from "../../shared/voting";
+import { formatPartitionName, type Throttle } from "../parsers";
+import { listFailedDirectories } from "../directories";
+import type { DirectoryOnDisk } from "../on-disk";
+import { computeCopyProgress, listMisplacedPartitions, checkPlacementCapacity } from "../placement";
+import { checkThrottlesRemoved, checkThrottlesSet } from "../throttle";
+import type { OpenTransaction } from "../transactions";
+import { kafkaVoting, isMetadataCaughtUp } from "../quorum";
+import {
+  listControllers,
+  getPartitionCounts,
+  listNonPreferredLeaders,
+  findServer,
+  type KafkaSnapshot,
+} from "../snapshot";
+import { checkZooKeeperController } from "./zookeeper-mode";
+
+/** The partitions being reassigned and their replicas, in the format of `formatPlacement`. */
+interface PlacementParams {
+  readonly count: number;
+  readonly placement: string;
+}
+
+/** The replication throttle settings, as JSON. */
+interface ThrottleParams {
+  readonly settings: string;
+}
+
+interface TransactionParams {
+  readonly partition: string;
+  readonly producerId: number;
+  readonly startOffset: number;
+}
+
+interface DirectoryParams extends MemberParams {
+  readonly path: string;
+}
+
+const voting = createQuorumChecks("kafka", kafkaVoting);
+const servingStates = ["broker", "controller", "combined"];
+
+/** The preconditions and postconditions used by Kafka's recovery actions. */
+export const {
+  conditions,
+  checks,
+  judges: kafkaEvaluators,
+} = defineConditions<KafkaSnapshot>("kafka")({
+  ...createProcessChecks("kafka", findServer),
+  majorityWithout: (now, { member }: MemberParams): Message | null =>
+    listControllers(now).some((one) => one.member === member) ? voting.majorityWithout(now, { member }) : null,
+  runs: (now, { member }: MemberParams) =>
+    [...servingStates, "fenced"].includes(findServer(now, member)?.memberState.kind ?? "")
+      ? null
+      : createMessage("kafka/does-not-run", { member }),
+  /**
+   * Passes when the server is in service. A broker must appear in the cluster metadata. A controller must have caught
+   * up, because it responds long before it has joined the quorum.
+   */
+  serves: (now, { member }: MemberParams) => {
+    const server = findServer(now, member);
+    if (server === null || !servingStates.includes(server.memberState.kind))
+      return createMessage("kafka/does-not-serve", { member });
+    if (server.memberConfig.settings.isBroker)
+      return now.layout === null ? createMessage("kafka/partitions-untold") : null;
+    return isMetadataCaughtUp(now, server.nodeId) ? null : createMessage("kafka/does-not-serve", { member });
+  },
+  /** Passes if no partition would reject writes or go offline while this server is down. */
+  writesWithout: (now, { member }: MemberParams) => {
+    const server = findServer(now, member);
+    if (server === null || !server.memberConfig.settings.isBroker) return null;
+    if (now.layout === null) return createMessage("kafka/partitions-untold");
+    const unconfirmed = checkZooKeeperController(now);
+    if (unconfirmed !== null) return unconfirmed;
+    const count = getPartitionCounts(now, server.nodeId).dependent;
+    return count === 0 ? null : createMessage("kafka/partitions-depend", { member, count });
+  },
+  /** Passes if all brokers outside this rack are in sync and are enough for every partition to accept writes. */
+  rackSpared: (now, { members }: { readonly members: string }): Message | null => {
+    if (now.layout === null) return createMessage("kafka/partitions-untold");
+    const own = new Set(members.split(", ").map((member) => findServer(now, member)?.nodeId));
+    const isOutside = (id: number): boolean => !own.has(id);
+    const stays = (id: number): boolean => isOutside(id) && !now.gone.has(id);
+    let [short, count] = [0, 0];
+    for (const { replicas, inSync, lacking, least } of now.partitions) {
+      short += Number(lacking.some(isOutside));
+      count += Number(!replicas.every(isOutside) && inSync.filter(stays).length < (least ?? Infinity));
+    }
+    if (short > 0) return createMessage("kafka/some-lacking", { count: short });
+    return count === 0
+      ? checkZooKeeperController(now)
+      : createMessage("kafka/partitions-depend", { member: members, count });
+  },
+  noneLacking: (now) => {
+    if (now.layout === null) return createMessage("kafka/partitions-untold");
+    const count = now.partitions.filter(({ lacking }) => lacking.length > 0).length;
+    return count === 0 ? checkZooKeeperController(now) : createMessage("kafka/some-lacking", { count });
+  },
+  /**
+   * Ignores out-of-sync replicas on the given broker, because a broker being drained may be dead. Its replicas are
+   * recreated elsewhere.
+   */
+  noneLackingElsewhere: (now, { member }: MemberParams) => {
+    if (now.layout === null) return createMessage("kafka/partitions-untold");
+    const nodeId = findServer(now, member)?.nodeId;
+    const count = now.partitions.filter(({ lacking }) => lacking.some((id) => id !== nodeId)).length;
+    return count === 0 ? null : createMessage("kafka/some-lacking", { count });
+  },
+  preferredLead: (now) => {
+    if (now.layout === null) return createMessage("kafka/partitions-untold");
+    const count = listNonPreferredLeaders(now).length;
+    return count === 0 ? null : createMessage("kafka/others-lead", { count });
+  },
+  handedOver: (now, { member, placement }: MemberParams & PlacementParams) => {
+    if (now.layout === null) return createMessage("kafka/partitions-untold");
+    const nodeId = findServer(now, member)?.nodeId;
+    const count = listMisplacedPartitions(now, placement, ({ leader }) => leader >= 0 && leader !== nodeId).length;
+    return count === 0 ? null : createMessage("kafka/still-leads", { member, count });
+  },
+  /** Passes if an unclean election would still choose the broker that the placement names for each partition. */
+  wouldLead: (now, { placement }: PlacementParams) => {
+    if (now.layout === null) return createMessage("kafka/partitions-untold");
+    const candidates = new Set(now.offline.map((one) => `${formatPartitionName(one)}:${one.copies[0]?.id}`));
+    return placement.split(" ").every((one) => candidates.has(one)) ? null : createMessage("kafka/election-changed");
+  },
+  online: (now, { placement }: PlacementParams) => {
+    if (now.layout === null) return createMessage("kafka/partitions-untold");
+    const count = listMisplacedPartitions(now, placement, ({ leader }) => leader >= 0).length;
+    return count === 0 ? null : createMessage("kafka/still-offline", { count });
+  },
+  /**
+   * Passes if the server is not about to return with its data: it is neither starting nor merely cut off from the
+   * controllers.
+   */
+  notComingBack: (now, { member }: MemberParams) =>
+    ["fenced", "refusing", "silent"].includes(findServer(now, member)?.memberState.kind ?? "")
+      ? createMessage("kafka/may-come-back", { member })
+      : null,
+  noneMoving: ({ layout }) => {
+    if (layout === null) return createMessage("kafka/partitions-untold");
+    const { moving } = layout.from;
+    if (moving.kind !== "value") return moving.reason;
+    return moving.value.size === 0 ? null : createMessage("kafka/moving-already", { count: moving.value.size });
+  },
+  /**
+   * Passes once the controllers have accepted the reassignment. While data is copied, the replicas to be removed are
+   * listed after the new ones.
+   */
+  assigned: (now, { placement, count }: PlacementParams) =>
+    checkPlacement(now, placement, count, ({ replicas }, wanted) => `${replicas.join(",")},`.startsWith(`${wanted},`)),
+  /**
+   * Passes when the replicas match the placement exactly. Kafka removes the old replicas once the new ones are in sync.
+   */
+  placed: (now, { placement, count }: PlacementParams) =>
+    checkPlacement(now, placement, count, ({ replicas }, wanted) => replicas.join(",") === wanted),
+  /** Passes if every partition has a leader, because replicas are copied only from the leader. */
+  led: (now, { placement }: PlacementParams) => {
+    if (now.layout === null) return createMessage("kafka/partitions-untold");
+    const count = listMisplacedPartitions(now, placement, ({ leader }) => leader >= 0).length;
+    return count === 0 ? null : createMessage("kafka/nobody-sends", { count });
+  },
+  room: (now, { placement }: PlacementParams) => checkPlacementCapacity(now, placement),
+  throttleSet: (now, { settings }: ThrottleParams) =>
+    checkThrottlesSet(now, JSON.parse(settings) as readonly Throttle[]),
+  throttleGone: (now, { settings }: ThrottleParams) =>
+    checkThrottlesRemoved(now, JSON.parse(settings) as readonly Throttle[]),
+  transactionHangs: (now, wanted: TransactionParams) => {
+    const found = findTransaction(now, wanted);
+    if (found?.memberState.kind === "hanging") return null;
+    if (found?.memberState.kind === "unsettled") return found.memberState.reason;
+    return createMessage("kafka/transaction-not-hanging", { partition: wanted.partition });
+  },
+  /** Passes when the partition's leader, the only broker that can report it, no longer lists the transaction. */
+  transactionEnded: (now, wanted: TransactionParams) => {
+    const { partition } = wanted;
+    if (now.layout === null) return createMessage("kafka/partitions-untold");
+    const leader = now.partitions.find((one) => formatPartitionName(one) === partition)?.leader;
+    const reading = now.servers.find(({ nodeId }) => nodeId === leader)?.openWrites;
+    if (reading?.kind !== "value") return reading?.reason ?? createMessage("kafka/partitions-untold");
+    return findTransaction(now, wanted) === undefined
+      ? null
+      : createMessage("kafka/transaction-still-open", { partition });
+  },
+  directoriesWork: (now, { member }: MemberParams) => {
+    const server = findServer(now, member);
+    if (server?.directories.kind !== "value")
+      return server?.directories.reason ?? createMessage("kafka/does-not-run", { member });
+    const failed = listFailedDirectories(server).map(({ path }) => path);
+    return failed.length === 0 ? null : createMessage("kafka/still-failed", { member, directories: failed.join(", ") });
+  },
+  emptyDirectory: (now, { member, path }: DirectoryParams) => {
+    const found = findDirectoryOnDisk(now, member, path);
+    if ("code" in found) return found;
+    return found.holds === "nothing" && found.missingMount === null
+      ? null
+      : createMessage("kafka/not-empty", { member, path });
+  },
+  formatted: (now, { member, path, clusterId }: DirectoryParams & { readonly clusterId: string }) => {
+    const found = findDirectoryOnDisk(now, member, path);
+    if ("code" in found) return found;
+    const isItsOwn = found.clusterId === clusterId && Number(found.nodeId) === findServer(now, member)?.nodeId;
+    return found.holds === "formatted" && isItsOwn ? null : createMessage("kafka/not-formatted", { member, path });
+  },
+  /** Passes if no replication throttle is set, by Evenkeel or any other tool. */
+  noThrottle: (now) => checkThrottlesRemoved(now, "any"),
+});
+
+function findDirectoryOnDisk(now: KafkaSnapshot, member: string, path: string): DirectoryOnDisk | Message {
+  const reading = findServer(now, member)?.onDisk;
+  if (reading?.kind !== "value") return reading?.reason ?? createMessage("kafka/does-not-run", { member });
+  return reading.value.find((one) => one.path === path) ?? createMessage("kafka/directory-unknown", { member, path });
+}
+
+function findTransaction({ transactions }: KafkaSnapshot, wanted: TransactionParams): OpenTransaction | undefined {
+  return transactions.find(
+    ({ partition, producerId, startOffset }) =>
+      partition === wanted.partition && producerId === wanted.producerId && startOffset === wanted.startOffset,
+  );
+}
+
+function checkPlacement(
+  now: KafkaSnapshot,
+  placement: string,
+  count: number,
+  isPlaced: Parameters<typeof listMisplacedPartitions>[2],
+): Message | null {
+  if (now.layout === null) return createMessage("kafka/partitions-untold");
+  const missing = listMisplacedPartitions(now, placement, isPlaced);
+  if (missing.length === 0) return null;
+  return createMessage("kafka/not-placed", { missing: missing.length, count, ...computeCopyProgress(now, missing) });
+}

@@ -1,0 +1,148 @@
+import { createMessage, type Message } from "../../../../contract/i18n/message";
+import type { RecoveryAction, Step } from "../../engine";
+import { listControlBlockers, listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
+import { listFailedDirectories, listLostReplicas } from "../directories";
+import type { DirectoryOnDisk } from "../on-disk";
+import { findServer, findMissingReadingReason, type KafkaSnapshot, type KafkaServer } from "../snapshot";
+import { formatShortList } from "../name-lists";
+import { checks, conditions } from "./conditions";
+import { serverSteps } from "./steps";
+
+const formatTimeoutMs = 30_000;
+
+/** Brings a broker's failed log directories back online after their disk has been repaired or replaced. */
+export const restoreLogDirectories: RecoveryAction<KafkaSnapshot> = {
+  action: "kafka/renew-directories",
+  risk: "R2",
+  answers: ["kafka/LogDirectoryFailed"],
+  verifyWithinMs: 120_000,
+
+  objections: ({ servers }) =>
+    servers.some((one) => listFailedDirectories(one).length > 0)
+      ? []
+      : [findMissingReadingReason(servers, ({ directories }) => directories) ?? createMessage("kafka/none-failed")],
+  targets: (snapshot) =>
+    snapshot.servers
+      .filter((server) => listFailedDirectories(server).length > 0)
+      .map((server) => ({ target: server.member, objections: listBlockers(snapshot, server) })),
+
+  plan: (snapshot, target) => {
+    const server = findServer(snapshot, target);
+    if (server === null) return emptyPlannedSteps;
+    const { member, onDisk, served } = server;
+    if (onDisk.kind !== "value") return { ...emptyPlannedSteps, objections: [onDisk.reason] };
+    if (served.kind !== "value") return { ...emptyPlannedSteps, objections: [served.reason] };
+    const { clusterId } = served.value;
+    const paths = listFailedDirectories(server).map(({ path }) => path);
+    const unknown = paths.filter((path) => !onDisk.value.some((one) => one.path === path));
+    const objections = [
+      ...unknown.map((path) => createMessage("kafka/directory-unknown", { member, path })),
+      // Check all directories, because the broker reads them all at startup and does not start if one is unusable.
+      ...onDisk.value.flatMap((one) => checkDirectoryUsable(server, clusterId, one) ?? []),
+    ];
+    if (objections.length > 0) return { ...emptyPlannedSteps, objections };
+    const lost = listLostReplicas(snapshot, server) ?? [];
+    const works = conditions.directoriesWork(member);
+    return {
+      steps: [
+        ...onDisk.value
+          .filter(({ path }) => paths.includes(path))
+          .map(({ path, holds: what }) =>
+            what === "nothing" ? buildFormatStep(server, path, clusterId) : buildWriteTestStep(server, path),
+          ),
+        ...serverSteps.restart(
+          server,
+          [conditions.writesWithout(member), conditions.majorityWithout(member)],
+          [conditions.serves(member), works],
+        ),
+      ],
+      warnings: [
+        ...(lost.length === 0
+          ? []
+          : [
+              createMessage("kafka/warning.copies-lost", {
+                member,
+                count: lost.length,
+                partitions: formatShortList(lost),
+              }),
+            ]),
+        createMessage("kafka/warning.leaders-move", { member }),
+      ],
+      assumptions: listRoleAssumptions("kafka", snapshot.servers),
+      goal: [conditions.serves(member), works],
+    };
+  },
+};
+
+function listBlockers(snapshot: KafkaSnapshot, server: KafkaServer): readonly Message[] {
+  const { member } = server;
+  const risks = [checks.writesWithout(snapshot, { member }), checks.majorityWithout(snapshot, { member })];
+  return [...listControlBlockers("kafka", server), ...risks.filter((one) => one !== null)];
+}
+
+/** Returns a blocker if the broker would not start with this directory, or would fill the wrong disk. */
+function checkDirectoryUsable(
+  { member, nodeId }: KafkaServer,
+  clusterId: string,
+  found: DirectoryOnDisk,
+): Message | null {
+  const { path, missingMount } = found;
+  if (missingMount !== null) return createMessage("kafka/directory-not-mounted", { member, path, mount: missingMount });
+  switch (found.holds) {
+    case "closed":
+      return createMessage("kafka/directory-closed", { member, path });
+    case "lost+found":
+      return createMessage("kafka/lost-found", { member, path });
+    case "files":
+      return createMessage("kafka/directory-strange", { member, path });
+    case "nothing":
+      return clusterId === "" ? createMessage("kafka/cluster-untold", { member }) : null;
+    case "formatted":
+      return found.clusterId === clusterId && Number(found.nodeId) === nodeId
+        ? null
+        : createMessage("kafka/directory-of-another", { member, path, cluster: found.clusterId, node: found.nodeId });
+  }
+}
+
+/** Builds a step that tests writing to the directory, to avoid a pointless restart if the disk is still broken. */
+function buildWriteTestStep({ member, node, memberConfig }: KafkaServer, path: string): Step {
+  const script = ': >"$1/.evenkeel-tries" && rm "$1/.evenkeel-tries"';
+  return {
+    title: createMessage("kafka/step.try-directory", { member, path }),
+    node,
+    effect: {
+      kind: "run",
+      command: { argv: ["/bin/sh", "-c", script, "sh", path], runAs: memberConfig.settings.account },
+    },
+    changes: false,
+    deadlineMs: formatTimeoutMs,
+    preconditions: [],
+    postconditions: [],
+    undo: { kind: "needless", reason: createMessage("kafka/no-undo.tried") },
+  };
+}
+
+/**
+ * Builds a step that writes `meta.properties` as Kafka's storage tool would, without starting a JVM. The broker adds
+ * the directory ID at startup. The file is written atomically, because a partial file prevents startup.
+ */
+function buildFormatStep({ member, node, memberConfig, nodeId }: KafkaServer, path: string, clusterId: string): Step {
+  const script =
+    'f=$1/meta.properties && printf "version=1\\ncluster.id=%s\\nnode.id=%s\\n" "$2" "$3" >"$f.tmp" && mv -n "$f.tmp" "$f"';
+  return {
+    title: createMessage("kafka/step.format", { member, path }),
+    node,
+    effect: {
+      kind: "run",
+      command: {
+        argv: ["/bin/sh", "-c", script, "sh", path, clusterId, String(nodeId)],
+        runAs: memberConfig.settings.account,
+      },
+    },
+    changes: true,
+    deadlineMs: formatTimeoutMs,
+    preconditions: [conditions.emptyDirectory({ member, path })],
+    postconditions: [conditions.formatted({ member, path, clusterId })],
+    undo: { kind: "needless", reason: createMessage("kafka/no-undo.formatted") },
+  };
+}

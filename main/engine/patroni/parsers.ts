@@ -1,0 +1,312 @@
+import { createMessage } from "../../../contract/i18n/message";
+import { parseHttpResponse } from "../../probe/parse/http-response";
+import { parseJsonObject, type JsonObject } from "../../probe/parse/json";
+import { requireField } from "../../probe/parse/optional";
+import { ValueUnavailableError, ParseError } from "../../probe/probe";
+
+/**
+ * A member's own status from GET /patroni. WAL positions are in bytes, and timestamps are in milliseconds since the
+ * Unix epoch.
+ */
+export interface MemberStatus {
+  /** The state of PostgreSQL, such as `running`, `starting`, `stopped` or `creating replica`. */
+  readonly state: string;
+  /** PostgreSQL's actual role, regardless of which member holds the leader key. A `primary` accepts writes. */
+  readonly role: "primary" | "replica" | "standby-leader" | "other";
+  readonly timeline: number | null;
+  readonly writtenBytes: number | null;
+  readonly receivedBytes: number | null;
+  readonly replayedBytes: number | null;
+  readonly isReplayPaused: boolean;
+  /** The commit time of the last replayed transaction, or null if the server is not replaying WAL. */
+  readonly replayedAt: number | null;
+  /**
+   * `streaming` or `in archive recovery`, which newer Patroni versions report for a standby. Null if neither applies or
+   * the field is missing.
+   */
+  readonly replicationState: string | null;
+  readonly replication: readonly { readonly name: string; readonly state: string; readonly syncState: string }[];
+  /** True if no member held the leader key when this member last read the DCS. */
+  readonly isUnlocked: boolean;
+  readonly isFailsafeActive: boolean;
+  readonly isPaused: boolean;
+  readonly needsRestart: boolean;
+  readonly hasWatchdogFailed: boolean;
+  readonly storeSeenAt: number | null;
+  readonly systemIdentifier: string | null;
+  readonly serverVersion: number | null;
+  readonly startedAt: number | null;
+  readonly version: string;
+  readonly scope: string;
+}
+
+function parseResponseBody(what: string, text: string): JsonObject {
+  const { status, body } = parseHttpResponse(what, text);
+  // Patroni responds with 503 and a normal body if PostgreSQL is not running.
+  if (status !== 200 && status !== 503)
+    throw new ValueUnavailableError(
+      createMessage("patroni/answered-error", { status, said: body.trim().slice(0, 200) }),
+    );
+  return parseJsonObject(what, body);
+}
+
+function readOptionalCount(object: JsonObject, name: string): number | null {
+  // Patroni reports `"timeline": null` for a replica whose local replication connection fails.
+  return object.countOrNull(name);
+}
+
+/** Parses a timestamp such as `2026-11-24 12:05:06.593457+00:00`. */
+function readTimestamp(object: JsonObject, name: string): number | null {
+  const text = object.textOrNull(name);
+  const at = text === null ? Number.NaN : Date.parse(text.replace(" ", "T").replace(/(\.\d{3})\d+/, "$1"));
+  return Number.isNaN(at) ? null : at;
+}
+
+/**
+ * ```
+ * {"state": "running", "postmaster_start_time": "2026-11-24 12:05:06.593457+00:00", "role": "master", "server_version": 150020,
+ *  "xlog": {"location": 67381760}, "timeline": 1, "replication": [{"application_name": "t3", "state": "streaming", "sync_state": "async", …}],
+ *  "dcs_last_seen": 1795522030, "database_system_identifier": "7711…", "patroni": {"version": "3.0.2", "scope": "lab"}}
+ * ```
+ * A replica has `"xlog": {"received_location": …, "replayed_location": …, "replayed_timestamp": …, "paused": false}`.
+ */
+export function parseStatus(text: string): MemberStatus {
+  const what = "the member's status";
+  const body = parseResponseBody(what, text);
+  const about = body.object("patroni");
+  const position = body.has("xlog") ? body.object("xlog") : null;
+  // Patroni omits the position only if it cannot query the server, and then the state is not `running`.
+  if (body.text("state") === "running") for (const name of ["role", "xlog"]) requireField(what, body, name);
+  if (position !== null && !position.has("replayed_location")) requireField(what, position, "location");
+  const dcsLastSeen = readOptionalCount(body, "dcs_last_seen");
+  return {
+    state: body.text("state"),
+    role: parseRole(body.textOrNull("role")),
+    timeline: readOptionalCount(body, "timeline"),
+    writtenBytes: position === null ? null : readOptionalCount(position, "location"),
+    receivedBytes: position === null ? null : readOptionalCount(position, "received_location"),
+    replayedBytes: position === null ? null : readOptionalCount(position, "replayed_location"),
+    isReplayPaused: position?.flag("paused") ?? false,
+    replayedAt: position === null ? null : readTimestamp(position, "replayed_timestamp"),
+    replicationState: body.textOrNull("replication_state"),
+    replication: body.objects("replication").map((sender) => ({
+      name: requireField(what, sender, "application_name").textOrNull("application_name") ?? "",
+      state: sender.textOrNull("state") ?? "",
+      syncState: sender.textOrNull("sync_state") ?? "",
+    })),
+    isUnlocked: body.flag("cluster_unlocked"),
+    isFailsafeActive: body.flag("failsafe_mode_is_active"),
+    isPaused: body.flag("pause"),
+    needsRestart: body.flag("pending_restart"),
+    hasWatchdogFailed: body.flag("watchdog_failed"),
+    storeSeenAt: dcsLastSeen === null || dcsLastSeen === 0 ? null : dcsLastSeen * 1000,
+    systemIdentifier: body.textOrNull("database_system_identifier"),
+    serverVersion: readOptionalCount(body, "server_version"),
+    startedAt: readTimestamp(body, "postmaster_start_time"),
+    version: about.text("version"),
+    scope: about.text("scope"),
+  };
+}
+
+/** Patroni 3 and older report the primary as `master`. Patroni 4 and newer report `primary`. */
+function parseRole(role: string | null): MemberStatus["role"] {
+  if (role === "master" || role === "primary") return "primary";
+  if (role === "standby_leader") return "standby-leader";
+  return role === "replica" ? "replica" : "other";
+}
+
+/**
+ * A member as listed in the DCS. The data can be up to ttl old, or older if the reporting member has lost its DCS
+ * connection.
+ */
+export interface ListedMember {
+  readonly name: string;
+  /** `leader`, `standby_leader`, `sync_standby`, `quorum_standby` or `replica`. */
+  readonly role: string;
+  readonly state: string;
+  readonly host: string | null;
+  readonly port: number | null;
+  readonly apiUrl: string | null;
+  readonly timeline: number | null;
+  /** The replication lag that Patroni reports. Null for the leader, and if Patroni reports `unknown`. */
+  readonly lagBytes: number | null;
+  /** The member's Patroni tags, such as `nofailover`, `nosync`, `clonefrom` or `failover_priority=0`. */
+  readonly tags: readonly string[];
+  /**
+   * True if the member must never be promoted: it is tagged `nofailover`, or its `failover_priority` is 0 or less,
+   * which Patroni treats the same way.
+   */
+  readonly isKeptFromLeading: boolean;
+}
+
+export interface ClusterView {
+  readonly members: readonly ListedMember[];
+  readonly isPaused: boolean;
+  readonly scheduledSwitchover: { readonly at: string; readonly to: string } | null;
+}
+
+/**
+ * ```
+ * {"members": [{"name": "t1", "role": "replica", "state": "running", "api_url": "http://10.0.0.41:8008/patroni", "host": "10.0.0.41",
+ *   "port": 5432, "timeline": 1, "lag": 0, "tags": {"nofailover": true}}, …], "pause": true,
+ *  "scheduled_switchover": {"at": "2026-11-24T14:00:00+00:00", "from": "t1", "to": "t2"}}
+ * ```
+ */
+export function parseCluster(text: string): ClusterView {
+  const body = parseResponseBody("the member list", text);
+  const scheduled = body.has("scheduled_switchover") ? body.object("scheduled_switchover") : null;
+  return {
+    members: requireField("the member list", body, "members")
+      .objects("members")
+      .map((member) => ({
+        name: member.text("name"),
+        role: member.text("role"),
+        state: member.textOrNull("state") ?? "",
+        host: member.textOrNull("host"),
+        port: readOptionalCount(member, "port"),
+        apiUrl: member.textOrNull("api_url"),
+        timeline: readOptionalCount(member, "timeline"),
+        lagBytes: parseLag(member),
+        ...parseTags(member.has("tags") ? member.object("tags") : null),
+      })),
+    isPaused: body.flag("pause"),
+    scheduledSwitchover: scheduled && { at: scheduled.text("at"), to: scheduled.textOrNull("to") ?? "" },
+  };
+}
+
+function parseLag(member: JsonObject): number | null {
+  try {
+    return readOptionalCount(member, "lag");
+  } catch (error) {
+    if (error instanceof ParseError && member.textOrNull("lag") === "unknown") return null;
+    throw error;
+  }
+}
+
+/** Parses a member's tags. Tag values are user-defined and can have any type: `true`, `0`, `"0"` or a name. */
+function parseTags(tags: JsonObject | null): Pick<ListedMember, "tags" | "isKeptFromLeading"> {
+  const readTagValue = (name: string): string =>
+    tryRead(() => String(tags?.flag(name))) ??
+    tryRead(() => String(tags?.number(name))) ??
+    tryRead(() => tags?.textOrNull(name) ?? "") ??
+    "…";
+  const entries = (tags?.names() ?? []).map((name) => ({ name, value: readTagValue(name) }));
+  return {
+    tags: entries.flatMap(({ name, value }) =>
+      value === "false" ? [] : [value === "true" ? name : `${name}=${value}`],
+    ),
+    isKeptFromLeading: entries.some(
+      ({ name, value }) =>
+        (name === "nofailover" && value !== "false") ||
+        (name === "failover_priority" && /^-?\d+$/.test(value) && Number(value) <= 0),
+    ),
+  };
+}
+
+/** Returns null if the field has a different type than `read` expects. */
+function tryRead<T>(read: () => T): T | null {
+  try {
+    return read();
+  } catch (error) {
+    if (error instanceof ParseError) return null;
+    throw error;
+  }
+}
+
+/** The cluster-wide dynamic configuration, with Patroni's defaults for unset values. */
+export interface ClusterSettings {
+  readonly ttlMs: number;
+  readonly loopWaitMs: number;
+  readonly retryTimeoutMs: number;
+  readonly allowedLagBytes: number;
+  readonly isSynchronous: boolean;
+  /** The raw value of `synchronous_mode`, saved so that it can be restored. Null if unset. */
+  readonly synchronousMode: boolean | string | null;
+  /** The requested number of synchronous replicas. Patroni uses fewer if not enough are available. */
+  readonly synchronousCount: number;
+  readonly isStrict: boolean;
+  readonly isFailsafe: boolean;
+  readonly mayRewind: boolean;
+  /** True for a standby cluster that may fetch WAL from an archive instead of streaming it. */
+  readonly mayFollowArchive: boolean;
+}
+
+/** `{"ttl": 20, "loop_wait": 3, "retry_timeout": 5, "maximum_lag_on_failover": 1048576, "synchronous_mode": true, "postgresql": {…}}` */
+export function parseSettings(text: string): ClusterSettings {
+  const body = parseResponseBody("the cluster's settings", text);
+  const readSecondsAsMs = (name: string, defaultSeconds: number): number =>
+    (readOptionalCount(body, name) ?? defaultSeconds) * 1000;
+  const postgresql = body.has("postgresql") ? body.object("postgresql") : null;
+  const standbyCluster = body.has("standby_cluster") ? body.object("standby_cluster") : null;
+  return {
+    ttlMs: readSecondsAsMs("ttl", 30),
+    loopWaitMs: readSecondsAsMs("loop_wait", 10),
+    retryTimeoutMs: readSecondsAsMs("retry_timeout", 10),
+    allowedLagBytes: readOptionalCount(body, "maximum_lag_on_failover") ?? 1_048_576,
+    isSynchronous: isSettingEnabled(body, "synchronous_mode"),
+    synchronousMode: body.has("synchronous_mode") ? readRawSetting(body, "synchronous_mode") : null,
+    synchronousCount: readOptionalCount(body, "synchronous_node_count") ?? 1,
+    isStrict: isSettingEnabled(body, "synchronous_mode_strict"),
+    isFailsafe: isSettingEnabled(body, "failsafe_mode"),
+    mayRewind: postgresql !== null && isSettingEnabled(postgresql, "use_pg_rewind"),
+    mayFollowArchive: standbyCluster?.has("restore_command") === true,
+  };
+}
+
+/** Returns whether a setting is enabled. Enabled values include `true`, `on` and, since Patroni 4.0, `quorum`. */
+function isSettingEnabled(object: JsonObject, name: string): boolean {
+  const value = readRawSetting(object, name);
+  return typeof value === "string" ? !["off", "false", "no"].includes(value) : value;
+}
+
+function readRawSetting(object: JsonObject, name: string): boolean | string {
+  try {
+    return object.flag(name);
+  } catch (error) {
+    if (error instanceof ParseError) return object.text(name);
+    throw error;
+  }
+}
+
+/** An entry in Patroni's history: the timeline that ended, the reason, the time and, if reported, the new leader. */
+export interface LeaderChangeRecord {
+  readonly timeline: number;
+  readonly reason: string;
+  readonly at: number | null;
+  readonly newLeader: string | null;
+}
+
+/**
+ * Parses GET /history, for example:
+ * `[[1, 67381880, "no recovery target specified", "2026-11-24T12:09:01.5+00:00", "t2"]]`
+ */
+export function parseHistory(text: string): readonly LeaderChangeRecord[] {
+  const what = "the history";
+  const { status, body } = parseHttpResponse(what, text);
+  if (status !== 200)
+    throw new ValueUnavailableError(
+      createMessage("patroni/answered-error", { status, said: body.trim().slice(0, 200) }),
+    );
+  const rows = parseJsonValue(what, body);
+  if (!Array.isArray(rows)) throw new ParseError(what, body);
+  return rows.map((row: unknown) => {
+    const [timeline, , reason, at, newLeader] = (Array.isArray(row) ? row : []) as readonly unknown[];
+    if (typeof timeline !== "number") throw new ParseError(what, JSON.stringify(row));
+    const when = typeof at === "string" ? Date.parse(at) : Number.NaN;
+    return {
+      timeline,
+      reason: typeof reason === "string" ? reason : "",
+      at: Number.isNaN(when) ? null : when,
+      newLeader: typeof newLeader === "string" ? newLeader : null,
+    };
+  });
+}
+
+function parseJsonValue(what: string, text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch (error) {
+    if (error instanceof SyntaxError) throw new ParseError(what, text);
+    throw error;
+  }
+}

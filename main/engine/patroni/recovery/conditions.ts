@@ -1,0 +1,302 @@
+import { createMessage, type Message } from "../../../../contract/i18n/message";
+import type { Condition } from "../../engine";
+import { defineConditions, type MemberParams, type ProcessParams } from "../../shared/conditions";
+import { listRoleAssumptions, createProcessChecks } from "../../shared/member-process";
+import { isSynchronous, listSynchronousStandbys, listPromotionBlockers } from "../candidates";
+import { assessDcs } from "../dcs";
+import {
+  listRespondingMembers,
+  isBeingCreated,
+  isPaused,
+  getLagBytes,
+  getLeaderName,
+  findMember,
+  toInventoryName,
+  listReportedLeaders,
+  getPostmasterPid,
+  findSoleLeader,
+  isStreaming,
+  isStreamingFrom,
+  getTimeline,
+  getWalPosition,
+  listWritableMembers,
+  type PatroniMember,
+  type PatroniSnapshot,
+} from "../snapshot";
+
+/** The preconditions and postconditions used by Patroni recovery plans. */
+export const {
+  conditions,
+  checks,
+  judges: patroniConditionChecks,
+} = defineConditions<PatroniSnapshot>("patroni")({
+  ...createProcessChecks("patroni", findMember),
+  leads: (now, { member }: MemberParams) => checkIsLeader(now, member),
+  timeline: (now, { member, timeline: wanted }: MemberParams & { readonly timeline: number }) => {
+    const target = findMember(now, member);
+    const timeline = target === null ? null : getTimeline(target);
+    return timeline === wanted
+      ? null
+      : createMessage("patroni/timeline-moved", { member, timeline: String(timeline ?? "?") });
+  },
+  timelineAfter: (now, { timeline: before }: { readonly timeline: number }) => {
+    const leader = findSoleLeader(now);
+    const timeline = leader === null ? null : getTimeline(leader);
+    if (timeline === null) return createMessage("patroni/no-sole-leader");
+    return timeline > before ? null : createMessage("patroni/timeline-as-before", { timeline });
+  },
+  noLeader: (now) => checkNoLeader(now),
+  candidate: (now, { member }: MemberParams) => {
+    const target = findMember(now, member);
+    return target === null
+      ? createMessage("patroni/is-not-replica", { member })
+      : (listPromotionBlockers(now, target)[0] ?? null);
+  },
+  streamsFromLeader: (now, { member }: MemberParams) => {
+    const target = findMember(now, member);
+    return target === null ? createMessage("patroni/is-not-replica", { member }) : checkStreamsFromLeader(now, target);
+  },
+  mostAdvanced: (now, { member }: MemberParams) => {
+    const target = findMember(now, member);
+    return target === null ? createMessage("patroni/is-not-replica", { member }) : checkMostAdvanced(now, target);
+  },
+  follows: (now, { member }: MemberParams) => checkFollowsLeader(now, member),
+  /** Also requires that Patroni is not paused, because a paused Patroni leaves PostgreSQL running when it stops. */
+  allFollow: (now): Message | null => {
+    const leader = findSoleLeader(now)?.member;
+    if (leader === undefined) return createMessage("patroni/no-sole-leader");
+    const reasons = now.members.map(({ member }) =>
+      (member === leader ? checkIsLeader : checkFollowsLeader)(now, member),
+    );
+    return reasons.find((one) => one !== null) ?? checkPauseState(now, false);
+  },
+  paused: (now) => checkPauseState(now, true),
+  notPaused: (now) => checkPauseState(now, false),
+  /** Requires both that synchronous mode is enabled and that a synchronous replica exists. */
+  synchronous: (now) =>
+    now.settings?.isSynchronous === true && listSynchronousStandbys(now).length > 0
+      ? null
+      : createMessage("patroni/not-synchronous-yet"),
+  asynchronous: (now) => (now.settings?.isSynchronous === false ? null : createMessage("patroni/synchronous-is-on")),
+  startedAfter: (now, { member, startedAt: before }: MemberParams & { readonly startedAt: number }) => {
+    const status = findMember(now, member)?.status;
+    const startedAt = status?.kind === "value" ? status.value.startedAt : null;
+    return startedAt !== null && startedAt > before ? null : createMessage("patroni/not-started-anew", { member });
+  },
+  takesWrites: (now, { member }: MemberParams) =>
+    findMember(now, member)?.takesWrites === true ? null : createMessage("patroni/does-not-take-writes", { member }),
+  takesNoWrites: (now, { member }: MemberParams) =>
+    findMember(now, member)?.takesWrites === false ? null : createMessage("patroni/may-take-writes", { member }),
+  anotherTakesWrites: (now, { member }: MemberParams) => checkOtherLeaderWritable(now, member),
+  writesAs: (now, { member, pid }: ProcessParams) =>
+    listWritableMembers(now).some((one) => one.member === member && getPostmasterPid(one) === pid)
+      ? null
+      : createMessage("patroni/does-not-take-writes", { member }),
+  replaced: (now, { member }: MemberParams) => checkOtherLeaderWritable(now, member) ?? checkWasReplaced(now, member),
+  answers: (now, { member }: MemberParams) =>
+    findMember(now, member)?.status.kind === "value" ? null : createMessage("patroni/does-not-answer", { member }),
+});
+
+/**
+ * Returns a blocker unless the member streams directly from the leader. At shutdown PostgreSQL waits only for directly
+ * connected replicas (tested on 15), so a cascading replica could miss acknowledged commits.
+ */
+export function checkStreamsFromLeader(now: PatroniSnapshot, target: PatroniMember): Message | null {
+  const leader = findSoleLeader(now);
+  if (leader === null) return createMessage("patroni/no-sole-leader");
+  return isStreamingFrom(leader, target)
+    ? null
+    : createMessage("patroni/does-not-stream", { member: target.member, leader: leader.member });
+}
+
+/**
+ * Checks the leader by name, because Patroni returns 200 even if it promoted a different member than the one requested.
+ */
+function checkIsLeader(now: PatroniSnapshot, member: string): Message | null {
+  const leader = findSoleLeader(now);
+  if (leader?.member === member) return null;
+  if (leader === null)
+    return createMessage("patroni/leads-not-yet", {
+      member,
+      named: formatReportedLeaders(now),
+      writing: formatWritableMembers(now),
+    });
+  return createMessage("patroni/another-leads", { member, leader: leader.member });
+}
+
+function formatReportedLeaders(now: PatroniSnapshot): string {
+  return listReportedLeaders(now)
+    .map((name) => (name === null ? "-" : toInventoryName(now, name)))
+    .join(", ");
+}
+
+function formatWritableMembers(now: PatroniSnapshot): string {
+  return listWritableMembers(now)
+    .map(({ member }) => member)
+    .join(", ");
+}
+
+/** Passes if no responding member reports a leader and no server is known to accept writes. */
+export function checkNoLeader(now: PatroniSnapshot): Message | null {
+  if (listWritableMembers(now).length > 0)
+    return createMessage("patroni/somebody-takes-writes", { members: formatWritableMembers(now) });
+  const named = listReportedLeaders(now).filter((name) => name !== null);
+  const isUnlocked =
+    listRespondingMembers(now).length > 0 &&
+    listRespondingMembers(now).every(({ memberState }) => memberState.status.isUnlocked);
+  return named.length === 0 && isUnlocked
+    ? null
+    : createMessage("patroni/leader-is-named", { leader: named.map((name) => toInventoryName(now, name)).join(", ") });
+}
+
+export function checkFollowsLeader(now: PatroniSnapshot, member: string): Message | null {
+  const target = findMember(now, member);
+  const leader = findSoleLeader(now);
+  if (leader === null) return createMessage("patroni/no-sole-leader");
+  if (target?.memberState.kind !== "replica") return createMessage("patroni/is-not-replica", { member });
+  if (!isStreaming(now, target)) return createMessage("patroni/does-not-stream", { member, leader: leader.member });
+  const [timeline, wanted] = [getTimeline(target), getTimeline(leader)];
+  const listed = target.listed?.timeline ?? timeline;
+  return timeline === wanted && listed === wanted
+    ? null
+    : createMessage("patroni/other-timeline", { member, timeline: listed ?? 0, leaderTimeline: wanted ?? 0 });
+}
+
+/**
+ * Checks the pause flag both in the DCS and in each member's own status, because a member applies the change only in
+ * its next HA loop.
+ */
+function checkPauseState(now: PatroniSnapshot, wanted: boolean): Message | null {
+  const pauseFlags = now.members.flatMap(({ cluster, status }) =>
+    [cluster, status].flatMap((reading) => (reading.kind === "value" ? [reading.value.isPaused] : [])),
+  );
+  if (pauseFlags.length === 0) return createMessage("patroni/nobody-answers");
+  return pauseFlags.every((isPaused) => isPaused === wanted)
+    ? null
+    : createMessage(wanted ? "patroni/is-not-paused" : "patroni/is-paused");
+}
+
+export function checkOtherLeaderWritable(now: PatroniSnapshot, member: string): Message | null {
+  const others = listWritableMembers(now).filter((writer) => writer.member !== member);
+  const [other] = others;
+  const isNamed =
+    other !== undefined &&
+    listRespondingMembers(now).some(
+      ({ cluster }) => cluster.kind === "value" && getLeaderName(cluster.value) === other.name,
+    );
+  return others.length === 1 && isNamed ? null : createMessage("patroni/no-other-leader", { member });
+}
+
+/**
+ * Returns a blocker unless the other primary really replaced this member. A leader of a different DCS, a new empty
+ * cluster in a wiped DCS, and a manual promotion during a pause do not count. In a two-member cluster, the other
+ * member's report is the only evidence.
+ */
+function checkWasReplaced(now: PatroniSnapshot, member: string): Message | null {
+  const reportingCount = now.members.filter(({ cluster }) => cluster.kind === "value").length;
+  const isAgreed = listReportedLeaders(now).length === 1 && reportingCount * 2 > now.members.length - 1;
+  const [own, theirs] = [findMember(now, member), listWritableMembers(now).find((one) => one.member !== member)].map(
+    (one) => (one == null ? null : getTimeline(one)),
+  );
+  const wasPromoted = (theirs ?? 0) > (own ?? 1);
+  return isAgreed && wasPromoted ? checkPauseState(now, false) : createMessage("patroni/not-replaced", { member });
+}
+
+/**
+ * Passes if no responding replica has a later timeline or more WAL than the target. WAL that the target lacks would be
+ * lost.
+ */
+export function checkMostAdvanced(now: PatroniSnapshot, target: PatroniMember): Message | null {
+  const own = getWalProgress(target);
+  if (own === null) return createMessage("patroni/lag-unknown", { member: target.member });
+  for (const other of listRespondingMembers(now)) {
+    if (other.member === target.member) continue;
+    const otherProgress = getWalProgress(other);
+    if (otherProgress === null) return createMessage("patroni/lag-unknown", { member: other.member });
+    const isAhead =
+      otherProgress.timeline > own.timeline ||
+      (otherProgress.timeline === own.timeline && otherProgress.bytes > own.bytes);
+    if (isAhead)
+      return createMessage("patroni/another-has-more", {
+        member: target.member,
+        other: other.member,
+        bytes: Math.max(0, otherProgress.bytes - own.bytes),
+      });
+  }
+  return null;
+}
+
+function getWalProgress(member: PatroniMember): { readonly timeline: number; readonly bytes: number } | null {
+  if (member.status.kind !== "value") return null;
+  const bytes = getWalPosition(member.status.value);
+  const timeline = getTimeline(member);
+  return bytes === null || timeline === null ? null : { timeline, bytes };
+}
+
+/** Lists the assumptions of every plan: each member's role and the leader's timeline. */
+export function listTopologyConditions(snapshot: PatroniSnapshot): readonly Condition[] {
+  const leader = findSoleLeader(snapshot);
+  const timeline = leader === null ? null : getTimeline(leader);
+  return [
+    ...listRoleAssumptions("patroni", snapshot.members),
+    ...(leader === null ? [] : [conditions.leads(leader.member)]),
+    ...(leader === null || timeline === null ? [] : [conditions.timeline({ member: leader.member, timeline })]),
+  ];
+}
+
+/** Lists the reasons why the member's REST API would not accept a change. */
+export function listRestApiBlockers({ memberConfig, member, status }: PatroniMember): readonly Message[] {
+  return [
+    ...(status.kind === "value" ? [] : [createMessage("patroni/does-not-answer", { member })]),
+    ...(memberConfig.settings.changesNeedLogin && !memberConfig.settings.restUser
+      ? [createMessage("patroni/changes-need-login", { member })]
+      : []),
+  ];
+}
+
+/**
+ * Blocks an action on a replica that is still being created, because it would start a second copy into the same
+ * directory.
+ */
+export function listReplicaCreationBlockers(target: PatroniMember): readonly Message[] {
+  return isBeingCreated(target) ? [createMessage("patroni/being-created", { member: target.member })] : [];
+}
+
+/** Blocks an action if the DCS is down, because no request to Patroni can take effect then. */
+export function listDcsBlockers(snapshot: PatroniSnapshot): readonly Message[] {
+  return assessDcs(snapshot).isLost ? [createMessage("patroni/store-has-no-majority")] : [];
+}
+
+/**
+ * Warns if the target is the only synchronous replica. While it is stopped, commits block in strict mode and are
+ * asynchronous otherwise.
+ */
+export function listSynchronousWarnings(snapshot: PatroniSnapshot, target: PatroniMember): readonly Message[] {
+  const isOnlyOne =
+    isSynchronous(target) && listSynchronousStandbys(snapshot).every(({ name }) => name === target.name);
+  if (snapshot.settings?.isSynchronous !== true || !isOnlyOne) return [];
+  const code = snapshot.settings.isStrict
+    ? "patroni/warning.commits-wait"
+    : "patroni/warning.not-synchronous-meanwhile";
+  return [createMessage(code, { member: target.member })];
+}
+
+/**
+ * Warns about lagging replicas that can delay a switchover. A clean shutdown waits until every replica has received all
+ * WAL or has been unresponsive for wal_sender_timeout (PostgreSQL 15).
+ */
+export function listShutdownWarnings(snapshot: PatroniSnapshot, target: string): readonly Message[] {
+  const allowedBytes = snapshot.settings?.allowedLagBytes ?? 0;
+  const behind = snapshot.members.filter(
+    (other) =>
+      other.member !== target && isStreaming(snapshot, other) && (getLagBytes(snapshot, other) ?? 0) > allowedBytes,
+  );
+  return behind.length === 0
+    ? []
+    : [createMessage("patroni/warning.stop-waits", { members: behind.map(({ member }) => member).join(", ") })];
+}
+
+/** Warns that, while Patroni is paused, no other member is promoted if the target fails to become leader. */
+export function listPauseWarnings(snapshot: PatroniSnapshot, target: string): readonly Message[] {
+  return isPaused(snapshot) ? [createMessage("patroni/warning.paused-meanwhile", { member: target })] : [];
+}

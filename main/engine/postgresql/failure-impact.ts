@@ -1,0 +1,76 @@
+import type { FailureImpact } from "../../../contract/model/tolerance";
+import { createMessage } from "../../../contract/i18n/message";
+import { assessFailoverImpact } from "../shared/failover-impact";
+import { getSynchronousRequirement } from "./commits";
+import { predictFailover } from "./readiness";
+import { findTooLowSetting, rankStandbys } from "./recovery/candidates";
+import { findPausedReplayBlocker, mayBePrimary } from "./recovery/conditions";
+import { isStreamingFrom, findSolePrimary, type Server, type ServersSnapshot } from "./snapshot";
+import { listStandbysOfClones } from "./system-identifiers";
+import { hasNoPrimary } from "./tolerance";
+
+/**
+ * Predicts the impact of losing each server. PostgreSQL has no built-in failover, so an operator or an external tool
+ * must promote a standby.
+ */
+export function assessPostgresqlFailureImpact(
+  snapshot: ServersSnapshot,
+  failedMembers: ReadonlySet<string>,
+): readonly FailureImpact[] {
+  const primary = findSolePrimary(snapshot);
+  const standbys = rankStandbys(snapshot);
+  const survivors = standbys.filter(({ member }) => !failedMembers.has(member));
+  if (hasNoPrimary(snapshot)) return standbys.map((one) => assessLossWithoutPrimary(one, survivors));
+  if (primary === null || standbys.some(({ memberState }) => memberState.state.activity === null)) return [];
+  const clones = listStandbysOfClones(snapshot);
+  const heirs = survivors
+    .filter((one) => !clones.includes(one))
+    .filter(
+      (one) =>
+        isStreamingFrom(one.memberState.state, primary.memberState.state) &&
+        findPausedReplayBlocker(one) === null &&
+        findTooLowSetting(snapshot, one) === null,
+    )
+    .map(({ member }) => member);
+  const succession = {
+    leader: primary.member,
+    copies: standbys.map(({ member }) => member),
+    heirs,
+    mayMiss: snapshot.servers.some((one) => one !== primary && mayBePrimary(one)),
+  };
+  const impacts = assessFailoverImpact("postgresql", succession, predictFailover(snapshot, primary, failedMembers));
+  const isEachNeeded = areAllStandbysRequired(snapshot, standbys.length - survivors.length);
+  if (isEachNeeded === false) return impacts;
+  const primaryImpacts = impacts.filter(({ member }) => member === primary.member);
+  const outcome = createMessage("postgresql/gone.commits-wait");
+  return isEachNeeded === null
+    ? primaryImpacts
+    : [...primaryImpacts, ...standbys.map(({ member }): FailureImpact => ({ member, level: "critical", outcome }))];
+}
+
+/**
+ * Predicts the impact of losing a standby while there is no primary, based on whether another standby could still be
+ * promoted.
+ */
+function assessLossWithoutPrimary({ member }: Server, standbys: readonly Server[]): FailureImpact {
+  const heir = standbys.find((one) => one.member !== member);
+  return heir === undefined
+    ? { member, level: "critical", outcome: createMessage("postgresql/gone.nobody-left") }
+    : { member, level: "ok", outcome: createMessage("postgresql/gone.still", { heir: heir.member }) };
+}
+
+/**
+ * Returns whether commits need every remaining standby. Returns null if they need only some, and it is unknown which
+ * ones.
+ */
+function areAllStandbysRequired(snapshot: ServersSnapshot, failedCount: number): boolean | null {
+  const primary = findSolePrimary(snapshot);
+  const awaited = primary === null ? null : getSynchronousRequirement(primary.memberState.state);
+  if (awaited === null) return false;
+  if (primary?.replication.kind !== "value") return null;
+  const streaming = primary.replication.value.filter(({ state }) => state === "streaming");
+  const synchronous = streaming.filter(({ syncState }) => syncState !== "async").length;
+  // `endedCount` includes the member being assessed, so subtract only the others.
+  if (synchronous - Math.max(0, failedCount - 1) > awaited.needs) return false;
+  return synchronous === streaming.length ? true : null;
+}

@@ -1,0 +1,458 @@
+import { createMessage, type Message } from "../../../../contract/i18n/message";
+import type { Condition } from "../../engine";
+import { defineConditions, type MemberParams, type ProcessParams } from "../../shared/conditions";
+import { listRoleAssumptions, createProcessChecks } from "../../shared/member-process";
+import {
+  doesPromotionResumeReplay,
+  type PreparedTransaction,
+  type ReplicationSlot,
+} from "../../shared/postgresql-server/probes";
+import type { StartLock } from "../on-disk";
+import {
+  isDelayed,
+  isReplayPaused,
+  isStreamingFrom,
+  listPrimaries,
+  getReceivedWalPosition,
+  findSolePrimary,
+  listStandbys,
+  type Server,
+  type ServersSnapshot,
+  type PostgresqlMemberState,
+} from "../snapshot";
+import { countSynchronousStandbys, getSynchronousRequirement } from "../commits";
+import { parseConnection } from "../conninfo";
+import { checkSameIdentifier } from "../system-identifiers";
+import { compareTimelines } from "../timelines";
+import { isPausedOrDelayed } from "./candidates";
+import { maxCheckpointRecordBytes, checkNotReplaced } from "./replacement-checks";
+
+interface TimelineParams {
+  readonly timeline: number;
+}
+interface SlotParams extends MemberParams {
+  readonly slot: string;
+}
+
+/** The preconditions and postconditions used by PostgreSQL recovery plans. */
+export const {
+  conditions,
+  checks,
+  judges: postgresqlConditionChecks,
+} = defineConditions<ServersSnapshot>("postgresql")({
+  ...createProcessChecks("postgresql", findServer),
+  primary: (now, { member }: MemberParams) => checkIsPrimary(now, member),
+  solePrimary: (now, { member }: MemberParams) => {
+    const primaries = listPrimaries(now).map(getMemberName);
+    return primaries.length === 1 && primaries[0] === member
+      ? null
+      : createMessage("postgresql/not-the-one-primary", { member, primaries: primaries.join(", ") });
+  },
+  noPrimary: (now) => (listPrimaries(now).length === 0 ? null : createMessage("postgresql/a-primary-is-there")),
+  /** Stricter than `noPrimary`: every other server must be confirmed not to be a primary. */
+  noOtherPrimary: (now, { member }: MemberParams) => checkNoOtherPrimary(now, member, []),
+  /** Passes if the member is a stopped primary and no other server has been promoted in its place. */
+  notReplaced: (now, { member }: MemberParams) => {
+    const lost = findServer(now, member);
+    return lost?.memberState.kind === "stopped"
+      ? checkNotReplaced(now, lost)
+      : createMessage("postgresql/not-proven-stopped", { member });
+  },
+  /**
+   * Like `noOtherPrimary`, but ignores hosts that have been unreachable for a while. Otherwise the old primary could
+   * never be restarted.
+   */
+  noOtherPrimaryInReach: (now, { member }: MemberParams) => checkNoReachablePrimary(now, member),
+  /** Passes only if another primary is actually observed, which remains conclusive even if later readings fail. */
+  anotherPrimary: (now, { member }: MemberParams) =>
+    listPrimaries(now).some((server) => server.member !== member)
+      ? null
+      : createMessage("postgresql/no-other-primary-seen", { member }),
+  /**
+   * Only a promotion creates a timeline, so a standby streaming on a later one proves that another primary exists, even
+   * on an unreachable host.
+   */
+  laterTimeline: (now, { timeline }: TimelineParams) =>
+    findStandbyOnLaterTimeline(now, timeline) === null
+      ? createMessage("postgresql/no-later-timeline-seen", { timeline })
+      : null,
+  noLaterTimeline: (now, { timeline }: TimelineParams) => checkNoLaterTimeline(now, timeline),
+  /** Like `noOtherPrimary`, but ignores the unreachable servers that the operator has attested are powered off. */
+  noOtherPrimaryAttested: (now, { member, attested }: MemberParams & { readonly attested: string }) =>
+    checkNoOtherPrimary(now, member, attested.split(", ")),
+  standby: (now, { member }: MemberParams) => checkIsStandby(now, member),
+  unseen: (now, { member }: MemberParams) => {
+    const kind = findServer(now, member)?.memberState.kind;
+    return kind === "unseen" || kind === "stopped" ? null : createMessage("postgresql/came-back", { member });
+  },
+  /** Passes if the server still has this PID and does not respond to Evenkeel. It may still be serving clients. */
+  silentAs: (now, { member, pid }: ProcessParams) => {
+    const memberState = findServer(now, member)?.memberState;
+    return (memberState?.kind === "silent" || memberState?.kind === "hung") && memberState.pid === pid
+      ? null
+      : createMessage("postgresql/no-longer-hung", { member, pid });
+  },
+  /** Passes if a recovery.conf file prevents the server from starting. */
+  locked: (now, { member }: MemberParams) =>
+    listFileLocks(findServer(now, member)).length > 0 ? null : createMessage("postgresql/not-locked", { member }),
+  unlocked: (now, { member }: MemberParams) => {
+    const server = findServer(now, member);
+    return server?.liveness.kind === "value" && listFileLocks(server).length === 0
+      ? null
+      : createMessage("postgresql/still-locked", { member });
+  },
+  history: (
+    now,
+    {
+      member,
+      timeline,
+      systemIdentifier,
+    }: MemberParams & { readonly timeline: number; readonly systemIdentifier: string },
+  ) => {
+    const state = getServerState(now, member);
+    return state?.timeline === timeline && state.systemIdentifier === systemIdentifier
+      ? null
+      : createMessage("postgresql/other-history", { member, timeline: String(state?.timeline ?? "?") });
+  },
+  streams: (now, { member, primary }: MemberParams & { readonly primary: string }) =>
+    checkStreamsFrom(now, member, primary),
+  /** The primary has the synchronous standbys that its commits wait for. */
+  commitsComplete: (now, { member }: MemberParams) => {
+    const server = findServer(now, member);
+    if (server?.memberState.kind !== "primary") return createMessage("postgresql/is-not-primary", { member });
+    const awaited = getSynchronousRequirement(server.memberState.state);
+    if (awaited === null) return null;
+    if (server.replication.kind !== "value") return server.replication.reason;
+    const has = countSynchronousStandbys(server.replication.value);
+    return has >= awaited.needs ? null : createMessage("postgresql/commits-wait", { member, ...awaited, has });
+  },
+  /** A standby may stream from any server, which allows cascading replication. */
+  allStream: (now): Message | null => {
+    const primary = findSolePrimary(now)?.member;
+    if (primary === undefined) return createMessage("postgresql/no-sole-primary");
+    const streamingStandbys = listStandbys(now).filter(
+      (one) => one.memberState.state.receiver?.status === "streaming" || isDelayed(one),
+    );
+    const other = now.servers.find(
+      ({ member }) => member !== primary && !streamingStandbys.some((one) => one.member === member),
+    );
+    return other === undefined ? null : createMessage("postgresql/does-not-stream", { member: other.member, primary });
+  },
+  slot: (now, { member, slot }: SlotParams) =>
+    findSlot(findServer(now, member), slot) === null
+      ? createMessage("postgresql/slot-not-there", { member, slot })
+      : null,
+  noSlot: (now, { member, slot }: SlotParams) => {
+    const slots = findServer(now, member)?.slots;
+    if (slots?.kind !== "value") return createMessage("postgresql/slots-not-read", { member });
+    return slots.value.some(({ name }) => name === slot)
+      ? createMessage("postgresql/slot-there", { member, slot })
+      : null;
+  },
+  slotIdle: (now, { member, slot }: SlotParams) => {
+    const slots = findServer(now, member)?.slots;
+    if (slots?.kind !== "value") return createMessage("postgresql/slots-not-read", { member });
+    return slots.value.some(({ name, isActive }) => name === slot && isActive)
+      ? createMessage("postgresql/slot-in-use", { member, slot })
+      : null;
+  },
+  thisPrepared: (now, facts: PreparedTransactionParams & { readonly database: string }) => checkIsPrepared(now, facts),
+  thisNotPrepared: (now, facts: PreparedTransactionParams) => checkNotPrepared(now, facts),
+  // Kept for journals from earlier versions, which identified a prepared transaction by name only.
+  prepared: (now, facts: PreparedNameParams & { readonly database: string }) => checkIsPrepared(now, facts),
+  notPrepared: (now, facts: PreparedNameParams) => checkNotPrepared(now, facts),
+  near: (now, { member, allowedBytes }: MemberParams & { readonly allowedBytes: number }) =>
+    checkReplayLag(now, member, allowedBytes),
+  /** A standby with paused replay may fail to promote, which would leave the cluster without a primary. */
+  replays: (now, { member }: MemberParams) => {
+    const server = findServer(now, member);
+    if (server?.replay.kind !== "value")
+      return server?.replay.reason ?? createMessage("postgresql/is-not-standby", { member });
+    return isReplayPaused(server) ? createMessage("postgresql/replay-is-paused", { member }) : null;
+  },
+  /**
+   * A primary's shutdown waits for its standbys to receive all WAL, so only the receive lag matters here, not the
+   * replay lag.
+   */
+  receivesClosely: (now, { member, allowedBytes }: MemberParams & { readonly allowedBytes: number }) =>
+    checkReceiveLag(now, member, allowedBytes),
+  // Kept for journals from earlier versions, which compared against the primary's write position at planning time.
+  received: (now, { member, bytes }: MemberParams & { readonly bytes: number }) => {
+    const received = getServerState(now, member)?.receiveBytes ?? null;
+    if (received === null) return createMessage("postgresql/lag-unknown", { member });
+    return bytes <= received ? null : createMessage("postgresql/not-received-all", { member, bytes: bytes - received });
+  },
+  receivedAll: (now, { member, primary }: MemberParams & { readonly primary: string }) =>
+    checkReceivedAllWal(now, member, findServer(now, primary)),
+  mostAdvanced: (now, { member }: MemberParams) => {
+    const target = findServer(now, member);
+    return target === null ? createMessage("postgresql/is-not-standby", { member }) : checkMostAdvanced(now, target);
+  },
+  pointsAt: (now, { member, connection }: MemberParams & { readonly connection: string }) => {
+    const set = getServerState(now, member)?.primaryConnection ?? null;
+    return set === connection ? null : createMessage("postgresql/points-elsewhere", { member, connection: set ?? "?" });
+  },
+  setAsStandby: (now, { member, mark }: MemberParams & { readonly mark: string }) => {
+    const liveness = findServer(now, member)?.liveness;
+    return liveness?.kind === "value" && liveness.value.kind === "not-running" && liveness.value.standbyMark === mark
+      ? null
+      : createMessage("postgresql/not-set-as-standby", { member });
+  },
+});
+
+/**
+ * Lists the assumptions of every plan: each server's role, which standbys are streaming, and the primary's timeline and
+ * system identifier.
+ */
+export function listTopologyConditions(snapshot: ServersSnapshot): readonly Condition[] {
+  const primary = findSolePrimary(snapshot);
+  const roleConditions = listRoleAssumptions("postgresql", snapshot.servers);
+  if (primary === null) return roleConditions;
+  const { timeline, systemIdentifier } = primary.memberState.state;
+  const streaming = listStandbys(snapshot).filter(({ memberState }) =>
+    isStreamingFrom(memberState.state, primary.memberState.state),
+  );
+  return [
+    ...roleConditions,
+    ...(timeline === null ? [] : [conditions.history({ member: primary.member, timeline, systemIdentifier })]),
+    ...streaming.map(({ member }) => conditions.streams({ member, primary: primary.member })),
+  ];
+}
+
+interface PreparedNameParams extends MemberParams {
+  readonly gid: string;
+}
+/**
+ * Identifies a prepared transaction uniquely. The name alone is not enough, because it can be reused after a commit or
+ * rollback.
+ */
+interface PreparedTransactionParams extends PreparedNameParams {
+  readonly transactionId: string;
+  readonly preparedAt: number;
+}
+
+function checkIsPrepared(
+  now: ServersSnapshot,
+  facts: (PreparedNameParams | PreparedTransactionParams) & { readonly database: string },
+): Message | null {
+  const { member, gid, database } = facts;
+  const prepared = findServer(now, member)?.prepared;
+  if (prepared?.kind !== "value") return createMessage("postgresql/prepared-not-read", { member });
+  return prepared.value.some((one) => one.database === database && isSameTransaction(one, facts))
+    ? null
+    : createMessage("postgresql/not-prepared", { member, gid });
+}
+
+function checkNotPrepared(now: ServersSnapshot, facts: PreparedNameParams | PreparedTransactionParams): Message | null {
+  const { member, gid } = facts;
+  const prepared = findServer(now, member)?.prepared;
+  if (prepared?.kind !== "value") return createMessage("postgresql/prepared-not-read", { member });
+  return prepared.value.some((one) => isSameTransaction(one, facts))
+    ? createMessage("postgresql/still-prepared", { member, gid })
+    : null;
+}
+
+function isSameTransaction(
+  { gid, transactionId, preparedAt }: PreparedTransaction,
+  facts: PreparedNameParams | PreparedTransactionParams,
+): boolean {
+  if (gid !== facts.gid || !("transactionId" in facts)) return gid === facts.gid;
+  return transactionId === facts.transactionId && preparedAt === facts.preparedAt;
+}
+
+/** Lists the file-based start locks, whether Evenkeel or an operator created them. */
+function listFileLocks(server: Server | null): readonly StartLock[] {
+  const locks = server?.liveness.kind === "value" ? server.liveness.value.locks : [];
+  return locks.filter((lock) => lock !== "masked");
+}
+
+/** Returns a blocker unless the standby has received all WAL of the cleanly stopped old primary. */
+function checkReceivedAllWal(now: ServersSnapshot, member: string, old: Server | null): Message | null {
+  const target = findServer(now, member);
+  const received = target === null ? null : getReceivedWalPosition(target);
+  if (received === null) return createMessage("postgresql/lag-unknown", { member });
+  if (old?.controlFile.kind !== "value")
+    return old?.controlFile.reason ?? createMessage("postgresql/lag-unknown", { member });
+  const { isShutDown, checkpointBytes } = old.controlFile.value;
+  if (!isShutDown) return createMessage("postgresql/not-shut-down", { member: old.member });
+  // A standby that is this far past the shutdown checkpoint must have received WAL from a clone of the old primary.
+  if (received - checkpointBytes > maxCheckpointRecordBytes)
+    return createMessage("postgresql/has-other-wal", { member });
+  // The shutdown checkpoint is the last WAL record and starts at `checkpointBytes`, so the standby must be past that
+  // position.
+  return received > checkpointBytes
+    ? null
+    : createMessage("postgresql/not-received-all", { member, bytes: checkpointBytes - received + 1 });
+}
+
+function getServerState(
+  snapshot: ServersSnapshot,
+  member: string,
+): (PostgresqlMemberState & { kind: "primary" | "standby" })["state"] | null {
+  const memberState = findServer(snapshot, member)?.memberState;
+  return memberState?.kind === "primary" || memberState?.kind === "standby" ? memberState.state : null;
+}
+
+export function findServer(snapshot: ServersSnapshot, member: string): Server | null {
+  return snapshot.servers.find((server) => server.member === member) ?? null;
+}
+
+/**
+ * Returns a blocker if any other server is or may be a primary. A server that the operator has attested is powered off
+ * is ignored as long as it stays unreachable.
+ */
+function checkNoOtherPrimary(now: ServersSnapshot, member: string, attested: readonly string[]): Message | null {
+  if (listPrimaries(now).some((server) => server.member !== member))
+    return createMessage("postgresql/a-primary-is-there");
+  const undetermined = now.servers.filter(
+    (server) =>
+      server.member !== member &&
+      mayBePrimary(server) &&
+      !(attested.includes(server.member) && canBeAttestedOff(server)),
+  );
+  return undetermined.length === 0
+    ? null
+    : createMessage("postgresql/may-be-primary", { members: undetermined.map(getMemberName).join(", ") });
+}
+
+export function checkNoReachablePrimary(now: ServersSnapshot, member: string): Message | null {
+  return checkNoOtherPrimary(now, member, now.servers.filter(isHostLost).map(getMemberName));
+}
+
+/** Returns a blocker if a standby is streaming on a later timeline, which means that another server was promoted. */
+export function checkNoLaterTimeline(now: ServersSnapshot, timeline: number): Message | null {
+  const member = findStandbyOnLaterTimeline(now, timeline)?.member;
+  return member === undefined ? null : createMessage("postgresql/on-later-timeline", { member, timeline });
+}
+
+/** Finds a standby on a later timeline. A standby reports its timeline only while it is streaming. */
+function findStandbyOnLaterTimeline(now: ServersSnapshot, timeline: number): Server | null {
+  return listStandbys(now).find(({ memberState: { state } }) => (state.timeline ?? 0) > timeline) ?? null;
+}
+
+/**
+ * Returns true if the server is a primary or its role is unknown, because it may have been promoted without Evenkeel
+ * seeing it.
+ */
+export function mayBePrimary({ memberState }: Server): boolean {
+  switch (memberState.kind) {
+    case "primary":
+    case "unseen":
+    case "refusing":
+    case "silent":
+    case "hung":
+      return true;
+    case "standby":
+    case "stopped":
+      return false;
+  }
+}
+
+/** The operator can attest that a server is powered off only if its host is unreachable. */
+export function canBeAttestedOff({ memberState, reachability }: Server): boolean {
+  return memberState.kind === "unseen" && reachability.state !== "reachable";
+}
+
+/**
+ * How long a host must be unreachable before it counts as lost. A dropped connection usually recovers within seconds.
+ */
+const hostLostAfterMs = 15_000;
+
+function isHostLost({ reachability, state }: Server): boolean {
+  return reachability.state === "unreachable" && state.evidence.takenAt - reachability.since >= hostLostAfterMs;
+}
+
+function getMemberName({ member }: Server): string {
+  return member;
+}
+
+function checkIsPrimary(snapshot: ServersSnapshot, member: string): Message | null {
+  return findServer(snapshot, member)?.memberState.kind === "primary"
+    ? null
+    : createMessage("postgresql/is-not-primary", { member });
+}
+
+function checkIsStandby(snapshot: ServersSnapshot, member: string): Message | null {
+  return findServer(snapshot, member)?.memberState.kind === "standby"
+    ? null
+    : createMessage("postgresql/is-not-standby", { member });
+}
+
+function checkStreamsFrom(now: ServersSnapshot, member: string, primaryMember: string): Message | null {
+  const primary = findServer(now, primaryMember)?.memberState;
+  const standby = findServer(now, member)?.memberState;
+  if (primary?.kind !== "primary") return createMessage("postgresql/is-not-primary", { member: primaryMember });
+  if (standby?.kind !== "standby") return createMessage("postgresql/is-not-standby", { member });
+  return isStreamingFrom(standby.state, primary.state)
+    ? null
+    : createMessage("postgresql/does-not-stream", { member, primary: primaryMember });
+}
+
+/** Returns the named slot, or null if it does not exist or the slots could not be read. */
+export function findSlot(server: Server | null, slot: string): ReplicationSlot | null {
+  return (server?.slots.kind === "value" ? server.slots.value.find(({ name }) => name === slot) : null) ?? null;
+}
+
+export function checkReplayLag(snapshot: ServersSnapshot, member: string, allowedBytes: number): Message | null {
+  const written = findSolePrimary(snapshot)?.memberState.state.writeBytes ?? null;
+  const memberState = findServer(snapshot, member)?.memberState;
+  if (written === null || memberState?.kind !== "standby" || memberState.state.replayBytes === null)
+    return createMessage("postgresql/lag-unknown", { member });
+  const bytes = written - memberState.state.replayBytes;
+  return bytes > allowedBytes ? createMessage("postgresql/too-far-behind", { member, bytes, allowedBytes }) : null;
+}
+
+/**
+ * Returns a blocker if a streaming standby's receive lag is too high. A standby that is not streaming passes, because
+ * the primary's shutdown does not wait for it.
+ */
+export function checkReceiveLag(snapshot: ServersSnapshot, member: string, allowedBytes: number): Message | null {
+  const primary = findSolePrimary(snapshot);
+  const server = findServer(snapshot, member);
+  const written = primary?.memberState.state.writeBytes ?? null;
+  if (primary === null || written === null || server?.memberState.kind !== "standby")
+    return createMessage("postgresql/lag-unknown", { member });
+  if (!isStreamingFrom(server.memberState.state, primary.memberState.state)) return null;
+  const received = getReceivedWalPosition(server);
+  if (received === null) return createMessage("postgresql/lag-unknown", { member });
+  const bytes = written - received;
+  return bytes > allowedBytes ? createMessage("postgresql/too-far-behind", { member, bytes, allowedBytes }) : null;
+}
+
+/** Returns a blocker if a responding standby has received more WAL than the target, because that WAL would be lost. */
+export function checkMostAdvanced(snapshot: ServersSnapshot, target: Server): Message | null {
+  const own = getReceivedWalPosition(target);
+  if (own === null) return createMessage("postgresql/lag-unknown", { member: target.member });
+  for (const other of listStandbys(snapshot)) {
+    // WAL positions from a different database cluster are not comparable.
+    if (checkSameIdentifier(target, other).length > 0) continue;
+    // Skip paused or delayed standbys. The plan warns about WAL that only they have, and gets the highest risk level.
+    if (isPausedOrDelayed(other) && !isPausedOrDelayed(target)) continue;
+    const later = compareTimelines(other, target);
+    if (later > 0)
+      return createMessage("postgresql/another-on-later-timeline", { member: target.member, other: other.member });
+    if (later < 0) continue;
+    const received = getReceivedWalPosition(other);
+    if (received === null) return createMessage("postgresql/lag-unknown", { member: other.member });
+    if (received > own)
+      return createMessage("postgresql/another-has-more", {
+        member: target.member,
+        other: other.member,
+        bytes: received - own,
+      });
+  }
+  return null;
+}
+
+/** Returns a blocker if paused replay would prevent promotion. Since PostgreSQL 13, promotion ends the pause. */
+export function findPausedReplayBlocker(server: Server): Message | null {
+  const { state, member } = server;
+  return isReplayPaused(server) && state.kind === "value" && !doesPromotionResumeReplay(state.value.versionNumber)
+    ? createMessage("postgresql/replay-paused-holds", { member })
+    : null;
+}
+
+/** Returns whether the server has a readable `primary_conninfo` that another standby can copy. */
+export function hasReadableConninfo({ state }: Server): boolean {
+  return state.kind === "value" && parseConnection(state.value.primaryConnection).size > 0;
+}

@@ -1,0 +1,145 @@
+import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { pgCtlControl } from "../settings";
+import type { Condition } from "../../engine";
+import {
+  isDelayed,
+  findSolePrimary,
+  listStandbys,
+  findUpstreamServer,
+  getConfiguredSlot,
+  type Server,
+  type ServersSnapshot,
+} from "../snapshot";
+import { checkMajorityIdentifier } from "../system-identifiers";
+import { hasReadableConninfo, findServer, findSlot } from "./conditions";
+import { buildLockCommands } from "./start-lock";
+import { chooseStandbyName } from "../standby-names";
+import { listJoinedConditions } from "./follow";
+import { getSlotName } from "./steps";
+import { buildUpstream, findCurrentUpstream, canReadOwnSecrets, type UpstreamConnection } from "./upstream";
+
+/** The parameters for making a server a standby of the current primary, shared by rejoin, rewind and rebuild. */
+export interface JoinContext {
+  readonly primary: Server;
+  readonly target: Server;
+  readonly upstream: UpstreamConnection;
+  readonly slot: string;
+  readonly joined: readonly Condition[];
+}
+
+export function buildJoinContext(snapshot: ServersSnapshot, targetName: string): JoinContext | null {
+  const primary = findSolePrimary(snapshot);
+  const target = findServer(snapshot, targetName);
+  if (primary === null || target === null) return null;
+  const conninfoSource = findConninfoSource(snapshot, primary, target);
+  if (conninfoSource === undefined) return null;
+  return {
+    primary,
+    target,
+    upstream: buildUpstream(primary, conninfoSource, chooseStandbyName(target, primary, snapshot.servers)),
+    slot: getSlotName(target),
+    joined: listJoinedConditions(target, primary),
+  };
+}
+
+export function listJoinBlockers(snapshot: ServersSnapshot): readonly Message[] {
+  const primary = findSolePrimary(snapshot);
+  if (primary === null) return [createMessage("postgresql/no-sole-primary")];
+  return [
+    ...checkMajorityIdentifier(snapshot, primary),
+    ...(findConninfoSource(snapshot, primary) === undefined ? [createMessage("postgresql/no-connection-to-copy")] : []),
+  ];
+}
+
+/**
+ * Blocks an action if the data directory is unreadable, because its files are the only way to verify that a step
+ * succeeded.
+ */
+export function listFileAccessBlockers({ liveness, node }: Server): readonly Message[] {
+  return liveness.kind === "value" && !liveness.value.isDirectoryClosed
+    ? []
+    : [createMessage("postgresql/files-not-seen", { node })];
+}
+
+/**
+ * Lists the reasons why the server could not be started, so that they are found before it is stopped or its files are
+ * changed. Evenkeel's own lock on a stopped server is not a blocker, because the plan removes it.
+ */
+export function listStartBlockers({ liveness, member, node, memberConfig }: Server): readonly Message[] {
+  const { control, archiveVariables: names } = memberConfig.settings;
+  const losesVariables = control === pgCtlControl && names !== "";
+  const environment = losesVariables ? [createMessage("postgresql/start-loses-variables", { member, names })] : [];
+  if (liveness.kind !== "value") return environment;
+  const locks = liveness.value.locks.filter((lock) => lock !== "own" || liveness.value.kind === "running");
+  return [
+    ...environment,
+    ...locks.map((lock) =>
+      createMessage("postgresql/kept-down", { member, node, back: buildLockCommands(memberConfig, lock).back }),
+    ),
+  ];
+}
+
+/**
+ * Blocks an action if the server's slot was invalidated. The WAL that it needs has been removed and a new slot would
+ * not restore it, so the server must be rebuilt.
+ */
+export function listLostSlotBlockers(snapshot: ServersSnapshot, server: Server): readonly Message[] {
+  const lost = findLostSlot(snapshot, server);
+  return lost !== null && mayUseSlotOnPrimary(lost.primary, server, snapshot)
+    ? [createMessage("postgresql/slot-is-lost-for", lost.facts)]
+    : [];
+}
+
+/**
+ * Warns about an invalidated slot that is only a leftover, because the server now uses no slot or streams from another
+ * standby.
+ */
+export function listLostSlotWarnings(snapshot: ServersSnapshot, server: Server): readonly Message[] {
+  const lost = findLostSlot(snapshot, server);
+  return lost !== null && !mayUseSlotOnPrimary(lost.primary, server, snapshot)
+    ? [createMessage("postgresql/warning.lost-slot-left-over", lost.facts)]
+    : [];
+}
+
+function findLostSlot(
+  snapshot: ServersSnapshot,
+  server: Server,
+): { readonly primary: Server; readonly facts: Message["facts"] } | null {
+  const primary = findSolePrimary(snapshot);
+  const slot = getSlotName(server);
+  return primary === null || findSlot(primary, slot)?.walStatus !== "lost"
+    ? null
+    : { primary, facts: { slot, member: server.member, primary: primary.member } };
+}
+
+/**
+ * Returns whether the server may use a slot on this primary. A stopped server's files show the slot name but not which
+ * server holds the slot.
+ */
+function mayUseSlotOnPrimary(primary: Server, server: Server, { servers }: ServersSnapshot): boolean {
+  if (getConfiguredSlot(server) === "") return false;
+  if (server.memberState.kind !== "standby") return true;
+  const upstream = findUpstreamServer(server.memberState.state, servers);
+  return upstream === null || upstream === primary;
+}
+
+/**
+ * Finds the server whose `primary_conninfo` the target will copy: the target itself, another standby, or the primary if
+ * it was once a standby. The target is stopped by the time the secrets are needed, so it qualifies only if they can be
+ * read from its files.
+ */
+export function findConninfoSource(snapshot: ServersSnapshot, primary: Server, target?: Server): Server | undefined {
+  const isUsable = (server: Server): boolean =>
+    hasReadableConninfo(server) &&
+    (server !== target || findCurrentUpstream(server).secretsFrom === null || canReadOwnSecrets(server));
+  return [...(target === undefined ? [] : [target]), ...listStandbys(snapshot), primary].find(isUsable);
+}
+
+/** A delayed standby with WAL left to replay has no receiver, and needs no repair. */
+export function listApplyDelayBlockers(server: Server): readonly Message[] {
+  if (server.memberState.kind !== "standby" || !isDelayed(server)) return [];
+  const { receiveBytes, replayBytes } = server.memberState.state;
+  return (receiveBytes ?? 0) > (replayBytes ?? 0)
+    ? [createMessage("postgresql/waits-out-delay", { member: server.member })]
+    : [];
+}

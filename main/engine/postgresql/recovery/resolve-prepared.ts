@@ -1,0 +1,111 @@
+import { createMessage, type MessageCode } from "../../../../contract/i18n/message";
+import type { RecoveryAction, Step } from "../../engine";
+import type { PreparedTransaction } from "../../shared/postgresql-server/probes";
+import { buildPostgresLogin } from "../settings";
+import { findSolePrimary, type Server, type ServersSnapshot } from "../snapshot";
+import { conditions, listTopologyConditions } from "./conditions";
+import { quoteSqlLiteral } from "./steps";
+import { emptyPlannedSteps } from "../../shared/member-process";
+
+/**
+ * Applies the transaction manager's decision manually when the manager is unavailable. The wrong choice leaves the
+ * participating systems inconsistent.
+ */
+export const commitPrepared = createResolveAction(
+  "postgresql/commit-prepared",
+  "COMMIT PREPARED",
+  "postgresql/warning.commits",
+);
+export const rollBackPrepared = createResolveAction(
+  "postgresql/roll-back-prepared",
+  "ROLLBACK PREPARED",
+  "postgresql/warning.rolls-back",
+);
+
+/**
+ * The minimum age before a prepared transaction can be resolved manually. A younger one may still be resolved by its
+ * transaction manager.
+ */
+const managersOwnMs = 60_000;
+
+type ResolveActionId = "postgresql/commit-prepared" | "postgresql/roll-back-prepared";
+
+function createResolveAction(
+  action: ResolveActionId,
+  sqlCommand: string,
+  warning: MessageCode,
+): RecoveryAction<ServersSnapshot> {
+  return {
+    action,
+    risk: "R3",
+    answers: ["postgresql/PreparedTransactionOld"],
+    verifyWithinMs: 30_000,
+
+    objections: (snapshot) => (findSolePrimary(snapshot) === null ? [createMessage("postgresql/no-sole-primary")] : []),
+    targets: (snapshot) =>
+      listPreparedTransactions(snapshot).map(({ gid, ageMs }) => ({
+        target: gid,
+        objections:
+          ageMs < managersOwnMs ? [createMessage("postgresql/prepared-young", { gid, ageMs, managersOwnMs })] : [],
+      })),
+
+    plan: (snapshot, target) => {
+      const primary = findSolePrimary(snapshot);
+      const transaction = listPreparedTransactions(snapshot).find(({ gid }) => gid === target);
+      if (primary === null || transaction === undefined) return emptyPlannedSteps;
+      const { gid, owner, database, lockedCount } = transaction;
+      const stillPrepared = conditions.thisPrepared({ ...identifyTransaction(primary, transaction), database });
+      return {
+        steps: [buildResolveStep(action, sqlCommand, primary, transaction)],
+        warnings: [createMessage(warning, { gid, owner, database, lockedCount })],
+        assumptions: [...listTopologyConditions(snapshot), stillPrepared],
+        goal: [
+          conditions.solePrimary(primary.member),
+          conditions.thisNotPrepared(identifyTransaction(primary, transaction)),
+        ],
+      };
+    },
+  };
+}
+
+/** A prepared transaction can be committed or rolled back only from a session in its own database. */
+function buildResolveStep(
+  action: ResolveActionId,
+  sqlCommand: string,
+  primary: Server,
+  transaction: PreparedTransaction,
+): Step {
+  const { gid, database } = transaction;
+  const { member, node, memberConfig } = primary;
+  return {
+    title: createMessage(`${action}.step`, { gid, database, member }),
+    node,
+    effect: {
+      kind: "postgres",
+      login: { ...buildPostgresLogin(memberConfig), database },
+      statement: `${sqlCommand} ${quoteSqlLiteral(gid)}`,
+      endsSession: true,
+    },
+    undo: { kind: "none", reason: createMessage("postgresql/no-undo.settled", { gid }) },
+    changes: true,
+    deadlineMs: 30_000,
+    preconditions: [
+      conditions.solePrimary(member),
+      conditions.thisPrepared({ ...identifyTransaction(primary, transaction), database }),
+    ],
+    postconditions: [conditions.thisNotPrepared(identifyTransaction(primary, transaction))],
+  };
+}
+
+/** Returns the fields that distinguish this transaction from a later one with the same name. */
+function identifyTransaction(
+  { member }: Server,
+  { gid, transactionId, preparedAt }: PreparedTransaction,
+): { readonly member: string; readonly gid: string; readonly transactionId: string; readonly preparedAt: number } {
+  return { member, gid, transactionId, preparedAt };
+}
+
+function listPreparedTransactions(snapshot: ServersSnapshot): readonly PreparedTransaction[] {
+  const prepared = findSolePrimary(snapshot)?.prepared;
+  return prepared?.kind === "value" ? prepared.value : [];
+}

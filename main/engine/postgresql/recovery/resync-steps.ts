@@ -1,0 +1,161 @@
+import { createMessage, type MessageCode } from "../../../../contract/i18n/message";
+import type { Step } from "../../engine";
+import { formatConnection, parseConnection } from "../conninfo";
+import { wasStandby, type Server } from "../snapshot";
+import { findTimeline } from "../timelines";
+import { isInContainer } from "../tools";
+import { isOlderThan } from "../versions";
+import { appendSettingsScript, buildResyncMarker } from "./follow";
+import type { JoinContext } from "./join-context";
+import { conditions } from "./conditions";
+import { buildSettingsEffect } from "./upstream";
+
+const rewindTimeoutMs = 60 * 60_000;
+const baseBackupTimeoutMs = 12 * 60 * 60_000;
+
+/** pg_rewind and pg_basebackup both leave out postmaster.opts, from which the next start takes its options. */
+const saveOptionsScript = 'options=$(cat "$data/postmaster.opts" 2>/dev/null)';
+
+/**
+ * pg_rewind and pg_basebackup copy the primary's settings and leave no standby.signal. An empty signal file is created
+ * first, so that an interrupted run cannot leave a server that starts as a second primary.
+ */
+const finishAsStandbyScript = `: >"$data/standby.signal" &&
+{ [ -z "$options" ] || printf '%s\\n' "$options" >"$data/postmaster.opts"; } &&
+${appendSettingsScript} && printf '%s\\n' "$mark" >"$data/standby.signal"`;
+
+/**
+ * Builds the pg_rewind script. A crashed server must first recover in single-user mode, which the failover lock would
+ * prevent, so the lock is removed and is restored on failure. standby.signal is not written after a failure, because it
+ * also prevents single-user mode.
+ */
+const buildRewindScript = (prepare: string): string => `source=$1 mark=$2; shift 2; lock=; ${saveOptionsScript}
+[ ! -e "$data/recovery.conf" ] || { read -r lock <"$data/recovery.conf"; rm "$data/recovery.conf"; } || exit 1
+${prepare}"$bin/pg_rewind" --target-pgdata="$data" --source-server="$source" "$@" </dev/null || {
+ [ -z "$lock" ] || printf '%s\\n' "$lock" >"$data/recovery.conf"; exit 1; }
+${finishAsStandbyScript}`;
+
+/**
+ * Builds a command that runs crash recovery while retaining WAL. Since version 13 pg_rewind would run the recovery
+ * itself, but its checkpoint would recycle WAL that the rewind needs. In a container the stale pid file is removed
+ * first, because it names PID 1, which always exists.
+ */
+function buildCrashRecovery(target: Server): string {
+  const { memberState, controlFile, memberConfig } = target;
+  if (memberState.kind !== "stopped" || wasStandby(target)) return "";
+  if (controlFile.kind === "value" && controlFile.value.isShutDown) return "";
+  const keepWal = isOlderThan(target, 13) ? "wal_keep_segments=65536" : "wal_keep_size=1TB";
+  const removePid = isInContainer(memberConfig) ? 'rm -f "$data/postmaster.pid" && ' : "";
+  return `${removePid}"$bin/postgres" --single -D "$data" \${config:+-c "config_file=$config"} -c ${keepWal} template1 </dev/null >/dev/null &&\n`;
+}
+
+export function buildRewindStep(joinContext: JoinContext): Step {
+  const { target, primary, upstream, slot } = joinContext;
+  const { dataDirectory, configFile } = target.memberConfig.settings;
+  const mark = buildResyncMarker("rewound", target, primary, upstream.connection, slot);
+  const isConfigExternal = configFile !== "" && !configFile.startsWith(`${dataDirectory}/`);
+  const login = chooseRewindLogin(joinContext);
+  const prepare = `${login.isReplicationUser ? "use_secret; " : ""}${buildCrashRecovery(target)}`;
+  return buildResyncStep("postgresql/step.rewind", "postgresql/no-undo.rewound", joinContext, {
+    deadlineMs: rewindTimeoutMs,
+    mark,
+    script: buildRewindScript(prepare),
+    args: [login.connection, mark, ...(isConfigExternal ? [`--config-file=${configFile}`] : [])],
+  });
+}
+
+/**
+ * The old data is kept next to the data directory under an unused name, and is put back if the copy fails. A directory that cannot be
+ * renamed, such as a mount point or a container's volume, keeps the old data inside; base backups skip names that begin with pgsql_tmp.
+ * A WAL directory on another disk stays in use: its old files join the old data.
+ */
+const baseBackupScript = `suffix=$1 source=$2 slot=$3 mark=$4; ${saveOptionsScript}
+data=$(cd "$data" && pwd -P) && cd / || exit 1; use_secret
+unused() { name=$1 number=1; while [ -e "$name" ] || [ -L "$name" ]; do number=$((number + 1)); name=$1-$number; done; echo "$name"; }
+copy() { mkdir -m 700 "$1" && "$bin/pg_basebackup" -D "$1" -d "$source" -X stream -c fast -S "$slot" </dev/null; }
+move() { for file in "$1"/*; do case \${file##*/} in pgsql_tmp.*|lost+found) ;; *) [ ! -e "$file" ] || mv "$file" "$2" || return ;; esac; done; }
+wal=; [ ! -L "$data/pg_wal" ] || wal=$(readlink -f "$data/pg_wal"); case $wal in "$data"/*) wal= ;; esac
+kept=$(unused "$data.$suffix")
+if mv -T "$data" "$kept" 2>/dev/null; then
+ echo "The old data are in $kept."
+ copy "$data" || { rm -rf "$data"; mv -T "$kept" "$data"; exit 1; }
+else
+ kept=$(unused "$data/pgsql_tmp.$suffix") new=$(unused "$data/pgsql_tmp.new")
+ copy "$new" || { rm -rf "$new"; exit 1; }
+ echo "The old data are in $kept."
+ mkdir -m 700 "$kept" && move "$data" "$kept" && : >"$data/standby.signal" && move "$new" "$data" && rm -r "$new" || exit 1
+fi
+[ -z "$wal" ] || { : >"$data/standby.signal" && rm "$kept/pg_wal" && mkdir -m 700 "$kept/pg_wal" && move "$wal" "$kept/pg_wal" &&
+ move "$data/pg_wal" "$wal" && rmdir "$data/pg_wal" && ln -s "$wal" "$data/pg_wal"; } || exit 1
+${finishAsStandbyScript}`;
+
+export function buildBaseBackupStep(joinContext: JoinContext): Step {
+  const { target, primary, upstream, slot } = joinContext;
+  const mark = buildResyncMarker("copied", target, primary, upstream.connection, slot);
+  return buildResyncStep("postgresql/step.copy", "postgresql/no-undo.copied", joinContext, {
+    deadlineMs: baseBackupTimeoutMs,
+    mark,
+    script: baseBackupScript,
+    args: [`before-timeline-${findTimeline(primary) ?? "unknown"}`, upstream.connection, slot, mark],
+  });
+}
+
+interface ResyncCommand {
+  readonly script: string;
+  readonly args: readonly string[];
+  readonly mark: string;
+  readonly deadlineMs: number;
+}
+
+/**
+ * Builds a rewind or rebuild step. The marker is written last and proves that the step finished. The following start
+ * step verifies the result.
+ */
+function buildResyncStep(
+  title: MessageCode,
+  noUndo: MessageCode,
+  { target, primary, upstream, slot }: JoinContext,
+  { script, args, mark, deadlineMs }: ResyncCommand,
+): Step {
+  const { member, node } = target;
+  const otherSettings = { primary_slot_name: slot, recovery_min_apply_delay: findApplyDelay(target) };
+  return {
+    title: createMessage(title, { member, primary: primary.member }),
+    node,
+    effect: buildSettingsEffect(target, upstream, { script, args, otherSettings, state: "stopped" }),
+    undo: { kind: "none", reason: createMessage(noUndo, { member }) },
+    changes: true,
+    deadlineMs,
+    preconditions: [conditions.stopped(member), conditions.solePrimary(primary.member)],
+    postconditions: [conditions.stopped(member), conditions.setAsStandby({ member, mark })],
+  };
+}
+
+/** The server keeps its own delay and does not inherit the one in the primary's files. */
+function findApplyDelay({ replay, storedSettings }: Server): string {
+  if (replay.kind === "value") return String(replay.value.delayMs);
+  return (storedSettings.kind === "value" ? storedSettings.value.applyDelay : null) ?? "0";
+}
+
+/**
+ * pg_rewind reads the primary's files through SQL. It logs in as the replication user if that role may, because its credentials are known
+ * to work. Otherwise it logs in as Evenkeel's database user, whose password must be in the passfile of the server's account.
+ */
+export function chooseRewindLogin({ primary, upstream }: JoinContext): {
+  readonly connection: string;
+  readonly user: string;
+  readonly isReplicationUser: boolean;
+} {
+  const { host, port, user, database } = primary.memberConfig.settings;
+  const options = new Map(parseConnection(upstream.connection));
+  const replicationUser = options.get("user") ?? "";
+  const capable = primary.rewindRoles.kind === "value" ? primary.rewindRoles.value : [];
+  if (capable.includes(replicationUser)) {
+    options.delete("application_name");
+    options.set("dbname", database);
+    return { connection: formatConnection(options), user: replicationUser, isReplicationUser: true };
+  }
+  const passfile = options.get("passfile");
+  const login = { host, port: String(port), user, dbname: database, ...(passfile !== undefined && { passfile }) };
+  return { connection: formatConnection(Object.entries(login)), user, isReplicationUser: false };
+}

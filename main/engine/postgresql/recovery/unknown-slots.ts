@@ -1,0 +1,28 @@
+import { createMessage } from "../../../../contract/i18n/message";
+import type { PlannedSteps } from "../../engine";
+import { getConfiguredSlot, type Server, type ServersSnapshot } from "../snapshot";
+import { getSlotName } from "./steps";
+
+/**
+ * Warns about slots on the primary that no monitored server uses. Such a slot may belong to an unmonitored standby,
+ * which could have been promoted or have more WAL.
+ */
+export function assessUnknownSlots(
+  { servers }: ServersSnapshot,
+  primary: Server,
+): Pick<PlannedSteps, "warnings" | "risk"> {
+  const known = new Set(servers.flatMap((server) => [getConfiguredSlot(server), getSlotName(server)]));
+  const slots = listSlotNames(primary).filter((name) => !known.has(name));
+  if (slots.length === 0) return { warnings: [] };
+  const facts = { primary: primary.member, slots: slots.join(", ") };
+  return { warnings: [createMessage("postgresql/warning.slots-of-others", facts)], risk: "R3" };
+}
+
+/**
+ * Lists a server's slots from its data directory if it is stopped, or from SQL if it is running, as it is when a
+ * failover is only being predicted.
+ */
+function listSlotNames({ liveness, slots }: Server): readonly string[] {
+  if (liveness.kind === "value" && liveness.value.kind === "not-running") return liveness.value.keptSlots;
+  return slots.kind === "value" ? slots.value.map(({ name }) => name) : [];
+}

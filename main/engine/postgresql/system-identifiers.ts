@@ -1,0 +1,69 @@
+import { createMessage, type Message } from "../../../contract/i18n/message";
+import { findMajorityValue } from "../shared/majority";
+import {
+  getReceivedWalPosition,
+  findSolePrimary,
+  listStandbys,
+  findUpstreamServer,
+  type Server,
+  type ServersSnapshot,
+} from "./snapshot";
+
+/** Returns the server's system identifier, or null if the server could not be queried. */
+function getSystemIdentifier({ state }: Server): string | null {
+  return state.kind === "value" ? state.value.systemIdentifier : null;
+}
+
+/**
+ * Lists the servers whose system identifier differs from the majority of the responding servers. Returns null if there
+ * is no majority.
+ */
+export function findIdentifierMismatches({ servers }: ServersSnapshot): readonly Server[] | null {
+  const respondingServers = servers.filter((server) => getSystemIdentifier(server) !== null);
+  const majorityId = findMajorityValue(respondingServers.map((server) => getSystemIdentifier(server) ?? ""));
+  return majorityId === null && respondingServers.length > 0
+    ? null
+    : respondingServers.filter((server) => getSystemIdentifier(server) !== majorityId);
+}
+
+/**
+ * Blocks using a server as a data source or promoting it unless it has the majority's system identifier. If the primary
+ * was reinitialized or replaced, the standbys hold the only copy of the old data.
+ */
+export function checkMajorityIdentifier(snapshot: ServersSnapshot, server: Server): readonly Message[] {
+  const mismatchedServers = findIdentifierMismatches(snapshot);
+  return mismatchedServers !== null && !mismatchedServers.includes(server)
+    ? []
+    : [createMessage("postgresql/cluster-not-shown", { member: server.member })];
+}
+
+/**
+ * Blocks an action if the server's system identifier differs from the primary's, because it can then neither stream nor
+ * be rewound.
+ */
+export function checkSameIdentifier(primary: Server, server: Server): readonly Message[] {
+  const [own, primaryId] = [getSystemIdentifier(server), getSystemIdentifier(primary)];
+  return own === null || primaryId === null || own === primaryId
+    ? []
+    : [createMessage("postgresql/other-cluster", { member: server.member, primary: primary.member })];
+}
+
+/**
+ * How far a standby may appear to be ahead of the primary. It is more than a busy primary writes between the readings
+ * of two servers.
+ */
+const maxAheadBytes = 64 << 20;
+
+/**
+ * Lists the standbys that stream from an unmonitored server and have more WAL than the primary ever wrote. Their source
+ * must be a writable clone of the primary, with the same identifier and timeline.
+ */
+export function listStandbysOfClones(snapshot: ServersSnapshot): readonly Server[] {
+  const written = findSolePrimary(snapshot)?.memberState.state.writeBytes ?? null;
+  if (written === null) return [];
+  return listStandbys(snapshot).filter(
+    (one) =>
+      findUpstreamServer(one.memberState.state, snapshot.servers) === null &&
+      (getReceivedWalPosition(one) ?? 0) - written > maxAheadBytes,
+  );
+}

@@ -1,0 +1,65 @@
+import type { FailureImpact } from "../../../contract/model/tolerance";
+import { createMessage } from "../../../contract/i18n/message";
+import { getMetricNumber } from "../shared/metric-values";
+import { assessFailoverImpact } from "../shared/failover-impact";
+import { getClusterLagMetric } from "./members";
+import { formatSlotRanges } from "./topology";
+import {
+  lacksReliableView,
+  canAutoFailOver,
+  isReplicaStateUnknown,
+  getNodeName,
+  findClusterNode,
+  getNodeTimeoutMs,
+  type ClusterSnapshot,
+  type Shard,
+} from "./snapshot";
+
+/**
+ * Predicts the impact of losing each member. A failed master is replaced by one of its own replicas, elected by the
+ * other masters.
+ */
+export function assessRedisClusterFailureImpact(
+  snapshot: ClusterSnapshot,
+  downMembers: ReadonlySet<string>,
+): readonly FailureImpact[] {
+  if (snapshot.leading === null || lacksReliableView(snapshot)) return [];
+  const voting = snapshot.shards.filter(({ master }) => master.failure === "none");
+  const majority = Math.floor(snapshot.shards.length / 2) + 1;
+  return voting.flatMap((shard) => {
+    const others = voting.filter((one) => one !== shard && !downMembers.has(getNodeName(snapshot, one.master)));
+    return assessShardFailureImpact(snapshot, shard, others.length >= majority, downMembers);
+  });
+}
+
+function assessShardFailureImpact(
+  snapshot: ClusterSnapshot,
+  { master, replicas }: Shard,
+  hasVotes: boolean,
+  downMembers: ReadonlySet<string>,
+): readonly FailureImpact[] {
+  const leader = getNodeName(snapshot, master);
+  const left = replicas.filter((one) => !downMembers.has(getNodeName(snapshot, one)));
+  const succession = {
+    leader,
+    copies: replicas.filter(({ failure }) => failure === "none").map((one) => getNodeName(snapshot, one)),
+    heirs: left.filter((one) => canAutoFailOver(snapshot, one)).map((one) => getNodeName(snapshot, one)),
+    mayMiss: left.some((one) => isReplicaStateUnknown(snapshot, one)),
+    lagBytesOf: (candidate: string) => {
+      const node = findClusterNode(snapshot, candidate);
+      return node === null ? null : getMetricNumber(getClusterLagMetric(snapshot, node));
+    },
+    waitedMs: getNodeTimeoutMs(snapshot),
+  };
+  const slots = formatSlotRanges(master.ranges);
+  const noMajorityImpact = {
+    level: "critical",
+    outcome: createMessage("redis-cluster/gone.no-votes", { slots }),
+  } as const;
+  // A master that is not replaced takes down only its own slots, so name them instead of using the generic message.
+  return assessFailoverImpact("redis-cluster", succession, hasVotes ? null : noMajorityImpact).map((one) =>
+    one.outcome.code === "redis-cluster/gone.nobody"
+      ? { ...one, outcome: createMessage("redis-cluster/gone.slots", { slots }) }
+      : one,
+  );
+}

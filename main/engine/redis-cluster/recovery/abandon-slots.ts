@@ -1,0 +1,136 @@
+import { createMessage } from "../../../../contract/i18n/message";
+import type { RecoveryAction } from "../../engine";
+import { listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
+import { isServerDown, isServerStateUnknown, joinMemberNames } from "../../shared/redis-server/server";
+import { getRedisLogin } from "../../shared/redis-server/settings";
+import { isShardMasterDown } from "../health/shards";
+import {
+  listSlotOwningMasters,
+  getNodeNameById,
+  findNodeById,
+  type ClusterNode,
+  type ClusterSnapshot,
+} from "../snapshot";
+import { buildSlotOwnerTable, findMatchingSlotRanges, formatSlotRanges, type SlotRange } from "../topology";
+import { listSurvivingReplicas, conditions, listFailedMasters } from "./conditions";
+import { buildSlotsCommand } from "./slots";
+
+const commandTimeoutMs = 15_000;
+
+/**
+ * Reassigns the slots of shards that have lost their master and all replicas to the remaining masters, abandoning the
+ * data. It avoids redis-cli's `fix --cluster-fix-with-unreachable-masters`, which reassigns the slots of every master
+ * that it cannot reach, even a healthy one.
+ */
+export const abandonLostSlotsAction: RecoveryAction<ClusterSnapshot> = {
+  action: "redis-cluster/give-up-lost-slots",
+  risk: "R3",
+  answers: ["redis-cluster/ShardWithoutMaster"],
+  verifyWithinMs: 60_000,
+  objections: (snapshot) => {
+    if (listFailedMasters(snapshot).length === 0) return [createMessage("redis-cluster/no-shard-lost")];
+    if (listSlotOwningMasters(snapshot).length === 0) return [createMessage("redis-cluster/nobody-tells")];
+    const undetermined = snapshot.nodes.filter(
+      (node) => isServerStateUnknown(node) && node.reachability.state === "reachable",
+    );
+    if (undetermined.length > 0)
+      return [createMessage("redis-cluster/host-answers", { members: joinMemberNames(undetermined) })];
+    const survivingReplicas = listSurvivingReplicas(snapshot);
+    return survivingReplicas.length === 0
+      ? []
+      : [createMessage("redis-cluster/a-copy-lives", { members: survivingReplicas.join(", ") })];
+  },
+  targets: (snapshot) =>
+    listFailedMasters(snapshot).length === 0
+      ? []
+      : [{ target: listFailedMasters(snapshot).join(", "), objections: [] }],
+  plan: (snapshot, target) => {
+    const lost = snapshot.shards.filter((shard) => isShardMasterDown(snapshot, shard)).map(({ master }) => master);
+    const assignments = distributeLostSlots(snapshot, lost);
+    if (assignments.length === 0) return emptyPlannedSteps;
+    const downConditions = lost.flatMap(({ id }) => {
+      const node = findNodeById(snapshot, id);
+      return node !== null && isServerDown(node) ? listRoleAssumptions("redis-cluster", [node]) : [];
+    });
+    // The remaining masters must keep the slots that they already own.
+    const unchangedOwnership = listSlotOwningMasters(snapshot).map(({ member, own }) =>
+      conditions.owns({ member, slots: formatSlotRanges(own.ranges) }),
+    );
+    const newOwnership = assignments.map(({ node, ranges }) =>
+      conditions.owns({ member: node.member, slots: formatSlotRanges(ranges) }),
+    );
+    return {
+      steps: assignments.map(({ node, ranges }) => ({
+        title: createMessage("redis-cluster/step.giveUp", {
+          members: lost.map(({ id }) => getNodeNameById(snapshot, id)).join(", "),
+          slots: formatSlotRanges(ranges),
+          member: node.member,
+        }),
+        node: node.node,
+        effect: { kind: "calls", calls: buildSlotTakeoverCalls(node, ranges) },
+        changes: true,
+        deadlineMs: commandTimeoutMs,
+        preconditions: [
+          conditions.unserved({ slots: formatSlotRanges(ranges) }),
+          conditions.master(node.member),
+          ...downConditions,
+        ],
+        postconditions: [conditions.owns({ member: node.member, slots: formatSlotRanges(ranges) })],
+        undo: { kind: "none", reason: createMessage("redis-cluster/no-undo.given-up") },
+      })),
+      warnings: [createMessage("redis-cluster/warning.data-given-up", { members: target })],
+      assumptions: [...downConditions, ...unchangedOwnership],
+      goal: [...unchangedOwnership, ...newOwnership, conditions.allOwned(), conditions.mastersServe()],
+    };
+  },
+};
+
+interface SlotAssignment {
+  readonly node: ClusterNode;
+  readonly ranges: readonly SlotRange[];
+}
+
+/**
+ * Assigns each slot that was being migrated from a lost master to its migration target. The other slots are divided
+ * evenly among the serving masters.
+ */
+function distributeLostSlots(
+  snapshot: ClusterSnapshot,
+  lost: readonly { readonly id: string; readonly ranges: readonly SlotRange[] }[],
+): readonly SlotAssignment[] {
+  const receivers = listSlotOwningMasters(snapshot);
+  const owners = buildSlotOwnerTable(lost);
+  const arriving = new Map(
+    receivers.flatMap(({ id, own }) =>
+      own.openSlots
+        .filter(({ slot, direction, peerId }) => direction === "importing" && owners[slot] === peerId)
+        .map(({ slot }) => [slot, id] as const),
+    ),
+  );
+  const others = owners.flatMap((owner, slot) => (owner === null || arriving.has(slot) ? [] : [slot]));
+  const size = Math.ceil(others.length / receivers.length);
+  const receiverOf = new Map(others.map((slot, at) => [slot, receivers[Math.floor(at / size)]?.id] as const));
+  return receivers
+    .map((node) => ({
+      node,
+      ranges: findMatchingSlotRanges((slot) => (arriving.get(slot) ?? receiverOf.get(slot)) === node.id),
+    }))
+    .filter(({ ranges }) => ranges.length > 0);
+}
+
+/**
+ * Uses the same commands as redis-cli but bumps the epoch first, because other nodes override a claim whose epoch is
+ * lower than the previous owner's. DELSLOTS is sent only for slots that have an owner in this node's view, because it
+ * fails for the others.
+ */
+function buildSlotTakeoverCalls(node: ClusterNode, ranges: readonly SlotRange[]) {
+  const wanted = buildSlotOwnerTable([{ id: "wanted", ranges }]);
+  const seen = buildSlotOwnerTable(node.nodes.kind === "value" ? node.nodes.value : []);
+  const owned = findMatchingSlotRanges((slot) => wanted[slot] != null && seen[slot] != null);
+  const bump = { kind: "redis", login: getRedisLogin(node.memberConfig), command: ["CLUSTER", "BUMPEPOCH"] } as const;
+  return [
+    bump,
+    ...(owned.length === 0 ? [] : [buildSlotsCommand(node, "DEL", owned)]),
+    buildSlotsCommand(node, "ADD", ranges),
+  ] as const;
+}

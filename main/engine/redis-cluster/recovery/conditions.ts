@@ -1,0 +1,384 @@
+import { createMessage, type Message } from "../../../../contract/i18n/message";
+import type { Condition } from "../../engine";
+import { defineConditions, type MemberParams } from "../../shared/conditions";
+import { getMetricNumber } from "../../shared/metric-values";
+import {
+  getServerInfo,
+  isServerStateUnknown,
+  joinMemberNames,
+  getReplicationInfo,
+} from "../../shared/redis-server/server";
+import { listRoleAssumptions } from "../../shared/member-process";
+import { createRedisServerChecks } from "../../shared/redis-server/steps";
+import { isShardMasterDown } from "../health/shards";
+import { getClusterLagMetric } from "../members";
+import {
+  listSlotOwningMasters,
+  findSlotConflicts,
+  assessReplicaData,
+  isReplicaEmpty,
+  isReplica,
+  isReplicaStateUnknown,
+  getNodeName,
+  getNodeNameById,
+  findNodeById,
+  findClusterNode,
+  getNodeTimeoutMs,
+  findUnassignedSlots,
+  type ClusterNode,
+  type ClusterSnapshot,
+} from "../snapshot";
+import { countSlots, buildSlotOwnerTable, formatSlotRanges, slotCount, type SlotRange } from "../topology";
+import { listReplicasWithStaleAck } from "../../shared/redis-server/replica-health";
+
+interface ReplicaParams extends MemberParams {
+  readonly master: string;
+}
+interface SlotParams extends MemberParams {
+  readonly slots: string;
+}
+interface KnownNodeParams {
+  readonly id: string;
+  readonly name: string;
+}
+
+/** The conditions that Redis Cluster recovery actions check. */
+export const {
+  conditions,
+  checks,
+  judges: redisClusterEvaluators,
+} = defineConditions<ClusterSnapshot>("redis-cluster")({
+  ...createRedisServerChecks<ClusterSnapshot>("redis-cluster", findClusterNode),
+  master: (now, { member }: MemberParams) => checkIsClusterMaster(now, member),
+  copies: (now, { member, master }: ReplicaParams) => checkClusterReplication(now, member, master),
+  near: (now, { member, allowedBytes }: MemberParams & { readonly allowedBytes: number }) =>
+    checkClusterReplicaLag(now, member, allowedBytes),
+  /**
+   * Passes if the member has served no additional full resync, which shows that none of its replicas had data that it
+   * lacks.
+   */
+  wentOn: (now, { member, fullCopies }: MemberParams & { readonly fullCopies: number }) => {
+    const node = findClusterNode(now, member);
+    const sent = node === null ? null : (getServerInfo(node)?.statistics.fullSyncs ?? null);
+    return sent !== null && sent <= fullCopies ? null : createMessage("redis-cluster/copied-whole", { member });
+  },
+  settled: (now, { member }: MemberParams) => checkFailoverCooldown(now, member),
+  majority: (now) => checkMasterMajority(now),
+  noMajority: (now) => (checkMasterMajority(now) === null ? createMessage("redis-cluster/majority-is-there") : null),
+  mostAdvanced: (now, { member }: MemberParams) => checkHasHighestOffset(now, member),
+  holdsCopy: (now, { member, copy: wanted }: MemberParams & { readonly copy: string }) => {
+    const node = findClusterNode(now, member);
+    const copy = node === null ? null : assessReplicaData(now, node);
+    if (copy === null) return createMessage("redis-cluster/is-not-replica", { member });
+    return wanted === `redis-cluster/copy.${copy.kind}` && !isReplicaEmpty(copy)
+      ? null
+      : createMessage("redis-cluster/copy-is", { member, copy: `redis-cluster/copy.${copy.kind}` });
+  },
+  lost: (now, { member }: MemberParams) =>
+    listFailedMasters(now).includes(member) ? null : createMessage("redis-cluster/shard-has-master", { member }),
+  owns: (now, { member, slots }: SlotParams) => {
+    const owned = findClusterNode(now, member)?.own?.ranges ?? null;
+    const has = owned === null ? "?" : formatSlotRanges(owned);
+    return owned !== null && containsAllSlots(owned, parseSlotRanges(slots))
+      ? null
+      : createMessage("redis-cluster/owns-other", { member, has });
+  },
+  ownsCount: (now, { member, count }: MemberParams & { readonly count: number }) => {
+    const owned = findClusterNode(now, member)?.own?.ranges ?? null;
+    if (owned === null) return createMessage("redis-cluster/not-told", { member });
+    return countSlots(owned) === count
+      ? null
+      : createMessage("redis-cluster/owns-other-count", { member, count: countSlots(owned) });
+  },
+  unowned: (now, { slots }: { readonly slots: string }) => {
+    const found = formatSlotRanges(findUnassignedSlots(now));
+    return now.leading !== null && found === slots
+      ? null
+      : createMessage("redis-cluster/unowned-are", { slots: found });
+  },
+  unserved: (now, { slots }: { readonly slots: string }) => checkSlotsUnserved(now, parseSlotRanges(slots)),
+  allOwned: (now) => {
+    if (now.leading === null) return createMessage("redis-cluster/nobody-tells");
+    const gap = formatSlotRanges(findUnassignedSlots(now));
+    if (gap !== "") return createMessage("redis-cluster/unowned-are", { slots: gap });
+    const twice = findSlotConflicts(now)[0];
+    return twice === undefined
+      ? null
+      : createMessage("redis-cluster/claimed-twice", { members: joinMemberNames(twice.by) });
+  },
+  allCopy: (now): Message | null => {
+    return (
+      checkAllMastersServing(now) ??
+      checkNoOpenSlots(now) ??
+      now.nodes.map(({ member }) => checkNodeJoined(now, member)).find((one) => one !== null) ??
+      null
+    );
+  },
+  noneOpen: (now) => checkNoOpenSlots(now),
+  mastersServe: (now) => checkAllMastersServing(now),
+  joined: (now, { member }: MemberParams) => checkNodeJoined(now, member),
+  /** Members forget the node one at a time, and those that already have no longer report its state. */
+  dead: (now, { id, name }: KnownNodeParams) => {
+    const heard = now.nodes.some(
+      ({ nodes }) => nodes.kind === "value" && nodes.value.some((one) => one.id === id && one.failure === "none"),
+    );
+    return heard
+      ? createMessage("redis-cluster/not-proven-stopped", { member: name })
+      : checkNodeStopped(now, id, name);
+  },
+  hasRoom: (now, { member, bytes }: MemberParams & { readonly bytes: number }) =>
+    checkMemoryHeadroom(now, member, bytes),
+  unlimited: (now, { member }: MemberParams) => checkMemoryHeadroom(now, member, null),
+  knows: (now, { member, id, name }: MemberParams & KnownNodeParams) =>
+    knowsNode(now, member, id) === true ? null : createMessage("redis-cluster/knows-not", { member, name }),
+  knowsNot: (now, { member, id, name }: MemberParams & KnownNodeParams) =>
+    knowsNode(now, member, id) === false ? null : createMessage("redis-cluster/still-knows", { member, name }),
+});
+
+/** Returns whether the member's CLUSTER NODES output lists the node, or null if that output could not be read. */
+function knowsNode(now: ClusterSnapshot, member: string, wantedId: string): boolean | null {
+  const reading = findClusterNode(now, member)?.nodes;
+  return reading?.kind === "value" ? reading.value.some(({ id }) => id === wantedId) : null;
+}
+
+export function checkIsClusterMaster(now: ClusterSnapshot, member: string): Message | null {
+  const node = findClusterNode(now, member);
+  return node?.own?.role === "master" && getReplicationInfo(node)?.role === "master"
+    ? null
+    : createMessage("redis-cluster/is-not-master", { member });
+}
+
+/** Passes if the replica itself reports that it replicates from `master` and that the link is up. */
+export function checkClusterReplication(now: ClusterSnapshot, member: string, master: string): Message | null {
+  const node = findClusterNode(now, member);
+  if (node?.own == null || !isReplica(node)) return createMessage("redis-cluster/is-not-replica", { member });
+  if (node.own.masterId === null || getNodeNameById(now, node.own.masterId) !== master)
+    return createMessage("redis-cluster/copies-other", { member, master });
+  const replication = getReplicationInfo(node);
+  return replication?.role === "replica" && replication.isLinkUp
+    ? null
+    : createMessage("redis-cluster/link-is-down", { member, master });
+}
+
+export function checkClusterReplicaLag(now: ClusterSnapshot, member: string, allowedBytes: number): Message | null {
+  const node = findClusterNode(now, member);
+  const bytes = node === null ? null : getMetricNumber(getClusterLagMetric(now, node));
+  if (bytes === null) return createMessage("redis-cluster/lag-unknown", { member });
+  if (bytes > allowedBytes) return createMessage("redis-cluster/too-far-behind", { member, bytes, allowedBytes });
+  // The master would pause its clients for ten seconds while it waits for a replica that receives nothing.
+  const own = node?.own;
+  const master = findNodeById(now, own?.masterId ?? "");
+  const unresponsive = (master === null ? [] : listReplicasWithStaleAck(master)).find(
+    ({ host, port }) => host === own?.host && port === own.port,
+  );
+  return unresponsive === undefined
+    ? null
+    : createMessage("redis-cluster/replica-silent", { member, silentMs: unresponsive.lagSeconds * 1000 });
+}
+
+/**
+ * Masters refuse to vote for a second failover of a shard within twice the node timeout, but CLUSTER FAILOVER still
+ * returns OK. Redis does not report the time of the last failover. Every failover makes the replicas reconnect, so a
+ * younger connection is treated as a possible recent failover.
+ */
+export function checkFailoverCooldown(now: ClusterSnapshot, member: string): Message | null {
+  const node = findClusterNode(now, member);
+  const master = node?.own?.masterId == null ? null : findNodeById(now, node.own.masterId);
+  if (node?.own == null || master?.replicas.kind !== "value")
+    return createMessage("redis-cluster/link-age-unknown", { member });
+  const { host } = node.own;
+  // If the host runs several replicas, use the newest connection, which errs on the side of waiting.
+  const ages = master.replicas.value
+    .filter(({ address }) => address.startsWith(`${host}:`))
+    .map(({ ageSeconds }) => ageSeconds);
+  if (ages.length === 0) return createMessage("redis-cluster/link-age-unknown", { member });
+  const ageMs = Math.min(...ages) * 1000;
+  const neededMs = 2 * getNodeTimeoutMs(now) + 1000;
+  return ageMs >= neededMs ? null : createMessage("redis-cluster/linked-lately", { member, ageMs, neededMs });
+}
+
+/** Returns null if a majority of the slot-owning masters respond and are serving. */
+export function checkMasterMajority(now: ClusterSnapshot): Message | null {
+  const all = now.shards.length;
+  const needs = Math.floor(all / 2) + 1;
+  const serving = now.shards.filter(
+    ({ master }) => findNodeById(now, master.id)?.memberState.kind === "serving",
+  ).length;
+  return now.leading !== null && all > 0 && serving >= needs
+    ? null
+    : createMessage("redis-cluster/no-majority", { serving, needs });
+}
+
+/**
+ * Passes if no responding replica of the same master has a higher offset than this one, because the difference would be
+ * lost.
+ */
+export function checkHasHighestOffset(now: ClusterSnapshot, member: string): Message | null {
+  const node = findClusterNode(now, member);
+  const own = node === null ? null : getReplicationInfo(node);
+  if (node?.own == null || own?.role !== "replica") return createMessage("redis-cluster/is-not-replica", { member });
+  for (const other of now.nodes) {
+    if (other === node || other.own?.masterId !== node.own.masterId) continue;
+    const theirs = getReplicationInfo(other);
+    if (theirs?.role === "replica" && theirs.offsetBytes > own.offsetBytes)
+      return createMessage("redis-cluster/another-has-more", {
+        member,
+        other: other.member,
+        bytes: theirs.offsetBytes - own.offsetBytes,
+      });
+  }
+  return null;
+}
+
+export function listFailedMasters(now: ClusterSnapshot): readonly string[] {
+  return now.shards
+    .filter((shard) => isShardMasterDown(now, shard))
+    .map(({ master }) => getNodeNameById(now, master.id));
+}
+
+/**
+ * Lists the replicas that may hold the data of a failed master. They either respond to Evenkeel or are reachable only
+ * by the cluster. A replica that does not report its master is included.
+ */
+export function listSurvivingReplicas(now: ClusterSnapshot): readonly string[] {
+  const lost = now.shards.filter((shard) => isShardMasterDown(now, shard));
+  const replicatesFailedMaster = ({ own, ...node }: ClusterNode): boolean =>
+    own === null
+      ? getReplicationInfo(node)?.role === "replica"
+      : own.masterId !== null && lost.some(({ master }) => master.id === own.masterId);
+  const answering = now.nodes.filter(
+    (node) => replicatesFailedMaster(node) && !isReplicaEmpty(assessReplicaData(now, node)),
+  );
+  const heard = lost.flatMap(({ replicas }) => replicas).filter((one) => isReplicaStateUnknown(now, one));
+  return [...new Set([...answering.map(({ member }) => member), ...heard.map((one) => getNodeName(now, one))])];
+}
+
+/**
+ * Fails if any of these slots is or could be served: a node claims it, its owner is not down, or a replica still has a
+ * failed owner's data.
+ */
+function checkSlotsUnserved(now: ClusterSnapshot, ranges: readonly SlotRange[]): Message | null {
+  if (now.leading === null) return createMessage("redis-cluster/nobody-tells");
+  const wanted = buildSlotOwnerTable([{ id: "wanted", ranges }]);
+  const claiming = listSlotOwningMasters(now).find(({ own }) => overlaps(wanted, own.ranges));
+  if (claiming !== undefined)
+    return createMessage("redis-cluster/owns-other", {
+      member: claiming.member,
+      has: formatSlotRanges(claiming.own.ranges),
+    });
+  const owner = now.shards.find((shard) => overlaps(wanted, shard.master.ranges) && !isShardMasterDown(now, shard));
+  if (owner !== undefined)
+    return createMessage("redis-cluster/shard-has-master", { member: getNodeNameById(now, owner.master.id) });
+  const survivingReplicas = listSurvivingReplicas(now);
+  return survivingReplicas.length === 0
+    ? null
+    : createMessage("redis-cluster/a-copy-lives", { members: survivingReplicas.join(", ") });
+}
+
+function overlaps(wanted: readonly (string | null)[], ranges: readonly SlotRange[]): boolean {
+  const owned = buildSlotOwnerTable([{ id: "own", ranges }]);
+  return wanted.some((one, slot) => one !== null && owned[slot] != null);
+}
+
+export function checkNoOpenSlots(now: ClusterSnapshot): Message | null {
+  const open = now.nodes.flatMap(({ own }) => own?.openSlots ?? []);
+  const unreadable = now.nodes.filter((node) => node.own === null && isServerStateUnknown(node));
+  if (unreadable.length > 0)
+    return createMessage("redis-cluster/not-all-seen", { members: joinMemberNames(unreadable) });
+  return open.length === 0
+    ? null
+    : createMessage("redis-cluster/slots-open", { slots: [...new Set(open.map(({ slot }) => slot))].join(", ") });
+}
+
+export function checkAllMastersServing(now: ClusterSnapshot): Message | null {
+  const unresponsive = now.shards.filter(({ master }) => findNodeById(now, master.id)?.memberState.kind !== "serving");
+  if (now.leading === null || now.shards.length === 0) return createMessage("redis-cluster/nobody-tells");
+  return unresponsive.length === 0
+    ? null
+    : createMessage("redis-cluster/masters-silent", {
+        members: unresponsive.map(({ master }) => getNodeNameById(now, master.id)).join(", "),
+      });
+}
+
+/**
+ * Passes if the node is serving, is not flagged as failing by the cluster and, if it is a replica, is connected to its
+ * master.
+ */
+function checkNodeJoined(now: ClusterSnapshot, member: string): Message | null {
+  const node = findClusterNode(now, member);
+  if (
+    node?.memberState.kind !== "serving" ||
+    node.memberState.info.persistence?.isLoading === true ||
+    node.own === null
+  )
+    return createMessage("redis-cluster/does-not-serve", { member });
+  const seen = now.leading?.known.find(({ id }) => id === node.id);
+  if (seen === undefined || seen.failure !== "none")
+    return createMessage("redis-cluster/not-seen-by-others", { member });
+  if (node.own.role === "replica")
+    return checkClusterReplication(now, member, getNodeNameById(now, node.own.masterId ?? ""));
+  // A former master keeps claiming its slots until it learns of the new owner.
+  const twice = findSlotConflicts(now).find(({ by }) => by.includes(node));
+  return twice === undefined
+    ? null
+    : createMessage("redis-cluster/claimed-twice", { members: joinMemberNames(twice.by) });
+}
+
+/** Parses slot ranges in the format that `formatSlotRanges` produces. */
+function parseSlotRanges(text: string): readonly SlotRange[] {
+  return text
+    .split(", ")
+    .filter((range) => range !== "")
+    .map((range) => {
+      const [from, to] = range.split("-").map(Number);
+      return { from: from ?? -1, to: to ?? from ?? -1 };
+    });
+}
+
+function containsAllSlots(owned: readonly SlotRange[], wanted: readonly SlotRange[]): boolean {
+  const table = buildSlotOwnerTable([{ id: "own", ranges: owned }]);
+  return wanted.every(({ from, to }) => {
+    for (let slot = from; slot <= to; slot += 1) if (slot >= slotCount || table[slot] == null) return false;
+    return true;
+  });
+}
+
+/**
+ * Fails for a monitored member unless its host confirms that it is stopped. For unmonitored nodes, only the cluster's
+ * fail flag is available.
+ */
+export function checkNodeStopped(now: ClusterSnapshot, id: string, name: string): Message | null {
+  const node = findNodeById(now, id);
+  return node !== null && node.memberState.kind !== "stopped"
+    ? createMessage("redis-cluster/not-proven-stopped", { member: name })
+    : null;
+}
+
+/**
+ * The fraction of maxmemory that may be used. The rest is headroom for replica buffers and for keys in transit, which
+ * occupy memory on both nodes.
+ */
+const maxMemoryRatio = 0.9;
+
+/**
+ * Checks that a master has enough free memory for `bytes` more data. If the size is unknown (null), only a master
+ * without a memory limit passes.
+ */
+export function checkMemoryHeadroom(now: ClusterSnapshot, member: string, bytes: number | null): Message | null {
+  const node = findClusterNode(now, member);
+  const memory = node === null ? null : (getServerInfo(node)?.memory ?? null);
+  if (memory === null) return createMessage("redis-cluster/not-told", { member });
+  const { usedBytes, mostBytes } = memory;
+  if (mostBytes === 0) return null;
+  if (bytes === null) return createMessage("redis-cluster/room-unknown", { member, mostBytes });
+  return usedBytes + bytes > mostBytes * maxMemoryRatio
+    ? createMessage("redis-cluster/no-room", { member, bytes, usedBytes, mostBytes })
+    : null;
+}
+
+/** Returns the assumptions about a shard's master and replicas that every plan for that shard depends on. */
+export function buildShardAssumptions(now: ClusterSnapshot, masterId: string): readonly Condition[] {
+  const master = findNodeById(now, masterId);
+  const replicas = now.nodes.filter((node) => node.own?.masterId === masterId && isReplica(node));
+  return listRoleAssumptions("redis-cluster", [...(master === null ? [] : [master]), ...replicas]);
+}

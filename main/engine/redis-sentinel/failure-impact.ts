@@ -1,0 +1,63 @@
+import type { FailureImpact } from "../../../contract/model/tolerance";
+import { createMessage } from "../../../contract/i18n/message";
+import { getMetricNumber } from "../shared/metric-values";
+import { isServerStateUnknown } from "../shared/redis-server/server";
+import { assessFailoverImpact } from "../shared/failover-impact";
+import { getReplicaLagMetric } from "./members";
+import {
+  isQuorumUnknown,
+  isPromotableReplica,
+  listReplicas,
+  findSoleMaster,
+  listActiveSentinels,
+  type SentinelSnapshot,
+} from "./snapshot";
+import { countUsableSentinels, countRequiredVotes } from "./tolerance";
+
+/**
+ * Predicts the impact of losing each member. The master is replaced if enough sentinels agree. A data server and a
+ * sentinel on the same host are separate members.
+ */
+export function assessSentinelFailureImpact(
+  snapshot: SentinelSnapshot,
+  downMembers: ReadonlySet<string>,
+): readonly FailureImpact[] {
+  const master = findSoleMaster(snapshot);
+  const needs = countRequiredVotes(snapshot);
+  if (master === null || needs === null || isQuorumUnknown(snapshot)) return [];
+  const watching = listActiveSentinels(snapshot).map(({ member }) => member);
+  const spare = countUsableSentinels(snapshot) - needs;
+  const spareAfter = spare - watching.filter((one) => downMembers.has(one)).length;
+  const replicas = listReplicas(snapshot);
+  const left = replicas.filter(({ member }) => !downMembers.has(member));
+  const heirs = left.filter((one) => isPromotableReplica(snapshot, one)).map(({ member }) => member);
+  const lags = new Map(left.map((one) => [one.member, getMetricNumber(getReplicaLagMetric(snapshot, one))]));
+  const waits = snapshot.sentinels.flatMap((one) =>
+    one.master.kind === "value" ? [one.master.value.downAfterMs] : [],
+  );
+  const succession = {
+    leader: master.member,
+    copies: replicas.map(({ member }) => member),
+    heirs,
+    mayMiss: snapshot.data.some(isServerStateUnknown),
+    lagBytesOf: (heir: string) => lags.get(heir) ?? null,
+    waitedMs: waits.length === 0 ? undefined : Math.max(...waits),
+  };
+  const noQuorumOutcome = createMessage("redis-sentinel/gone.no-votes", { heir: heirs[0] ?? "" });
+  const countSpareVotesWithout = (sentinel: string): number => spareAfter - (downMembers.has(sentinel) ? 0 : 1);
+  const isNeededForQuorum = (sentinel: string): boolean => spare >= 0 && countSpareVotesWithout(sentinel) < 0;
+  return [
+    ...assessFailoverImpact(
+      "redis-sentinel",
+      succession,
+      spareAfter < 0 ? { level: "watch", outcome: noQuorumOutcome } : null,
+    ),
+    ...watching.map((member): FailureImpact => ({
+      member,
+      level: "ok",
+      outcome: createMessage(
+        isNeededForQuorum(member) ? "redis-sentinel/gone.no-failover" : "redis-sentinel/gone.others",
+      ),
+    })),
+  ];
+}

@@ -1,0 +1,308 @@
+import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { defineConditions, type MemberParams } from "../../shared/conditions";
+import { getMetricNumber } from "../../shared/metric-values";
+import {
+  getServerInfo,
+  isServerStateUnknown,
+  joinMemberNames,
+  getReplicationInfo,
+} from "../../shared/redis-server/server";
+import { createRedisServerChecks } from "../../shared/redis-server/steps";
+import { getReplicaLagMetric } from "../members";
+import {
+  findDataServerByAddress,
+  hasFailoverQuorum,
+  isPromotableReplica,
+  listMasters,
+  findSentinelMember,
+  getServerNameByAddress,
+  listReplicas,
+  findSoleMaster,
+  getReplicationSource,
+  listActiveSentinels,
+  hasPromotableReplica,
+  type DataServer,
+  type Sentinel,
+  type SentinelSnapshot,
+} from "../snapshot";
+import { formatAddress } from "../../shared/redis-server/address";
+import { listReplicasWithStaleAck } from "../../shared/redis-server/replica-health";
+
+interface AllowedLagParams {
+  readonly allowedBytes: number;
+}
+
+/** The conditions that Sentinel recovery actions check. */
+export const {
+  conditions,
+  checks,
+  judges: redisSentinelEvaluators,
+} = defineConditions<SentinelSnapshot>("redis-sentinel")({
+  ...createRedisServerChecks<SentinelSnapshot>("redis-sentinel", findSentinelMember),
+  soleMaster: (now, { member }: MemberParams) => checkIsSoleMaster(now, member),
+  noMaster: (now) => {
+    const masters = listMasters(now);
+    return masters.length === 0
+      ? null
+      : createMessage("redis-sentinel/masters-are", { members: joinMemberNames(masters) });
+  },
+  anotherMaster: (now, { member }: MemberParams) =>
+    listMasters(now).some((one) => one.member !== member)
+      ? null
+      : createMessage("redis-sentinel/no-other-master", { member }),
+  goodReplica: (now, { allowedBytes }: AllowedLagParams) => checkPreferredReplicaLag(now, allowedBytes),
+  acknowledged: (now) => checkReplicaAcks(now),
+  patient: (now, { neededMs }: { readonly neededMs: number }) => {
+    const tooSensitive = listActiveSentinels(now).find(
+      ({ master }) => master.kind === "value" && master.value.downAfterMs < neededMs,
+    );
+    return tooSensitive === undefined
+      ? null
+      : createMessage("redis-sentinel/down-after-differs", { member: tooSensitive.member });
+  },
+  downAfter: (now, { member, ms }: MemberParams & { readonly ms: string }) => {
+    const master = findSentinel(now, member)?.master;
+    return master?.kind === "value" && String(master.value.downAfterMs) === ms
+      ? null
+      : createMessage("redis-sentinel/down-after-differs", { member });
+  },
+  mayResume: (now, { member }: MemberParams) =>
+    listReplicas(now).some((replica) => replica.member === member)
+      ? null
+      : (checkIsSoleMaster(now, member) ?? checkSentinelsAgree(now, member) ?? checkSentinelsIdle(now)),
+  promotable: (now, { member }: MemberParams) => {
+    const sentinel = findSentinel(now, member);
+    return sentinel !== null && hasPromotableReplica(now, sentinel)
+      ? null
+      : createMessage("redis-sentinel/promotes-nobody", { member });
+  },
+  agree: (now, { member }: MemberParams) => checkSentinelsAgree(now, member),
+  noVotes: (now) => checkNoSentinelQuorum(now),
+  calm: (now) => checkSentinelsIdle(now),
+  candidatesSeen: (now) => checkCandidatesReachable(now),
+  unheard: (now, { member }: MemberParams) => checkSentinelsLostMaster(now, member),
+  movedOn: (now, { member, configEpoch }: MemberParams & { readonly configEpoch: number }) =>
+    checkFailoverComplete(now, member, configEpoch),
+  demoted: (now, { member }: MemberParams) => {
+    const one = findSentinelMember(now, member);
+    const replication = one === null ? null : getReplicationInfo(one);
+    return replication?.role === "replica" && replication.isLinkUp
+      ? null
+      : createMessage("redis-sentinel/not-demoted", { member });
+  },
+  copies: (now, { member, master }: MemberParams & { readonly master: string }) =>
+    checkReplicatesFrom(now, member, master),
+  allCopy: (now) => checkDeploymentHealthy(now),
+  countsOnly: (now, { member, sentinels, replicas }: MemberParams & MemberCountParams) => {
+    const one = findSentinel(now, member);
+    const counted = one?.master.kind === "value" ? one.master.value : null;
+    const counts = {
+      sentinels: counted === null ? -1 : counted.otherSentinelCount + 1,
+      replicas: counted?.replicaCount ?? -1,
+    };
+    return counts.sentinels === sentinels && counts.replicas === replicas
+      ? null
+      : createMessage("redis-sentinel/counts-other", { member, ...counts });
+  },
+  watchedFor: (now, { member, neededMs }: MemberParams & { readonly neededMs: number }) => {
+    const one = findSentinel(now, member);
+    const times = one?.replicas.kind === "value" ? one.replicas.value.map(({ knownForMs }) => knownForMs) : [];
+    const knownForMs = times.length === 0 ? 0 : Math.min(...times);
+    return knownForMs >= neededMs ? null : createMessage("redis-sentinel/watched-lately", { member, knownForMs });
+  },
+  watches: (now, { member }: MemberParams) =>
+    listActiveSentinels(now).some((one) => one.member === member)
+      ? null
+      : createMessage("redis-sentinel/does-not-watch", { member }),
+});
+
+interface MemberCountParams {
+  readonly sentinels: number;
+  readonly replicas: number;
+}
+
+/**
+ * Passes if there is one master, all other data servers replicate from it, and every sentinel is connected to the
+ * current process of each replica.
+ */
+function checkDeploymentHealthy(now: SentinelSnapshot): Message | null {
+  const master = findSoleMaster(now);
+  if (master === null) return createMessage("redis-sentinel/no-sole-master");
+  const checkSentinel = (one: Sentinel): Message | null => {
+    const { member } = one;
+    if (!listActiveSentinels(now).includes(one)) return createMessage("redis-sentinel/does-not-watch", { member });
+    const connected =
+      one.replicas.kind === "value" ? one.replicas.value.filter(({ flags }) => hasNoDownFlag(flags)) : [];
+    const isListedAsConnected = (replica: DataServer): boolean =>
+      connected.some(({ runId }) => runId === getServerInfo(replica)?.runId);
+    const disconnected = listReplicas(now).filter((replica) => !isListedAsConnected(replica));
+    return disconnected.length === 0
+      ? null
+      : createMessage("redis-sentinel/does-not-hear", { member, members: joinMemberNames(disconnected) });
+  };
+  const reasons = [
+    ...now.data.filter((one) => one !== master).map(({ member }) => checkReplicatesFrom(now, member, master.member)),
+    ...now.sentinels.map(checkSentinel),
+  ];
+  return reasons.find((one) => one !== null) ?? checkSentinelsAgree(now, master.member) ?? checkSentinelsIdle(now);
+}
+
+function findSentinel(now: SentinelSnapshot, member: string): Sentinel | null {
+  return now.sentinels.find((one) => one.member === member) ?? null;
+}
+
+export function checkIsSoleMaster(now: SentinelSnapshot, member: string): Message | null {
+  return findSoleMaster(now)?.member === member
+    ? null
+    : createMessage("redis-sentinel/masters-are", { members: joinMemberNames(listMasters(now)) });
+}
+
+/**
+ * Passes if every replica with the best priority is within the allowed lag. Sentinel compares priority before offset,
+ * so it may promote any of them.
+ */
+export function checkPreferredReplicaLag(now: SentinelSnapshot, allowedBytes: number): Message | null {
+  const eligible = now.data.filter((one) => isPromotableReplica(now, one));
+  if (eligible.length === 0) return createMessage("redis-sentinel/no-good-replica");
+  const lowest = Math.min(...eligible.map(getReplicaPriority));
+  const behind = eligible.filter(
+    (one) =>
+      getReplicaPriority(one) === lowest && (getMetricNumber(getReplicaLagMetric(now, one)) ?? Infinity) > allowedBytes,
+  );
+  return behind.length === 0
+    ? null
+    : createMessage("redis-sentinel/preferred-behind", { members: joinMemberNames(behind) });
+}
+
+/**
+ * Sentinel could promote a replica whose link has failed unnoticed, so every replica that it may choose must have
+ * acknowledged data recently.
+ */
+export function checkReplicaAcks(now: SentinelSnapshot): Message | null {
+  const master = findSoleMaster(now);
+  const unresponsive = (master === null ? [] : listReplicasWithStaleAck(master)).find((replica) => {
+    const server = findDataServerByAddress(now, formatAddress(replica));
+    const isChoosable = listActiveSentinels(now).some(
+      ({ replicas }) =>
+        replicas.kind !== "value" ||
+        replicas.value.some(
+          ({ address, flags }) => hasNoDownFlag(flags) && findDataServerByAddress(now, address) === server,
+        ),
+    );
+    return isChoosable && (server === null || getReplicaPriority(server) !== 0);
+  });
+  return unresponsive === undefined
+    ? null
+    : createMessage("redis-sentinel/replica-silent", {
+        member: getServerNameByAddress(now, formatAddress(unresponsive)),
+        silentMs: unresponsive.lagSeconds * 1000,
+      });
+}
+
+export function getReplicaPriority(one: DataServer): number {
+  const replication = getReplicationInfo(one);
+  return replication?.role === "replica" ? replication.priority : Infinity;
+}
+
+/**
+ * Passes if every active sentinel advertises this member as master and has the latest configuration epoch. A sentinel
+ * with an older epoch would be overruled.
+ */
+export function checkSentinelsAgree(now: SentinelSnapshot, member: string): Message | null {
+  const watching = listActiveSentinels(now);
+  if (watching.length === 0) return createMessage("redis-sentinel/nobody-watches");
+  const other = watching.find(
+    ({ master }) => master.kind === "value" && getServerNameByAddress(now, master.value.address) !== member,
+  );
+  if (other !== undefined) return createMessage("redis-sentinel/names-other", { member: other.member, master: member });
+  const latest = now.told?.configEpoch ?? 0;
+  const behind = watching.find(({ master }) => master.kind === "value" && master.value.configEpoch !== latest);
+  return behind === undefined ? null : createMessage("redis-sentinel/knows-earlier", { member: behind.member });
+}
+
+/**
+ * Fails if a sentinel is connected to a replica that Evenkeel cannot read. The sentinel might promote it, and Evenkeel
+ * could not verify the result.
+ */
+export function checkCandidatesReachable(now: SentinelSnapshot): Message | null {
+  const connected = listActiveSentinels(now).flatMap(({ replicas }) =>
+    replicas.kind === "value"
+      ? replicas.value.filter(({ flags, priority }) => hasNoDownFlag(flags) && priority !== 0)
+      : [],
+  );
+  const unreachable = connected.filter(({ address }) => {
+    const server = findDataServerByAddress(now, address);
+    return server === null || isServerStateUnknown(server);
+  });
+  if (unreachable.length === 0) return null;
+  const names = new Set(unreachable.map(({ address }) => getServerNameByAddress(now, address)));
+  return createMessage("redis-sentinel/promotable-unseen", { members: [...names].join(", ") });
+}
+
+function hasNoDownFlag(flags: readonly string[]): boolean {
+  return !["s_down", "o_down", "disconnected"].some((flag) => flags.includes(flag));
+}
+
+/**
+ * Fails if a sentinel is still connected to this master, which means that Evenkeel is polling the wrong address or the
+ * master has returned.
+ */
+export function checkSentinelsLostMaster(now: SentinelSnapshot, member: string): Message | null {
+  const one = listActiveSentinels(now).find(
+    ({ master }) =>
+      master.kind === "value" &&
+      getServerNameByAddress(now, master.value.address) === member &&
+      hasNoDownFlag(master.value.flags),
+  );
+  return one === undefined ? null : createMessage("redis-sentinel/hears-it", { member: one.member, master: member });
+}
+
+/**
+ * Fails if any sentinel has enough votes to fail over automatically. A forced failover in parallel would create a
+ * second master.
+ */
+export function checkNoSentinelQuorum(now: SentinelSnapshot): Message | null {
+  const one = listActiveSentinels(now).find(hasFailoverQuorum);
+  return one === undefined ? null : createMessage("redis-sentinel/votes-are-there", { member: one.member });
+}
+
+/** Passes if no sentinel is in TILT mode or already running a failover. */
+export function checkSentinelsIdle(now: SentinelSnapshot): Message | null {
+  for (const one of listActiveSentinels(now)) {
+    if (getServerInfo(one)?.sentinel?.isTilted === true)
+      return createMessage("redis-sentinel/tilted", { member: one.member });
+    const flags = one.master.kind === "value" ? one.master.value.flags : [];
+    if (flags.includes("failover_in_progress"))
+      return createMessage("redis-sentinel/acts-already", { member: one.member });
+  }
+  return null;
+}
+
+/**
+ * Passes if all active sentinels advertise the same new master with a higher epoch, that server is the only master, and
+ * every responding replica follows it.
+ */
+function checkFailoverComplete(now: SentinelSnapshot, member: string, before: number): Message | null {
+  const watching = listActiveSentinels(now);
+  const first = watching[0];
+  if (first?.master.kind !== "value") return createMessage("redis-sentinel/nobody-watches");
+  const name = getServerNameByAddress(now, first.master.value.address);
+  const reason = checkSentinelsAgree(now, name);
+  if (reason !== null) return reason;
+  const isEarlier = ({ master }: Sentinel): boolean => master.kind !== "value" || master.value.configEpoch <= before;
+  if (name === member || watching.some(isEarlier)) return createMessage("redis-sentinel/not-moved-on", { member });
+  const other = checkIsSoleMaster(now, name);
+  if (other !== null) return other;
+  const replicaProblems = listReplicas(now).map((one) => checkReplicatesFrom(now, one.member, name));
+  return replicaProblems.find((one) => one !== null) ?? null;
+}
+
+export function checkReplicatesFrom(now: SentinelSnapshot, member: string, master: string): Message | null {
+  const one = now.data.find((server) => server.member === member);
+  const replication = one === undefined ? null : getReplicationInfo(one);
+  if (one === undefined || replication?.role !== "replica")
+    return createMessage("redis-sentinel/is-not-replica", { member });
+  if (getServerNameByAddress(now, getReplicationSource(one) ?? "") !== master)
+    return createMessage("redis-sentinel/copies-other", { member, master });
+  return replication.isLinkUp ? null : createMessage("redis-sentinel/link-is-down", { member, master });
+}

@@ -1,0 +1,46 @@
+import { createMessage, type Message } from "../../../../contract/i18n/message";
+import type { ServiceControl } from "../service-control";
+import { getStartArguments } from "./launch-commands";
+import { findUnitManager, isGeneralPurposeUnit } from "./systemd";
+
+/**
+ * Lists the reasons why a server cannot be stopped or started that follow from its control method alone, without
+ * querying the host.
+ */
+export function findControlBlockers(control: ServiceControl, node: string): readonly Message[] {
+  switch (control.kind) {
+    case "managed":
+      return [createMessage("control/managed", { node, manager: control.manager })];
+    case "systemd": {
+      const manager = findUnitManager(control.unit);
+      if (manager !== null) return [createMessage("control/managed", { node, manager })];
+      return isGeneralPurposeUnit(control.unit)
+        ? [createMessage("control/unit-general", { node, unit: control.unit })]
+        : [];
+    }
+    case "container": {
+      const { runtime, name, isRemovedOnStop, unit } = control.container;
+      if (runtime === "other") return [createMessage("control/runtime-unknown", { node })];
+      return isRemovedOnStop && unit === undefined ? [createMessage("control/container-removed", { node, name })] : [];
+    }
+    case "plain":
+    case "script": {
+      const [program, ...words] = getStartArguments(control);
+      if (control.isRedacted) return [createMessage("control/arguments-withheld", { node, program })];
+      if (control.workingDirectory === "") return [createMessage("control/surroundings-unread", { node, program })];
+      // Earlier releases stored no environment, and Hadoop's scripts pass the class path in it.
+      const lacksClassPath =
+        control.environment === undefined &&
+        /(^|\/)java$/.test(program) &&
+        !words.some((word) => /^(-cp|-classpath|--class-path(=.*)?|-jar)$/.test(word));
+      return lacksClassPath ? [createMessage("control/environment-not-stored", { node, program })] : [];
+    }
+    case "commands":
+      return control.stop === "" || control.start === ""
+        ? [createMessage("control/commands-incomplete", { node })]
+        : [];
+    case "supervisor":
+    case "runit":
+      return [];
+  }
+}

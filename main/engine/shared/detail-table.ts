@@ -1,0 +1,49 @@
+import type { DetailTableData } from "../../../contract/model/consistency";
+import type { EvidenceId, ObservedMetric, MetricUnit } from "../../../contract/model/metric";
+import type { Message } from "../../../contract/i18n/message";
+import {
+  createKnownMetric,
+  createMissingMetric,
+  createNotApplicableMetric,
+  type NotApplicable,
+  type DisplayValue,
+} from "./metric-values";
+
+/** A cell is a plain value, a reason why there is no value, or a metric with its own evidence. */
+type Cell = DisplayValue | Message | NotApplicable | ObservedMetric;
+
+/** A column's heading, its unit and the function that computes its cells. */
+type Column<T> = readonly [name: string, unit: MetricUnit, cell: (of: T) => Cell];
+
+interface Row<T> {
+  readonly subject: string;
+  /** The ID of the reading that the row comes from. */
+  readonly from: EvidenceId;
+  readonly of: T;
+}
+
+interface DetailTableInput<T> extends Pick<DetailTableData, "name" | "complete"> {
+  readonly rows: readonly Row<T>[];
+  readonly columns: readonly Column<T>[];
+  readonly evidence: readonly EvidenceId[];
+}
+
+/** Builds a table from column definitions, so that headings and cells cannot get out of step. */
+export function buildDetailTable<T>({ name, rows, columns, complete, evidence }: DetailTableInput<T>): DetailTableData {
+  return {
+    name,
+    columns: columns.map(([heading, unit]) => ({ name: heading, unit })),
+    rows: rows.map(({ subject, from, of }) => ({
+      subject,
+      cells: columns.map(([, unit, cell]) => toCellMetric(cell(of), unit, from)),
+    })),
+    complete,
+    evidence: [...evidence],
+  };
+}
+
+function toCellMetric(cellValue: Cell, unit: MetricUnit, from: EvidenceId): ObservedMetric {
+  if (typeof cellValue !== "object") return createKnownMetric(cellValue, unit, from);
+  if ("state" in cellValue) return cellValue;
+  return "none" in cellValue ? createNotApplicableMetric(cellValue.none, from) : createMissingMetric(cellValue, from);
+}

@@ -1,0 +1,60 @@
+import type { FailureImpact } from "../../../contract/model/tolerance";
+import { createMessage, type Message } from "../../../contract/i18n/message";
+import type { MemberEngine } from "./messages";
+
+/** A leader and its replicas, some of which could replace it. */
+export interface FailoverGroup {
+  readonly leader: string;
+  readonly copies: readonly string[];
+  /** The replicas that could take over now, best first. */
+  readonly heirs: readonly string[];
+  /** True if an unreadable replica might also be a candidate, so the absence of candidates cannot be confirmed. */
+  readonly mayMiss: boolean;
+  /** Returns a candidate's replication lag, or null if it is unknown. Omitted if a failover cannot lose data. */
+  readonly lagBytesOf?: (heir: string) => number | null;
+  /** How long the other members are configured to wait for an unresponsive leader. */
+  readonly waitedMs?: number | undefined;
+}
+
+/**
+ * Predicts the impact of losing the leader or any replica. Omit `ofLeader` if failover is automatic; otherwise it
+ * describes what happens when the leader fails and a candidate exists.
+ */
+export function assessFailoverImpact(
+  engine: MemberEngine,
+  { leader, copies, heirs, mayMiss, lagBytesOf, waitedMs }: FailoverGroup,
+  leaderImpact: Omit<FailureImpact, "member"> | null = null,
+): readonly FailureImpact[] {
+  const followers = copies.flatMap((member): readonly FailureImpact[] => {
+    if (heirs.some((heir) => heir !== member))
+      return [{ member, level: "ok", outcome: createMessage(`${engine}/gone.others`) }];
+    return mayMiss ? [] : [{ member, level: "ok", outcome: createMessage(`${engine}/gone.no-successor`, { leader }) }];
+  });
+  const [heir] = heirs;
+  if (heir === undefined)
+    return mayMiss
+      ? followers
+      : [{ member: leader, level: "critical", outcome: createMessage(`${engine}/gone.nobody`) }, ...followers];
+  const automaticOutcome =
+    heirs.length > 1
+      ? createMessage(`${engine}/gone.one-of`, { heirs: heirs.join(", ") })
+      : createMessage(`${engine}/gone.heir`, { heir });
+  const notes = leaderImpact?.notes ?? [
+    ...(leaderImpact === null && waitedMs !== undefined ? [createMessage(`${engine}/gone.after`, { waitedMs })] : []),
+    ...(lagBytesOf === undefined || leaderImpact?.level === "critical"
+      ? []
+      : [describePotentialLoss(engine, heirs.map(lagBytesOf))]),
+  ];
+  return [{ member: leader, ...(leaderImpact ?? { level: "ok", outcome: automaticOutcome }), notes }, ...followers];
+}
+
+/**
+ * Describes the potential data loss, using the candidate with the largest lag. Zero lag now does not guarantee that
+ * later writes are safe.
+ */
+export function describePotentialLoss(engine: MemberEngine, lagsBytes: readonly (number | null)[]): Message {
+  const knownLags = lagsBytes.filter((one) => one !== null);
+  if (knownLags.length < lagsBytes.length) return createMessage(`${engine}/gone.loss-unknown`);
+  const bytes = Math.max(0, ...knownLags);
+  return bytes === 0 ? createMessage(`${engine}/gone.caught-up`) : createMessage(`${engine}/gone.behind`, { bytes });
+}

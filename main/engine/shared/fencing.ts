@@ -1,0 +1,141 @@
+import type { Risk } from "../../../contract/model/recovery";
+import { createMessage, type Message } from "../../../contract/i18n/message";
+import type { Reading } from "../../probe/probe";
+import type { Condition, StepEffect, Step } from "../engine";
+import { findContainer } from "./control/container";
+import type { ServiceManagerState } from "./service-manager";
+import { getHungPid, type ProcessMember } from "./member-process";
+import type { MemberEngine } from "./messages";
+import { canFence, createKillEffect, createFenceEffect } from "./service";
+import { parseServiceControl, type ServiceControl } from "./service-control";
+
+/** A member that is about to be replaced, with the state of its service manager. */
+export interface ReplacedMember extends ProcessMember {
+  readonly keeper: Reading<ServiceManagerState>;
+}
+
+/** The steps and conditions that prevent a replaced member from returning in its old role. */
+export interface FencingPlan {
+  /** The steps to run before the replacement is promoted. */
+  readonly steps: readonly Step[];
+  readonly warnings: readonly Message[];
+  readonly goal: readonly Condition[];
+  /** Set if the member could restart despite the fencing, so the operator must accept the risk. */
+  readonly risk?: Risk & "R3";
+  /** How long the goal must hold. This is longer than the service manager's restart delay. */
+  readonly watchMs: number;
+}
+
+export interface FencingOptions {
+  /**
+   * A step that makes the server itself refuse to start in its old role. It also protects against service managers,
+   * reboots and manual starts.
+   */
+  readonly lock?: Step;
+  /** A step that gracefully stops a member that is not confirmed to be hung. It runs after `lock`. */
+  readonly end?: Step;
+  /**
+   * Set if the other members automatically demote this one when it returns. An unmanaged process then need not be
+   * watched or stay stopped.
+   */
+  readonly isDemotedByOthers?: true;
+}
+
+const stopDeadlineMs = 100_000;
+const killDeadlineMs = 30_000;
+const startGraceMs = 5_000;
+/**
+ * It is unknown what might restart an unmanaged process. Cron, the slowest common method, would do so within a minute.
+ */
+const unknownRestartDelayMs = 60_000;
+
+/**
+ * Plans how to fence a stopped or hung member before another one replaces it. This applies to all engines and service
+ * managers.
+ */
+export function planMemberFencing(
+  engine: MemberEngine,
+  target: ProcessMember,
+  { lock, end, isDemotedByOthers }: FencingOptions = {},
+): FencingPlan {
+  const { member, node } = target;
+  const control = parseServiceControl(target.memberConfig.settings.control);
+  const keeper = target.keeper?.kind === "value" ? target.keeper.value : null;
+  const isPlain = control === null || control.kind === "plain" || control.kind === "script";
+  // If the permission is unknown, try anyway. The step runs before any promotion, so its failure is harmless.
+  const canUseServiceManager = canFence(control) && keeper?.mayStop !== "no";
+  // If the service manager's state is unreadable, only the process itself shows that it stays down, so it is watched
+  // for longer.
+  const isFenceVerifiable = keeper !== null || lock !== undefined;
+  const delayMs =
+    keeper === null || keeper.restartsAfterMs === "unknown" ? unknownRestartDelayMs : keeper.restartsAfterMs;
+  const staysDown =
+    lock !== undefined || canUseServiceManager || delayMs === null || (isPlain && isDemotedByOthers === true);
+  return {
+    steps: [lock, end]
+      .filter((step) => step !== undefined)
+      .concat(buildTerminateSteps(engine, target, canUseServiceManager ? control : null)),
+    goal:
+      canUseServiceManager && keeper !== null
+        ? [createMessage(`${engine}/holds.kept-down`, { member })]
+        : isDemotedByOthers === true
+          ? []
+          : [createMessage(`${engine}/holds.stopped`, { member })],
+    watchMs: staysDown && isFenceVerifiable ? 0 : (delayMs ?? 0) + startGraceMs,
+    warnings: staysDown
+      ? lock === undefined && keeper?.startsAtBoot !== false
+        ? [createMessage(`${engine}/warning.may-be-started`, { member, node })]
+        : []
+      : [createMessage(`${engine}/warning.restarts-by-itself`, { member, node, delayMs })],
+    ...(!staysDown && { risk: "R3" as const }),
+  };
+}
+
+/**
+ * Tells the service manager `keeper` to stop the member even if the process has exited, because it may be about to
+ * restart it. `keeper` is null if no service manager can be used.
+ */
+function buildTerminateSteps(
+  engine: MemberEngine,
+  target: ProcessMember,
+  keeper: ServiceControl | null,
+): readonly Step[] {
+  const { member, node, memberConfig } = target;
+  const isRead = target.keeper?.kind === "value";
+  const pid = getHungPid(target);
+  const { account } = memberConfig.settings;
+  if (pid !== null)
+    return [
+      {
+        title: createMessage(`${engine}/step.kill`, { member, pid }),
+        node,
+        effect: keeper === null ? buildKillEffect(memberConfig.settings, pid) : createFenceEffect(keeper, account, pid),
+        changes: true,
+        deadlineMs: killDeadlineMs,
+        preconditions: [createMessage(`${engine}/holds.hung`, { member, pid })],
+        postconditions: [createMessage(`${engine}/holds.stopped`, { member })],
+        undo: { kind: "none", reason: createMessage(`${engine}/no-undo.killed`, { member }) },
+      },
+    ];
+  if (keeper === null) return [];
+  return [
+    {
+      title: createMessage(`${engine}/step.keepDown`, { member }),
+      node,
+      effect: createFenceEffect(keeper, account),
+      changes: true,
+      deadlineMs: stopDeadlineMs,
+      preconditions: [createMessage(`${engine}/holds.stopped`, { member })],
+      postconditions: [createMessage(isRead ? `${engine}/holds.kept-down` : `${engine}/holds.stopped`, { member })],
+      undo: { kind: "needless", reason: createMessage(`${engine}/no-undo.was-stopped`, { member }) },
+    },
+  ];
+}
+
+/**
+ * A container's user may map to a different account on the host, so only root is certain to be able to kill its
+ * process.
+ */
+function buildKillEffect({ control, account }: ProcessMember["memberConfig"]["settings"], pid: number): StepEffect {
+  return createKillEffect(null, findContainer(parseServiceControl(control)) === null ? account : "root", pid);
+}

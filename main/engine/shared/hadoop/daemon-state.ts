@@ -1,0 +1,73 @@
+import type { ObservedMetric } from "../../../../contract/model/metric";
+import type { Reachability } from "../../../../contract/model/health";
+import type { Reading } from "../../../probe/probe";
+import { createKnownMetric, createMissingMetric } from "../metric-values";
+import { classifyNotServing, type NotServingState, type LivenessEvidence } from "../member-process";
+import type { Liveness } from "../process-liveness";
+import type { HadoopEngine } from "./messages";
+
+/**
+ * A daemon's current state. Only HA daemons (NameNodes and ResourceManagers) have roles; the others are either running
+ * or not.
+ */
+export type DaemonState =
+  | { readonly kind: "active" | "standby" | "observer" | "starting" | "running" }
+  | NotServingState;
+
+/** The status fields common to all Hadoop daemons. */
+export interface DaemonStatus<Site> {
+  readonly memberConfig: Site;
+  readonly member: string;
+  readonly node: string;
+  readonly reachability: Reachability;
+  readonly memberState: DaemonState;
+  readonly liveness: Reading<Liveness>;
+  /** The daemon's own status report. */
+  readonly answer: Reading<unknown>;
+  readonly keepsRestarting: boolean;
+}
+
+const roles = ["active", "standby", "observer"] as const;
+
+/** `state` is the HA role that the daemon reports, in Hadoop's spelling, or null if it reports none. */
+export function getDaemonState(
+  engine: HadoopEngine,
+  member: string,
+  answer: Reading<unknown>,
+  state: string | null,
+  witnesses: LivenessEvidence,
+): DaemonState {
+  if (state !== null) return { kind: roles.find((role) => role === state) ?? "starting" };
+  if (answer.kind === "value") return { kind: "running" };
+  // The daemon responds but has no metrics yet.
+  if (answer.kind === "not-there" && answer.reason.code.startsWith(`${engine}/`)) return { kind: "starting" };
+  return classifyNotServing(engine, member, answer.reason, witnesses);
+}
+
+/** Returns the HA role contained in a daemon's response, or null. */
+export function readReportedRole(answer: Reading<unknown>): string | null {
+  const value = answer.kind === "value" ? answer.value : null;
+  return typeof value === "object" && value !== null && "state" in value ? String(value.state) : null;
+}
+
+/** Returns the role to display for a member, or the reason why it is unknown. */
+export function buildRoleMetric(
+  engine: HadoopEngine,
+  { memberState, answer, liveness }: DaemonStatus<unknown>,
+): ObservedMetric {
+  switch (memberState.kind) {
+    case "active":
+    case "standby":
+    case "observer":
+    case "starting":
+    case "running":
+      return createKnownMetric(`${engine}/role.${memberState.kind}`, "text", answer.evidence.id);
+    case "stopped":
+    case "hung":
+      return createKnownMetric(`${engine}/role.${memberState.kind}`, "text", liveness.evidence.id);
+    case "silent":
+    case "refusing":
+    case "unseen":
+      return createMissingMetric(memberState.reason, answer.evidence.id);
+  }
+}

@@ -1,0 +1,51 @@
+import type { EvidenceId, ObservedMetric, MetricUnit } from "../../../contract/model/metric";
+import type { Message } from "../../../contract/i18n/message";
+import type { Reading } from "../../probe/probe";
+
+export type DisplayValue = string | number | boolean;
+
+/** Marks a value that does not apply although the reading succeeded, such as the replication lag of a primary. */
+export interface NotApplicable {
+  readonly none: Message;
+}
+
+/**
+ * Extracts a metric from a reading. A failed reading gives a missing metric with the same reason. `pick` can return a
+ * message to explain a missing value, or the result of `markNotApplicable` if the value does not apply.
+ */
+export function extractMetric<T>(
+  reading: Reading<T>,
+  unit: MetricUnit,
+  pick: (value: T) => DisplayValue | Message | NotApplicable,
+): ObservedMetric {
+  const { id } = reading.evidence;
+  if (reading.kind !== "value") return createMissingMetric(reading.reason, id);
+  const picked = pick(reading.value);
+  if (typeof picked !== "object") return createKnownMetric(picked, unit, id);
+  return "none" in picked ? { state: "none", reason: picked.none, evidence: id } : createMissingMetric(picked, id);
+}
+
+export function markNotApplicable(reason: Message): NotApplicable {
+  return { none: reason };
+}
+
+export function createKnownMetric(value: DisplayValue, unit: MetricUnit, evidence: EvidenceId): ObservedMetric {
+  return { state: "known", value, unit, evidence };
+}
+
+export function createMissingMetric(reason: Message, evidence: EvidenceId | null): ObservedMetric {
+  return { state: "missing", reason, evidence };
+}
+
+/** Creates a metric for a value that does not apply. */
+export function createNotApplicableMetric(reason: Message, evidence: EvidenceId): ObservedMetric {
+  return { state: "none", reason, evidence };
+}
+
+/**
+ * Returns a metric's numeric value, or null. Use it for calculations only, because it drops the reason for a missing
+ * value.
+ */
+export function getMetricNumber(figure: ObservedMetric): number | null {
+  return figure.state === "known" && typeof figure.value === "number" ? figure.value : null;
+}

@@ -1,0 +1,215 @@
+import type { DetailTableData } from "../../../../contract/model/consistency";
+import type { ObservedMetric, MetricUnit } from "../../../../contract/model/metric";
+import type { NamedMetric } from "../../../../contract/model/health";
+import { createMessage, type Message } from "../../../../contract/i18n/message";
+import type { RedisInfo } from "../../../probe/parse/redis-info";
+import { buildDetailTable } from "../detail-table";
+import {
+  extractMetric,
+  createKnownMetric,
+  createMissingMetric,
+  createNotApplicableMetric,
+  markNotApplicable,
+} from "../metric-values";
+import { anomalyThresholds } from "../anomaly-thresholds";
+import { getCounterIncrease, getServerInfo, getReplicationInfo, type RedisEngine, type RedisServer } from "./server";
+
+/** Builds a metric from the server's INFO output. `otherwise` is the reason to show if the value is missing. */
+export function buildInfoMetric(
+  server: RedisServer,
+  unit: MetricUnit,
+  missingReason: Message,
+  pick: (info: RedisInfo) => string | number | boolean | null,
+): ObservedMetric {
+  return extractMetric(server.info, unit, (info) => pick(info) ?? missingReason);
+}
+
+/** Returns the role that a serving server reports, or its state (stopped, hung) if it is not serving. */
+export function getRedisRoleMetric(engine: RedisEngine, { memberState, info, liveness }: RedisServer): ObservedMetric {
+  switch (memberState.kind) {
+    case "serving": {
+      const role = memberState.info.sentinel === null ? (memberState.info.replication?.role ?? null) : "sentinel";
+      return role === null
+        ? createMissingMetric(createMessage("probe/not-told"), info.evidence.id)
+        : createKnownMetric(`${engine}/role.${role}`, "text", info.evidence.id);
+    }
+    case "stopped":
+    case "hung":
+      return createKnownMetric(`${engine}/role.${memberState.kind}`, "text", liveness.evidence.id);
+    case "silent":
+    case "refusing":
+    case "unseen":
+      return createMissingMetric(memberState.reason, info.evidence.id);
+  }
+}
+
+/** Returns the time since a replica last received data from its master. */
+export function getLagTimeMetric(engine: RedisEngine, { info }: RedisServer): ObservedMetric {
+  return extractMetric(info, "duration", ({ replication }) => {
+    if (replication === null) return createMessage("probe/not-told");
+    if (replication.role === "master") return markNotApplicable(createMessage(`${engine}/is-a-master`));
+    if (!replication.isLinkUp)
+      return replication.linkDownSeconds === null
+        ? createMessage(`${engine}/link-never-up`)
+        : replication.linkDownSeconds * 1000;
+    return replication.lastHeardSeconds === null
+      ? createMessage("probe/not-told")
+      : replication.lastHeardSeconds * 1000;
+  });
+}
+
+/**
+ * Returns how many bytes the replica is behind the last polled offset of its master. `master` is null if it is unknown.
+ */
+export function getLagBytesMetric(
+  engine: RedisEngine,
+  { info }: RedisServer,
+  master: RedisServer | null,
+): ObservedMetric {
+  return extractMetric(info, "bytes", ({ replication }) => {
+    if (replication === null) return createMessage("probe/not-told");
+    if (replication.role === "master") return markNotApplicable(createMessage(`${engine}/is-a-master`));
+    const masterReplication = master === null ? null : getReplicationInfo(master);
+    if (masterReplication === null) return createMessage(`${engine}/master-does-not-tell`);
+    // Clamp to 0, because the two offsets are read at slightly different times and a replica cannot be ahead of its
+    // master.
+    return Math.max(0, masterReplication.offsetBytes - replication.offsetBytes);
+  });
+}
+
+/** Returns a counter's increase per second since the previous reading. */
+export function buildRateMetric(
+  server: RedisServer,
+  unit: MetricUnit,
+  counter: (info: RedisInfo) => number,
+): ObservedMetric {
+  const { id, takenAt } = server.info.evidence;
+  const gain = getCounterIncrease(server, counter);
+  const seconds = server.before === null ? 0 : (takenAt - server.before.takenAt) / 1000;
+  if (gain !== null && seconds > 0) return createKnownMetric(gain / seconds, unit, id);
+  return extractMetric(server.info, unit, () => createMessage("probe/needs-two-readings"));
+}
+
+/** Builds the memory, cache and client metrics of a data server for the members table. */
+export function buildWorkloadMetrics(engine: string, server: RedisServer): readonly NamedMetric[] {
+  const undetermined = createMessage("probe/not-told");
+  const of = (name: string, figure: ObservedMetric): NamedMetric => ({ name: `${engine}/figure.${name}`, figure });
+  return [
+    of(
+      "usedMemory",
+      buildInfoMetric(server, "bytes", undetermined, (info) => info.memory?.usedBytes ?? null),
+    ),
+    of(
+      "memoryLimit",
+      extractMetric(server.info, "bytes", ({ memory }) =>
+        memory === null
+          ? undetermined
+          : memory.mostBytes === 0
+            ? markNotApplicable(createMessage("probe/no-limit"))
+            : memory.mostBytes,
+      ),
+    ),
+    of(
+      "fragmentation",
+      buildInfoMetric(server, "count", undetermined, (info) => info.memory?.fragmentation ?? null),
+    ),
+    of(
+      "keys",
+      buildInfoMetric(server, "count", undetermined, (info) => info.keyCount),
+    ),
+    {
+      ...of(
+        "commandRate",
+        buildInfoMetric(server, "per-second", undetermined, (info) => info.statistics.commandsPerSecond),
+      ),
+      charted: "per-second",
+    },
+    of("hitRatio", getHitRatioMetric(server)),
+    of(
+      "evictionRate",
+      buildRateMetric(server, "per-second", (info) => info.statistics.evictedKeys),
+    ),
+    {
+      ...of(
+        "clients",
+        buildInfoMetric(server, "count", undetermined, (info) => info.clients.connected),
+      ),
+      notableRise: anomalyThresholds.connections,
+    },
+    of(
+      "clientLimit",
+      buildInfoMetric(server, "count", undetermined, (info) => info.clients.most),
+    ),
+    of(
+      "blockedClients",
+      buildInfoMetric(server, "count", undetermined, (info) => info.clients.blocked),
+    ),
+    of(
+      "forkTime",
+      buildInfoMetric(server, "duration", undetermined, (info) => getLastForkMs(info)),
+    ),
+    of(
+      "fullCopies",
+      buildInfoMetric(server, "count", undetermined, (info) => info.statistics.fullSyncs),
+    ),
+    of(
+      "unsavedChanges",
+      buildInfoMetric(server, "count", undetermined, (info) => info.persistence?.changesSinceSave ?? null),
+    ),
+    of(
+      "lastSave",
+      buildInfoMetric(server, "instant", undetermined, (info) => info.persistence?.lastSavedAt ?? null),
+    ),
+    of(
+      "version",
+      buildInfoMetric(server, "text", undetermined, (info) => info.version),
+    ),
+    of(
+      "uptime",
+      buildInfoMetric(server, "duration", undetermined, (info) => info.uptimeSeconds * 1000),
+    ),
+  ];
+}
+
+function getLastForkMs({ statistics }: RedisInfo): number | null {
+  return statistics.lastForkMicroseconds === null ? null : statistics.lastForkMicroseconds / 1000;
+}
+
+/**
+ * Computes the hit ratio since the previous reading, because the ratio since startup would hide the current behavior.
+ */
+function getHitRatioMetric(server: RedisServer): ObservedMetric {
+  const hits = getCounterIncrease(server, (info) => info.statistics.hits);
+  const misses = getCounterIncrease(server, (info) => info.statistics.misses);
+  const { id } = server.info.evidence;
+  if (hits === null || misses === null)
+    return extractMetric(server.info, "ratio", () => createMessage("probe/needs-two-readings"));
+  return hits + misses === 0
+    ? createNotApplicableMetric(createMessage("probe/nothing-read"), id)
+    : createKnownMetric(hits / (hits + misses), "ratio", id);
+}
+
+/** Builds a table of the latest SLOWLOG entries, without command arguments. */
+export function buildSlowLogTable(engine: RedisEngine, servers: readonly RedisServer[]): DetailTableData {
+  const queried = servers.flatMap((server) =>
+    server.slowCalls === null ? [] : [{ server, member: server.member, slowCalls: server.slowCalls }],
+  );
+  return buildDetailTable({
+    name: `${engine}/table.slowCalls`,
+    rows: queried.flatMap(({ member, slowCalls }) =>
+      (slowCalls.kind === "value" ? slowCalls.value : []).map((of) => ({
+        subject: member,
+        from: slowCalls.evidence.id,
+        of,
+      })),
+    ),
+    columns: [
+      [`${engine}/column.at`, "instant", ({ at }) => at],
+      [`${engine}/column.took`, "duration", ({ microseconds }) => microseconds / 1000],
+      [`${engine}/column.command`, "text", ({ command }) => command],
+      [`${engine}/column.client`, "text", ({ client }) => client],
+    ],
+    complete: queried.every(({ server, slowCalls }) => slowCalls.kind === "value" || getServerInfo(server) === null),
+    evidence: queried.map(({ slowCalls }) => slowCalls.evidence.id),
+  });
+}

@@ -1,0 +1,131 @@
+import { createMessage, type Message } from "../../../contract/i18n/message";
+import type { Condition, PlannedSteps, RecoveryAction, Step } from "../engine";
+import { emptyPlannedSteps } from "./member-process";
+
+/** A rolling recovery has a single target: the whole cluster. */
+const allMembersTarget = "all";
+
+/** One member's part of a rolling operation. It is planned only if no member has a blocker. */
+export interface RollingTurn {
+  readonly member: string;
+  readonly objections: readonly Message[];
+  plan(): PlannedSteps;
+}
+
+interface RollingRecoveryOptions<S> {
+  readonly action: string;
+  /** Returns the turns of all members, with the leader last. */
+  readonly turns: (snapshot: S) => readonly RollingTurn[];
+  /**
+   * The condition that must hold between turns, regardless of which member leads. If omitted, the goals of all turns
+   * are used, which requires roles to stay the same.
+   */
+  readonly between?: { readonly holds: () => Condition; readonly check: (snapshot: S) => Message | null };
+}
+
+/**
+ * Marks steps as belonging to one member. A run can be stopped only between members and can later resume with the
+ * remaining ones.
+ */
+export function tagMemberSteps(member: string, steps: readonly Step[]): readonly Step[] {
+  return steps.map((step) => ({ ...step, turnOf: member }));
+}
+
+/** Builds one turn per target from a single-member recovery, including its blockers. */
+export function buildRollingTurns<S>(
+  one: RecoveryAction<S>,
+  snapshot: S,
+  targets: readonly { readonly member: string }[],
+): readonly RollingTurn[] {
+  const general = one.objections(snapshot);
+  const own = new Map(one.targets(snapshot).map(({ target, objections }) => [target, objections]));
+  return targets.map(({ member }) => ({
+    member,
+    objections: [...general, ...(own.get(member) ?? [createMessage("recovery/target-unknown", { target: member })])],
+    plan: () => one.plan(snapshot, member),
+  }));
+}
+
+/** Builds the leader's turn: the first unblocked handover in `ways`, followed by its restart. */
+export function buildLeaderTurn(
+  member: string,
+  handovers: readonly RollingTurn[],
+  objections: readonly Message[],
+  buildSteps: (handOver: PlannedSteps) => readonly Step[],
+): RollingTurn {
+  const chosen = handovers.find((one) => one.objections.length === 0) ?? handovers[0];
+  return {
+    member,
+    objections: [...(chosen?.objections ?? [createMessage("recovery/nobody-takes-over", { member })]), ...objections],
+    plan: () => {
+      const handOver = chosen?.plan() ?? emptyPlannedSteps;
+      return { ...handOver, steps: buildSteps(handOver) };
+    },
+  };
+}
+
+/**
+ * Creates a recovery that processes the members one at a time. Each turn starts only when the cluster is healthy, so
+ * the run stops at the first member that does not recover.
+ */
+export function createRollingRecovery<S>({ action, turns, between }: RollingRecoveryOptions<S>): RecoveryAction<S> {
+  return {
+    action,
+    risk: "R2",
+    answers: [],
+    verifyWithinMs: 120_000,
+    objections: (snapshot) => {
+      const healthBlocker = between?.check(snapshot) ?? null;
+      return healthBlocker === null
+        ? dedupeMessages(turns(snapshot).flatMap(({ objections }) => objections))
+        : [healthBlocker];
+    },
+    targets: () => [{ target: allMembersTarget, objections: [] }],
+    plan: (snapshot) => {
+      const plans = turns(snapshot).map(({ member, plan }) => ({ member, ...plan() }));
+      const goal = between === undefined ? dedupeMessages(plans.flatMap((plan) => plan.goal)) : [between.holds()];
+      return {
+        steps: plans.flatMap(({ member, steps }) => tagMemberSteps(member, addHealthGates(steps, goal))),
+        warnings: dedupeMessages(plans.flatMap(({ warnings }) => warnings)),
+        assumptions: dedupeMessages([...plans.flatMap(({ assumptions }) => assumptions), ...goal]),
+        goal,
+        ...(plans.some(({ risk }) => risk === "R3") && { risk: "R3" }),
+      };
+    },
+  };
+}
+
+function addHealthGates(steps: readonly Step[], healthy: readonly Condition[]): readonly Step[] {
+  return steps.map((step, at) => ({
+    ...step,
+    ...(at === 0 && { preconditions: dedupeMessages([...healthy, ...step.preconditions]) }),
+    ...(at === steps.length - 1 && { postconditions: dedupeMessages([...step.postconditions, ...healthy]) }),
+  }));
+}
+
+/**
+ * Groups servers by rack, ordering the racks by the position of their last server. A server without a rack forms its
+ * own group.
+ */
+export function groupMembersByRack<M>(
+  members: readonly M[],
+  getRack: (one: M) => string | null,
+): readonly (readonly M[])[] {
+  const racks = new Map<string | M, readonly M[]>();
+  for (const one of members) {
+    const rack = getRack(one) ?? one;
+    const own = [...(racks.get(rack) ?? []), one];
+    racks.delete(rack);
+    racks.set(rack, own);
+  }
+  return [...racks.values()];
+}
+
+/** Formats the member names as the parameter of a condition. */
+export function toMemberListParams(rack: readonly { readonly member: string }[]): { readonly members: string } {
+  return { members: rack.map(({ member }) => member).join(", ") };
+}
+
+function dedupeMessages(sentences: readonly Message[]): readonly Message[] {
+  return [...new Map(sentences.map((one) => [JSON.stringify(one), one])).values()];
+}

@@ -1,0 +1,59 @@
+import type { FailureImpact } from "../../../contract/model/tolerance";
+import { createMessage } from "../../../contract/i18n/message";
+import { listUnknownMembers } from "../shared/member-process";
+import { assessFailoverImpact } from "../shared/failover-impact";
+import {
+  findActiveResourceManager,
+  listFailoverCandidates,
+  listKnownNodeManagers,
+  findNodeManagerMember,
+  type YarnSnapshot,
+} from "./snapshot";
+
+export function assessYarnFailureImpact(
+  snapshot: YarnSnapshot,
+  failedMembers: ReadonlySet<string>,
+): readonly FailureImpact[] {
+  const active = findActiveResourceManager(snapshot);
+  if (active === null) return [];
+  const resourceManagerImpacts = assessFailoverImpact("yarn", {
+    leader: active.member,
+    copies: snapshot.resourceManagers
+      .filter(({ memberState }) => memberState.kind === "standby")
+      .map(({ member }) => member),
+    heirs: listFailoverCandidates(snapshot)
+      .map(({ member }) => member)
+      .filter((member) => !failedMembers.has(member)),
+    mayMiss: listUnknownMembers(snapshot.resourceManagers).length > 0,
+  });
+  return [...resourceManagerImpacts, ...assessNodeManagerLoss(snapshot, failedMembers)];
+}
+
+/** Containers from failed NodeManagers are restarted on the remaining ones, as far as their free memory allows. */
+function assessNodeManagerLoss(snapshot: YarnSnapshot, failedMembers: ReadonlySet<string>): readonly FailureImpact[] {
+  const running = (listKnownNodeManagers(snapshot) ?? [])
+    .filter(({ state }) => state === "RUNNING")
+    .map((one) => ({ ...one, member: findNodeManagerMember(snapshot, one)?.member ?? null }));
+  const surviving = running.filter(({ member }) => member === null || !failedMembers.has(member));
+  const sum = (all: typeof running, name: "availableMb" | "usedMb"): number =>
+    all.reduce((total, one) => total + one[name], 0);
+  const [survivingFreeMb, failedUsedMb] = [
+    sum(surviving, "availableMb"),
+    sum(running, "usedMb") - sum(surviving, "usedMb"),
+  ];
+  return running.flatMap(({ member, containers, availableMb, usedMb }): readonly FailureImpact[] => {
+    if (member === null) return [];
+    const isAdditionalFailure = !failedMembers.has(member);
+    if (surviving.length === (isAdditionalFailure ? 1 : 0))
+      return [{ member, level: "critical", outcome: createMessage("yarn/gone.nothing-runs") }];
+    if (containers === 0) return [{ member, level: "ok", outcome: createMessage("yarn/gone.idle") }];
+    const [freeMb, neededMb] = isAdditionalFailure
+      ? [survivingFreeMb - availableMb, failedUsedMb + usedMb]
+      : [survivingFreeMb, failedUsedMb];
+    return [
+      freeMb >= neededMb
+        ? { member, level: "ok", outcome: createMessage("yarn/gone.started-again", { containers }) }
+        : { member, level: "watch", outcome: createMessage("yarn/gone.no-room", { containers }) },
+    ];
+  });
+}

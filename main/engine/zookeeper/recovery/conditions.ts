@@ -1,0 +1,162 @@
+import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { defineConditions, type MemberParams } from "../../shared/conditions";
+import { mapPathToHost } from "../../shared/control/container";
+import { parseServiceControl } from "../../shared/service-control";
+import * as memberProcess from "../../shared/member-process";
+import { createQuorumChecks } from "../../shared/voting";
+import {
+  getConfiguredServerList,
+  hasHierarchicalQuorum,
+  findLeader,
+  findDuplicateIdServers,
+  findServer,
+  listServingServers,
+  zookeeperVoting,
+  type EnsembleSnapshot,
+  type ZookeeperServer,
+} from "../snapshot";
+import { formatListsForComparison, isOutdated, formatServerList, type ServerList } from "../server-lines";
+
+const quorumChecks = createQuorumChecks("zookeeper", zookeeperVoting);
+
+/** The preconditions and postconditions that ZooKeeper recoveries use. */
+export const {
+  conditions,
+  checks,
+  judges: zookeeperEvaluators,
+} = defineConditions<EnsembleSnapshot>("zookeeper")({
+  ...memberProcess.createProcessChecks("zookeeper", findServer),
+  ...quorumChecks,
+  majorityWithout: (now, facts: MemberParams) =>
+    hasHierarchicalQuorum(now) ? createMessage("zookeeper/votes-weighed") : quorumChecks.majorityWithout(now, facts),
+  serves: (now, { member }: MemberParams) =>
+    isServingWithQuorum(now, member) ? null : createMessage("zookeeper/does-not-serve", { member }),
+  /** Passes if the server is running, with or without a quorum. */
+  runs: (now, { member }: MemberParams) =>
+    findServer(now, member)?.memberState.kind === "waiting" || isServingWithQuorum(now, member)
+      ? null
+      : createMessage("zookeeper/does-not-run", { member }),
+  emptied: (now, { member }: MemberParams) => {
+    const disk = findServer(now, member)?.disk;
+    // A stopped container's configuration may be unreadable even though its data directory is readable.
+    return disk?.kind === "value" &&
+      disk.value.currentEpoch === null &&
+      disk.value.closed.every((name) => name === "configuration")
+      ? null
+      : createMessage("zookeeper/data-there", { member });
+  },
+  hasData: (now, { member }: MemberParams) => {
+    const disk = findServer(now, member)?.disk;
+    return disk?.kind === "value" && disk.value.currentEpoch !== null
+      ? null
+      : createMessage("zookeeper/data-not-seen", { member });
+  },
+});
+
+function isServingWithQuorum(now: EnsembleSnapshot, member: string): boolean {
+  return listServingServers(now).some((server) => server.member === member && server.memberState.kind !== "read-only");
+}
+
+/**
+ * Lists the reasons why starting these servers could put two different server lists into effect. A start is safe if the
+ * server's file matches the running list or is an older dynamic version of it. Otherwise every server's file must be
+ * readable and contain the same new list.
+ */
+export function listMembershipBlockers(
+  snapshot: EnsembleSnapshot,
+  started: readonly ZookeeperServer[],
+): readonly Message[] {
+  const { servers, astray } = snapshot;
+  const duplicates = findDuplicateIdServers(snapshot);
+  if (duplicates.some((server) => started.includes(server)))
+    return [createMessage("zookeeper/id-twice", { members: duplicates.map(({ member }) => member).join(", ") })];
+  // A server whose running list differs from the majority's is allowed only if it is being restarted, which fixes it if
+  // its file is correct.
+  if (astray.some((name) => !started.some(({ member }) => member === name)))
+    return [createMessage("zookeeper/lists-differ")];
+  const unread = started.filter(
+    (server) => getConfiguredServerList(server) === null && !isConfigInStoppedContainer(server),
+  );
+  if (unread.length > 0) return unread.map(({ member }) => createMessage("zookeeper/file-not-read", { member }));
+  const activeList = findRunningServerList(servers.filter(({ member }) => !astray.includes(member)));
+  const isEffective = (list: ServerList): boolean => activeList === null || !isOutdated(list, activeList);
+  const startedFiles = started.flatMap((server) => getConfiguredServerList(server) ?? []).filter(isEffective);
+  if (activeList !== null && new Set(formatListsForComparison([activeList, ...startedFiles])).size === 1) return [];
+  const files = servers.flatMap((server) => {
+    const list = getConfiguredServerList(server);
+    return list === null || !isEffective(list) ? [] : [{ server, list }];
+  });
+  if (new Set(formatListsForComparison(files.map(({ list }) => list))).size > 1) {
+    const lists = files.map(({ server, list }) => `${server.member}: ${formatServerList(list)}`).join("; ");
+    return [createMessage("zookeeper/files-differ", { lists })];
+  }
+  // If no server reports a running list, a start is no riskier than the host's next reboot. It is allowed, and the plan
+  // warns about unreadable files.
+  return activeList === null
+    ? []
+    : listUnreadableConfigs(servers).map((member) => createMessage("zookeeper/file-not-read", { member }));
+}
+
+/**
+ * The official Docker image writes its configuration inside the container, where it cannot be read or edited while the
+ * container is stopped.
+ */
+function isConfigInStoppedContainer({ memberConfig: { settings }, memberState }: ZookeeperServer): boolean {
+  return (
+    memberState.kind === "stopped" && mapPathToHost(parseServiceControl(settings.control), settings.configFile) === null
+  );
+}
+
+function listUnreadableConfigs(servers: readonly ZookeeperServer[]): readonly string[] {
+  return servers.filter((server) => getConfiguredServerList(server) === null).map(({ member }) => member);
+}
+
+/**
+ * Lists warnings about configuration files that a restart puts into effect: those changed since the last start,
+ * outdated or unreadable.
+ */
+export function listConfigChangeWarnings(snapshot: EnsembleSnapshot, members: readonly string[]): readonly Message[] {
+  const leader = findLeader(snapshot);
+  const running = leader?.list.kind === "value" ? leader.list.value : null;
+  const isChanged = (server: ZookeeperServer): boolean => {
+    const file = getConfiguredServerList(server);
+    if (running === null || file === null || file.servers.length === 0) return false;
+    return new Set(formatListsForComparison([running, file])).size > 1;
+  };
+  const unreadable = listUnreadableConfigs(snapshot.servers);
+  return [
+    ...snapshot.servers
+      .filter((server) => members.includes(server.member) && isChanged(server) && !hasOutdatedConfig(snapshot, server))
+      .map(({ member }) => createMessage("zookeeper/warning.configuration-changed", { member })),
+    ...listOutdatedConfigWarnings(snapshot, members),
+    ...snapshot.servers
+      .filter((server) => members.includes(server.member) && isConfigInStoppedContainer(server))
+      .map(({ member }) => createMessage("zookeeper/warning.configuration-in-container", { member })),
+    ...(running === null && unreadable.length > 0
+      ? [createMessage("zookeeper/warning.files-unseen", { members: unreadable.join(", ") })]
+      : []),
+  ];
+}
+
+/**
+ * Warns about servers that were down during a dynamic reconfiguration and will therefore start with the previous server
+ * list.
+ */
+export function listOutdatedConfigWarnings(snapshot: EnsembleSnapshot, members: readonly string[]): readonly Message[] {
+  return snapshot.servers
+    .filter((server) => members.includes(server.member) && hasOutdatedConfig(snapshot, server))
+    .map(({ member }) => createMessage("zookeeper/warning.configuration-outdated", { member }));
+}
+
+/** Returns true if the server's file has an older version of the server list that differs from the running one. */
+function hasOutdatedConfig({ servers }: EnsembleSnapshot, server: ZookeeperServer): boolean {
+  const [file, running] = [getConfiguredServerList(server), findRunningServerList(servers)];
+  if (file === null || running === null) return false;
+  return isOutdated(file, running) && new Set(formatListsForComparison([file, running])).size > 1;
+}
+
+/** Returns the server list that the running servers use, preferring a report that includes its version. */
+function findRunningServerList(servers: readonly ZookeeperServer[]): ServerList | null {
+  const activeList = servers.flatMap(({ list }) => (list.kind === "value" ? [list.value] : []));
+  return activeList.find(({ version }) => version !== null) ?? activeList[0] ?? null;
+}

@@ -1,0 +1,233 @@
+import type { LogSource } from "../engine/engine";
+import type { Command } from "../ssh/access";
+
+/** The text read from a log source, and the position at which the next read continues. */
+export interface LogResponse {
+  readonly text: string;
+  /** Null if the output contains no position. */
+  readonly position: string | null;
+  /** True if the read reached its size limit, so lines may be missing between the requested position and this text. */
+  readonly isFull: boolean;
+}
+
+export interface LogQuery<T = LogResponse> {
+  readonly command: Command;
+  readonly isRoot: boolean;
+  /** Parses the command's output. Has no side effects. */
+  readonly read: (stdout: string, stderr?: string) => T;
+}
+
+/** The maximum number of bytes read from the end of a log. */
+const maxTailBytes = 1 << 20;
+
+/**
+ * Shell snippet that sets `file` to the path `$1` or, if `$6` is set, to the path that follows the keyword `$6` in the
+ * list file `$1`.
+ */
+const resolvePathScript = `file=$1
+if [ -n "$6" ]; then
+  name=$(sed -n "s/^$6 //p" "$1" | head -n 1) && [ -n "$name" ] || exit
+  case $name in /*) file=$name ;; *) file=\${1%/*}/$name ;; esac
+fi`;
+
+/**
+ * Shell snippet that opens the log. A log named in a list file must have the same owner as the list; otherwise anyone
+ * who can write the list could make root read any file.
+ */
+const openLogScript = `[ -f "$file" ] || { echo "$file: no such file" >&2; exit 1; }
+exec 3<"$file" || exit
+[ -z "$6" ] || [ "$(stat -L -c %u /proc/self/fd/3)" = "$(stat -c %u -- "$1")" ] || { echo "$file: not its owner's" >&2; exit 1; }`;
+
+/**
+ * Prints the file's inode, size and start offset, followed by the last lines or the lines after a given offset. If the
+ * file has been rotated, the rest of the old file is read first. Every process that the script starts exits on its own.
+ */
+const tailScript = `${resolvePathScript}
+${openLogScript}
+old= at=$(stat -L -c %i:%s /proc/self/fd/3) || exit
+size=\${at#*:} from=$3
+if [ "$2" != "\${at%:*}" ] || [ "$from" -gt "$size" ]; then
+  from=0
+  [ -n "$2" ] && old=$(find "\${file%/*}" -maxdepth 1 -type f -inum "$2" ! -name '*.gz' 2>/dev/null | head -n 1)
+  [ -z "$old" ] || { exec 4<"$old"; [ "$(stat -L -c %i /proc/self/fd/4)" = "$2" ] || old=; }
+fi
+[ "$((size - from))" -gt "$4" ] && from=$((size - $4))
+echo "$at:$from"
+{
+  [ -n "$old" ] && tail -c "+$(($3 + 1))" <&4 | head -c "$4"
+  tail -c "+$((from + 1))" <&3 | head -c "$((size - from))"
+} | tail -n "$5"`;
+
+/**
+ * Returns the queries to try, in order, for the end of a log or the lines after `position`. The login user is tried
+ * first, then root, because logs are often readable only by root and the service account. If sudo allows only `tail`,
+ * the end of the log can be read but not followed.
+ */
+export function buildLogQueries(source: LogSource, lineCount: number, position: string | null): readonly LogQuery[] {
+  const count = String(lineCount);
+  if (source.kind === "container") return [buildContainerQuery(source, lineCount, position)];
+  if (source.kind === "journal") {
+    const query = buildJournalQuery(source, lineCount, position === null ? [] : [`--after-cursor=${position}`]);
+    return [query, toRootQuery(query)];
+  }
+  const [, inode = "", offset = "0"] = /^(\d+):(\d+)$/.exec(position ?? "") ?? [];
+  const [path, word] = getPathAndKeyword(source);
+  const argv: Command["argv"] = [
+    "/bin/sh",
+    "-c",
+    tailScript,
+    "sh",
+    path,
+    inode,
+    offset,
+    String(maxTailBytes),
+    count,
+    word,
+  ];
+  const query = { command: { argv }, isRoot: false, read: createTailParser(Number(offset), lineCount) };
+  if (source.kind === "listed") return [query, toRootQuery(query)];
+  const plain: Command = { argv: ["tail", "-n", count, "--", source.path], runAs: "root" };
+  const end: LogQuery = { command: plain, isRoot: true, read: (text) => ({ text, position: null, isFull: true }) };
+  return position === null ? [query, toRootQuery(query), end] : [query, toRootQuery(query)];
+}
+
+export function toRootQuery<T>({ command, read }: LogQuery<T>): LogQuery<T> {
+  return { command: { ...command, runAs: "root" }, isRoot: true, read };
+}
+
+type JournalLogSource = Extract<LogSource, { kind: "journal" }>;
+type ContainerLog = Extract<LogSource, { kind: "container" }>;
+type FileLogSource = Exclude<LogSource, JournalLogSource | ContainerLog>;
+
+function getPathAndKeyword(source: FileLogSource): readonly [path: string, word: string] {
+  return source.kind === "listed" ? [source.list, source.word] : [source.path, ""];
+}
+
+function buildJournalQuery({ unit, uid }: JournalLogSource, lineCount: number, which: readonly string[]): LogQuery {
+  const form = ["--no-pager", "--quiet", "--show-cursor", "-o", "short-unix", "-n", String(lineCount)];
+  const system = unit === "" ? ["-k"] : ["-u", unit];
+  const filter = uid === undefined ? system : [`_SYSTEMD_USER_UNIT=${unit}`, `_UID=${uid}`];
+  const argv: Command["argv"] = ["journalctl", ...form, ...which, ...filter];
+  return { command: { argv }, isRoot: false, read: createJournalParser(lineCount) };
+}
+
+/**
+ * Builds the query for a container's log. The position is the timestamp of the last line, as printed by the container
+ * runtime.
+ */
+function buildContainerQuery(
+  { command, name }: ContainerLog,
+  lineCount: number,
+  position: string | null,
+  range: readonly string[] = [],
+): LogQuery {
+  // Validate the position, because it comes from the renderer and must not be interpreted as an option.
+  const after = position !== null && /^\d[\d:.TZ+-]+$/.test(position) ? position : null;
+  const which = range.length > 0 ? range : ["--tail", String(lineCount), ...(after === null ? [] : ["--since", after])];
+  const read = (stdout: string, stderr = ""): LogResponse => {
+    // The runtime keeps the container's stdout and stderr separate, and repeats the line at the `--since` timestamp.
+    const lines = `${stdout}\n${stderr}`
+      .split("\n")
+      .map((line) => ({ time: line.split(" ", 1)[0] ?? "", text: line.slice(line.indexOf(" ") + 1) }))
+      .filter(({ time }) => !Number.isNaN(Date.parse(time)) && time > (after ?? ""))
+      .sort((one, other) => one.time.localeCompare(other.time));
+    const text = lines
+      .map(({ time, text }) => `${(Date.parse(time) / 1_000).toFixed(6)} - container: ${text}\n`)
+      .join("");
+    return { text, position: lines.at(-1)?.time ?? null, isFull: lines.length >= lineCount };
+  };
+  return {
+    command: { ...command, argv: [...command.argv, "--timestamps", ...which, name] },
+    isRoot: command.runAs === "root",
+    read,
+  };
+}
+
+const aroundSeconds = 120;
+
+/**
+ * Builds the query for the journal or container lines around a point in time. Both bounds are given, because versions
+ * differ in whether they count lines from the start or the end.
+ */
+export function buildTimeRangeQuery(
+  source: JournalLogSource | ContainerLog,
+  lineCount: number,
+  hostMs: number,
+): LogQuery {
+  const at = Math.floor(hostMs / 1_000);
+  if (source.kind === "container")
+    return buildContainerQuery(source, lineCount, null, [
+      "--since",
+      String(at - aroundSeconds),
+      "--until",
+      String(at + aroundSeconds),
+    ]);
+  return buildJournalQuery(source, lineCount, [`--since=@${at - aroundSeconds}`, `--until=@${at + aroundSeconds}`]);
+}
+
+/**
+ * Prints the size and a byte range of the log file that was current at Unix time `$2`. Among rotated files whose names
+ * end in a number or date, that is the oldest one modified after that time. Compressed files are not read.
+ */
+const sliceScript = `${resolvePathScript}
+old=$(find "\${file%/*}" -maxdepth 1 -type f -name "\${file##*/}[.-]*[0-9]" ! -name '*.bz2' ! -name '*.lz4' \\
+  -newermt "@$2" -printf '%T@ %p\\n' 2>/dev/null | sort -n | head -n 1)
+[ -z "$old" ] || file=\${old#* }
+${openLogScript}
+[ -z "$old" ] || [ "$(stat -L -c %i /proc/self/fd/3)" = "$(stat -c %i -- "$file")" ] || exit
+stat -L -c %s /proc/self/fd/3 || exit
+tail -c "+$(($3 + 1))" <&3 | head -c "$4"`;
+
+/** The complete lines within a byte range of a log file. */
+export interface LogSlice {
+  readonly sizeBytes: number;
+  readonly text: string;
+}
+
+/** Builds the query for a byte range of the log file that was current at `hostMs`. */
+export function buildLogSliceQuery(
+  source: FileLogSource,
+  hostMs: number,
+  from: number,
+  bytes: number,
+): LogQuery<LogSlice> {
+  const [path, word] = getPathAndKeyword(source);
+  const numbers = [Math.floor(hostMs / 1_000), from, bytes].map(String);
+  const read = (stdout: string): LogSlice => {
+    const [size = "", ...lines] = stdout.split("\n").slice(0, -1);
+    return { sizeBytes: Number(size), text: lines.slice(from === 0 ? 0 : 1).join("\n") };
+  };
+  return { command: { argv: ["/bin/sh", "-c", sliceScript, "sh", path, ...numbers, "", word] }, isRoot: false, read };
+}
+
+// journalctl ends non-empty output with a line such as `-- cursor: s=0639…;i=4fc32;b=…;m=…;t=…;x=…`.
+const cursorLine = /(?:^|\n)-- cursor: (\S+)\n?$/;
+
+function createJournalParser(lineCount: number): LogQuery["read"] {
+  return (stdout) => {
+    const found = cursorLine.exec(stdout);
+    const text = found === null ? stdout : stdout.slice(0, found.index + 1);
+    // journalctl's limit counts messages, and a message may span several lines.
+    const isFull = (text.match(/^\d+\.\d+ /gm)?.length ?? 0) >= lineCount;
+    return { text, position: found?.[1] ?? null, isFull };
+  };
+}
+
+/**
+ * Creates the parser for the tail script's output. An unfinished last line is left for the next read, and a truncated
+ * first line is dropped.
+ */
+function createTailParser(offset: number, lineCount: number): LogQuery["read"] {
+  return (stdout) => {
+    const [, inode, size, from] = /^(\d+):(\d+):(\d+)\n/.exec(stdout) ?? [];
+    if (inode === undefined) return { text: stdout, position: null, isFull: false };
+    const body = stdout.slice(stdout.indexOf("\n") + 1);
+    const completeLines = body.slice(0, body.lastIndexOf("\n") + 1);
+    const position = `${inode}:${Number(size) - Buffer.byteLength(body.slice(completeLines.length))}`;
+    const isCut = Number(from) !== 0 && Number(from) !== offset;
+    // The count includes the unfinished last line.
+    const given = body.match(/\n|[^\n]$/g)?.length ?? 0;
+    const isFull = isCut || given >= lineCount;
+    return { text: isCut ? completeLines.slice(completeLines.indexOf("\n") + 1) : completeLines, position, isFull };
+  };
+}

@@ -1,0 +1,48 @@
+import { listCapacityMetrics, type DailyMeansBySeries } from "../assess/capacity-forecast";
+import type { AnomalyHistory } from "../assess/anomalies";
+import { computeBaseline } from "../assess/baseline";
+import { listThroughput, listWatchedMetrics, type ClusterMetrics } from "../assess/watched-metrics";
+import { buildSeriesId, type HourRange } from "../../contract/model/metric-history";
+import type { Clock } from "../clock";
+
+/** Daily trends and hourly baselines change slowly, so they are cached for an hour. */
+const cacheTtlMs = 3_600_000;
+
+/**
+ * A cluster's stored metric history: daily means for capacity and failover readiness, and time-of-day baselines for
+ * other metrics.
+ */
+export interface MetricBaselines {
+  readonly days: DailyMeansBySeries;
+  readonly usual: AnomalyHistory["usual"];
+}
+
+interface MetricHistoryReader {
+  days(clusterId: string, series: readonly string[]): Promise<DailyMeansBySeries>;
+  hours(clusterId: string, series: readonly string[]): Promise<ReadonlyMap<string, readonly HourRange[]>>;
+}
+
+/** Creates a cache that reads each cluster's stored history at most once an hour. */
+export function createMetricHistoryCache(
+  clock: Clock,
+  history: MetricHistoryReader,
+): (clusterId: string, shown: () => ClusterMetrics) => Promise<MetricBaselines> {
+  const cache = new Map<string, { readonly readAt: number; readonly past: Promise<MetricBaselines> }>();
+  const readAll = async (clusterId: string, shown: ClusterMetrics): Promise<MetricBaselines> => {
+    const watched = [...listWatchedMetrics(shown), ...listThroughput(shown)].map(({ series }) => series);
+    const filling = [
+      ...listCapacityMetrics(shown).map(({ series }) => series),
+      buildSeriesId({ kind: "no-successor" }),
+    ];
+    const [days, hours] = await Promise.all([history.days(clusterId, filling), history.hours(clusterId, watched)]);
+    return { days, usual: new Map(watched.map((one) => [one, computeBaseline(hours.get(one) ?? [], clock.nowMs())])) };
+  };
+  return (clusterId, shown) => {
+    const known = cache.get(clusterId);
+    const now = clock.monotonicMs();
+    if (known !== undefined && now - known.readAt < cacheTtlMs) return known.past;
+    const past = readAll(clusterId, shown());
+    cache.set(clusterId, { readAt: now, past });
+    return past;
+  };
+}

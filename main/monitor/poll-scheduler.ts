@@ -1,0 +1,146 @@
+export interface PollScheduler {
+  /** Polls now, or right after the running poll. Resolves when that new poll has finished. */
+  now(): Promise<void>;
+  /** Like `now`, but without waiting. Errors are passed to `failed`. */
+  soon(): void;
+  /** Polls as soon as a slot is free, then keeps polling automatically. */
+  start(): void;
+  /** Shortens the current pause if `pauseMs` now returns a smaller value. */
+  shorten(): void;
+  stop(): void;
+}
+
+/**
+ * Repeats a poll with a pause between the end of one and the start of the next, so that polls of a slow cluster never
+ * overlap. If a poll throws, the error is reported and polling continues.
+ */
+export function createPollScheduler(deps: {
+  readonly pauseMs: () => number;
+  readonly turn: () => Promise<void>;
+  readonly failed: (error: unknown) => void;
+  /** The concurrency limiter for scheduled polls. If omitted, there is no limit. */
+  readonly inLine?: (turn: () => Promise<void>) => Promise<void>;
+}): PollScheduler {
+  const inLine = deps.inLine ?? ((turn) => turn());
+  let timer: NodeJS.Timeout | null = null;
+  /** Identifies the queued poll. A poll that is requested in the meantime replaces it. */
+  let queuedToken: object | null = null;
+  let running: Promise<void> | null = null;
+  let stopped = false;
+  let pause = { fromMs: 0, ms: 0 };
+
+  function schedule(fromMs = performance.now()): void {
+    if (stopped) return;
+    pause = { fromMs, ms: deps.pauseMs() };
+    timer = setTimeout(start, Math.max(0, fromMs + pause.ms - performance.now()));
+  }
+
+  function start(): void {
+    // A poll is already queued, and queuing it again would lose its position.
+    if (queuedToken !== null) return;
+    const own = (queuedToken = {});
+    void inLine(async () => {
+      if (queuedToken === own) await now();
+    }).catch(deps.failed);
+  }
+
+  function run(): Promise<void> {
+    if (timer !== null) clearTimeout(timer);
+    timer = null;
+    queuedToken = null;
+    running ??= deps.turn().finally(() => {
+      running = null;
+      schedule();
+    });
+    return running;
+  }
+
+  async function now(): Promise<void> {
+    if (stopped) return;
+    // A running poll may have read the cluster before the caller's change, so wait for it and start a new one.
+    await running?.catch(deps.failed);
+    await run();
+  }
+
+  return {
+    now,
+    soon: () => void now().catch(deps.failed),
+    start,
+    shorten: () => {
+      if (timer === null || deps.pauseMs() >= pause.ms) return;
+      clearTimeout(timer);
+      schedule(pause.fromMs);
+    },
+    stop: () => {
+      stopped = true;
+      if (timer !== null) clearTimeout(timer);
+    },
+  };
+}
+
+/** Wraps a getter so that, if it throws, the error is reported and the last successful value is returned. */
+export function withLastKnownFallback<T>(read: () => T, first: T, failed: (error: unknown) => void): () => T {
+  let last = first;
+  return () => {
+    try {
+      last = read();
+    } catch (error) {
+      failed(error);
+    }
+    return last;
+  };
+}
+
+/** The assumed CPU time to poll and assess one member, used until it has been measured. See docs/bench.md. */
+const initialCostMs = 3;
+/**
+ * The measurement includes logins and all other work of the core, so it is clamped to keep polling from becoming too
+ * slow or too frequent.
+ */
+const costBoundsMs = { least: 1, most: 15 };
+/** The number of member readings that make up one measurement. */
+const readingsPerMeasurement = 500;
+const costSmoothingFactor = 0.3;
+/** The fraction of one CPU that polling may use: 10%, minus headroom for confirmation polls and user requests. */
+const maxCpuFraction = 0.085;
+
+/**
+ * Member counts or polling pauses by urgency. `close` covers clusters that are unhealthy or that the user is viewing.
+ */
+export type ValuesByUrgency = Readonly<Record<"close" | "calm", number>>;
+
+/**
+ * Computes the pauses between polls. They equal the configured interval unless that would overload the core and cause
+ * false timeouts. Urgent clusters may use half of the polling budget, or their share of the fleet if that is larger;
+ * the others get the rest.
+ */
+export function computePollPausesMs(
+  configuredMs: number,
+  { close, calm }: ValuesByUrgency,
+  costMs: number,
+): ValuesByUrgency {
+  const perMs = maxCpuFraction / costMs;
+  const closeMs = Math.max(configuredMs, Math.min(2 * close, close + calm) / perMs);
+  return { close: closeMs, calm: calm === 0 ? closeMs : Math.max(closeMs, calm / (perMs - close / closeMs)) };
+}
+
+/** Measures the CPU time needed to poll one member, using `usedMs`. It varies by a factor of three between machines. */
+export function createPollCostMeter(usedMs: () => number): {
+  readonly read: (memberCount: number) => void;
+  readonly costMs: () => number;
+} {
+  let costMs = initialCostMs;
+  let count = 0;
+  let fromMs = usedMs();
+  return {
+    costMs: () => costMs,
+    read: (memberCount) => {
+      count += memberCount;
+      if (count < readingsPerMeasurement) return;
+      const untilMs = usedMs();
+      const measured = Math.min(costBoundsMs.most, Math.max(costBoundsMs.least, (untilMs - fromMs) / count));
+      costMs += (measured - costMs) * costSmoothingFactor;
+      [count, fromMs] = [0, untilMs];
+    },
+  };
+}

@@ -1,0 +1,58 @@
+import type { NodeAccess } from "../../ssh/access";
+import type { FourLetterWordCall } from "../probe";
+import { WireError } from "../wire-error";
+import { guardStream } from "./stream-guard";
+import { withDeadline } from "./deadline";
+
+/**
+ * Sends a command such as a ZooKeeper four-letter word, and reads until the service closes the connection. Use it only
+ * for read-only commands.
+ */
+export async function sendFourLetterWord(
+  access: NodeAccess,
+  call: FourLetterWordCall,
+  deadlineMs: number,
+  maxBytes: number,
+): Promise<string> {
+  return (await sendAndReadUntilClose(access, call, call.word, deadlineMs, maxBytes)).toString("utf8");
+}
+
+/** Sends one request and returns all data received until the service closes the connection. */
+export async function sendAndReadUntilClose(
+  access: NodeAccess,
+  call: Pick<FourLetterWordCall, "service" | "target">,
+  request: string | Buffer,
+  deadlineMs: number,
+  maxBytes: number,
+): Promise<Buffer> {
+  const stream = await access.dial(call.target, { deadlineMs });
+  const about = { service: call.service, node: access.node };
+  guardStream(stream, about).await(maxBytes);
+  const chunks: Buffer[] = [];
+  let bytes = 0;
+  const answered = new Promise<Buffer>((resolve, reject) => {
+    stream.on("data", (chunk: Buffer) => {
+      chunks.push(chunk);
+      bytes += chunk.length;
+    });
+    const lost = (error: Error): void =>
+      reject(
+        error instanceof WireError ? error : new WireError("connection-lost", { ...about, problem: error.message }),
+      );
+    stream.on("error", lost);
+    stream.once("end", () => resolve(Buffer.concat(chunks)));
+    stream.once("close", () => lost(new Error("it closed before the answer was whole")));
+  });
+  stream.write(request);
+  try {
+    return await withDeadline(answered, deadlineMs, about, () => undefined);
+  } catch (error) {
+    // If data arrived but the connection stayed open, a different service owns this port. Report a protocol error
+    // instead of a timeout.
+    if (!(error instanceof WireError) || error.kind !== "silent" || bytes === 0) throw error;
+    const received = Buffer.concat(chunks).toString("utf8").slice(0, 100).trim();
+    throw new WireError("garbled", { ...about, problem: `it said ${JSON.stringify(received)} and did not end` });
+  } finally {
+    stream.destroy();
+  }
+}

@@ -1,0 +1,125 @@
+import type { NodeAccess } from "../../ssh/access";
+import { parseHttpResponse } from "../parse/http-response";
+import { parseJsonObject } from "../parse/json";
+import type { HttpCall, HttpLogin } from "../probe";
+import { WireError } from "../wire-error";
+import type { HttpClient } from "./http";
+import { formatDialTarget, type PasswordSource } from "./service-login";
+
+/** The account that an HTTP login authenticates as. */
+type Account = NonNullable<HttpLogin["account"]>;
+
+/**
+ * Wraps an HTTP client so that it authenticates requests whose login has an account. Write requests are still sent only
+ * once, because they carry credentials on the first attempt.
+ */
+export function withHttpAuthentication(wire: HttpClient, passwords: PasswordSource): HttpClient {
+  /**
+   * Cached etcd auth tokens for read requests. A token is valid for a few minutes. The value is null if etcd has
+   * authentication disabled.
+   */
+  const tokens = new Map<string, string | null>();
+
+  /** Obtains a password and calls `use`, which reports whether the service accepted it. */
+  async function withPassword<T>(
+    access: NodeAccess,
+    login: HttpLogin,
+    { user }: Account,
+    use: (password: string) => Promise<{ readonly isRight: boolean; readonly answer: T; readonly said: string }>,
+  ): Promise<T> {
+    const about = { ...buildErrorContext(access, login), user };
+    const tried = await passwords.take(access.node, { service: login.service, user, target: login.target });
+    let isRight: boolean | null = null;
+    try {
+      if (tried.secret === null) throw new WireError("password-missing", about);
+      const used = await use(tried.secret);
+      isRight = used.isRight;
+      if (!isRight) throw new WireError("login-refused", { ...about, problem: used.said });
+      return used.answer;
+    } finally {
+      tried.settle(isRight);
+    }
+  }
+
+  const callWithBasicAuth = (
+    access: NodeAccess,
+    call: HttpCall,
+    account: Account,
+    ...limits: Limits
+  ): Promise<string> =>
+    withPassword(access, call.login, account, async (password) => {
+      const authorization = `Basic ${Buffer.from(`${account.user}:${password}`).toString("base64")}`;
+      const answer = await wire.call(access, { ...call, headers: { authorization } }, ...limits);
+      const { status, body } = parseHttpResponse("an answer", answer);
+      return { isRight: status !== 401, answer, said: body.trim().slice(0, 200) || "401" };
+    });
+
+  /** Requests an etcd auth token. See https://etcd.io/docs/v3.4/dev-guide/api_grpc_gateway/ */
+  const requestEtcdToken = (
+    access: NodeAccess,
+    login: HttpLogin,
+    account: Account,
+    ...limits: Limits
+  ): Promise<string | null> =>
+    withPassword(access, login, account, async (password) => {
+      const body = JSON.stringify({ name: account.user, password });
+      const path = "/v3/auth/authenticate";
+      const call: HttpCall = { kind: "http", login, method: "POST", path, body, reads: true };
+      const { status, body: said } = parseHttpResponse(
+        "etcd's answer to a login",
+        await wire.call(access, call, ...limits),
+      );
+      if (status === 200) return { isRight: true, answer: parseJsonObject("etcd's token", said).text("token"), said };
+      // etcd's gateway rejects a request that has both a client certificate with a CommonName and a user account.
+      if (said.includes("CommonName"))
+        throw new WireError("client-certificate-refused", {
+          ...buildErrorContext(access, login),
+          problem: said.trim(),
+        });
+      const isOff = said.includes("authentication is not enabled");
+      return { isRight: isOff, answer: null, said: said.trim().slice(0, 200) };
+    });
+
+  async function callWithToken(
+    access: NodeAccess,
+    call: HttpCall,
+    account: Account,
+    ...limits: Limits
+  ): Promise<string> {
+    const key = JSON.stringify([access.node, formatDialTarget(call.login.target), account.user]);
+    const isRead = call.method === "GET" || call.reads === true;
+    const cachedToken = isRead ? tokens.get(key) : undefined;
+    const send = (authorization: string | null): Promise<string> =>
+      wire.call(access, authorization === null ? call : { ...call, headers: { authorization } }, ...limits);
+    if (cachedToken !== undefined) {
+      const answer = await send(cachedToken);
+      if (!answer.includes("etcdserver: invalid auth token")) return answer;
+    }
+    const token = await requestEtcdToken(access, call.login, account, ...limits);
+    tokens.set(key, token);
+    return send(token);
+  }
+
+  return {
+    call: (access, call, ...limits) => {
+      const { account } = call.login;
+      if (account === undefined) return wire.call(access, call, ...limits);
+      return account.by === "basic"
+        ? callWithBasicAuth(access, call, account, ...limits)
+        : callWithToken(access, call, account, ...limits);
+    },
+    close: () => {
+      tokens.clear();
+      wire.close();
+    },
+  };
+}
+
+function buildErrorContext(
+  access: NodeAccess,
+  { service }: HttpLogin,
+): { readonly service: string; readonly node: string } {
+  return { service, node: access.node };
+}
+
+type Limits = Parameters<HttpClient["call"]> extends [NodeAccess, HttpCall, ...infer L] ? L : never;

@@ -1,0 +1,129 @@
+import type { Cluster } from "../../../contract/model/inventory";
+import type { PlanStep } from "../../../contract/model/recovery";
+import { redact } from "../../../contract/logic/redact";
+import { createMessage, type Message } from "../../../contract/i18n/message";
+import { observeCluster, type ClusterObservation, type ObservationDeps } from "./observe";
+import type { PlanningDeps } from "../plan/planning";
+import type { Lease, SentStep } from "../ports";
+import { RecoveryError } from "../recovery-error";
+
+export interface StepCheckDeps extends ObservationDeps, Pick<PlanningDeps, "reachedAs"> {
+  /** The interval between polls while waiting for a step's effect. */
+  readonly lookEveryMs: number;
+  readonly pause: (ms: number) => Promise<void>;
+}
+
+interface RouteChange {
+  readonly [fact: string]: string;
+  readonly node: string;
+  readonly before: string;
+  readonly after: string;
+}
+
+export type StepObservation =
+  | { readonly kind: "read"; readonly look: ClusterObservation }
+  | { readonly kind: "unread"; readonly reason: Message }
+  | { readonly kind: "elsewhere"; readonly way: RouteChange };
+
+/** The cluster state just before a step. `lost` is set if a lease problem prevents the step from being sent. */
+export interface PreStepCheck {
+  readonly before: StepObservation;
+  readonly lost: Message | null;
+}
+
+/**
+ * The maximum number of consecutive polls that may be invalidated by a host that keeps disconnecting and reconnecting.
+ */
+const maxUncertainPolls = 3;
+
+/**
+ * How long to wait for a step's awaited conditions. In a rolling operation the step's timeout applies if it is longer.
+ */
+const conditionWaitMs = 60_000;
+/** The longest wait for slow conditions during a rollback, where giving up would leave a server down. */
+const maxRollbackWaitMs = 30 * 60_000;
+
+export interface StepWaitOptions {
+  /** True if the step is part of an immediate rollback. */
+  readonly isWayBack: boolean;
+  /** Returns true if the step's conditions can no longer become true. */
+  readonly isOver: (look: ClusterObservation) => boolean;
+  readonly isStopAsked: () => boolean;
+}
+
+/**
+ * Observes the cluster and confirms the lease, so that no other Evenkeel instance can have been changing it. If the
+ * step has awaited conditions, this repeats until they are met, checking the lease on every host each time.
+ */
+export async function observeUnderLease(
+  deps: StepCheckDeps,
+  { cluster, lease }: { readonly cluster: Cluster; readonly lease: Lease },
+  step: PlanStep,
+  { isWayBack, isOver, isStopAsked }: StepWaitOptions,
+): Promise<PreStepCheck> {
+  const waits = isWayBack || step.awaited.length > 0;
+  const begunMs = deps.clock.monotonicMs();
+  let until = begunMs + (waits ? Math.max(conditionWaitMs, step.turnOf === undefined ? 0 : step.deadlineMs) : 0);
+  let unsure = 0;
+  for (;;) {
+    const begunAt = deps.clock.nowMs();
+    const before = await observeForSteps(deps, cluster, [step]);
+    const isEnded = before.kind === "read" && isOver(before.look);
+    const lost = await lease.confirm(begunAt, waits);
+    if (lost === "again") {
+      unsure += 1;
+      if (unsure >= maxUncertainPolls) return { before, lost: createMessage("recovery/lease-unsure") };
+      continue;
+    }
+    unsure = 0;
+    if (isWayBack && before.kind === "read" && before.look.missing(step.awaited) !== null)
+      until = Math.min(deps.clock.monotonicMs() + conditionWaitMs, begunMs + maxRollbackWaitMs);
+    const isWorthWaiting =
+      before.kind === "unread" || (before.kind === "read" && mayBecomeReady(step, before.look, isWayBack));
+    if (lost !== null || !isWorthWaiting || isEnded || isStopAsked() || deps.clock.monotonicMs() >= until)
+      return { before, lost };
+    await deps.pause(deps.lookEveryMs);
+  }
+}
+
+/**
+ * Returns true if the step is neither ready nor already done, and waiting may help. During a rollback, unmet
+ * preconditions are also waited for, because a host may become reachable again.
+ */
+function mayBecomeReady(step: PlanStep, look: ClusterObservation, isWayBack: boolean): boolean {
+  const isLacking = look.missing(step.preconditions) !== null;
+  const isAwaited = look.missing(step.awaited) !== null;
+  return look.missing(step.postconditions) !== null && (isWayBack ? isLacking || isAwaited : isAwaited && !isLacking);
+}
+
+/**
+ * Polls the cluster once, and returns a failure as a result instead of throwing. Polling can reconnect, and a changed
+ * SSH configuration may then lead to a different host than the step was approved for. That returns `elsewhere`, because
+ * the other host's state says nothing about the step.
+ */
+export async function observeForSteps(
+  deps: StepCheckDeps,
+  cluster: Cluster,
+  steps: readonly SentStep[],
+): Promise<StepObservation> {
+  try {
+    const look = await observeCluster(deps, cluster).catch((error: unknown) => describeRecoveryError(error));
+    for (const { node, reachedAs } of steps) {
+      const { way } = await deps.reachedAs(cluster, node);
+      if (way !== reachedAs) return { kind: "elsewhere", way: { node, before: reachedAs, after: way } };
+    }
+    if (!("missing" in look)) return { kind: "unread", reason: look };
+    return { kind: "read", look };
+  } catch (error) {
+    return { kind: "unread", reason: describeRecoveryError(error) };
+  }
+}
+
+export function describeRecoveryError(error: unknown): Message {
+  return error instanceof RecoveryError ? error.sentence : describeInternalError(error);
+}
+
+export function describeInternalError(error: unknown): Message {
+  const problem = error instanceof Error ? error.message : String(error);
+  return createMessage("recovery/fault", { problem: redact(problem) });
+}

@@ -1,0 +1,105 @@
+import { createMessage, type Message } from "../../../contract/i18n/message";
+import type { Clock } from "../../clock";
+
+/**
+ * Tracks whether readings are still valid. A suspend, a process stall or a clock jump invalidates all earlier readings.
+ */
+export interface ReadingFreshness {
+  /**
+   * Returns the reason that a cluster's readings are stale, or null if it has been fully polled since the last suspend,
+   * stall or clock jump.
+   */
+  doubt(clusterId: string): Message | null;
+  /**
+   * Returns the number of suspends, stalls and clock jumps so far. A poll is invalid if this number changes while it
+   * runs.
+   */
+  count(): number;
+  /**
+   * Returns true if, since the given count, there was an interruption so long that an operator should check the cluster
+   * before a run continues.
+   */
+  wasAwaySince(count: number): boolean;
+}
+
+export interface FreshnessTracker extends ReadingFreshness {
+  /** Must be called every `heartbeatIntervalMs`. Detects stalls and clock jumps that the operating system does not report. */
+  beat(): void;
+  /** Called when the operating system reports a suspend. `resumed` is called when it wakes up. */
+  suspended(): void;
+  resumed(): void;
+  /** Records that a full poll of a cluster has completed, with its start time on the monotonic clock. */
+  roundRead(clusterId: string, begunAtMonotonicMs: number): void;
+}
+
+export const heartbeatIntervalMs = 500;
+/** A heartbeat that is late by more than this means that the process was paused, starved of CPU or suspended. */
+const maxHeartbeatDelayMs = 2_000;
+/** The maximum drift between the wall clock and the monotonic clock from one heartbeat to the next. */
+const maxClockDriftMs = 1_000;
+const longInterruptionMs = 30_000;
+
+interface TimeDisruption {
+  readonly atMonotonicMs: number;
+  readonly reason: Message;
+  readonly isAway: boolean;
+}
+
+export function createFreshnessTracker(deps: {
+  readonly clock: Clock;
+  readonly tilted: (reason: Message) => void;
+}): FreshnessTracker {
+  const { clock } = deps;
+  const disruptions: TimeDisruption[] = [];
+  const readAt = new Map<string, number>();
+  let wall = clock.nowMs();
+  let monotonic = clock.monotonicMs();
+  let isSuspended = false;
+
+  function recordDisruption(reason: Message, isAway: boolean): void {
+    disruptions.push({ atMonotonicMs: clock.monotonicMs(), reason, isAway });
+    deps.tilted(reason);
+  }
+
+  function beat(): void {
+    const wallMs = clock.nowMs() - wall;
+    const gapMs = clock.monotonicMs() - monotonic;
+    wall += wallMs;
+    monotonic += gapMs;
+    // Compare both clocks, because the wall clock always advances during sleep but the monotonic clock does so only on
+    // some systems.
+    const isJump = Math.abs(wallMs - gapMs) > maxClockDriftMs;
+    const lostMs = Math.max(gapMs, isJump ? Math.abs(wallMs - gapMs) : 0);
+    if (isJump)
+      recordDisruption(
+        createMessage("recovery/tilt.clock-jumped", { byMs: wallMs - gapMs }),
+        lostMs > longInterruptionMs,
+      );
+    else if (gapMs > heartbeatIntervalMs + maxHeartbeatDelayMs)
+      recordDisruption(createMessage("recovery/tilt.stood-still", { forMs: gapMs }), lostMs > longInterruptionMs);
+  }
+
+  return {
+    beat,
+    suspended: () => {
+      isSuspended = true;
+      recordDisruption(createMessage("recovery/tilt.asleep"), true);
+    },
+    resumed: () => {
+      isSuspended = false;
+      wall = clock.nowMs();
+      monotonic = clock.monotonicMs();
+      recordDisruption(createMessage("recovery/tilt.woke"), true);
+    },
+    roundRead: (clusterId, begunAt) => void readAt.set(clusterId, begunAt),
+    doubt: (clusterId) => {
+      // Run a heartbeat first, so that a stall is detected before the caller relies on earlier readings.
+      beat();
+      const last = disruptions.at(-1);
+      if (last === undefined) return null;
+      return !isSuspended && (readAt.get(clusterId) ?? -1) > last.atMonotonicMs ? null : last.reason;
+    },
+    count: () => disruptions.length,
+    wasAwaySince: (count) => disruptions.slice(count).some(({ isAway }) => isAway),
+  };
+}

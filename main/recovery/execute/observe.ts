@@ -1,0 +1,60 @@
+import type { Cluster } from "../../../contract/model/inventory";
+import { createMessage, type Message } from "../../../contract/i18n/message";
+import type { Clock } from "../../clock";
+import type { AnyEngine, Condition, Engine, SettingFields } from "../../engine/engine";
+import type { Probes } from "../../probe/probe";
+import type { ClusterObserver } from "../ports";
+import { RecoveryError } from "../recovery-error";
+import type { ReadingFreshness } from "./freshness";
+
+export interface ObservationDeps {
+  readonly observer: ClusterObserver;
+  readonly engineOf: (cluster: Cluster) => AnyEngine;
+  readonly clock: Clock;
+  readonly trust: ReadingFreshness;
+}
+
+/** A fresh observation of a cluster, against which conditions can be checked. */
+export interface ClusterObservation {
+  /** Returns a message that describes the first unmet condition, or null if all conditions are met. */
+  missing(conditions: readonly Condition[]): Message | null;
+}
+
+/** Readings older than this are not used for recovery decisions. A poll takes a few seconds at most. */
+export const maxReadingAgeMs = 30_000;
+const maxPollAttempts = 3;
+
+/**
+ * Polls the cluster, and retries if the computer was suspended or its clock jumped during the poll. Throws
+ * RecoveryError if no fresh readings can be obtained.
+ */
+export async function observeFresh<F extends SettingFields, P extends Probes, S>(
+  { observer, clock, trust }: ObservationDeps,
+  engine: Engine<F, P, S>,
+  cluster: Cluster,
+): Promise<S> {
+  for (let take = 0; take < maxPollAttempts; take += 1) {
+    const count = trust.count();
+    const seen = await observer.observe(engine, cluster);
+    const ageMs = clock.nowMs() - seen.takenAt;
+    if (ageMs >= 0 && ageMs <= maxReadingAgeMs && trust.count() === count) return seen.snapshot;
+  }
+  throw new RecoveryError("refused", createMessage("recovery/readings-old"));
+}
+
+export function observeCluster(deps: ObservationDeps, cluster: Cluster): Promise<ClusterObservation> {
+  return deps
+    .engineOf(cluster)
+    .open(async (engine) => createObservation(engine, await observeFresh(deps, engine, cluster)));
+}
+
+/** Creates an observation that checks conditions against the given snapshot. */
+export function createObservation<F extends SettingFields, P extends Probes, S>(
+  engine: Engine<F, P, S>,
+  snapshot: S,
+): ClusterObservation {
+  return {
+    missing: (conditions) =>
+      conditions.map((condition) => engine.judge(snapshot, condition)).find((reason) => reason !== null) ?? null,
+  };
+}

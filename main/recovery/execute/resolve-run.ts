@@ -1,0 +1,178 @@
+import type { Cluster } from "../../../contract/model/inventory";
+import { redact } from "../../../contract/logic/redact";
+import type { RunRecord, RunStep } from "../../../contract/model/recovery";
+import { createMessage, type Message } from "../../../contract/i18n/message";
+import { findRollbackBlocker, getStateAfterRollback, listStepsToUndo } from "../plan/guards";
+import { observeCluster, type ClusterObservation } from "./observe";
+import { redactMessage, transitionRun, type ExecutionDeps } from "./live-run";
+import { isCustomCommand } from "../plan/custom-command";
+import type { StepOutcome } from "../ports";
+import { getAbandonedRunState, isOpenRunState, isUndoing, skipUnsentSteps, wasSent } from "../journal/run-state";
+
+/**
+ * Returns updated records for the runs that were open when the app exited. A run with a sent but unverified step
+ * becomes in doubt; a run that was between steps is stopped.
+ */
+export function closeInterruptedRuns(runs: readonly RunRecord[], nowMs: number): readonly RunRecord[] {
+  return runs
+    .filter(({ state }) => isOpenRunState(state) && state !== "in-doubt")
+    .map((run) => {
+      const hasSent = run.steps.some(wasSent);
+      const state = getAbandonedRunState(run);
+      return {
+        ...run,
+        state,
+        steps: skipUnsentSteps(run.steps),
+        endedAt: nowMs,
+        verdict: createMessage(state === "in-doubt" ? "recovery/interrupted" : "recovery/interrupted-between"),
+        needsAcknowledgement: hasSent,
+      };
+    });
+}
+
+/** How long to wait for a node to report the outcome of a recorded command. After that, the outcome stays unknown. */
+const outcomeQueryTimeoutMs = 20_000;
+
+/**
+ * Tries to resolve an in-doubt run from the node's record of the uncertain step and two consecutive polls. If the goal
+ * is reached, the whole run is resolved. Otherwise the step is resolved if its effect is visible, or if the node proves
+ * that it never ran or reports that it failed. In all other cases the run stays in doubt, and the verdict names the
+ * unmet condition.
+ */
+export async function resolveInDoubtRun(
+  deps: ExecutionDeps,
+  cluster: Cluster,
+  run: RunRecord,
+): Promise<Partial<RunRecord>> {
+  const steps = await Promise.all(run.steps.map((step, index) => fetchStepReport(deps, cluster, run, step, index)));
+  const first = await observeCluster(deps, cluster);
+  await deps.pause(deps.lookEveryMs);
+  const second = await observeCluster(deps, cluster);
+  const change = resolveFromEvidence(run, steps, evaluateRun(run, steps, first), evaluateRun(run, steps, second));
+  const now = { ...run, ...change };
+  return {
+    ...change,
+    wayBackEndedBy: run.wayBackEndedBy ?? findRollbackBlocker(now, first) ?? findRollbackBlocker(now, second),
+  };
+}
+
+function resolveFromEvidence(
+  run: RunRecord,
+  steps: readonly StepReport[],
+  first: RunEvaluation,
+  second: RunEvaluation,
+): Partial<RunRecord> {
+  if (first.isGoalSeen !== second.isGoalSeen || first.isEffectSeen !== second.isEffectSeen)
+    return { steps: steps.map(({ asTold }) => asTold), verdict: second.missing };
+  const ended = markStepsSucceeded(steps);
+  if (second.isGoalSeen && areAllStepsComplete({ ...run, steps: ended })) {
+    const [state, verdict] = isUndoing(run)
+      ? ([getStateAfterRollback(run), "recovery/verified-undone"] as const)
+      : (["done", "recovery/verified"] as const);
+    return { ...transitionRun(run, state), steps: ended, verdict: createMessage(verdict) };
+  }
+  if (!second.isEffectSeen) return resolveFromNodeRecords(run, steps, second.missing);
+  const isUnsent = steps.every(({ told }) => told === null || told.kind === "not-sent") && steps.some(isProvenUnsent);
+  const verdict = createMessage(isUnsent ? "recovery/settled-by-others" : "recovery/settled-here");
+  return { ...transitionRun(run, "stopped"), steps: ended, verdict };
+}
+
+/**
+ * Returns true if all steps of the run have completed. The goal alone does not prove that, because it may already have
+ * been true before the run, as with a restart.
+ */
+function areAllStepsComplete(run: RunRecord): boolean {
+  return isUndoing(run)
+    ? listStepsToUndo(run).length === 0
+    : run.steps.every(({ state, step }) => state === "kept" || !step.changes);
+}
+
+/** A step with the outcome that its node just reported. `told` is null if the node was not queried. */
+interface StepReport {
+  readonly asTold: RunStep;
+  readonly told: StepOutcome | null;
+}
+
+async function fetchStepReport(
+  deps: ExecutionDeps,
+  cluster: Cluster,
+  run: RunRecord,
+  step: RunStep,
+  index: number,
+): Promise<StepReport> {
+  const { node, isRemembered, reachedAs } = step.step;
+  if (!isInDoubt(step) || !isRemembered) return { asTold: step, told: null };
+  // Command records are stored per account, so over a different SSH route the node would wrongly report that the
+  // command never ran.
+  if ((await deps.reachedAs(cluster, node)).way !== reachedAs) return { asTold: step, told: null };
+  const told = await deps.performer.recall(`${run.runId}.${index}`, step.step, outcomeQueryTimeoutMs);
+  const output = told.kind === "answered" ? redact(told.output) : step.output;
+  const reason = redactMessage(told.kind === "answered" ? (told.problem ?? step.reason) : told.reason);
+  return { asTold: { ...step, output, reason }, told };
+}
+
+/** Resolves a run from the nodes' command records, when no poll shows the goal or the step's effect. */
+function resolveFromNodeRecords(run: RunRecord, steps: readonly StepReport[], missing: Message): Partial<RunRecord> {
+  const broken = steps.find(
+    // A stop command can succeed while the server is still shutting down. The step counts as failed, and the rollback
+    // waits for the server to stop.
+    ({ told, asTold: { step } }) =>
+      told?.kind === "answered" && (told.problem !== null || (step.takesBack && step.undo.kind === "by")),
+  );
+  const isUnsent = steps.every((step) => !isInDoubt(step.asTold) || isProvenUnsent(step));
+  const state =
+    broken !== undefined ? "broken" : isUnsent && steps.some(({ told }) => told !== null) ? "skipped" : null;
+  const markInDoubtSteps = (to: RunStep["state"]): RunStep[] =>
+    steps.map(({ asTold }) => (isInDoubt(asTold) ? { ...asTold, state: to } : asTold));
+  if (state === null) return { steps: steps.map(({ asTold }) => asTold), verdict: missing };
+  return state === "broken"
+    ? { ...transitionRun(run, "failed"), steps: markInDoubtSteps("broken"), verdict: broken?.asTold.reason ?? missing }
+    : {
+        ...transitionRun(run, "stopped"),
+        steps: markInDoubtSteps("skipped"),
+        verdict: createMessage("recovery/settled-never-ran"),
+      };
+}
+
+/**
+ * Marks the in-doubt steps as succeeded, because their effect is visible. A step that its node proves never ran is
+ * marked as skipped instead, so that it is not rolled back.
+ */
+function markStepsSucceeded(steps: readonly StepReport[]): RunStep[] {
+  return steps.map((step) =>
+    isInDoubt(step.asTold) ? { ...step.asTold, state: isProvenUnsent(step) ? "skipped" : "kept" } : step.asTold,
+  );
+}
+
+function isProvenUnsent({ told }: StepReport): boolean {
+  return told?.kind === "not-sent";
+}
+
+interface RunEvaluation {
+  readonly isGoalSeen: boolean;
+  /** True if the effect of the in-doubt step is visible. */
+  readonly isEffectSeen: boolean;
+  readonly missing: Message;
+}
+
+function evaluateRun(run: RunRecord, steps: readonly StepReport[], look: ClusterObservation): RunEvaluation {
+  const missing = look.missing(isUndoing(run) ? run.origin : run.goal);
+  const open = steps.filter(({ asTold }) => isInDoubt(asTold));
+  const unmetCondition =
+    open
+      .map(({ asTold: { step }, told }) => {
+        if (!isCustomCommand(step)) return look.missing(step.postconditions);
+        // Polling cannot show what a custom command did, so only the node's report counts.
+        return told?.kind === "answered" ? told.problem : createMessage("recovery/not-verified");
+      })
+      .find((reason) => reason !== null) ?? null;
+  return {
+    isGoalSeen: missing === null,
+    isEffectSeen: open.length > 0 && unmetCondition === null,
+    missing: unmetCondition ?? missing ?? createMessage("recovery/not-verified"),
+  };
+}
+
+function isInDoubt({ state }: RunRecord["steps"][number]): boolean {
+  return state === "sent" || state === "unknown";
+}

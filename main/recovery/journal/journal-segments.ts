@@ -1,0 +1,162 @@
+import { existsSync, readdirSync, statSync } from "node:fs";
+import { basename, dirname, extname, join } from "node:path";
+import { runRecordSchema, type RunRecord } from "../../../contract/model/recovery";
+import {
+  chainStartPosition,
+  initialChainDigest,
+  readChain,
+  type ChainReadResult,
+  type ChainPosition,
+} from "../../files/hash-chain";
+import { currentFormatVersion, readFormatVersion } from "../../files/format-version";
+
+/**
+ * Lists the closed segments of a journal, oldest first. A journal is one hash chain that spans its closed segments and
+ * the active file, `journal.log`:
+ * ```
+ * journal-0001.log journal-0002.log journal.log
+ * ```
+ */
+export function listClosedSegments(path: string): readonly string[] {
+  const end = extname(path);
+  const name = basename(path, end);
+  const parseSegmentNumber = (file: string): number =>
+    file.startsWith(`${name}-`) && file.endsWith(end)
+      ? Number(/^\d{4,}$/.exec(file.slice(name.length + 1, file.length - end.length))?.[0] ?? 0)
+      : 0;
+  const directory = dirname(path);
+  const files = existsSync(directory) ? readdirSync(directory) : [];
+  return files
+    .filter((file) => parseSegmentNumber(file) > 0)
+    .sort((one, other) => parseSegmentNumber(one) - parseSegmentNumber(other))
+    .map((file) => join(directory, file));
+}
+
+/** Returns the path that `journal.log` is renamed to when it is rotated. */
+export function getNextSegmentPath(path: string): string {
+  const end = extname(path);
+  const last = listClosedSegments(path).at(-1);
+  const number = last === undefined ? 0 : Number(/-(\d+)$/.exec(basename(last, end))?.[1] ?? 0);
+  return join(dirname(path), `${basename(path, end)}-${String(number + 1).padStart(4, "0")}${end}`);
+}
+
+/** The latest record of each run in one journal file, with the position where the file ends. */
+export interface JournalSegment extends ChainReadResult {
+  readonly runs: ReadonlyMap<string, RunRecord>;
+  /** The same runs in raw form, including keys that this version does not know. */
+  readonly stored: ReadonlyMap<string, unknown>;
+  /** Reading stopped at `damagedLine`, but that line is intact: a newer version wrote it. */
+  readonly isNewer: boolean;
+}
+
+/**
+ * Earlier versions let the journal grow without limit. Runs are parsed only from this many bytes at the end of a file,
+ * but the whole hash chain is verified.
+ */
+const maxParsedBytes = 2 ** 25;
+
+/**
+ * Reads one journal file from the given position. A missing file is treated as empty. Throws if the file cannot be
+ * read.
+ */
+export function readJournalSegment(path: string, from: ChainPosition = chainStartPosition): JournalSegment {
+  const size = statSync(path, { throwIfNoEntry: false })?.size ?? 0;
+  const runs = new Map<string, RunRecord>();
+  const stored = new Map<string, unknown>();
+  if (size === 0)
+    return {
+      ...chainStartPosition,
+      follows: null,
+      damagedLine: null,
+      tornBytes: 0,
+      isUnended: false,
+      runs,
+      stored,
+      isNewer: false,
+    };
+  const latest = new Map<string, { readonly run: unknown; readonly line: number }>();
+  let line = from.lineCount;
+  let read = from.wholeBytes;
+  let isNewer = false;
+  const chain = readChain(path, from, (body) => {
+    line += 1;
+    read += body.length + 66;
+    if (read < size - maxParsedBytes) return true;
+    const { run, format } = parseLine(body);
+    isNewer = format > currentFormatVersion;
+    if (run === null || isNewer) return false;
+    latest.set(run.runId, { run, line });
+    return true;
+  });
+  let { damagedLine } = chain;
+  for (const [runId, { run, line: at }] of latest) {
+    const parsed = runRecordSchema.safeParse(run);
+    if (parsed.success) {
+      runs.set(runId, parsed.data);
+      stored.set(runId, run);
+    } else if (at < (damagedLine ?? Infinity)) [damagedLine, isNewer] = [at, true];
+  }
+  return { ...chain, damagedLine, runs, stored, isNewer };
+}
+
+/** Maps the keys that earlier versions used for a step's conditions to the current keys. */
+const legacyKeyNames: Readonly<Partial<Record<string, string>>> = {
+  stillSafe: "preconditions",
+  achieved: "postconditions",
+};
+
+/** A JSON reviver that renames the legacy keys of a step. The journal line and its digest are not modified. */
+function renameLegacyKeys(_key: string, value: unknown): unknown {
+  if (typeof value !== "object" || value === null || !("stillSafe" in value)) return value;
+  return Object.fromEntries(Object.entries(value).map(([name, own]) => [legacyKeyNames[name] ?? name, own]));
+}
+
+/**
+ * Parses a journal line. `run` is null if the line holds no run, which means that another program wrote it, even if its
+ * digest is valid.
+ */
+function parseLine(body: Buffer): { readonly run: { readonly runId: string } | null; readonly format: number } {
+  try {
+    const line = JSON.parse(body.toString("utf8"), body.includes('"stillSafe"') ? renameLegacyKeys : undefined) as {
+      readonly run?: { readonly runId?: unknown };
+    };
+    const run = typeof line.run?.runId === "string" ? (line.run as { readonly runId: string }) : null;
+    return { run, format: readFormatVersion(line) };
+  } catch (error) {
+    if (error instanceof SyntaxError) return { run: null, format: 0 };
+    throw error;
+  }
+}
+
+export type JournalVerification =
+  | {
+      readonly kind: "whole";
+      readonly lineCount: number;
+      /** The digest of the last line, which covers the whole journal. */
+      readonly head: string;
+      /** True if the digest that the caller supplied matches a line of the journal. */
+      readonly holdsKept: boolean;
+    }
+  | { readonly kind: "damaged"; readonly path: string; readonly line: number }
+  /** This file does not continue the hash chain of the previous file, so an earlier segment is missing. */
+  | { readonly kind: "gap"; readonly path: string };
+
+/**
+ * Verifies the hash chain of a journal and all its closed segments, using bounded memory. Throws if a file cannot be
+ * read.
+ */
+export function verifyJournal(path: string, expectedDigest: string | null): JournalVerification {
+  let [head, lineCount, holdsKept] = [initialChainDigest, 0, expectedDigest === initialChainDigest];
+  for (const segment of [...listClosedSegments(path), path]) {
+    if (!existsSync(segment)) continue;
+    const chain = readChain(segment, chainStartPosition, (_body, digest) => {
+      holdsKept ||= digest === expectedDigest;
+      return true;
+    });
+    if (chain.damagedLine !== null) return { kind: "damaged", path: segment, line: chain.damagedLine };
+    if (chain.follows !== null && chain.follows !== head) return { kind: "gap", path: segment };
+    head = chain.head ?? head;
+    lineCount += chain.lineCount;
+  }
+  return { kind: "whole", lineCount, head, holdsKept };
+}

@@ -1,0 +1,89 @@
+import type { RunRecord } from "../../../contract/model/recovery";
+import { createMessage, type Message } from "../../../contract/i18n/message";
+import type { Clock } from "../../clock";
+import { getManualRollback, findUndoBlocker } from "../plan/guards";
+import type { Journal } from "./journal";
+import { RecoveryError } from "../recovery-error";
+import { isRunUnresolved } from "./run-state";
+import { closeInterruptedRuns } from "../execute/resolve-run";
+
+export interface RunStoreDeps {
+  readonly clock: Clock;
+  readonly journal: Journal;
+  readonly announce: (run: RunRecord) => void;
+  /**
+   * The reason that this process cannot run recoveries, such as another process writing the journal. Null if it can.
+   */
+  readonly barred: Message | null;
+  /**
+   * True if no other process can be executing a run, so any open run in the journal was left by a process that has
+   * exited.
+   */
+  readonly isAlone: boolean;
+}
+
+/** Provides access to the runs in the journal. */
+export interface RunStore {
+  /** The runs that a previous process left open when it exited. */
+  readonly left: readonly RunRecord[];
+  readonly barred: Message | null;
+  readonly allRuns: () => readonly RunRecord[];
+  readonly rawRunsOf: (clusterId: string) => readonly RunRecord[];
+  /** Adds the derived fields to a run: the current undo blocker and the manual rollback commands. */
+  readonly presented: (run: RunRecord) => RunRecord;
+  readonly runsOf: (clusterId: string) => readonly RunRecord[];
+  /** Writes a run to the journal, then emits it. */
+  readonly write: (run: RunRecord) => RunRecord;
+  /** Returns the run with this ID. Throws RecoveryError if it does not exist. */
+  readonly runNamed: (runId: string) => RunRecord;
+  readonly openRun: (clusterId: string) => RunRecord | null;
+}
+
+export function openRunStore(deps: RunStoreDeps): RunStore {
+  const { journal } = deps;
+  const left = deps.isAlone ? closeInterruptedRuns(journal.runs(), deps.clock.nowMs()) : [];
+  const barred = deps.barred ?? tryJournalWrite(() => left.forEach((run) => journal.write(run)));
+  /**
+   * If the journal is not writable, the updated state of the interrupted runs is held in memory so that it can still be
+   * shown.
+   */
+  const unwritten = new Map(barred === null ? [] : left.map((run) => [run.runId, run]));
+
+  const allRuns = (): readonly RunRecord[] => journal.runs().map((run) => unwritten.get(run.runId) ?? run);
+  const rawRunsOf = (clusterId: string): readonly RunRecord[] => allRuns().filter((run) => run.clusterId === clusterId);
+  const presented = (run: RunRecord): RunRecord => ({
+    ...run,
+    undoObstacle: barred ?? findUndoBlocker(run, rawRunsOf(run.clusterId), deps.clock.nowMs()),
+    byHand: getManualRollback(run),
+  });
+  const runsOf = (clusterId: string): readonly RunRecord[] => rawRunsOf(clusterId).map(presented);
+  const write = (run: RunRecord): RunRecord => {
+    const record = presented(run);
+    journal.write(record);
+    deps.announce(record);
+    return record;
+  };
+
+  function runNamed(runId: string): RunRecord {
+    const run = allRuns().find((one) => one.runId === runId);
+    if (run === undefined) throw new RecoveryError("not-found", createMessage("recovery/run-unknown"));
+    return run;
+  }
+
+  function openRun(clusterId: string): RunRecord | null {
+    return runsOf(clusterId).find(isRunUnresolved) ?? null;
+  }
+
+  return { left, barred, allRuns, rawRunsOf, presented, runsOf, write, runNamed, openRun };
+}
+
+/** Calls `write` and returns the reason that the journal write failed, or null on success. */
+function tryJournalWrite(write: () => void): Message | null {
+  try {
+    write();
+    return null;
+  } catch (error) {
+    if (error instanceof RecoveryError) return error.sentence;
+    throw error;
+  }
+}

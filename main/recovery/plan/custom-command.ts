@@ -1,0 +1,126 @@
+import { isDeepStrictEqual } from "node:util";
+import type { PlanStep } from "../../../contract/model/recovery";
+import { createMessage, type Message } from "../../../contract/i18n/message";
+import type { Step } from "../../engine/engine";
+
+/** A package upgrade can take a long time to download and unpack. */
+const commandTimeoutMs = 3_600_000;
+/** A large machine can spend many minutes on its memory test. */
+const rebootTimeoutMs = 1_800_000;
+/** Matches a reboot command that is the last line, or that ends the last line after `&&` or `;`. */
+const trailingRebootPattern =
+  /(?:^|\n|&&|;)[ \t]*(?:sudo )?(?:\/usr)?(?:\/s?bin\/)?(?:reboot|systemctl reboot|shutdown -r now)$/;
+const anyRebootPattern = /(?<![\w-])(?:reboot|poweroff|shutdown +(?:-\w+|now)|init 6)(?![\w.-])/;
+
+/**
+ * Inserts the user's custom command, such as a package upgrade, between each stop and start of a server. The command
+ * thus runs on one host at a time, with the same checks as the restart. If it fails, the server is started again and
+ * the remaining servers are not touched. Returns an empty list if the plan restarts no server.
+ */
+export function insertCustomCommand(steps: readonly Step[], command: string): readonly Step[] {
+  if (!supportsCustomCommand(steps)) return [];
+  return steps.flatMap((step, at) => {
+    const before = steps[at - 1];
+    const after = steps[at + 1];
+    return [
+      before !== undefined && isStopStartPair(before, step) ? allowAlreadyStarted(step, before) : step,
+      ...(isStopStartPair(step, after) ? buildCustomSteps(step, command) : []),
+    ];
+  });
+}
+
+/** Returns true if the steps include a stop and start between which a custom command can run. */
+export function supportsCustomCommand(steps: readonly Step[]): boolean {
+  return steps.some((step, at) => isStopStartPair(step, steps[at + 1]));
+}
+
+/**
+ * Returns true if a step stops a server and the next step starts it with the same command that would roll back the
+ * stop.
+ */
+function isStopStartPair({ takesBack, undo, node }: Step, next: Step | undefined): boolean {
+  return takesBack === true && undo.kind === "by" && next?.node === node && isDeepStrictEqual(undo.effect, next.effect);
+}
+
+/**
+ * Removes the start step's precondition that the server is down, because a package upgrade may already have started it.
+ */
+function allowAlreadyStarted(start: Step, stop: Step): Step {
+  const isDown = (one: Message): boolean => stop.postconditions.some((other) => isDeepStrictEqual(one, other));
+  return { ...start, preconditions: start.preconditions.filter((one) => !isDown(one)) };
+}
+
+/**
+ * Builds the steps for a custom command. A trailing reboot becomes a separate step, because no command survives a
+ * reboot.
+ */
+function buildCustomSteps(stop: Step, command: string): readonly Step[] {
+  const found = trailingRebootPattern.exec(command);
+  const before = command.slice(0, found?.index).trim();
+  // A reboot after `#` is commented out and must not run.
+  if (found === null || /#[^\n]*$/.test(command)) return [buildCommandStep(stop, command)];
+  const reboot: Step = {
+    ...buildCommandStep(stop, found[0].replace(/^[\s&;]+/, "")),
+    title: createMessage("recovery/step.reboot", { node: stop.node }),
+    deadlineMs: rebootTimeoutMs,
+    reboots: true,
+  };
+  return [...(before === "" ? [] : [buildCommandStep(stop, before)]), reboot];
+}
+
+/** Lists the reasons that the reboot in a custom command is not allowed for these steps. */
+export function listRebootBlockers(
+  steps: readonly Step[],
+  command: string,
+  serversOn: (node: string) => readonly string[],
+): readonly Message[] {
+  const nodes = [...new Set(steps.filter(({ reboots }) => reboots).map(({ node }) => node))];
+  const rest = nodes.length > 0 ? command.replace(trailingRebootPattern, "") : command;
+  // Evenkeel would not wait for a reboot in the middle of the command, and an early `exit` would not skip the separate
+  // reboot step.
+  if (anyRebootPattern.test(rest) || (nodes.length > 0 && /\bexit\b(?! [1-9])/.test(rest)))
+    return [createMessage("recovery/reboot-not-last")];
+  return nodes.flatMap((node) => {
+    // After a reboot the server would start as leader again, before Evenkeel could check whether another server had
+    // taken over.
+    if (steps.some((one) => one.node === node && one.undo.kind === "by" && (one.undo.endedBy ?? []).length > 0))
+      return [createMessage("recovery/reboot-of-leader", { node })];
+    // The plan protects only the server that it stops, but a reboot would stop every server on the host.
+    const servers = serversOn(node);
+    return servers.length > 1
+      ? [createMessage("recovery/reboot-takes-others", { node, servers: servers.join(", ") })]
+      : [];
+  });
+}
+
+function buildCommandStep({ node, postconditions, turnOf }: Step, command: string): Step {
+  return {
+    title: createMessage("recovery/step.command", { node }),
+    node,
+    // With `-e`, the shell exits at the first command that fails.
+    effect: { kind: "run", command: { argv: ["/bin/sh", "-ec", command], runAs: "root" } },
+    // Evenkeel cannot observe what a custom command does, so the step succeeds if the command exits without an error.
+    changes: false,
+    deadlineMs: commandTimeoutMs,
+    preconditions: postconditions,
+    postconditions: [],
+    undo: { kind: "needless", reason: createMessage("recovery/command-stays") },
+    ...(turnOf !== undefined && { turnOf }),
+  };
+}
+
+export function isCustomCommand(step: Pick<PlanStep, "title"> | undefined): boolean {
+  return step?.title.code === "recovery/step.command" || step?.title.code === "recovery/step.reboot";
+}
+
+export function listCommandWarnings(steps: readonly Step[]): readonly Message[] {
+  const customSteps = steps.filter(isCustomCommand);
+  const nodes = [...new Set(customSteps.map(({ node }) => node))];
+  const shared = nodes.filter(
+    (node) => customSteps.filter((one) => one.node === node && one.reboots !== true).length > 1,
+  );
+  return [
+    createMessage("recovery/warning.command", { nodes: nodes.join(", ") }),
+    ...(shared.length === 0 ? [] : [createMessage("recovery/warning.command-each", { nodes: shared.join(", ") })]),
+  ];
+}

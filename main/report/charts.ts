@@ -1,0 +1,149 @@
+import type { Balance } from "../../contract/model/balance";
+import { computeLimits, findOutliers, readNumber } from "../../contract/logic/balance-limits";
+import { formatUnit } from "../../contract/i18n/format";
+import type { HealthLevel } from "../../contract/model/health";
+import type { TimeInterval } from "../../contract/model/event-history";
+import { createMessage } from "../../contract/i18n/message";
+import { buildTopology } from "../../contract/logic/build-topology";
+import { escapeHtml, levelSymbols, type HtmlContext } from "./html-page";
+
+const chartWidth = 680;
+const levelColours: Readonly<Record<HealthLevel, string>> = {
+  ok: "#9bd3ba",
+  watch: "#e0a100",
+  degraded: "#e8590c",
+  critical: "#d92b2b",
+  unknown: "#868e96",
+};
+const plannedColour = "#1971c2";
+const maxBars = 12;
+const maxBoxes = 24;
+
+const formatCoordinate = (value: number): string => value.toFixed(1);
+
+/** Draws the cluster's health over the period. Unmonitored time appears as a thin line. */
+export function drawTimeline({ report, buildMessage }: HtmlContext): string {
+  const { fromMs, untilMs, levels = [], planned = [] } = report.period;
+  if (untilMs <= fromMs || levels.length === 0) return "";
+  const x = (atMs: number): number =>
+    Math.min(chartWidth, Math.max(0, ((atMs - fromMs) / (untilMs - fromMs)) * chartWidth));
+  // Apply a minimum width so that a short outage stays visible in a long period.
+  const drawSpan = (span: TimeInterval, colour: string, minWidth: number): string =>
+    `<rect x="${formatCoordinate(Math.min(chartWidth - minWidth, x(span.fromMs)))}" width="${formatCoordinate(Math.max(minWidth, x(span.untilMs) - x(span.fromMs)))}" height="16" fill="${colour}"/>`;
+  const used = (["ok", "watch", "unknown", "degraded", "critical"] as const).filter((level) =>
+    levels.some((span) => span.level === level),
+  );
+  const spans = used.flatMap((level) =>
+    levels
+      .filter((span) => span.level === level)
+      .map((span) => drawSpan(span, levelColours[level], level === "ok" ? 0 : 2)),
+  );
+  const key = [
+    ...used.map((level) => [levelColours[level], `report/level.${level}`] as const),
+    ...(planned.length > 0 ? [[plannedColour, "report/planned"] as const] : []),
+  ].map(([colour, code]) => `<span style="color:${colour}">■</span> ${buildMessage(code)}`);
+  const time = (atMs: number): string => escapeHtml(formatUnit(atMs, "instant", report.language));
+  return `<svg viewBox="0 0 ${chartWidth} 32" role="img" aria-label="${buildMessage("report/timeline")}"><rect y="7.5" width="${chartWidth}" height="1" fill="#8796a5"/>${spans.join("")}${planned.map((span) => drawSpan(span, plannedColour, 2)).join("")}<text y="29">${time(fromMs)}</text><text x="${chartWidth}" y="29" text-anchor="end">${time(untilMs)}</text></svg><p class="small">${key.join(" &emsp;")}</p>`;
+}
+
+/** Draws each server group as a row of boxes: replication sources first, then replicas with their replication state. */
+export function drawTopology(page: HtmlContext): string {
+  const { assessment } = page.report;
+  const members = new Map(assessment.members.map((one) => [one.member, one]));
+  const { groups } = buildTopology(assessment);
+  const standalone = groups.filter(({ title, links }) => title === null && links.length === 0);
+  const rows = [
+    ...groups.filter((group) => !standalone.includes(group)),
+    { title: null, links: [], members: standalone.flatMap((group) => group.members) },
+  ].map(({ title, members: own, links }) => {
+    const drawBox = (name: string): string => {
+      const member = members.get(name);
+      if (member === undefined) return "";
+      const link = links.find(({ to }) => to === name);
+      const role = member.role.state === "known" ? page.figure(member.role) : page.buildMessage("report/unknown");
+      const lag = link?.state === "flows" && link.lag?.state === "known" ? ` (${page.figure(link.lag)})` : "";
+      const source =
+        link === undefined
+          ? ""
+          : `<br>${page.said(createMessage(`report/link.${link.state}`, { from: link.from }))}${lag}`;
+      return `<div class="box" style="border-color:${levelColours[member.level]}"><b>${levelSymbols[member.level]} ${escapeHtml(name)}</b> ${role}${source}</div>`;
+    };
+    const isReplica = (name: string): number => Number(links.some(({ to }) => to === name));
+    const isHealthy = (name: string): number => Number(members.get(name)?.level === "ok");
+    const all = own.map(({ member }) => member);
+    const shown =
+      all.length <= maxBoxes ? all : all.toSorted((one, other) => isHealthy(one) - isHealthy(other)).slice(0, maxBoxes);
+    const boxes = shown.toSorted((one, other) => isReplica(one) - isReplica(other)).map(drawBox);
+    const more =
+      all.length > shown.length ? page.said(createMessage("report/more", { count: all.length - shown.length })) : "";
+    const heading =
+      title === null
+        ? ""
+        : `<p class="small">${page.figure({ state: "known", value: title, unit: "text", evidence: "" })}</p>`;
+    return boxes.length === 0 ? "" : `${heading}<div class="boxes">${boxes.join("")}${more}</div>`;
+  });
+  return rows.join("");
+}
+
+/**
+ * Draws horizontal bars with the mean and the allowed range. If there are too many servers, only those farthest from
+ * the mean are shown.
+ */
+export function drawBalance(page: HtmlContext, balance: Balance): string {
+  const { language } = page.report;
+  const limits = computeLimits(balance);
+  const { above, below } = findOutliers(balance);
+  const all = balance.shares
+    .filter(({ amount }) => amount.state !== "none")
+    .map(({ member, amount }) => ({ member, value: readNumber(amount) }));
+  const distance = ({ value }: (typeof all)[number]): number =>
+    value === null ? Number.MAX_VALUE : Math.abs(value - (limits?.mean ?? 0));
+  const bars =
+    all.length <= maxBars ? all : all.toSorted((one, other) => distance(other) - distance(one)).slice(0, maxBars);
+  if (bars.length === 0) return "";
+  const top = Math.max(limits?.high ?? 0, ...bars.map(({ value }) => value ?? 0)) || 1;
+  const [left, plotWidth, rowHeight] = [170, 430, 16];
+  const x = (value: number): number => left + (Math.max(0, value) / top) * plotWidth;
+  const format = (value: number): string => formatUnit(value, balance.unit, language);
+  const height = bars.length * rowHeight;
+  const rows = bars.map(({ member, value }, at) => {
+    const y = at * rowHeight;
+    const colour = above.includes(member) || below.includes(member) ? levelColours.degraded : "#74a9dc";
+    const bar =
+      value === null
+        ? ""
+        : `<rect x="${left}" y="${y + 3}" width="${formatCoordinate(x(value) - left)}" height="10" fill="${colour}"/>`;
+    const name = member.length > 28 ? `…${member.slice(-27)}` : member;
+    return `<text x="${left - 6}" y="${y + 12}" text-anchor="end">${escapeHtml(name)}</text>${bar}<text x="${left + plotWidth + 8}" y="${y + 12}">${value === null ? page.buildMessage("report/unknown") : escapeHtml(format(value))}</text>`;
+  });
+  const range =
+    limits?.high == null
+      ? ""
+      : `<rect x="${formatCoordinate(x(limits.low ?? 0))}" width="${formatCoordinate(x(limits.high) - x(limits.low ?? 0))}" height="${height}" fill="#e2f5ec"/>`;
+  const mean =
+    limits === null
+      ? ""
+      : `<path d="M${formatCoordinate(x(limits.mean))} 0v${height}" stroke="#1c2733" stroke-dasharray="3 2"/>`;
+  const notes = [
+    ...(limits === null ? [] : [createMessage("report/mean", { mean: format(limits.mean) })]),
+    ...(limits?.high == null
+      ? []
+      : [createMessage("report/allowed", { low: format(limits.low ?? 0), high: format(limits.high) })]),
+    ...(all.length > bars.length ? [createMessage("report/more", { count: all.length - bars.length })] : []),
+  ];
+  return `<figure><h3>${page.buildMessage(balance.measure)}</h3><svg viewBox="0 0 ${chartWidth} ${height}" role="img" aria-label="${page.buildMessage(balance.measure)}">${range}${rows.join("")}${mean}</svg><p class="small">${notes.map(page.said).join(" ")}</p></figure>`;
+}
+
+/** Draws the number of partitions or blocks in each state. */
+export function drawStates(page: HtmlContext): string {
+  return (page.report.assessment.consistency.states ?? [])
+    .map(({ of, counts }) => {
+      const boxes = counts.map(({ state, level, count }) => {
+        const value = readNumber(count);
+        const border = level !== "ok" && (value ?? 0) > 0 ? ` style="border-color:${levelColours[level]}"` : "";
+        return `<div class="box"${border}><b>${value === null ? page.buildMessage("report/unknown") : page.figure(count)}</b> ${page.buildMessage(`report/state.${state}`)}</div>`;
+      });
+      return `<h3>${page.buildMessage(`report/data.${of}`)}</h3><div class="boxes">${boxes.join("")}</div>`;
+    })
+    .join("");
+}

@@ -1,0 +1,299 @@
+import { createHash } from "node:crypto";
+import type { Balance } from "../../contract/model/balance";
+import type { DetailTableData, MemberAgreement } from "../../contract/model/consistency";
+import type { ObservedMetric } from "../../contract/model/metric";
+import { groupIntoMetricTables } from "../../contract/logic/metric-table";
+import { formatUnit } from "../../contract/i18n/format";
+import { listConsequenceChain, listRootFindings } from "../../contract/logic/findings";
+import type { Finding, HealthLevel, NamedMetric } from "../../contract/model/health";
+import type { RunRecord } from "../../contract/model/recovery";
+import type { Report } from "../../contract/model/report";
+import { createMessage, type Catalogue } from "../../contract/i18n/message";
+import { describesReplicas } from "../../contract/logic/verdicts";
+import { buildReportSummary } from "./summary";
+import { renderSummaryPage, renderSummaryAppendix } from "./summary-html";
+import { renderHtmlDocument, escapeHtml, levelSymbols, createHtmlContext, type HtmlContext } from "./html-page";
+import { drawBalance, drawStates, drawTopology } from "./charts";
+
+/**
+ * Renders the full report as one printable HTML file without scripts or external resources. If `isOnPaper` is set, the
+ * collapsible evidence sections are expanded.
+ */
+export function renderHtmlReport(report: Report, catalogue: Catalogue, isForPrint = false): string {
+  const page = createHtmlContext(report, catalogue);
+  const { assessment } = report;
+  const front = buildReportSummary(report, catalogue);
+  return assembleDocument(page, [
+    renderSummaryPage(page, front),
+    renderSummaryAppendix(page, front),
+    renderFindings(page, Infinity),
+    renderSection(page, "report/topology", drawTopology(page)),
+    renderSection(page, "report/tolerance", renderTolerances(page) + renderFailureImpact(page)),
+    renderSection(
+      page,
+      "report/members",
+      renderMetricTable(
+        page,
+        assessment.members.map((one) => ({
+          name: one.member,
+          level: one.level,
+          figures: [{ name: "report/role", figure: one.role }, ...one.figures],
+        })),
+      ),
+    ),
+    renderSection(
+      page,
+      "report/nodes",
+      renderMetricTable(
+        page,
+        assessment.nodes.map((one) => ({ name: one.node, level: one.level, figures: one.figures })),
+      ),
+    ),
+    renderSection(
+      page,
+      "report/consistency",
+      `<p>${escapeHtml(front.consistency.text)}</p>${drawStates(page)}` +
+        assessment.consistency.tables.map((one) => renderDetailTable(page, one)).join("") +
+        assessment.consistency.witnesses.map((one) => renderAgreementTable(page, one)).join(""),
+    ),
+    renderSection(page, "report/balance", `<p>${escapeHtml(front.balance.text)}</p>${renderBalances(page, false)}`),
+    renderSection(page, "report/runs", renderRuns(page)),
+    renderSection(page, "report/evidence", renderEvidence(page, isForPrint)),
+    renderSection(page, "report/limits", renderNote(page, "report/limits-text")),
+  ]);
+}
+
+/** Renders the summary used for the default PDF: a few pages without commands, raw responses or full metric tables. */
+export function renderHtmlSummary(report: Report, catalogue: Catalogue): string {
+  const page = createHtmlContext(report, catalogue);
+  const front = buildReportSummary(report, catalogue);
+  const { journalProblem, assessment } = report;
+  return assembleDocument(page, [
+    renderSummaryPage(page, front),
+    renderSection(page, "report/topology", drawTopology(page)),
+    assessment.findings.length === 0 ? "" : renderFindings(page, maxSummaryFindings),
+    renderSection(page, "report/balance", `<p>${escapeHtml(front.balance.text)}</p>${renderBalances(page, true)}`),
+    renderSection(
+      page,
+      "report/consistency",
+      `<p>${escapeHtml(front.consistency.text)}</p>${drawStates(page)}${summarizeConsistency(page)}`,
+    ),
+    renderSummaryAppendix(page, front),
+    renderSection(
+      page,
+      "report/limits",
+      (journalProblem === null ? "" : `<p class="missing">${page.said(journalProblem)}</p>`) +
+        renderNote(page, "report/limits-text") +
+        renderNote(page, "report/summary-only"),
+    ),
+  ]);
+}
+
+const maxSummaryFindings = 4;
+
+function assembleDocument(page: HtmlContext, parts: readonly string[]): string {
+  const { report } = page;
+  const digest = createHash("sha256").update(JSON.stringify(report)).digest("hex");
+  const footer = `<footer>${page.said(createMessage("report/journal", { head: report.journalHead }))}<br>Evenkeel ${escapeHtml(report.appVersion)} · SHA-256 ${digest}</footer>`;
+  const title = `${report.assessment.name} · ${page.buildMessage("report/title")}`;
+  return renderHtmlDocument(report.language, title, [...parts, footer].join("\n"));
+}
+
+function renderFindings(page: HtmlContext, max: number): string {
+  const all = listRootFindings(page.report.assessment.findings);
+  const shown = all.slice(0, max).map((one) => renderFinding(page, one));
+  const rest = all.length > max ? `<p>${page.said(createMessage("report/more", { count: all.length - max }))}</p>` : "";
+  return renderSection(
+    page,
+    "report/findings",
+    all.length === 0 ? renderNote(page, "report/no-findings") : shown.join("") + rest,
+  );
+}
+
+function renderSection(page: HtmlContext, code: string, body: string): string {
+  return `<section><h2>${page.buildMessage(code)}</h2>${body}</section>`;
+}
+
+function renderNote(page: HtmlContext, code: string): string {
+  return `<p>${page.buildMessage(code)}</p>`;
+}
+
+/** Renders the recovery runs, preceded by a warning if part of the journal could not be read. */
+function renderRuns(page: HtmlContext): string {
+  const { runs: all, journalProblem } = page.report;
+  const problem = journalProblem === null ? "" : `<p class="missing">${page.said(journalProblem)}</p>`;
+  if (all.length === 0) return problem === "" ? renderNote(page, "report/no-runs") : problem;
+  return problem + all.map((one) => renderRun(page, one)).join("");
+}
+
+function renderFinding(page: HtmlContext, one: Finding): string {
+  const since = formatUnit(one.firstSeenAt, "instant", page.report.language);
+  const reason = one.reason === undefined ? "" : `<p class="missing">${page.said(one.reason)}</p>`;
+  const explained = listConsequenceChain(one, page.report.assessment.findings).map(
+    (other) => `<li>${page.finding(other)}</li>`,
+  );
+  const folded =
+    explained.length === 0
+      ? ""
+      : `<p class="small">${page.buildMessage("report/explained")}</p><ul>${explained.join("")}</ul>`;
+  return `<article class="${one.level}"><h3>${levelSymbols[one.level]} ${page.finding(one)}</h3>${reason}
+<p>${page.finding(one, "meaning")} ${page.finding(one, "remedy")}</p>
+${folded}<p class="small">${escapeHtml(one.code)} · ${page.said(createMessage("report/since", { since }))}</p></article>`;
+}
+
+function renderTolerances(page: HtmlContext): string {
+  const rows = page.report.assessment.tolerances.map(({ object, needs, has, tolerates }) => {
+    const formatCount = (value: number | null): string =>
+      value === null ? page.buildMessage("report/unknown") : String(value);
+    return `<tr><th>${page.said(object)}</th><td>${needs}</td><td>${formatCount(has)}</td><td class="${tolerates !== null && tolerates <= 0 ? "critical" : ""}">${formatCount(tolerates)}</td></tr>`;
+  });
+  const headers = ["report/object", "report/needs", "report/has", "report/tolerates"]
+    .map((code) => `<th>${page.buildMessage(code)}</th>`)
+    .join("");
+  return `<table><thead><tr>${headers}</tr></thead><tbody>${rows.join("")}</tbody></table>`;
+}
+
+function renderFailureImpact({ report, said, buildMessage }: HtmlContext): string {
+  const rows = report.assessment.ifGone.map(
+    ({ member, level, outcome, notes = [] }) =>
+      `<tr><th>${escapeHtml(member)}</th><td class="${level === "critical" ? "critical" : ""}">${[outcome, ...notes].map((one) => said(one)).join("<br>")}</td></tr>`,
+  );
+  return rows.length === 0
+    ? ""
+    : `<h3>${buildMessage("report/if-gone")}</h3><table><tbody>${rows.join("")}</tbody></table>`;
+}
+
+/**
+ * Creates the cell renderer for one table. Reasons for missing values become shared footnotes, because an unreachable
+ * host has the same reason in every cell.
+ */
+function createCellRenderer(page: HtmlContext): {
+  readonly cell: (figure: ObservedMetric) => string;
+  readonly notes: () => string;
+} {
+  const reasons: string[] = [];
+  const cell = (figure: ObservedMetric): string => {
+    if (figure.state === "known") return `<td>${page.figure(figure)}</td>`;
+    const reason = page.said(figure.reason);
+    if (!reasons.includes(reason)) reasons.push(reason);
+    const mark = `<sup>${reasons.indexOf(reason) + 1}</sup>`;
+    return figure.state === "none"
+      ? `<td>—${mark}</td>`
+      : `<td><span class="missing">${page.buildMessage("report/unknown")}${mark}</span></td>`;
+  };
+  const notes = (): string =>
+    reasons.map((reason, at) => `<p class="small"><sup>${at + 1}</sup> ${reason}</p>`).join("");
+  return { cell, notes };
+}
+
+/** The maximum number of columns that fit on a page. Wider tables are split, and the row names are repeated. */
+const maxColumns = 9;
+
+function renderMetricTable(
+  page: HtmlContext,
+  rows: readonly { name: string; level: HealthLevel; figures: readonly NamedMetric[] }[],
+): string {
+  const tables = groupIntoMetricTables(rows).flatMap((table) => {
+    const parts = Math.max(1, Math.ceil(table.names.length / maxColumns));
+    const across = Math.ceil(table.names.length / parts);
+    const { cell, notes } = createCellRenderer(page);
+    const shown = Array.from({ length: parts }, (_, part) => {
+      const [from, until] = [part * across, (part + 1) * across];
+      const headers = table.names.slice(from, until).map((name) => `<th>${page.buildMessage(name)}</th>`);
+      const body = table.rows.map((row) => {
+        const cells = row.figures.slice(from, until).map(({ figure }) => cell(figure));
+        return `<tr><th>${levelSymbols[row.level]} ${escapeHtml(row.name)}</th>${cells.join("")}</tr>`;
+      });
+      return `<table><thead><tr><th></th>${headers.join("")}</tr></thead><tbody>${body.join("")}</tbody></table>`;
+    });
+    return [...shown, notes()];
+  });
+  return tables.join("");
+}
+
+function renderAgreementTable(page: HtmlContext, table: MemberAgreement): string {
+  const mark = (agrees: boolean | null): string => (agrees === null ? "?" : agrees ? "✔" : "✖");
+  const rows = table.witnesses.map(
+    (one) => `<tr><th>${escapeHtml(one.member)}</th><td>${page.figure(one.says)}</td><td>${mark(one.agrees)}</td></tr>`,
+  );
+  return `<h3>${page.buildMessage(table.claim)} — ${page.buildMessage(`report/verdict.${table.verdict}`)}</h3><table><tbody>${rows.join("")}</tbody></table>`;
+}
+
+function renderDetailTable(page: HtmlContext, table: DetailTableData): string {
+  const incomplete = table.complete ? "" : `<p class="missing">${page.buildMessage("report/incomplete")}</p>`;
+  if (table.rows.length === 0)
+    return `<h3>${page.buildMessage(table.name)}</h3>${incomplete}${table.complete ? renderNote(page, `${table.name}.empty`) : ""}`;
+  const headers = table.columns.map(({ name }) => `<th>${page.buildMessage(name)}</th>`).join("");
+  const { cell, notes } = createCellRenderer(page);
+  const rows = table.rows.map((row) => `<tr><th>${escapeHtml(row.subject)}</th>${row.cells.map(cell).join("")}</tr>`);
+  return `<h3>${page.buildMessage(table.name)}</h3>${incomplete}<table><thead><tr><th></th>${headers}</tr></thead><tbody>${rows.join("")}</tbody></table>${notes()}`;
+}
+
+/** Renders the balance charts. The summary shows only two, with skewed measures first. */
+function renderBalances(page: HtmlContext, isSummary: boolean): string {
+  const all = page.report.assessment.balances;
+  const uneven = all.filter(({ verdict }) => verdict === "skewed");
+  return (isSummary ? [...new Set([...uneven, ...all])].slice(0, 2) : all)
+    .map((one) => drawBalance(page, one) + (isSummary ? "" : renderShares(page, one)))
+    .join("");
+}
+
+function renderShares(page: HtmlContext, one: Balance): string {
+  const rows = one.shares.map(
+    ({ member, amount }) => `<tr><th>${escapeHtml(member)}</th><td>${page.figure(amount)}</td></tr>`,
+  );
+  return `<table><tbody>${rows.join("")}</tbody></table><p class="small">${page.buildMessage("report/skew")}: ${page.figure(one.skew)}</p>`;
+}
+
+const maxSummaryRows = 10;
+
+/** Renders the replica tables and one line per consistency check. */
+function summarizeConsistency(page: HtmlContext): string {
+  const { witnesses, tables } = page.report.assessment.consistency;
+  const checks = witnesses.map(
+    ({ claim, verdict }) =>
+      `<tr><td>${page.buildMessage(claim)}</td><td>${page.buildMessage(`report/verdict.${verdict}`)}</td></tr>`,
+  );
+  const replicas = tables
+    .filter((table) => describesReplicas(table) && table.rows.length > 0)
+    .map(
+      (table) =>
+        renderDetailTable(page, { ...table, rows: table.rows.slice(0, maxSummaryRows) }) +
+        renderOmittedCount(page, table.rows.length),
+    );
+  return `${replicas.join("")}<h3>${page.buildMessage("report/agreement")}</h3><table><tbody>${checks.join("")}</tbody></table>`;
+}
+
+function renderOmittedCount(page: HtmlContext, count: number): string {
+  return count <= maxSummaryRows
+    ? ""
+    : `<p>${page.said(createMessage("report/more", { count: count - maxSummaryRows }))}</p>`;
+}
+
+function renderRun(page: HtmlContext, one: RunRecord): string {
+  const at = (time: number | null): string => (time === null ? "—" : formatUnit(time, "instant", page.report.language));
+  const steps = one.steps.map(
+    (step) =>
+      `<li><b>${page.said(step.step.title)}</b> — ${page.buildMessage(`report/step.${step.state}`)} · ${at(step.startedAt)} – ${at(step.endedAt)}
+<p class="small">${escapeHtml(step.step.node)} · ${step.step.isConnected === false ? page.said(createMessage("report/as-configured", { login: step.step.reachedAs })) : escapeHtml(step.step.reachedAs)} · ${escapeHtml(step.step.runsAs)}</p><pre>${escapeHtml(step.step.shown)}</pre>${step.output === null || step.output === "" ? "" : `<pre>${escapeHtml(step.output)}</pre>`}${step.reason === null ? "" : `<p class="missing">${page.said(step.reason)}</p>`}</li>`,
+  );
+  const facts = {
+    operator: one.operator,
+    reason: one.reason === "" ? "—" : one.reason,
+    when: at(one.approvedAt),
+    end: at(one.endedAt),
+  };
+  return `<article><h3>${page.buildMessage(one.action)} → ${escapeHtml(one.target)} (${one.risk}) — ${page.buildMessage(`report/run.${one.state}`)}</h3>
+<p>${page.said(createMessage("report/run", facts))}${one.lease === null ? "" : ` ${page.said(one.lease)}`}</p><ol>${steps.join("")}</ol>${one.verdict === null ? "" : `<p><b>${page.said(one.verdict)}</b></p>`}<p class="small">${escapeHtml(one.runId)} · ${escapeHtml(one.fingerprint)}</p></article>`;
+}
+
+function renderEvidence(page: HtmlContext, isOpen: boolean): string {
+  return page.report.evidence
+    .map((one) => {
+      const digest = createHash("sha256").update(one.raw).digest("hex");
+      const when = formatUnit(one.takenAt, "instant", page.report.language);
+      const problem = one.problem === null ? "" : `<p class="missing">${page.said(one.problem)}</p>`;
+      return `<details${isOpen ? " open" : ""}><summary>${escapeHtml(one.id)} · ${when} · ${formatUnit(one.tookMs, "duration", page.report.language)}</summary>${problem}<pre>${escapeHtml(one.ask)}</pre><pre>${escapeHtml(one.raw)}</pre><p class="small">SHA-256 ${digest}</p></details>`;
+    })
+    .join("");
+}

@@ -1,0 +1,48 @@
+import type { Report } from "../../contract/model/report";
+import type { Catalogue, MessageCode } from "../../contract/i18n/message";
+import { escapeInvisibleChars } from "../../contract/logic/escape-invisible";
+import { buildReportSummary, type EventRow } from "./summary";
+
+/** Formats the report's summary page as Markdown, for a ticket, wiki or chat. */
+export function formatMarkdownReport(report: Report, catalogue: Catalogue): string {
+  const front = buildReportSummary(report, catalogue);
+  const { period, answer, notes, incidents, between, others, changes, now, risks, decisions } = front;
+  const formatHeading = (code: MessageCode): string => `## ${escapeMarkdown(catalogue[code] ?? "")}`;
+  const formatRow = ({ since, length, what, more }: EventRow): string =>
+    [
+      `- **${escapeMarkdown(since)}**, ${escapeMarkdown(length)}: ${escapeMarkdown(what)}`,
+      ...more.map((one) => `  - ${escapeMarkdown(one)}`),
+    ].join("\n");
+  return `${[
+    `# ${escapeMarkdown(report.assessment.name)}`,
+    escapeMarkdown(period),
+    `**${escapeMarkdown(answer)}** ${escapeMarkdown(now)}`,
+    ...[...front.caveats, ...notes].map(escapeMarkdown),
+    ...(incidents.length === 0 ? [] : [incidents.map(formatRow).join("\n")]),
+    ...(between.length === 0
+      ? []
+      : [formatHeading("report/between"), between.map(({ what }) => `- ${escapeMarkdown(what)}`).join("\n")]),
+    formatHeading("report/balance"),
+    escapeMarkdown(front.balance.text),
+    formatHeading("report/consistency"),
+    escapeMarkdown(front.consistency.text),
+    formatHeading("report/risks"),
+    risks.map((one) => `- ${escapeMarkdown(one)}`).join("\n"),
+    formatHeading("report/decide"),
+    decisions.length === 0
+      ? escapeMarkdown(catalogue["report/decide-nothing"] ?? "")
+      : decisions.map(({ what, toDo }) => `- **${escapeMarkdown(what)}** ${escapeMarkdown(toDo)}`).join("\n"),
+    ...(others.length === 0 ? [] : [formatHeading("report/others"), others.map(formatRow).join("\n")]),
+    ...(changes === null
+      ? []
+      : [`## ${escapeMarkdown(changes.title)}`, changes.lines.map((one) => `- ${escapeMarkdown(one)}`).join("\n")]),
+    escapeMarkdown(front.made),
+  ].join("\n\n")}\n`;
+}
+
+/** Escapes Markdown syntax and removes newlines, because the text may contain untrusted names from hosts. */
+export function escapeMarkdown(rawText: string): string {
+  return escapeInvisibleChars(rawText)
+    .replaceAll("\n", " ")
+    .replace(/[\\`*_[\]<>#|~]/g, (character) => `\\${character}`);
+}

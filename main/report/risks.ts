@@ -1,0 +1,79 @@
+import { listSuggestedActions } from "../../contract/logic/suggested-actions";
+import { listRootFindings } from "../../contract/logic/findings";
+import type { Report } from "../../contract/model/report";
+import { evaluateBalance } from "../../contract/logic/verdicts";
+import type { ReportFormatter } from "./formatter";
+
+export interface PendingDecision {
+  readonly what: string;
+  readonly toDo: string;
+}
+
+const maxRisks = 4;
+const maxDecisions = 5;
+
+/**
+ * Lists the impact of losing one more server, most severe first. Missing or stale data is reported as an unknown risk.
+ */
+export function listRisks(formatter: ReportFormatter, { assessment, isStale, levelNow }: Report): readonly string[] {
+  const { translate, said } = formatter;
+  const { ifGone, tolerances } = assessment;
+  const counted = tolerances.filter(({ isAside }) => isAside !== true);
+  const bad = (["critical", "watch"] as const).flatMap((level) => ifGone.filter((one) => one.level === level));
+  const lines = bad
+    .slice(0, maxRisks)
+    .map(({ member, outcome }) => translate("report/risk", { member, outcome: said(outcome) }));
+  if (bad.length > maxRisks) lines.push(translate("report/more", { count: bad.length - maxRisks }));
+  const exhausted = counted.filter(({ tolerates }) => tolerates !== null && tolerates <= 0);
+  if (lines.length === 0)
+    lines.push(
+      ...exhausted.slice(0, maxRisks).map(({ object }) => translate("report/risk-spent", { object: said(object) })),
+    );
+  const isKnown = !isStale && ifGone.length > 0 && counted.every(({ tolerates }) => tolerates !== null);
+  if (!isKnown) lines.push(translate("report/risk-unknown"));
+  if (lines.length > 0) return lines;
+  return [translate(levelNow === "critical" ? "report/risk-now" : "report/risk-none")];
+}
+
+/**
+ * Lists the pending decisions: unfinished or in-doubt recoveries, and current findings with their suggested actions.
+ */
+export function listPendingDecisions(
+  formatter: ReportFormatter,
+  { assessment, runs, isStale }: Report,
+): readonly PendingDecision[] {
+  const { translate, finding, act, remedy } = formatter;
+  const { findings, recoveries } = assessment;
+  const open = runs
+    .filter(({ state, endedAt }) => state === "in-doubt" || endedAt === null)
+    .map((run): PendingDecision => ({
+      what: act(run),
+      toDo: translate(run.state === "in-doubt" ? "report/decide-doubt" : "report/decide-running"),
+    }));
+  const found = listRootFindings(findings).map((one): PendingDecision => {
+    // Suggest no action while a recovery is open or the data is stale. For example, starting the old primary during a
+    // failover would be harmful.
+    if (isStale || open.length > 0) return { what: finding(one), toDo: "" };
+    const possible = listSuggestedActions(one, findings, recoveries).find(
+      ({ objections, target }) => objections.length === 0 && target !== null,
+    );
+    const toDo =
+      possible?.target == null
+        ? remedy(one)
+        : translate("report/decide-act", { act: act({ action: possible.action, target: possible.target }) });
+    return { what: finding(one), toDo };
+  });
+  // An imbalance can have a suggested recovery even if it did not raise a finding.
+  const { headline, action } = evaluateBalance(assessment);
+  const uneven =
+    isStale || open.length > 0 || action === null || "level" in headline
+      ? []
+      : [{ what: formatter.said(headline), toDo: translate("report/decide-act", { act: act(action) }) }];
+  const all = [...open, ...found, ...uneven];
+  return all.length <= maxDecisions
+    ? all
+    : [
+        ...all.slice(0, maxDecisions),
+        { what: "", toDo: translate("report/more", { count: all.length - maxDecisions }) },
+      ];
+}

@@ -1,0 +1,71 @@
+import type { HealthLevel } from "../../contract/model/health";
+import { createMessage } from "../../contract/i18n/message";
+import type { ReportSummary, EventRow } from "./summary";
+import { escapeHtml, levelSymbols, type HtmlContext } from "./html-page";
+import type { PendingDecision } from "./risks";
+import { drawTimeline } from "./charts";
+
+/** The maximum number of rows per list on the summary page. The CSV export contains all of them. */
+const maxRows = 8;
+
+/**
+ * Renders the summary page: the period's health, incidents and recoveries, the current state, risks and pending
+ * decisions.
+ */
+export function renderSummaryPage(page: HtmlContext, front: ReportSummary): string {
+  const { assessment, levelNow } = page.report;
+  const renderVerdict = (of: HealthLevel, said: string): string =>
+    `<p class="verdict ${of}"><span>${levelSymbols[of]}</span> ${said}</p>`;
+  // Show the number of unknown checks next to the health level, because the level covers only the checks that could be
+  // evaluated.
+  const unknownsMessage = createMessage("assess/unknowns", { count: assessment.unknowns });
+  const unknowns = assessment.unknowns === 0 ? "" : ` ${renderVerdict("unknown", page.said(unknownsMessage))}`;
+  return `<header><p class="kind">${page.buildMessage("report/title")}</p><h1>${escapeHtml(assessment.name)}</h1>
+<p>${escapeHtml(front.period)}</p><p class="answer ${front.level}"><span>${levelSymbols[front.level]}</span> ${escapeHtml(front.answer)}</p>
+${drawTimeline(page)}${renderParagraphs(front.notes)}${renderEventTable(page, "report/happened", front.incidents)}${renderOtherOperations(page, front)}
+<h2>${page.buildMessage("report/now")}</h2>${renderVerdict(levelNow, page.buildMessage(`report/level.${levelNow}`))}${unknowns}
+${(["balance", "consistency"] as const).map((aspect) => `<p class="aspect ${front[aspect].level}">${levelSymbols[front[aspect].level]} <b>${page.buildMessage(`report/${aspect}`)}</b> · ${escapeHtml(front[aspect].text)}</p>`).join("")}
+<h2>${page.buildMessage("report/risks")}</h2><ul>${front.risks.map((one) => `<li>${escapeHtml(one)}</li>`).join("")}</ul>
+<h2>${page.buildMessage("report/decide")}</h2>${renderDecisions(page, front.decisions)}
+<p class="small">${escapeHtml(front.made)}</p>${front.caveats.map((one) => `<p class="missing">${escapeHtml(one)}</p>`).join("")}</header>`;
+}
+
+/** Renders the first sections after the summary: other findings in the period, and changes since the last report. */
+export function renderSummaryAppendix(page: HtmlContext, front: ReportSummary): string {
+  return renderEventTable(page, "report/others", front.others) + renderChanges(front);
+}
+
+function renderParagraphs(lines: readonly string[]): string {
+  return lines.map((one) => `<p>${escapeHtml(one)}</p>`).join("");
+}
+
+function renderDecisions(page: HtmlContext, decisions: readonly PendingDecision[]): string {
+  if (decisions.length === 0) return `<p>${page.buildMessage("report/decide-nothing")}</p>`;
+  return `<ul>${decisions.map(({ what, toDo }) => `<li><b>${escapeHtml(what)}</b> ${escapeHtml(toDo)}</li>`).join("")}</ul>`;
+}
+
+function renderOtherOperations(page: HtmlContext, { between }: ReportSummary): string {
+  if (between.length === 0) return "";
+  const items = between.slice(-maxRows).map(({ what }) => `<li>${escapeHtml(what)}</li>`);
+  return `<h2>${page.buildMessage("report/between")}</h2>${renderOmittedCount(page, between.length - items.length)}<ul>${items.join("")}</ul>`;
+}
+
+function renderOmittedCount(page: HtmlContext, count: number): string {
+  return count === 0 ? "" : `<p>${page.said(createMessage("report/earlier", { count }))}</p>`;
+}
+
+function renderChanges({ changes }: ReportSummary): string {
+  if (changes === null) return "";
+  return `<h2>${escapeHtml(changes.title)}</h2><ul>${changes.lines.map((one) => `<li>${escapeHtml(one)}</li>`).join("")}</ul>`;
+}
+
+function renderEventTable(page: HtmlContext, code: string, rows: readonly EventRow[]): string {
+  if (rows.length === 0) return "";
+  const cells = rows
+    .slice(-maxRows)
+    .map(
+      ({ level, since, length, what, more }) =>
+        `<tr><th>${levelSymbols[level]} ${escapeHtml(since)}</th><td class="length">${escapeHtml(length)}</td><td><b>${escapeHtml(what)}</b>${more.map((one) => `<br>${escapeHtml(one)}`).join("")}</td></tr>`,
+    );
+  return `<h2>${page.buildMessage(code)}</h2>${renderOmittedCount(page, rows.length - cells.length)}<table><tbody>${cells.join("")}</tbody></table>`;
+}

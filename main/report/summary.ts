@@ -1,0 +1,310 @@
+import type { HealthLevel } from "../../contract/model/health";
+import { getMostSevereLevel } from "../../contract/logic/level";
+import { isMostlyUnmonitored, getPeriodLevel, type Incident, type PeriodSummary } from "../../contract/model/period";
+import type { Report } from "../../contract/model/report";
+import type { Catalogue, MessageCode } from "../../contract/i18n/message";
+import { evaluateBalance, evaluateConsistency, type AspectVerdict } from "../../contract/logic/verdicts";
+import { formatReason, createReportFormatter, type ReportFormatter } from "./formatter";
+import { listPendingDecisions, listRisks, type PendingDecision } from "./risks";
+
+/** The plain-text content of a report's summary page. All human-readable formats are rendered from it. */
+export interface ReportSummary {
+  readonly period: string;
+  readonly level: HealthLevel;
+  readonly answer: string;
+  /** Notes on availability, monitoring coverage and gaps in the data. */
+  readonly notes: readonly string[];
+  readonly incidents: readonly EventRow[];
+  /** Leader changes and recoveries that took place outside incidents. */
+  readonly between: readonly Pick<EventRow, "since" | "what">[];
+  readonly others: readonly EventRow[];
+  /** Changes since the last report. Null if there is no earlier report. */
+  readonly changes: { readonly title: string; readonly lines: readonly string[] } | null;
+  readonly now: string;
+  readonly balance: Conclusion;
+  readonly consistency: Conclusion;
+  /** The impact of possible further failures. */
+  readonly risks: readonly string[];
+  readonly decisions: readonly PendingDecision[];
+  /** States when and by whom the report was generated, and when the cluster was polled. */
+  readonly made: string;
+  /** Warnings that the current state may be stale or incomplete. */
+  readonly caveats: readonly string[];
+}
+
+export interface Conclusion {
+  readonly level: HealthLevel;
+  readonly text: string;
+}
+
+export interface EventRow {
+  readonly level: HealthLevel;
+  readonly since: string;
+  readonly lengthMs: number;
+  readonly length: string;
+  readonly what: string;
+  /** Detail lines: consequences, leader changes and recoveries. */
+  readonly more: readonly string[];
+}
+
+const maxConsequences = 3;
+const maxMutes = 3;
+const maxGaps = 5;
+
+/** Builds the summary page of a report. */
+export function buildReportSummary(report: Report, catalogue: Catalogue): ReportSummary {
+  const { period } = report;
+  const formatter = createReportFormatter(report, catalogue);
+  const { translate } = formatter;
+  const found = period.others.map((one) => buildFindingRow(formatter, one));
+  // Unconfirmed findings are listed with the incidents, because they may have been outages.
+  const incidentRows = [
+    ...period.incidents.map((one) => buildIncidentRow(formatter, period, one)),
+    ...(period.planned ?? []).map((one) => buildPlannedRow(formatter, period, one)),
+    ...found.filter(({ level }) => level === "unknown"),
+  ];
+  return {
+    period: translate("report/period", { from: period.fromMs, until: period.untilMs }),
+    level: getPeriodLevel(period),
+    answer: describePeriod(formatter, period),
+    notes: [...describeAvailability(formatter, period), ...describeCoverageGaps(formatter, report)],
+    incidents: incidentRows.toSorted((one, other) => one.since.localeCompare(other.since)),
+    between: listOperations(formatter, period.between),
+    others: found.filter(({ level }) => level !== "unknown"),
+    changes: report.changes === null ? null : describeChanges(formatter, report.changes),
+    now: translate("report/now-is", { level: `report/level.${report.levelNow}` }),
+    balance: buildConclusion(formatter, report, evaluateBalance(report.assessment)),
+    consistency: buildConclusion(formatter, report, evaluateConsistency(report.assessment)),
+    risks: listRisks(formatter, report),
+    decisions: listPendingDecisions(formatter, report),
+    ...describeReportOrigin(formatter, report),
+  };
+}
+
+function buildConclusion(
+  { translate, said, finding }: ReportFormatter,
+  { isStale, language }: Report,
+  verdict: AspectVerdict,
+): Conclusion {
+  if (isStale && verdict.level === "ok") return { level: "unknown", text: translate("report/verdict.stale") };
+  const { headline, details } = verdict;
+  const first = "level" in headline ? finding(headline) : said(headline) + (language === "en" ? "." : "。");
+  return {
+    level: isStale ? getMostSevereLevel([verdict, { level: "unknown" }]) : verdict.level,
+    text: [first, ...details.map(said)].join(" "),
+  };
+}
+
+function describePeriod({ translate, length }: ReportFormatter, period: PeriodSummary): string {
+  const { incidents, levelMs, fearedMs } = period;
+  const level = getPeriodLevel(period);
+  const criticalMs = sumCriticalMs(incidents);
+  const feared = fearedMs > 0 ? [translate("report/answer.feared", { length: length(fearedMs) })] : [];
+  const answers: Readonly<Record<HealthLevel, readonly string[]>> = {
+    critical: [translate("report/answer.critical", { count: incidents.length, length: length(criticalMs) }), ...feared],
+    degraded: [
+      ...(fearedMs > 0
+        ? feared
+        : [translate(isMostlyUnmonitored(period) ? "report/answer.partly" : "report/answer.ok")]),
+      translate("report/answer.degraded", { length: length(levelMs.degraded) }),
+    ],
+    watch: [translate("report/answer.ok"), translate("report/answer.watch", { length: length(levelMs.watch) })],
+    unknown: [translate(getUnknownPeriodCode(period))],
+    ok: [translate("report/answer.ok")],
+  };
+  const planned = period.planned ?? [];
+  const paused =
+    planned.length > 0 ? [translate("report/answer.planned", { length: length(sumCriticalMs(planned)) })] : [];
+  return [...answers[level], ...paused].join(" ");
+}
+
+export function sumCriticalMs(outages: readonly Incident[]): number {
+  return outages.reduce((sum, one) => sum + one.criticalMs, 0);
+}
+
+/** Describes the availability and the time to recovery. */
+function describeAvailability(formatter: ReportFormatter, period: PeriodSummary): readonly string[] {
+  const { incidents, levelMs, fearedMs, watchedMs, fromMs, untilMs } = period;
+  if (watchedMs === 0) return [];
+  const well = formatPercentage(watchedMs - levelMs.critical - levelMs.unknown - fearedMs, watchedMs);
+  return [
+    formatter.translate("report/watched", { watched: formatPercentage(watchedMs, untilMs - fromMs), well }),
+    ...describeRecoveryTime(formatter, incidents),
+  ];
+}
+
+/** Describes the periods that were unmonitored, unknown or muted. */
+function describeCoverageGaps(
+  { translate, said, length }: ReportFormatter,
+  { period, mutes, pastProblem }: Report,
+): readonly string[] {
+  const { levelMs, watchedMs, unwatched } = period;
+  const truncateLines = (maxLines: number, lines: readonly string[]): readonly string[] =>
+    lines.length <= maxLines
+      ? lines
+      : [...lines.slice(0, maxLines), translate("report/more", { count: lines.length - maxLines })];
+  const gaps = (watchedMs === 0 ? [] : unwatched)
+    .toSorted((one, other) => other.untilMs - other.fromMs - (one.untilMs - one.fromMs))
+    .map((one) => translate("report/unwatched", { from: one.fromMs, until: one.untilMs }));
+  const muted = mutes.map(({ fromMs, untilMs, operator, reason }) =>
+    translate("report/muted", { from: fromMs, until: untilMs, operator, reason: formatReason(reason) }),
+  );
+  return [
+    ...(levelMs.unknown > 0 ? [translate("report/untold", { length: length(levelMs.unknown) })] : []),
+    ...truncateLines(maxGaps, gaps),
+    ...truncateLines(maxMutes, muted),
+    ...(pastProblem === null ? [] : [said(pastProblem)]),
+  ];
+}
+
+function describeReportOrigin(
+  { translate, at, length }: ReportFormatter,
+  report: Report,
+): Pick<ReportSummary, "made" | "caveats"> {
+  const { assessment, coverage, generatedAt, isStale, operator } = report;
+  const { observed, expected, notObserved } = coverage;
+  return {
+    made: translate("report/made", {
+      when: at(generatedAt),
+      operator,
+      seen: at(assessment.takenAt),
+      observed,
+      expected,
+    }),
+    caveats: [
+      ...(isStale ? [translate("report/stale", { age: length(generatedAt - assessment.takenAt) })] : []),
+      ...(notObserved.length === 0 ? [] : [translate("report/not-observed", { nodes: notObserved.join(", ") })]),
+    ],
+  };
+}
+
+function describeChanges(
+  { translate, said }: ReportFormatter,
+  { sinceMs, joined, left, others }: NonNullable<Report["changes"]>,
+): NonNullable<ReportSummary["changes"]> {
+  const lines = [
+    ...(joined.length === 0 ? [] : [translate("report/joined", { members: joined.join(", ") })]),
+    ...(left.length === 0 ? [] : [translate("report/left", { members: left.join(", ") })]),
+    ...others.map(said),
+  ];
+  return {
+    title: translate("report/changes", { since: sinceMs }),
+    lines: lines.length === 0 ? [translate("report/no-changes")] : lines,
+  };
+}
+
+function getUnknownPeriodCode(period: PeriodSummary): MessageCode {
+  if (period.watchedMs === 0) return "report/answer.unwatched";
+  return isMostlyUnmonitored(period) ? "report/answer.partly" : "report/answer.unknown";
+}
+
+/** Describes the time to recovery, counting only incidents whose end was observed. */
+function describeRecoveryTime(
+  { translate, length }: ReportFormatter,
+  incidents: readonly Incident[],
+): readonly string[] {
+  const over = incidents.filter(({ end }) => end === "over").map(({ fromMs, untilMs }) => untilMs - fromMs);
+  if (over.length === 0) return [];
+  const mean = length(over.reduce((sum, one) => sum + one, 0) / over.length);
+  const summary =
+    over.length === 1
+      ? translate("report/recovery-time", { mean })
+      : translate("report/recovery-times", { mean, most: length(Math.max(...over)) });
+  const open = incidents.length - over.length;
+  return [open === 0 ? summary : `${summary} ${translate("report/recovery-open", { count: open })}`];
+}
+
+function listOperations(
+  formatter: ReportFormatter,
+  { takeovers, runs }: PeriodSummary["between"],
+): ReportSummary["between"] {
+  const { translate, at, act } = formatter;
+  return [
+    ...takeovers.map(({ fromMs, member, role, before, unwatchedFromMs }) => ({
+      atMs: fromMs,
+      text:
+        unwatchedFromMs !== undefined
+          ? translate("report/took-over-unwatched", { from: unwatchedFromMs, until: fromMs, member, role })
+          : before === null
+            ? translate("report/took-over", { when: fromMs, member, role })
+            : translate("report/took-over-from", {
+                ...{ when: fromMs, member, role, before: before.member },
+                gap: formatter.length(before.gapMs),
+              }),
+    })),
+    ...runs.map((run) => ({
+      atMs: run.approvedAt,
+      text: translate("report/did", {
+        when: run.approvedAt,
+        operator: run.operator,
+        act: act(run),
+        state: `report/run.${run.state}`,
+        reason: formatReason(run.reason),
+      }),
+    })),
+  ]
+    .sort((one, other) => one.atMs - other.atMs)
+    .map(({ atMs, text }) => ({ since: at(atMs), what: text }));
+}
+
+/**
+ * Returns an outage's start and duration. The duration is the time spent critical, as in the summary and the run
+ * receipt, or the full length if the outage started before the period.
+ */
+function measureOutage(
+  formatter: ReportFormatter,
+  period: PeriodSummary,
+  outage: Incident,
+): Pick<EventRow, "since" | "lengthMs" | "length"> {
+  const lengthMs = outage.fromMs < period.fromMs ? outage.untilMs - outage.fromMs : outage.criticalMs;
+  const length = formatEventLength(formatter, { fromMs: 0, untilMs: lengthMs, end: outage.end });
+  return { since: formatter.at(outage.fromMs), lengthMs, length };
+}
+
+/** Builds the row for a planned outage. Its run and leader change are listed separately with the other operations. */
+function buildPlannedRow(formatter: ReportFormatter, period: PeriodSummary, outage: Incident): EventRow {
+  const run = outage.runs.findLast(({ approvedAt, state }) => approvedAt <= outage.fromMs && state === "done");
+  const what = formatter.translate("report/planned-row", { act: run === undefined ? "" : formatter.act(run) });
+  return { level: "watch", ...measureOutage(formatter, period, outage), what, more: [] };
+}
+
+function buildIncidentRow(formatter: ReportFormatter, period: PeriodSummary, incident: Incident): EventRow {
+  const { translate, finding } = formatter;
+  const { cause, consequences, runs } = incident;
+  return {
+    level: "critical",
+    ...measureOutage(formatter, period, incident),
+    what: cause === null ? translate("report/level.critical") : finding(cause),
+    more: [
+      ...[...new Set(consequences.map(finding))].slice(0, maxConsequences),
+      ...listOperations(formatter, incident).map(({ what }) => what),
+      ...(runs.length === 0 ? [translate("report/nothing-done")] : []),
+    ],
+  };
+}
+
+function buildFindingRow(formatter: ReportFormatter, one: PeriodSummary["others"][number]): EventRow {
+  return {
+    level: one.finding.level,
+    since: formatter.at(one.fromMs),
+    lengthMs: one.untilMs - one.fromMs,
+    length: formatEventLength(formatter, one),
+    what: formatter.finding(one.finding),
+    more: one.times > 1 ? [formatter.translate("report/times", { count: one.times })] : [],
+  };
+}
+
+/** Formats an event's duration. The event is described as finished only if its end was observed. */
+function formatEventLength(
+  { translate, length }: ReportFormatter,
+  one: Pick<Incident, "fromMs" | "untilMs" | "end">,
+): string {
+  const facts = { length: length(one.untilMs - one.fromMs) };
+  if (one.end === "over") return translate("report/length.over", facts);
+  return translate(one.end === "lasts" ? "report/length.lasts" : "report/length.unwatched", facts);
+}
+
+/** Formats a percentage, rounding down so that 99.996% is not shown as 100%. */
+function formatPercentage(part: number, total: number): string {
+  return `${Math.floor((Math.max(0, part) / Math.max(1, total)) * 10_000) / 100} %`;
+}

@@ -1,0 +1,32 @@
+import type { AuthenticationType, Client } from "ssh2";
+
+type ProtocolHandler = (protocol: unknown, ...facts: readonly unknown[]) => void;
+
+/**
+ * Intercepts the server's authentication responses, because ssh2 1.17.0 hides two things: the partial success of an
+ * agent key (it reports the previous response instead), and PAM messages that have no prompts (it answers those rounds
+ * itself).
+ */
+export function interceptAuthResponses(
+  client: Client,
+  listeners: {
+    readonly refused: (methodsLeft: readonly AuthenticationType[], isPartial: boolean) => void;
+    readonly told: (text: string) => void;
+  },
+): void {
+  const internals = client as unknown as {
+    readonly _protocol?: { readonly _handlers?: Record<string, ProtocolHandler> };
+  };
+  const handlers = internals._protocol?._handlers;
+  const { USERAUTH_FAILURE: refused, USERAUTH_INFO_REQUEST: asked } = handlers ?? {};
+  if (handlers === undefined || refused === undefined || asked === undefined)
+    throw new TypeError("ssh2 keeps its message handlers elsewhere; logins with several methods need them");
+  handlers.USERAUTH_FAILURE = (protocol, methods, isPartial) => {
+    listeners.refused(methods as AuthenticationType[], isPartial === true);
+    refused(protocol, methods, isPartial);
+  };
+  handlers.USERAUTH_INFO_REQUEST = (protocol, title, instruction, prompts) => {
+    if (Array.isArray(prompts) && prompts.length === 0) listeners.told([title, instruction].filter(Boolean).join("\n"));
+    asked(protocol, title, instruction, prompts);
+  };
+}

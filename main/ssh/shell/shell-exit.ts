@@ -1,0 +1,18 @@
+import { escapeInvisibleChars } from "../../../contract/logic/escape-invisible";
+import { SshError } from "../ssh-error";
+
+/**
+ * The messages that sshd prints for an expired password and that nologin prints. Both are in English regardless of the
+ * account's locale.
+ */
+const expiredPasswordPattern = /password has expired|Password change required/i;
+const noLoginPattern = /account is currently not available/i;
+const maxOutputLength = 500;
+
+/** Determines from its output why a login shell exited before it could run anything. */
+export function createShellExitError(node: string, printed: string): SshError {
+  const problem = escapeInvisibleChars(printed.trim()).slice(0, maxOutputLength) || "ssh/shell-said-nothing";
+  if (expiredPasswordPattern.test(printed)) return new SshError("password-expired", node);
+  if (noLoginPattern.test(printed)) return new SshError("account-unusable", node, { problem });
+  return new SshError("shell-unusable", node, { problem });
+}

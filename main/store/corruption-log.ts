@@ -1,0 +1,140 @@
+import { mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
+import type { CorruptFile } from "../../contract/model/corrupt-file";
+import { createMessage, type MessageCode } from "../../contract/i18n/message";
+import type { NewerFormatError } from "./store-error";
+
+/**
+ * What replaces an unusable file: its backup (`copy-before`) or the defaults (`nothing`). `missing` means that the file
+ * did not exist and its backup is used.
+ */
+const fallbackKinds = ["copy-before", "nothing", "missing"] as const;
+type FallbackKind = (typeof fallbackKinds)[number];
+
+/** Describes a corrupt file that was moved to the `damaged` folder. */
+export interface CorruptFileReport {
+  readonly path: string;
+  readonly aside: string;
+  readonly standIn: FallbackKind;
+}
+
+/**
+ * Records corrupt files until the user acknowledges them. The records survive restarts and are shared by all of the
+ * user's processes.
+ */
+export interface CorruptionLog {
+  note(found: CorruptFileReport): void;
+  /**
+   * Records a file written by a newer version. The notice cannot be acknowledged and lasts until this process exits.
+   */
+  noteNewer(newer: NewerFormatError): void;
+  /** Returns the unacknowledged notices, oldest first. */
+  unseen(): readonly CorruptFile[];
+  acknowledge(damageId: string): void;
+}
+
+const quarantineFolderName = "damaged";
+
+/**
+ * Creates the corruption log. Each notice is an empty marker file named after the moved file, so that it can be saved
+ * even on a nearly full disk:
+ * ```
+ * damaged/inventory.json.1790000000000
+ * damaged/inventory.json.1790000000000.copy-before
+ * ```
+ */
+export function createCorruptionLog(directory: string, onChange: () => void): CorruptionLog {
+  const folder = join(directory, quarantineFolderName);
+  /** Notices that could not be written to disk are kept in memory until this process exits. */
+  const unsavedMarkers = new Set<string>();
+  const newerFiles = new Map<string, CorruptFile>();
+  const listMarkers = (): readonly string[] =>
+    [...new Set([...listDirectory(folder), ...unsavedMarkers])].filter((name) => parseFallbackKind(name) !== undefined);
+  return {
+    note: ({ aside, standIn }) => {
+      const name = `${basename(aside)}.${standIn}`;
+      try {
+        mkdirSync(folder, { recursive: true, mode: 0o700 });
+        writeFileSync(join(folder, name), "", { mode: 0o600 });
+      } catch {
+        // Report the notice from memory. The disk error itself is reported by any other write that fails.
+        unsavedMarkers.add(name);
+      }
+      onChange();
+    },
+    noteNewer: ({ path, sentence: reason }) => {
+      const file = basename(path);
+      if (newerFiles.has(file)) return;
+      newerFiles.set(file, { damageId: `${file}.newer`, file, sentence: reason, isNewer: true });
+      onChange();
+    },
+    unseen: () => [
+      ...listMarkers()
+        .toSorted(compareByTime)
+        .map((name) => buildCorruptionNotice(directory, folder, name)),
+      ...newerFiles.values(),
+    ],
+    acknowledge: (damageId) => {
+      if (!listMarkers().includes(damageId)) return;
+      unsavedMarkers.delete(damageId);
+      rmSync(join(folder, damageId), { force: true });
+      onChange();
+    },
+  };
+}
+
+/** Moves a corrupt file to the `damaged` folder under a timestamped name, and returns its new path. */
+export function quarantineFile(path: string, nowMs: number): string {
+  const aside = join(dirname(path), quarantineFolderName, `${basename(path)}.${nowMs}`);
+  mkdirSync(dirname(aside), { recursive: true, mode: 0o700 });
+  renameSync(path, aside);
+  return aside;
+}
+
+/** Returns true if the file has ever been moved to the `damaged` folder. */
+export function wasQuarantined(path: string): boolean {
+  return listDirectory(join(dirname(path), quarantineFolderName)).some((name) => name.startsWith(`${basename(path)}.`));
+}
+
+function listDirectory(folder: string): readonly string[] {
+  try {
+    return readdirSync(folder);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === "ENOENT") return [];
+    throw error;
+  }
+}
+
+function parseFallbackKind(name: string): FallbackKind | undefined {
+  return fallbackKinds.find((one) => name.endsWith(`.${one}`));
+}
+
+function compareByTime(one: string, other: string): number {
+  return parseMarkerTime(one) - parseMarkerTime(other);
+}
+
+function parseMarkerTime(name: string): number {
+  return Number(/\.(\d+)\.[a-z-]+$/.exec(name)?.[1] ?? 0);
+}
+
+/**
+ * Builds the notice for a marker file. If the preferences were corrupt, recoveries stay disabled until the user enables
+ * them again, whatever the earlier setting was.
+ */
+function buildCorruptionNotice(directory: string, folder: string, name: string): CorruptFile {
+  const standIn = parseFallbackKind(name) ?? "nothing";
+  const movedName = name.slice(0, -standIn.length - 1);
+  const file = movedName.replace(/(?:\.bak)?\.\d+$/, "");
+  const facts = { path: join(directory, file), aside: join(folder, movedName) };
+  const about = file === "preferences.json" ? "settings-damaged" : "damaged";
+  return {
+    damageId: name,
+    file,
+    sentence: createMessage(`store/${about}.${standIn}`, { ...facts, paused: describePause(file) }),
+  };
+}
+
+function describePause(file: string): MessageCode {
+  if (file === "preferences.json") return "store/automatic-switched-off";
+  return file === "inventory.json" ? "store/automatic-withdrawn" : "store/automatic-paused";
+}

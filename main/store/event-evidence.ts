@@ -1,0 +1,107 @@
+import type { DatabaseSyncInstance } from "@photostructure/sqlite";
+import { evidenceDetailSchema, type EvidenceDetail, type EvidenceId } from "../../contract/model/metric";
+import { compareSeverity } from "../../contract/logic/level";
+import { redactAll } from "../../contract/logic/redact";
+import type { EpisodeRow } from "./monitoring-period";
+
+/** A raw probe response from the poll in which a finding first appeared. */
+export interface EvidenceRow {
+  readonly clusterId: string;
+  readonly fromMs: number;
+  readonly isCritical: boolean;
+  readonly detail: EvidenceDetail;
+}
+
+/** Looks up a raw probe response from the latest poll. */
+export type EvidenceLookup = (evidenceId: EvidenceId) => EvidenceDetail | null;
+
+export const evidenceTableSql = `
+  CREATE TABLE IF NOT EXISTS evidence (
+    cluster TEXT NOT NULL, id TEXT NOT NULL, began INTEGER NOT NULL, critical INTEGER NOT NULL, told TEXT NOT NULL, raw BLOB,
+    PRIMARY KEY (cluster, id, began)
+  ) STRICT;`;
+
+const maxBytes = { raw: 8_192, ask: 3_072, row: 12_288 };
+/** The maximum number of responses saved per poll, because a network outage raises a finding for every host at once. */
+const maxEvidencePerPoll = 36;
+/** The maximum fraction of the database used for evidence, so that evidence never displaces months of event history. */
+const maxDatabaseFraction = 1 / 3;
+
+/**
+ * Selects the evidence to save for new findings: all evidence of the most severe finding first, then one item from each
+ * other finding in turn. Secrets are redacted and long text is truncated.
+ */
+export function selectEvidenceRows(
+  changed: readonly EpisodeRow[],
+  lookupEvidence: EvidenceLookup,
+): readonly EvidenceRow[] {
+  return changed
+    .flatMap(({ clusterId, fromMs, overMs, told }) =>
+      told.kind === "finding" && overMs === null ? [{ clusterId, fromMs, ...told.finding }] : [],
+    )
+    .sort((one, other) => compareSeverity(one.level, other.level))
+    .flatMap((one, findingIndex) => one.evidence.map((id, at) => ({ ...one, id, turn: findingIndex === 0 ? 0 : at })))
+    .sort((one, other) => one.turn - other.turn)
+    .slice(0, maxEvidencePerPoll)
+    .flatMap(({ clusterId, fromMs, id, level }) => {
+      const original = lookupEvidence(id);
+      if (original === null) return [];
+      // Redact more text than is saved, because a secret may be recognized by the text that follows it.
+      const clean = redactAll({ ...original, raw: truncateToBytes(original.raw, 2 * maxBytes.raw) });
+      const detail = {
+        ...clean,
+        ask: truncateToBytes(clean.ask, maxBytes.ask),
+        raw: truncateToBytes(clean.raw, maxBytes.raw),
+      };
+      return [{ clusterId, fromMs, isCritical: level === "critical", detail }];
+    });
+}
+
+function truncateToBytes(text: string, bytes: number): string {
+  const { read } = new TextEncoder().encodeInto(text, new Uint8Array(bytes));
+  return read === text.length ? text : `${text.slice(0, read)}…`;
+}
+
+/**
+ * Saves evidence rows. When the limit is reached, the oldest rows of the cluster with the most evidence are deleted,
+ * those of critical findings last.
+ */
+export function saveEvidence(database: DatabaseSyncInstance, rows: readonly EvidenceRow[], fileBytes: number): void {
+  if (rows.length === 0) return;
+  const maxRows = Math.floor((maxDatabaseFraction * fileBytes) / maxBytes.row);
+  const insertRow = database.prepare("INSERT INTO evidence VALUES (?, ?, ?, ?, ?, ?) ON CONFLICT DO NOTHING");
+  const counted = database.prepare("SELECT count(*) AS count FROM evidence");
+  const drop = database.prepare(
+    `DELETE FROM evidence WHERE rowid IN (SELECT rowid FROM evidence
+      WHERE cluster = (SELECT cluster FROM evidence GROUP BY cluster ORDER BY count(*) DESC LIMIT 1) ORDER BY critical, began LIMIT ?)`,
+  );
+  for (const { clusterId, fromMs, isCritical, detail } of rows) {
+    if ((counted.get() as { count: number }).count >= maxRows) drop.run(Math.ceil(maxRows / 500));
+    const { raw, ...told } = detail;
+    insertRow.run(clusterId, detail.id, fromMs, Number(isCritical), JSON.stringify(told), Buffer.from(raw));
+  }
+}
+
+/**
+ * Returns the saved evidence of a finding that was active at `atMs`. Evidence of earlier findings is ignored, because
+ * the same probe returned different responses then.
+ */
+export function readHistoricalEvidence(
+  database: DatabaseSyncInstance,
+  clusterId: string,
+  id: EvidenceId,
+  atMs: number,
+): EvidenceDetail | null {
+  const row = database
+    .prepare(
+      `SELECT evidence.told, raw FROM evidence JOIN episode USING (cluster, began)
+        WHERE cluster = ?1 AND id = ?2 AND began <= ?3 AND (ended IS NULL OR ended > ?3)
+          AND watch = (SELECT max(began) FROM watch WHERE cluster = ?1 AND began <= ?3)
+          AND ?2 IN (SELECT value FROM json_each(episode.told, '$.finding.evidence'))
+        ORDER BY began DESC LIMIT 1`,
+    )
+    .get(clusterId, id, atMs) as { told: string; raw: Uint8Array | null } | undefined;
+  if (row === undefined) return null;
+  const raw = Buffer.from(row.raw ?? []).toString();
+  return evidenceDetailSchema.safeParse({ ...(JSON.parse(row.told) as object), raw }).data ?? null;
+}

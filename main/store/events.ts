@@ -1,0 +1,343 @@
+import type { DatabaseSyncInstance, StatementSyncInstance } from "@photostructure/sqlite";
+import type { Assessment } from "../../contract/model/assessment";
+import type { EvidenceDetail, EvidenceId } from "../../contract/model/metric";
+import type { LogLine } from "../../contract/model/logs";
+import {
+  historyEventSchema,
+  type EventEpisode,
+  type EventHistory,
+  type TimeInterval,
+} from "../../contract/model/event-history";
+import { createMessage, type Message } from "../../contract/i18n/message";
+import {
+  readHistoricalEvidence,
+  evidenceTableSql,
+  selectEvidenceRows,
+  saveEvidence,
+  type EvidenceLookup,
+  type EvidenceRow,
+} from "./event-evidence";
+import {
+  convertLogLinesToEpisodes,
+  updateMonitoringPeriod,
+  type EpisodeRow,
+  type MonitoringPeriod,
+} from "./monitoring-period";
+import { runInTransaction, openSqlite, getUsedBytes } from "./sqlite-file";
+
+/** Stores thirteen months of event history for every cluster: when each level, finding and role started and ended. */
+export interface EventHistoryStore {
+  /**
+   * Records the states in an assessment. Returns the time of the earliest change, or null if nothing changed. Changes
+   * are written about a second later, without blocking polling.
+   */
+  note(assessment: Assessment, lookupEvidence?: EvidenceLookup): number | null;
+  /** Records the log lines that match a known pattern. The caller must already have redacted passwords. */
+  noteLines(clusterId: string, lines: readonly LogLine[]): void;
+  /**
+   * Writes pending data. Never rejects: data that cannot be written stays in memory and is retried, and the next read
+   * reports the error.
+   */
+  flush(): Promise<void>;
+  read(clusterId: string, fromMs: number, untilMs: number): Promise<EventHistory>;
+  /** Returns the raw response saved at the start of a finding that was active at `atMs`, or null if there is none. */
+  evidence(clusterId: string, evidenceId: EvidenceId, atMs: number): Promise<EvidenceDetail | null>;
+  forget(clusterId: string): Promise<void>;
+  close(): Promise<void>;
+}
+
+export interface EventHistoryDeps {
+  readonly path: string;
+  readonly nowMs: () => number;
+  readonly maxBytes: number;
+}
+
+const dayMs = 86_400_000;
+/**
+ * Thirteen months, counted in days that have data, so a clock that jumps years ahead deletes one day and not the whole
+ * history.
+ */
+const retentionDays = 396;
+const changeFlushDelayMs = 1_000;
+/** The flush delay if nothing changed. After a crash, the last poll may appear this much older than it was. */
+const idleFlushDelayMs = 30_000;
+const maxPendingEpisodes = 20_000;
+const maxPendingEvidence = 500;
+const maxEpisodesPerRead = 5_000;
+/** Above this fraction of the size limit, the oldest episodes of the cluster with the most episodes are deleted. */
+const pruneThreshold = 0.9;
+
+const layout = `
+  CREATE TABLE IF NOT EXISTS watch (
+    cluster TEXT NOT NULL, began INTEGER NOT NULL, seen INTEGER NOT NULL, gap INTEGER NOT NULL, PRIMARY KEY (cluster, began)
+  ) STRICT, WITHOUT ROWID;
+  CREATE TABLE IF NOT EXISTS episode (
+    cluster TEXT NOT NULL, began INTEGER NOT NULL, key TEXT NOT NULL, watch INTEGER NOT NULL, ended INTEGER, told TEXT NOT NULL,
+    PRIMARY KEY (cluster, began, key)
+  ) STRICT, WITHOUT ROWID;
+  CREATE TABLE IF NOT EXISTS day (day INTEGER PRIMARY KEY) STRICT;${evidenceTableSql}`;
+
+interface OpenDatabase {
+  readonly database: DatabaseSyncInstance;
+  readonly keepWatch: StatementSyncInstance;
+  readonly keepEpisode: StatementSyncInstance;
+  readonly keepDay: StatementSyncInstance;
+}
+
+/** Creates the event history store. The database is opened on first use, and its errors affect nothing else. */
+export function createEventHistoryStore(deps: EventHistoryDeps): EventHistoryStore {
+  const watches = new Map<string, MonitoringPeriod>();
+  /** The latest versions of the rows that have not been written yet. */
+  const waiting = { watches: new Map<string, MonitoringPeriod>(), episodes: new Map<string, EpisodeRow>() };
+  let pendingEvidence: readonly EvidenceRow[] = [];
+  let opening: Promise<OpenDatabase> | null = null;
+  let unwritten: Message | null = null;
+  let moved: Message | null = null;
+  let planned: { readonly timer: NodeJS.Timeout; readonly afterMs: number } | null = null;
+
+  const getDatabase = (): Promise<OpenDatabase> => {
+    opening ??= openSqlite({ ...deps, layout }, prepare, (path) => {
+      moved = createMessage("store/past-damaged", { path });
+    }).catch((error: unknown) => {
+      opening = null;
+      throw error;
+    });
+    return opening;
+  };
+  const withDatabase = async (work: (store: OpenDatabase) => void): Promise<Message | null> => {
+    try {
+      work(await getDatabase());
+      return null;
+    } catch (error) {
+      return createMessage("store/past-unwritable", { path: deps.path, problem: (error as Error).message });
+    }
+  };
+  const flush = async (): Promise<void> => {
+    clearTimeout(planned?.timer);
+    planned = null;
+    if (waiting.watches.size + waiting.episodes.size === 0) return;
+    unwritten = await withDatabase((store) => {
+      runInTransaction(store.database, () =>
+        writeAll(store, [...waiting.watches.values()], [...waiting.episodes.values()]),
+      );
+      waiting.watches.clear();
+      waiting.episodes.clear();
+      pruneIfFull(store.database, deps.maxBytes);
+      runInTransaction(store.database, () => saveEvidence(store.database, pendingEvidence, deps.maxBytes));
+      pendingEvidence = [];
+    });
+  };
+  const scheduleFlush = (afterMs: number): void => {
+    if (planned !== null && planned.afterMs <= afterMs) return;
+    clearTimeout(planned?.timer);
+    planned = { afterMs, timer: setTimeout(() => void flush(), afterMs).unref() };
+  };
+
+  return {
+    note: (assessment, lookupEvidence = () => null) => {
+      const { watch, changed } = updateMonitoringPeriod(watches.get(assessment.clusterId) ?? null, assessment);
+      if (watch === null) return null;
+      watches.set(assessment.clusterId, watch);
+      waiting.watches.set(`${watch.clusterId} ${watch.fromMs}`, watch);
+      for (const row of changed) waiting.episodes.set(`${row.clusterId} ${row.fromMs} ${row.key}`, row);
+      // Drop the oldest pending episodes, because the disk may stay full for days and the newest matter most.
+      for (const key of waiting.episodes.keys()) {
+        if (waiting.episodes.size <= maxPendingEpisodes) break;
+        waiting.episodes.delete(key);
+      }
+      pendingEvidence = [...pendingEvidence, ...selectEvidenceRows(changed, lookupEvidence)].slice(-maxPendingEvidence);
+      scheduleFlush(changed.length > 0 ? changeFlushDelayMs : idleFlushDelayMs);
+      return changed.length === 0 ? null : Math.min(...changed.map(({ fromMs, overMs }) => overMs ?? fromMs));
+    },
+    noteLines: (clusterId, lines) => {
+      for (const row of convertLogLinesToEpisodes(clusterId, lines)) {
+        const key = `${clusterId} ${row.fromMs} ${row.key}`;
+        if (!waiting.episodes.has(key)) waiting.episodes.set(key, row);
+        scheduleFlush(changeFlushDelayMs);
+      }
+    },
+    flush,
+    read: async (clusterId, fromMs, untilMs) => {
+      await flush();
+      const rows = new Map<string, EpisodeRow>();
+      const known = new Map<number, Omit<MonitoringPeriod, "open">>();
+      let missingBeforeMs: number | null = null;
+      const unread = await withDatabase(({ database }) => {
+        for (const one of readMonitoringPeriods(database, clusterId)) known.set(one.fromMs, one);
+        const found = readEpisodes(database, clusterId, { fromMs, untilMs }, "states");
+        if (found.length > maxEpisodesPerRead) missingBeforeMs = found.pop()?.fromMs ?? null;
+        // Log lines are queried separately, so that they never displace the episodes that reports count.
+        const lines = readEpisodes(database, clusterId, { fromMs, untilMs }, "lines");
+        for (const row of [...found, ...lines]) rows.set(`${row.fromMs} ${row.key}`, row);
+      });
+      // Include the rows that could not be written yet.
+      for (const one of waiting.watches.values()) if (one.clusterId === clusterId) known.set(one.fromMs, one);
+      for (const row of waiting.episodes.values())
+        if (row.clusterId === clusterId) rows.set(`${row.fromMs} ${row.key}`, row);
+      const current = watches.get(clusterId);
+      const nowMs = deps.nowMs();
+      const lasting = findOngoingPeriodStart([...known.values()], current ?? null, nowMs);
+      const overlaps = (one: TimeInterval): boolean => one.untilMs >= fromMs && one.fromMs <= untilMs;
+      /** An ongoing episode is assumed to last until now, because nothing is known beyond the latest poll. */
+      const extendToNow = (one: EventEpisode): TimeInterval => (one.end === "lasts" ? { ...one, untilMs: nowMs } : one);
+      return {
+        fromMs,
+        untilMs,
+        watched: [...known.values()]
+          .map((one) => ({ fromMs: one.fromMs, untilMs: one.seenMs }))
+          .filter(overlaps)
+          .sort(compareByStart),
+        episodes: [...rows.values()]
+          .map((row) => toEpisode(row, known.get(row.watchMs)?.seenMs ?? row.fromMs, row.watchMs === lasting))
+          .filter((one) => overlaps(extendToNow(one)))
+          .sort(compareByStart),
+        missingBeforeMs,
+        problem: unwritten ?? unread ?? moved,
+      };
+    },
+    evidence: async (clusterId, evidenceId, atMs) => {
+      await flush();
+      return readHistoricalEvidence((await getDatabase()).database, clusterId, evidenceId, atMs);
+    },
+    forget: async (clusterId) => {
+      pendingEvidence = pendingEvidence.filter((one) => one.clusterId !== clusterId);
+      watches.delete(clusterId);
+      for (const map of [waiting.watches, waiting.episodes])
+        for (const [key, one] of map) if (one.clusterId === clusterId) map.delete(key);
+      await withDatabase(({ database }) => {
+        for (const table of ["episode", "evidence", "watch"])
+          database.prepare(`DELETE FROM ${table} WHERE cluster = ?`).run(clusterId);
+      });
+    },
+    close: async () => {
+      await flush();
+      const store = await opening?.catch(() => null);
+      store?.database.close();
+      opening = null;
+    },
+  };
+}
+
+function compareByStart(one: TimeInterval, other: TimeInterval): number {
+  return one.fromMs - other.fromMs;
+}
+
+function prepare(database: DatabaseSyncInstance): OpenDatabase {
+  return {
+    database,
+    keepWatch: database.prepare(
+      "INSERT INTO watch (cluster, began, seen, gap) VALUES (?, ?, ?, ?) ON CONFLICT DO UPDATE SET seen = excluded.seen, gap = excluded.gap",
+    ),
+    keepEpisode: database.prepare(
+      "INSERT INTO episode (cluster, began, key, watch, ended, told) VALUES (?, ?, ?, ?, ?, ?) ON CONFLICT DO UPDATE SET ended = excluded.ended",
+    ),
+    keepDay: database.prepare("INSERT INTO day (day) VALUES (?) ON CONFLICT DO NOTHING"),
+  };
+}
+
+function writeAll(store: OpenDatabase, watches: readonly MonitoringPeriod[], rows: readonly EpisodeRow[]): void {
+  let isNewDay = false;
+  for (const { clusterId, fromMs, seenMs, gapMs } of watches) {
+    store.keepWatch.run(clusterId, fromMs, seenMs, gapMs);
+    isNewDay = store.keepDay.run(Math.floor(seenMs / dayMs)).changes > 0 || isNewDay;
+  }
+  for (const { clusterId, fromMs, key, watchMs, overMs, told } of rows)
+    store.keepEpisode.run(clusterId, fromMs, key, watchMs, overMs, JSON.stringify(told));
+  if (isNewDay) deleteExpiredRows(store.database);
+}
+
+function deleteExpiredRows(database: DatabaseSyncInstance): void {
+  const [last] = database
+    .prepare("SELECT day FROM day ORDER BY day DESC LIMIT 1 OFFSET ?")
+    .all(retentionDays - 1) as readonly { day: number }[];
+  if (last === undefined) return;
+  const fromMs = last.day * dayMs;
+  database
+    .prepare(
+      `DELETE FROM episode WHERE coalesce(ended, (SELECT seen FROM watch WHERE watch.cluster = episode.cluster AND watch.began = episode.watch), 0) < ?`,
+    )
+    .run(fromMs);
+  database.prepare("DELETE FROM evidence WHERE began < ?").run(fromMs);
+  database.prepare("DELETE FROM watch WHERE seen < ?").run(fromMs);
+  database.prepare("DELETE FROM day WHERE day < ?").run(fromMs / dayMs);
+}
+
+/**
+ * Frees space by pruning the cluster with the most episodes, so that one flapping cluster cannot displace the history
+ * of the others.
+ */
+function pruneIfFull(database: DatabaseSyncInstance, maxBytes: number): void {
+  if (getUsedBytes(database) <= pruneThreshold * maxBytes) return;
+  const fullest = database
+    .prepare("SELECT cluster, count(*) AS count FROM episode GROUP BY cluster ORDER BY count DESC LIMIT 1")
+    .get() as { cluster: string; count: number } | undefined;
+  if (fullest === undefined) return;
+  const { cluster, count } = fullest;
+  database
+    .prepare(
+      `DELETE FROM episode WHERE cluster = ?1
+        AND (ended IS NOT NULL OR watch <> (SELECT max(began) FROM watch WHERE cluster = ?1))
+        AND began <= (SELECT began FROM episode WHERE cluster = ?1 ORDER BY began LIMIT 1 OFFSET ?2)`,
+    )
+    .run(cluster, Math.floor(count / 4));
+}
+
+function readMonitoringPeriods(
+  database: DatabaseSyncInstance,
+  clusterId: string,
+): readonly Omit<MonitoringPeriod, "open">[] {
+  const rows = database.prepare("SELECT began, seen, gap FROM watch WHERE cluster = ?").all(clusterId) as readonly {
+    began: number;
+    seen: number;
+    gap: number;
+  }[];
+  return rows.map(({ began, seen, gap }) => ({ clusterId, fromMs: began, seenMs: seen, gapMs: gap }));
+}
+
+/** Reads episodes, newest first. Returns one row more than the limit, so that the caller can detect truncation. */
+function readEpisodes(
+  database: DatabaseSyncInstance,
+  clusterId: string,
+  { fromMs, untilMs }: TimeInterval,
+  of: "states" | "lines",
+): EpisodeRow[] {
+  const rows = database
+    .prepare(
+      `SELECT episode.began, key, watch, ended, told FROM episode
+        LEFT JOIN watch ON watch.cluster = episode.cluster AND watch.began = episode.watch
+        WHERE episode.cluster = ? AND episode.began <= ? AND coalesce(ended, watch.seen, episode.began) >= ?
+          AND (key LIKE 'log %') = ?
+        ORDER BY episode.began DESC LIMIT ?`,
+    )
+    .all(clusterId, untilMs, fromMs, Number(of === "lines"), maxEpisodesPerRead + 1) as readonly {
+    began: number;
+    key: string;
+    watch: number;
+    ended: number | null;
+    told: string;
+  }[];
+  return rows.flatMap(({ began, key, watch, ended, told }) => {
+    // Skip rows that a newer version wrote in an unrecognized shape.
+    const read = historyEventSchema.safeParse(JSON.parse(told));
+    return read.success ? [{ clusterId, watchMs: watch, key, fromMs: began, overMs: ended, told: read.data }] : [];
+  });
+}
+
+/**
+ * Returns the start of the ongoing monitoring period, or null if the cluster is not being monitored. If the clock was
+ * set back, the ongoing period may not have the latest timestamps.
+ */
+function findOngoingPeriodStart(
+  known: readonly Omit<MonitoringPeriod, "open">[],
+  current: MonitoringPeriod | null,
+  nowMs: number,
+): number | null {
+  const last =
+    current ?? known.toSorted((one, other) => other.seenMs - one.seenMs).find(({ seenMs }) => seenMs <= nowMs);
+  return last !== undefined && nowMs - last.seenMs <= last.gapMs ? last.fromMs : null;
+}
+
+function toEpisode({ fromMs, overMs, told }: EpisodeRow, seenMs: number, lasts: boolean): EventEpisode {
+  if (overMs !== null) return { fromMs, untilMs: overMs, end: "over", told };
+  return { fromMs, untilMs: Math.max(fromMs, seenMs), end: lasts ? "lasts" : "unwatched", told };
+}

@@ -1,0 +1,59 @@
+import type { DatabaseSyncInstance } from "@photostructure/sqlite";
+import type { HourRange } from "../../contract/model/metric-history";
+
+const [minuteMs, hourMs] = [60_000, 3_600_000];
+/** The ring number for hourly data, which shares a table with the three rings in metrics.ts. */
+const ring = 3;
+/**
+ * Five weeks of hourly slots, so that a weekday can be compared with earlier ones. A whole number of days keeps each
+ * time of day in the same slots.
+ */
+const slots = 5 * 7 * 24;
+/** Per-minute data is kept for one day. */
+const minuteSlots = 24 * 60;
+/** An hour with fewer minutes of data than this is not stored. */
+const minMinutesPerHour = 30;
+
+const aggregateHourSql = `
+  INSERT INTO step (series, ring, slot, at, low, high, total, count)
+  SELECT ?1, ${ring}, ?2, ?3, min(mean), max(mean), sum(total), sum(count)
+  FROM (
+    SELECT iif(count > 2, (total - high) / (count - 1), total / count) AS mean, total, count FROM step
+    WHERE series = ?1 AND ring = 1 AND slot BETWEEN ?4 AND ?4 + 59 AND at BETWEEN ?3 AND ?3 + ${hourMs - 1}
+  )
+  HAVING count(*) >= ${minMinutesPerHour}
+  ON CONFLICT DO UPDATE SET
+    at = excluded.at, low = excluded.low, high = excluded.high, total = excluded.total, count = excluded.count`;
+
+/**
+ * Creates a reader that returns a series' hourly ranges around the current time of day. Hours are aggregated from
+ * minutes on demand, so polling writes nothing for them.
+ */
+export function createHourlyReader(
+  database: DatabaseSyncInstance,
+): (id: number, nowMs: number) => readonly HourRange[] {
+  const make = database.prepare(aggregateHourSql);
+  const isMade = database.prepare(`SELECT 1 FROM step WHERE series = ? AND ring = ${ring} AND slot = ? AND at = ?`);
+  const read = database.prepare(
+    `SELECT at AS atMs, low, high FROM step
+     WHERE series = ? AND ring = ${ring} AND slot IN (SELECT value FROM json_each(?)) AND at BETWEEN ? AND ? ORDER BY at`,
+  );
+  const getSlot = (hour: number): number => hour % slots;
+  return (id, nowMs) => {
+    const thisHour = Math.floor(nowMs / hourMs);
+    for (let hour = thisHour - 1; hour > thisHour - 24; hour -= 1) {
+      const atMs = hour * hourMs;
+      if (isMade.get(id, getSlot(hour), atMs) !== undefined) break;
+      make.run(id, getSlot(hour), atMs, (atMs / minuteMs) % minuteSlots);
+    }
+    const around = Array.from({ length: slots / 24 }, (_, day) =>
+      [-1, 0, 1].map((by) => getSlot(thisHour + by + 24 * day)),
+    );
+    return read.all(
+      id,
+      JSON.stringify(around.flat()),
+      (thisHour - slots) * hourMs,
+      (thisHour - 1) * hourMs,
+    ) as readonly HourRange[];
+  };
+}

@@ -1,0 +1,33 @@
+import type { DatabaseSyncInstance } from "@photostructure/sqlite";
+import { runInTransaction, getUsedBytes } from "./sqlite-file";
+
+const pruneThreshold = 0.8;
+const minRetentionMs = 3_600_000;
+
+/**
+ * Creates a function that frees space when the database is nearly full, because a large fleet's rings do not all fit
+ * and a full file rejects new samples. Each call deletes a quarter of the rows of the next `count` member and host
+ * series. The finest resolution goes first, oldest first, because forecasts need the coarse data. The last hour and
+ * cluster-wide series, such as the health level, are always kept.
+ */
+export function createMetricPruner(
+  database: DatabaseSyncInstance,
+  maxBytes: number,
+): (count: number, nowMs: number) => void {
+  const next = database.prepare(
+    "SELECT id FROM series WHERE id > ? AND (name LIKE 'member/%' OR name LIKE 'node/%') ORDER BY id LIMIT ?",
+  );
+  const shorten = database.prepare(
+    `DELETE FROM step WHERE series = ?1 AND (ring, slot) IN (
+       SELECT ring, slot FROM (SELECT ring, slot, ntile(4) OVER (ORDER BY ring, at) AS quarter FROM step WHERE series = ?1 AND at < ?2)
+       WHERE quarter = 1
+     )`,
+  );
+  let lastId = 0;
+  return (count, nowMs) => {
+    if (getUsedBytes(database) <= pruneThreshold * maxBytes) return;
+    const due = next.all(lastId, count) as readonly { id: number }[];
+    runInTransaction(database, () => due.forEach(({ id }) => shorten.run(id, nowMs - minRetentionMs)));
+    lastId = due[count - 1]?.id ?? 0;
+  };
+}

@@ -1,0 +1,31 @@
+import type { Assessment } from "../../contract/model/assessment";
+import type { ObservedMetric } from "../../contract/model/metric";
+import { levelsByRank, buildSeriesId } from "../../contract/model/metric-history";
+import { listClusterMetrics } from "../../contract/logic/chart-metrics";
+
+/**
+ * Returns every numeric metric of an assessment, keyed by series ID. Missing values are omitted, so that they appear as
+ * gaps.
+ */
+export function extractMetricSamples(assessment: Assessment): ReadonlyMap<string, number> {
+  const figures = new Map<string, number>();
+  const add = (series: string, figure: ObservedMetric): void => {
+    if (figure.state === "known" && typeof figure.value === "number" && figure.unit !== "instant")
+      figures.set(series, figure.value);
+  };
+  figures.set(buildSeriesId({ kind: "level" }), levelsByRank.indexOf(assessment.level));
+  if (assessment.ifGone.length > 0)
+    figures.set(
+      buildSeriesId({ kind: "no-successor" }),
+      Number(assessment.ifGone.some(({ level }) => level === "critical")),
+    );
+  for (const one of assessment.members)
+    for (const { name, figure } of one.figures)
+      add(buildSeriesId({ kind: "member", name: one.member, figure: name }), figure);
+  for (const one of assessment.nodes)
+    for (const { name, figure } of one.figures)
+      add(buildSeriesId({ kind: "node", name: one.node, figure: name }), figure);
+  for (const { measure, skew } of assessment.balances) add(buildSeriesId({ kind: "skew", measure }), skew);
+  for (const { lines } of listClusterMetrics(assessment)) for (const { series, figure } of lines) add(series, figure);
+  return figures;
+}

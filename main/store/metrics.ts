@@ -1,0 +1,385 @@
+import { setImmediate as pause } from "node:timers/promises";
+import type { DatabaseSyncInstance, StatementSyncInstance } from "@photostructure/sqlite";
+import type { Assessment } from "../../contract/model/assessment";
+import type { DayMean, MetricHistory, HistoryPoint, HourRange } from "../../contract/model/metric-history";
+import { createMessage, type Message } from "../../contract/i18n/message";
+import { extractMetricSamples } from "./metric-samples";
+import { createHourlyReader } from "./metric-hours";
+import { createMetricPruner } from "./metric-pruning";
+import { runInTransaction, openSqlite } from "./sqlite-file";
+
+/** Stores metric history in fixed-length ring buffers, so that its size is bounded. */
+export interface MetricHistoryStore {
+  /** Buffers an assessment's metrics in memory until the next `flush`, so that polling never waits for the disk. */
+  note(assessment: Assessment): void;
+  /** Writes the buffered samples. Never rejects: a failure is reported as the `problem` of the next read. */
+  flush(): Promise<void>;
+  /** Reads series from `fromMs` until now. `paceMs` is the expected poll interval, which is used to detect gaps. */
+  read(clusterId: string, series: readonly string[], fromMs: number, paceMs: number): Promise<MetricHistory>;
+  /** Returns each series' daily means, counted back from now. The most recent day is day 0. */
+  days(clusterId: string, series: readonly string[]): Promise<ReadonlyMap<string, readonly DayMean[]>>;
+  /** Returns each series' hourly ranges around the current time of day over the last few weeks. */
+  hours(clusterId: string, series: readonly string[]): Promise<ReadonlyMap<string, readonly HourRange[]>>;
+  forget(clusterId: string): Promise<void>;
+  close(): Promise<void>;
+}
+
+export interface MetricHistoryDeps {
+  readonly path: string;
+  readonly nowMs: () => number;
+  readonly maxBytes: number;
+}
+
+/** The ring buffers, from the finest resolution and shortest retention to the coarsest and longest. */
+const rings = [
+  { stepMs: 10_000, slots: 360 },
+  { stepMs: 60_000, slots: 1_440 },
+  { stepMs: 600_000, slots: 1_152 },
+] as const;
+const dayMs = 86_400_000;
+const flushEveryMs = rings[0].stepMs;
+const maxRetentionMs = Math.max(...rings.map(({ stepMs, slots }) => stepMs * slots));
+/** The maximum number of expired series deleted per flush, because the deletion blocks the core process. */
+const expiryBatchSize = 8;
+/** Pruning one series frees more space than this many new points need. */
+const pointsPerPrunedSeries = 8;
+/** The number of series whose hourly data is read before yielding to the event loop. */
+const readBatchSize = 50;
+
+const layout = `
+  CREATE TABLE IF NOT EXISTS series (
+    id INTEGER PRIMARY KEY, cluster TEXT NOT NULL, name TEXT NOT NULL, newest INTEGER, UNIQUE (cluster, name)
+  ) STRICT;
+  CREATE TABLE IF NOT EXISTS step (
+    series INTEGER NOT NULL, ring INTEGER NOT NULL, slot INTEGER NOT NULL,
+    at INTEGER NOT NULL, low REAL NOT NULL, high REAL NOT NULL, total REAL NOT NULL, count INTEGER NOT NULL,
+    PRIMARY KEY (series, ring, slot)
+  ) STRICT, WITHOUT ROWID;`;
+
+/** Migrates a database from an older version, which did not record when each series was last updated. */
+const addNewestColumnSql = `
+  ALTER TABLE series ADD COLUMN newest INTEGER;
+  UPDATE series SET newest = (SELECT max(at) FROM step WHERE step.series = series.id AND ring = ${rings.length - 1});`;
+
+/** Merges a sample into its ring slot if the slot holds the same time step, and overwrites the slot otherwise. */
+const addToStep = `
+  INSERT INTO step (series, ring, slot, at, low, high, total, count) VALUES (?, ?, ?, ?, ?, ?, ?, ?)
+  ON CONFLICT DO UPDATE SET
+    low = iif(at = excluded.at, min(low, excluded.low), excluded.low),
+    high = iif(at = excluded.at, max(high, excluded.high), excluded.high),
+    total = iif(at = excluded.at, total, 0) + excluded.total,
+    count = iif(at = excluded.at, count, 0) + excluded.count,
+    at = excluded.at`;
+
+interface BufferedSample {
+  readonly clusterId: string;
+  readonly series: string;
+  readonly atMs: number;
+  low: number;
+  high: number;
+  total: number;
+  count: number;
+}
+
+interface OpenDatabase {
+  readonly database: DatabaseSyncInstance;
+  readonly addSeries: StatementSyncInstance;
+  readonly findSeries: StatementSyncInstance;
+  readonly seeSeries: StatementSyncInstance;
+  readonly addToStep: StatementSyncInstance;
+  readonly readSteps: StatementSyncInstance;
+  readonly readDays: StatementSyncInstance;
+  readonly hoursOf: ReturnType<typeof createHourlyReader>;
+  readonly makeRoom: ReturnType<typeof createMetricPruner>;
+  readonly longGone: ExpiredSeries;
+}
+
+/**
+ * The expired series: those last updated more than the longest retention period before the newest sample that existed
+ * at startup. The current time is not used, because a wrong clock or a long shutdown would make every series look
+ * expired.
+ */
+interface ExpiredSeries {
+  readonly beforeMs: number;
+  /** A series is removed from this set when it receives a new sample. */
+  readonly ids: Set<number>;
+}
+
+/**
+ * Creates the metric history store. The database is opened on first use, so that startup is not delayed and does not
+ * fail if the native SQLite module is missing.
+ */
+export function createMetricHistoryStore(deps: MetricHistoryDeps): MetricHistoryStore {
+  let buffered = new Map<string, BufferedSample>();
+  let opening: Promise<OpenDatabase> | null = null;
+  let problem: Message | null = null;
+  let moved: Message | null = null;
+  let timer: NodeJS.Timeout | null = null;
+
+  const getDatabase = (): Promise<OpenDatabase> => {
+    opening ??= openSqlite(
+      { ...deps, layout },
+      (database) => prepare(database, deps),
+      (path) => (moved = createMessage("store/history-damaged", { path })),
+    ).catch((error: unknown) => {
+      opening = null;
+      throw error;
+    });
+    return opening;
+  };
+  /** Storage errors are reported only where history is displayed, and must not affect anything else. */
+  const withDatabase = async (work: (store: OpenDatabase) => void): Promise<void> => {
+    try {
+      work(await getDatabase());
+    } catch (error) {
+      problem = createMessage("store/history-unwritable", { path: deps.path, problem: (error as Error).message });
+    }
+  };
+  const flush = async (): Promise<void> => {
+    if (timer !== null) clearTimeout(timer);
+    timer = null;
+    if (buffered.size === 0) return;
+    const batch = buffered;
+    buffered = new Map();
+    await withDatabase((store) => {
+      store.makeRoom(Math.ceil(batch.size / pointsPerPrunedSeries), deps.nowMs());
+      writeAll(store, [...batch.values()]);
+      problem = null;
+    });
+  };
+
+  return {
+    note: (assessment) => {
+      const atMs = floorToStep(assessment.takenAt, rings[0].stepMs);
+      for (const [series, value] of extractMetricSamples(assessment))
+        bufferSample(buffered, assessment.clusterId, series, atMs, value);
+      timer ??= setTimeout(() => void flush(), flushEveryMs).unref();
+    },
+    flush,
+    read: async (clusterId, series, fromMs, paceMs) => {
+      await flush();
+      const untilMs = deps.nowMs();
+      let ring = selectRing(untilMs - fromMs);
+      let found: MetricHistory["series"] = series.map((name) => ({ series: name, points: [] }));
+      await withDatabase((store) => {
+        if (ring === 1 && series.some((name) => lacksMinutes(store, clusterId, name, fromMs))) ring = 2;
+        found = series.map((name) => ({ series: name, points: readPoints(store, clusterId, name, ring, fromMs) }));
+      });
+      const { stepMs } = rings[ring];
+      return { stepMs, gapMs: 2.5 * Math.max(stepMs, paceMs), untilMs, series: found, problem: problem ?? moved };
+    },
+    days: async (clusterId, series) => {
+      await flush();
+      let found: ReadonlyMap<string, readonly DayMean[]> = new Map();
+      await withDatabase((store) => {
+        found = new Map(series.map((name) => [name, readDailyMeans(store, clusterId, name, deps.nowMs())]));
+      });
+      return found;
+    },
+    hours: async (clusterId, series) => {
+      await flush();
+      const found = new Map<string, readonly HourRange[]>();
+      const nowMs = deps.nowMs();
+      for (let from = 0; from < series.length; from += readBatchSize) {
+        await withDatabase((store) =>
+          runInTransaction(store.database, () => {
+            for (const name of series.slice(from, from + readBatchSize)) {
+              const known = store.findSeries.get(clusterId, name) as { id: number } | undefined;
+              if (known !== undefined) found.set(name, store.hoursOf(known.id, nowMs));
+            }
+          }),
+        );
+        await pause();
+      }
+      return found;
+    },
+    forget: async (clusterId) => {
+      for (const [key, one] of buffered) if (one.clusterId === clusterId) buffered.delete(key);
+      await withDatabase(({ database }) => {
+        database.prepare("DELETE FROM step WHERE series IN (SELECT id FROM series WHERE cluster = ?)").run(clusterId);
+        database.prepare("DELETE FROM series WHERE cluster = ?").run(clusterId);
+      });
+    },
+    close: async () => {
+      await flush();
+      const store = await opening?.catch(() => null);
+      store?.database.close();
+      opening = null;
+    },
+  };
+}
+
+function floorToStep(atMs: number, stepMs: number): number {
+  return Math.floor(atMs / stepMs) * stepMs;
+}
+
+/** A tolerance for request latency, so that a request for the last hour still fits the one-hour ring. */
+const requestLatencyMs = 30_000;
+
+/** Returns the finest ring that covers the requested time span. */
+function selectRing(spanMs: number): 0 | 1 | 2 {
+  if (spanMs - requestLatencyMs <= rings[0].stepMs * rings[0].slots) return 0;
+  return spanMs - requestLatencyMs <= rings[1].stepMs * rings[1].slots ? 1 : 2;
+}
+
+function bufferSample(
+  buffered: Map<string, BufferedSample>,
+  clusterId: string,
+  series: string,
+  atMs: number,
+  value: number,
+): void {
+  const key = `${atMs} ${clusterId} ${series}`;
+  const there = buffered.get(key);
+  if (there === undefined) {
+    buffered.set(key, { clusterId, series, atMs, low: value, high: value, total: value, count: 1 });
+    return;
+  }
+  there.low = Math.min(there.low, value);
+  there.high = Math.max(there.high, value);
+  there.total += value;
+  there.count += 1;
+}
+
+function prepare(database: DatabaseSyncInstance, { nowMs, maxBytes }: MetricHistoryDeps): OpenDatabase {
+  const keepsNewest = database.prepare("SELECT 1 FROM pragma_table_info('series') WHERE name = 'newest'");
+  if (keepsNewest.get() === undefined)
+    runInTransaction(database, () => {
+      // Check again inside the transaction, because another process may have migrated the database first.
+      if (keepsNewest.get() === undefined) database.exec(addNewestColumnSql);
+    });
+  return {
+    database,
+    addSeries: database.prepare("INSERT INTO series (cluster, name) VALUES (?, ?) ON CONFLICT DO NOTHING"),
+    findSeries: database.prepare("SELECT id, newest FROM series WHERE cluster = ? AND name = ?"),
+    seeSeries: database.prepare("UPDATE series SET newest = ? WHERE id = ?"),
+    addToStep: database.prepare(addToStep),
+    readSteps: database.prepare(
+      "SELECT at, low, high, total / count AS mean FROM step WHERE series = ? AND ring = ? AND at >= ? ORDER BY at",
+    ),
+    readDays: database.prepare(
+      `SELECT CAST((?1 - at) / ${dayMs} AS INTEGER) AS daysAgo, avg(total / count) AS mean, count(*) AS steps
+       FROM step WHERE series = ?2 AND ring = 2 AND at <= ?1 GROUP BY daysAgo`,
+    ),
+    hoursOf: createHourlyReader(database),
+    makeRoom: createMetricPruner(database, maxBytes),
+    longGone: findExpiredSeries(database, nowMs()),
+  };
+}
+
+function findExpiredSeries(database: DatabaseSyncInstance, nowMs: number): ExpiredSeries {
+  // Ignore timestamps in the future, which were recorded with a wrong clock.
+  const lastSeen = database.prepare("SELECT max(newest) AS atMs FROM series WHERE newest <= ?");
+  const { atMs } = lastSeen.get(nowMs) as { atMs: number | null };
+  const beforeMs = (atMs ?? 0) - maxRetentionMs;
+  const rows = database.prepare("SELECT id FROM series WHERE newest < ?").all(beforeMs) as readonly { id: number }[];
+  return { beforeMs, ids: new Set(rows.map(({ id }) => id)) };
+}
+
+/**
+ * Writes existing series before new ones, in one transaction per cluster and, if that fails, one per series. On a full
+ * database, one cluster's new series thus cannot displace other clusters' points. Savepoints would not work, because a
+ * full database aborts the whole transaction. Throws the last error after everything has been tried.
+ */
+function writeAll(store: OpenDatabase, batch: readonly BufferedSample[]): void {
+  const problems: unknown[] = [];
+  const tryOrElse = (work: () => void, otherwise: (error: unknown) => void): void => {
+    try {
+      work();
+    } catch (error) {
+      otherwise(error);
+    }
+  };
+  const recordError = (error: unknown): void => void problems.push(error);
+  const isKnown = ({ clusterId, series }: BufferedSample): boolean =>
+    store.findSeries.get(clusterId, series) !== undefined;
+  const known = new Set(batch.filter(isKnown));
+  for (const part of [batch.filter((one) => known.has(one)), batch.filter((one) => !known.has(one))])
+    for (const ofCluster of groupSamples(part, ({ clusterId }) => clusterId))
+      tryOrElse(
+        () => writeSamples(store, ofCluster),
+        () => {
+          for (const ofSeries of groupSamples(ofCluster, ({ series }) => series))
+            tryOrElse(() => writeSamples(store, ofSeries), recordError);
+        },
+      );
+  // Delete expired series last, because the writes above may have made some of them current again.
+  tryOrElse(() => deleteExpiredSeries(store), recordError);
+  if (problems.length > 0) throw problems.at(-1);
+}
+
+function groupSamples(
+  points: readonly BufferedSample[],
+  getKey: (one: BufferedSample) => string,
+): Iterable<readonly BufferedSample[]> {
+  const groups = new Map<string, BufferedSample[]>();
+  for (const one of points) {
+    const group = groups.get(getKey(one));
+    if (group === undefined) groups.set(getKey(one), [one]);
+    else group.push(one);
+  }
+  return groups.values();
+}
+
+function writeSamples(store: OpenDatabase, points: readonly BufferedSample[]): void {
+  runInTransaction(store.database, () => {
+    for (const one of points) {
+      const id = touchSeries(store, one);
+      rings.forEach(({ stepMs, slots }, ring) => {
+        const at = floorToStep(one.atMs, stepMs);
+        const slot = (at / stepMs) % slots;
+        store.addToStep.run(id, ring, slot, at, one.low, one.high, one.total, one.count);
+      });
+    }
+  });
+}
+
+/** Deletes a batch of expired series, whose members or metrics no longer exist, to free space. */
+function deleteExpiredSeries({ database, longGone }: OpenDatabase): void {
+  const ids = [...longGone.ids].slice(0, expiryBatchSize);
+  if (ids.length === 0) return;
+  runInTransaction(database, () => {
+    // Check the timestamp again, because another process may have updated the series.
+    const dropSeries = database.prepare("DELETE FROM series WHERE id = ? AND newest < ?");
+    const dropSteps = database.prepare("DELETE FROM step WHERE series = ?");
+    for (const id of ids) if (dropSeries.run(id, longGone.beforeMs).changes > 0) dropSteps.run(id);
+  });
+  for (const id of ids) longGone.ids.delete(id);
+}
+
+/** Returns the ID of a series, creating the series if necessary, and updates the time at which it was last seen. */
+function touchSeries(store: OpenDatabase, { clusterId, series, atMs }: BufferedSample): number {
+  const found = store.findSeries.get(clusterId, series) as { id: number; newest: number | null } | undefined;
+  const id = found?.id ?? Number(store.addSeries.run(clusterId, series).lastInsertRowid);
+  const newest = floorToStep(atMs, rings[2].stepMs);
+  if (newest > (found?.newest ?? -Infinity)) store.seeSeries.run(newest, id);
+  store.longGone.ids.delete(id);
+  return id;
+}
+
+function readPoints(
+  store: OpenDatabase,
+  clusterId: string,
+  series: string,
+  ring: number,
+  fromMs: number,
+): HistoryPoint[] {
+  const found = store.findSeries.get(clusterId, series) as { id: number } | undefined;
+  if (found === undefined) return [];
+  const rows = store.readSteps.all(found.id, ring, fromMs) as readonly (Omit<HistoryPoint, "atMs"> & { at: number })[];
+  return rows.map(({ at, low, mean, high }) => ({ atMs: at, low, mean, high }));
+}
+
+/** Returns true if the series' per-minute data was pruned, so that the coarser ring reaches further back. */
+function lacksMinutes(store: OpenDatabase, clusterId: string, series: string, fromMs: number): boolean {
+  const getFirstTimestamp = (ring: number): number =>
+    readPoints(store, clusterId, series, ring, fromMs)[0]?.atMs ?? Infinity;
+  return getFirstTimestamp(1) - getFirstTimestamp(2) > 2 * rings[2].stepMs;
+}
+
+function readDailyMeans(store: OpenDatabase, clusterId: string, series: string, nowMs: number): readonly DayMean[] {
+  const found = store.findSeries.get(clusterId, series) as { id: number } | undefined;
+  if (found === undefined) return [];
+  const rows = store.readDays.all(nowMs, found.id) as readonly { daysAgo: number; mean: number; steps: number }[];
+  return rows.map(({ daysAgo, mean, steps }) => ({ daysAgo, mean, coverage: (steps * rings[2].stepMs) / dayMs }));
+}

@@ -1,0 +1,132 @@
+import type { Assessment } from "../../contract/model/assessment";
+import { isSeenOnce } from "../../contract/logic/findings";
+import { maxEvidencePerFinding, type Finding } from "../../contract/model/health";
+import type { LogLine } from "../../contract/model/logs";
+import type { HistoryEvent } from "../../contract/model/event-history";
+
+/** A period during which a cluster was polled continuously, with the episodes that are still open. */
+export interface MonitoringPeriod {
+  readonly clusterId: string;
+  readonly fromMs: number;
+  /** The time of the latest poll. */
+  readonly seenMs: number;
+  /** Polls further apart than this leave a gap in monitoring and start a new period. */
+  readonly gapMs: number;
+  readonly open: ReadonlyMap<string, EpisodeRow>;
+}
+
+/**
+ * A stored episode: an interval during which a level, finding or role held. An episode without an end lasts as long as
+ * its monitoring period.
+ */
+export interface EpisodeRow {
+  readonly clusterId: string;
+  readonly watchMs: number;
+  readonly key: string;
+  readonly fromMs: number;
+  readonly overMs: number | null;
+  readonly told: HistoryEvent;
+}
+
+/** An app restart or a slow poll shorter than this does not count as a gap. */
+const minGapMs = 60_000;
+/** This computer's clock may be set back by this much without starting a new monitoring period. */
+const clockToleranceMs = 2_000;
+
+interface ObservedState {
+  readonly told: HistoryEvent;
+  /** When the state was first seen, which may be earlier than this poll. */
+  readonly sinceMs: number;
+}
+
+/**
+ * Updates the monitoring period with one assessment, and returns the episodes that started or ended. An assessment with
+ * an unconfirmed critical finding is ignored, because the confirming poll follows a second later.
+ */
+export function updateMonitoringPeriod(
+  before: MonitoringPeriod | null,
+  assessment: Assessment,
+): { readonly watch: MonitoringPeriod | null; readonly changed: readonly EpisodeRow[] } {
+  const { clusterId, takenAt, staleAfterMs, findings } = assessment;
+  if (staleAfterMs <= 0 || findings.some(isSeenOnce)) return { watch: before, changed: [] };
+  const ongoingPeriod =
+    before !== null && takenAt >= before.seenMs - clockToleranceMs && takenAt - before.seenMs <= before.gapMs
+      ? before
+      : null;
+  const fromMs = ongoingPeriod?.fromMs ?? takenAt;
+  const shown = listObservedStates(assessment);
+  /**
+   * A state that is new in this poll started when it was first seen, if that was after the previous poll, and otherwise
+   * now.
+   */
+  const getStartTime = ({ sinceMs }: ObservedState): number =>
+    ongoingPeriod !== null && sinceMs > ongoingPeriod.seenMs && sinceMs < takenAt ? sinceMs : takenAt;
+  const open = new Map<string, EpisodeRow>();
+  const changed: EpisodeRow[] = [];
+  for (const [key, one] of shown) {
+    const there = ongoingPeriod?.open.get(key);
+    const row = there ?? { clusterId, watchMs: fromMs, key, fromMs: getStartTime(one), overMs: null, told: one.told };
+    open.set(key, row);
+    if (there === undefined) changed.push(row);
+  }
+  const levelFromMs = changed.find(({ told }) => told.kind === "level")?.fromMs ?? takenAt;
+  for (const [key, row] of ongoingPeriod?.open ?? [])
+    // A level ends when the next level starts, and roles end at the same time: a failed server was no longer the
+    // primary while its failure was being confirmed.
+    if (!shown.has(key)) changed.push({ ...row, overMs: row.told.kind === "finding" ? takenAt : levelFromMs });
+  // Round up, because a large fleet's poll interval can be fractional and the database column is an integer.
+  const gapMs = Math.ceil(Math.max(minGapMs, staleAfterMs));
+  return { watch: { clusterId, fromMs, seenMs: takenAt, gapMs, open }, changed };
+}
+
+function listObservedStates({ level, findings, members, takenAt }: Assessment): ReadonlyMap<string, ObservedState> {
+  const worst = findings.filter((one) => one.level === level).map(({ firstSeenAt }) => firstSeenAt);
+  const shown = new Map<string, ObservedState>([
+    [`level ${level}`, { told: { kind: "level", level }, sinceMs: Math.min(takenAt, ...worst) }],
+  ]);
+  for (const finding of findings)
+    shown.set(getFindingKey(finding), {
+      told: { kind: "finding", finding: { ...finding, evidence: finding.evidence.slice(0, maxEvidencePerFinding) } },
+      sinceMs: finding.firstSeenAt,
+    });
+  for (const { member, role } of members)
+    if (role.state === "known")
+      shown.set(`role ${member} ${String(role.value)}`, {
+        told: { kind: "role", member, role: String(role.value) },
+        sinceMs: takenAt,
+      });
+  return shown;
+}
+
+function getFindingKey({ code, level, subject }: Finding): string {
+  return `finding ${code} ${level} ${JSON.stringify(subject)}`;
+}
+
+const minuteMs = 60_000;
+const maxLineLength = 500;
+
+/**
+ * Converts recognized log lines to episode rows, which belong to no monitoring period. Rows are keyed by minute, so
+ * rereading a line or repeating a message adds no rows.
+ */
+export function convertLogLinesToEpisodes(clusterId: string, lines: readonly LogLine[]): readonly EpisodeRow[] {
+  return lines
+    .toSorted((one, other) => (one.at ?? 0) - (other.at ?? 0))
+    .flatMap(({ member, at, text, explanation }): readonly EpisodeRow[] => {
+      if (at === null || explanation === null) return [];
+      const atMs = Math.floor(at);
+      const told: HistoryEvent = { kind: "log", member, ...explanation, atMs, text: text.slice(0, maxLineLength) };
+      return [
+        {
+          clusterId,
+          watchMs: 0,
+          key: `log ${member} ${explanation.code}`,
+          // Lines that report the loss of the leader are keyed by second, so that two failovers within a minute get
+          // separate rows.
+          fromMs: atMs - (atMs % (explanation.noticesLoss ? 1_000 : minuteMs)),
+          overMs: atMs,
+          told,
+        },
+      ];
+    });
+}

@@ -1,0 +1,35 @@
+import { Tooltip } from "@mantine/core";
+import { memo, type ReactElement } from "react";
+import type { ObservedMetric } from "../../contract/model/metric";
+import { useTranslator } from "../i18n/translator";
+import { useEvidence } from "./evidence-drawer";
+
+/**
+ * Shows a metric value as a button that opens its evidence. A missing or inapplicable value is styled differently and
+ * has a tooltip with the reason.
+ */
+export const MetricValueText = memo(function MetricValueText({
+  figure,
+}: {
+  readonly figure: ObservedMetric;
+}): ReactElement {
+  const { known, said, t } = useTranslator();
+  const show = useEvidence();
+  const { evidence } = figure;
+  const open = evidence === null ? undefined : () => show(evidence);
+  if (figure.state === "known") {
+    return (
+      <button type="button" className={typeof figure.value === "number" ? "figure number" : "figure"} onClick={open}>
+        {known(figure)}
+      </button>
+    );
+  }
+  const reason = said(figure.reason);
+  return (
+    <Tooltip label={reason} multiline maw={420} events={{ hover: true, focus: true, touch: true }}>
+      <button type="button" className={`figure ${figure.state}`} onClick={open} aria-label={reason}>
+        {figure.state === "missing" ? t("ui/missing") : "–"}
+      </button>
+    </Tooltip>
+  );
+});

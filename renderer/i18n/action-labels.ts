@@ -1,0 +1,23 @@
+import type { RecoveryChoice } from "../state/route";
+import { useTranslator } from "./translator";
+
+export interface ActionLabels {
+  /** Returns the action's title including its target, such as "Fail over to db-02". */
+  readonly title: (act: RecoveryChoice) => string;
+  /** Describes the action's effect and cost. Returns an empty string if the engine has no description. */
+  readonly effect: (act: RecoveryChoice) => string;
+  /**
+   * Returns a target's display name. Engines use an English phrase for "the whole cluster", which is translated here.
+   */
+  readonly targetName: (target: string) => string;
+}
+
+export function useActionLabels(): ActionLabels {
+  const { t, has } = useTranslator();
+  return {
+    title: ({ action, target }) =>
+      has(`${action}.on`) ? t(`${action}.on`, { target }) : t("ui/run-of", { action, target }),
+    effect: ({ action, target }) => (has(`${action}.effect`) ? t(`${action}.effect`, { target }) : ""),
+    targetName: (target) => (/^all(?: masters| that are dead)?$/.test(target) ? t("ui/target-all") : target),
+  };
+}

@@ -1,0 +1,67 @@
+import { createContext, useContext } from "react";
+import type { ObservedMetric } from "../../contract/model/metric";
+import { formatUnit } from "../../contract/i18n/format";
+import { formatMessage, getMessageTemplate } from "../../contract/i18n/format-message";
+import type { Catalogue, MessageParam, Language, Message } from "../../contract/i18n/message";
+import { escapeInvisibleChars } from "../../contract/logic/escape-invisible";
+import { useStore } from "../state/store";
+import en from "./en.json";
+import zhCN from "./zh-CN.json";
+
+const rendererCatalogues: Readonly<Record<Language, Catalogue>> = { en, "zh-CN": zhCN };
+
+export interface Translator {
+  readonly language: Language;
+  readonly t: (code: string, facts?: Readonly<Record<string, MessageParam>>) => string;
+  readonly said: (one: Message) => string;
+  /** Formats a known metric value. A value that is a message code, such as a role, is translated. */
+  readonly known: (figure: ObservedMetric & { state: "known" }) => string;
+  readonly has: (code: string) => boolean;
+}
+
+/**
+ * Returns the translator. It comes from a context because hundreds of store subscriptions would each be re-evaluated on
+ * every poll.
+ */
+export function useTranslator(): Translator {
+  return useContext(TranslatorContext);
+}
+
+/**
+ * Builds the translator for the selected language from the renderer's and the core's messages. Used only by the context
+ * provider.
+ */
+export function useTranslatorFromStore(): Translator {
+  const language = useStore((state) => state.preferences.language);
+  const ofCore = useStore((state) => state.catalogue);
+  return getCachedTranslator(ofCore, language);
+}
+
+let cachedTranslator: { readonly ofCore: Catalogue; readonly translator: Translator } | null = null;
+
+/** Returns a cached translator, so that the message catalogues are not merged again on every render. */
+function getCachedTranslator(ofCore: Catalogue, language: Language): Translator {
+  if (cachedTranslator?.ofCore !== ofCore || cachedTranslator.translator.language !== language)
+    cachedTranslator = { ofCore, translator: createTranslator(ofCore, language) };
+  return cachedTranslator.translator;
+}
+
+function createTranslator(ofCore: Catalogue, language: Language): Translator {
+  const catalogue: Catalogue = { ...ofCore, ...rendererCatalogues[language] };
+  const t: Translator["t"] = (code, facts = {}) =>
+    escapeInvisibleChars(formatMessage(catalogue, language, { code, facts: { ...facts } }));
+  return {
+    language,
+    t,
+    said: (one) => escapeInvisibleChars(formatMessage(catalogue, language, one)),
+    known: (figure) =>
+      escapeInvisibleChars(
+        typeof figure.value === "string"
+          ? (getMessageTemplate(catalogue, figure.value) ?? figure.value)
+          : formatUnit(figure.value, figure.unit, language),
+      ),
+    has: (code) => getMessageTemplate(catalogue, code) !== undefined,
+  };
+}
+
+export const TranslatorContext = createContext<Translator>(createTranslator({}, "en"));

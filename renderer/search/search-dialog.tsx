@@ -1,0 +1,216 @@
+import { Spotlight, spotlight } from "@mantine/spotlight";
+import {
+  IconArrowsExchange,
+  IconFileSearch,
+  IconFileText,
+  IconPower,
+  IconSearch,
+  IconServer2,
+  IconSettings,
+} from "@tabler/icons-react";
+import { useEffect, useState, type ReactElement } from "react";
+import { getFindingMessage } from "../../contract/logic/findings";
+import type { ClusterSummary } from "../../contract/model/assessment";
+import { isStale, getCurrentLevel } from "../../contract/logic/level";
+import { applyStaleness, statusAspects, unknownStatus } from "../../contract/model/status";
+import { useActionLabels } from "../i18n/action-labels";
+import { useTranslator } from "../i18n/translator";
+import { useNow } from "../state/clock";
+import { LevelIcon } from "../components/level-icon";
+import { tabByAspect, clusterTabs } from "../state/route";
+import { navigate, saveReport, useStore } from "../state/store";
+import { matchesSearch, sortClustersBySeverity } from "../views/fleet/fleet-model";
+
+const maxResultsPerGroup = 8;
+
+interface SearchResult {
+  readonly id: string;
+  readonly label: string;
+  readonly about: string;
+  /** Additional search terms that match this result. */
+  readonly keywords?: string;
+  readonly sign: ReactElement;
+  readonly go: () => void;
+}
+
+/**
+ * The Ctrl+K search dialog, which lists suggested actions, clusters, tabs, hosts and findings. It opens each time the
+ * `opened` counter changes.
+ */
+export function SearchDialog({ opened }: { readonly opened: number }): ReactElement {
+  const { t } = useTranslator();
+  const [text, setText] = useState("");
+  useEffect(() => {
+    spotlight.open();
+  }, [opened]);
+  return (
+    <Spotlight.Root query={text} onQueryChange={setText} shortcut={null} size={600} yOffset={96} radius={8}>
+      <Spotlight.Search
+        placeholder={t("ui/find-or-do")}
+        aria-label={t("ui/find-or-do")}
+        leftSection={<IconSearch size={18} aria-hidden />}
+      />
+      <Spotlight.ActionsList>
+        <SearchResults text={text} />
+      </Spotlight.ActionsList>
+    </Spotlight.Root>
+  );
+}
+
+/** Lists the search results. Mounted only while the dialog is open, to avoid computing results otherwise. */
+function SearchResults({ text }: { readonly text: string }): ReactElement {
+  const { t } = useTranslator();
+  const acts = useActionResults();
+  const places = useNavigationResults();
+  const findings = useFindingResults();
+  const filterResults = (hits: readonly SearchResult[]): readonly SearchResult[] =>
+    hits
+      .filter(({ label, about, keywords = "" }) => matchesSearch(text, [label, about, keywords]))
+      .slice(0, maxResultsPerGroup);
+  const groups = [
+    { title: t("ui/find.do"), hits: filterResults(acts) },
+    { title: t("ui/find.go"), hits: filterResults(places) },
+    { title: t("ui/findings"), hits: text === "" ? [] : filterResults(findings) },
+  ].filter(({ hits }) => hits.length > 0);
+  if (groups.length === 0) return <Spotlight.Empty>{t("ui/find.nothing")}</Spotlight.Empty>;
+  return (
+    <>
+      {groups.map(({ title, hits }) => (
+        <Spotlight.ActionsGroup key={title} label={title}>
+          {hits.map((hit) => (
+            <Spotlight.Action
+              key={hit.id}
+              onClick={hit.go}
+              leftSection={hit.sign}
+              label={hit.label}
+              description={hit.about}
+            />
+          ))}
+        </Spotlight.ActionsGroup>
+      ))}
+    </>
+  );
+}
+
+/**
+ * Returns the clusters, most severe first. A cluster with stale data is not shown as healthy and has no suggested
+ * action.
+ */
+function useCurrentFleet(): readonly ClusterSummary[] {
+  const nowMs = useNow();
+  const fleet = [...(useStore((state) => state.fleet)?.values() ?? [])];
+  return sortClustersBySeverity(
+    fleet.map((one) => (isStale(one, nowMs) ? { ...one, level: getCurrentLevel(one, nowMs), act: null } : one)),
+  );
+}
+
+/** Returns search results for all findings except each cluster's worst, which is already shown with the cluster. */
+function useFindingResults(): readonly SearchResult[] {
+  const { said, has } = useTranslator();
+  return useCurrentFleet().flatMap(({ clusterId, name, consequences, otherFindings }) =>
+    [...consequences, ...otherFindings].map((finding, at): SearchResult => ({
+      id: `finding ${clusterId} ${at}`,
+      label: said(getFindingMessage(finding, has)),
+      about: name,
+      sign: <LevelIcon level={finding.level} />,
+      go: () => navigate({ kind: "cluster", clusterId, page: "overview" }),
+    })),
+  );
+}
+
+function useActionResults(): readonly SearchResult[] {
+  const { t } = useTranslator();
+  const { title } = useActionLabels();
+  return useCurrentFleet().flatMap(({ clusterId, name, act }) =>
+    act === null
+      ? []
+      : [
+          {
+            id: `act ${clusterId}`,
+            label: `${title(act)}…`,
+            about: t("ui/find.act-of", { name }),
+            sign: <IconArrowsExchange size={16} aria-hidden />,
+            go: () => navigate({ kind: "cluster", clusterId, page: "recovery", wanted: act }),
+          },
+        ],
+  );
+}
+
+function useNavigationResults(): readonly SearchResult[] {
+  const { t, said, has } = useTranslator();
+  const fleet = useCurrentFleet();
+  const nowMs = useNow();
+  const place = useStore((state) => state.place);
+  const clusters = fleet.map(({ clusterId, name, level, worstFinding }): SearchResult => ({
+    id: clusterId,
+    label: name,
+    about: worstFinding === null ? "" : said(getFindingMessage(worstFinding, has)),
+    sign: <LevelIcon level={level} />,
+    go: () => navigate({ kind: "cluster", clusterId, page: "overview" }),
+  }));
+  const tabs = fleet.flatMap((cluster) =>
+    clusterTabs.map((page): SearchResult => {
+      const aspect = statusAspects.find((one) => tabByAspect[one] === page);
+      const status = applyStaleness(cluster.status ?? unknownStatus, cluster, nowMs);
+      return {
+        id: `${page} ${cluster.clusterId}`,
+        label: t("ui/find.tab-of", { tab: `ui/page-of.${page}`, name: cluster.name }),
+        about: "",
+        keywords: t(`ui/find.words.${page}`),
+        sign: aspect === undefined ? <IconFileSearch size={16} aria-hidden /> : <LevelIcon level={status[aspect]} />,
+        go: () => navigate({ kind: "cluster", clusterId: cluster.clusterId, page }),
+      };
+    }),
+  );
+  // The tabs of the open cluster come first.
+  const isOpen = ({ id }: SearchResult): boolean => place.kind === "cluster" && id.endsWith(` ${place.clusterId}`);
+  const reports = fleet.map(({ clusterId, name }): SearchResult => ({
+    id: `report ${clusterId}`,
+    label: t("ui/find.report-of", { name }),
+    about: "",
+    sign: <IconFileText size={16} aria-hidden />,
+    go: () => void saveReport(clusterId, "html"),
+  }));
+  const hosts = fleet.flatMap(({ clusterId, name, nodes }) =>
+    nodes.map((node): SearchResult => ({
+      id: `host ${clusterId} ${node}`,
+      label: node,
+      about: t("ui/find.host-of", { name }),
+      sign: <IconServer2 size={16} aria-hidden />,
+      go: () => navigate({ kind: "cluster", clusterId, page: "servers" }),
+    })),
+  );
+  const nodes = [...new Set(fleet.flatMap((one) => one.nodes))];
+  const stops = nodes.map((node): SearchResult => ({
+    id: `stop ${node}`,
+    label: t("ui/stop-host.of", { node }),
+    about: "",
+    keywords: t("ui/maintenance"),
+    sign: <IconPower size={16} aria-hidden />,
+    go: () => navigate({ kind: "host", node }),
+  }));
+  const allHosts: SearchResult = {
+    id: "hosts",
+    label: t("ui/hosts.all"),
+    about: "",
+    sign: <IconServer2 size={16} aria-hidden />,
+    go: () => navigate({ kind: "hosts" }),
+  };
+  const settings: SearchResult = {
+    id: "settings",
+    label: t("ui/settings"),
+    about: "",
+    sign: <IconSettings size={16} aria-hidden />,
+    go: () => navigate({ kind: "settings" }),
+  };
+  return [
+    ...clusters,
+    ...tabs.filter(isOpen),
+    ...tabs.filter((hit) => !isOpen(hit)),
+    ...hosts,
+    ...stops,
+    ...reports,
+    allHosts,
+    settings,
+  ];
+}

@@ -1,0 +1,46 @@
+import { useEffect, useEffectEvent, useState } from "react";
+import type { MetricHistory } from "../../contract/model/metric-history";
+import { request } from "../api";
+
+interface RefreshOptions {
+  readonly refreshMs?: number;
+  /**
+   * Pauses refreshing, for example while the pointer is over a chart. Changing the series or time span still triggers a
+   * load.
+   */
+  readonly isPaused?: boolean;
+}
+
+/**
+ * Returns the metric history of the last `spanMs`, refreshed periodically, or null until the first response. If a
+ * request fails, the previous data is kept.
+ */
+export function useMetricHistory(
+  clusterId: string,
+  series: readonly string[],
+  spanMs: number,
+  { refreshMs = 10_000, isPaused = false }: RefreshOptions = {},
+): MetricHistory | null {
+  const [history, setHistory] = useState<MetricHistory | null>(null);
+  const seriesKey = series.join("\n");
+  const mayRefresh = useEffectEvent(() => !isPaused);
+  useEffect(() => {
+    if (seriesKey === "") return;
+    let isCancelled = false;
+    const read = async (): Promise<void> => {
+      const reply = await request("history:read", {
+        clusterId,
+        series: seriesKey.split("\n"),
+        fromMs: Date.now() - spanMs,
+      });
+      if (!isCancelled && reply.ok) setHistory(reply.value);
+    };
+    void read();
+    const timer = setInterval(() => mayRefresh() && void read(), refreshMs);
+    return () => {
+      isCancelled = true;
+      clearInterval(timer);
+    };
+  }, [clusterId, seriesKey, spanMs, refreshMs]);
+  return history;
+}

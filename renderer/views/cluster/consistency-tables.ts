@@ -1,0 +1,28 @@
+import type { Assessment } from "../../../contract/model/assessment";
+import type { DetailTableData, MemberAgreement } from "../../../contract/model/consistency";
+import type { ObservedMetric } from "../../../contract/model/metric";
+
+/** Sorts agreement tables: disagreements first, then unknown results, then agreements. */
+export function sortByVerdict(tables: readonly MemberAgreement[]): readonly MemberAgreement[] {
+  const order = ["broken", "unknown", "holds"];
+  return tables.toSorted((one, other) => order.indexOf(one.verdict) - order.indexOf(other.verdict));
+}
+
+/** Returns the value that the most members report, or null if no member reported a value. */
+export function findMostCommonValue({ witnesses }: MemberAgreement): (ObservedMetric & { state: "known" }) | null {
+  const counts = new Map<string, { figure: ObservedMetric & { state: "known" }; count: number }>();
+  for (const { says } of witnesses) {
+    if (says.state !== "known") continue;
+    const key = String(says.value);
+    counts.set(key, { figure: says, count: (counts.get(key)?.count ?? 0) + 1 });
+  }
+  return [...counts.values()].sort((one, other) => other.count - one.count)[0]?.figure ?? null;
+}
+
+/** Separates tables with rows from empty tables, which are shown as a single line. */
+export function partitionEmptyTables(tables: Assessment["consistency"]["tables"]): {
+  readonly full: readonly DetailTableData[];
+  readonly empty: readonly DetailTableData[];
+} {
+  return { full: tables.filter(({ rows }) => rows.length > 0), empty: tables.filter(({ rows }) => rows.length === 0) };
+}

@@ -1,0 +1,103 @@
+import { IconCrown, IconFileText, IconUser } from "@tabler/icons-react";
+import { useState, type ReactElement } from "react";
+import { formatUnit } from "../../../contract/i18n/format";
+import type { TimelineEvent, Takeover } from "../../../contract/logic/timeline";
+import { useEventText } from "../../i18n/event-text";
+import { useTranslator } from "../../i18n/translator";
+import { LevelIcon } from "../../components/level-icon";
+import { Timestamp, useBriefAge } from "../../components/time";
+import { FailoverCause } from "./failover-cause";
+
+const collapsedEventCount = 6;
+
+interface EventListProps {
+  readonly clusterId: string;
+  readonly all: readonly TimelineEvent[];
+  /** Opens the cluster's state at the given time. */
+  readonly show: (atMs: number) => void;
+  readonly showLogs: (atMs: number) => void;
+}
+
+/** Lists a cluster's events, newest first. */
+export function EventList({ clusterId, all, show, showLogs }: EventListProps): ReactElement | null {
+  const { t } = useTranslator();
+  const describeEvent = useEventText();
+  const [isExpanded, setExpanded] = useState(false);
+  if (all.length === 0) return <p className="dim small">{t("ui/happened-nothing")}</p>;
+  const newest = all.toReversed();
+  // Always show the latest leader change, which the events that follow a failover would otherwise push out of the
+  // collapsed list.
+  const lastTakeover = newest.find(({ kind }) => kind === "leads");
+  const few = newest.filter((one, at) => at < collapsedEventCount || one === lastTakeover);
+  const shown = isExpanded ? newest : few;
+  return (
+    <>
+      <ul className="events timed" aria-label={t("ui/what-happened")}>
+        {shown.map((one) => (
+          <li key={`${one.fromMs} ${one.kind} ${describeEvent(one)}`}>
+            <button type="button" className="plain-button link" onClick={() => show(one.fromMs)}>
+              <Timestamp atMs={one.fromMs} />
+            </button>
+            <EventIcon happening={one} />
+            <div>
+              {describeEvent(one)} {one.kind === "finding" && <FindingDuration {...one} />}{" "}
+              <button
+                type="button"
+                className="plain-button link small"
+                aria-label={t("ui/log-of", { what: describeEvent(one) })}
+                onClick={() => showLogs(one.fromMs)}
+              >
+                {t("ui/log")}
+              </button>{" "}
+              {one.kind === "leads" && <FailoverCauseToggle clusterId={clusterId} takeover={one} />}
+            </div>
+          </li>
+        ))}
+      </ul>
+      {all.length > few.length && (
+        <button type="button" className="plain-button link small" onClick={() => setExpanded(!isExpanded)}>
+          {isExpanded ? t("ui/happened-fewer") : t("ui/happened-more", { count: all.length - few.length })}
+        </button>
+      )}
+    </>
+  );
+}
+
+function FailoverCauseToggle(props: { readonly clusterId: string; readonly takeover: Takeover }): ReactElement {
+  const { t } = useTranslator();
+  const [isOpen, setOpen] = useState(false);
+  return (
+    <>
+      <button
+        type="button"
+        className="plain-button link small"
+        style={{ marginLeft: 6 }}
+        aria-expanded={isOpen}
+        onClick={() => setOpen(!isOpen)}
+      >
+        {t("ui/why")}
+      </button>
+      {isOpen && <FailoverCause {...props} />}
+    </>
+  );
+}
+
+function EventIcon({ happening }: { readonly happening: TimelineEvent }): ReactElement {
+  if (happening.kind === "finding") return <LevelIcon level={happening.finding.level} />;
+  if (happening.kind === "log") return <IconFileText size={16} aria-hidden />;
+  return happening.kind === "run" ? <IconUser size={16} aria-hidden /> : <IconCrown size={16} aria-hidden />;
+}
+
+/** Shows how long a finding lasted. It is described as finished only if its end was observed. */
+function FindingDuration({ fromMs, untilMs, end, times }: Extract<TimelineEvent, { kind: "finding" }>): ReactElement {
+  const { t, language } = useTranslator();
+  // An ongoing finding shows the same live age as the incident card.
+  const age = useBriefAge(fromMs);
+  const length = end === "lasts" ? age : formatUnit(Math.max(1_000, untilMs - fromMs), "duration", language);
+  return (
+    <span className="dim">
+      {t(`ui/happened.${end}`, { length })}
+      {times > 1 && `${t("ui/comma")}${t("ui/happened-times", { times })}`}
+    </span>
+  );
+}

@@ -1,0 +1,39 @@
+import type { ClusterSummary } from "../../../contract/model/assessment";
+import type { LevelSpan } from "../../charts/history-model";
+import type { DailyHealth } from "../../state/daily-health";
+
+export interface ProblemSpan {
+  readonly cluster: ClusterSummary;
+  readonly span: LevelSpan;
+  /**
+   * How the problem ended. `unseen` means that monitoring stopped or had a gap; `changed` means that another problem
+   * level followed.
+   */
+  readonly end: "over" | "changed" | "lasts" | "unseen";
+}
+
+const problemLevels = ["critical", "degraded", "unknown"];
+
+/** Lists the critical, degraded and unknown spans that ended after `sinceMs`, newest first. */
+export function listProblemsSince(
+  fleet: readonly ClusterSummary[],
+  days: Readonly<Record<string, DailyHealth>>,
+  sinceMs: number,
+): readonly ProblemSpan[] {
+  return fleet
+    .flatMap((cluster) =>
+      (days[cluster.clusterId]?.spans ?? []).map((span, at, all): ProblemSpan => ({
+        cluster,
+        span,
+        end: classifyProblemEnd(span, all[at + 1], cluster),
+      })),
+    )
+    .filter(({ span }) => span.untilMs > sinceMs && problemLevels.includes(span.level))
+    .sort((one, other) => other.span.fromMs - one.span.fromMs);
+}
+
+function classifyProblemEnd(span: LevelSpan, next: LevelSpan | undefined, now: ClusterSummary): ProblemSpan["end"] {
+  if (next === undefined) return now.level === span.level && now.staleAfterMs > 0 ? "lasts" : "unseen";
+  if (next.fromMs > span.untilMs) return "unseen";
+  return problemLevels.includes(next.level) ? "changed" : "over";
+}

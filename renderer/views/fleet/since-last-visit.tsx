@@ -1,0 +1,79 @@
+import { type ReactElement } from "react";
+import type { ClusterSummary } from "../../../contract/model/assessment";
+import { formatUnit } from "../../../contract/i18n/format";
+import { useTranslator } from "../../i18n/translator";
+import { LevelIcon } from "../../components/level-icon";
+import { Timestamp } from "../../components/time";
+import { useAllDailyHealth, useLoadDailyHealth } from "../../state/daily-health";
+import { useLastVisit } from "../../state/last-visit";
+import { navigate, showClusterAtTime } from "../../state/store";
+import { listProblemsSince } from "./problem-spans";
+import { useExactDailyHealth } from "./use-exact-daily-health";
+
+const maxProblems = 8;
+
+/** Lists the problems that occurred since the user's last visit, for example at the start of a shift. */
+export function SinceLastVisit({ fleet }: { readonly fleet: readonly ClusterSummary[] }): ReactElement | null {
+  const { t, language } = useTranslator();
+  const days = useAllDailyHealth();
+  const lastVisitMs = useLastVisit(({ atMs }) => atMs);
+  useLoadDailyHealth(fleet.map(({ clusterId }) => clusterId));
+  const rounded = lastVisitMs === null ? [] : listProblemsSince(fleet, days, lastVisitMs).slice(0, maxProblems);
+  const exact = useExactDailyHealth(
+    rounded.map(({ cluster }) => cluster.clusterId),
+    days,
+  );
+  if (lastVisitMs === null) return null;
+  // Hide brief "unknown" spans, which occur while a critical finding waits for a second poll to confirm it.
+  const problems = listProblemsSince(fleet, { ...days, ...exact }, lastVisitMs).filter(
+    ({ span, end }) => span.level !== "unknown" || end !== "changed" || span.untilMs - span.fromMs >= 10_000,
+  );
+  const isRead = fleet.every(({ clusterId }) => clusterId in days);
+  return (
+    <section className="card pad">
+      <div className="row between">
+        <h2>{t("ui/since-looked")}</h2>
+        <button
+          type="button"
+          className="plain-button link small"
+          title={t("ui/look-back.hint")}
+          onClick={() => navigate({ kind: "fleet", atMs: lastVisitMs })}
+        >
+          <Timestamp atMs={lastVisitMs} />
+        </button>
+      </div>
+      {problems.length === 0 && <p className="dim">{t(isRead ? "ui/since-looked-nothing" : "ui/loading")}</p>}
+      <ul className="events timed">
+        {problems.slice(0, maxProblems).map(({ cluster, span, end }) => (
+          <li key={`${cluster.clusterId} ${span.fromMs}`}>
+            <button
+              type="button"
+              className="plain-button link"
+              title={t("ui/look-back.hint")}
+              onClick={() => showClusterAtTime(cluster.clusterId, span.fromMs)}
+            >
+              <Timestamp atMs={span.fromMs} />
+            </button>
+            <LevelIcon level={span.level} />
+            <span>
+              <button
+                type="button"
+                className="plain-button strong"
+                onClick={() => navigate({ kind: "cluster", clusterId: cluster.clusterId, page: "overview" })}
+              >
+                {cluster.name}
+              </button>{" "}
+              {t(`ui/since-looked.${end}`, {
+                level: `ui/level.${span.level}`,
+                age: formatUnit(Math.max(1_000, span.untilMs - span.fromMs), "duration", language),
+              })}
+            </span>
+          </li>
+        ))}
+      </ul>
+      {problems.length > maxProblems && (
+        <p className="dim small">{t("ui/import.more", { count: problems.length - maxProblems })}</p>
+      )}
+    </section>
+  );
+}

@@ -1,0 +1,34 @@
+import { useEffect, useState } from "react";
+import { request } from "../../api";
+import type { DailyHealth } from "../../state/daily-health";
+
+/**
+ * Returns 24-hour health histories with exact times from the event history, matching reports and receipts (the metric
+ * history rounds to minutes). A cluster is omitted until its events have loaded. Reloads whenever `days` changes.
+ */
+export function useExactDailyHealth(
+  clusterIds: readonly string[],
+  days: Readonly<Record<string, DailyHealth>>,
+): Readonly<Record<string, DailyHealth>> {
+  const [exact, setExact] = useState<Readonly<Record<string, DailyHealth>>>({});
+  const idsKey = [...new Set(clusterIds)].sort().join("\n");
+  useEffect(() => {
+    let isCancelled = false;
+    const read = async (clusterId: string): Promise<readonly (readonly [string, DailyHealth])[]> => {
+      const whole = days[clusterId]?.whole;
+      const reply = whole === undefined ? null : await request("past:read", { clusterId, ...whole });
+      if (whole === undefined || reply?.ok !== true || reply.value.problem !== null) return [];
+      const spans = reply.value.episodes.flatMap(({ told, fromMs, untilMs }) =>
+        told.kind === "level" ? [{ level: told.level, fromMs, untilMs }] : [],
+      );
+      return spans.length === 0 ? [] : [[clusterId, { whole, spans }]];
+    };
+    void Promise.all(idsKey.split("\n").map(read)).then(
+      (all) => isCancelled || setExact(Object.fromEntries(all.flat())),
+    );
+    return () => {
+      isCancelled = true;
+    };
+  }, [idsKey, days]);
+  return exact;
+}

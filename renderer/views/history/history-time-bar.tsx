@@ -1,0 +1,58 @@
+import { Button, TextInput } from "@mantine/core";
+import { IconHistory } from "@tabler/icons-react";
+import type { ReactElement } from "react";
+import { useTranslator } from "../../i18n/translator";
+import { useClock } from "../../state/clock";
+import { formatLocalTime, formatInputTime } from "../../charts/time-model";
+import type { Route } from "../../state/route";
+import { navigate, navigateInPlace } from "../../state/store";
+
+interface HistoryTimeBarProps {
+  readonly atMs: number;
+  /** Returns the route of the same page at another time. */
+  readonly look: (atMs: number) => Route;
+}
+
+/**
+ * The banner of a historical view. It shows the viewed time, with controls to change the time, view all clusters, or
+ * return to the live view.
+ */
+export function HistoryTimeBar({ atMs, look }: HistoryTimeBarProps): ReactElement {
+  const { t, language } = useTranslator();
+  const time = useClock((now) => formatLocalTime(atMs, now, language, false));
+  const latest = useClock(formatInputTime);
+  const currentRoute = look(atMs);
+  const now: Route =
+    currentRoute.kind === "cluster"
+      ? { kind: "cluster", clusterId: currentRoute.clusterId, page: currentRoute.page }
+      : { kind: "fleet" };
+  return (
+    <div className="then row between wraps" role="status">
+      <span className="row strong">
+        <IconHistory size={18} aria-hidden />
+        {t("ui/as-of", { time })}
+      </span>
+      <span className="row">
+        {currentRoute.kind === "cluster" && (
+          <Button size="xs" variant="default" onClick={() => navigate({ kind: "fleet", atMs })}>
+            {t("ui/as-of.fleet")}
+          </Button>
+        )}
+        <TextInput
+          type="datetime-local"
+          size="xs"
+          aria-label={t("ui/as-of.choose")}
+          value={formatInputTime(atMs)}
+          max={latest}
+          onChange={(event) => {
+            const chosen = new Date(event.currentTarget.value).getTime();
+            if (chosen <= Date.now()) navigateInPlace(look(chosen));
+          }}
+        />
+        <Button size="xs" onClick={() => navigate(now)}>
+          {t("ui/as-of.back")}
+        </Button>
+      </span>
+    </div>
+  );
+}

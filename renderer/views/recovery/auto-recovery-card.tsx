@@ -1,0 +1,99 @@
+import { Button, Modal, SegmentedControl } from "@mantine/core";
+import { useEffect, useState, type ReactElement } from "react";
+import type { Assessment } from "../../../contract/model/assessment";
+import {
+  autoRecoveryKinds,
+  autoRecoveryModes,
+  type AutoRecoveryStatus,
+  type AutoRecoveryKind,
+} from "../../../contract/model/automatic";
+import { request } from "../../api";
+import { useActionLabels } from "../../i18n/action-labels";
+import { useTranslator } from "../../i18n/translator";
+import { Timestamp } from "../../components/time";
+import { unwrapReply, useStore } from "../../state/store";
+
+/** Shows a cluster's automatic recovery settings and the log of automatic recoveries, including dry runs. */
+export function AutoRecoveryCard({ assessment }: { readonly assessment: Assessment }): ReactElement | null {
+  const { t, said } = useTranslator();
+  const { title } = useActionLabels();
+  const { clusterId, recoveries } = assessment;
+  const isOff = useStore(({ preferences }) => preferences.readOnly || preferences.automaticOff === true);
+  const upcoming = useStore((state) => state.upcoming[clusterId]);
+  const [automation, setAutomation] = useState<AutoRecoveryStatus | null>(null);
+  const [isConfirming, setConfirming] = useState(false);
+  const allow = (kind: AutoRecoveryKind, mode: (typeof autoRecoveryModes)[number] | null): void =>
+    void unwrapReply(request("automatic:allow", { clusterId, kind, mode })).then((now) => now && setAutomation(now));
+  // Reload whenever the pending recovery changes, because the same response contains the log.
+  useEffect(
+    () => void unwrapReply(request("automatic:read", { clusterId })).then(setAutomation),
+    [clusterId, upcoming],
+  );
+  const kinds = autoRecoveryKinds.filter((kind) => recoveries.some(({ byItself }) => byItself?.kind === kind));
+  if (automation === null || kinds.length === 0) return null;
+  const modes = kinds.flatMap((kind) => automation.allowed[kind] ?? []);
+  const state = modes.length === 0 ? "none" : isOff ? "all-off" : modes.includes("on") ? "some" : "dry";
+  return (
+    <details className="card pad">
+      <summary>
+        {t("ui/by-itself")} <span className="dim">{t(`ui/by-itself.${state}`)}</span>
+      </summary>
+      <p className="dim" style={{ margin: "8px 0" }}>
+        {t("ui/by-itself.help")}
+      </p>
+      {kinds.map((kind) => (
+        <div key={kind} className="row between wraps" style={{ padding: "6px 0" }}>
+          <span>{t(`ui/by-itself.${kind}`)}</span>
+          <SegmentedControl
+            size="xs"
+            aria-label={t(`ui/by-itself.${kind}`)}
+            value={automation.allowed[kind] ?? "off"}
+            data={["off", ...autoRecoveryModes].map((value) => ({ value, label: t(`ui/by-itself.mode-${value}`) }))}
+            onChange={(value) => {
+              const mode = autoRecoveryModes.find((one) => one === value) ?? null;
+              if (kind === "fail-over" && mode === "on") setConfirming(true);
+              else allow(kind, mode);
+            }}
+          />
+        </div>
+      ))}
+      <Modal
+        opened={isConfirming}
+        onClose={() => setConfirming(false)}
+        title={t("ui/auto-failover.confirm", { name: assessment.name })}
+        closeButtonProps={{ "aria-label": t("ui/close") }}
+      >
+        <p>{t("ui/auto-failover.warning")}</p>
+        <div className="row right" style={{ marginTop: 16 }}>
+          <Button variant="default" data-autofocus onClick={() => setConfirming(false)}>
+            {t("ui/cancel")}
+          </Button>
+          <Button
+            onClick={() => {
+              setConfirming(false);
+              allow("fail-over", "on");
+            }}
+          >
+            {t("ui/auto-failover.turn-on")}
+          </Button>
+        </div>
+      </Modal>
+      {automation.records.length > 0 && (
+        <ul className="events named" style={{ marginTop: 8 }}>
+          {automation.records.map(({ at, action, target, what, reason }) => (
+            <li key={`${at} ${what}`}>
+              <span className="dim">
+                <Timestamp atMs={at} withSeconds />
+              </span>
+              <span>
+                {title({ action, target })}
+                {t("ui/colon")}
+                {t(`ui/by-itself.was-${what}`)} {reason !== null && said(reason)}
+              </span>
+            </li>
+          ))}
+        </ul>
+      )}
+    </details>
+  );
+}

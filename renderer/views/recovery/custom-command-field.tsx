@@ -1,0 +1,36 @@
+import { Button, Textarea } from "@mantine/core";
+import type { ReactElement } from "react";
+import { useTranslator } from "../../i18n/translator";
+
+interface CustomCommandFieldProps {
+  readonly command: string;
+  readonly typed: string;
+  readonly type: (typed: string) => void;
+  /** Creates a new plan with the entered command. */
+  readonly draw: () => void;
+}
+
+/** A field for a custom command, such as an upgrade, that runs on each host while the plan has its server stopped. */
+export function CustomCommandField({ command, typed, type, draw }: CustomCommandFieldProps): ReactElement {
+  const { t } = useTranslator();
+  return (
+    <details className="card pad" open={command !== ""}>
+      <summary>{t("ui/own-command")}</summary>
+      <p className="dim" style={{ margin: "6px 0" }}>
+        {t("ui/own-command.help")}
+      </p>
+      <Textarea
+        autosize
+        aria-label={t("ui/own-command")}
+        classNames={{ input: "mono" }}
+        placeholder="apt-get install -y --only-upgrade …"
+        value={typed}
+        onChange={(event) => type(event.currentTarget.value)}
+        spellCheck={false}
+      />
+      <Button variant="default" style={{ marginTop: 8 }} disabled={typed.trim() === command} onClick={draw}>
+        {t("ui/own-command.plan")}
+      </Button>
+    </details>
+  );
+}

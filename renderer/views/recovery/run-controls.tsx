@@ -1,0 +1,136 @@
+import { Button, TextInput } from "@mantine/core";
+import { useState, type ReactElement } from "react";
+import type { RunRecord } from "../../../contract/model/recovery";
+import { getRollingProgress } from "../../../contract/logic/rolling-progress";
+import { request } from "../../api";
+import { useActionLabels } from "../../i18n/action-labels";
+import { useTranslator } from "../../i18n/translator";
+import { unwrapReply, storeRun } from "../../state/store";
+
+export const activeRunStates: readonly RunRecord["state"][] = ["approved", "running", "verifying", "undoing"];
+const finishedRunStates: readonly RunRecord["state"][] = ["done", "failed", "stopped"];
+
+/** Plans the rollback of a run, or its remaining steps. */
+export type PlanFollowUp = (run: RunRecord, what: "undo" | "rest") => Promise<void>;
+
+interface RunControlsProps {
+  readonly run: RunRecord;
+  readonly planAfter: PlanFollowUp;
+}
+
+/** The controls available for a run in its current state: stop, resolve, continue, roll back and acknowledge. */
+export function RunControls({ run, planAfter }: RunControlsProps): ReactElement {
+  const { t, said } = useTranslator();
+  const { runId, undoObstacle, state } = run;
+  const isStopRequested = run.acts.at(-1)?.kind === "stop-asked";
+  const put = async (reply: ReturnType<typeof request<"recovery:stop">>): Promise<void> => {
+    const next = await unwrapReply(reply);
+    if (next !== null) storeRun(next);
+  };
+  return (
+    <>
+      {activeRunStates.includes(state) && state !== "verifying" && (
+        <div className="row">
+          <Button
+            color="red.9"
+            disabled={isStopRequested}
+            onClick={() => void put(request("recovery:stop", { runId }))}
+          >
+            {t(isStopRequested ? "ui/stopping" : "ui/stop")}
+          </Button>
+          <span className="dim">{t(run.rolling === undefined ? "ui/stop-help" : "ui/stop-help.rolling")}</span>
+        </div>
+      )}
+      {state === "in-doubt" && (
+        <div className="row">
+          <Button onClick={() => void put(request("recovery:resolve", { runId }))}>{t("ui/resolve")}</Button>
+        </div>
+      )}
+      <ContinueButton run={run} planAfter={planAfter} />
+      {finishedRunStates.includes(state) && undoObstacle === null && (
+        <div className="row">
+          <Button variant="default" onClick={() => void planAfter(run, "undo")}>
+            {t("ui/plan-undo")}
+          </Button>
+        </div>
+      )}
+      {finishedRunStates.includes(state) && undoObstacle !== null && (
+        <p className="dim">
+          {t("ui/no-undo")} {said(undoObstacle)}
+        </p>
+      )}
+      {run.needsAcknowledgement && <AcknowledgeForm run={run} put={put} />}
+      {run.acknowledgement !== null && <p className="dim">{t("ui/acknowledged", { note: run.acknowledgement })}</p>}
+    </>
+  );
+}
+
+/** A button that continues a rolling operation. It also acknowledges the run, which the next run requires. */
+function ContinueButton({ run, planAfter }: RunControlsProps): ReactElement | null {
+  const { t } = useTranslator();
+  const turns = getRollingProgress(run);
+  if (turns === null || (run.state === "in-doubt" && run.needsAcknowledgement)) return null;
+  const note = t("ui/turns", { done: turns.done.join(", "), left: turns.left.join(", ") });
+  const continueRun = async (): Promise<void> => {
+    const acknowledged = run.needsAcknowledgement
+      ? await unwrapReply(request("recovery:acknowledge", { runId: run.runId, note }))
+      : run;
+    if (acknowledged === null) return;
+    storeRun(acknowledged);
+    await planAfter(acknowledged, "rest");
+  };
+  return (
+    <div className="row">
+      <Button onClick={() => void continueRun()}>{t("ui/plan-rest")}</Button>
+      <span className="dim">{note}</span>
+    </div>
+  );
+}
+
+interface AcknowledgeProps {
+  readonly run: RunRecord;
+  readonly put: (reply: ReturnType<typeof request<"recovery:stop">>) => Promise<void>;
+}
+
+/**
+ * An acknowledgement form shown above a new plan, because the runner refuses the plan while a recent run is
+ * unacknowledged.
+ */
+export function AcknowledgePreviousRun({ run }: { readonly run: RunRecord }): ReactElement {
+  const { t } = useTranslator();
+  const { title } = useActionLabels();
+  const put: AcknowledgeProps["put"] = async (reply) => {
+    const next = await unwrapReply(reply);
+    if (next !== null) storeRun(next);
+  };
+  return (
+    <section className="card pad stack tight">
+      <p className="strong">{t("ui/acknowledge-first", { act: title(run), state: `ui/run.${run.state}` })}</p>
+      <AcknowledgeForm run={run} put={put} />
+    </section>
+  );
+}
+
+/** The acknowledgement form. The note is prefilled with the run's outcome, so editing it is optional. */
+function AcknowledgeForm({ run, put }: AcknowledgeProps): ReactElement {
+  const { t, said } = useTranslator();
+  const [note, setNote] = useState(() => (run.verdict === null ? t(`ui/run.${run.state}`) : said(run.verdict)));
+  return (
+    <div className="approval">
+      <TextInput
+        className="grow"
+        label={t("ui/note")}
+        value={note}
+        onChange={(event) => setNote(event.currentTarget.value)}
+      />
+      <Button
+        variant="default"
+        size="sm"
+        disabled={note.trim() === ""}
+        onClick={() => void put(request("recovery:acknowledge", { runId: run.runId, note }))}
+      >
+        {t("ui/acknowledge")}
+      </Button>
+    </div>
+  );
+}

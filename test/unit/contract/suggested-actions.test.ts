@@ -1,0 +1,82 @@
+import { describe, expect, it } from "vitest";
+import { listSuggestedActions, selectTopActions } from "../../../contract/logic/suggested-actions";
+import { listRootFindings } from "../../../contract/logic/findings";
+import { engines } from "../../../main/engine/registry";
+import { catalogues } from "../../../main/core/catalogue";
+import { assessCase } from "../../../tools/record/evaluate-case";
+
+function listActionLabels(engine: string, name: string, of = listSuggestedActions): readonly string[] {
+  const found = engines.find(({ id }) => id === engine)!;
+  const { findings, recoveries } = found.open((opened) => assessCase(opened, name));
+  return of(listRootFindings(findings)[0]!, findings, recoveries).map(
+    ({ action, target, objections }) => `${objections.length === 0 ? "" : "not "}${action.split("/")[1]} ${target}`,
+  );
+}
+
+describe("the suggested actions for a finding", () => {
+  it("list available actions first, then blocked actions with their reasons", () => {
+    expect(listActionLabels("postgresql", "primary-killed")).toEqual([
+      "start-primary pg-1",
+      "failover pg-2",
+      "failover-on-attestation pg-2",
+      "not rejoin-as-standby pg-1",
+      "not rewind-to-primary pg-1",
+      "not rebuild-from-primary pg-1",
+      "not point-at-primary pg-2",
+    ]);
+    expect(listActionLabels("postgresql", "standby-stopped")[0]).toBe("start-standby pg-3");
+    expect(listActionLabels("redis-cluster", "master-killed")[0]).toBe("forced-failover r5");
+  });
+
+  it("omit follow-up actions from the short list, and omit data-loss actions if a safe one exists", () => {
+    expect(listActionLabels("postgresql", "primary-killed", selectTopActions)).toEqual([
+      "start-primary pg-1",
+      "failover pg-2",
+    ]);
+    expect(listActionLabels("redis-cluster", "majority-killed", selectTopActions).join()).toMatch(/(?<!not )takeover/);
+  });
+
+  it("target the finding's own subject", () => {
+    const assess = (engine: string, name: string) =>
+      engines.find(({ id }) => id === engine)!.open((opened) => assessCase(opened, name));
+    const shards = assess("redis-cluster", "majority-killed");
+    const lost = shards.findings.filter(({ code }) => code === "redis-cluster/ShardWithoutMaster");
+    const targetsOf = (action: string) =>
+      lost.map(
+        (one) => listSuggestedActions(one, [one], shards.recoveries).find((act) => act.action === action)?.target,
+      );
+    expect(targetsOf("redis-cluster/start-node")).toEqual(["r1", "r2"]);
+    expect(targetsOf("redis-cluster/takeover")).toEqual(["r5", "r6"]);
+
+    const slots = assess("postgresql", "slot-left-over");
+    const left = slots.findings.find(({ code }) => code === "postgresql/SlotLeftOver")!;
+    const dropped = (targets: readonly string[]) =>
+      listSuggestedActions(
+        left,
+        [left],
+        [
+          {
+            ...slots.recoveries.find(({ action }) => action === "postgresql/drop-slot")!,
+            targets: targets.map((target) => ({ target, objections: [] })),
+          },
+        ],
+      ).map(({ target }) => target);
+    expect(dropped(["other", "left", "left (pg-3)"])).toEqual(["left (pg-3)"]);
+    expect(dropped(["other"])).toEqual([]);
+  });
+
+  it("are empty for an unconfirmed finding", () => {
+    for (const engine of engines)
+      for (const name of ["one-node-silent", "garbled"]) {
+        const { findings, recoveries } = engine.open((opened) => assessCase(opened, name));
+        for (const doubt of findings.filter(({ level }) => level === "unknown"))
+          expect(listSuggestedActions(doubt, findings, recoveries)).toEqual([]);
+      }
+  });
+
+  it("have a title with the target and a description of the effect, in both languages", () => {
+    const codes = engines.flatMap(({ recoveries }) => recoveries.flatMap((code) => [`${code}.on`, `${code}.effect`]));
+    for (const catalogue of Object.values(catalogues))
+      expect(codes.filter((code) => catalogue[code] === undefined)).toEqual([]);
+  });
+});

@@ -1,0 +1,400 @@
+import { execFileSync } from "node:child_process";
+import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { describe, expect, it } from "vitest";
+import type { Engine, MemberReadings, Step } from "../../../../main/engine/engine";
+import { hdfsHealthRules } from "../../../../main/engine/hdfs/health";
+import { assessHdfsFailureImpact } from "../../../../main/engine/hdfs/failure-impact";
+import type { NameNodeView } from "../../../../main/engine/hdfs/name-node";
+import { createHdfsProbes, parseImagePresence, type HdfsProbes } from "../../../../main/engine/hdfs/probes";
+import { bootstrapStandby } from "../../../../main/engine/hdfs/recovery/bootstrap";
+import { makeActive } from "../../../../main/engine/hdfs/recovery/manual-failover";
+import { hdfsEvaluators } from "../../../../main/engine/hdfs/recovery/conditions";
+import { decommissionDataNode, recommissionDataNode } from "../../../../main/engine/hdfs/recovery/decommission";
+import { failover } from "../../../../main/engine/hdfs/recovery/failover";
+import { restartDaemon } from "../../../../main/engine/hdfs/recovery/restart";
+import { hdfsSettings } from "../../../../main/engine/hdfs/settings";
+import { listInSyncJournalNodes, buildHdfsSnapshot, type HdfsSnapshot } from "../../../../main/engine/hdfs/snapshot";
+import { assessHdfsTolerance } from "../../../../main/engine/hdfs/tolerance";
+import { ValueUnavailableError } from "../../../../main/probe/probe";
+import { replayCase } from "../../../../tools/record/case";
+
+type Members = readonly MemberReadings<typeof hdfsSettings, HdfsProbes>[];
+
+const parts = { id: "hdfs", settings: hdfsSettings, probes: createHdfsProbes };
+const recorded = (name: string): Members =>
+  replayCase(parts as unknown as Engine<typeof hdfsSettings, HdfsProbes, unknown>, name);
+const without = (...names: readonly string[]): Members =>
+  recorded("healthy").filter(({ memberConfig }) => !names.includes(memberConfig.member));
+
+/** Returns the healthy recording with a change applied to what both NameNodes report. */
+function told(change: (view: NameNodeView) => Partial<NameNodeView>): HdfsSnapshot {
+  return buildHdfsSnapshot(
+    recorded("healthy").map((one): Members[number] => {
+      const { nameNode } = one.readings;
+      if (nameNode?.kind !== "value") return one;
+      const value = { ...nameNode.value, ...change(nameNode.value) };
+      return { ...one, readings: { ...one.readings, nameNode: { ...nameNode, value } } };
+    }),
+  );
+}
+
+function found(snapshot: HdfsSnapshot): readonly string[] {
+  return hdfsHealthRules.flatMap((rule) =>
+    rule.find(snapshot).map((one) => [rule.code, one.cannotTell?.code].filter((code) => code !== undefined).join(" ")),
+  );
+}
+
+describe("a DataNode that is unresponsive but not yet declared dead", () => {
+  const silent = (silentMs: number): HdfsSnapshot =>
+    told(({ dataNodes }) => ({
+      dataNodes: dataNodes.map((one) => (one.name === "h3:9866" ? { ...one, silentMs } : one)),
+    }));
+  const offered = (snapshot: HdfsSnapshot): readonly string[] =>
+    restartDaemon
+      .targets(snapshot)
+      .flatMap(({ target, objections }) => (target.endsWith("datanode") && objections.length === 0 ? [target] : []));
+
+  it("blocks restarts of the other DataNodes, which may hold the last replicas", () => {
+    expect(offered(silent(1_000))).toEqual(["h1:datanode", "h2:datanode", "h3:datanode"]);
+    expect(offered(silent(15_000))).toEqual([]);
+  });
+
+  it("does not pass the heartbeat check", () => {
+    const heard = hdfsEvaluators["hdfs/holds.heard"];
+    expect(heard?.(silent(1_000), { member: "h3:datanode" })).toBeNull();
+    expect(heard?.(silent(15_000), { member: "h3:datanode" })?.code).toBe("hdfs/not-heard");
+  });
+});
+
+it("reports a long-running DataNode that is not registered with any NameNode", () => {
+  const members = recorded("healthy").map((one): Members[number] => {
+    const { dataNode } = one.readings;
+    if (dataNode === undefined || one.memberConfig.member !== "h3:datanode") return one;
+    const reason = { code: "hdfs/not-registered", facts: {} } as const;
+    const waiting: typeof dataNode = { kind: "not-there", reason, evidence: dataNode.evidence };
+    const { liveness } = one.readings;
+    if (liveness.kind !== "value" || liveness.value.kind !== "running") throw new Error("it ran when it was recorded");
+    const old = { ...liveness, value: { ...liveness.value, ageMs: 600_000 } };
+    return { ...one, readings: { ...one.readings, dataNode: waiting, liveness: old } };
+  });
+  expect(found(buildHdfsSnapshot(members))).toEqual(["hdfs/StillStarting"]);
+});
+
+it("blocks a failover if a co-located DataNode shows that the NameNode hosts may not reach each other", () => {
+  const heardAgo = (silentMs: number): HdfsSnapshot =>
+    buildHdfsSnapshot(
+      recorded("healthy").map((one): Members[number] => {
+        const { dataNode } = one.readings;
+        if (dataNode?.kind !== "value" || one.memberConfig.member !== "h2:datanode") return one;
+        const nameNodes = dataNode.value.nameNodes.map((told) =>
+          told.address === "h1:8020" ? { ...told, silentMs } : told,
+        );
+        const readings = { ...one.readings, dataNode: { ...dataNode, value: { ...dataNode.value, nameNodes } } };
+        return { ...one, readings };
+      }),
+    );
+  const objections = (snapshot: HdfsSnapshot): readonly (readonly string[])[] =>
+    failover.targets(snapshot).map((one) => one.objections.map(({ code }) => code));
+  expect(objections(heardAgo(1_000))).toEqual([[]]);
+  expect(objections(heardAgo(15_000))).toEqual([["hdfs/unheard"]]);
+});
+
+describe("daemons that are not in the inventory", () => {
+  it("are reported, because they may have been down during discovery", () => {
+    expect(found(buildHdfsSnapshot(recorded("healthy")))).toEqual([]);
+    for (const name of ["h2:namenode", "h2:zkfc", "h2:journalnode"])
+      expect(found(buildHdfsSnapshot(without(name))), name).toEqual(["hdfs/DaemonNotFound hdfs/not-found"]);
+  });
+
+  it("make the lack of an active NameNode unconfirmed if one of them is a NameNode", () => {
+    expect(found(buildHdfsSnapshot(without("h1:namenode")))).toEqual([
+      "hdfs/NoActiveNameNode hdfs/not-all-seen",
+      "hdfs/DaemonNotFound hdfs/not-found",
+    ]);
+  });
+});
+
+describe("JournalNodes", () => {
+  it("count as in sync right after a failover, when some still report the previous epoch", () => {
+    expect(listInSyncJournalNodes(buildHdfsSnapshot(recorded("leader-killed")))).toHaveLength(3);
+  });
+
+  it("are reported when they are down, and when too few remain", () => {
+    const gone = (...names: readonly string[]): readonly string[] =>
+      found(
+        buildHdfsSnapshot(
+          recorded("healthy").map((one): Members[number] => {
+            const { journal, liveness } = one.readings;
+            if (!names.includes(one.memberConfig.member) || journal === undefined || liveness.kind !== "value")
+              return one;
+            const reason = { code: "ssh/dial-refused", facts: {} } as const;
+            const readings = {
+              ...one.readings,
+              journal: { kind: "failed", reason, evidence: journal.evidence } as const,
+              liveness: { ...liveness, value: { kind: "not-running" } as const },
+            };
+            return { ...one, readings };
+          }),
+        ),
+      );
+    expect(gone("h2:journalnode")).toEqual(["hdfs/JournalNodeStopped"]);
+    expect(gone("h2:journalnode", "h3:journalnode")).toContain("hdfs/JournalQuorumLost");
+  });
+
+  it("are reported if they run but receive no writes", () => {
+    expect(found(told(() => ({ writtenJournals: 2 })))).toEqual(["hdfs/JournalNodesSkipped"]);
+    expect(found(told(() => ({ writtenJournals: 0 })))).toEqual([]);
+  });
+});
+
+it("counts non-HDFS data on the disks as used space", () => {
+  const full = told(({ capacity }) => ({ capacity: { ...capacity, remainingBytes: capacity.totalBytes * 0.05 } }));
+  expect(found(full)).toEqual(["hdfs/SpaceShort"]);
+});
+
+describe("a decommissioning DataNode", () => {
+  const emptied = (state: string): HdfsSnapshot =>
+    told(({ dataNodes }) => ({
+      dataNodes: dataNodes.map((one) => (one.name === "h3:9866" ? { ...one, state, blocksToCopy: 7 } : one)),
+    }));
+
+  it("is reported with the blocks left to copy until it is finished", () => {
+    expect(found(emptied("Decommission In Progress"))).toEqual(["hdfs/DataNodeEmptying"]);
+    expect(found(emptied("Decommissioned"))).toEqual([]);
+  });
+
+  it("can be recommissioned, however it is written in the exclude file", () => {
+    const snapshot = emptied("Decommissioned");
+    expect(recommissionDataNode.targets(snapshot)).toEqual([{ target: "h3:datanode", objections: [] }]);
+    expect(listAfter(recommissionDataNode, snapshot, "h30\nh3\nh3:9866\nother\n")).toBe("h30\nother\n");
+    const handwritten = "# h3 was slow\nh3:9866 # bad disk\n\th3 \r\nh1 h3  h2 # h3\n\n";
+    expect(listAfter(recommissionDataNode, snapshot, handwritten)).toBe("# h3 was slow\nh1  h2 # h3\n\n");
+  });
+});
+
+it("adds a DataNode to the exclude file on its own line, even if the file has no final newline", () => {
+  const snapshot = told(() => ({}));
+  expect(listAfter(decommissionDataNode, snapshot, "")).toBe("h3:9866\n");
+  expect(listAfter(decommissionDataNode, snapshot, "other")).toBe("other\nh3:9866\n");
+  expect(listAfter(decommissionDataNode, snapshot, "other\n")).toBe("other\nh3:9866\n");
+});
+
+describe("the exclude file", () => {
+  const listing = (lines: string): HdfsSnapshot =>
+    buildHdfsSnapshot(
+      recorded("healthy").map((one): Members[number] => {
+        const { excluded } = createHdfsProbes(one.memberConfig);
+        if (excluded === undefined) return one;
+        const value = excluded.parse(lines);
+        return {
+          ...one,
+          readings: { ...one.readings, excluded: { kind: "value", value, evidence: one.readings.liveness.evidence } },
+        };
+      }),
+    );
+  const says = (condition: string, lines: string, others = ""): string | undefined =>
+    hdfsEvaluators[`hdfs/holds.${condition}`]?.(listing(lines), { member: "h1:namenode", name: "h3:9866", others })
+      ?.code;
+
+  it("is parsed as Hadoop parses it, including comments and several names per line", () => {
+    expect(says("not-excluded", "line h1 h3:9866 # bad disk\n")).toBe("hdfs/in-list");
+    expect(says("excluded", "line h1 h3:9866 # bad disk\n")).toBeUndefined();
+    expect(says("not-excluded", "line # h3:9866 h3\nline h1 # h3\n")).toBeUndefined();
+  });
+
+  it("is not reloaded if another name was added or removed in the meantime", () => {
+    expect(says("others-kept", "line h1 h3 h2\n", "h1, h2")).toBeUndefined();
+    expect(says("others-kept", "", "h1, h2")).toBe("hdfs/others-changed");
+    expect(says("others-kept", "line h1\n")).toBe("hdfs/others-changed");
+    const { steps } = recommissionDataNode.plan(listing("line h1 h3\n"), "h3:datanode");
+    const othersKept = {
+      code: "hdfs/holds.others-kept",
+      facts: { member: "h1:namenode", name: "h3:9866", others: "h1" },
+    };
+    expect(steps.filter(({ effect }) => effect.kind === "hadoop")[0]?.preconditions).toContainEqual(othersKept);
+  });
+
+  it("is left unchanged if there is no space to write the new version", () => {
+    const noRoom = ["/bin/sh", "-c", 'ulimit -f 0; "$@" 2>/dev/null || true', "sh"];
+    for (const action of [decommissionDataNode, recommissionDataNode])
+      expect(listAfter(action, listing(""), "h1\nh3\n", noRoom)).toBe("h1\nh3\n");
+  });
+});
+
+describe("decommissioning a DataNode requires refreshing every NameNode", () => {
+  const objections = (members: Members): readonly string[] =>
+    decommissionDataNode.objections(buildHdfsSnapshot(members)).map(({ code }) => code);
+
+  it("is blocked if a NameNode is not in the inventory", () => {
+    expect(objections(without("h2:namenode"))).toEqual(["hdfs/DaemonNotFound"]);
+  });
+
+  it("refreshes an observer like a standby", () => {
+    const observed = recorded("healthy").map((one): Members[number] => {
+      const { nameNode } = one.readings;
+      if (nameNode?.kind !== "value" || nameNode.value.state !== "standby") return one;
+      const value = { ...nameNode.value, state: "observer" };
+      return { ...one, readings: { ...one.readings, nameNode: { ...nameNode, value } } };
+    });
+    expect(objections(observed)).toEqual([]);
+  });
+});
+
+it("warns that losing a DataNode may lose blocks if the replication factor is 1", () => {
+  const ends = (replication: number): readonly string[] => {
+    const members = recorded("healthy").map((one) => ({
+      ...one,
+      memberConfig: { ...one.memberConfig, settings: { ...one.memberConfig.settings, replication } },
+    }));
+    return assessHdfsFailureImpact(buildHdfsSnapshot(members), new Set()).flatMap(({ member, level }) =>
+      member === "h3:datanode" ? [level] : [],
+    );
+  };
+  expect([ends(1), ends(2)]).toEqual([["critical"], ["ok"]]);
+});
+
+/** Runs the first step of the plan and returns the resulting exclude file. */
+function listAfter(
+  action: typeof decommissionDataNode,
+  snapshot: HdfsSnapshot,
+  before: string,
+  within: readonly string[] = [],
+): string {
+  const { excludeFile } = snapshot.nameNodes[0]!.memberConfig.settings;
+  const { effect } = action.plan(snapshot, "h3:datanode").steps[0]!;
+  if (effect.kind !== "run") throw new Error(`it does not write a file, but ${effect.kind}`);
+  const folder = mkdtempSync(join(tmpdir(), "hdfs-"));
+  try {
+    const file = join(folder, "exclude");
+    writeFileSync(file, before, { mode: 0o640 });
+    const [program, ...words] = [...within, ...effect.command.argv].map((word) => (word === excludeFile ? file : word));
+    execFileSync(program ?? "", words);
+    // The NameNode must be able to read the file, sometimes through its group.
+    expect(statSync(file).mode & 0o777).toBe(0o640);
+    return readFileSync(file, "utf8");
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+}
+
+it("raises no alarm for a DataNode that is switched off during its maintenance", () => {
+  const away = (state: string): readonly string[] =>
+    found(
+      told(({ dataNodes }) => ({
+        dataNodes: dataNodes.map((one, at) => (at === 0 ? { ...one, state, isDead: true, silentMs: 4_000_000 } : one)),
+      })),
+    );
+  expect(away("In Service")).toEqual(["hdfs/DataNodeDead"]);
+  expect(away("In Maintenance")).toEqual(["hdfs/DataNodeInMaintenance"]);
+});
+
+describe("failover controllers", () => {
+  /** Returns the healthy recording in which the hosts of these members have no ZooKeeper connection. */
+  const cutOff = (gone: readonly string[], nameNodeAgeMs = 3_600_000): HdfsSnapshot =>
+    buildHdfsSnapshot(
+      recorded("healthy").map((one): Members[number] => {
+        const { controller, liveness, nameNode } = one.readings;
+        if (nameNode !== undefined && liveness.kind === "value" && liveness.value.kind === "running") {
+          const aged = { ...liveness, value: { ...liveness.value, ageMs: nameNodeAgeMs } };
+          return { ...one, readings: { ...one.readings, liveness: aged } };
+        }
+        if (controller === undefined) return one;
+        const value = gone.includes(one.memberConfig.member) ? [] : ["198.18.1.71"];
+        const readings = {
+          ...one.readings,
+          zooKeepers: { kind: "value", value, evidence: controller.evidence } as const,
+        };
+        return { ...one, readings, previous: readings };
+      }),
+    );
+
+  it("that lost ZooKeeper are reported in one finding, and no automatic failover is expected", () => {
+    expect(found(cutOff([]))).toEqual([]);
+    const both = cutOff(["h1:zkfc", "h2:zkfc"]);
+    expect(found(both)).toEqual(["hdfs/NoZooKeeper"]);
+    expect(assessHdfsTolerance(both)[0]).toMatchObject({ has: 1, tolerates: 0 });
+    expect(failover.objections(both).map(({ code }) => code)).toEqual(["hdfs/no-session"]);
+  });
+
+  it("get a 30-second grace period after their NameNode starts, because they need it to join the election", () => {
+    expect(found(cutOff(["h1:zkfc", "h2:zkfc"], 10_000))).toEqual([]);
+  });
+});
+
+describe("NameNodes without failover controllers", () => {
+  const byHand = (states: Readonly<Record<string, string>>): HdfsSnapshot =>
+    buildHdfsSnapshot(
+      recorded("healthy").map((one): Members[number] => {
+        const { nameNode, fencing, readiness } = one.readings;
+        if (nameNode?.kind !== "value" || fencing?.kind !== "value" || readiness?.kind !== "value") return one;
+        const state = states[one.memberConfig.node] ?? "standby";
+        const readings = {
+          ...one.readings,
+          nameNode: { ...nameNode, value: { ...nameNode.value, state } },
+          fencing: { ...fencing, value: { ...fencing.value, isAutomatic: false } },
+          readiness: { ...readiness, value: { state, notReady: null } },
+        };
+        return { ...one, readings };
+      }),
+    );
+  const methods = (steps: readonly Step[]): readonly string[] =>
+    steps.map(({ effect, node }) => `${node} ${effect.kind === "hadoop" ? effect.method : effect.kind}`);
+
+  it("can be made active if all are standby, but not if one is already active", () => {
+    const idle = byHand({});
+    expect(makeActive.objections(idle)).toEqual([]);
+    expect(methods(makeActive.plan(idle, "h2:namenode").steps)).toEqual(["h2 transitionToActive"]);
+    expect(makeActive.objections(byHand({ h1: "active" })).map(({ code }) => code)).toContain("hdfs/one-is-active");
+  });
+
+  it("fail over by demoting one and then promoting the other", () => {
+    const led = byHand({ h1: "active" });
+    expect(failover.objections(led)).toEqual([]);
+    expect(methods(failover.plan(led, "h2:namenode").steps)).toEqual([
+      "h1 transitionToStandby",
+      "h2 transitionToActive",
+    ]);
+  });
+});
+
+describe("a stopped NameNode without a file system image", () => {
+  const lost = (hasImage: boolean): HdfsSnapshot =>
+    buildHdfsSnapshot(
+      recorded("leader-killed").map((one): Members[number] => {
+        const { nameNode, liveness } = one.readings;
+        if (nameNode === undefined || nameNode.kind === "value") return one;
+        const settings = {
+          ...one.memberConfig.settings,
+          tool: "/usr/bin/hdfs",
+          nameDirectories: "/data/1/name,/data/2/name",
+        };
+        const image = { kind: "value", value: hasImage, evidence: liveness.evidence } as const;
+        return { ...one, memberConfig: { ...one.memberConfig, settings }, readings: { ...one.readings, image } };
+      }),
+    );
+
+  it("is distinguished from one that only needs to be started", () => {
+    expect(found(lost(true))).toEqual(["hdfs/NameNodeStopped"]);
+    expect(found(lost(false))).toEqual(["hdfs/NoImage"]);
+  });
+
+  it("is bootstrapped from the active NameNode, with a warning if an existing image would be set aside", () => {
+    const [target] = bootstrapStandby.targets(lost(false));
+    expect(target?.objections).toEqual([]);
+    const plans = [false, true].map((hasImage) => bootstrapStandby.plan(lost(hasImage), target?.target ?? ""));
+    expect(plans.map(({ warnings }) => warnings.map(({ code }) => code))).toEqual([[], ["hdfs/warning.has-image"]]);
+    const effect = plans[0]?.steps.at(-1)?.effect;
+    expect(effect?.kind === "run" ? effect.command.argv.slice(4) : []).toEqual([
+      ...["hdfs", "/etc/hadoop/conf", "/usr/bin/hdfs", "/data/1/name", "/data/2/name", "--"],
+      ...["systemctl", "start", "hadoop-hdfs-namenode.service"],
+    ]);
+  });
+
+  it("is detected from its directories, and an inaccessible directory is not treated as empty", () => {
+    expect(parseImagePresence("empty\nimage\n")).toBe(true);
+    expect(parseImagePresence("empty\nempty\n")).toBe(false);
+    expect(() => parseImagePresence("empty\nclosed\n")).toThrow(ValueUnavailableError);
+  });
+});

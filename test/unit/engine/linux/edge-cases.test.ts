@@ -1,0 +1,54 @@
+import { expect, it } from "vitest";
+import { hostEngine } from "../../../../main/engine/registry";
+import { replayCase, type ResponseModifier } from "../../../../tools/record/case";
+import { assessCase } from "../../../../tools/record/evaluate-case";
+
+const said = (alter: ResponseModifier): readonly unknown[] =>
+  hostEngine.open((host) =>
+    assessCase(host, "healthy", alter).findings.map(({ code, level, subject }) => [
+      code,
+      level,
+      subject.kind === "node" ? subject.node : subject.kind,
+    ]),
+  );
+
+/** Adds one file system to every host. */
+const mounted =
+  (line: string): ResponseModifier =>
+  (raw, probe) =>
+    probe === "facts" ? raw.replace("inodes\n", `${line}\ninodes\n`) : raw;
+const ahead =
+  (seconds: number, ...hosts: readonly string[]): ResponseModifier =>
+  (raw, probe, host) =>
+    probe === "facts" && hosts.includes(host) ? raw.replace(/^\d{10}/, (at) => String(Number(at) + seconds)) : raw;
+
+it("does not report a read-only image as full", () => {
+  expect(said(mounted("/dev/sr0 iso9660 1018992 1018992 0 100% /media/cdrom"))).toEqual([]);
+  expect(said(mounted("squashfuse fuse.squashfuse 65536 65536 0 100% /snap/core20/1"))).toEqual([]);
+});
+
+it("reports a full /boot only at watch level, and any other full disk at its normal level", () => {
+  const levels = (line: string): readonly unknown[] => said(mounted(line)).map((one) => (one as readonly unknown[])[1]);
+  expect(levels("/dev/sda1 ext4 100000 99000 1000 99% /boot")).toEqual(["watch", "watch", "watch"]);
+  expect(levels("/dev/sda2 ext4 100000 99000 1000 99% /bootstrap")).toEqual(["critical", "critical", "critical"]);
+});
+
+it("bases the forecast on a data disk even if /boot is fuller", () => {
+  const fullest = (line: string): unknown =>
+    hostEngine.open((host) => {
+      const [first] = host.members(host.snapshot(replayCase(host, "healthy", mounted(line))));
+      const figure = first?.figures.find(({ fillsUp }) => fillsUp)?.figure;
+      return figure?.state === "known" ? figure.value : null;
+    });
+  expect(fullest("/dev/sda2 ext4 100000 80000 20000 80% /srv")).toBe(0.8);
+  expect(fullest("/dev/sda1 ext4 100000 80000 20000 80% /boot")).toBeLessThan(0.8);
+});
+
+it("attributes clock skew to this computer if all hosts agree, and otherwise to the host that differs", () => {
+  expect(said(ahead(5, "e1", "e2", "e3"))).toEqual([["linux/DesktopClockOff", "watch", "cluster"]]);
+  expect(said(ahead(5, "e1"))).toEqual([["linux/ClockOff", "degraded", "e1"]]);
+  expect(said(ahead(5, "e1", "e2"))).toEqual([
+    ["linux/ClockOff", "degraded", "e3"],
+    ["linux/DesktopClockOff", "watch", "cluster"],
+  ]);
+});

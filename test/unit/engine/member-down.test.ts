@@ -1,0 +1,90 @@
+import { describe, expect, it } from "vitest";
+import { createMessage } from "../../../contract/i18n/message";
+import { planMemberFencing, type ReplacedMember } from "../../../main/engine/shared/fencing";
+import { parseServiceManagerState, type ServiceManagerState } from "../../../main/engine/shared/service-manager";
+import {
+  listControlBlockers,
+  classifyNotServing,
+  type LivenessEvidence,
+} from "../../../main/engine/shared/member-process";
+import type { ProcessActivityStats } from "../../../main/engine/shared/process-activity";
+import type { Reading } from "../../../main/probe/probe";
+
+function read<T>(value: T, takenAt = 0): Reading<T> {
+  const evidence = { id: "e", node: "a", ask: "it", outcome: "value", takenAt, tookMs: 1, rawBytes: 1 } as const;
+  return { kind: "value", value, evidence };
+}
+
+const running = read({ kind: "running", pid: 7, isStopped: false, ageMs: 60_000 } as const);
+const ran = (ranMicroseconds: number, takenAt: number): Reading<ProcessActivityStats> =>
+  read({ pid: 7, ranMicroseconds, clientCount: 2 }, takenAt);
+const silence = createMessage("wire/silent", { service: "etcd", node: "a" });
+
+describe("a member that does not respond", () => {
+  const still: LivenessEvidence = {
+    liveness: running,
+    activity: ran(90, 2_000),
+    activityBefore: ran(90, 1_000),
+    receivers: [],
+  };
+  const standing = (changed: Partial<LivenessEvidence>, reason = silence): readonly unknown[] => {
+    const seen = classifyNotServing("etcd", "e1", reason, { ...still, ...changed });
+    return [seen.kind, "reason" in seen ? seen.reason.code : null];
+  };
+
+  it("is down if its host shows no process, or if it used no CPU time between two polls", () => {
+    const refused = createMessage("ssh/dial-refused", { node: "a" });
+    expect(standing({ liveness: read({ kind: "not-running" } as const) }, refused)).toEqual(["stopped", null]);
+    expect(standing({})).toEqual(["hung", "wire/silent"]);
+  });
+
+  it("is only unresponsive after a single poll, while it uses CPU, or while others still receive from it", () => {
+    expect(standing({ activityBefore: undefined })).toEqual(["silent", "etcd/silent.once"]);
+    expect(standing({ activity: ran(91, 2_000) })).toEqual(["silent", "etcd/silent.works"]);
+    expect(standing({ receivers: ["e2"] })).toEqual(["silent", "etcd/silent.feeds"]);
+  });
+});
+
+describe("a replaced member", () => {
+  const keptBy = (keeper: Partial<ServiceManagerState>): ReplacedMember => ({
+    member: "e1",
+    node: "a",
+    memberConfig: { settings: { control: "systemd:etcd.service", account: "etcd" } },
+    memberState: { kind: "stopped" },
+    liveness: read({ kind: "not-running" } as const),
+    keeper: read({
+      restartsAfterMs: 30_000,
+      isStarting: false,
+      startsAtBoot: true,
+      isMasked: false,
+      mayStop: "yes",
+      ...keeper,
+    }),
+  });
+
+  it("is not stopped if its unit is masked, because it could not restart, and the fix is shown", () => {
+    const told = (state: string): ServiceManagerState =>
+      parseServiceManagerState(
+        "systemd",
+        `Restart=no\nRestartUSec=100ms\nActiveState=active\nSubState=running\nUnitFileState=${state}\nmay=yes\n`,
+      );
+    const against = (state: string): unknown => listControlBlockers("etcd", keptBy(told(state)));
+    expect([against("enabled"), against("disabled")]).toEqual([[], []]);
+    const back = "systemctl unmask etcd.service";
+    for (const state of ["masked", "masked-runtime"])
+      expect(against(state)).toEqual([createMessage("etcd/is-masked", { member: "e1", node: "a", back })]);
+  });
+
+  it("is fenced through its service manager before another member is promoted", () => {
+    const { steps, goal, risk } = planMemberFencing("etcd", keptBy({}));
+    expect(steps.map(({ title }) => title.code)).toEqual(["etcd/step.keepDown"]);
+    expect([goal.map(({ code }) => code), risk]).toEqual([["etcd/holds.kept-down"], undefined]);
+  });
+
+  it("makes the plan a data-loss risk if its service cannot be stopped, and is monitored past its restart delay", () => {
+    const { steps, warnings, risk, watchMs } = planMemberFencing("etcd", keptBy({ mayStop: "no" }));
+    expect([steps, risk]).toEqual([[], "R3"]);
+    expect(warnings.map(({ code }) => code)).toEqual(["etcd/warning.restarts-by-itself"]);
+    expect(watchMs).toBeGreaterThan(30_000);
+  });
+});

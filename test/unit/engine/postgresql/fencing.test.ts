@@ -1,0 +1,159 @@
+import { execFileSync, spawn, spawnSync } from "node:child_process";
+import { copyFileSync, existsSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import type { Engine, MemberReadings, RecoveryAction } from "../../../../main/engine/engine";
+import { buildLivenessScript, parseLiveness, type Liveness } from "../../../../main/engine/postgresql/on-disk";
+import { createPostgresqlProbes, type PostgresqlProbes } from "../../../../main/engine/postgresql/probes";
+import { rejoinAsStandby } from "../../../../main/engine/postgresql/recovery/rejoin";
+import { restartServerAction } from "../../../../main/engine/postgresql/recovery/restart";
+import { rebuildAction, rewindAction } from "../../../../main/engine/postgresql/recovery/rewind";
+import { switchoverAction } from "../../../../main/engine/postgresql/recovery/switchover";
+import { lockFailedPrimary } from "../../../../main/engine/postgresql/recovery/start-lock";
+import { postgresqlHealthRules } from "../../../../main/engine/postgresql/health";
+import { postgresqlSettings } from "../../../../main/engine/postgresql/settings";
+import { buildServersSnapshot, type ServersSnapshot } from "../../../../main/engine/postgresql/snapshot";
+import { replayCase } from "../../../../tools/record/case";
+
+type Member = MemberReadings<typeof postgresqlSettings, PostgresqlProbes>;
+
+const parts = { id: "postgresql", settings: postgresqlSettings, probes: createPostgresqlProbes };
+/** p2 is the old primary and is stopped. */
+const recorded: readonly Member[] = replayCase(
+  parts as unknown as Engine<typeof postgresqlSettings, PostgresqlProbes, unknown>,
+  "old-primary-stopped",
+);
+
+/** Returns the recorded snapshot with one member fenced by these locks. */
+function buildFencedSnapshot(member: string, locks: Liveness["locks"]): ServersSnapshot {
+  return buildServersSnapshot(
+    recorded.map((one): Member => {
+      const { liveness } = one.readings;
+      if (one.memberConfig.member !== member || liveness.kind !== "value") return one;
+      return {
+        ...one,
+        readings: { ...one.readings, liveness: { ...liveness, value: { ...liveness.value, locks } } },
+      };
+    }),
+  );
+}
+
+describe("a fenced server", () => {
+  const objections = (action: RecoveryAction<ServersSnapshot>, name: string, locks: Liveness["locks"]): unknown =>
+    action
+      .targets(buildFencedSnapshot(name, locks))
+      .flatMap(({ target, objections: told }) => (target === name ? told : []));
+  const kept = (member: string, back: string): unknown => ({
+    code: "postgresql/kept-down",
+    facts: { member, node: member, back },
+  });
+  const unmask = "systemctl unmask postgresql@15-main.service";
+  const { dataDirectory } = recorded.find(({ memberConfig }) => memberConfig.member === "p2")!.memberConfig.settings;
+  const remove = `rm ${dataDirectory}/recovery.conf`;
+
+  it("is not rejoined until the fence is removed, and the command to remove it is shown", () => {
+    for (const action of [rejoinAsStandby, rewindAction, rebuildAction]) {
+      expect(objections(action, "p2", [])).toEqual([]);
+      expect(objections(action, "p2", ["masked"])).toEqual([kept("p2", unmask)]);
+      expect(objections(action, "p2", ["recovery.conf"])).toEqual([kept("p2", remove)]);
+    }
+  });
+
+  it("is not stopped for a restart, because it could not start again", () => {
+    expect(objections(restartServerAction, "p3", [])).toEqual([]);
+    expect(objections(restartServerAction, "p3", ["masked"])).toEqual([kept("p3", unmask)]);
+    expect(objections(restartServerAction, "p3", ["own"])).toEqual([kept("p3", remove)]);
+  });
+
+  it.each([["masked", unmask] as const, ...(["own", "recovery.conf"] as const).map((lock) => [lock, remove] as const)])(
+    "blocks a switchover while it is the primary, because the switchover could not be rolled back: %s",
+    (lock, back) => {
+      const { servers } = buildFencedSnapshot("", []);
+      const primary = servers.find(({ memberState }) => memberState.kind === "primary")?.member ?? "";
+      const target = servers.find(({ memberState }) => memberState.kind === "standby")?.member ?? "";
+      const against = (locks: Liveness["locks"]): unknown =>
+        switchoverAction.targets(buildFencedSnapshot(primary, locks)).find((one) => one.target === target)?.objections;
+      expect(against([])).not.toContainEqual(kept(primary, back));
+      expect(against([lock])).toContainEqual(kept(primary, back));
+    },
+  );
+
+  it("is reported while it runs, because it would not start again", () => {
+    const found = (member: string, locks: Liveness["locks"]): unknown =>
+      postgresqlHealthRules
+        .filter(({ code }) => code === "postgresql/ServerWillNotStart")
+        .flatMap((rule) => rule.find(buildFencedSnapshot(member, locks)).map(({ facts }) => facts));
+    expect([found("p3", []), found("p2", ["own"])]).toEqual([[], []]);
+    expect(found("p3", ["own"])).toEqual([{ member: "p3", node: "p3", back: remove }]);
+  });
+});
+
+describe("fence and process detection on the host", () => {
+  let directory: string;
+  beforeEach(() => {
+    directory = mkdtempSync(join(tmpdir(), "evenkeel-kept-down-"));
+  });
+  afterEach(() => {
+    rmSync(directory, { recursive: true });
+  });
+  /** Runs the real liveness script in the local shell. */
+  const look = (): Liveness => {
+    const script = buildLivenessScript(directory, join(directory, "postgresql.service"));
+    return parseLiveness(execFileSync("/bin/sh", ["-c", script], { encoding: "utf8" }));
+  };
+  const locks = (): Liveness["locks"] => look().locks;
+
+  it("finds a running server despite a missing or wrong PID file, and ignores a dead server's leftover processes", async () => {
+    const program = join(directory, "postgres");
+    copyFileSync(execFileSync("/bin/sh", ["-c", "readlink -f $(command -v sleep)"]).toString().trim(), program);
+    for (const [argv0, kind] of [
+      ["/usr/lib/postgresql/15/bin/postgres", "running"],
+      ["postgres: checkpointer", "not-running"],
+    ] as const) {
+      const server = spawn(program, ["60"], { cwd: directory, argv0 });
+      const ended = new Promise((done) => server.once("exit", done));
+      await new Promise((done) => server.once("spawn", done));
+      const seen = [look().kind];
+      for (const pid of [1, 2 ** 22 + 1]) {
+        writeFileSync(join(directory, "postmaster.pid"), `${pid}\n`);
+        seen.push(look().kind);
+      }
+      rmSync(join(directory, "postmaster.pid"));
+      server.kill();
+      await ended;
+      expect(seen).toEqual([kind, kind, kind]);
+    }
+    expect(look().kind).toBe("not-running");
+  });
+
+  it("treats a masked unit and a recovery.conf as fences, but not an ordinary unit file", () => {
+    expect(locks()).toEqual([]);
+    writeFileSync(join(directory, "postgresql.service"), "");
+    expect(locks()).toEqual([]);
+    rmSync(join(directory, "postgresql.service"));
+    symlinkSync("/dev/null", join(directory, "postgresql.service"));
+    expect(locks()).toEqual(["masked"]);
+    writeFileSync(join(directory, "recovery.conf"), "");
+    expect(locks()).toEqual(["masked", "recovery.conf"]);
+  });
+
+  it("detects a failover's fence, which is not written if the server was started in the meantime", async () => {
+    const old = buildServersSnapshot(recorded).servers.find(({ member }) => member === "p2")!;
+    const settings = { ...old.memberConfig.settings, dataDirectory: directory };
+    const { effect, undo } = lockFailedPrimary({ ...old, memberConfig: { ...old.memberConfig, settings } });
+    const run = (one: typeof effect): number | null => {
+      const [program = "", ...words] = one.kind === "run" ? one.command.argv : [];
+      return spawnSync(program, words, { stdio: "ignore" }).status;
+    };
+    const server = spawn("sleep", ["60"], { cwd: directory });
+    const ended = new Promise((done) => server.once("exit", done));
+    writeFileSync(join(directory, "postmaster.pid"), `${server.pid}\n`);
+    expect([run(effect), existsSync(join(directory, "recovery.conf"))]).toEqual([1, false]);
+    expect(server.exitCode).toBeNull();
+    server.kill();
+    await ended;
+    expect([run(effect), locks()]).toEqual([0, ["own"]]);
+    expect([undo.kind === "by" && run(undo.effect), locks()]).toEqual([0, []]);
+  });
+});

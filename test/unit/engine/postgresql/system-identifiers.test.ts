@@ -1,0 +1,48 @@
+import { expect, it } from "vitest";
+import type { Assessment } from "../../../../contract/model/assessment";
+import { postgresql } from "../../../../main/engine/postgresql";
+import { assessCase } from "../../../../tools/record/evaluate-case";
+
+/** Assesses a recording in which one server has the data of another database cluster. */
+function withStranger(recording: string, member: string): Assessment {
+  return postgresql.open((engine) =>
+    assessCase(engine, recording, (raw, probe, who) =>
+      probe === "state" && who === member
+        ? raw.replace(/"system_identifier":"\d+"/, '"system_identifier":"1"').replace(/"streaming"/, "null")
+        : raw,
+    ),
+  );
+}
+
+const offered = ({ recoveries }: Assessment): readonly string[] =>
+  recoveries.flatMap(({ action, objections, targets }) =>
+    objections.length > 0
+      ? []
+      : targets.filter((one) => one.objections.length === 0).map(({ target }) => `${action} ${target}`),
+  );
+const told = ({ findings }: Assessment): unknown =>
+  findings.find(({ code }) => code === "postgresql/SystemIdentifierDiffers")?.facts.odd;
+
+it("reports a server with data from another database cluster, and offers only a rebuild for it", () => {
+  const seen = withStranger("healthy", "pg-3");
+  expect(told(seen)).toBe("pg-3");
+  expect(offered(seen).filter((one) => one.endsWith("pg-3"))).toEqual([
+    "postgresql/rebuild-from-primary pg-3",
+    "postgresql/restart-server pg-3",
+  ]);
+});
+
+it("never rebuilds standbys from a newly created primary, because they hold the only copy of the old data", () => {
+  const seen = withStranger("healthy", "pg-1");
+  expect(told(seen)).toBe("pg-1");
+  expect(offered(seen).filter((one) => /rebuild|rewind|point|rejoin/.test(one))).toEqual([]);
+});
+
+it("does not promote a server from another database cluster", () => {
+  const promoted = (seen: Assessment): readonly string[] =>
+    offered(seen).filter((one) => one.startsWith("postgresql/failover"));
+  const [first = ""] = promoted(postgresql.open((engine) => assessCase(engine, "primary-killed")));
+  const member = first.split(" ")[1] ?? "";
+  expect(member).not.toBe("");
+  expect(promoted(withStranger("primary-killed", member)).filter((one) => one.endsWith(member))).toEqual([]);
+});

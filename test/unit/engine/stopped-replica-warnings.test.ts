@@ -1,0 +1,85 @@
+import { describe, expect, it } from "vitest";
+import type { Engine, MemberReadings, PlannedSteps } from "../../../main/engine/engine";
+import { createPostgresqlProbes, type PostgresqlProbes } from "../../../main/engine/postgresql/probes";
+import { failoverAction, attestedFailoverAction } from "../../../main/engine/postgresql/recovery/failover";
+import { postgresqlSettings } from "../../../main/engine/postgresql/settings";
+import { buildServersSnapshot } from "../../../main/engine/postgresql/snapshot";
+import { createRedisClusterProbes, type RedisClusterProbes } from "../../../main/engine/redis-cluster/probes";
+import { forcedFailoverAction } from "../../../main/engine/redis-cluster/recovery/failover";
+import { redisClusterSettings } from "../../../main/engine/redis-cluster/settings";
+import { buildRedisClusterSnapshot } from "../../../main/engine/redis-cluster/snapshot";
+import { createSentinelProbes, type RedisSentinelProbes } from "../../../main/engine/redis-sentinel/probes";
+import { emergencyFailoverAction } from "../../../main/engine/redis-sentinel/recovery/failover";
+import { redisSentinelSettings } from "../../../main/engine/redis-sentinel/settings";
+import { buildSentinelSnapshot } from "../../../main/engine/redis-sentinel/snapshot";
+import { replayCase } from "../../../tools/record/case";
+
+/** Returns the plan's warning about replicas that do not respond, and the plan's risk. */
+const told = ({ warnings, risk }: PlannedSteps): unknown => [
+  warnings.find(({ code }) => code.endsWith("/warning.copies-left-out"))?.facts,
+  risk,
+];
+
+describe("a failover plan warns that a stopped replica may have acknowledged writes that the new primary lacks", () => {
+  it("for a PostgreSQL standby that crashed with its primary", () => {
+    const parts = { id: "postgresql", settings: postgresqlSettings, probes: createPostgresqlProbes };
+    const recorded = (name: string): readonly MemberReadings<typeof postgresqlSettings, PostgresqlProbes>[] =>
+      replayCase(parts as unknown as Engine<typeof postgresqlSettings, PostgresqlProbes, unknown>, name);
+    const killed = recorded("primary-killed");
+    const crashed = recorded("standby-stopped").find(({ memberConfig }) => memberConfig.member === "pg-3");
+    const both = buildServersSnapshot(
+      killed.map((one) => (one.memberConfig.member === "pg-3" ? (crashed ?? one) : one)),
+    );
+    expect(failoverAction.objections(both)).toEqual([]);
+    for (const recovery of [failoverAction, attestedFailoverAction])
+      expect(told(recovery.plan(both, "pg-2"))).toEqual([{ member: "pg-2", members: "pg-3" }, "R3"]);
+    expect(told(failoverAction.plan(buildServersSnapshot(killed), "pg-2"))).toEqual([undefined, undefined]);
+  });
+
+  it("for a Redis replica that failed with its master, but not for one that failed long before", () => {
+    const parts = { id: "redis-cluster", settings: redisClusterSettings, probes: createRedisClusterProbes };
+    const killed: readonly MemberReadings<typeof redisClusterSettings, RedisClusterProbes>[] = replayCase(
+      parts as unknown as Engine<typeof redisClusterSettings, RedisClusterProbes, unknown>,
+      "master-killed",
+    );
+    const idOf = (name: string): string =>
+      killed.find(({ memberConfig }) => memberConfig.member === name)?.memberConfig.settings.nodeId ?? "";
+    const master = killed.find(({ memberConfig }) => memberConfig.member === "r1");
+    /** r6 also replicates from r1 and is also down. It was last in contact `ms` before r1 was. */
+    const goneBefore = (ms: number): unknown => {
+      const members = killed.map((one): (typeof killed)[number] => {
+        if (one.memberConfig.member === "r6") return { ...one, readings: master?.readings ?? one.readings };
+        const { nodes } = one.readings;
+        if (nodes.kind !== "value") return one;
+        const heardAt = (nodes.value.find(({ id }) => id === idOf("r1"))?.heardAt ?? 0) - ms;
+        const value = nodes.value.map((known) =>
+          known.id === idOf("r6") ? { ...known, masterId: idOf("r1"), failure: "agreed" as const, heardAt } : known,
+        );
+        return { ...one, readings: { ...one.readings, nodes: { ...nodes, value } } };
+      });
+      return told(forcedFailoverAction.plan(buildRedisClusterSnapshot(members), "r5"));
+    };
+    expect(goneBefore(0)).toEqual([{ member: "r5", members: "r6" }, "R3"]);
+    expect(goneBefore(3_600_000)).toEqual([undefined, undefined]);
+  });
+
+  it("for a replica that no sentinel can promote", () => {
+    const parts = { id: "redis-sentinel", settings: redisSentinelSettings, probes: createSentinelProbes };
+    const killed: readonly MemberReadings<typeof redisSentinelSettings, RedisSentinelProbes>[] = replayCase(
+      parts as unknown as Engine<typeof redisSentinelSettings, RedisSentinelProbes, unknown>,
+      "no-quorum-master-killed",
+    );
+    const snapshot = buildSentinelSnapshot(killed);
+    const [lost = ""] = emergencyFailoverAction.targets(snapshot).map(({ target }) => target);
+    expect(told(emergencyFailoverAction.plan(snapshot, lost))).toEqual([undefined, undefined]);
+    const gone = killed.find(({ memberConfig }) => memberConfig.member === lost)?.readings;
+    const [first = "", second = ""] = snapshot.data.map(({ member }) => member).filter((member) => member !== lost);
+    const members = killed.map((one) =>
+      one.memberConfig.member === first ? { ...one, readings: gone ?? one.readings } : one,
+    );
+    expect(told(emergencyFailoverAction.plan(buildSentinelSnapshot(members), lost))).toEqual([
+      { member: second, members: first },
+      undefined,
+    ]);
+  });
+});

@@ -1,0 +1,23 @@
+import { PassThrough } from "node:stream";
+import { expect, it } from "vitest";
+import type { RedisCall } from "../../../main/probe/probe";
+import { watchDisconnects } from "../../../main/probe/wire/disconnects";
+import type { NodeAccess } from "../../../main/ssh/access";
+
+it("a service's idle timeout triggers only one poll, and a disconnect at a different time triggers another", async () => {
+  const target = { kind: "tcp", host: "127.0.0.1", port: 6379 } as const;
+  const call: RedisCall = { kind: "redis", login: { target, user: "" }, command: ["PING"] };
+  const fakeNode = { node: "a", dial: () => Promise.resolve(new PassThrough()) } as unknown as NodeAccess;
+  let nowMs = 0;
+  const told: number[] = [];
+  const heard = watchDisconnects(
+    () => told.push(nowMs),
+    () => nowMs,
+  );
+  for (const idleMs of [60_000, 61_000, 60_000, 25_000]) {
+    const stream = await heard(fakeNode, call).dial(target, { deadlineMs: 1 });
+    nowMs += idleMs;
+    stream.emit("end");
+  }
+  expect(told).toEqual([60_000, 206_000]);
+});

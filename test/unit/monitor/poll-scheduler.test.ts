@@ -1,0 +1,65 @@
+import { describe, expect, it, vi } from "vitest";
+import { createPollScheduler, createPollCostMeter, computePollPausesMs } from "../../../main/monitor/poll-scheduler";
+
+describe("a cluster's poll scheduler", () => {
+  it("continues after a poll throws, reports the error, and rejects only the caller that requested that poll", async () => {
+    const told: unknown[] = [];
+    let turns = 0;
+    let reached: () => void = () => undefined;
+    const fourth = new Promise<void>((resolve) => (reached = resolve));
+    const pace = createPollScheduler({
+      pauseMs: () => 1,
+      failed: (error) => told.push(error),
+      turn: () => {
+        turns += 1;
+        if (turns === 4) reached();
+        return turns < 3 ? Promise.reject(new Error(`turn ${turns}`)) : Promise.resolve();
+      },
+    });
+    await expect(pace.now()).rejects.toThrow("turn 1");
+    await fourth;
+    pace.stop();
+    expect(told.map(String)).toEqual(["Error: turn 2"]);
+  });
+});
+
+it("polls a thousand servers as often as 10% of one CPU allows, based on the measured cost per reading", () => {
+  let usedMs = 0;
+  const cost = createPollCostMeter(() => usedMs);
+  const pauseSeconds = (members: number): number =>
+    Math.round(computePollPausesMs(5_000, { close: 0, calm: members }, cost.costMs()).calm / 1_000);
+  expect([pauseSeconds(100), pauseSeconds(1_000)]).toEqual([5, 35]);
+  for (let turn = 0; turn < 200; turn += 1) {
+    usedMs += 6 * 100;
+    cost.read(100);
+  }
+  expect([pauseSeconds(50), pauseSeconds(1_000)]).toEqual([5, 71]);
+  // CPU time from a period in which the computer was stalled does not count as polling cost.
+  usedMs += 1e9;
+  for (let turn = 0; turn < 200; turn += 1) cost.read(100);
+  expect(pauseSeconds(1_000)).toBeLessThanOrEqual(180);
+});
+
+it.each([0, 6, 60, 1_000, 1_900, 2_000])(
+  "with %i of 2,000 servers polled closely, all polling uses less than 10% of one CPU",
+  (close) => {
+    const pauses = computePollPausesMs(5_000, { close, calm: 2_000 - close }, 5);
+    expect(5 * (close / pauses.close + (2_000 - close) / pauses.calm)).toBeCloseTo(0.085);
+    expect(pauses.close).toBeLessThanOrEqual(close <= 6 ? 5_000 : pauses.calm);
+  },
+);
+
+it("a wait in progress can be shortened but never extended", async ({ onTestFinished }) => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  let pauseMs = 120_000;
+  const turn = vi.fn<() => Promise<void>>().mockResolvedValue();
+  const pace = createPollScheduler({ pauseMs: () => pauseMs, turn, failed: () => undefined });
+  await pace.now();
+  await vi.advanceTimersByTimeAsync(3_000);
+  for (pauseMs of [5_000, 120_000]) pace.shorten();
+  await vi.advanceTimersByTimeAsync(1_999);
+  expect(turn).toHaveBeenCalledTimes(1);
+  await vi.advanceTimersByTimeAsync(1);
+  expect(turn).toHaveBeenCalledTimes(2);
+});

@@ -1,0 +1,18 @@
+import { afterEach, expect, it, vi } from "vitest";
+import { createStartupDelay } from "../../../main/core/startup-delay";
+
+afterEach(() => vi.useRealTimers());
+
+it("delays polling of a large fleet until the window opens or a timeout expires, and polls a small fleet immediately", async () => {
+  vi.useFakeTimers();
+  const begun: string[] = [];
+  const shown = createStartupDelay(1_000);
+  void shown.painted?.then(() => begun.push("shown"));
+  void createStartupDelay(1_000).painted?.then(() => begun.push("no window"));
+  shown.told();
+  await vi.advanceTimersByTimeAsync(1_000);
+  expect(begun).toEqual(["shown"]);
+  await vi.advanceTimersByTimeAsync(2_000);
+  expect(begun).toEqual(["shown", "no window"]);
+  expect(createStartupDelay(9).painted).toBeUndefined();
+});

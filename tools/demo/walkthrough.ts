@@ -1,0 +1,63 @@
+import { join } from "node:path";
+import { expect, type Page } from "@playwright/test";
+import { launchApp } from "../../test/app/launch";
+import type { EmbeddedCluster } from "../lab/embedded/embedded-cluster";
+
+const longTimeout = { timeout: 90_000 };
+
+/**
+ * Opens the app, kills the primary, fails over, rejoins the old primary and exports the report. Every recovery is run
+ * through the UI.
+ */
+export async function runFailoverWalkthrough(
+  lab: EmbeddedCluster,
+  directory: string,
+  artifacts: string,
+  report: string,
+): Promise<void> {
+  const { app, page } = await launchApp(directory, lab.sshConfigPath);
+  const takeScreenshot = (name: string): Promise<unknown> => page.screenshot({ path: join(artifacts, `${name}.png`) });
+  try {
+    await page.getByRole("row", { name: /demo/ }).getByRole("button").click();
+    // Count the standbys instead of expecting no findings, because a busy machine can itself cause a finding.
+    await expect(page.getByRole("button", { name: "standby", exact: true })).toHaveCount(2, longTimeout);
+    await takeScreenshot("1-healthy");
+    console.log("The cluster is healthy. Killing its primary, keel-1.");
+    await lab.killPrimary();
+    await expect(page.getByRole("heading", { name: "No server accepts writes. Gone: keel-1." })).toBeVisible(
+      longTimeout,
+    );
+    await takeScreenshot("2-critical");
+    console.log("Critical: no server accepts writes. Failing over to keel-2.");
+    await runRecoveryInUi(page, "Fail over to keel-2", () => takeScreenshot("3-plan"));
+    await page.getByLabel("What was seen").fill("keel-2 took over");
+    await page.getByRole("button", { name: "Acknowledge" }).click();
+    console.log("Verified on fresh readings. Letting keel-1 rejoin.");
+    await runRecoveryInUi(page, "Bring keel-1 back as a standby", () => takeScreenshot("4-rejoin"));
+    await page.getByRole("tab", { name: "Health" }).click();
+    await expect(page.getByRole("button", { name: "standby", exact: true })).toHaveCount(2, longTimeout);
+    await takeScreenshot("5-after");
+    await app.evaluate(({ dialog }, path) => {
+      dialog.showSaveDialog = () => Promise.resolve({ canceled: false, filePath: path });
+    }, report);
+    await page.getByRole("button", { name: "Report" }).click();
+    await page.getByRole("menuitem", { name: "Export HTML" }).click();
+    await expect(page.getByText(`Written: ${report}`)).toBeVisible(longTimeout);
+  } finally {
+    await app.close();
+  }
+}
+
+/** Opens a recovery plan, confirms it as a user would, runs it, and waits until fresh readings verify the result. */
+export async function runRecoveryInUi(page: Page, action: string, onPlanned: () => Promise<unknown>): Promise<void> {
+  await page.getByRole("tab", { name: "Recoveries" }).click();
+  const actionButton = page.getByRole("button", { name: action, exact: true });
+  await actionButton.click();
+  // Wait for the plan to open, because its run button has the same label as the button just clicked.
+  await expect(page.getByText("Checked before it starts")).toBeVisible(longTimeout);
+  await expect(actionButton).toBeDisabled();
+  await page.getByLabel("Confirmation").pressSequentially("demo");
+  await onPlanned();
+  await actionButton.click();
+  await expect(page.getByRole("region", { name: "done and verified" })).toBeVisible(longTimeout);
+}

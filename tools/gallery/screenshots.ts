@@ -1,0 +1,229 @@
+import type { Page } from "@playwright/test";
+import { clusterTabs, type Route } from "../../renderer/state/route";
+import { getGalleryTimeMs } from "./clock";
+import { listFleetClusterIds, type GalleryOptions } from "./recorded-core";
+import { listRecordedClusterIds } from "./recorded-fleet";
+
+/** The name prefix of the screenshots for the README and the tour, which are committed to the repository. */
+export const tourScreenshotPrefix = "tour-";
+
+export interface ScreenshotSpec {
+  readonly name: string;
+  readonly galleryOptions: GalleryOptions;
+  readonly place: Route;
+  readonly width: number;
+  readonly height: number;
+  /** User interactions to perform before the screenshot is taken. */
+  readonly act?: (page: Page) => Promise<void>;
+}
+
+type Appearance = Pick<GalleryOptions, "language" | "colours">;
+const appearances: readonly Appearance[] = (["en", "zh-CN"] as const).flatMap((language) =>
+  (["light", "dark"] as const).map((colours) => ({ language, colours })),
+);
+
+const primaryKilledCase = "postgresql/primary-killed";
+const healthyCase = "postgresql/healthy";
+const unreachableNodeCase = "postgresql/one-node-unreachable";
+const hostLostCase = "postgresql/primary-host-gone";
+const offlinePartitionCase = "kafka/last-copy-killed";
+const failover = { action: "postgresql/failover", target: "pg-2" };
+
+const tourScreenshots: readonly ScreenshotSpec[] = (
+  [
+    ["fleet", { kind: "fleet" }, null],
+    ["overview", { kind: "cluster", clusterId: primaryKilledCase, page: "overview" }, null],
+    ["plan", { kind: "cluster", clusterId: primaryKilledCase, page: "recovery", wanted: failover }, null],
+    ["receipt", { kind: "cluster", clusterId: primaryKilledCase, page: "recovery" }, "done"],
+    [
+      "look-back",
+      { kind: "cluster", clusterId: primaryKilledCase, page: "overview", atMs: getGalleryTimeMs() - 60_000 },
+      null,
+    ],
+    ["balance", { kind: "cluster", clusterId: "hdfs/healthy-uneven", page: "balance" }, null],
+    ["consistency", { kind: "cluster", clusterId: "kafka/last-copy-killed", page: "consistency" }, null],
+    ["metrics", { kind: "cluster", clusterId: "kafka/consumer-lag", page: "metrics" }, null],
+    ["logs", { kind: "cluster", clusterId: primaryKilledCase, page: "logs" }, "done"],
+  ] as const
+).map(([name, place, run]) => ({
+  name: `${tourScreenshotPrefix}${name}`,
+  galleryOptions: {
+    language: "en",
+    colours: "light",
+    clusterIds: listFleetClusterIds("clusterId" in place ? place.clusterId : primaryKilledCase, false),
+    run,
+  },
+  place,
+  width: 1280,
+  height: 800,
+  // Filter the logs page to recognized lines, which are the most informative.
+  ...(name === "logs" && { act: (page: Page) => page.getByRole("checkbox").check() }),
+}));
+
+/**
+ * Screenshots of every page of every recorded case, the fleet at several sizes, and each stage of a recovery, in both
+ * color schemes and both languages.
+ */
+const galleryScreenshots: readonly ScreenshotSpec[] = appearances.flatMap((appearance) => {
+  const ending = `${appearance.language === "en" ? "en" : "zh"}-${appearance.colours}`;
+  const defineScreenshot = (
+    name: string,
+    clusterId: string,
+    place: Route,
+    more: Partial<ScreenshotSpec & { run: GalleryOptions["run"] }> = {},
+  ): ScreenshotSpec => ({
+    name: `${name}-${ending}`,
+    galleryOptions: { ...appearance, clusterIds: listFleetClusterIds(clusterId, false), run: more.run ?? null },
+    place,
+    width: more.width ?? 1280,
+    height: more.height ?? 800,
+    ...(more.act !== undefined && { act: more.act }),
+  });
+  const fleet: Route = { kind: "fleet" };
+  const recovery: Route = { kind: "cluster", clusterId: primaryKilledCase, page: "recovery" };
+  const runs = ["running", "in-doubt", "stopped", "done"] as const;
+  return [
+    defineScreenshot("fleet", primaryKilledCase, fleet),
+    defineScreenshot("fleet-wide", primaryKilledCase, fleet, { width: 1920, height: 1080 }),
+    {
+      ...defineScreenshot("fleet-whole", primaryKilledCase, fleet),
+      galleryOptions: { ...appearance, clusterIds: listFleetClusterIds(primaryKilledCase, true), run: null },
+    },
+    {
+      ...defineScreenshot("fleet-empty", primaryKilledCase, fleet),
+      galleryOptions: { ...appearance, clusterIds: [], run: null },
+    },
+    ...(["loading", "stale"] as const).flatMap((state) =>
+      [fleet, { ...recovery, page: "overview" as const }].map((place): ScreenshotSpec => {
+        const picture = defineScreenshot(`${state}-${place.kind}`, primaryKilledCase, place);
+        return {
+          ...picture,
+          galleryOptions: { ...picture.galleryOptions, read: state === "loading" ? "not-yet" : "long-ago" },
+        };
+      }),
+    ),
+    defineScreenshot("partly-read", unreachableNodeCase, {
+      kind: "cluster",
+      clusterId: unreachableNodeCase,
+      page: "overview",
+    }),
+    defineScreenshot("host-lost", hostLostCase, { kind: "cluster", clusterId: hostLostCase, page: "overview" }),
+    defineScreenshot("fleet-host-lost", hostLostCase, fleet),
+    defineScreenshot("hosts", primaryKilledCase, { kind: "hosts" }),
+    defineScreenshot("settings", primaryKilledCase, { kind: "settings" }),
+    ...["pg-1", "s1", "r1"].map((node) => defineScreenshot(`host-${node}`, healthyCase, { kind: "host", node })),
+    defineScreenshot("finder", primaryKilledCase, fleet, {
+      act: async (page) => {
+        await page.keyboard.press("Control+k");
+        await page.getByRole("dialog").getByRole("textbox").fill("pg-1");
+      },
+    }),
+    defineScreenshot("look-back", primaryKilledCase, {
+      kind: "cluster",
+      clusterId: primaryKilledCase,
+      page: "overview",
+      atMs: getGalleryTimeMs() - 180_000,
+    }),
+    defineScreenshot(
+      "look-back-evidence",
+      primaryKilledCase,
+      { kind: "cluster", clusterId: primaryKilledCase, page: "overview", atMs: getGalleryTimeMs() - 60_000 },
+      {
+        act: async (page) => {
+          await page.locator(".incident summary").click();
+          await page.locator(".incident details button").last().click();
+          await page.getByRole("dialog").waitFor();
+        },
+      },
+    ),
+    defineScreenshot("look-back-servers", primaryKilledCase, {
+      kind: "cluster",
+      clusterId: primaryKilledCase,
+      page: "servers",
+      atMs: getGalleryTimeMs() - 180_000,
+    }),
+    defineScreenshot("look-back-fleet", primaryKilledCase, { kind: "fleet", atMs: getGalleryTimeMs() - 180_000 }),
+    defineScreenshot(
+      "muting",
+      "redis-cluster/limits",
+      { kind: "cluster", clusterId: "redis-cluster/limits", page: "overview" },
+      { act: (page) => page.getByRole("button", { name: /^(Notifications|通知)$/ }).click() },
+    ),
+    defineScreenshot("log-lines", primaryKilledCase, {
+      kind: "cluster",
+      clusterId: primaryKilledCase,
+      page: "logs",
+      atMs: getGalleryTimeMs() - 8_000,
+    }),
+    defineScreenshot(
+      "rolling-plan",
+      "zookeeper/healthy",
+      {
+        kind: "cluster",
+        clusterId: "zookeeper/healthy",
+        page: "recovery",
+        wanted: { action: "zookeeper/rolling-restart", target: "all" },
+      },
+      { act: (page) => page.locator("summary", { hasText: /^(With a command|附带执行)/ }).click() },
+    ),
+    defineScreenshot(
+      "rolling-stopped",
+      "zookeeper/healthy",
+      { ...recovery, clusterId: "zookeeper/healthy" },
+      { run: "stopped" },
+    ),
+    defineScreenshot("unclean-plan", offlinePartitionCase, {
+      ...recovery,
+      clusterId: offlinePartitionCase,
+      wanted: { action: "kafka/elect-unclean", target: "notes" },
+    }),
+    defineScreenshot("recovery-plan", primaryKilledCase, { ...recovery, wanted: failover }),
+    defineScreenshot(
+      "switchover-plan",
+      healthyCase,
+      {
+        kind: "cluster",
+        clusterId: healthyCase,
+        page: "recovery",
+        wanted: { action: "postgresql/switchover", target: "pg-2" },
+      },
+      { height: 3000, act: (page) => page.getByRole("button", { name: /^(All commands|显示全部命令)$/ }).click() },
+    ),
+    defineScreenshot(
+      "cluster-settings",
+      primaryKilledCase,
+      { kind: "cluster", clusterId: primaryKilledCase, page: "overview" },
+      {
+        act: (page) => page.getByRole("button", { name: /^Settings of | 的设置$/ }).click(),
+      },
+    ),
+    {
+      ...defineScreenshot("by-itself", primaryKilledCase, recovery, {
+        act: (page) => page.locator("summary", { hasText: /^(Automatic|自动)/ }).click(),
+      }),
+      galleryOptions: {
+        ...appearance,
+        clusterIds: listFleetClusterIds(primaryKilledCase, false),
+        run: null,
+        isUpcoming: true,
+      },
+    },
+    {
+      ...defineScreenshot("host-maintained", primaryKilledCase, { kind: "host", node: "pg-1" }),
+      galleryOptions: { ...appearance, clusterIds: [primaryKilledCase, healthyCase], run: null, isUpcoming: true },
+    },
+    ...runs.map((run) => defineScreenshot(`recovery-${run}`, primaryKilledCase, recovery, { run })),
+    ...listRecordedClusterIds().flatMap((clusterId) =>
+      clusterTabs.map((page) =>
+        defineScreenshot(
+          `case-${clusterId.replace("/", "-")}-${page}`,
+          clusterId,
+          { kind: "cluster", clusterId, page },
+          {},
+        ),
+      ),
+    ),
+  ];
+});
+
+export const screenshotSpecs: readonly ScreenshotSpec[] = [...tourScreenshots, ...galleryScreenshots];

@@ -1,0 +1,121 @@
+import type { Engine, MemberReadings, SettingFields } from "../../main/engine/engine";
+import type { Message } from "../../contract/i18n/message";
+import type { Assessment } from "../../contract/model/assessment";
+import { buildAssessment } from "../../main/assess/assess";
+import type { MaintenanceByHost } from "../../main/assess/maintenance";
+import { hostEngine } from "../../main/engine/registry";
+import type { Probes } from "../../main/probe/probe";
+import { replayCase, type ResponseModifier } from "./case";
+
+/** An engine's result for a recorded case, without the data that only repeats the recording. */
+export interface CaseResult {
+  readonly level: string;
+  readonly roles: Readonly<Record<string, string>>;
+  readonly findings: readonly {
+    readonly code: string;
+    readonly level: string;
+    readonly subject: unknown;
+    readonly facts: unknown;
+    readonly reason?: string;
+    readonly explainedBy?: string;
+  }[];
+  readonly witnesses: Readonly<Record<string, string>>;
+  readonly tables: Readonly<Record<string, readonly string[]>>;
+  readonly balances: Readonly<Record<string, string>>;
+  readonly tolerances: readonly {
+    readonly object: string;
+    readonly has: number | null;
+    readonly tolerates: number | null;
+  }[];
+  /** The blocker codes by action and target. An empty list means that the action is offered. */
+  readonly recoveries: Readonly<Record<string, Readonly<Record<string, readonly string[]>>>>;
+}
+
+const codes = (sentences: readonly Message[]): readonly string[] => sentences.map(({ code }) => code);
+
+/** Assesses a recorded case. The result depends only on the recording. */
+export function assessCase<F extends SettingFields, P extends Probes, S>(
+  engine: Engine<F, P, S>,
+  name: string,
+  alter?: ResponseModifier,
+): Assessment {
+  return assessMembers(engine, name, replayCase(engine, name, alter));
+}
+
+export function assessMembers<F extends SettingFields, P extends Probes, S>(
+  engine: Engine<F, P, S>,
+  name: string,
+  members: readonly MemberReadings<F, P>[],
+  inMaintenance?: MaintenanceByHost,
+): Assessment {
+  return hostEngine.open((host) =>
+    buildAssessment({
+      cluster: {
+        clusterId: "case",
+        name,
+        engine: engine.id,
+        nodes: [],
+        members: members.map(({ memberConfig }) => ({
+          member: memberConfig.member,
+          node: memberConfig.node,
+          settings: {},
+        })),
+        addedAt: 0,
+      },
+      engine,
+      members,
+      host,
+      transports: new Map(),
+      hosts: [],
+      evidence: [],
+      previous: null,
+      cycle: 1,
+      takenAt: 0,
+      tookMs: 0,
+      staleAfter: () => 0,
+      ...(inMaintenance && { inMaintenance }),
+    }),
+  );
+}
+
+export function evaluateCase<F extends SettingFields, P extends Probes, S>(
+  engine: Engine<F, P, S>,
+  name: string,
+): CaseResult {
+  const assessment = assessCase(engine, name);
+  return {
+    level: assessment.level,
+    roles: Object.fromEntries(
+      assessment.members.map(({ member, role }) => [
+        member,
+        role.state === "known" ? String(role.value) : `missing: ${role.reason.code}`,
+      ]),
+    ),
+    findings: assessment.findings.map(({ code, level, subject, facts, reason, explainedBy }) => ({
+      code,
+      level,
+      subject,
+      facts,
+      ...(reason !== undefined && { reason: reason.code }),
+      ...(explainedBy !== null && { explainedBy }),
+    })),
+    witnesses: Object.fromEntries(assessment.consistency.witnesses.map(({ claim, verdict }) => [claim, verdict])),
+    tables: Object.fromEntries(
+      assessment.consistency.tables.map(({ name: table, rows, complete }) => [
+        table,
+        [...rows.map(({ subject }) => subject), ...(complete ? [] : ["(incomplete)"])],
+      ]),
+    ),
+    balances: Object.fromEntries(assessment.balances.map(({ measure, verdict }) => [measure, verdict])),
+    tolerances: assessment.tolerances.map(({ object, has, tolerates }) => ({ object: object.code, has, tolerates })),
+    recoveries: Object.fromEntries(
+      assessment.recoveries.map(({ action, targets, objections }) => [
+        action,
+        {
+          ...(objections.length > 0 && { "*": codes(objections) }),
+          ...Object.fromEntries(targets.map(({ target, objections: own }) => [target, codes(own)])),
+        },
+      ]),
+    ),
+  };
+}

@@ -1,0 +1,207 @@
+/**
+ * How thoroughly an engine feature is tested. Test titles declare what they cover, either on real lab servers or on
+ * recordings of real servers:
+ * live: <engine> / <A to H, a recovery, or a fault>: <description>
+ * recorded: <engine> / <A to H, a recovery, or a fault>: <description>
+ */
+export type CoverageLevel = "shown live" | "recorded only" | "not yet";
+
+export interface EngineTestResult {
+  readonly kind: "live" | "recorded";
+  readonly engine: string;
+  readonly row: string;
+  readonly sentence: string;
+  readonly state: "passed" | "failed" | "skipped";
+}
+
+export interface EngineRecordings {
+  readonly engine: string;
+  /** The engine's recovery IDs, without the engine prefix. */
+  readonly recoveries: readonly string[];
+  /** The table rows for which a recorded case exists. */
+  readonly recorded: ReadonlySet<string>;
+}
+
+export interface CoverageRow {
+  readonly row: string;
+  readonly depth: CoverageLevel;
+  readonly shownBy: readonly string[];
+}
+
+export interface EngineCoverage {
+  readonly engine: string;
+  readonly rows: readonly CoverageRow[];
+}
+
+export const capabilityNames: Readonly<Record<string, string>> = {
+  A: "discovery",
+  B: "health",
+  C: "balance",
+  D: "consistency",
+  E: "tolerance",
+  G: "logs",
+  H: "cache and concurrency",
+};
+
+/** The faults that have a row in every engine's coverage table. Test titles may add more. */
+export const standardFaults = [
+  "leader-killed",
+  "leader-hung",
+  "minority-partition",
+  "majority-partition",
+  "split-view",
+  "disk-full",
+  "restart-storm",
+] as const;
+
+/** Engines without a leader. Their leader faults apply to any node instead. */
+const leaderlessEngines = new Set(["cassandra"]);
+
+function listEngineFaults(engine: string): readonly string[] {
+  return leaderlessEngines.has(engine)
+    ? standardFaults.map((fault) => fault.replace("leader-", "node-"))
+    : standardFaults;
+}
+
+/**
+ * Parses a test title. Returns null if it has no `live:` or `recorded:` prefix, and throws if it has the prefix but is
+ * malformed.
+ */
+export function parseEngineTestTitle(title: string, state: EngineTestResult["state"]): EngineTestResult | null {
+  if (!/^(live|recorded):/.test(title)) return null;
+  const [, kind, engine, row, sentence] = /^(live|recorded): ([a-z-]+) \/ ([A-H]|[a-z0-9-]+): (.+)$/.exec(title) ?? [];
+  if (engine === undefined || row === undefined || sentence === undefined)
+    throw new Error(`a title must read "live: <engine> / <row>: <sentence>", and this one does not: ${title}`);
+  return { kind: kind === "live" ? "live" : "recorded", engine, row, sentence, state };
+}
+
+/** Computes the coverage table of each engine. Tests cover a row only if all of its tests that ran have passed. */
+export function computeEngineCoverage(
+  engines: readonly EngineRecordings[],
+  tests: readonly EngineTestResult[],
+): readonly EngineCoverage[] {
+  return engines.map(({ engine, recoveries, recorded }) => {
+    const own = tests.filter((test) => test.engine === engine);
+    const fixed = [...Object.keys(capabilityNames), ...recoveries, ...listEngineFaults(engine)];
+    const others = own.map(({ row }) => row).filter((row) => !fixed.includes(row) && row !== "F");
+    const rows = [...fixed, ...[...new Set(others)].sort()].map((row): CoverageRow => {
+      const of = (kind: EngineTestResult["kind"]): readonly EngineTestResult[] =>
+        own.filter((test) => test.row === row && test.kind === kind && test.state !== "skipped");
+      const passed = (kind: EngineTestResult["kind"]): boolean =>
+        of(kind).length > 0 && of(kind).every(({ state }) => state === "passed");
+      if (passed("live")) return { row, depth: "shown live", shownBy: listDescriptions(of("live")) };
+      const isRecorded = passed("recorded") || recorded.has(row);
+      return {
+        row,
+        depth: isRecorded ? "recorded only" : "not yet",
+        shownBy: isRecorded ? listDescriptions(of("recorded")) : [],
+      };
+    });
+    return { engine, rows };
+  });
+}
+
+function listDescriptions(tests: readonly EngineTestResult[]): readonly string[] {
+  return [...new Set(tests.map(({ sentence }) => sentence))];
+}
+
+/** Renders the coverage tables as the Markdown of docs/engines.md. */
+export function renderCoveragePage(depths: readonly EngineCoverage[]): string {
+  const sections = depths.map(({ engine, rows }) => {
+    const lines = rows.map(({ row, depth, shownBy }) => `| ${formatRowName(row)} | ${depth} | ${shownBy.join("; ")} |`);
+    return [`## ${engine}`, "", "| what | depth | by |", "| --- | --- | --- |", ...lines].join("\n");
+  });
+  return `# Engines: what is shown of each
+
+Written by \`npm run test:all\` from the tests that ran, to \`artifacts/engines.md\`; never by hand. _Shown live_: done on real servers of the lab.
+_Recorded only_: judged on recordings of real servers. _Not yet_: neither. A run fails when this page promises more than it showed.
+
+${sections.join("\n\n")}
+`;
+}
+
+function formatRowName(row: string): string {
+  const ability = capabilityNames[row];
+  return ability === undefined ? row : `${row} ${ability}`;
+}
+
+/** Returns the coverage levels that the committed page claims, keyed by `<engine> / <row>`. */
+export function parseClaimedCoverage(page: string): ReadonlyMap<string, CoverageLevel> {
+  return new Map([...parseCoverageRows(page)].map(([key, { depth }]) => [key, depth]));
+}
+
+function parseCoverageRows(page: string): ReadonlyMap<string, CoverageRow> {
+  const rows = new Map<string, CoverageRow>();
+  let engine = "";
+  for (const line of page.split("\n")) {
+    engine = /^## (\S+)$/.exec(line)?.[1] ?? engine;
+    const [, row, depth, by] = /^\| (\S+).*? +\| (shown live|recorded only|not yet) +\| (.*?) *\|$/.exec(line) ?? [];
+    if (row === undefined || depth === undefined) continue;
+    rows.set(`${engine} / ${row}`, {
+      row,
+      depth: depth as CoverageLevel,
+      shownBy: by === undefined || by === "" ? [] : [by],
+    });
+  }
+  return rows;
+}
+
+/**
+ * Merges the results of a partial run with the committed page. Rows that the run did not test keep their committed
+ * values.
+ */
+export function mergeWithCommittedPage(
+  page: string,
+  depths: readonly EngineCoverage[],
+  tests: readonly EngineTestResult[],
+): readonly EngineCoverage[] {
+  const committed = parseCoverageRows(page);
+  const ran = new Set(tests.filter(({ state }) => state !== "skipped").map(({ engine, row }) => `${engine} / ${row}`));
+  return depths.map((one) => {
+    const own = new Set(one.rows.map(({ row }) => row));
+    const others = [...committed].filter(
+      ([key, { row, depth }]) => key.startsWith(`${one.engine} / `) && !own.has(row) && depth === "shown live",
+    );
+    const rows = one.rows.map((row) => {
+      const key = `${one.engine} / ${row.row}`;
+      const before = committed.get(key);
+      return !ran.has(key) && before !== undefined && coverageRank[before.depth] > coverageRank[row.depth]
+        ? before
+        : row;
+    });
+    const order = [...committed.keys()];
+    const getRowPosition = ({ row }: CoverageRow): number =>
+      (order.indexOf(`${one.engine} / ${row}`) + order.length) % order.length;
+    const leftOut = new Set(tests.map(({ engine, row }) => `${engine} / ${row}`).filter((key) => !ran.has(key)));
+    // Do not add a new row to the page if all its scenarios were skipped in this run.
+    const reportedRows = rows.filter(({ row, depth }) => {
+      const key = `${one.engine} / ${row}`;
+      return depth !== "not yet" || committed.has(key) || !leftOut.has(key);
+    });
+    const all = [...reportedRows, ...others.map(([, row]) => row)];
+    return { ...one, rows: all.sort((first, second) => getRowPosition(first) - getRowPosition(second)) };
+  });
+}
+
+const coverageRank: Readonly<Record<CoverageLevel, number>> = { "not yet": 0, "recorded only": 1, "shown live": 2 };
+
+/**
+ * Lists the page's coverage claims that a run contradicts. A row whose scenarios were all skipped keeps its claim as
+ * long as one of them exists.
+ */
+export function findCoverageRegressions(
+  page: string,
+  depths: readonly EngineCoverage[],
+  tests: readonly EngineTestResult[],
+  checked: Readonly<Partial<Record<CoverageLevel, boolean>>> = {},
+): readonly string[] {
+  return [...parseClaimedCoverage(page)].flatMap(([key, claimed]) => {
+    const [engine = "", row = ""] = key.split(" / ");
+    const shown = depths.find((one) => one.engine === engine)?.rows.find((one) => one.row === row)?.depth ?? "not yet";
+    if (checked[claimed] === false || coverageRank[shown] >= coverageRank[claimed]) return [];
+    const scenarios = tests.filter((test) => test.engine === engine && test.row === row && test.kind === "live");
+    const isLeftOut = scenarios.length > 0 && scenarios.every(({ state }) => state === "skipped");
+    if (claimed === "shown live" && isLeftOut) return [];
+    return [`${key}: the page says "${claimed}", the run showed "${shown}"`];
+  });
+}
