@@ -39,9 +39,9 @@ test("a failover from the cluster page takes two button presses by keyboard, no 
   await page.keyboard.press("Enter");
   await tabTo(page, page.getByRole("button", { name: /^Plan.*Fail over to keel-2$/ }));
   await page.keyboard.press("Enter");
-  await expect(page.getByText("Checked before it starts")).toBeVisible(patient);
+  await expect(page.getByText("Pre-checks")).toBeVisible(patient);
   const run = page.getByRole("button", { name: "Fail over to keel-2", exact: true });
-  for (const needed of [page.getByLabel("Confirmation"), run, page.getByText("What it means")])
+  for (const needed of [page.getByLabel("Confirmation"), run, page.getByText("Impact")])
     await expect(needed).toBeInViewport({ ratio: 1 });
   expect(await wordsIn(page.getByRole("tabpanel"))).toBeLessThanOrEqual(maxWords);
   await saveScreenshot(page, "31-plan");
@@ -68,7 +68,7 @@ test("the page shows that the outage is over and how long it lasted, and exports
   await page.keyboard.press("Enter");
   await expect(page.getByText(`Written: ${path}`)).toBeVisible();
   const [first = ""] = readFileSync(path, "utf8").split("</header>");
-  for (const told of ["1 incident: critical for", "Fail over to keel-2", "At risk next", "To be decided"])
+  for (const told of ["1 incident: critical for", "Fail over to keel-2", "Risks", "Decisions needed"])
     expect(first).toContain(told);
 });
 
@@ -76,11 +76,11 @@ test("the page explains the failover and quotes the new primary's log line", asy
   const { page } = world();
   await page.getByRole("tab", { name: "Health" }).click();
   await page.getByRole("button", { name: "Why?" }).click(patient);
-  const why = page.getByRole("region", { name: "Why it failed over" });
+  const why = page.getByRole("region", { name: "Cause of the failover" });
   for (const told of [
     "Last seen leadingkeel-1",
     /Noticed firstkeel-[23] logged: The standby lost its connection/,
-    "keel-2, during a recovery from this desktop",
+    "keel-2, during a recovery run from this computer",
     /Without a leaderNone was seen from here for \d/,
     "received promote request",
   ])
@@ -97,12 +97,12 @@ test("the operator can view the cluster during the outage, including a response 
   const outage = happened.locator("> li", { has: page.getByRole("button", { name: /No server accepts writes/ }) });
   await outage.last().getByRole("button").first().click();
   await expect(page.getByText(/^As of .*, not now$/)).toBeVisible();
-  await page.locator(".incident").getByText("What it means").click();
+  await page.locator(".incident").getByText("Impact").click();
   await page.locator(".incident details").getByRole("button").first().click();
   await expect(page.getByRole("dialog")).toContainText(/Of the past.*Taken /);
   await saveScreenshot(page, "34-evidence-then");
   await page.keyboard.press("Escape");
-  await page.getByRole("button", { name: "Back to now" }).click();
+  await page.getByRole("button", { name: "Back to live view" }).click();
 });
 
 test("the app can be navigated with keyboard shortcuts and menus", async () => {
@@ -117,7 +117,7 @@ test("the app can be navigated with keyboard shortcuts and menus", async () => {
   await page.getByRole("tab", { name: "Logs" }).click();
   await expect(page.getByRole("log")).toBeVisible(patient);
   await page.keyboard.press("/");
-  await expect(page.getByLabel("Lines that contain")).toBeFocused();
+  await expect(page.getByLabel("Filter by text")).toBeFocused();
   await page.keyboard.press("Alt+ArrowLeft");
   await expect(shown).toHaveText("Health");
   await choose("Forward");
@@ -127,7 +127,7 @@ test("the app can be navigated with keyboard shortcuts and menus", async () => {
   await choose("Actual size");
   await page.keyboard.press("Control+k");
   await page.getByRole("dialog").getByRole("textbox").fill("runs on keel-1");
-  await page.getByRole("dialog").getByText("No PostgreSQL server runs on keel-1.").click();
+  await page.getByRole("dialog").getByText("PostgreSQL is not running on keel-1.").click();
   await expect(shown).toHaveText("Health");
 });
 
@@ -136,14 +136,14 @@ test("a cluster can be muted with a visible reason, and notifies again when unmu
   await page.getByRole("button", { name: "Notifications" }).click();
   const hour = page.getByRole("button", { name: "Mute 1 h" });
   await expect(hour).toBeDisabled();
-  await page.getByLabel("Or mute it. Why?").fill("INC-4417");
+  await page.getByLabel("Or mute, with a reason:").fill("INC-4417");
   await hour.click();
   await expect(page.getByText(/^Muted until .*: INC-4417$/)).toBeVisible();
   await page.getByRole("button", { name: "Fleet", exact: true }).click();
   await expect(page.getByRole("row", { name: /demo/ }).getByRole("img", { name: /^Muted until/ })).toBeVisible();
   await page.getByRole("row", { name: /demo/ }).getByRole("button").click();
   await page.getByRole("button", { name: "Notifications" }).click();
-  await page.getByRole("button", { name: "Notify again" }).click();
+  await page.getByRole("button", { name: "Unmute" }).click();
   await expect(page.getByText(/^Muted until/)).toHaveCount(0);
 });
 

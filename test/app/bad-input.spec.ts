@@ -146,7 +146,7 @@ test("reports a wrong passphrase for an SSH key", async () => {
         expect(await findAccessibilityProblems(page)).toEqual([]);
       }
       await answer.fill("wrong");
-      await question.getByRole("button", { name: "Answer" }).click();
+      await question.getByRole("button", { name: "Submit" }).click();
     }
     await expect(question).toHaveCount(0);
     await expectTold(page, {

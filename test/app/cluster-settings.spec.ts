@@ -48,18 +48,18 @@ test("a member's discovered setting can be overridden, is shown next to the over
     .getByRole("navigation")
     .getByRole("button", { name: /registry/ })
     .click();
-  await page.getByRole("button", { name: "Settings of registry" }).click();
-  const account = page.getByLabel("Account it runs as");
+  await page.getByRole("button", { name: "Settings for registry" }).click();
+  const account = page.getByLabel("Service account");
   await expect(account).toHaveValue("etcd");
-  await expect(page.getByRole("button", { name: "Save and read anew" })).toBeDisabled();
+  await expect(page.getByRole("button", { name: "Save and refresh" })).toBeDisabled();
   await account.fill("registry");
-  await page.getByRole("button", { name: "Save and read anew" }).click();
-  await expect(page.getByText("Found: etcd.")).toBeVisible();
+  await page.getByRole("button", { name: "Save and refresh" }).click();
+  await expect(page.getByText("Discovered value: etcd.")).toBeVisible();
   await expect.poll(() => kept()[0]?.members.map(({ settings }) => settings.account)).toEqual(["registry", undefined]);
   await seen("14-member-settings");
-  await page.getByRole("button", { name: "Back to it" }).click();
-  await page.getByRole("button", { name: "Save and read anew" }).click();
-  await expect(page.getByText("Found: etcd.")).toHaveCount(0);
+  await page.getByRole("button", { name: "Reset to this value" }).click();
+  await page.getByRole("button", { name: "Save and refresh" }).click();
+  await expect(page.getByText("Discovered value: etcd.")).toHaveCount(0);
   await expect.poll(() => kept()[0]?.members.map(({ found }) => found)).toEqual([undefined, undefined]);
 });
 
@@ -77,12 +77,12 @@ test("shows why a service's certificate cannot be inspected", async () => {
 
 test("a cluster can be renamed, and is removed only after its name is typed", async () => {
   const { page } = launched;
-  await page.getByRole("tab", { name: "Name and removal" }).click();
+  await page.getByRole("tab", { name: "Rename or remove" }).click();
   await page.getByLabel("Name", { exact: true }).fill("orders");
   await page.getByRole("button", { name: "Rename" }).click();
   await expect(page.getByRole("heading", { name: "orders", exact: true })).toBeVisible();
-  await page.getByRole("button", { name: "Settings of orders" }).click();
-  await page.getByRole("tab", { name: "Name and removal" }).click();
+  await page.getByRole("button", { name: "Settings for orders" }).click();
+  await page.getByRole("tab", { name: "Rename or remove" }).click();
   await seen("14-remove-cluster");
   await page.getByLabel("Type orders to confirm").fill("order");
   await expect(page.getByRole("button", { name: "Remove from Evenkeel" })).toBeDisabled();

@@ -18,13 +18,13 @@ test("an incomplete cluster is not green, and is completed by naming the host of
   const { app, page } = await launchApp(directory, writeAliases(site, ["prod-1", "prod-2", null]));
   try {
     await page.getByRole("button", { name: "Add a cluster" }).click();
-    await page.getByLabel("One host of the cluster").fill("prod-1");
+    await page.getByLabel("Any host in the cluster").fill("prod-1");
     await page.keyboard.press("Enter");
     await expect(page.getByText(/looked for running servers of .*PostgreSQL/)).toBeVisible(patient);
     await saveScreenshot(page, "discovery-1-nothing");
 
     await installOnSecondAddresses(site);
-    await page.getByRole("button", { name: "Find the cluster" }).click();
+    await page.getByRole("button", { name: "Discover cluster" }).click();
     const question = page.getByRole("combobox", { name: `Which host has the address ${third.spareAddress}?` });
     await expect(question).toBeVisible(patient);
     await page.getByLabel("Name", { exact: true }).fill("demo");
@@ -34,7 +34,7 @@ test("an incomplete cluster is not green, and is completed by naming the host of
     await expect(page.getByText(/which Evenkeel does not monitor/).first()).toBeVisible(patient);
     await saveScreenshot(page, "discovery-3-finding");
 
-    await page.getByRole("button", { name: "Settings of demo" }).click();
+    await page.getByRole("button", { name: "Settings for demo" }).click();
     await page.getByRole("dialog").getByRole("button", { name: "Discover again" }).click();
     await question.fill(third.address, patient);
     await page.getByRole("button", { name: "Retry with these hosts" }).click();

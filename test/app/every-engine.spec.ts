@@ -34,7 +34,7 @@ test.beforeAll(async () => {
   const question = page.getByLabel(/^Database password of postgres on t\d$/).and(page.getByRole("textbox"));
   const answer = async (): Promise<void> => {
     await question.fill("postgres");
-    await page.getByRole("button", { name: "Answer" }).click();
+    await page.getByRole("button", { name: "Submit" }).click();
   };
   // The prompt for the next host appears as soon as the previous one is answered.
   await page.addLocatorHandler(question, answer, { noWaitAfter: true });
@@ -52,11 +52,11 @@ for (const { title, seed, members } of clusters)
     const { page } = launched;
     await page.getByRole("button", { name: "Fleet" }).click();
     await page.getByRole("button", { name: "Add a cluster" }).click();
-    await page.getByLabel("One host of the cluster").fill(seed);
-    await page.getByRole("button", { name: "Find the cluster" }).click();
+    await page.getByLabel("Any host in the cluster").fill(seed);
+    await page.getByRole("button", { name: "Discover cluster" }).click();
     const found = page.getByRole("group", { name: new RegExp(`^Found: ${title} with`) });
     await found.getByLabel("Name", { exact: true }).fill(`every ${title}`);
-    await found.getByRole("button", { name: "Keep", exact: true }).click();
+    await found.getByRole("button", { name: "Save", exact: true }).click();
     await page
       .getByRole("row", { name: new RegExp(`every ${title}`) })
       .getByRole("button")

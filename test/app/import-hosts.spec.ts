@@ -78,8 +78,8 @@ local ansible_connection=local
   await expect(page.getByRole("region", { name: "Changed" })).toContainText("user: ops → root");
   await expect(page.getByRole("region", { name: "No longer in the file" })).toContainText("will be removed");
   await expect(page.getByRole("region", { name: "Not read" })).toContainText(`${path}:4`);
-  await expect(page.getByRole("region", { name: "Not taken over" })).toContainText("StrictHostKeyChecking");
-  await expect(page.getByText("1 new, 2 changed, 2 to be removed, 0 as before")).toBeVisible();
+  await expect(page.getByRole("region", { name: "Ignored" })).toContainText("StrictHostKeyChecking");
+  await expect(page.getByText("1 new, 2 changed, 2 to be removed, 0 unchanged")).toBeVisible();
   await checkAllAppearances(page, "12-import-changes");
 });
 
@@ -117,7 +117,7 @@ test("explains why a file yields no hosts, and reports an import that would chan
   await chosen(path);
   for (const button of ["Choose a file…", "Apply these changes", "Choose a file…"])
     await page.getByRole("button", { name: button }).press("Enter");
-  await expect(page.getByText("Nothing would change. 1 as before.")).toBeVisible();
+  await expect(page.getByText("No changes to apply (1 unchanged).")).toBeVisible();
   await expect(page.getByRole("button", { name: "Apply these changes" })).toHaveCount(0);
   await checkAllAppearances(page, "12-import-same");
   await page.keyboard.press("Escape");

@@ -245,7 +245,7 @@ test("a rendering error affects only its own page, and the page recovers", async
   await saveScreenshot(page, "15-view-failed");
   expect(await findAccessibilityProblems(page)).toEqual([]);
   await page.getByRole("button", { name: "Copy details" }).click();
-  await expect(page.getByText("Copied, without passwords.")).toBeVisible();
+  await expect(page.getByText("Copied, with passwords removed.")).toBeVisible();
   expect(await app.evaluate(({ clipboard }) => clipboard.readText())).toMatch(/Electron\/.*\n.*one.*\n\w*Error/);
   await page.getByRole("button", { name: "Fleet" }).click();
   await expect(failed).toHaveCount(0);
@@ -397,7 +397,7 @@ test("hostile text from a host is shown as plain text in the window and in the r
     .getByRole("button")
     .click();
   await expect(page.getByRole("heading", { level: 1, name: /cluster <img src=x/ })).toBeVisible();
-  await page.getByRole("button", { name: "Read now" }).click();
+  await page.getByRole("button", { name: "Refresh" }).click();
   for (const tab of ["Health", "Balance", "Consistency", "Metrics", "Servers", "Recoveries"]) {
     await page.getByRole("tab", { name: tab }).click();
     const seen = await page.evaluate(() => ({

@@ -30,12 +30,12 @@ test("a cluster is added from one host", async () => {
   const { page } = world();
   await saveScreenshot(page, "1-empty-fleet");
   await page.getByRole("button", { name: "Add a cluster" }).click();
-  await page.getByLabel("One host of the cluster").fill("keel-1");
-  await page.getByRole("button", { name: "Find the cluster" }).click();
+  await page.getByLabel("Any host in the cluster").fill("keel-1");
+  await page.getByRole("button", { name: "Discover cluster" }).click();
   await expect(page.getByText("Found: PostgreSQL with keel-1, keel-2, keel-3")).toBeVisible();
   await page.getByLabel("Name", { exact: true }).fill("demo");
   await saveScreenshot(page, "2-found");
-  await page.getByRole("button", { name: "Keep", exact: true }).click();
+  await page.getByRole("button", { name: "Save", exact: true }).click();
   await page.getByRole("row", { name: /demo/ }).getByRole("button").click();
   // Does not wait for an empty list of findings, because a busy test machine can cause a finding.
   await expect(page.getByRole("button", { name: "primary", exact: true })).toBeVisible();
@@ -59,14 +59,14 @@ test("the balance and consistency tabs show the values that each member reports"
 test("the logs are read, merged, explained, followed and filtered", async () => {
   const { page, lab } = world();
   await page.getByRole("tab", { name: "Logs" }).click();
-  await expect(page.getByText("The server accepts connections.").first()).toBeVisible();
+  await expect(page.getByText("The server is ready to accept connections.").first()).toBeVisible();
   for (const name of ["keel-1", "keel-3"]) {
     await lab.psql(name, `DO $$ BEGIN RAISE WARNING 'written on ${name} while it is followed'; END $$`);
     await expect(page.getByText(`WARNING:  written on ${name} while it is followed`)).toBeVisible();
   }
   await saveScreenshot(page, "5-logs");
-  await page.getByLabel("Lines that contain").fill("no line says this");
-  await expect(page.getByText("No line matches.")).toBeVisible();
+  await page.getByLabel("Filter by text").fill("no line says this");
+  await expect(page.getByText("No matching lines.")).toBeVisible();
 });
 
 test("a killed primary is critical, fails over, and rejoins", async () => {
@@ -79,11 +79,11 @@ test("a killed primary is critical, fails over, and rejoins", async () => {
   await runRecoveryInUi(page, "Fail over to keel-2", () => saveScreenshot(page, "7-plan"));
   await expect.poll(async () => (await lab.primary())?.name).toBe("keel-2");
   // The next step offered in the run summary acknowledges the failover, so the step is not blocked.
-  await page.getByRole("button", { name: "Bring keel-1 back as a standby…" }).click();
-  await expect(page.getByText("Checked before it starts")).toBeVisible();
+  await page.getByRole("button", { name: "Rejoin keel-1 as a standby…" }).click();
+  await expect(page.getByText("Pre-checks")).toBeVisible();
   await page.getByLabel("Confirmation").pressSequentially("demo");
   await saveScreenshot(page, "8-rejoin-plan");
-  await page.getByRole("button", { name: "Bring keel-1 back as a standby", exact: true }).click();
+  await page.getByRole("button", { name: "Rejoin keel-1 as a standby", exact: true }).click();
   await expect(page.getByText(/approved: Bring keel-1 back as a standby/)).toBeVisible({ timeout: 90_000 });
   await expect(page.getByRole("region", { name: "done and verified" })).toBeVisible({ timeout: 90_000 });
   await saveScreenshot(page, "9-runs");
@@ -107,9 +107,11 @@ test("a killed primary is critical, fails over, and rejoins", async () => {
 
 test("shows the impact of stopping a host and the action that hands over its role", async () => {
   const { page } = world();
-  await page.getByRole("button", { name: "What would follow if keel-2 stops" }).click();
+  await page.getByRole("button", { name: "Impact of stopping keel-2" }).click();
   await expect(page.getByRole("heading", { name: "If keel-2 stops now" })).toBeVisible();
-  await expect(page.getByText("Hand its roles over first, then it can be stopped.")).toBeVisible();
+  await expect(
+    page.getByText("This host can be stopped after its leader roles have been moved to other hosts."),
+  ).toBeVisible();
   await saveScreenshot(page, "11-before-a-stop");
   expect(await findAccessibilityProblems(page)).toEqual([]);
   await expect(page.getByRole("button", { name: /^Switch over to keel-/ })).toBeVisible();
@@ -130,11 +132,11 @@ test("a historical view shows the state at that time and offers no actions", asy
   expect(await findAccessibilityProblems(page)).toEqual([]);
   await saveScreenshot(page, "10-look-back");
   await page.getByRole("tab", { name: "Recoveries" }).click();
-  await expect(page.getByText("No recovery was run from this desktop.")).toBeVisible();
-  await page.getByRole("button", { name: "All clusters then" }).click();
+  await expect(page.getByText("No recovery was run from this computer.")).toBeVisible();
+  await page.getByRole("button", { name: "All clusters at this time" }).click();
   await expect(page.getByRole("heading", { name: "1 cluster is critical" })).toBeVisible();
   await page.getByRole("button", { name: "Open", exact: true }).click();
-  await page.getByRole("button", { name: "Back to now" }).click();
+  await page.getByRole("button", { name: "Back to live view" }).click();
   await expect(page.getByRole("tab", { name: "Health" })).toBeVisible();
 });
 
@@ -144,7 +146,7 @@ test("a timeline event links to its log lines", async () => {
   await page.getByRole("button", { name: "Log at this time: No server accepts writes. Gone: keel-1." }).click();
   await expect(page.locator(".log-line.wanted")).toBeInViewport();
   await saveScreenshot(page, "10-log-lines");
-  await page.getByRole("button", { name: "Back to now" }).click();
+  await page.getByRole("button", { name: "Back to live view" }).click();
 });
 
 /** Expands the event list. Only the newest events are shown at first, and a busy machine produces many. */

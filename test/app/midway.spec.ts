@@ -9,7 +9,7 @@ test("if the core dies during a switchover, the restarted core starts the old pr
   await page.getByRole("tab", { name: "Recoveries" }).click();
   const act = page.getByRole("button", { name: "Switch over to keel-2", exact: true });
   await act.click();
-  await expect(page.getByText("Checked before it starts")).toBeVisible();
+  await expect(page.getByText("Pre-checks")).toBeVisible();
   await page.getByLabel("Confirmation").pressSequentially("demo");
   await act.click();
   const pid = await app.evaluate(

@@ -57,13 +57,13 @@ for (const { name, title, install, kill } of setups)
         await expect(page.getByRole("heading", { name: /^No server accepts writes/ })).toBeVisible(patient);
         await capture("5-critical");
         await runRecoveryInUi(page, `Fail over to ${second.name}`, () => capture("6-failover"));
-        const rejoin = `Bring ${first.name} back as a standby`;
+        const rejoin = `Rejoin ${first.name} as a standby`;
         await page.getByRole("button", { name: `${rejoin}…` }).click();
-        await expect(page.getByText("Checked before it starts")).toBeVisible(patient);
+        await expect(page.getByText("Pre-checks")).toBeVisible(patient);
         await page.getByLabel("Confirmation").pressSequentially("demo");
         await capture("7-rejoin");
         await page.getByRole("button", { name: rejoin, exact: true }).click();
-        await expect(page.getByText("Checked before it starts")).toBeHidden(patient);
+        await expect(page.getByText("Pre-checks")).toBeHidden(patient);
         await site.run(second, cluster.buildSql("INSERT INTO t VALUES (4711)"));
         await site.waitFor(first, cluster.buildSql("SELECT n FROM t"), "4711");
         await expect(page.getByRole("region", { name: "done and verified" }).first()).toBeVisible(patient);
@@ -105,7 +105,7 @@ async function answerSudoPrompts(page: Page): Promise<void> {
 
 async function addCluster(page: Page, host: string, capture: (step: string) => Promise<void>): Promise<void> {
   await page.getByRole("button", { name: "Add a cluster" }).click();
-  await page.getByLabel("One host of the cluster").fill(host);
+  await page.getByLabel("Any host in the cluster").fill(host);
   await page.getByLabel("User (optional)").fill("ops");
   await page.keyboard.press("Enter");
   await expect(page.getByText(/^Found: PostgreSQL.* with \w+, \w+, \w+$/)).toBeVisible(patient);

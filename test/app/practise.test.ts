@@ -31,10 +31,14 @@ test("a host is prepared for maintenance by one plan, and brought back by anothe
     await expect(page.getByText(/^The successor is/)).toBeVisible(patient);
     await saveScreenshot(page, "readiness");
     await page.getByRole("tab", { name: "Servers" }).click();
-    await page.getByRole("button", { name: "What would follow if p1 stops" }).click();
+    await page.getByRole("button", { name: "Impact of stopping p1" }).click();
     for (const [way, button, then] of [
       ["away", "Prepare p1 for maintenance…", "was primary, now standby"],
-      ["back", "Bring p1 back as it was…", "All servers here are what they were before."],
+      [
+        "back",
+        "Restore p1 after maintenance…",
+        "All servers on this host have the same roles as before the maintenance.",
+      ],
     ] as const) {
       await expect(page.getByRole("button", { name: button })).toBeVisible(patient);
       await saveScreenshot(page, `host-${way}`);

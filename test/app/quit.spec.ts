@@ -32,7 +32,7 @@ test("corrupt settings are reported until acknowledged, and the app stays read-o
 
   const second = await launchApp(directory, join(directory, "ssh_config"));
   await expect(second.page.getByText("Evenkeel only reads until you say otherwise")).toBeVisible();
-  await second.page.getByRole("button", { name: "I have seen it" }).click();
+  await second.page.getByRole("button", { name: "Acknowledge" }).click();
   await expect(second.page.getByText("Evenkeel only reads until you say otherwise")).toBeHidden();
   await second.page.getByRole("navigation").getByRole("button", { name: "Settings" }).click();
   await expect(second.page.getByRole("switch", { name: /read only/i })).toBeChecked();

@@ -16,7 +16,7 @@ test("a plan shows each command and its host, and neither Enter nor pasting conf
   await page.getByRole("tab", { name: "Recoveries" }).click();
   const run = page.getByRole("button", { name: "Switch over to keel-2" });
   await run.click(patient);
-  await expect(page.getByText("Checked before it starts")).toBeVisible(patient);
+  await expect(page.getByText("Pre-checks")).toBeVisible(patient);
   const confirmation = page.getByLabel("Confirmation");
   await confirmation.focus();
   await page.evaluate(() => {
@@ -60,12 +60,12 @@ test("a run stops after the current step and reports its state", async () => {
 
 test("an undo can be planned, reviewed and run using only the keyboard", async () => {
   const { page } = world();
-  await tabTo(page, page.getByRole("button", { name: "Plan the undo…" }));
+  await tabTo(page, page.getByRole("button", { name: "Plan rollback…" }));
   await page.keyboard.press("Enter");
   await tabTo(page, page.getByLabel("Confirmation"));
   await page.keyboard.type("demo");
   await saveScreenshot(page, "22-undo-plan");
-  await tabTo(page, page.getByRole("button", { name: "Undo it" }));
+  await tabTo(page, page.getByRole("button", { name: "Roll back" }));
   // Enter never runs a plan, because users press it out of habit.
   await page.keyboard.press("Space");
   await expect(page.getByText("undone", { exact: true }).first()).toBeVisible(patient);

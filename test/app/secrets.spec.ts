@@ -54,8 +54,8 @@ const logins = (): number => sshd.log().split("Accepted publickey").length - 1;
 
 async function askFor(page: Page): Promise<void> {
   await page.getByRole("button", { name: "Add a cluster" }).click();
-  await page.getByLabel("One host of the cluster").fill("db-1");
-  await page.getByRole("button", { name: "Find the cluster" }).click();
+  await page.getByLabel("Any host in the cluster").fill("db-1");
+  await page.getByRole("button", { name: "Discover cluster" }).click();
 }
 
 const question = (page: Page) => page.getByRole("dialog", { name: /^Passphrase of / });
@@ -64,13 +64,13 @@ async function reply(page: Page, text: string): Promise<void> {
   await question(page)
     .getByLabel(/^Passphrase of /)
     .fill(text);
-  await question(page).getByRole("button", { name: "Answer" }).click();
+  await question(page).getByRole("button", { name: "Submit" }).click();
 }
 
 async function openSettings(page: Page): Promise<void> {
   await expect(page.getByRole("dialog")).toHaveCount(0);
   await page.getByRole("navigation").getByRole("button", { name: "Settings" }).click();
-  await expect(page.getByRole("heading", { name: "Kept passwords" })).toBeVisible();
+  await expect(page.getByRole("heading", { name: "Saved passwords" })).toBeVisible();
 }
 
 // These axe rules fail when a prompt opens above another dialog, because each dialog has its own header.
@@ -115,7 +115,7 @@ test("no secret is saved if the system's key storage is insecure, and the reason
     await expect.poll(logins, patient).toBeGreaterThan(before);
     await page.keyboard.press("Escape");
     await openSettings(page);
-    await expect(page.getByText("Nothing is kept.")).toBeVisible();
+    await expect(page.getByText("No saved passwords.")).toBeVisible();
     await expect(page.getByText("Nothing can be kept here")).toBeVisible();
     // The core must not save a secret, regardless of what the renderer requests.
     const refused = await page.evaluate(() =>
@@ -175,7 +175,7 @@ test.describe("on a computer with a keyring", () => {
     await expect(page.getByText(/is wrong\. db-1 was not logged in to/).first()).toBeVisible(patient);
     await page.keyboard.press("Escape");
     await openSettings(page);
-    await expect(page.getByText("Nothing is kept.")).toBeVisible();
+    await expect(page.getByText("No saved passwords.")).toBeVisible();
   });
 
   test("a passphrase that the user chose to save is stored encrypted and listed under Settings", async () => {
@@ -193,9 +193,9 @@ test.describe("on a computer with a keyring", () => {
     await expect.poll(logins, patient).toBeGreaterThan(before);
     await page.keyboard.press("Escape");
     await openSettings(page);
-    await expect(page.getByText(`Passphrase of ${key}`)).toBeVisible();
+    await expect(page.getByText(`Passphrase for ${key}`)).toBeVisible();
     expect(await findAccessibilityProblems(page, stacked)).toEqual([]);
-    await page.getByRole("heading", { name: "Kept passwords" }).scrollIntoViewIfNeeded();
+    await page.getByRole("heading", { name: "Saved passwords" }).scrollIntoViewIfNeeded();
     await saveScreenshot(page, "secrets-settings");
     await inTheDark(page, "secrets-settings-dark");
   });
@@ -216,12 +216,12 @@ test.describe("on a computer with a keyring", () => {
       const { page } = started;
       await openSettings(page);
       await expect(page.getByText("was sealed by another key storage")).toBeVisible();
-      await page.getByRole("heading", { name: "Kept passwords" }).scrollIntoViewIfNeeded();
+      await page.getByRole("heading", { name: "Saved passwords" }).scrollIntoViewIfNeeded();
       await saveScreenshot(page, "secrets-foreign");
       await page.getByRole("button", { name: "Fleet" }).first().click();
       await askFor(page);
       await expect(question(page)).toBeVisible(patient);
-      await question(page).getByRole("button", { name: "Refuse" }).last().click();
+      await question(page).getByRole("button", { name: "Reject" }).last().click();
       expect(readFileSync(join(userData, "secrets.json"), "utf8")).toBe(file);
     } finally {
       await started?.stop();
@@ -241,7 +241,7 @@ test.describe("on a computer with a keyring", () => {
     await expect.poll(logins, patient).toBeGreaterThan(before);
     await page.keyboard.press("Escape");
     await openSettings(page);
-    await expect(page.getByText("Nothing is kept.")).toBeVisible();
+    await expect(page.getByText("No saved passwords.")).toBeVisible();
   });
 
   test("a saved passphrase can be deleted under Settings and is prompted for at the next start", async () => {
@@ -257,7 +257,7 @@ test.describe("on a computer with a keyring", () => {
     await page.keyboard.press("Escape");
     await openSettings(page);
     await page.getByRole("button", { name: `Forget: Passphrase of ${key}` }).click();
-    await expect(page.getByText("Nothing is kept.")).toBeVisible();
+    await expect(page.getByText("No saved passwords.")).toBeVisible();
     expect(textBelow(userData)).not.toContain(key);
     await started.stop();
     started = await startOn(keyring, userData);

@@ -39,10 +39,10 @@ export function setUpAppFixture(): () => AppFixture {
 /** Starting from an empty fleet, discovers the cluster from keel-1, saves it as "demo" and opens its page. */
 export async function addDemoCluster(page: Page): Promise<void> {
   await page.getByRole("button", { name: "Add a cluster" }).click();
-  await page.getByLabel("One host of the cluster").fill("keel-1");
-  await page.getByRole("button", { name: "Find the cluster" }).click();
+  await page.getByLabel("Any host in the cluster").fill("keel-1");
+  await page.getByRole("button", { name: "Discover cluster" }).click();
   await page.getByLabel("Name", { exact: true }).fill("demo", { timeout: 80_000 });
-  await page.getByRole("button", { name: "Keep", exact: true }).click();
+  await page.getByRole("button", { name: "Save", exact: true }).click();
   await openDemoCluster(page);
 }
 

@@ -255,7 +255,7 @@ describe.skipIf(why !== null)(`HDFS on the lab ${why ?? ""}`, { timeout: 300_000
     await recordCase("healthy-uneven", "80 MiB with one replica were written to one disk of one DataNode.");
     expect(summarizeRun(await console.recover("hdfs/start-disk-balancer", "h3:datanode"))).toBe("done");
     await console.until((now) => Number(getFindingParams(now, "DiskBalancerRunning")?.["movedBytes"]) > 0);
-    await recordCase("disk-balancing", "The disk balancer of one DataNode is at work.");
+    await recordCase("disk-balancing", "The disk balancer on one DataNode is running.");
   });
 
   it("live: hdfs / stop-disk-balancer: stops the disk balancer midway, and the DataNode confirms the stop", async () => {

@@ -34,7 +34,7 @@ export async function benchStart(times: number): Promise<void> {
   const endDisplay = await ensureDisplay();
   try {
     await withApp(directory, config, async ({ page }) => {
-      await page.getByText(`Need a look (${clusterCount})`).waitFor({ timeout: 600_000 });
+      await page.getByText(`Need attention (${clusterCount})`).waitFor({ timeout: 600_000 });
       console.log(
         `\n${clusterCount} clusters with ${clusterCount * hostsPerCluster} hosts: ${await measureScrolling(page)}`,
       );
@@ -65,7 +65,7 @@ async function withApp(
 async function reportFirstPaint({ app, page }: LaunchedApp): Promise<void> {
   // The condition is checked on every frame.
   const shown = await page.waitForFunction(
-    () => document.querySelector("main")?.textContent.includes("Last read") === true && Date.now(),
+    () => document.querySelector("main")?.textContent.includes("Last updated") === true && Date.now(),
   );
   const { startedAt, pids } = await app.evaluate((electron) => ({
     startedAt: Date.now() - process.uptime() * 1_000,

@@ -30,10 +30,10 @@ export async function runFailoverWalkthrough(
     await takeScreenshot("2-critical");
     console.log("Critical: no server accepts writes. Failing over to keel-2.");
     await runRecoveryInUi(page, "Fail over to keel-2", () => takeScreenshot("3-plan"));
-    await page.getByLabel("What was seen").fill("keel-2 took over");
+    await page.getByLabel("What you checked").fill("keel-2 took over");
     await page.getByRole("button", { name: "Acknowledge" }).click();
     console.log("Verified on fresh readings. Letting keel-1 rejoin.");
-    await runRecoveryInUi(page, "Bring keel-1 back as a standby", () => takeScreenshot("4-rejoin"));
+    await runRecoveryInUi(page, "Rejoin keel-1 as a standby", () => takeScreenshot("4-rejoin"));
     await page.getByRole("tab", { name: "Health" }).click();
     await expect(page.getByRole("button", { name: "standby", exact: true })).toHaveCount(2, longTimeout);
     await takeScreenshot("5-after");
@@ -54,7 +54,7 @@ export async function runRecoveryInUi(page: Page, action: string, onPlanned: () 
   const actionButton = page.getByRole("button", { name: action, exact: true });
   await actionButton.click();
   // Wait for the plan to open, because its run button has the same label as the button just clicked.
-  await expect(page.getByText("Checked before it starts")).toBeVisible(longTimeout);
+  await expect(page.getByText("Pre-checks")).toBeVisible(longTimeout);
   await expect(actionButton).toBeDisabled();
   await page.getByLabel("Confirmation").pressSequentially("demo");
   await onPlanned();

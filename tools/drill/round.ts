@@ -98,7 +98,7 @@ async function recoverCluster(
     for (const { runId } of await evenkeel.ask("recovery:runs", { clusterId })) await evenkeel.ended(runId);
     const seen = await evenkeel.read();
     const isWritten = performance.now() - (writes.at(-1)?.acknowledgedAt ?? 0) < 2_000;
-    const wrong = [...listProblems(seen), ...(isWritten ? [] : ["nobody takes writes"])];
+    const wrong = [...listProblems(seen), ...(isWritten ? [] : ["nobody accepts writes"])];
     if (wrong.length === 0 || performance.now() - startedAt > recoveryTimeoutMs) return wrong;
     const { upcoming } = await evenkeel.ask("automatic:read", { clusterId });
     if (upcoming === null || upcoming.heldBy !== null) await runSuggestedAction(evenkeel, seen, attempted);

@@ -32,9 +32,9 @@ test.afterAll(async () => {
 test("HDFS, YARN and ZooKeeper are found from one host", async () => {
   const { page } = launched;
   await page.getByRole("button", { name: "Add a cluster" }).click();
-  await page.getByLabel("One host of the cluster").fill("n1");
-  await page.getByRole("button", { name: "Find the cluster" }).click();
-  const keep = page.getByRole("button", { name: "Keep all 3" });
+  await page.getByLabel("Any host in the cluster").fill("n1");
+  await page.getByRole("button", { name: "Discover cluster" }).click();
+  const keep = page.getByRole("button", { name: "Save all 3" });
   await expect(keep).toBeVisible();
   await saveScreenshot(page, "hadoop-1-found");
   await keep.click();
@@ -52,7 +52,7 @@ test("after the active NameNode is killed, shows which NameNode took over and wh
   await page.getByRole("tab", { name: "Logs" }).click();
   await expect(page.getByRole("log")).toBeVisible();
   await saveScreenshot(page, "hadoop-4-logs");
-  await page.getByLabel("Only lines that are explained").check();
+  await page.getByLabel("Only recognised messages").check();
   await expect(page.getByText(/^A takeover begins/)).toBeVisible();
   await saveScreenshot(page, "hadoop-4-why");
 });
@@ -92,12 +92,12 @@ test("the report includes all of these events", async () => {
 
 async function recover(page: Page, title: string, pictureName: string): Promise<void> {
   await page.getByRole("button", { name: title }).first().click();
-  await expect(page.getByText("Checked before it starts")).toBeVisible();
+  await expect(page.getByText("Pre-checks")).toBeVisible();
   const confirmation = page.getByLabel("Confirmation");
   if (await confirmation.isVisible()) await confirmation.pressSequentially(name);
   await saveScreenshot(page, `hadoop-${pictureName}-plan`);
   await page.getByRole("button", { name: title, exact: true }).click();
-  await page.getByLabel("What was seen").fill("as planned", { timeout: 120_000 });
+  await page.getByLabel("What you checked").fill("as planned", { timeout: 120_000 });
   await saveScreenshot(page, `hadoop-${pictureName}-done`);
   await page.getByRole("button", { name: "Acknowledge" }).click();
 }

@@ -142,13 +142,13 @@ describe.skipIf(missing !== null)(`the main workflow on a real cluster ${missing
       "EVENKEEL WARNING - keel-1: Hand its roles over first, then it can be stopped.",
       "demo: first: Switch over to keel-2",
       "[watch] demo: keel-1: writes stop until somebody fails over to keel-2",
-      "Clusters that know this host by another name are not counted.",
+      "Clusters that use a different name for this host are not included.",
     ]);
     expect(await mayStop("keel-3")).toEqual([
       0,
       "EVENKEEL OK - keel-3: It can be stopped: clients go on.",
       "[ok] demo: keel-3: the others go on",
-      "Clusters that know this host by another name are not counted.",
+      "Clusters that use a different name for this host are not included.",
     ]);
     expect((await mayStop("keel-4"))[0]).toBe(3);
   });

@@ -98,7 +98,7 @@ describe.skipIf(missing !== null)(`recoveries from the terminal ${missing ?? ""}
       ["", {}],
     ] as const) {
       const { code, out } = await evenkeel(`failover demo keel-2${flags}`, more);
-      expect([code, out]).toEqual([1, expect.stringContaining("Refused. Nothing was sent.")]);
+      expect([code, out]).toEqual([1, expect.stringContaining("Refused. No commands were sent.")]);
     }
     expect([await primary(), await json("runs")]).toEqual([undefined, { code: 0, runs: [], total: 0 }]);
   });

@@ -353,8 +353,8 @@ describe("evenkeel import", () => {
     expect(lines).toEqual([
       "+ db1: ops@db1",
       "+ db2: db2",
-      "2 new, 0 changed, 0 gone, 0 as before, 0 not read.",
-      "Nothing was changed. Give --accept to apply this.",
+      "2 new, 0 changed, 0 removed, 0 unchanged, 0 unreadable.",
+      "Nothing was changed. Add --accept to apply these changes.",
     ]);
     expect(() => kept()).toThrow("ENOENT");
     expect(await evenkeel("import", path, "--accept")).toBe(0);
@@ -364,7 +364,7 @@ describe("evenkeel import", () => {
     expect(lines.slice(0, 3)).toEqual(["+ db3: db3", "~ db1: user ops -> root; port - -> 2222", "- db2"]);
     expect(kept().map(({ name }) => name)).toEqual(["db1", "db3"]);
     expect(await evenkeel("import", path)).toBe(0);
-    expect(lines).toEqual(["0 new, 0 changed, 0 gone, 2 as before, 0 not read."]);
+    expect(lines).toEqual(["0 new, 0 changed, 0 removed, 2 unchanged, 0 unreadable."]);
   });
 
   it("does not remove a host because part of the file was unreadable", async () => {

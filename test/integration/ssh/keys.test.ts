@@ -184,12 +184,12 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("keys gener
 
   it("explains what a key file contains if it cannot be used to log in", async () => {
     const files: Readonly<Record<string, string>> = {
-      "ssh.com's format":
+      "a key in ssh.com format":
         "---- BEGIN SSH2 ENCRYPTED PRIVATE KEY ----\nP2/56w\n---- END SSH2 ENCRYPTED PRIVATE KEY ----\n",
       "a key of type dsa": execFileSync("openssl", ["genpkey", "-genparam", "-algorithm", "DSA"], { encoding: "utf8" }),
     };
     const path = join(directory, "odd");
-    writeFileSync(path, files["ssh.com's format"] ?? "");
+    writeFileSync(path, files["a key in ssh.com format"] ?? "");
     const odd = await getConnectError(buildLoopbackLogin(sshd.port, { identityFiles: [path], ...knownHosts() }));
     expect([odd.kind, odd.facts.what]).toEqual(["key-unsupported", "ssh/key.ssh-com"]);
     execFileSync("ssh-keygen", ["-q", "-t", "dsa", "-N", "", "-f", `${path}-dsa`]);

@@ -58,18 +58,15 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("the transp
       const one = describeTransport({ kind: "built-in", isByHand: false, insteadOf: { need, problem } });
       return [formatMessage(catalogues.en, "en", one), formatMessage(catalogues["zh-CN"], "zh-CN", one)];
     });
-    const missing = "there is no program ssh on this desktop (package openssh-client)";
+    const missing = "ssh is not installed on this computer (package openssh-client)";
     const english = (why: string): string =>
-      `Reached by the built-in client, although ${why} asks for the system's ssh, which cannot be used here: ${missing}`;
+      `Uses the built-in SSH client, because the system ssh client that ${why} requires cannot be used: ${missing}`;
     const chinese = (why: string): string =>
       `由内置客户端连接，虽然 ${why} 要求使用系统的 ssh，但此处无法使用它：本机没有 ssh 程序（软件包 openssh-client）`;
     expect(said).toEqual([
-      [english("a Kerberos ticket that the host takes"), chinese("该主机接受的 Kerberos 票据")],
-      [
-        english("the record in known_hosts that knows it by certificates only"),
-        chinese("known_hosts 中仅有的证书记录"),
-      ],
-      [english("the key ~/.ssh/id_sk in a security device"), chinese("安全设备中的密钥 ~/.ssh/id_sk")],
+      [english("Kerberos authentication"), chinese("Kerberos 认证")],
+      [english("a certificate-only entry in known_hosts"), chinese("known_hosts 中仅有的证书记录")],
+      [english("the hardware security key ~/.ssh/id_sk"), chinese("硬件安全密钥 ~/.ssh/id_sk")],
       [english("PKCS11Provider (~/.ssh/config line 2)"), chinese("PKCS11Provider（~/.ssh/config 第 2 行）")],
     ]);
   });
@@ -91,14 +88,14 @@ describe("evenkeel", () => {
 
   it("rejects an unknown transport and lists the valid ones", async () => {
     expect(await evenkeel("add", "db1", "--transport", "telnet")).toBe(3);
-    expect(lines).toEqual(["telnet is no transport. Give auto (the default), builtin or system."]);
+    expect(lines).toEqual(["Unknown transport telnet. Use auto (the default), builtin or system."]);
   });
 
   it("uses the manually chosen client, and reports if that client does not support the config", async () => {
     writeFileSync(join(directory, "config"), "Host db1\n  ProxyCommand nc %h %p\n");
     expect(await evenkeel("add", "db1", "--transport", "builtin")).toBe(3);
     expect(lines[0]).toContain(`because of ProxyCommand (${join(directory, "config")} line 2)`);
-    expect(lines[0]).toContain("the built-in client was chosen for it by hand");
+    expect(lines[0]).toContain("the built-in client was selected manually for this host");
   });
 
   it("defaults to automatic for clusters saved without a transport, and saves an explicit choice", async () => {

@@ -4,7 +4,7 @@ import { escapeInvisibleChars } from "../../../contract/logic/escape-invisible";
 
 const catalogue = {
   "x/failed": "It failed: {{problem}}.",
-  "x/answers": "It answers: {{problem}}",
+  "x/answers": "The server returned an error: {{problem}}",
   "assess/not-told": "(not told)",
 };
 

@@ -146,9 +146,9 @@ it.each([
 
 it.each([
   ["nothing", [], ["unknown", 0, "Evenkeel: no clusters yet"]],
-  ["all well", [null, null], ["ok", 0, "Evenkeel: all well"]],
-  ["what is down alone", ["critical", "unknown", "watch", null], ["critical", 1, "1 down, 2 to look at"]],
-  ["what needs a look", ["watch", "unknown", null], ["unknown", 2, "0 down, 2 to look at"]],
+  ["all well", [null, null], ["ok", 0, "Evenkeel: all clusters healthy"]],
+  ["what is down alone", ["critical", "unknown", "watch", null], ["critical", 1, "1 critical, 2 needing attention"]],
+  ["what needs a look", ["watch", "unknown", null], ["unknown", 2, "0 critical, 2 needing attention"]],
 ] as const)("the tray icon counts %s", (_what, levels, expected) => {
   const fleet = levels.map((level) => buildClusterSummary(cluster, buildFindingAssessment(0, level), null));
   const { level, count, title } = buildAttentionSummary(fleet, 1_000, catalogues.en, "en");

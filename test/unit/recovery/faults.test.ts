@@ -124,9 +124,9 @@ describe("late evidence", () => {
     harness.service.faults.set("turn on b", "lost-without-effect");
     const { runId } = await harness.run();
     harness.service.onLook = () => {
-      throw new Error("nobody answers");
+      throw new Error("nobody is responding");
     };
-    await expect(harness.runner.resolve(runId)).rejects.toThrow("nobody answers");
+    await expect(harness.runner.resolve(runId)).rejects.toThrow("nobody is responding");
     expect(harness.last().state).toBe("in-doubt");
   });
 });

@@ -213,7 +213,7 @@ describe("readings", () => {
     let looks = 0;
     harness.service.onLook = () => {
       looks += 1;
-      if (looks > 1) throw new Error("nobody answers");
+      if (looks > 1) throw new Error("nobody is responding");
     };
     await harness.approve(plan);
     await harness.idle();

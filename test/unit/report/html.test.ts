@@ -90,7 +90,7 @@ it("explains why runs may be missing if the journal is incomplete, instead of re
 
 it.each([
   [true, "ops@n1:22"],
-  [false, "ops@n1:22 (as configured: no connection was open)"],
+  [false, "ops@n1:22 (from the configuration; not connected at the time)"],
   [null, "ops@n1:22"],
 ])("states that no connection was open only if that was recorded (%s)", (isConnected, said) => {
   const step = { ...defragment, isConnected };
@@ -203,8 +203,8 @@ it("starts with the incidents in the period, even if the cluster is healthy now"
   const [answer] = /<p class="answer critical">.*?<\/p>/.exec(html) ?? [""];
   expect(answer).toContain("1 incident: critical for 4 min in all.");
   expect(html.indexOf(answer)).toBeLessThan(html.indexOf("</span> Healthy</p>"));
-  expect(html).toContain("Watched 90 % of the time. Known to be free of outages for 93.65 % of what was watched.");
-  expect(html).toContain("Not watched from 1970-01-01 01:03:00 UTC to 1970-01-01 01:10:00 UTC.");
+  expect(html).toContain("Monitored for 90 % of the period. Confirmed available for 93.65 % of the monitored time.");
+  expect(html).toContain("Not monitored from 1970-01-01 01:03:00 UTC to 1970-01-01 01:10:00 UTC.");
   expect(html).toContain("INC-4417");
   expect(html.indexOf("INC-4417")).toBeLessThan(html.indexOf("n2 became master at"));
 });
@@ -303,7 +303,9 @@ it("does not rule out an outage while the primary's host was lost, and does not 
   expect(markdown).toContain("**For 15 min an outage cannot be ruled out. Degraded for 15 min.**");
   expect(markdown).toContain("free of outages for 75 % of");
   expect(renderHtmlReport(report, catalogues.en)).toMatch(/What happened.*Whether p1 accepts writes.*<h2>Now/s);
-  expect(formatFleetMarkdown([report], catalogues.en, [])).toContain("In 1 an outage cannot be ruled out.");
+  expect(formatFleetMarkdown([report], catalogues.en, [])).toContain(
+    "An outage cannot be ruled out in 1 of the clusters.",
+  );
 });
 
 it("lists the clusters that a fleet report omits, in every format", () => {
