@@ -91,7 +91,7 @@ export function withLastKnownFallback<T>(read: () => T, first: T, failed: (error
   };
 }
 
-/** The assumed CPU time to poll and assess one member, used until it has been measured. See docs/bench.md. */
+/** The assumed CPU time to poll and assess one member, used until it has been measured. See docs/benchmarks.md. */
 const initialCostMs = 3;
 /**
  * The measurement includes logins and all other work of the core, so it is clamped to keep polling from becoming too
