@@ -27,9 +27,11 @@ test("an on-call operator sees the problem, its start time and the suggested act
   await lab.killPrimary();
   await expect(page.getByRole("heading", { level: 1 })).toHaveText("1 cluster is critical", patient);
   const card = page.getByRole("region", { name: "demo" });
-  await expect(card).toContainText(/No server accepts writes\. Gone: keel-1\. for \d+ (?:sec|min), since \d\d:\d\d/);
+  await expect(card).toContainText(
+    /No server is accepting writes\. Down: keel-1\. for \d+ (?:sec|min), since \d\d:\d\d/,
+  );
   await expect(card.getByRole("button", { name: /keel-\d.*…$/ })).toBeInViewport({ ratio: 1 });
-  await expect.poll(() => calls.jsonValue()).toEqual(["No server accepts writes. Gone: keel-1."]);
+  await expect.poll(() => calls.jsonValue()).toEqual(["No server is accepting writes. Down: keel-1."]);
   await saveScreenshot(page, "30-woken");
 });
 
@@ -37,7 +39,7 @@ test("a failover from the cluster page takes two button presses by keyboard, no 
   const { page, lab } = world();
   await tabTo(page, page.getByRole("region", { name: "demo" }).getByRole("button", { name: "Open" }));
   await page.keyboard.press("Enter");
-  await tabTo(page, page.getByRole("button", { name: /^Plan.*Fail over to keel-2$/ }));
+  await tabTo(page, page.getByRole("button", { name: /^Create plan.*Fail over to keel-2$/ }));
   await page.keyboard.press("Enter");
   await expect(page.getByText("Pre-checks")).toBeVisible(patient);
   const run = page.getByRole("button", { name: "Fail over to keel-2", exact: true });
@@ -66,7 +68,7 @@ test("the page shows that the outage is over and how long it lasted, and exports
   }, path);
   await tabTo(page, page.getByRole("button", { name: "Save the report" }));
   await page.keyboard.press("Enter");
-  await expect(page.getByText(`Written: ${path}`)).toBeVisible();
+  await expect(page.getByText(`Saved to ${path}`)).toBeVisible();
   const [first = ""] = readFileSync(path, "utf8").split("</header>");
   for (const told of ["1 incident: critical for", "Fail over to keel-2", "Risks", "Decisions needed"])
     expect(first).toContain(told);
@@ -78,10 +80,10 @@ test("the page explains the failover and quotes the new primary's log line", asy
   await page.getByRole("button", { name: "Why?" }).click(patient);
   const why = page.getByRole("region", { name: "Cause of the failover" });
   for (const told of [
-    "Last seen leadingkeel-1",
-    /Noticed firstkeel-[23] logged: The standby lost its connection/,
+    "Previous leader last seenkeel-1",
+    /First sign of failurekeel-[23] logged: The standby lost its connection/,
     "keel-2, during a recovery run from this computer",
-    /Without a leaderNone was seen from here for \d/,
+    /Time without a leaderEvenkeel saw no leader for \d/,
     "received promote request",
   ])
     await expect(why).toContainText(told, patient);
@@ -94,12 +96,12 @@ test("the operator can view the cluster during the outage, including a response 
   const happened = page.getByRole("list", { name: "What happened" });
   // The event may be in the collapsed part of the list.
   for (const more of await happened.locator("+ button").all()) await more.click();
-  const outage = happened.locator("> li", { has: page.getByRole("button", { name: /No server accepts writes/ }) });
+  const outage = happened.locator("> li", { has: page.getByRole("button", { name: /No server is accepting writes/ }) });
   await outage.last().getByRole("button").first().click();
-  await expect(page.getByText(/^As of .*, not now$/)).toBeVisible();
+  await expect(page.getByText(/^Historical view as of /)).toBeVisible();
   await page.locator(".incident").getByText("Impact").click();
   await page.locator(".incident details").getByRole("button").first().click();
-  await expect(page.getByRole("dialog")).toContainText(/Of the past.*Taken /);
+  await expect(page.getByRole("dialog")).toContainText(/For past states.*Collected /);
   await saveScreenshot(page, "34-evidence-then");
   await page.keyboard.press("Escape");
   await page.getByRole("button", { name: "Back to live view" }).click();
@@ -126,7 +128,7 @@ test("the app can be navigated with keyboard shortcuts and menus", async () => {
   await expect.poll(() => page.evaluate(() => devicePixelRatio)).toBeGreaterThan(1);
   await choose("Actual size");
   await page.keyboard.press("Control+k");
-  await page.getByRole("dialog").getByRole("textbox").fill("runs on keel-1");
+  await page.getByRole("dialog").getByRole("textbox").fill("running on keel-1");
   await page.getByRole("dialog").getByText("PostgreSQL is not running on keel-1.").click();
   await expect(shown).toHaveText("Health");
 });

@@ -65,7 +65,7 @@ async function expectOnPages(page: Page, { level, isHostRead }: Told): Promise<v
   await expectNothingMadeUp(rowOf(members, faultyNodeName), level);
   await page.getByRole("tab", { name: "Servers" }).click();
   const host = rowOf(page.getByRole("table", { name: "Hosts" }), faultyNodeName);
-  if (isHostRead) await expect(host).toContainText("answers");
+  if (isHostRead) await expect(host).toContainText(/(?<!un)reachable/);
   else await expect(host.getByRole("img", { name: "Unknown", exact: true })).toBeVisible();
   await page.getByRole("tab", { name: "Health" }).click();
 }
@@ -91,16 +91,14 @@ test("reports a host that refuses the connection", async () => {
   await opened(async (page) => {
     await expectTold(page, {
       name: "unreachable",
-      en: /127\.0\.0\.\d+ answers, but refuses connections on port 1\. Check that sshd runs on keel-3/,
-      zh: /拒绝端口 1 上的连接。请检查 keel-3 上的 sshd/,
+      en: /127\.0\.0\.\d+ refused the connection on port 1\. Check that sshd is running on keel-3/,
+      zh: /拒绝了端口 1 上的连接。请检查 keel-3 上的 sshd/,
       level: "Unknown",
       isHostRead: false,
     });
     expect(await findAccessibilityProblems(page)).toEqual([]);
     await page.getByRole("button", { name: "Fleet" }).click();
-    await expect(
-      page.getByRole("row", { name: /demo.*keel-3 cannot be reached from this desktop.*2\/3/ }),
-    ).toBeVisible();
+    await expect(page.getByRole("row", { name: /demo.*keel-3 is unreachable from this computer.*2\/3/ })).toBeVisible();
     await saveScreenshot(page, "14-unreachable-fleet");
   });
 });
@@ -110,8 +108,8 @@ test("reports an SSH key that the host rejects", async () => {
   await opened((page) =>
     expectTold(page, {
       name: "key-refused",
-      en: /keel-3 refused every login of \S+ that was tried; it takes: publickey.*Check the user, the keys/,
-      zh: /keel-3 拒绝了 \S+ 的所有登录尝试；它接受：publickey.*请检查/,
+      en: /Authentication failed for \S+ on keel-3\. Allowed methods: publickey.*Check the user name, authorized_keys/,
+      zh: /\S+ 在 keel-3 上认证失败。允许的认证方式：publickey.*请检查/,
       level: "Unknown",
       isHostRead: false,
     }),
@@ -123,8 +121,8 @@ test("reports a changed host key and offers no button to accept it", async () =>
   await opened(async (page) => {
     await expectTold(page, {
       name: "host-key-changed",
-      en: /The host key of keel-3 has changed\..*No connection is made\. Find out why on the host itself/,
-      zh: /keel-3 的主机密钥已改变。.*不会建立连接。请在主机本身查明原因/,
+      en: /The host key of keel-3 has changed\..*Evenkeel did not connect\. Verify the new key on the host itself/,
+      zh: /keel-3 的主机密钥已改变。.*未建立连接。请先在该主机上核实新密钥/,
       level: "Unknown",
       isHostRead: false,
     });
@@ -136,11 +134,11 @@ test("reports a changed host key and offers no button to accept it", async () =>
 test("reports a wrong passphrase for an SSH key", async () => {
   trouble.useKey(trouble.lockedKey());
   await opened(async (page) => {
-    const question = page.getByRole("dialog", { name: /^Passphrase of / });
-    const answer = question.getByLabel(/^Passphrase of /);
+    const question = page.getByRole("dialog", { name: /^Passphrase for key / });
+    const answer = question.getByLabel(/^Passphrase for key /);
     for (const attempt of [1, 2]) {
       await expect(answer).toHaveValue("");
-      await expect(question.getByText("The last answer was wrong.")).toHaveCount(attempt - 1);
+      await expect(question.getByText("Authentication failed. This is attempt")).toHaveCount(attempt - 1);
       if (attempt === 2) {
         await saveScreenshot(page, "14-passphrase-asked-again");
         expect(await findAccessibilityProblems(page)).toEqual([]);
@@ -167,7 +165,7 @@ test("reads a host normally when its login shell prints extra output", async () 
     await openDemoCluster(page);
     await expect(page.getByRole("button", { name: "standby", exact: true })).toHaveCount(2);
     // The event list still shows the fault from the previous test.
-    await expect(page.getByRole("region").getByText(/could not be read|cannot be reached/)).toHaveCount(0);
+    await expect(page.getByRole("region").getByText(/could not be read|is unreachable/)).toHaveCount(0);
   });
 });
 
@@ -178,8 +176,8 @@ test("reports a login shell that exits in its startup file", async () => {
   await opened((page) =>
     expectTold(page, {
       name: "shell-ended",
-      en: /The login shell of keel-3 ended before \/bin\/sh could start: it said nothing\. .*look for exit or exec in/,
-      zh: /keel-3 的登录 shell 在 \/bin\/sh 启动之前就结束了：它什么也没有说。.*请检查/,
+      en: /The login shell on keel-3 exited before \/bin\/sh could start: the shell printed no output\. .*Check for exit or exec in/,
+      zh: /keel-3 的登录 shell 在 \/bin\/sh 启动之前就退出了：shell 没有任何输出。.*请检查/,
       level: "Unknown",
       isHostRead: false,
     }),
@@ -191,8 +189,8 @@ test("reports a PostgreSQL server that rejects the login", async () => {
   await opened((page) =>
     expectTold(page, {
       name: "login-refused",
-      en: /PostgreSQL on keel-3 refuses the login of \S+: pg_hba\.conf rejects .*\. Check the user, its password and whom/,
-      zh: /keel-3 上的 PostgreSQL 拒绝 \S+ 登录：pg_hba\.conf rejects .*请检查该用户/,
+      en: /PostgreSQL on keel-3 rejected the login of \S+: pg_hba\.conf rejects .*\. Check the user name, the password/,
+      zh: /keel-3 上的 PostgreSQL 拒绝 \S+ 登录：pg_hba\.conf rejects .*请检查用户名/,
       level: "Unknown",
       isHostRead: true,
     }),
@@ -207,8 +205,8 @@ test("reports a server that is frozen by SIGSTOP", async () => {
     await page.getByRole("button", { name: "Fleet" }).click();
     await expectTold(page, {
       name: "hung",
-      en: /The server on keel-3 is running \(PID \d+\) but does nothing at all/,
-      zh: /keel-3 上的服务器在运行（PID \d+），但完全没有动作/,
+      en: /PostgreSQL on keel-3 is hung: the process \(PID \d+\) exists but shows no activity/,
+      zh: /keel-3 上的 PostgreSQL 已挂起：进程（PID \d+）存在但没有任何活动/,
       level: "Degraded",
       isHostRead: true,
     });

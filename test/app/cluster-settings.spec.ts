@@ -69,7 +69,7 @@ test("shows why a service's certificate cannot be inspected", async () => {
   await expect(
     page
       .getByRole("dialog")
-      .getByText(/refuses connections/)
+      .getByText(/refused the connection/)
       .first(),
   ).toBeVisible();
   await seen("14-certificates");

@@ -31,7 +31,7 @@ test.beforeAll(async () => {
   launched = await launchApp(directory, lab.sshConfigPath);
   const { page } = launched;
   // Each Patroni server prompts for a password once, when it is first polled.
-  const question = page.getByLabel(/^Database password of postgres on t\d$/).and(page.getByRole("textbox"));
+  const question = page.getByLabel(/^Database password for postgres on t\d$/).and(page.getByRole("textbox"));
   const answer = async (): Promise<void> => {
     await question.fill("postgres");
     await page.getByRole("button", { name: "Submit" }).click();
@@ -65,7 +65,7 @@ for (const { title, seed, members } of clusters)
     // own.
     const rows = page.getByRole("table", { name: "Servers" }).getByRole("rowheader").locator("..");
     await expect(rows).toHaveCount(members);
-    await expect(rows.locator(":scope > :nth-child(2)").getByText("not known")).toHaveCount(0);
+    await expect(rows.locator(":scope > :nth-child(2)").getByText("unknown")).toHaveCount(0);
     await saveScreenshot(page, `engine-${seed}-overview`);
     expect(await findAccessibilityProblems(page)).toEqual([]);
     for (const tab of ["Balance", "Consistency", "Metrics", "Servers", "Logs", "Recoveries"]) {

@@ -68,9 +68,12 @@ it("every page is accessible in both colour schemes, and no Chinese text is clip
           place,
         ),
       );
-      await page.getByText(place.kind === "fleet" ? "too old to rely on" : "Topology").waitFor();
+      await page.getByText(place.kind === "fleet" ? "Stale: last updated" : "Topology").waitFor();
       expect
-        .soft(await page.getByRole("button", { name: /Start pg-1|Fail over/ }).count(), "offered on old readings")
+        .soft(
+          await page.getByRole("button", { name: /Start pg-1|Fail over/ }).count(),
+          "recoveries offered on stale data",
+        )
         .toBe(0);
     }
     for (const shown of ofEngines) {

@@ -77,7 +77,7 @@ local ansible_connection=local
   await page.getByRole("button", { name: "Choose a file…" }).press("Enter");
   await expect(page.getByRole("region", { name: "Changed" })).toContainText("user: ops → root");
   await expect(page.getByRole("region", { name: "No longer in the file" })).toContainText("will be removed");
-  await expect(page.getByRole("region", { name: "Not read" })).toContainText(`${path}:4`);
+  await expect(page.getByRole("region", { name: "Unreadable" })).toContainText(`${path}:4`);
   await expect(page.getByRole("region", { name: "Ignored" })).toContainText("StrictHostKeyChecking");
   await expect(page.getByText("1 new, 2 changed, 2 to be removed, 0 unchanged")).toBeVisible();
   await checkAllAppearances(page, "12-import-changes");
@@ -110,7 +110,7 @@ test("explains why a file yields no hosts, and reports an import that would chan
   writeFileSync(table, "rack,owner\nr1,me\n");
   await chosen(table);
   await page.keyboard.press("Enter");
-  await expect(page.getByText("No host could be read from this file.")).toBeVisible();
+  await expect(page.getByText("No hosts could be read from this file.")).toBeVisible();
   await checkAllAppearances(page, "12-import-unread");
   const path = join(directory, "same.csv");
   writeFileSync(path, "name,user,groups\nweb1,ops,web\n");
@@ -164,7 +164,7 @@ test("an import is refused while a recovery is in doubt, and the dialog names th
   await chosen(path);
   for (const button of ["Import hosts", "Choose a file…", "Apply these changes"])
     await page.getByRole("button", { name: button }).press("Enter");
-  await expect(page.getByRole("alert")).toContainText("A recovery is under way on orders. Nothing was changed");
+  await expect(page.getByRole("alert")).toContainText("A recovery is in progress on orders. Nothing was imported");
   await expect(page.getByRole("region", { name: "New", exact: true })).toContainText("ops@web1");
   expect(() => readFileSync(join(directory, "recovering", "hosts.json"))).toThrow("ENOENT");
   await checkAllAppearances(page, "12-import-refused");

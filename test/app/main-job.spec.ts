@@ -73,7 +73,7 @@ test("a killed primary is critical, fails over, and rejoins", async () => {
   const { app, page, lab, directory } = world();
   await page.getByRole("tab", { name: "Health" }).click();
   await lab.killPrimary();
-  await expect(page.getByRole("heading", { name: "No server accepts writes. Gone: keel-1." })).toBeVisible();
+  await expect(page.getByRole("heading", { name: "No server is accepting writes. Down: keel-1." })).toBeVisible();
   await saveScreenshot(page, "6-critical");
   expect(await findAccessibilityProblems(page)).toEqual([]);
   await runRecoveryInUi(page, "Fail over to keel-2", () => saveScreenshot(page, "7-plan"));
@@ -84,7 +84,7 @@ test("a killed primary is critical, fails over, and rejoins", async () => {
   await page.getByLabel("Confirmation").pressSequentially("demo");
   await saveScreenshot(page, "8-rejoin-plan");
   await page.getByRole("button", { name: "Rejoin keel-1 as a standby", exact: true }).click();
-  await expect(page.getByText(/approved: Bring keel-1 back as a standby/)).toBeVisible({ timeout: 90_000 });
+  await expect(page.getByText(/approved: Rejoin keel-1 as a standby/)).toBeVisible({ timeout: 90_000 });
   await expect(page.getByRole("region", { name: "done and verified" })).toBeVisible({ timeout: 90_000 });
   await saveScreenshot(page, "9-runs");
   await page.getByRole("tab", { name: "Health" }).click();
@@ -92,15 +92,15 @@ test("a killed primary is critical, fails over, and rejoins", async () => {
   await expect(page.getByRole("tabpanel").getByRole("img", { name: /Critical \d/ })).toBeVisible();
   await saveScreenshot(page, "10-after");
   await page.getByRole("tab", { name: "Metrics" }).click();
-  await page.getByRole("checkbox", { name: /^CPU busy/ }).check();
-  await expect(page.getByRole("img", { name: /^CPU busy, keel-1: lowest / })).toBeVisible();
-  await expect(page.getByRole("img", { name: /^Connections, keel-3: lowest / })).toBeVisible();
+  await page.getByRole("checkbox", { name: /^CPU usage/ }).check();
+  await expect(page.getByRole("img", { name: /^CPU usage, keel-1: minimum / })).toBeVisible();
+  await expect(page.getByRole("img", { name: /^Connections, keel-3: minimum / })).toBeVisible();
   const path = join(directory, "metrics.csv");
   await app.evaluate(({ dialog }, filePath) => {
     dialog.showSaveDialog = () => Promise.resolve({ canceled: false, filePath });
   }, path);
   await page.getByRole("button", { name: "Export CSV" }).click();
-  await expect(page.getByText(`Written: ${path}`)).toBeVisible();
+  await expect(page.getByText(`Saved to ${path}`)).toBeVisible();
   expect(readFileSync(path, "utf8")).toMatch(/^"\d{4}-[^"]+Z","Connections","keel-3","count",\d/m);
   await page.getByRole("tab", { name: "Servers" }).click();
 });
@@ -123,12 +123,14 @@ test("a historical view shows the state at that time and offers no actions", asy
   const { page } = world();
   await page.getByRole("tab", { name: "Health" }).click();
   await allEvents(page);
-  const outage = page.getByRole("listitem").filter({ hasText: "No server accepts writes. Gone: keel-1." });
+  const outage = page.getByRole("listitem").filter({ hasText: "No server is accepting writes. Down: keel-1." });
   await outage.getByRole("button").first().click();
-  await expect(page.getByText(/^As of \d\d:\d\d, not now$/)).toBeVisible();
-  await expect(page.getByRole("heading", { name: /^No server accepts writes. Gone: keel-1./ })).toBeVisible();
+  await expect(page.getByText(/^Historical view as of \d\d:\d\d$/)).toBeVisible();
+  await expect(page.getByRole("heading", { name: /^No server is accepting writes. Down: keel-1./ })).toBeVisible();
   await expect(page.getByRole("row", { name: /keel-2 standby/ })).toBeVisible();
-  await expect(page.getByRole("button", { name: /^(Plan|Fail over|Restart|Bring)/ })).toHaveCount(0);
+  await expect(
+    page.getByRole("button", { name: /^(Create plan|Plan|Fail over|Force failover|Start|Restart|Rejoin)/ }),
+  ).toHaveCount(0);
   expect(await findAccessibilityProblems(page)).toEqual([]);
   await saveScreenshot(page, "10-look-back");
   await page.getByRole("tab", { name: "Recoveries" }).click();
@@ -143,7 +145,7 @@ test("a historical view shows the state at that time and offers no actions", asy
 test("a timeline event links to its log lines", async () => {
   const { page } = world();
   await allEvents(page);
-  await page.getByRole("button", { name: "Log at this time: No server accepts writes. Gone: keel-1." }).click();
+  await page.getByRole("button", { name: "Log at this time: No server is accepting writes. Down: keel-1." }).click();
   await expect(page.locator(".log-line.wanted")).toBeInViewport();
   await saveScreenshot(page, "10-log-lines");
   await page.getByRole("button", { name: "Back to live view" }).click();
@@ -165,7 +167,7 @@ test("the report includes the timeline, in HTML and in PDF", async () => {
     }, path);
     await page.getByRole("button", { name: "Report" }).click();
     await page.getByRole("menuitem", { name: `Export ${format.toUpperCase()}` }).click();
-    await expect(page.getByText(`Written: ${path}`)).toBeVisible();
+    await expect(page.getByText(`Saved to ${path}`)).toBeVisible();
     return readFileSync(path, "latin1");
   };
   const html = await written("html");
@@ -191,7 +193,7 @@ test("the app executable writes a report from the command line without a display
     [".", ...(process.getuid?.() === 0 ? ["--no-sandbox"] : []), ...command],
     { env: { ...environment, EVENKEEL_SSH_CONFIG: lab.sshConfigPath } },
   );
-  expect(stdout).toBe(`Written: ${path}\n`);
+  expect(stdout).toBe(`Wrote ${path}\n`);
   expect([2, 3, 4]).toContain(pagesOf(readFileSync(path, "latin1")));
 });
 
@@ -220,7 +222,7 @@ test("a killed core process restarts without affecting the window", async () => 
   );
   expect(pid).toBeGreaterThan(0);
   process.kill(pid, "SIGKILL");
-  await expect(page.getByText("核心已停止")).toBeVisible();
-  await expect(page.getByText("核心已停止")).toBeHidden();
+  await expect(page.getByText("后台进程已停止")).toBeVisible();
+  await expect(page.getByText("后台进程已停止")).toBeHidden();
   await expect(page.getByRole("tab", { name: "健康" })).toBeVisible();
 });

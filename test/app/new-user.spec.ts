@@ -54,7 +54,7 @@ for (const { name, title, install, kill } of setups)
         await expect(page.getByRole("button", { name: "standby", exact: true })).toHaveCount(2, patient);
         await capture("4-healthy");
         await kill(cluster);
-        await expect(page.getByRole("heading", { name: /^No server accepts writes/ })).toBeVisible(patient);
+        await expect(page.getByRole("heading", { name: /^No server is accepting writes/ })).toBeVisible(patient);
         await capture("5-critical");
         await runRecoveryInUi(page, `Fail over to ${second.name}`, () => capture("6-failover"));
         const rejoin = `Rejoin ${first.name} as a standby`;
@@ -77,7 +77,7 @@ for (const { name, title, install, kill } of setups)
         }, path);
         await page.getByRole("button", { name: "Report" }).click();
         await page.getByRole("menuitem", { name: "Export HTML" }).click();
-        await expect(page.getByText(`Written: ${path}`)).toBeVisible(patient);
+        await expect(page.getByText(`Saved to ${path}`)).toBeVisible(patient);
         const report = readFileSync(path, "utf8");
         for (const text of ["Fail over", "Rejoin as standby"]) expect(report).toContain(text);
         for (const secret of [sudoPassword, "k33l", "sup3r"]) expect(report).not.toContain(secret);
@@ -111,7 +111,7 @@ async function addCluster(page: Page, host: string, capture: (step: string) => P
   await expect(page.getByText(/^Found: PostgreSQL.* with \w+, \w+, \w+$/)).toBeVisible(patient);
   await page.getByLabel("Name", { exact: true }).fill("demo");
   await capture("1-found");
-  await page.getByRole("button", { name: /^(?:Keep|Add)$/ }).click();
+  await page.getByRole("button", { name: "Save", exact: true }).click();
 }
 
 async function checkPreflight(page: Page, capture: (step: string) => Promise<void>): Promise<void> {

@@ -20,7 +20,7 @@ test("a failover can be practised on a cluster whose primary was killed for the 
     await page.getByText("npm run practise postgresql/switchover 4").scrollIntoViewIfNeeded();
     await saveScreenshot(page, "practise");
     await page.getByRole("tab", { name: "Health" }).click();
-    const lastTime = page.locator(".outcomes").getByText(/^It took .* the last time, on practice$/);
+    const lastTime = page.locator(".outcomes").getByText(/^The last run took .*, on practice$/);
     await lastTime.scrollIntoViewIfNeeded();
     await saveScreenshot(page, "readiness-after");
   }));
@@ -28,7 +28,7 @@ test("a failover can be practised on a cluster whose primary was killed for the 
 test("a host is prepared for maintenance by one plan, and brought back by another", () =>
   withPractice({ action: "postgresql/switchover" }, async (page) => {
     await page.getByRole("tab", { name: "Health" }).click();
-    await expect(page.getByText(/^The successor is/)).toBeVisible(patient);
+    await expect(page.getByText(/^The failover candidate (?:currently has no|is up to)/)).toBeVisible(patient);
     await saveScreenshot(page, "readiness");
     await page.getByRole("tab", { name: "Servers" }).click();
     await page.getByRole("button", { name: "Impact of stopping p1" }).click();
@@ -44,7 +44,7 @@ test("a host is prepared for maintenance by one plan, and brought back by anothe
       await saveScreenshot(page, `host-${way}`);
       await page.getByRole("button", { name: button }).click();
       await page.getByLabel("Confirmation").pressSequentially("p1");
-      await page.getByLabel("What for").fill("new kernel");
+      await page.getByLabel("Reason, such as a ticket number").fill("new kernel");
       await saveScreenshot(page, `host-${way}-plan`);
       expect(await findAccessibilityProblems(page)).toEqual([]);
       await page.getByRole("button", { name: "Run all" }).click();

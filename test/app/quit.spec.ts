@@ -26,16 +26,16 @@ test("quitting the app removes the journal lock, so the next instance can use th
 test("corrupt settings are reported until acknowledged, and the app stays read-only until the user changes that", async () => {
   writeFileSync(join(directory, "preferences.json"), "{");
   const first = await launchApp(directory, join(directory, "ssh_config"));
-  await expect(first.page.getByText("Evenkeel only reads until you say otherwise")).toBeVisible();
+  await expect(first.page.getByText("Evenkeel stays in read-only mode")).toBeVisible();
   expect(await findAccessibilityProblems(first.page)).toEqual([]);
   await first.app.close();
 
   const second = await launchApp(directory, join(directory, "ssh_config"));
-  await expect(second.page.getByText("Evenkeel only reads until you say otherwise")).toBeVisible();
+  await expect(second.page.getByText("Evenkeel stays in read-only mode")).toBeVisible();
   await second.page.getByRole("button", { name: "Acknowledge" }).click();
-  await expect(second.page.getByText("Evenkeel only reads until you say otherwise")).toBeHidden();
+  await expect(second.page.getByText("Evenkeel stays in read-only mode")).toBeHidden();
   await second.page.getByRole("navigation").getByRole("button", { name: "Settings" }).click();
-  await expect(second.page.getByRole("switch", { name: /read only/i })).toBeChecked();
+  await expect(second.page.getByRole("switch", { name: /read-only mode/i })).toBeChecked();
   await second.app.close();
 });
 
@@ -44,9 +44,9 @@ test("a core that cannot start reports the reason, and starts once the cause is 
   const inTheWay = join(directory, "inventory.json", "x");
   mkdirSync(inTheWay, { recursive: true });
   const { app, page } = await launchApp(directory, join(directory, "ssh_config"));
-  await expect(page.getByText("core cannot start")).toBeVisible();
+  await expect(page.getByText("background process cannot start")).toBeVisible();
   rmSync(join(directory, "inventory.json"), { recursive: true });
-  await expect(page.getByText("The core has stopped")).toBeHidden({ timeout: 40_000 });
+  await expect(page.getByText("background process has stopped")).toBeHidden({ timeout: 40_000 });
   await expect(page.getByRole("button", { name: "Add a cluster" })).toBeVisible();
   await app.close();
 });

@@ -53,7 +53,7 @@ test("a run stops after the current step and reports its state", async () => {
   await page.getByRole("button", { name: "Stop", exact: true }).click();
   letGo();
   await expect(page.getByText("stopped between steps").first()).toBeVisible(patient);
-  await expect(page.getByText(/You are here/)).toBeVisible();
+  await expect(page.getByText(/Progress: \d+ done/)).toBeVisible();
   await saveScreenshot(page, "21-stopped");
   expect(await findAccessibilityProblems(page)).toEqual([]);
 });
@@ -68,7 +68,7 @@ test("an undo can be planned, reviewed and run using only the keyboard", async (
   await tabTo(page, page.getByRole("button", { name: "Roll back" }));
   // Enter never runs a plan, because users press it out of habit.
   await page.keyboard.press("Space");
-  await expect(page.getByText("undone", { exact: true }).first()).toBeVisible(patient);
+  await expect(page.getByText("rolled back", { exact: true }).first()).toBeVisible(patient);
   await expect.poll(async () => (await world().lab.primary())?.name).toBe("keel-1");
 });
 

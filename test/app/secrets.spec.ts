@@ -58,11 +58,11 @@ async function askFor(page: Page): Promise<void> {
   await page.getByRole("button", { name: "Discover cluster" }).click();
 }
 
-const question = (page: Page) => page.getByRole("dialog", { name: /^Passphrase of / });
+const question = (page: Page) => page.getByRole("dialog", { name: /^Passphrase for key / });
 
 async function reply(page: Page, text: string): Promise<void> {
   await question(page)
-    .getByLabel(/^Passphrase of /)
+    .getByLabel(/^Passphrase for key /)
     .fill(text);
   await question(page).getByRole("button", { name: "Submit" }).click();
 }
@@ -104,19 +104,19 @@ test("no secret is saved if the system's key storage is insecure, and the reason
   const { app, page } = await launchApp(userData, sshConfig);
   try {
     await askFor(page);
-    await expect(question(page).getByText("Nothing can be kept here")).toBeVisible(patient);
+    await expect(question(page).getByText("Passwords cannot be saved")).toBeVisible(patient);
     await expect(question(page).getByRole("checkbox")).toHaveCount(0);
     expect(await findAccessibilityProblems(page, stacked)).toEqual([]);
     await saveScreenshot(page, "secrets-not-kept");
     const before = logins();
-    await expect(question(page).getByLabel(/^Passphrase of /)).toBeFocused();
+    await expect(question(page).getByLabel(/^Passphrase for key /)).toBeFocused();
     await page.keyboard.type(passphrase);
     await page.keyboard.press("Enter");
     await expect.poll(logins, patient).toBeGreaterThan(before);
     await page.keyboard.press("Escape");
     await openSettings(page);
     await expect(page.getByText("No saved passwords.")).toBeVisible();
-    await expect(page.getByText("Nothing can be kept here")).toBeVisible();
+    await expect(page.getByText("Passwords cannot be saved")).toBeVisible();
     // The core must not save a secret, regardless of what the renderer requests.
     const refused = await page.evaluate(() =>
       (
@@ -166,13 +166,16 @@ test.describe("on a computer with a keyring", () => {
     const { page } = started;
     await askFor(page);
     for (const again of [false, true]) {
-      if (again) await expect(question(page).getByText("The last answer was wrong")).toBeVisible(patient);
+      if (again)
+        await expect(question(page).getByText("Authentication failed. This is attempt 2.")).toBeVisible(patient);
       await question(page)
-        .getByRole("checkbox", { name: /^Keep it/ })
+        .getByRole("checkbox", { name: /^Save in the system keychain/ })
         .check(patient);
       await reply(page, "wrong");
     }
-    await expect(page.getByText(/is wrong\. db-1 was not logged in to/).first()).toBeVisible(patient);
+    await expect(page.getByText(/Could not log in to db-1: the passphrase for .* is wrong/).first()).toBeVisible(
+      patient,
+    );
     await page.keyboard.press("Escape");
     await openSettings(page);
     await expect(page.getByText("No saved passwords.")).toBeVisible();
@@ -183,7 +186,7 @@ test.describe("on a computer with a keyring", () => {
     const { page } = started;
     await askFor(page);
     await question(page)
-      .getByRole("checkbox", { name: /^Keep it in this desktop's key storage/ })
+      .getByRole("checkbox", { name: /^Save in the system keychain/ })
       .check(patient);
     expect(await findAccessibilityProblems(page, stacked)).toEqual([]);
     await saveScreenshot(page, "secrets-question");
@@ -215,7 +218,7 @@ test.describe("on a computer with a keyring", () => {
       started = await startOn(other, userData);
       const { page } = started;
       await openSettings(page);
-      await expect(page.getByText("was sealed by another key storage")).toBeVisible();
+      await expect(page.getByText("were encrypted by a different key storage")).toBeVisible();
       await page.getByRole("heading", { name: "Saved passwords" }).scrollIntoViewIfNeeded();
       await saveScreenshot(page, "secrets-foreign");
       await page.getByRole("button", { name: "Fleet" }).first().click();
@@ -249,14 +252,14 @@ test.describe("on a computer with a keyring", () => {
     const { page } = started;
     await askFor(page);
     await question(page)
-      .getByRole("checkbox", { name: /^Keep it/ })
+      .getByRole("checkbox", { name: /^Save in the system keychain/ })
       .check(patient);
     const before = logins();
     await reply(page, `${passphrase} anew`);
     await expect.poll(logins, patient).toBeGreaterThan(before);
     await page.keyboard.press("Escape");
     await openSettings(page);
-    await page.getByRole("button", { name: `Forget: Passphrase of ${key}` }).click();
+    await page.getByRole("button", { name: `Delete: Passphrase for ${key}` }).click();
     await expect(page.getByText("No saved passwords.")).toBeVisible();
     expect(textBelow(userData)).not.toContain(key);
     await started.stop();

@@ -19,7 +19,7 @@ test("a cluster is added over a manually chosen transport, which is saved for ea
   await page.getByLabel("Any host in the cluster").fill("keel-1");
   await checkAllAppearances(page, "13-transport-automatic");
   await page.getByLabel("SSH client").selectOption({ label: "System ssh" });
-  await expect(page.getByText("The OpenSSH client of this desktop")).toBeVisible();
+  await expect(page.getByText("Uses this computer's OpenSSH client")).toBeVisible();
   await page.getByRole("button", { name: "Discover cluster" }).click();
   await expect(page.getByText("Found: PostgreSQL with keel-1, keel-2, keel-3")).toBeVisible();
   await page.getByLabel("Name", { exact: true }).fill("demo");
@@ -50,7 +50,7 @@ test("a saved host's login settings can be changed in place using only the keybo
   await expect(client).toBeFocused();
   await page.keyboard.press("ArrowUp");
   await expect(client).toHaveValue("built-in");
-  await expect(page.getByText("Never the system's ssh")).toBeVisible();
+  await expect(page.getByText("Always uses the built-in client")).toBeVisible();
   for (let tabs = 0; tabs < 4; tabs += 1) await page.keyboard.press("Tab");
   await expect(page.getByRole("button", { name: "Save and reconnect" })).toBeFocused();
   await page.keyboard.press("Enter");
@@ -76,7 +76,7 @@ test("changing one login setting for all hosts preserves each host's other setti
   await expect(page.getByRole("dialog")).toHaveCount(0);
   await expect(page.getByText("Uses the built-in SSH client", { exact: true })).toHaveCount(2);
   // This user cannot log in, so the page shows the configured transport and labels it as configured.
-  const asConfigured = "No connection is open; as configured, when last tried: Reached by the built-in client";
+  const asConfigured = "Not connected. Last attempt: Uses the built-in SSH client";
   await expect(page.getByText(asConfigured, { exact: true })).toHaveCount(1);
   expect(transportsKept()).toEqual([undefined, undefined, undefined]);
   expect(kept()?.nodes.map(({ login }) => login.user)).toEqual(["nobody-here", undefined, undefined]);

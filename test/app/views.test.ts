@@ -52,7 +52,7 @@ async function useMetrics(page: Page): Promise<void> {
   await page.screenshot({ path: "artifacts/gallery/metrics-zoomed.png" });
   await chart.locator(".recharts-wrapper").click();
   await see(page.getByRole("tab", { selected: true })).toHaveText("Logs");
-  await see(page.getByText(/^As of .*, not now$/)).toBeVisible();
+  await see(page.getByText(/^Historical view as of /)).toBeVisible();
 }
 
 async function useLargeKafka(page: Page): Promise<void> {
@@ -86,7 +86,7 @@ async function useLargeKafka(page: Page): Promise<void> {
   await see(list.getByRole("rowheader")).toHaveText(["topic-1999"]);
 
   await page.getByRole("tab", { name: "Balance" }).click();
-  await see(page.getByRole("heading", { name: "Partitions led: 1 of 200 out of balance" })).toBeVisible();
+  await see(page.getByRole("heading", { name: "Leader partitions: 1 of 200 out of balance" })).toBeVisible();
   await see(page.getByText("Distribution of 200 values")).toBeVisible();
   await see(page.getByRole("rowheader").first()).toHaveText("k7");
   await page.screenshot({ path: "artifacts/gallery/balance-200.png" });

@@ -31,7 +31,7 @@ export function setUpAppFixture(): () => AppFixture {
     rmSync(world.directory, { recursive: true, force: true });
   });
   return () => {
-    if (world === null) throw new Error("the world is there inside a test only");
+    if (world === null) throw new Error("the app fixture is available only inside a test");
     return world;
   };
 }

@@ -54,7 +54,7 @@ async function addDemoCluster(lab: EmbeddedCluster, directory: string): Promise<
   try {
     const found = await sendRequest("discovery:start", { discoveryId: "demo", login: { host: "keel-1" } });
     const [cluster] = found.clusters;
-    if (cluster === undefined) throw new Error(`nothing was found: ${JSON.stringify(found.problems)}`);
+    if (cluster === undefined) throw new Error(`no cluster was discovered: ${JSON.stringify(found.problems)}`);
     await sendRequest("discovery:keep", { name: "demo", cluster });
   } finally {
     await core.close();
@@ -63,7 +63,7 @@ async function addDemoCluster(lab: EmbeddedCluster, directory: string): Promise<
 
 async function runInteractiveDemo(lab: EmbeddedCluster, directory: string): Promise<void> {
   console.log(
-    "Break it by hand: 1, 2 or 3 and Enter kills that server; h1, h2, h3 hangs it; r1, r2, r3 lets it go on. Close the window to end.",
+    "To inject a fault, type a command and press Enter: 1, 2 or 3 kills that server; h1, h2 or h3 suspends it; r1, r2 or r3 resumes it.\nClose the window to quit.",
   );
   const root = process.getuid?.() === 0 ? ["--no-sandbox"] : [];
   const environment = { ...process.env, EVENKEEL_USER_DATA: directory, EVENKEEL_SSH_CONFIG: lab.sshConfigPath };
@@ -92,7 +92,7 @@ function injectTypedFault(lab: EmbeddedCluster, line: string): void {
 }
 
 async function runHeadlessDemo(lab: EmbeddedCluster, directory: string): Promise<void> {
-  console.log("There is no display: a virtual one is used, and the main job is walked once.");
+  console.log("No display was found. Running a failover automatically on a virtual display.");
   const endDisplay = await ensureDisplay();
   const artifacts = resolve("artifacts/demo");
   mkdirSync(artifacts, { recursive: true });
@@ -100,7 +100,7 @@ async function runHeadlessDemo(lab: EmbeddedCluster, directory: string): Promise
     const report = join(directory, "demo.html");
     await runFailoverWalkthrough(lab, directory, artifacts, report);
     copyFileSync(report, join(artifacts, "report.html"));
-    console.log(`The pictures and the report are in ${artifacts}.`);
+    console.log(`The screenshots and the report are in ${artifacts}.`);
   } finally {
     endDisplay?.();
   }

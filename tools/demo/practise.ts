@@ -14,20 +14,20 @@ await withPractice({ action, hostCount: hosts === undefined ? undefined : Number
   console.log(
     isPlanned
       ? "The plan is open."
-      : "It needs a fault first, and the window says which. `npm run lab` lists those that you can cause.",
+      : "This recovery is unavailable until a fault occurs; the window shows the reason. `npm run lab` lists the faults that you can inject.",
   );
-  console.log("Close the window to end.");
+  console.log("Close the window to quit.");
   return page.waitForEvent("close", { timeout: 0 });
 });
 
 function findStartProblem(): string | null {
   const actions = engines.flatMap((engine) => engine.open(({ recoveries }) => recoveries.map((one) => one.action)));
-  if (!actions.includes(action)) return `Name one of these recoveries:\n${actions.join("\n")}`;
+  if (!actions.includes(action)) return `Specify one of these recoveries:\n${actions.join("\n")}`;
   if (hosts !== undefined && !/^\d+$/.test(hosts))
-    return `After the recovery comes the number of hosts, not "${hosts}".`;
+    return `The second argument must be the number of hosts, not "${hosts}".`;
   const noLab = checkLabRequirements(action.split("/")[0] ?? "");
-  if (noLab !== null) return `${noLab}\nPostgreSQL can be practised without the lab: npm run demo`;
+  if (noLab !== null) return `${noLab}\nTo practise on PostgreSQL without the lab, run: npm run demo`;
   return (process.env.DISPLAY ?? process.env.WAYLAND_DISPLAY) === undefined
-    ? "There is no display to open a window on."
+    ? "Cannot open a window: neither DISPLAY nor WAYLAND_DISPLAY is set."
     : null;
 }

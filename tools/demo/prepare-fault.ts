@@ -68,7 +68,8 @@ export async function prepareFaultForRecovery(lab: Lab, desk: LabConsole, action
   const kill = async (member: string): Promise<void> => {
     const found = desk.cluster().members.find((one) => one.member === member);
     const control = parseServiceControl(String(found?.settings["control"]));
-    if (found === undefined || control?.kind !== "systemd") throw new Error(`no unit keeps ${member}`);
+    if (found === undefined || control?.kind !== "systemd")
+      throw new Error(`${member} is not managed by a systemd unit`);
     await lab.faults.kill(found.node, control.unit.replace(/\.service$/, ""));
   };
   await faultSetup({ lab, desk, leader, follower, kill });

@@ -24,15 +24,15 @@ export async function runFailoverWalkthrough(
     await takeScreenshot("1-healthy");
     console.log("The cluster is healthy. Killing its primary, keel-1.");
     await lab.killPrimary();
-    await expect(page.getByRole("heading", { name: "No server accepts writes. Gone: keel-1." })).toBeVisible(
+    await expect(page.getByRole("heading", { name: "No server is accepting writes. Down: keel-1." })).toBeVisible(
       longTimeout,
     );
     await takeScreenshot("2-critical");
-    console.log("Critical: no server accepts writes. Failing over to keel-2.");
+    console.log("Critical: no server is accepting writes. Failing over to keel-2.");
     await runRecoveryInUi(page, "Fail over to keel-2", () => takeScreenshot("3-plan"));
     await page.getByLabel("What you checked").fill("keel-2 took over");
     await page.getByRole("button", { name: "Acknowledge" }).click();
-    console.log("Verified on fresh readings. Letting keel-1 rejoin.");
+    console.log("The failover is verified. Rejoining keel-1 as a standby.");
     await runRecoveryInUi(page, "Rejoin keel-1 as a standby", () => takeScreenshot("4-rejoin"));
     await page.getByRole("tab", { name: "Health" }).click();
     await expect(page.getByRole("button", { name: "standby", exact: true })).toHaveCount(2, longTimeout);
@@ -42,7 +42,7 @@ export async function runFailoverWalkthrough(
     }, report);
     await page.getByRole("button", { name: "Report" }).click();
     await page.getByRole("menuitem", { name: "Export HTML" }).click();
-    await expect(page.getByText(`Written: ${report}`)).toBeVisible(longTimeout);
+    await expect(page.getByText(`Saved to ${report}`)).toBeVisible(longTimeout);
   } finally {
     await app.close();
   }

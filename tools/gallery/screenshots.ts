@@ -164,7 +164,7 @@ const galleryScreenshots: readonly ScreenshotSpec[] = appearances.flatMap((appea
         page: "recovery",
         wanted: { action: "zookeeper/rolling-restart", target: "all" },
       },
-      { act: (page) => page.locator("summary", { hasText: /^(With a command|附带执行)/ }).click() },
+      { act: (page) => page.locator("summary", { hasText: /^(Add a custom command|附加自定义命令)/ }).click() },
     ),
     defineScreenshot(
       "rolling-stopped",
@@ -187,14 +187,14 @@ const galleryScreenshots: readonly ScreenshotSpec[] = appearances.flatMap((appea
         page: "recovery",
         wanted: { action: "postgresql/switchover", target: "pg-2" },
       },
-      { height: 3000, act: (page) => page.getByRole("button", { name: /^(All commands|显示全部命令)$/ }).click() },
+      { height: 3000, act: (page) => page.getByRole("button", { name: /^(Show all commands|显示全部命令)$/ }).click() },
     ),
     defineScreenshot(
       "cluster-settings",
       primaryKilledCase,
       { kind: "cluster", clusterId: primaryKilledCase, page: "overview" },
       {
-        act: (page) => page.getByRole("button", { name: /^Settings of | 的设置$/ }).click(),
+        act: (page) => page.getByRole("button", { name: /^Settings for | 的设置$/ }).click(),
       },
     ),
     {

@@ -53,7 +53,7 @@ test("after the active NameNode is killed, shows which NameNode took over and wh
   await expect(page.getByRole("log")).toBeVisible();
   await saveScreenshot(page, "hadoop-4-logs");
   await page.getByLabel("Only recognised messages").check();
-  await expect(page.getByText(/^A takeover begins/)).toBeVisible();
+  await expect(page.getByText(/^A failover started/)).toBeVisible();
   await saveScreenshot(page, "hadoop-4-why");
 });
 
@@ -71,10 +71,10 @@ test("a DataNode is decommissioned", async () => {
   await saveScreenshot(page, "hadoop-6-offers");
   await page.locator('[data-action="hdfs/empty-datanode"] input:visible').fill("n3");
   await page.getByRole("option", { name: "n3:datanode" }).click();
-  await recover(page, "Empty n3:datanode", "7-empty");
+  await recover(page, "Decommission n3:datanode", "7-decommission");
   await page.getByRole("tab", { name: "Health" }).click();
-  await expect(page.getByRole("row", { name: /n3:datanode emptied/ })).toBeVisible();
-  await saveScreenshot(page, "hadoop-8-emptied");
+  await expect(page.getByRole("row", { name: /n3:datanode decommissioned/ })).toBeVisible();
+  await saveScreenshot(page, "hadoop-8-decommissioned");
 });
 
 test("the report includes all of these events", async () => {
@@ -85,7 +85,7 @@ test("the report includes all of these events", async () => {
   }, path);
   await page.getByRole("button", { name: "Report" }).click();
   await page.getByRole("menuitem", { name: "Export HTML" }).click();
-  await expect(page.getByText(`Written: ${path}`)).toBeVisible();
+  await expect(page.getByText(`Saved to ${path}`)).toBeVisible();
   for (const told of ["n1:namenode is not running", "hadoop-hdfs-namenode", "refreshNodes", "Decommissioned"])
     expect(readFileSync(path, "utf8")).toContain(told);
 });
