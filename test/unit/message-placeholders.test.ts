@@ -12,7 +12,7 @@ const english: Readonly<Record<string, string>> = { ...catalogues.en, ...en };
  * SshError("closed", host)`.
  */
 const messageCallPattern =
-  /\b(sentence|word|new WireError|new SshError)\(\s*"([\w/.-]+)"\s*(\)|,\s*)(?:([\w.]+)\s*(\)|,\s*))?(\{)?/g;
+  /\b(createMessage|t|new WireError|new SshError)\(\s*"([\w/.-]+)"\s*(\)|,\s*)(?:([\w.]+)\s*(\)|,\s*))?(\{)?/g;
 const prefixes: Readonly<Record<string, string>> = { "new WireError": "wire/", "new SshError": "ssh/" };
 /** Parameters that are added to an SSH error later, once known: the hop that refused the connection. */
 const addedLater: readonly string[] = ["hop"];

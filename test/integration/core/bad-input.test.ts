@@ -196,7 +196,7 @@ describe.skipIf(cannotRun)("reporting a fault on one node", () => {
   it("reports a host that refuses the connection", async () => {
     trouble.configure("Port 1");
     await expectReported({
-      en: /127\.0\.0\.\d+ answers, but refuses connections on port 1\. Check that sshd runs on keel-3/,
+      en: /127\.0\.0\.\d+ refused the connection on port 1\. Check that sshd is running on keel-3/,
       zh: /拒绝端口 1 上的连接。请检查 keel-3 上的 sshd/,
       code: "ssh/connection-refused",
       level: "unknown",
@@ -208,7 +208,7 @@ describe.skipIf(cannotRun)("reporting a fault on one node", () => {
     expect(html).not.toContain("{{");
     // The reason appears with the finding, below both metric tables and next to each member view, but not in every
     // cell.
-    const told = html.slice(0, html.indexOf("<details>")).split("refuses connections on port 1").length - 1;
+    const told = html.slice(0, html.indexOf("<details>")).split("refused the connection on port 1").length - 1;
     expect(told).toBeLessThan(10);
   });
 
@@ -226,7 +226,7 @@ describe.skipIf(cannotRun)("reporting a fault on one node", () => {
   it("reports a host name that does not resolve", async () => {
     trouble.configure("HostName keel-3.invalid");
     await expectReported({
-      en: /The name keel-3\.invalid of keel-3 cannot be resolved.*Check HostName/,
+      en: /Could not resolve the host name keel-3\.invalid for keel-3.*Check HostName/,
       zh: /无法解析 keel-3 的名称 keel-3\.invalid。请检查/,
       code: "ssh/unresolvable",
       level: "unknown",
@@ -237,7 +237,7 @@ describe.skipIf(cannotRun)("reporting a fault on one node", () => {
   it("reports an SSH key that the host rejects", async () => {
     trouble.useKey(trouble.strangerKey());
     await expectReported({
-      en: /keel-3 refused every login of \S+ that was tried; it takes: publickey.*Check the user, the keys/,
+      en: /Authentication failed for \S+ on keel-3\. Allowed methods: publickey.*Check the user name, authorized_keys/,
       zh: /keel-3 拒绝了 \S+ 的所有登录尝试；它接受：publickey.*请检查/,
       code: "ssh/login-refused",
       level: "unknown",
@@ -248,13 +248,13 @@ describe.skipIf(cannotRun)("reporting a fault on one node", () => {
   it("reports a missing or wrong passphrase for an SSH key", async () => {
     trouble.useKey(trouble.lockedKey());
     await expectReported({
-      en: /locked needs its passphrase and none was given\. keel-3 was not logged in to\. Choose Ask again .* or load the key/,
+      en: /Could not log in to keel-3: no passphrase was entered for the key \S*locked\. Choose Ask again .* or add the key to the SSH agent/,
       zh: /locked 需要口令，但没有提供，未登录 keel-3。请在/,
       code: "ssh/passphrase-missing",
       level: "unknown",
       isHostRead: false,
     });
-    expect((await evenkeel("check", "demo")).said).toMatch(/A key for keel-3 needs its passphrase/);
+    expect((await evenkeel("check", "demo")).said).toMatch(/The SSH key for keel-3 requires a passphrase/);
 
     expectSeen(await seenWithWrongAnswers(), { code: "ssh/passphrase-wrong", level: "unknown", isHostRead: false });
   });
@@ -275,13 +275,13 @@ describe.skipIf(cannotRun)("reporting a fault on one node", () => {
     writeFileSync(known, `[${address}]:${sshd.port} ${sshd.hostKeys[0] ?? ""}\n`);
     trouble.configure(`Port ${sshd.port}`, `User ${account.name}`, `UserKnownHostsFile ${known}`);
     await expectReported({
-      en: /The login of \S+ on keel-3 was given up because a question was not answered/,
+      en: /The login of \S+ on keel-3 was cancelled because a prompt was not answered/,
       zh: /由于问题未得到回答，已放弃以 \S+ 登录 keel-3/,
       code: "ssh/login-cancelled",
       level: "unknown",
       isHostRead: false,
     });
-    expect((await evenkeel("check", "demo")).said).toMatch(/keel-3 asks for a password.*Set up a key/);
+    expect((await evenkeel("check", "demo")).said).toMatch(/keel-3 requires an SSH password.*Set up SSH key authentication/);
     expectSeen(await seenWithWrongAnswers(), { code: "ssh/password-stopped", level: "unknown", isHostRead: false });
     expect(sshd.log().split("Failed password for").length - 1).toBe(2);
   });
@@ -289,7 +289,7 @@ describe.skipIf(cannotRun)("reporting a fault on one node", () => {
   it("reports a changed host key", async () => {
     const { key, knownHosts } = trouble.changeHostKey();
     await expectReported({
-      en: /The host key of keel-3 has changed\..*No connection is made\. Find out why on the host itself/,
+      en: /The host key of keel-3 has changed\..*did not connect\. Verify the new key on the host itself/,
       zh: /keel-3 的主机密钥已改变。.*不会建立连接。请在主机本身查明原因/,
       code: "ssh/host-key-changed",
       level: "unknown",
@@ -306,9 +306,9 @@ describe.skipIf(cannotRun)("reporting a fault on one node", () => {
 
   it("reports a PostgreSQL server that rejects the login", async () => {
     trouble.useHostRules("local all all reject\nhost all all all reject\n");
-    await untilSaid(/keel-3 refuses the login/);
+    await untilSaid(/keel-3 rejected the login/);
     await expectReported({
-      en: /PostgreSQL on keel-3 refuses the login of \S+: pg_hba\.conf rejects .*\. Check the user, its password and whom/,
+      en: /PostgreSQL on keel-3 rejected the login of \S+: pg_hba\.conf rejects .*\. Check the user name, the password and/,
       zh: /keel-3 上的 PostgreSQL 拒绝 \S+ 登录：pg_hba\.conf rejects .*请检查该用户/,
       code: "wire/login-refused",
       level: "unknown",
@@ -320,7 +320,7 @@ describe.skipIf(cannotRun)("reporting a fault on one node", () => {
     trouble.useHostRules("local all all scram-sha-256\nhost all all all scram-sha-256\n");
     await untilSaid(/PostgreSQL on keel-3 wants a password/);
     await expectReported({
-      en: /PostgreSQL on keel-3 wants a password of \S+ and there is none to try.*Choose Ask again/,
+      en: /PostgreSQL on keel-3 requires a password for \S+, but none was entered.*choose Ask again/,
       zh: /keel-3 上的 PostgreSQL 要求 \S+ 的密码，但没有可尝试的.*请在/,
       code: "wire/password-missing",
       level: "unknown",
@@ -375,7 +375,7 @@ describe.skipIf(cannotRun)("reporting a fault on one node", () => {
   it("polls a server frozen by SIGSTOP a second time before reporting it as hung", async () => {
     trouble.hang();
     await expectReported({
-      en: /The server on keel-3 is running \(PID \d+\) but does nothing at all\./,
+      en: /PostgreSQL on keel-3 is hung: the process \(PID \d+\) exists but shows no activity\./,
       zh: /keel-3 上的服务器在运行（PID \d+），但完全没有动作。/,
       code: "postgresql/ServerHung",
       level: "degraded",
@@ -388,7 +388,7 @@ describe.skipIf(cannotRun)("reporting a fault on one node", () => {
     trouble.later(() => lab.resume("keel-1"));
     const { code, said } = await evenkeel("check", "demo");
     expect([code, said]).toEqual([2, expect.stringMatching(/^EVENKEEL CRITICAL - demo: No server accepts writes/)]);
-    expect(said).not.toContain("One unanswered look");
+    expect(said).not.toContain("One missed response");
   });
 
   describe.skipIf(process.getuid?.() !== 0)("faults in the account's login shell", () => {
@@ -415,7 +415,7 @@ describe.skipIf(cannotRun)("reporting a fault on one node", () => {
       trouble.useShell("/bin/bash");
       trouble.write(".bashrc", `[ "$(hostname)" = ${faultyNodeName} ] && yes a start file that prints and prints\n`);
       await expectReported({
-        en: /The login shell of keel-3 printed \S+ MiB and went on .* Look for what prints without end/,
+        en: /The login shell of keel-3 printed \S+ MiB and went on .* Check for a command that prints endlessly/,
         zh: /keel-3 的登录 shell .*输出了 \S+ MiB 且仍未停止.*请检查/,
         code: "ssh/shell-floods",
         level: "unknown",
@@ -437,7 +437,7 @@ describe.skipIf(cannotRun)("reporting a fault on one node", () => {
       trouble.useShell(shell);
       trouble.write(file, text);
       await expectReported({
-        en: /The login shell of keel-3 ended before \/bin\/sh could start: it said nothing\. .*look for exit or exec in/,
+        en: /The login shell on keel-3 exited before \/bin\/sh could start: it said nothing\. .*Check for exit or exec in/,
         zh: /keel-3 的登录 shell 在 \/bin\/sh 启动之前就结束了：它什么也没有说。.*请检查/,
         code: "ssh/shell-unusable",
         level: "unknown",

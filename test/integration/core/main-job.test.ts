@@ -139,15 +139,15 @@ describe.skipIf(missing !== null)(`the main workflow on a real cluster ${missing
     const mayStop = (host: string): ReturnType<typeof evenkeel> => evenkeel("may-stop", host);
     expect(await mayStop("keel-1")).toEqual([
       1,
-      "EVENKEEL WARNING - keel-1: Hand its roles over first, then it can be stopped.",
+      "EVENKEEL WARNING - keel-1: This host can be stopped after its leader roles have been moved to other hosts.",
       "demo: first: Switch over to keel-2",
-      "[watch] demo: keel-1: writes stop until somebody fails over to keel-2",
+      "[watch] demo: keel-1: writes stop until an operator fails over to keel-2",
       "Clusters that use a different name for this host are not included.",
     ]);
     expect(await mayStop("keel-3")).toEqual([
       0,
-      "EVENKEEL OK - keel-3: It can be stopped: clients go on.",
-      "[ok] demo: keel-3: the others go on",
+      "EVENKEEL OK - keel-3: This host can be stopped without affecting clients.",
+      "[ok] demo: keel-3: the other members keep serving",
       "Clusters that use a different name for this host are not included.",
     ]);
     expect((await mayStop("keel-4"))[0]).toBe(3);

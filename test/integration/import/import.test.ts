@@ -374,7 +374,7 @@ describe("evenkeel import", () => {
     expect(await evenkeel("import", path, "--accept")).toBe(1);
     expect(lines[0]).toContain(`! ${path}:3: `);
     expect(lines[1]).toContain(`! ${path}:2: `);
-    expect(lines[2]).toBe("= c: kept, because a part of the file could not be read");
+    expect(lines[2]).toBe("= c: not removed, because part of the file could not be read");
     expect(kept().map(({ name }) => name)).toEqual(["a", "b", "c"]);
     expect(await evenkeel("import", join(directory, "none"))).toBe(3);
   });
@@ -395,7 +395,7 @@ describe("evenkeel import", () => {
     for (const run of here.journal.lines.filter(({ state }) => state === "running")) journal.write(run);
     const path = put("hosts", "db1 ansible_user=ops\n");
     expect(await evenkeel("import", path, "--accept")).toBe(3);
-    expect(lines.at(-1)).toContain("A recovery is under way on orders. Nothing was changed");
+    expect(lines.at(-1)).toContain("A recovery is in progress on orders. Nothing was imported");
     expect(() => kept()).toThrow("ENOENT");
     for (const run of here.journal.lines) journal.write(run);
     journal.close();

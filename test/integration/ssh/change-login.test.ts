@@ -122,7 +122,7 @@ Host db1 db2
   it("is unchanged if the host, port or SSH client is invalid", async () => {
     const before = kept();
     expect((await evenkeel(core.directory, "login", "orders-1", "db9", "--port", "22"))[1]).toEqual([
-      "EVENKEEL UNKNOWN - The inventory has no host db9.",
+      "EVENKEEL UNKNOWN - Host db9 is not in the inventory.",
     ]);
     for (const port of ["x", "-1", "70000", "0", "22x"])
       expect([port, (await evenkeel(core.directory, "login", "orders-1", "--port", port))[0]]).toEqual([port, 3]);
@@ -143,7 +143,7 @@ Host db1 db2
     const [code, lines] = await evenkeel(data, "login", "orders-1", "--user", "ops");
     expect([code, lines[0]]).toEqual([
       3,
-      expect.stringContaining("A recovery is under way on busy. Nothing was changed"),
+      expect.stringContaining("A recovery is in progress on busy. The login was not changed"),
     ]);
     expect(JSON.parse(readFileSync(join(data, "inventory.json"), "utf8"))).toEqual([clusters[0], under]);
     for (const run of harness.journal.lines) journal.write(run);

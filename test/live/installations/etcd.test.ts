@@ -109,7 +109,7 @@ END
     expect(summarizeRun(await app.recover("etcd/move-leader", host.name))).toBe("done");
 
     await setCommands(app, { stopCommand: "docker stop k8s_etcd" });
-    expect(await getRefusalText(app, restart, host.name)).toMatch(/only one of a stop command and a start command/);
+    expect(await getRefusalText(app, restart, host.name)).toMatch(/Only one of the stop and start commands/);
     await setCommands(app, { startCommand: "/usr/local/bin/start-pod etcd" });
     expect(await getRefusalText(app, restart, host.name)).toMatch(
       /the program \/usr\/local\/bin\/start-pod is missing/,

@@ -218,7 +218,7 @@ describe("an anomaly", () => {
 
   it("is reported with the value that it was compared with", () => {
     expect(saidAfter(start, 5, still({ r3: 41, r5: 9 }), { usual: usual(8, 15) })).toEqual([
-      "Latency on r3: 41 ms. Most of its peers have 9 ms to 12 ms, and it had 8 ms to 15 ms at this time of day.",
+      "Latency on r3: 41 ms. Most similar servers are at 9 ms to 12 ms, and this one is usually at 8 ms to 15 ms at this time of day.",
     ]);
     expect(saidAfter(start, 5, still({ r3: 41 }), { usual: new Map() })).toEqual([
       "Latency on r3: 41 ms. Most of its peers have 12 ms to 12 ms.",

@@ -64,9 +64,9 @@ describe("the command line with no saved clusters", () => {
     ["no host named", ["may-stop"], /^EVENKEEL UNKNOWN - Invalid command line/],
     ["nothing to check", ["check"], /^EVENKEEL UNKNOWN - No cluster has been added/],
     ["in Chinese", ["may-stop", "--language", "zh-CN"], /^EVENKEEL UNKNOWN - 命令行有误/],
-    ["a language there is not", ["check", "db", "--language", "de"], /^EVENKEEL UNKNOWN - There is no language de\./],
-    ["a cluster there is not", ["check", "db"], /^EVENKEEL UNKNOWN - There is no cluster db/],
-    ["a report of one", ["report", "db", "--out", join(directory, "r")], /^EVENKEEL UNKNOWN - There is no cluster db/],
+    ["an unknown language", ["check", "db", "--language", "de"], /^EVENKEEL UNKNOWN - There is no language de\./],
+    ["an unknown cluster", ["check", "db"], /^EVENKEEL UNKNOWN - There is no cluster db/],
+    ["a report of an unknown cluster", ["report", "db", "--out", join(directory, "r")], /^EVENKEEL UNKNOWN - There is no cluster db/],
   ] as const)("exits with 3 and prints the error on the first line: %s", async (_name, argv, first) => {
     const { code, out } = await evenkeel(...argv);
     expect(code).toBe(3);
@@ -106,8 +106,8 @@ describe("the command line with no saved clusters", () => {
   });
 
   it.each([
-    ["en", "Give 1 to 65535, or nothing in quotation marks for what ssh_config says."],
-    ["zh-CN", "请给出 1 到 65535，或用空引号表示按 ssh_config。"],
+    ["en", "Use a number from 1 to 65535, or an empty string for the ssh_config default."],
+    ["zh-CN", "请使用 1 到 65535，或传入空字符串以使用 ssh_config 中的配置。"],
   ])("rejects an invalid port with a translated message: %s", async (language, toDo) => {
     writeFileSync(
       join(directory, "data", "inventory.json"),

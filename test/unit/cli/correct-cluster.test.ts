@@ -59,11 +59,11 @@ it("lists and overrides settings for one or all members, preserves the discovere
 it("rejects invalid settings with a reason and changes nothing", async () => {
   const before = kept();
   for (const [word, said] of [
-    ["port=0", "takes a port"],
-    ["port=x", "takes a port"],
+    ["port=0", "must be a port number"],
+    ["port=x", "must be a port number"],
     ["tls=maybe", "true or false"],
-    ["name=", "must not be empty"],
-    ["host=a\nb", "one line of text"],
+    ["name=", "cannot be empty"],
+    ["host=a\nb", "a single line of text"],
     ["colour=red", "There is no setting colour"],
   ] as const) {
     const [code, lines] = await evenkeel("settings", "orders", "e1", word);
@@ -92,7 +92,7 @@ it("renames and removes a cluster, but refuses both while a recovery is open", a
     ["remove", "orders"],
   ]) {
     const [code, lines] = await evenkeel(...words);
-    expect([words[0], code, lines.at(-1)]).toEqual([words[0], 3, expect.stringContaining("an open recovery")]);
+    expect([words[0], code, lines.at(-1)]).toEqual([words[0], 3, expect.stringContaining("an unfinished recovery")]);
   }
   journal.close();
   expect(kept()[0]?.members).toEqual(cluster.members);

@@ -139,7 +139,7 @@ describe("output", () => {
       [`import ${fixture.work}/hosts.csv`, 1, { isApplied: false, added: [{ name: "web01" }] }],
       [`verify-audit ${fixture.data}/journal.log`, 0, { result: "whole" }],
       ["check shop", 3, { error: { code: "request/cluster-unknown" } }],
-      ["login orders --port x", 3, { error: { message: expect.stringContaining("no port") } }],
+      ["login orders --port x", 3, { error: { message: expect.stringContaining("Invalid port") } }],
     ] as const) {
       const result = await fixture.evenkeel(...line.split(" "), "--json");
       expect({ line, code: result.code, json: JSON.parse(result.out) }).toMatchObject({ code, json: expected });
@@ -159,7 +159,7 @@ describe("output", () => {
 
   it("of watch begins with the run that was interrupted", async () => {
     const { out } = await openFixture(1).evenkeel("watch");
-    expect(out).toMatch(/^Watching 1 cluster\.\n\[urgent\] orders: Run \w{8} \(.*keel-1.*\) is in doubt\./);
+    expect(out).toMatch(/^Watching 1 cluster\.\n\[urgent\] orders: Run \w{8} \(.*keel-1.*\) is in doubt \(outcome unknown\)\./);
     expect(out).toMatch(/: not sent[^]*evenkeel runs resolve \w{8}/);
   });
 

@@ -5,13 +5,13 @@ import { escapeInvisibleChars } from "../../../contract/logic/escape-invisible";
 const catalogue = {
   "x/failed": "It failed: {{problem}}.",
   "x/answers": "The server returned an error: {{problem}}",
-  "assess/not-told": "(not told)",
+  "assess/not-told": "(not reported)",
 };
 
 it("never shows a raw placeholder, even if parameters are missing or refer to their own message", () => {
   const said = (code: string, facts: Record<string, string>): string => formatMessage(catalogue, "en", { code, facts });
-  expect(said("x/failed", {})).toBe("It failed: (not told).");
-  expect(said("x/failed", { problem: "x/answers" })).toBe("It failed: It answers: It answers: (not told).");
+  expect(said("x/failed", {})).toBe("It failed: (not reported).");
+  expect(said("x/failed", { problem: "x/answers" })).toBe("It failed: The server returned an error: The server returned an error: (not reported).");
   expect(said("x/failed", { problem: "{{problem}}" })).toBe("It failed: {{problem}}.");
   expect(listUnfilledPlaceholders(catalogue, { code: "x/failed", facts: {} })).toEqual(["problem"]);
   expect(listUnfilledPlaceholders(catalogue, { code: "x/failed", facts: { problem: "no room" } })).toEqual([]);

@@ -33,55 +33,55 @@ it("reports the impact of stopping a host on all its servers, and the actions th
     {
       "etcd": [
         "ok",
-        "e3: ok: the others elect a new leader",
+        "e3: ok: the other members elect a new leader",
         "first etcd/move-leader e1",
       ],
       "hdfs": [
         "ok",
-        "h1:datanode: ok: at least 7 blocks stay under-replicated until it is back: no DataNode is left to copy to",
-        "h1:journalnode: ok: the others go on",
-        "h1:namenode: ok: h2:namenode takes over by itself",
-        "h1:zkfc: ok: h2:namenode takes over by itself",
+        "h1:datanode: ok: at least 7 blocks stay under-replicated until this DataNode returns: no other DataNode can take a new replica",
+        "h1:journalnode: ok: the other members keep serving",
+        "h1:namenode: ok: h2:namenode takes over automatically",
+        "h1:zkfc: ok: h2:namenode takes over automatically",
         "first hdfs/failover h2:namenode",
       ],
       "kafka": [
         "ok",
-        "q1: ok: the others elect a new leader",
+        "q1: ok: the other members elect a new leader",
       ],
       "patroni": [
         "ok",
-        "t2: ok: one of t1, t3 takes over by itself",
+        "t2: ok: one of t1, t3 takes over automatically",
         "first patroni/switchover t1",
       ],
       "postgresql": [
         "watch",
-        "pg-1: watch: writes stop until somebody fails over to pg-2",
+        "pg-1: watch: writes stop until an operator fails over to pg-2",
         "first postgresql/switchover pg-2",
       ],
       "redis-cluster": [
         "ok",
-        "r1: ok: r5 takes over by itself",
+        "r1: ok: r5 takes over automatically",
       ],
       "redis-sentinel": [
         "ok",
-        "s1: ok: the others go on",
-        "s1:6379: ok: one of s2:6379, s3:6379 takes over by itself",
+        "s1: ok: the other members keep serving",
+        "s1:6379: ok: one of s2:6379, s3:6379 takes over automatically",
         "first redis-sentinel/failover s1:6379",
       ],
       "redis-sentinel, no quorum": [
         "watch",
-        "s3:6379: watch: too few sentinels agree to promote anybody: writes stop until somebody fails over to s1:6379",
-        "s3: ok: is stopped already",
+        "s3:6379: watch: too few sentinels are left to promote a replica, so writes stop until you fail over to s1:6379",
+        "s3: ok: is already stopped",
         "first redis-sentinel/failover s3:6379",
       ],
       "zookeeper": [
         "ok",
-        "z3: ok: the others elect a new leader",
+        "z3: ok: the other members elect a new leader",
         "first zookeeper/move-leadership z3",
       ],
       "zookeeper, a server that stopped": [
         "ok",
-        "z3: ok: is stopped already",
+        "z3: ok: is already stopped",
       ],
     }
   `);
@@ -90,6 +90,6 @@ it("reports the impact of stopping a host on all its servers, and the actions th
 it("predicts nothing from stale readings", () => {
   expect(describeHostStop("postgresql", "healthy", "pg-1", 60_000)).toEqual([
     "unknown",
-    "pg-1: unknown: cannot be told: its last reading is too old",
+    "pg-1: unknown: no prediction, because the last reading is too old",
   ]);
 });

@@ -209,7 +209,7 @@ describe("core startup", () => {
     const plan = { clusterId: "futuredb", action: "futuredb/x", target: "futuredb" };
     expect(await core?.handle("recovery:plan", plan)).toMatchObject({ ok: true, value: { state: "refused" } });
     for (const [language, said] of [
-      ["en", "knows no engine futuredb"],
+      ["en", "does not support the engine futuredb"],
       ["zh-CN", "不认识引擎 futuredb"],
     ] as const) {
       const { code, out } = await evenkeel("check", "futuredb", "--language", language);
@@ -221,7 +221,7 @@ describe("core startup", () => {
 
   it.each([
     ["en", "EVENKEEL UNKNOWN - Evenkeel cannot use "],
-    ["zh-CN", "EVENKEEL UNKNOWN - Evenkeel 无法使用 "],
+    ["zh-CN", "EVENKEEL UNKNOWN - Evenkeel 无法使用数据目录 "],
   ])("the command line prints the startup error on its first line: %s", async (language, first) => {
     const data = join(directory, "ssh_config", "below-a-file");
     const { code, out, err } = await evenkeel("check", "etcd", "--data", data, "--language", language);
@@ -267,7 +267,7 @@ describe("core startup", () => {
     keep("etcd");
     writeFileSync(join(directory, "inventory.json"), "[{");
     for (const [language, said] of [
-      ["en", "begins empty"],
+      ["en", "started without its contents"],
       ["zh-CN", "从空白开始"],
     ] as const) {
       const { code, out, err } = await evenkeel("check", "etcd", "--language", language);
@@ -291,8 +291,8 @@ describe("core startup", () => {
     expect((await evenkeel("list")).err).toHaveLength(1);
     keep("zookeeper");
     const { out, err } = await evenkeel("check", "zokeeper");
-    expect(out).toEqual([expect.stringMatching(/^EVENKEEL UNKNOWN - There is no cluster zokeeper(?!.*damaged)/)]);
-    expect(err).toEqual([expect.stringContaining("begins empty")]);
+    expect(out).toEqual([expect.stringMatching(/^EVENKEEL UNKNOWN - There is no cluster zokeeper(?!.*corrupt)/)]);
+    expect(err).toEqual([expect.stringContaining("started without its contents")]);
   });
 
   it("reports corruption on a headless computer until it is acknowledged on the command line", async () => {
@@ -300,7 +300,7 @@ describe("core startup", () => {
     writeFileSync(join(directory, "inventory.json"), "[{");
     for (const seen of [[], ["--damage-seen"]]) {
       const { code, err } = await evenkeel("list", ...seen);
-      expect([code, err]).toEqual([0, [expect.stringContaining("begins empty")]]);
+      expect([code, err]).toEqual([0, [expect.stringContaining("started without its contents")]]);
     }
     expect(await evenkeel("list", "--damage-seen")).toEqual({ code: 0, out: [], err: [] });
     open();

@@ -54,7 +54,7 @@ it.each([
 it("does not call the cluster healthy if the readings are stale", () => {
   const html = renderHtmlReport(buildCaseReport("healthy", { generatedAt: 90_000 }), catalogues.en);
   expect(html).toContain('<p class="verdict unknown"><span>?</span> Unknown</p>');
-  expect(html).toContain("out of date when the report was made: 1 min 30 s old,");
+  expect(html).toContain("stale when this report was generated: it was 1 min 30 s old");
   expect(renderHtmlReport(buildCaseReport("healthy"), catalogues.en)).toContain("</span> Healthy</p>");
 });
 
@@ -84,7 +84,7 @@ it("includes a finding that is nested two levels deep", () => {
 it("explains why runs may be missing if the journal is incomplete, instead of reporting no runs", () => {
   const journalProblem = { code: "recovery/journal-damaged", facts: { path: "journal.log", line: 3 } };
   const html = renderHtmlReport(buildCaseReport("healthy", { journalProblem }), catalogues.en);
-  expect(html).toContain("journal.log is damaged at line 3");
+  expect(html).toContain("journal.log is corrupt at line 3");
   expect(html).not.toContain(catalogues.en["report/no-runs"]);
 });
 
@@ -201,7 +201,7 @@ function buildOutageReport(): Report {
 it("starts with the incidents in the period, even if the cluster is healthy now", () => {
   const html = renderHtmlReport(buildOutageReport(), catalogues.en);
   const [answer] = /<p class="answer critical">.*?<\/p>/.exec(html) ?? [""];
-  expect(answer).toContain("1 incident: critical for 4 min in all.");
+  expect(answer).toContain("1 incident: critical for 4 min in total.");
   expect(html.indexOf(answer)).toBeLessThan(html.indexOf("</span> Healthy</p>"));
   expect(html).toContain("Monitored for 90 % of the period. Confirmed available for 93.65 % of the monitored time.");
   expect(html).toContain("Not monitored from 1970-01-01 01:03:00 UTC to 1970-01-01 01:10:00 UTC.");
@@ -226,13 +226,13 @@ it("splits a wide table so that no column runs off the page", () => {
 
 it("never reports an unmonitored period as healthy", () => {
   const html = renderHtmlReport(buildCaseReport("healthy"), catalogues.en);
-  expect(html).toContain('<p class="answer unknown"><span>?</span> Unknown: this desktop did not watch');
+  expect(html).toContain('<p class="answer unknown"><span>?</span> Unknown: Evenkeel has no monitoring data');
 });
 
 it("has the same content in Markdown and CSV, and escapes markup and formulas in text from hosts", () => {
   const report = buildOutageReport();
   const markdown = formatMarkdownReport(report, catalogues.en);
-  expect(markdown).toContain("**1 incident: critical for 4 min in all.** Now: Healthy.");
+  expect(markdown).toContain("**1 incident: critical for 4 min in total.** Current state: Healthy.");
   expect(markdown).not.toContain("<b>");
   const [mark, ...lines] = formatEventsCsv([report], catalogues.en).split("\r\n");
   expect(mark).toBe('\uFEFF"Cluster","Level","Since","How long","Seconds","What","Details"');
@@ -257,7 +257,7 @@ it("shows the time to recover, upcoming risks, pending decisions and muted perio
   const html = renderHtmlReport(down, catalogues.en);
   const [first = ""] = html.split("</header>");
   expect(first).toContain("Muted from 1970-01-01 00:00:00 UTC to 1970-01-01 00:01:00 UTC by ops. Reason: INC-4402");
-  expect(first).toMatch(/To be decided<\/h2><ul><li><b>.+?<\/b> .+?<\/li>/);
+  expect(first).toMatch(/Decisions needed<\/h2><ul><li><b>.+?<\/b> .+?<\/li>/);
   expect(first).toMatch(/At risk next<\/h2><ul><li>.+?<\/li>/);
   expect(renderHtmlReport(buildOutageReport(), catalogues.en)).toContain("Time to recovery: 4 min.");
   expect(renderHtmlReport(buildCaseReport("healthy", { generatedAt: 90_000 }), catalogues.en)).not.toContain(
@@ -268,9 +268,9 @@ it("shows the time to recover, upcoming risks, pending decisions and muted perio
 it("combines several clusters in one report, worst first, each with its own summary page", () => {
   const reports = [buildCaseReport("healthy"), buildOutageReport()];
   const html = renderFleetHtml(reports, catalogues.en, []);
-  expect(html).toContain("1 of 2 clusters had incidents: critical for 4 min in all. 1 was not watched");
+  expect(html).toContain("1 of 2 clusters had incidents: critical for 4 min in total. 1 cluster was not monitored");
   expect(html.match(/<h1>/g)).toHaveLength(3);
-  expect(html.indexOf("1 incident: critical")).toBeLessThan(html.indexOf("this desktop did not watch"));
+  expect(html.indexOf("1 incident: critical")).toBeLessThan(html.indexOf("Evenkeel has no monitoring data"));
   expect(formatFleetMarkdown(reports, catalogues.en, [])).toContain("# Report on all clusters");
   expect((JSON.parse(formatFleetJson(reports, [])) as { reports: unknown[] }).reports).toHaveLength(2);
 });
@@ -278,7 +278,7 @@ it("combines several clusters in one report, worst first, each with its own summ
 it("lists the changes since the last report, or states that there were none", () => {
   const changes = { sinceMs: 0, joined: ["r7", "<r8>"], left: [], others: [] };
   const told = buildCaseReport("healthy", { changes });
-  expect(renderHtmlReport(told, catalogues.en)).toContain("<li>New: r7, &#60;r8&#62;.</li>");
+  expect(renderHtmlReport(told, catalogues.en)).toContain("<li>New members: r7, &#60;r8&#62;.</li>");
   expect(formatMarkdownReport(told, catalogues.en)).toMatch(
     /^## Changed since the last report .*\n\n- New: r7, \\<r8\\>\.$/m,
   );
@@ -300,7 +300,7 @@ it("does not rule out an outage while the primary's host was lost, and does not 
     past: { ...whole, watched: [whole], episodes, missingBeforeMs: null, problem: null },
   });
   const markdown = formatMarkdownReport(report, catalogues.en);
-  expect(markdown).toContain("**For 15 min an outage cannot be ruled out. Degraded for 15 min.**");
+  expect(markdown).toContain("**A possible outage lasting 15 min could not be confirmed or ruled out. Degraded for 15 min.**");
   expect(markdown).toContain("free of outages for 75 % of");
   expect(renderHtmlReport(report, catalogues.en)).toMatch(/What happened.*Whether p1 accepts writes.*<h2>Now/s);
   expect(formatFleetMarkdown([report], catalogues.en, [])).toContain(
@@ -331,7 +331,7 @@ it("recommends no recovery while one is running or if the readings are stale", (
   const assessment = { ...postgresql.open((opened) => assessCase(opened, "primary-killed")), staleAfterMs: 1_000 };
   const running: RunRecord = { ...runOf(null), state: "running", endedAt: null };
   const advises = (given: Partial<ReportInput>): boolean =>
-    formatMarkdownReport(buildCaseReport("healthy", { assessment, ...given }), catalogues.en).includes("Possible now");
+    formatMarkdownReport(buildCaseReport("healthy", { assessment, ...given }), catalogues.en).includes("Available action");
   expect([{}, { runs: [running] }, { generatedAt: 90_000 }].map(advises)).toEqual([true, false, false]);
 });
 
@@ -354,7 +354,7 @@ it("reports the write pause of a switchover as planned, and not as an incident",
   const report = buildRunReport({});
   expect([report.period.incidents.length, report.period.planned?.length]).toEqual([0, 1]);
   const text = formatMarkdownReport(report, catalogues.en);
-  expect(text).toContain("No incident was seen. Planned work interrupted service for 14 s.");
+  expect(text).toContain("No incidents were detected. Planned work interrupted service for 14 s.");
   expect(text).toContain("for 14 s: Planned: Switch over to p2");
   expect(text).not.toMatch(/No recovery was run|Time to recovery/);
 });
@@ -380,7 +380,7 @@ it("summarizes with a timeline, the topology and bars, and without commands or r
 it("states balance and consistency in every format, and neither is green on stale readings", () => {
   const uneven = buildCaseReport("healthy-unbalanced");
   expect(uneven.status).toEqual({ health: "ok", balance: "degraded", consistency: "ok" });
-  expect(formatMarkdownReport(uneven, catalogues.en)).toMatch(/To be decided\n\n- .*out of balance.* Possible now/);
+  expect(formatMarkdownReport(uneven, catalogues.en)).toMatch(/Decisions needed\n\n- .*out of balance.* Available action/);
   const stale = buildCaseReport("healthy", { generatedAt: 60_000 });
   expect(stale.status).toEqual({ health: "unknown", balance: "unknown", consistency: "unknown" });
   expect(renderHtmlSummary(stale, catalogues.en)).not.toMatch(/Balanced|Consistent\./);

@@ -66,7 +66,7 @@ it("lists members that joined, left, or changed role or version, and the current
       ],
       "others": [
         "Version: 18.4 → 18.5 (pg-1, pg-2)",
-        "Servers that can be the primary: can still lose 1 (before: 2)",
+        "Servers eligible to be primary: failure tolerance changed from 2 to 1",
       ],
     }
   `);

@@ -487,7 +487,7 @@ describe("manually resolving a prepared transaction", () => {
     const { assumptions, goal } = commitPrepared.plan(buildServersSnapshot(old), "order-4711");
     const said = [...assumptions, ...goal].map((claim) => formatMessage(catalogues.en, "en", claim)).join("\n");
     expect(said).toMatch(
-      /order-4711 in postgres that was prepared on pg-1 at \d{4}-.* UTC \(transaction \d+\) is still prepared/,
+      /order-4711 in postgres \(ID \d+, prepared on pg-1 at \d{4}-.* UTC\) is still prepared/,
     );
     expect(said).not.toContain("{{");
   });
@@ -604,9 +604,9 @@ describe("a lost slot with the name that a standby uses", () => {
       )
         .map(({ facts }) => formatMessage(catalogues.en, "en", createMessage("postgresql/SlotLost.remedy", facts)))
         .join("\n");
-    expect(told("cascade-upstream-gone")).toMatch(/which creates the slot anew; if there is none, drop the slot\.$/);
+    expect(told("cascade-upstream-gone")).toMatch(/which recreates the slot\. If no server uses the slot, drop it\.$/);
     expect(told("slot-of-standby-lost")).toMatch(
-      /drop the slot on p3: SELECT pg_drop_replication_slot\('slot_p2'\)\.$/,
+      /drop it on p3: SELECT pg_drop_replication_slot\('slot_p2'\)\.$/,
     );
   });
 });
