@@ -27,11 +27,9 @@ test("an on-call operator sees the problem, its start time and the suggested act
   await lab.killPrimary();
   await expect(page.getByRole("heading", { level: 1 })).toHaveText("1 cluster is critical", patient);
   const card = page.getByRole("region", { name: "demo" });
-  await expect(card).toContainText(
-    /No server is accepting writes\. Down: keel-1\. for \d+ (?:sec|min), since \d\d:\d\d/,
-  );
+  await expect(card).toContainText(/No server accepts writes\. Down: keel-1\. for \d+ (?:sec|min), since \d\d:\d\d/);
   await expect(card.getByRole("button", { name: /keel-\d.*…$/ })).toBeInViewport({ ratio: 1 });
-  await expect.poll(() => calls.jsonValue()).toEqual(["No server is accepting writes. Down: keel-1."]);
+  await expect.poll(() => calls.jsonValue()).toEqual(["No server accepts writes. Down: keel-1."]);
   await saveScreenshot(page, "30-woken");
 });
 
@@ -96,7 +94,7 @@ test("the operator can view the cluster during the outage, including a response 
   const happened = page.getByRole("list", { name: "What happened" });
   // The event may be in the collapsed part of the list.
   for (const more of await happened.locator("+ button").all()) await more.click();
-  const outage = happened.locator("> li", { has: page.getByRole("button", { name: /No server is accepting writes/ }) });
+  const outage = happened.locator("> li", { has: page.getByRole("button", { name: /No server accepts writes/ }) });
   await outage.last().getByRole("button").first().click();
   await expect(page.getByText(/^Historical view as of /)).toBeVisible();
   await page.locator(".incident").getByText("Impact").click();

@@ -73,7 +73,7 @@ test("a killed primary is critical, fails over, and rejoins", async () => {
   const { app, page, lab, directory } = world();
   await page.getByRole("tab", { name: "Health" }).click();
   await lab.killPrimary();
-  await expect(page.getByRole("heading", { name: "No server is accepting writes. Down: keel-1." })).toBeVisible();
+  await expect(page.getByRole("heading", { name: "No server accepts writes. Down: keel-1." })).toBeVisible();
   await saveScreenshot(page, "6-critical");
   expect(await findAccessibilityProblems(page)).toEqual([]);
   await runRecoveryInUi(page, "Fail over to keel-2", () => saveScreenshot(page, "7-plan"));
@@ -123,10 +123,10 @@ test("a historical view shows the state at that time and offers no actions", asy
   const { page } = world();
   await page.getByRole("tab", { name: "Health" }).click();
   await allEvents(page);
-  const outage = page.getByRole("listitem").filter({ hasText: "No server is accepting writes. Down: keel-1." });
+  const outage = page.getByRole("listitem").filter({ hasText: "No server accepts writes. Down: keel-1." });
   await outage.getByRole("button").first().click();
   await expect(page.getByText(/^Historical view as of \d\d:\d\d$/)).toBeVisible();
-  await expect(page.getByRole("heading", { name: /^No server is accepting writes. Down: keel-1./ })).toBeVisible();
+  await expect(page.getByRole("heading", { name: /^No server accepts writes. Down: keel-1./ })).toBeVisible();
   await expect(page.getByRole("row", { name: /keel-2 standby/ })).toBeVisible();
   await expect(
     page.getByRole("button", { name: /^(Create plan|Plan|Fail over|Force failover|Start|Restart|Rejoin)/ }),
@@ -145,7 +145,7 @@ test("a historical view shows the state at that time and offers no actions", asy
 test("a timeline event links to its log lines", async () => {
   const { page } = world();
   await allEvents(page);
-  await page.getByRole("button", { name: "Log at this time: No server is accepting writes. Down: keel-1." }).click();
+  await page.getByRole("button", { name: "Log at this time: No server accepts writes. Down: keel-1." }).click();
   await expect(page.locator(".log-line.wanted")).toBeInViewport();
   await saveScreenshot(page, "10-log-lines");
   await page.getByRole("button", { name: "Back to live view" }).click();
@@ -193,7 +193,7 @@ test("the app executable writes a report from the command line without a display
     [".", ...(process.getuid?.() === 0 ? ["--no-sandbox"] : []), ...command],
     { env: { ...environment, EVENKEEL_SSH_CONFIG: lab.sshConfigPath } },
   );
-  expect(stdout).toBe(`Wrote ${path}\n`);
+  expect(stdout).toBe(`Written: ${path}\n`);
   expect([2, 3, 4]).toContain(pagesOf(readFileSync(path, "latin1")));
 });
 

@@ -54,7 +54,7 @@ for (const { name, title, install, kill } of setups)
         await expect(page.getByRole("button", { name: "standby", exact: true })).toHaveCount(2, patient);
         await capture("4-healthy");
         await kill(cluster);
-        await expect(page.getByRole("heading", { name: /^No server is accepting writes/ })).toBeVisible(patient);
+        await expect(page.getByRole("heading", { name: /^No server accepts writes/ })).toBeVisible(patient);
         await capture("5-critical");
         await runRecoveryInUi(page, `Fail over to ${second.name}`, () => capture("6-failover"));
         const rejoin = `Rejoin ${first.name} as a standby`;

@@ -159,7 +159,7 @@ test("a CLI command runs without a display and writes a PDF", () => {
     env: { PATH: "/usr/bin:/bin", HOME: home, XDG_CONFIG_HOME: join(home, ".config") },
     encoding: "utf8",
   });
-  expect(said).toBe(`Wrote ${path}\n`);
+  expect(said).toBe(`Written: ${path}\n`);
   expect(readFileSync(path, "latin1")).toMatch(/^%PDF-[^]*\/Type \/Page\b/);
 });
 

@@ -24,7 +24,7 @@ export async function runFailoverWalkthrough(
     await takeScreenshot("1-healthy");
     console.log("The cluster is healthy. Killing its primary, keel-1.");
     await lab.killPrimary();
-    await expect(page.getByRole("heading", { name: "No server is accepting writes. Down: keel-1." })).toBeVisible(
+    await expect(page.getByRole("heading", { name: "No server accepts writes. Down: keel-1." })).toBeVisible(
       longTimeout,
     );
     await takeScreenshot("2-critical");

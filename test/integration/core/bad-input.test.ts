@@ -281,7 +281,9 @@ describe.skipIf(cannotRun)("reporting a fault on one node", () => {
       level: "unknown",
       isHostRead: false,
     });
-    expect((await evenkeel("check", "demo")).said).toMatch(/keel-3 requires an SSH password.*Set up SSH key authentication/);
+    expect((await evenkeel("check", "demo")).said).toMatch(
+      /keel-3 requires an SSH password.*Set up SSH key authentication/,
+    );
     expectSeen(await seenWithWrongAnswers(), { code: "ssh/password-stopped", level: "unknown", isHostRead: false });
     expect(sshd.log().split("Failed password for").length - 1).toBe(2);
   });
@@ -437,7 +439,7 @@ describe.skipIf(cannotRun)("reporting a fault on one node", () => {
       trouble.useShell(shell);
       trouble.write(file, text);
       await expectReported({
-        en: /The login shell on keel-3 exited before \/bin\/sh could start: it said nothing\. .*Check for exit or exec in/,
+        en: /The login shell on keel-3 exited before \/bin\/sh could start: the shell printed no output\. .*Check for exit or exec in/,
         zh: /keel-3 的登录 shell 在 \/bin\/sh 启动之前就结束了：它什么也没有说。.*请检查/,
         code: "ssh/shell-unusable",
         level: "unknown",

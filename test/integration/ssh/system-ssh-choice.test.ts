@@ -199,7 +199,9 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("automatic 
       ...buildHostConfig(world, "plain", ["ProxyJump bastion"]),
       ...bastion,
     ]).node;
-    expect(await saidOf(behind.ready())).toMatch(/^bastion refused what was tried.* Choose the system's ssh for node /);
+    expect(await saidOf(behind.ready())).toMatch(
+      /^Authentication failed .*on bastion\..* Use Change login next to node to select the system ssh client/,
+    );
     // If a host accepts an ordinary key, the built-in client uses that key even when a security key is present.
     const ordinary = world.reach(
       "auto",
@@ -249,7 +251,7 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("automatic 
     const bastion = buildHostConfig(world, "other", ["User nobody-here", card], "bastion");
     const behind = [...buildHostConfig(world, "plain", ["ProxyJump bastion"]), ...bastion];
     expect(await saidOf(world.reach("built-in", behind).node.ready())).toMatch(
-      /^bastion refused what was tried for nobody-here.* What PKCS11Provider \(.* Choose the system's ssh for node /,
+      /^Authentication failed for nobody-here on bastion.* The method configured by PKCS11Provider \(.* Use Change login next to node /,
     );
     const kerberosAlone = ["GSSAPIAuthentication yes", "PreferredAuthentications gssapi-with-mic"];
     const alone = world.reach("built-in", buildHostConfig(world, "plain", kerberosAlone)).node;

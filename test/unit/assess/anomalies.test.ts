@@ -221,7 +221,7 @@ describe("an anomaly", () => {
       "Latency on r3: 41 ms. Most similar servers are at 9 ms to 12 ms, and this one is usually at 8 ms to 15 ms at this time of day.",
     ]);
     expect(saidAfter(start, 5, still({ r3: 41 }), { usual: new Map() })).toEqual([
-      "Latency on r3: 41 ms. Most of its peers have 12 ms to 12 ms.",
+      "Latency on r3: 41 ms. Most similar servers are at 12 ms to 12 ms.",
     ]);
     expect(saidAfter(start, 5, still({ r1: 41 }), { usual: usual(8, 15) })).toEqual([
       "Latency on r1: 41 ms. No server of the cluster had more than 15 ms at this time of day.",

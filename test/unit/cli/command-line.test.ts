@@ -66,7 +66,11 @@ describe("the command line with no saved clusters", () => {
     ["in Chinese", ["may-stop", "--language", "zh-CN"], /^EVENKEEL UNKNOWN - 命令行有误/],
     ["an unknown language", ["check", "db", "--language", "de"], /^EVENKEEL UNKNOWN - There is no language de\./],
     ["an unknown cluster", ["check", "db"], /^EVENKEEL UNKNOWN - There is no cluster db/],
-    ["a report of an unknown cluster", ["report", "db", "--out", join(directory, "r")], /^EVENKEEL UNKNOWN - There is no cluster db/],
+    [
+      "a report of an unknown cluster",
+      ["report", "db", "--out", join(directory, "r")],
+      /^EVENKEEL UNKNOWN - There is no cluster db/,
+    ],
   ] as const)("exits with 3 and prints the error on the first line: %s", async (_name, argv, first) => {
     const { code, out } = await evenkeel(...argv);
     expect(code).toBe(3);

@@ -64,7 +64,7 @@ it("rejects invalid settings with a reason and changes nothing", async () => {
     ["tls=maybe", "true or false"],
     ["name=", "cannot be empty"],
     ["host=a\nb", "a single line of text"],
-    ["colour=red", "There is no setting colour"],
+    ["colour=red", "Unknown setting colour"],
   ] as const) {
     const [code, lines] = await evenkeel("settings", "orders", "e1", word);
     expect([word, code, lines.at(-1)]).toEqual([word, 3, expect.stringContaining(said)]);
@@ -76,7 +76,7 @@ it("rejects invalid settings with a reason and changes nothing", async () => {
 
 it("renames and removes a cluster, but refuses both while a recovery is open", async () => {
   expect((await evenkeel("rename", "orders", "other"))[0]).toBe(3);
-  expect(await evenkeel("rename", "orders", "sales")).toEqual([0, ["Renamed orders to sales."]]);
+  expect(await evenkeel("rename", "orders", "sales")).toEqual([0, ["orders is named sales now."]]);
   expect((await evenkeel("remove", "sales"))[0]).toBe(0);
   expect(kept().map(({ name }) => name)).toEqual(["other"]);
   expect(changes().map(([name]) => name)).toEqual(["orders", "sales"]);

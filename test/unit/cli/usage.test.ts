@@ -159,7 +159,9 @@ describe("output", () => {
 
   it("of watch begins with the run that was interrupted", async () => {
     const { out } = await openFixture(1).evenkeel("watch");
-    expect(out).toMatch(/^Watching 1 cluster\.\n\[urgent\] orders: Run \w{8} \(.*keel-1.*\) is in doubt \(outcome unknown\)\./);
+    expect(out).toMatch(
+      /^Watching 1 cluster\.\n\[urgent\] orders: Run \w{8} \(.*keel-1.*\) is in doubt \(outcome unknown\)\./,
+    );
     expect(out).toMatch(/: not sent[^]*evenkeel runs resolve \w{8}/);
   });
 

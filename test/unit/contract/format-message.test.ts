@@ -11,7 +11,9 @@ const catalogue = {
 it("never shows a raw placeholder, even if parameters are missing or refer to their own message", () => {
   const said = (code: string, facts: Record<string, string>): string => formatMessage(catalogue, "en", { code, facts });
   expect(said("x/failed", {})).toBe("It failed: (not reported).");
-  expect(said("x/failed", { problem: "x/answers" })).toBe("It failed: The server returned an error: The server returned an error: (not reported).");
+  expect(said("x/failed", { problem: "x/answers" })).toBe(
+    "It failed: The server returned an error: The server returned an error: (not reported).",
+  );
   expect(said("x/failed", { problem: "{{problem}}" })).toBe("It failed: {{problem}}.");
   expect(listUnfilledPlaceholders(catalogue, { code: "x/failed", facts: {} })).toEqual(["problem"]);
   expect(listUnfilledPlaceholders(catalogue, { code: "x/failed", facts: { problem: "no room" } })).toEqual([]);

@@ -210,7 +210,7 @@ describe("core startup", () => {
     expect(await core?.handle("recovery:plan", plan)).toMatchObject({ ok: true, value: { state: "refused" } });
     for (const [language, said] of [
       ["en", "does not support the engine futuredb"],
-      ["zh-CN", "不认识引擎 futuredb"],
+      ["zh-CN", "不支持引擎 futuredb"],
     ] as const) {
       const { code, out } = await evenkeel("check", "futuredb", "--language", language);
       expect([code, out.join("\n")]).toEqual([3, expect.stringContaining(said)]);
@@ -268,7 +268,7 @@ describe("core startup", () => {
     writeFileSync(join(directory, "inventory.json"), "[{");
     for (const [language, said] of [
       ["en", "started without its contents"],
-      ["zh-CN", "从空白开始"],
+      ["zh-CN", "已重置为空"],
     ] as const) {
       const { code, out, err } = await evenkeel("check", "etcd", "--language", language);
       expect([code, out, err]).toEqual([3, [expect.stringContaining(said)], [expect.stringContaining(said)]]);

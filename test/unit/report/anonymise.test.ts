@@ -51,7 +51,9 @@ it.each(engines.map(({ id }) => id))(
         renderHtmlReport(shared, catalogues.en).replaceAll(/<style>.*?<\/style>|<[^>]+>/gs, " "),
         formatJsonReport(shared),
       ]) {
-        const left = hidden.filter((one) => new RegExp(`(?<![\\w-])${one}(?![\\w-])`).test(text.replaceAll(/for example/gi, "")));
+        const left = hidden.filter((one) =>
+          new RegExp(`(?<![\\w-])${one}(?![\\w-])`).test(text.replaceAll(/for example/gi, "")),
+        );
         expect([name, left, text.match(/\b198\.18\.\d+\.\d+\b/)?.[0]]).toEqual([name, [], undefined]);
       }
       expect(shared.assessment.findings.map(({ code, level }) => [code, level])).toEqual(

@@ -258,7 +258,7 @@ it("shows the time to recover, upcoming risks, pending decisions and muted perio
   const [first = ""] = html.split("</header>");
   expect(first).toContain("Muted from 1970-01-01 00:00:00 UTC to 1970-01-01 00:01:00 UTC by ops. Reason: INC-4402");
   expect(first).toMatch(/Decisions needed<\/h2><ul><li><b>.+?<\/b> .+?<\/li>/);
-  expect(first).toMatch(/At risk next<\/h2><ul><li>.+?<\/li>/);
+  expect(first).toMatch(/Risks<\/h2><ul><li>.+?<\/li>/);
   expect(renderHtmlReport(buildOutageReport(), catalogues.en)).toContain("Time to recovery: 4 min.");
   expect(renderHtmlReport(buildCaseReport("healthy", { generatedAt: 90_000 }), catalogues.en)).not.toContain(
     catalogues.en["report/risk-none"],
@@ -280,11 +280,11 @@ it("lists the changes since the last report, or states that there were none", ()
   const told = buildCaseReport("healthy", { changes });
   expect(renderHtmlReport(told, catalogues.en)).toContain("<li>New members: r7, &#60;r8&#62;.</li>");
   expect(formatMarkdownReport(told, catalogues.en)).toMatch(
-    /^## Changed since the last report .*\n\n- New: r7, \\<r8\\>\.$/m,
+    /^## Changes since the last report .*\n\n- New members: r7, \\<r8\\>\.$/m,
   );
   const same = buildCaseReport("healthy", { changes: { ...changes, joined: [] } });
-  expect(formatMarkdownReport(same, catalogues.en)).toContain("- Nothing: the same members");
-  expect(formatMarkdownReport(buildCaseReport("healthy"), catalogues.en)).not.toContain("Changed since");
+  expect(formatMarkdownReport(same, catalogues.en)).toContain("- No changes in members");
+  expect(formatMarkdownReport(buildCaseReport("healthy"), catalogues.en)).not.toContain("Changes since");
 });
 
 it("does not rule out an outage while the primary's host was lost, and does not count that time as available", () => {
@@ -300,9 +300,13 @@ it("does not rule out an outage while the primary's host was lost, and does not 
     past: { ...whole, watched: [whole], episodes, missingBeforeMs: null, problem: null },
   });
   const markdown = formatMarkdownReport(report, catalogues.en);
-  expect(markdown).toContain("**A possible outage lasting 15 min could not be confirmed or ruled out. Degraded for 15 min.**");
-  expect(markdown).toContain("free of outages for 75 % of");
-  expect(renderHtmlReport(report, catalogues.en)).toMatch(/What happened.*Whether p1 accepts writes.*<h2>Now/s);
+  expect(markdown).toContain(
+    "**A possible outage lasting 15 min could not be confirmed or ruled out. Degraded for 15 min.**",
+  );
+  expect(markdown).toContain("Confirmed available for 75 % of");
+  expect(renderHtmlReport(report, catalogues.en)).toMatch(
+    /What happened.*whether p1 is accepting writes.*<h2>Current state/s,
+  );
   expect(formatFleetMarkdown([report], catalogues.en, [])).toContain(
     "An outage cannot be ruled out in 1 of the clusters.",
   );
@@ -317,7 +321,7 @@ it("lists the clusters that a fleet report omits, in every format", () => {
 
 it("also warns about stale readings in Markdown", () => {
   expect(formatMarkdownReport(buildCaseReport("healthy", { generatedAt: 90_000 }), catalogues.en)).toContain(
-    "out of date",
+    "was stale",
   );
 });
 
@@ -331,7 +335,9 @@ it("recommends no recovery while one is running or if the readings are stale", (
   const assessment = { ...postgresql.open((opened) => assessCase(opened, "primary-killed")), staleAfterMs: 1_000 };
   const running: RunRecord = { ...runOf(null), state: "running", endedAt: null };
   const advises = (given: Partial<ReportInput>): boolean =>
-    formatMarkdownReport(buildCaseReport("healthy", { assessment, ...given }), catalogues.en).includes("Available action");
+    formatMarkdownReport(buildCaseReport("healthy", { assessment, ...given }), catalogues.en).includes(
+      "Available action",
+    );
   expect([{}, { runs: [running] }, { generatedAt: 90_000 }].map(advises)).toEqual([true, false, false]);
 });
 
@@ -380,7 +386,9 @@ it("summarizes with a timeline, the topology and bars, and without commands or r
 it("states balance and consistency in every format, and neither is green on stale readings", () => {
   const uneven = buildCaseReport("healthy-unbalanced");
   expect(uneven.status).toEqual({ health: "ok", balance: "degraded", consistency: "ok" });
-  expect(formatMarkdownReport(uneven, catalogues.en)).toMatch(/Decisions needed\n\n- .*out of balance.* Available action/);
+  expect(formatMarkdownReport(uneven, catalogues.en)).toMatch(
+    /Decisions needed\n\n- .*out of balance.* Available action/,
+  );
   const stale = buildCaseReport("healthy", { generatedAt: 60_000 });
   expect(stale.status).toEqual({ health: "unknown", balance: "unknown", consistency: "unknown" });
   expect(renderHtmlSummary(stale, catalogues.en)).not.toMatch(/Balanced|Consistent\./);

@@ -486,9 +486,7 @@ describe("manually resolving a prepared transaction", () => {
   it("shows the transaction's ID and time if the condition includes them", () => {
     const { assumptions, goal } = commitPrepared.plan(buildServersSnapshot(old), "order-4711");
     const said = [...assumptions, ...goal].map((claim) => formatMessage(catalogues.en, "en", claim)).join("\n");
-    expect(said).toMatch(
-      /order-4711 in postgres \(ID \d+, prepared on pg-1 at \d{4}-.* UTC\) is still prepared/,
-    );
+    expect(said).toMatch(/order-4711 in postgres \(ID \d+, prepared on pg-1 at \d{4}-.* UTC\) is still prepared/);
     expect(said).not.toContain("{{");
   });
 
@@ -605,9 +603,7 @@ describe("a lost slot with the name that a standby uses", () => {
         .map(({ facts }) => formatMessage(catalogues.en, "en", createMessage("postgresql/SlotLost.remedy", facts)))
         .join("\n");
     expect(told("cascade-upstream-gone")).toMatch(/which recreates the slot\. If no server uses the slot, drop it\.$/);
-    expect(told("slot-of-standby-lost")).toMatch(
-      /drop it on p3: SELECT pg_drop_replication_slot\('slot_p2'\)\.$/,
-    );
+    expect(told("slot-of-standby-lost")).toMatch(/drop it on p3: SELECT pg_drop_replication_slot\('slot_p2'\)\.$/);
   });
 });
 
