@@ -4,26 +4,58 @@ import { applyImportedLogin } from "./handlers/imports";
 import { findActiveMute } from "./handlers/mutes";
 import { getSavedLogins } from "./credentials/logins";
 import { createSummaryCache } from "./summary";
-import type { HandlerDeps } from "./handlers/handler-deps";
+import type { EventName, EventPayload } from "../../contract/ipc/channels";
+import type { ImportedHost } from "../../contract/model/hosts";
+import type { Mute } from "../../contract/model/mutes";
+import type { Clock } from "../clock";
+import type { Monitor } from "../monitor/monitor";
+import type { Runner } from "../recovery/runner";
+import type { SshAccess } from "../ssh/access";
+import type { JsonDocument } from "../store/durable-file";
 
-export interface FleetTracker {
+/** The one owner of the fleet: it decides which clusters are polled, and builds the row that describes each. */
+export interface Fleet {
   /** Registers a cluster's hosts and starts polling the cluster. */
-  readonly begin: (cluster: Cluster) => void;
-  /** The clusters that are being polled, keyed by cluster ID. */
-  readonly begun: Pick<Map<string, string>, "has" | "delete">;
+  readonly startPolling: (cluster: Cluster) => void;
+  readonly stopPolling: (clusterId: string) => void;
+  readonly isPolled: (clusterId: string) => boolean;
   /** Returns a cluster that has a recovery in progress, or null if there is none. */
-  readonly recovering: () => Cluster | null;
-  readonly followHosts: () => void;
-  readonly fleet: () => ClusterSummary[];
-  readonly tellFleet: () => void;
-  /** Notifies the UI that a cluster has been polled. */
-  readonly tellRead: (clusterId: string) => void;
+  readonly findRecovering: () => Cluster | null;
+  /**
+   * Updates each host's connection to its current login, which another process may have imported or changed. Does
+   * nothing while a recovery is in progress.
+   */
+  readonly syncLogins: () => void;
+  /**
+   * Applies the changes that another process, such as the CLI, made to the inventory. A cluster with a recovery in
+   * progress is left as it is.
+   */
+  readonly syncInventory: () => void;
+  /** Builds the rows from the inventory and the latest assessments. It changes nothing and publishes nothing. */
+  readonly listRows: () => ClusterSummary[];
+  readonly listHosts: () => Pick<ClusterSummary, "clusterId" | "nodes">[];
+  /** Sends every row to the UI. */
+  readonly publish: () => void;
+  /** Sends the row of a cluster that has been polled to the UI. */
+  readonly publishCluster: (clusterId: string) => void;
 }
 
-/** Keeps the set of polled clusters, and the cluster list shown in the UI, in sync with the inventory. */
-export function createFleetTracker(deps: HandlerDeps): FleetTracker {
+interface FleetDeps {
+  readonly inventory: JsonDocument<Cluster[]>;
+  readonly hosts: JsonDocument<ImportedHost[]>;
+  readonly mutes: JsonDocument<Mute[]>;
+  readonly clock: Clock;
+  readonly access: Pick<SshAccess, "know">;
+  readonly monitor: Pick<Monitor, "add" | "remove" | "latest">;
+  readonly runner: Pick<Runner, "isUnderWay" | "openRun">;
+  readonly announce: <N extends EventName>(name: N, payload: EventPayload<N>) => void;
+  /** Receives all rows as the UI now shows them. */
+  readonly onPublished: (rows: readonly ClusterSummary[]) => void;
+}
+
+export function createFleet(deps: FleetDeps): Fleet {
   /** Maps each cluster ID to the serialized configuration that the cluster is being polled with. */
-  const begun = new Map<string, string>();
+  const polled = new Map<string, string>();
   const serializeConfig = ({ name, members }: Cluster): string => JSON.stringify([name, members]);
   let known = { clusters: deps.inventory.read(), logins: getSavedLogins(deps.inventory.read()) };
   /**
@@ -35,63 +67,83 @@ export function createFleetTracker(deps: HandlerDeps): FleetTracker {
     if (clusters !== known.clusters) known = { clusters, logins: getSavedLogins(clusters) };
     return known.logins;
   };
-  const begin = (cluster: Cluster): void => {
-    begun.set(cluster.clusterId, serializeConfig(cluster));
+  const startPolling = (cluster: Cluster): void => {
+    polled.set(cluster.clusterId, serializeConfig(cluster));
     const logins = getCurrentLogins();
     for (const { node, login } of cluster.nodes)
       deps.access.know(node, applyImportedLogin(deps.hosts.read(), logins.get(node) ?? login));
     deps.monitor.add(cluster);
   };
-  const recovering = (): Cluster | null =>
+  const findRecovering = (): Cluster | null =>
     deps.inventory.read().find(({ clusterId }) => deps.runner.isUnderWay(clusterId)) ?? null;
   let lastSynced = { hosts: deps.hosts.read(), clusters: deps.inventory.read() };
-  /**
-   * Updates each node's connection to its current login, which another process may have imported or changed. Does
-   * nothing while a recovery is in progress.
-   */
-  const followHosts = (): void => {
+  const syncLogins = (): void => {
     const now = { hosts: deps.hosts.read(), clusters: deps.inventory.read() };
-    if ((now.hosts === lastSynced.hosts && now.clusters === lastSynced.clusters) || recovering() !== null) return;
+    if ((now.hosts === lastSynced.hosts && now.clusters === lastSynced.clusters) || findRecovering() !== null) return;
     lastSynced = now;
     for (const [node, login] of getSavedLogins(now.clusters))
       deps.access.know(node, applyImportedLogin(now.hosts, login));
   };
   const getCachedSummary = createSummaryCache();
-  const buildCurrentRow = (cluster: Cluster): ClusterSummary =>
+  const buildRow = (cluster: Cluster, mutes = deps.mutes.read()): ClusterSummary =>
     getCachedSummary(
       cluster,
       deps.monitor.latest(cluster.clusterId),
       deps.runner.openRun(cluster.clusterId)?.runId ?? null,
-      findActiveMute(deps.mutes.read(), cluster.clusterId, deps.clock.nowMs()),
+      findActiveMute(mutes, cluster.clusterId, deps.clock.nowMs()),
     );
+  const listRows = (): ClusterSummary[] => {
+    const mutes = deps.mutes.read();
+    return deps.inventory.read().map((cluster) => buildRow(cluster, mutes));
+  };
   /** The inventory that polling currently matches, or null while a change to it has not been applied yet. */
   let appliedInventory: readonly Cluster[] | null = null;
   /** The inventory that was last sent to the UI. */
   let emittedInventory: readonly Cluster[] | null = null;
-  const fleet = (): ClusterSummary[] => {
-    followHosts();
+  let publishedRows = new Map<string, ClusterSummary>();
+  const syncInventory = (): void => {
+    syncLogins();
     const clusters = deps.inventory.read();
-    // Another process, such as the CLI, may have added or changed clusters. Apply those changes, except to a cluster
-    // with a recovery in progress.
-    const changed = clusters.filter((one) => begun.get(one.clusterId) !== serializeConfig(one));
+    const changed = clusters.filter((one) => polled.get(one.clusterId) !== serializeConfig(one));
     const free = changed.filter(({ clusterId }) => !deps.runner.isUnderWay(clusterId));
-    free.forEach(begin);
+    free.forEach(startPolling);
     appliedInventory = free.length === changed.length ? clusters : null;
-    return clusters.map(buildCurrentRow);
   };
-  const tellFleet = (): void => {
-    const rows = fleet();
+  const publish = (): void => {
+    syncInventory();
+    const rows = listRows();
     emittedInventory = appliedInventory;
+    publishedRows = new Map(rows.map((row) => [row.clusterId, row]));
+    deps.onPublished(rows);
     deps.announce("fleet:changed", rows);
   };
-  const tellRead = (clusterId: string): void => {
+  const publishCluster = (clusterId: string): void => {
     const clusters = deps.inventory.read();
     // Send the whole fleet only if the inventory changed, so that the cost of one poll does not grow with the number of
     // clusters.
-    if (clusters !== emittedInventory) return tellFleet();
-    followHosts();
+    if (clusters !== emittedInventory) return publish();
+    syncLogins();
     const cluster = clusters.find((one) => one.clusterId === clusterId);
-    if (cluster !== undefined) deps.announce("cluster:changed", buildCurrentRow(cluster));
+    if (cluster === undefined) return;
+    const row = buildRow(cluster);
+    publishedRows.set(clusterId, row);
+    deps.onPublished([...publishedRows.values()]);
+    deps.announce("cluster:changed", row);
   };
-  return { begin, begun, recovering, followHosts, fleet, tellFleet, tellRead };
+  return {
+    startPolling,
+    stopPolling: (clusterId) => {
+      deps.monitor.remove(clusterId);
+      polled.delete(clusterId);
+    },
+    isPolled: (clusterId) => polled.has(clusterId),
+    listHosts: () =>
+      deps.inventory.read().map(({ clusterId, nodes }) => ({ clusterId, nodes: nodes.map(({ node }) => node) })),
+    findRecovering,
+    syncLogins,
+    syncInventory,
+    listRows,
+    publish,
+    publishCluster,
+  };
 }

@@ -8,6 +8,7 @@ import type { Preferences } from "../../../contract/model/preferences";
 import type { ReportBaseline } from "../../../contract/model/report";
 import type { Handlers } from "../ipc/dispatch";
 import type { AutoRecoveryScheduler } from "../automatic/scheduler";
+import type { Fleet } from "../fleet";
 import type { Clock } from "../../clock";
 import type { CoreDeps } from "../ipc/port";
 import type { AnyEngine } from "../../engine/engine";
@@ -64,6 +65,7 @@ export interface HandlerDeps {
   readonly wire: ServiceClient;
   readonly monitor: Monitor;
   readonly runner: Runner;
+  readonly fleet: Fleet;
   readonly byItself: AutoRecoveryScheduler;
   readonly announce: <N extends EventName>(name: N, payload: EventPayload<N>) => void;
 }

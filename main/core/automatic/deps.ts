@@ -1,0 +1,34 @@
+import type { ClusterSummary } from "../../../contract/model/assessment";
+import type { AutoRecoveryRecord, ScheduledRecovery } from "../../../contract/model/automatic";
+import type { Cluster } from "../../../contract/model/inventory";
+import type { Message } from "../../../contract/i18n/message";
+import type { Clock } from "../../clock";
+import type { ExitReason } from "../../engine/shared/exit-reason";
+import type { AutoRecoveryRequest } from "../../recovery/automatic/policy";
+import type { Runner } from "../../recovery/runner";
+import type { AuditLog } from "../../store/audit-log";
+
+export interface AutoRecoveryDeps {
+  readonly clock: Clock;
+  readonly runner: Pick<Runner, "plan" | "approveByItself" | "whyNotByItself" | "runs" | "stop">;
+  readonly log: AuditLog<AutoRecoveryRecord>;
+  /** Returns null if the cluster has been removed from the inventory. */
+  readonly clusterOf: (clusterId: string) => Cluster | null;
+  readonly fleet: () => readonly ClusterSummary[];
+  /** While this returns true, no automatic recovery starts, regardless of the cluster's settings. */
+  readonly isOff: () => boolean;
+  /** Returns true if any host of the cluster is in maintenance. */
+  readonly isMaintained: (cluster: Cluster) => boolean;
+  /** Determines how a stopped member's process exited. */
+  readonly howEnded: (cluster: Cluster, member: string) => Promise<ExitReason>;
+  /** Converts any error into a user-facing message. */
+  readonly spoken: (error: unknown) => Message;
+  /** Returns the reason for starting the recovery, which is recorded in the journal. */
+  readonly reasonOf: (planRequest: AutoRecoveryRequest) => string;
+  readonly upcoming: (clusterId: string, upcoming: ScheduledRecovery | null) => void;
+  /**
+   * Notifies the user that a recovery is about to start, has been postponed or has finished. An urgent notification is
+   * also sent during quiet hours.
+   */
+  readonly call: (cluster: Cluster, what: readonly Message[], isUrgent: boolean) => void;
+}

@@ -1,0 +1,98 @@
+import type { Assessment } from "../../../contract/model/assessment";
+import type { Cluster } from "../../../contract/model/inventory";
+import { createMessage } from "../../../contract/i18n/message";
+import {
+  isProblemCleared,
+  listStoppedMembers,
+  findAutoRecoveryBlocker,
+  chooseAutoRecovery,
+  type AutoRecoveryRequest,
+} from "../../recovery/automatic/policy";
+import type { FailoverReadiness } from "../../recovery/automatic/failover-readiness";
+import type { AutoRecoveryDeps } from "./deps";
+import type { RecoveryTracker, TrackedRecovery } from "./tracker";
+import { planAndStart } from "./plan-and-start";
+
+/** An announcement expires if the recovery has not been able to start this long after its scheduled time. */
+const countdownExpiryMs = 30_000;
+
+/** Decides from a new assessment whether a recovery is announced, postponed, dropped or started. */
+export async function evaluateCluster(
+  deps: AutoRecoveryDeps,
+  tracker: RecoveryTracker,
+  cluster: Cluster,
+  assessment: Assessment,
+  ready: FailoverReadiness | null,
+): Promise<void> {
+  const { clock, runner } = deps;
+  const { clusterId, automatic } = cluster;
+  // A run can fail after its recovery is no longer tracked, so the list of skipped recoveries is also cleared here.
+  if (
+    !tracker.trackedByCluster.has(clusterId) &&
+    tracker.skippedByCluster.get(clusterId)?.every((one) => isProblemCleared(assessment, one))
+  )
+    tracker.skippedByCluster.delete(clusterId);
+  const isSkipped = (action: string, target: string): boolean =>
+    (tracker.skippedByCluster.get(clusterId) ?? []).some((one) => one.action === action && one.target === target);
+  const planRequest = deps.isOff() ? null : chooseAutoRecovery(assessment, automatic ?? {}, isSkipped);
+  const before = tracker.trackedByCluster.get(clusterId);
+  if (before?.isBusy === true) return;
+  if (before !== undefined) updateTracked(deps, tracker, cluster, assessment, planRequest, before);
+  if (planRequest === null) return;
+  const tracked = tracker.trackedByCluster.get(clusterId) ?? tracker.startTracking(cluster, planRequest);
+  if (tracked.end !== null) return;
+  const nowMs = clock.nowMs();
+  const around = { assessment, fleet: deps.fleet(), runs: runner.runs(clusterId), nowMs };
+  const held = findAutoRecoveryBlocker(planRequest, { ...around, ready });
+  if (held !== null) return tracker.postpone(cluster, tracked, "look", held);
+  // The recovery is no longer blocked, so restart the countdown to give the user time to cancel.
+  if (tracked.noticeAfter === "look") return tracker.startCountdown(cluster, tracked);
+  if (nowMs < tracked.startsAt) return;
+  tracked.isBusy = true;
+  try {
+    await planAndStart(deps, tracker, cluster, tracked, listStoppedMembers(assessment));
+  } catch (error) {
+    tracker.postpone(cluster, tracked, "plan", deps.spoken(error));
+  } finally {
+    tracked.isBusy = false;
+  }
+}
+
+/**
+ * Updates a tracked recovery from a new assessment, and drops it once the problem has cleared. A failed poll clears
+ * neither the recovery nor the user's cancellation.
+ */
+function updateTracked(
+  deps: AutoRecoveryDeps,
+  tracker: RecoveryTracker,
+  cluster: Cluster,
+  assessment: Assessment,
+  planRequest: AutoRecoveryRequest | null,
+  tracked: TrackedRecovery,
+): void {
+  if (planRequest !== null && isSameRecovery(tracked.planRequest, planRequest)) {
+    tracked.isMissed = false;
+    // The recovery succeeded, but the problem has occurred again.
+    if (tracked.end === "acted" && planRequest.finding.firstSeenAt > tracked.planRequest.finding.firstSeenAt)
+      tracker.stopTracking(cluster, tracked);
+    return;
+  }
+  if (tracked.end === "refused" && (deps.isOff() || planRequest?.action === tracked.planRequest.action)) return;
+  if (deps.isOff()) return tracker.stopTracking(cluster, tracked);
+  if (planRequest !== null) {
+    tracker.trackedByCluster.delete(cluster.clusterId);
+    return tracker.emitUpcoming(cluster.clusterId);
+  }
+  if (tracked.end === null && cluster.automatic?.[tracked.planRequest.kind] !== tracked.planRequest.mode)
+    return tracker.stopTracking(cluster, tracked);
+  if (!isProblemCleared(assessment, tracked.planRequest)) {
+    const isLapsed = tracked.noticeAfter === null && deps.clock.nowMs() > tracked.startsAt + countdownExpiryMs;
+    return isLapsed ? tracker.postpone(cluster, tracked, "look", createMessage("recovery/held.in-doubt")) : undefined;
+  }
+  if (tracked.isMissed) tracker.stopTracking(cluster, tracked);
+  tracked.isMissed = true;
+}
+
+function isSameRecovery(one: AutoRecoveryRequest, other: AutoRecoveryRequest): boolean {
+  return one.action === other.action && one.target === other.target && one.mode === other.mode;
+}

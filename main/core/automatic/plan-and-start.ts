@@ -1,0 +1,78 @@
+import type { Cluster } from "../../../contract/model/inventory";
+import { createMessage, type Message } from "../../../contract/i18n/message";
+import type { AutoRecoveryDeps } from "./deps";
+import type { RecoveryTracker, TrackedRecovery } from "./tracker";
+
+/**
+ * The delay before retrying a refused recovery, because the cause may be transient. The delay doubles with each further
+ * refusal.
+ */
+const baseRetryDelayMs = 60_000;
+const maxBackoffDoublings = 5;
+
+/** Plans the recovery in the same way as a manual one, then starts it. A dry run stops after planning. */
+export async function planAndStart(
+  deps: AutoRecoveryDeps,
+  tracker: RecoveryTracker,
+  cluster: Cluster,
+  tracked: TrackedRecovery,
+  stopped: readonly string[],
+): Promise<void> {
+  const { clock, runner } = deps;
+  const { planRequest } = tracked;
+  const { clusterId } = cluster;
+  const refuse = (reason: Message): void => tracker.postpone(cluster, tracked, "plan", reason);
+  tracked.startsAt = clock.nowMs() + baseRetryDelayMs * 2 ** Math.min(tracked.refusals, maxBackoffDoublings);
+  tracked.refusals += 1;
+  const deliberateStop = planRequest.kind === "fence" ? null : await checkDeliberateStop(deps, cluster, stopped);
+  if (deliberateStop !== null) return refuse(deliberateStop);
+  const answer = await runner.plan(cluster, planRequest.action, planRequest.target);
+  if (answer.state === "refused") return refuse(answer.objections[0] ?? createMessage("recovery/nothing-to-do"));
+  const manualOnlyReason = runner.whyNotByItself(answer.plan);
+  if (manualOnlyReason !== null) {
+    tracker.markSkipped(clusterId, planRequest);
+    return refuse(manualOnlyReason);
+  }
+  if (tracked.noticeAfter === "plan") return tracker.startCountdown(cluster, tracked);
+  /**
+   * The cluster's setting, the global switch and a cancellation by the user all apply until the first command is
+   * sent.
+   */
+  const canStillStart = (): boolean => {
+    const savedCluster = deps.clusterOf(clusterId);
+    const isAllowed =
+      savedCluster?.automatic?.[planRequest.kind] === planRequest.mode &&
+      !deps.isOff() &&
+      !deps.isMaintained(savedCluster);
+    return isAllowed && tracked.end === null && tracker.trackedByCluster.get(clusterId) === tracked;
+  };
+  if (!canStillStart()) return;
+  if (planRequest.mode === "on") {
+    try {
+      const { runId } = await runner.approveByItself(answer.plan, deps.reasonOf(planRequest), canStillStart);
+      tracked.runId = runId;
+      tracker.activeRuns.set(runId, planRequest);
+    } catch (error) {
+      return refuse(deps.spoken(error));
+    }
+  }
+  tracked.end = "acted";
+  tracker.emitUpcoming(clusterId);
+  tracker.logDecision(cluster, planRequest, planRequest.mode === "on" ? "began" : "would", null);
+}
+
+/**
+ * Returns a blocker unless every stopped member crashed. A member may have been stopped for maintenance, so it is
+ * neither restarted nor replaced automatically.
+ */
+async function checkDeliberateStop(
+  deps: AutoRecoveryDeps,
+  cluster: Cluster,
+  stopped: readonly string[],
+): Promise<Message | null> {
+  for (const member of stopped) {
+    const how = await deps.howEnded(cluster, member);
+    if (how !== "crashed") return createMessage(`recovery/ended.${how}`, { member });
+  }
+  return null;
+}

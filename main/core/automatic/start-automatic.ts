@@ -1,0 +1,60 @@
+import { autoRecoveryRecordSchema } from "../../../contract/model/automatic";
+import { getFindingMessage } from "../../../contract/logic/findings";
+import { formatMessage, getMessageTemplate } from "../../../contract/i18n/format-message";
+import { getActiveMaintenance } from "../../assess/maintenance";
+import { buildExitReasonCommand, parseExitReason } from "../../engine/shared/exit-reason";
+import { getUserFacingMessage } from "../ipc/dispatch";
+import { createAutoRecoveryScheduler, type AutoRecoveryScheduler } from "./scheduler";
+import { catalogues } from "../catalogue";
+import { describeProbeError } from "../../probe/run-probes";
+import { openAuditLog } from "../../store/audit-log";
+import type { CoreContext } from "../context";
+import type { Notifier } from "../alerts/notifier";
+import type { HandlerDeps } from "../handlers/handler-deps";
+
+type AutomaticParts = Pick<HandlerDeps, "access" | "runner" | "fleet"> & { readonly notifier: Notifier };
+
+const exitStatusQueryLimits = {
+  deadlineMs: 10_000,
+  maxBytes: 4_096,
+};
+
+/** Connects the scheduler of automatic recoveries to the stores, the hosts and the notifications. */
+export function startAutomaticRecovery(
+  context: CoreContext,
+  { access, runner, fleet, notifier }: AutomaticParts,
+): AutoRecoveryScheduler {
+  const { clock, operator, announce, getDataPath, preferences, maintenance } = context;
+  return createAutoRecoveryScheduler({
+    clock,
+    runner,
+    log: openAuditLog(getDataPath("by-itself.log"), autoRecoveryRecordSchema),
+    clusterOf: context.findCluster,
+    fleet: fleet.listRows,
+    isOff: () =>
+      preferences.read().readOnly || preferences.read().automaticOff === true || context.findDataBlocker() !== null,
+    howEnded: async ({ members }, name) => {
+      const member = members.find((one) => one.member === name);
+      if (member === undefined) return "untold";
+      const command = buildExitReasonCommand(String(member.settings["control"] ?? ""));
+      if (command === null) return "untold";
+      return parseExitReason((await access.node(member.node).run(command, exitStatusQueryLimits)).stdout);
+    },
+    isMaintained: ({ nodes }) => {
+      const maintained = getActiveMaintenance(maintenance.read(), clock.nowMs());
+      return nodes.some(({ node }) => maintained.has(node));
+    },
+    spoken: (error) => getUserFacingMessage(error) ?? describeProbeError(error, operator),
+    reasonOf: ({ finding }) => {
+      const { language } = preferences.read();
+      const catalogue = catalogues[language];
+      return formatMessage(
+        catalogue,
+        language,
+        getFindingMessage(finding, (code) => getMessageTemplate(catalogue, code) !== undefined),
+      );
+    },
+    upcoming: (clusterId, upcoming) => announce("automatic:changed", { clusterId, upcoming }),
+    call: notifier.noteRecovery,
+  });
+}

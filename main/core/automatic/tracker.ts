@@ -1,0 +1,189 @@
+import type { AutoRecoveryRecord, ScheduledRecovery } from "../../../contract/model/automatic";
+import type { Cluster } from "../../../contract/model/inventory";
+import { createMessage, type Message } from "../../../contract/i18n/message";
+import type { AutoRecoveryRequest } from "../../recovery/automatic/policy";
+import type { AutoRecoveryDeps } from "./deps";
+
+/** An automatic recovery from the poll that first called for it until its problem clears. */
+export interface TrackedRecovery {
+  readonly planRequest: AutoRecoveryRequest;
+  startsAt: number;
+  heldBy: Message | null;
+  /**
+   * The stage that must succeed before the recovery is announced: the checks after a poll, or planning. It is set again
+   * after each refusal, and is null while an announcement is active.
+   */
+  noticeAfter: "look" | "plan" | null;
+  refusals: number;
+  isBusy: boolean;
+  /** Set when no further action is needed, because the recovery was carried out or the user cancelled it. */
+  end: "acted" | "refused" | null;
+  /** The ID of the run that was started for this recovery. */
+  runId: string | null;
+  /**
+   * True if the last poll no longer showed the problem. One poll is not enough to clear it, because a poll can miss the
+   * problem.
+   */
+  isMissed: boolean;
+}
+
+/** Holds each cluster's pending automatic recovery, and logs and announces every change of its state. */
+export interface RecoveryTracker {
+  readonly trackedByCluster: Map<string, TrackedRecovery>;
+  /** The automatic recoveries that are still running, keyed by run ID. */
+  readonly activeRuns: Map<string, AutoRecoveryRequest>;
+  /**
+   * Recoveries that failed or need an operator, keyed by cluster ID. They are skipped until the problem clears, so that
+   * the next applicable recovery can start.
+   */
+  readonly skippedByCluster: Map<string, readonly AutoRecoveryRequest[]>;
+  /** Writes a decision to the audit log before it takes effect. Throws if the write fails. */
+  logDecision(
+    cluster: Cluster,
+    planRequest: AutoRecoveryRequest,
+    what: AutoRecoveryRecord["what"],
+    reason: Message | null,
+  ): void;
+  /** Notifies the user that the audit log cannot be written, once for each cause. */
+  reportLogFailure(cluster: Cluster, error: unknown): void;
+  getUpcoming(clusterId: string): ScheduledRecovery | null;
+  emitUpcoming(clusterId: string): void;
+  startTracking(cluster: Cluster, planRequest: AutoRecoveryRequest): TrackedRecovery;
+  stopTracking(cluster: Cluster, tracked: TrackedRecovery): void;
+  startCountdown(cluster: Cluster, tracked: TrackedRecovery): void;
+  postpone(cluster: Cluster, tracked: TrackedRecovery, at: "look" | "plan", reason: Message): void;
+  markSkipped(clusterId: string, planRequest: AutoRecoveryRequest): void;
+}
+
+/**
+ * The delay before an automatic recovery starts. It gives a service manager time to restart the process, and the user
+ * time to cancel.
+ */
+const countdownMs = 30_000;
+/** Fencing has a shorter delay, because the data can diverge further every second that two primaries exist. */
+const fenceCountdownMs = 5_000;
+/** A recovery that the user cancelled stays suppressed for this long, or until the problem clears. */
+const suppressAfterCancelMs = 24 * 3_600_000;
+
+export function createRecoveryTracker(deps: AutoRecoveryDeps): RecoveryTracker {
+  const { clock } = deps;
+  const trackedByCluster = new Map<string, TrackedRecovery>();
+  const skippedByCluster = new Map<string, readonly AutoRecoveryRequest[]>();
+  /** The message code of the last audit log write failure, so that the user is notified of it only once. */
+  let lastLogErrorCode: string | null = null;
+
+  function logDecision(
+    cluster: Cluster,
+    { action, target }: AutoRecoveryRequest,
+    what: AutoRecoveryRecord["what"],
+    reason: Message | null,
+  ) {
+    const { clusterId, name } = cluster;
+    deps.log.append({ at: clock.nowMs(), clusterId, cluster: name, action, target, what, reason });
+    lastLogErrorCode = null;
+  }
+
+  const getUpcoming = (clusterId: string): ScheduledRecovery | null => {
+    const tracked = trackedByCluster.get(clusterId);
+    if (tracked === undefined || tracked.end !== null) return null;
+    const { planRequest, startsAt, heldBy } = tracked;
+    return { action: planRequest.action, target: planRequest.target, mode: planRequest.mode, startsAt, heldBy };
+  };
+  const emitUpcoming = (clusterId: string): void => deps.upcoming(clusterId, getUpcoming(clusterId));
+
+  function stopTracking(cluster: Cluster, tracked: TrackedRecovery): void {
+    trackedByCluster.delete(cluster.clusterId);
+    skippedByCluster.delete(cluster.clusterId);
+    emitUpcoming(cluster.clusterId);
+    logDecision(cluster, tracked.planRequest, "over", null);
+  }
+
+  /**
+   * Returns true if the user recently cancelled this action on any target, so that cancelling the start of one server
+   * does not lead to a prompt for the next.
+   */
+  function wasCancelled({ clusterId }: Cluster, { action }: AutoRecoveryRequest): boolean {
+    const last = deps.log.records().findLast((one) => one.clusterId === clusterId && one.action === action);
+    return last?.what === "stopped" && clock.nowMs() - last.at < suppressAfterCancelMs;
+  }
+
+  function startTracking(cluster: Cluster, planRequest: AutoRecoveryRequest): TrackedRecovery {
+    const isRefused = wasCancelled(cluster, planRequest);
+    if (!isRefused) logDecision(cluster, planRequest, "announced", null);
+    const tracked: TrackedRecovery = {
+      ...{ planRequest, startsAt: 0, heldBy: null, refusals: 0, isBusy: false, runId: null, isMissed: false },
+      noticeAfter: "look",
+      end: isRefused ? "refused" : null,
+    };
+    trackedByCluster.set(cluster.clusterId, tracked);
+    return tracked;
+  }
+
+  function startCountdown(cluster: Cluster, tracked: TrackedRecovery): void {
+    const afterMs = tracked.planRequest.kind === "fence" ? fenceCountdownMs : countdownMs;
+    Object.assign(tracked, { startsAt: clock.nowMs() + afterMs, heldBy: null, noticeAfter: null });
+    if (tracked.planRequest.mode === "on")
+      deps.call(
+        cluster,
+        [createMessage("request/by-itself-soon", { ...getActionParams(tracked.planRequest), afterMs })],
+        false,
+      );
+    emitUpcoming(cluster.clusterId);
+  }
+
+  function postpone(
+    cluster: Cluster,
+    tracked: TrackedRecovery,
+    at: NonNullable<TrackedRecovery["noticeAfter"]>,
+    reason: Message,
+  ): void {
+    // A cancellation by the user takes precedence over any later reason to postpone.
+    if (tracked.end !== null) return;
+    // Notify the user of the delay, because they were told that the recovery was about to start and may have stopped
+    // watching.
+    if (tracked.noticeAfter === null && tracked.planRequest.mode === "on")
+      deps.call(
+        cluster,
+        [createMessage("request/by-itself-waits", getActionParams(tracked.planRequest)), reason],
+        false,
+      );
+    tracked.noticeAfter = at;
+    if (JSON.stringify(reason) === JSON.stringify(tracked.heldBy)) return;
+    tracked.heldBy = reason;
+    emitUpcoming(cluster.clusterId);
+    logDecision(cluster, tracked.planRequest, at === "look" ? "held" : "refused", reason);
+  }
+
+  function markSkipped(clusterId: string, planRequest: AutoRecoveryRequest): void {
+    skippedByCluster.set(clusterId, [...(skippedByCluster.get(clusterId) ?? []), planRequest]);
+  }
+
+  function reportLogFailure(cluster: Cluster, error: unknown): void {
+    const reason = deps.spoken(error);
+    if (reason.code !== lastLogErrorCode) deps.call(cluster, [reason], true);
+    lastLogErrorCode = reason.code;
+  }
+
+  return {
+    trackedByCluster,
+    skippedByCluster,
+    activeRuns: new Map(),
+    logDecision,
+    reportLogFailure,
+    getUpcoming,
+    emitUpcoming,
+    startTracking,
+    stopTracking,
+    startCountdown,
+    postpone,
+    markSkipped,
+  };
+}
+
+/** Returns the message parameters that describe a recovery action and its target. */
+export function getActionParams({
+  action,
+  target,
+}: Pick<AutoRecoveryRequest, "action" | "target">): Readonly<Record<string, string>> {
+  return { act: `${action}.on`, target };
+}

@@ -1,0 +1,162 @@
+import { randomUUID } from "node:crypto";
+import { homedir, tmpdir } from "node:os";
+import { join } from "node:path";
+import { z } from "zod";
+import {
+  certificateRecordSchema,
+  knownCertificateSchema,
+  type KnownCertificate,
+} from "../../contract/model/certificates";
+import { hostKeyRecordSchema } from "../../contract/model/host-keys";
+import type { Login } from "../../contract/model/inventory";
+import { formatMessage } from "../../contract/i18n/format-message";
+import { catalogues } from "./catalogue";
+import { createCertificateStore } from "./credentials/certificates";
+import { findClusterByAddress } from "./handlers/cluster";
+import { createHostKeyService } from "./credentials/host-keys";
+import { applyImportedLogin } from "./handlers/imports";
+import { createSavedSecretPrompter } from "./credentials/saved-secrets";
+import { createPasswordFilePrompter, listClusterNames } from "./credentials/password-file";
+import { createPasswordCache } from "./credentials/passwords";
+import { createPromptQueue } from "./credentials/prompts";
+import { createServiceClient } from "../probe/wire/wire";
+import { hostKeyCheck } from "../ssh/host-keys/host-keys";
+import { hasKerberosTicket } from "../ssh/keys/kerberos-ticket";
+import { createSshAccess } from "../ssh/pool";
+import { createSessionSecrets } from "../ssh/session-secrets";
+import type { ResolvedLogin } from "../ssh/config/resolved-login";
+import { resolveLogin } from "../ssh/config/resolve-login";
+import { listConfigFiles, readSshConfig } from "../ssh/config/ssh-config";
+import { detectSecurityKeyNeed } from "../ssh/keys/security-keys";
+import { createSystemSsh } from "../ssh/system/system-ssh";
+import { openAuditLog } from "../store/audit-log";
+import { openDocument } from "../store/durable-file";
+import { createSecretVault } from "../store/secrets";
+import type { CoreContext } from "./context";
+import type { HandlerDeps } from "./handlers/handler-deps";
+
+/** The SSH and service connections, with the credentials that they need. */
+export interface Connections extends Pick<
+  HandlerDeps,
+  | "questions"
+  | "vault"
+  | "secrets"
+  | "passwords"
+  | "hostKeys"
+  | "certificates"
+  | "walks"
+  | "config"
+  | "sshConfigPath"
+  | "access"
+  | "wire"
+> {
+  readonly resolve: (login: Login) => Promise<ResolvedLogin>;
+  /** Closes every connection and wipes the secrets from memory. */
+  readonly close: () => Promise<void>;
+}
+
+/** How long a password or host key prompt waits for the user's response. */
+const promptTimeoutMs = 60_000;
+
+/** `onServiceDisconnect` is called with the host on which a service closed a connection that was being kept open. */
+export function createConnections(context: CoreContext, onServiceDisconnect: (node: string) => void): Connections {
+  const { core, clock, care, operator, announce, getDataPath, inventory, hosts } = context;
+  const questions = createPromptQueue({
+    newId: randomUUID,
+    raised: (question) => announce("question:raised", question),
+    settled: (questionId) => announce("question:settled", { questionId }),
+    waitMs: core.interactive ? promptTimeoutMs : 0,
+  });
+
+  const vault = createSecretVault({
+    path: getDataPath("secrets.json"),
+    storage: core.shell.keyStorage,
+    nowMs: () => clock.nowMs(),
+  });
+  const findClusterId = (node: string, target: string): string | null =>
+    findClusterByAddress(inventory.read(), { node, target })?.clusterId ?? null;
+  const fromFile = createPasswordFilePrompter(
+    questions,
+    process.env,
+    (node, target) => listClusterNames(inventory.read(), node, target),
+    (problem) => console.error(formatMessage(catalogues.en, "en", problem)),
+  );
+  const savedSecretPrompter = createSavedSecretPrompter(
+    fromFile,
+    vault,
+    (why) => announce("secret:not-kept", why),
+    findClusterId,
+  );
+
+  const desktop = { homeDirectory: homedir(), user: operator, environment: process.env };
+  const config = (): ReturnType<typeof readSshConfig> => readSshConfig(core.sshConfigPath, desktop);
+  const resolve = async (login: Login): Promise<ResolvedLogin> =>
+    resolveLogin(await config(), applyImportedLogin(hosts.read(), login));
+  const secrets = createSessionSecrets();
+  const access = createSshAccess({
+    clock,
+    secrets,
+    random: Math.random,
+    newNonce: randomUUID,
+    prompter: savedSecretPrompter,
+    hostKeys: hostKeyCheck,
+    // The login passed here already includes its imported settings. The system ssh client is started with the same
+    // login.
+    resolve: async (login) => detectSecurityKeyNeed(resolveLogin(await config(), login)),
+    hasTicket: () => hasKerberosTicket(process.env),
+    systemSsh: createSystemSsh({
+      configFiles: listConfigFiles(core.sshConfigPath, desktop),
+      runtimeDirectory: process.env.XDG_RUNTIME_DIR ?? tmpdir(),
+      environment: process.env,
+      platform: process.platform,
+    }),
+  });
+  // Until a cluster is saved, the ID of the discovery that reached its hosts groups its servers.
+  const walks = new Map<string, string>();
+  const passwords = createPasswordCache(
+    savedSecretPrompter,
+    (node, target) => findClusterId(node, target) ?? `discovery ${walks.get(node) ?? node}`,
+  );
+  const certificates = createCertificateStore({
+    clock,
+    operator,
+    document: openDocument<KnownCertificate[]>(
+      getDataPath("certificates.json"),
+      z.array(knownCertificateSchema),
+      [],
+      care,
+    ),
+    log: openAuditLog(getDataPath("certificates.log"), certificateRecordSchema),
+    clusterAt: (place) => findClusterByAddress(inventory.read(), place),
+  });
+  const wire = createServiceClient(passwords, certificates, onServiceDisconnect);
+  const hostKeys = createHostKeyService({
+    clock,
+    prompter: savedSecretPrompter,
+    secrets,
+    resolve,
+    log: openAuditLog(getDataPath("host-keys.log"), hostKeyRecordSchema),
+    operator,
+  });
+  return {
+    questions,
+    vault,
+    secrets,
+    passwords,
+    hostKeys,
+    certificates,
+    walks,
+    config,
+    access,
+    wire,
+    resolve,
+    sshConfigPath: core.sshConfigPath ?? join(desktop.homeDirectory, ".ssh", "config"),
+    close: async () => {
+      wire.close();
+      await access.close();
+      secrets.wipe();
+      await savedSecretPrompter.close();
+      vault.close();
+    },
+  };
+}

@@ -1,0 +1,59 @@
+import { userInfo } from "node:os";
+import { join } from "node:path";
+import type { EventName, EventPayload } from "../../contract/ipc/channels";
+import type { Cluster } from "../../contract/model/inventory";
+import { systemClock } from "../clock";
+import type { CoreDeps } from "./ipc/port";
+import type { AnyEngine } from "../engine/engine";
+import { engines } from "../engine/registry";
+import { createUnknownEngine } from "../engine/unknown-engine";
+import { findDataBlocker, openDataDirectory, openStores } from "./stores";
+import type { Clock } from "../clock";
+
+export type Announce = <N extends EventName>(name: N, payload: EventPayload<N>) => void;
+
+/** What every part of the core shares: its options, the clock, the stores and the way to publish an event. */
+export type CoreContext = ReturnType<typeof openStores> &
+  ReturnType<typeof openDataDirectory> & {
+    readonly core: CoreDeps;
+    readonly clock: Clock;
+    /** The name of the local account, which the audit logs record. */
+    readonly operator: string;
+    readonly announce: Announce;
+    readonly getDataPath: (file: string) => string;
+    readonly findDataBlocker: () => ReturnType<typeof findDataBlocker>;
+    /** Returns null if the cluster is not in the inventory. */
+    readonly findCluster: (clusterId: string) => Cluster | null;
+    readonly engineOf: (cluster: Cluster) => AnyEngine;
+  };
+
+/** Opens the data directory and its stores. Throws if the directory is unusable. */
+export function openCoreContext(core: CoreDeps, announce: Announce): CoreContext {
+  const clock = systemClock;
+  const getDataPath = (file: string): string => join(core.userDataDirectory, file);
+  const { damage, care } = openDataDirectory(core.userDataDirectory, clock, () =>
+    announce("damage:changed", [...damage.unseen()]),
+  );
+  const stores = openStores(getDataPath, clock, care);
+  return {
+    ...stores,
+    core,
+    clock,
+    damage,
+    care,
+    announce,
+    getDataPath,
+    engineOf,
+    operator: userInfo().username,
+    findDataBlocker: () => findDataBlocker(core.userDataDirectory, stores, damage),
+    findCluster: (clusterId) => stores.inventory.read().find((cluster) => cluster.clusterId === clusterId) ?? null,
+  };
+}
+
+/**
+ * Returns the cluster's engine, or a placeholder if the engine is unknown, so that a cluster saved by a newer version
+ * does not stop the others from being polled.
+ */
+function engineOf({ engine }: Cluster): AnyEngine {
+  return engines.find(({ id }) => id === engine) ?? createUnknownEngine(engine);
+}

@@ -1,0 +1,53 @@
+import type { EngineDescription } from "../../../contract/model/inventory";
+import { catalogues } from "../catalogue";
+import { engines } from "../../engine/registry";
+import { writeFileAtomically } from "../../store/durable-file";
+import type { Handlers } from "../ipc/dispatch";
+import { buildDiagnostics } from "./diagnostics";
+import type { HandlerDeps } from "./handler-deps";
+
+type RequestName =
+  | "about:read"
+  | "catalogue:read"
+  | "preferences:read"
+  | "preferences:write"
+  | "damage:read"
+  | "damage:acknowledge"
+  | "diagnostics:save";
+
+/** Creates the handlers for requests about Evenkeel itself: its version, preferences and data directory. */
+export function createApplicationHandlers(deps: HandlerDeps): Pick<Handlers, RequestName> {
+  return {
+    "about:read": () =>
+      Promise.resolve({
+        version: deps.core.version,
+        electron: deps.core.electron,
+        engines: engines.map(describeEngine),
+      }),
+    "catalogue:read": ({ language }) => Promise.resolve({ ...catalogues[language] }),
+    "preferences:read": () => Promise.resolve(deps.preferences.read()),
+    "preferences:write": async (preferences) => {
+      await deps.preferences.write(preferences);
+      deps.announce("preferences:changed", preferences);
+      return preferences;
+    },
+    "damage:read": () => Promise.resolve([...deps.damage.unseen()]),
+    "damage:acknowledge": ({ damageId }) => {
+      deps.damage.acknowledge(damageId);
+      return Promise.resolve([...deps.damage.unseen()]);
+    },
+    "diagnostics:save": async () => {
+      const path = await deps.core.shell.chooseSavePath("evenkeel-diagnostics.json");
+      if (path === null) return null;
+      writeFileAtomically(path, buildDiagnostics(deps));
+      return { path };
+    },
+  };
+}
+
+function describeEngine(engine: (typeof engines)[number]): EngineDescription {
+  const unmonitoredFindings = engine.open(({ health }) =>
+    health.filter(({ findsUnmonitored }) => findsUnmonitored).map(({ code }) => code),
+  );
+  return { engine: engine.id, findings: [...engine.findings], recoveries: [...engine.recoveries], unmonitoredFindings };
+}

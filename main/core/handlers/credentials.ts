@@ -1,0 +1,57 @@
+import { createMessage } from "../../../contract/i18n/message";
+import { RequestError, type Handlers } from "../ipc/dispatch";
+import { changeLogins, listLoginChanges } from "../credentials/logins";
+import type { HandlerDeps } from "./handler-deps";
+import type { RequestHelpers } from "./request-helpers";
+
+type RequestName =
+  | "host-key:read"
+  | "host-key:replace"
+  | "logins:read"
+  | "logins:change"
+  | "logins:stopped"
+  | "logins:ask-again"
+  | "secrets:read"
+  | "secrets:forget"
+  | "question:list"
+  | "question:answer";
+
+/** Creates the handlers for logins, host keys, saved secrets and prompts. */
+export function createCredentialHandlers(
+  deps: HandlerDeps,
+  { clusterOf, note, refuseWhileRecovering }: RequestHelpers,
+): Pick<Handlers, RequestName> {
+  return {
+    "host-key:read": ({ login }) => deps.hostKeys.read(login),
+    "host-key:replace": (replacement) => deps.hostKeys.replace(replacement),
+    "logins:read": ({ clusterId }) => Promise.resolve(clusterOf(clusterId).nodes),
+    "logins:change": async ({ clusterId, ...loginRequest }) => {
+      const cluster = clusterOf(clusterId);
+      const changed = await changeLogins(deps.inventory, cluster, loginRequest, () => {
+        refuseWhileRecovering("request/login-recovering");
+        for (const { node, login } of cluster.nodes.filter((one) => loginRequest.nodes.includes(one.node)))
+          note(cluster.name, node, listLoginChanges(login, loginRequest.change));
+      });
+      deps.fleet.syncLogins();
+      // Reply without waiting for the poll. The result of polling with the new logins is sent later as an event.
+      if (deps.core.watch) for (const one of changed) deps.monitor.refreshSoon(one.clusterId);
+      return Promise.resolve(clusterOf(clusterId).nodes);
+    },
+    "logins:stopped": () => Promise.resolve([...deps.secrets.stopped()]),
+    "logins:ask-again": () => {
+      deps.secrets.askAgain();
+      deps.passwords.askAgain();
+      return Promise.resolve();
+    },
+    "secrets:read": () => deps.vault.read(),
+    "secrets:forget": async ({ name }) => {
+      await deps.vault.forget(name);
+      return deps.vault.read();
+    },
+    "question:list": () => Promise.resolve([...deps.questions.open()]),
+    "question:answer": ({ questionId, answer }) =>
+      deps.questions.answer(questionId, answer)
+        ? Promise.resolve()
+        : Promise.reject(new RequestError("not-found", createMessage("request/question-gone"))),
+  };
+}

@@ -1,0 +1,48 @@
+import { randomUUID } from "node:crypto";
+import { readHosts } from "../../import/read-hosts";
+import { listInvalidLines, listHosts } from "../../ssh/config/resolve-login";
+import { createConfigError } from "../../ssh/config/ssh-config";
+import type { Handlers } from "../ipc/dispatch";
+import { createHostImportService } from "./imports";
+import { listKnownHosts } from "./find-cluster";
+import type { HandlerDeps } from "./handler-deps";
+import type { RequestHelpers } from "./request-helpers";
+
+type RequestName = "hosts:list" | "hosts:preview-import" | "hosts:accept-import";
+
+/** Creates the handlers that list and import hosts. */
+export function createHostHandlers(
+  deps: HandlerDeps,
+  { refuseWhileRecovering }: RequestHelpers,
+): Pick<Handlers, RequestName> {
+  const imports = createHostImportService({
+    hosts: deps.hosts,
+    clusters: () => deps.inventory.read(),
+    choosePath: () => deps.core.shell.chooseOpenPath(),
+    read: (path, format, columns) =>
+      readHosts(
+        path,
+        format,
+        {
+          path: deps.sshConfigPath,
+          read: async () => {
+            const config = await deps.config();
+            const refusedLines = listInvalidLines(config).map(
+              ({ at, problem, facts }) => createConfigError(at, problem, facts).sentence,
+            );
+            return { hosts: listHosts(config), refused: refusedLines };
+          },
+        },
+        columns,
+      ),
+    newId: randomUUID,
+    refuseWhileRecovering: () => refuseWhileRecovering("request/import-recovering"),
+    changed: deps.fleet.syncLogins,
+  });
+
+  return {
+    "hosts:list": async () => [...listKnownHosts(deps, await deps.config())],
+    "hosts:preview-import": (request) => imports.preview(request),
+    "hosts:accept-import": ({ importId }) => imports.accept(importId),
+  };
+}

@@ -1,0 +1,75 @@
+import { randomUUID } from "node:crypto";
+import type { Cluster } from "../../../contract/model/inventory";
+import { createMessage } from "../../../contract/i18n/message";
+import { RequestError, type Handlers } from "../ipc/dispatch";
+import { replaceMute } from "./mutes";
+import { getSavedLogins } from "../credentials/logins";
+import { findCluster } from "./find-cluster";
+import type { HandlerDeps } from "./handler-deps";
+import type { RequestHelpers } from "./request-helpers";
+
+type RequestName = "cluster:forget" | "cluster:set-environment" | "cluster:mute" | "discovery:start" | "discovery:keep";
+
+/** Creates the handlers that add, label, mute and remove clusters. */
+export function createInventoryHandlers(
+  deps: HandlerDeps,
+  { clusterOf, note, refuseWhileOpen }: RequestHelpers,
+): Pick<Handlers, RequestName> {
+  return {
+    "cluster:forget": async ({ clusterId }) => {
+      const cluster = clusterOf(clusterId);
+      await deps.inventory.update((now) => {
+        // Check while holding the inventory lock, because a recovery may have started during the wait for the lock.
+        refuseWhileOpen(cluster, "request/run-open");
+        note(cluster.name, cluster.name, [{ name: "name", before: cluster.name, after: null }]);
+        return now.filter((one) => one.clusterId !== clusterId);
+      });
+      deps.fleet.stopPolling(clusterId);
+      await deps.history.forget(clusterId);
+      await deps.past.forget(clusterId);
+      await deps.knownThen.forget(clusterId);
+      await deps.reported.update((saved) => saved.filter((one) => one.clusterId !== clusterId));
+      await deps.mutes.update((saved) => saved.filter((one) => one.clusterId !== clusterId));
+      const stillUsed = new Set(deps.inventory.read().flatMap(({ nodes }) => nodes.map(({ node }) => node)));
+      await Promise.all(
+        cluster.nodes.filter(({ node }) => !stillUsed.has(node)).map(({ node }) => deps.access.forget(node)),
+      );
+      deps.fleet.publish();
+    },
+    "cluster:set-environment": async ({ clusterId, environment }) => {
+      clusterOf(clusterId);
+      await deps.inventory.update((now) =>
+        now.map((one) => {
+          if (one.clusterId !== clusterId) return one;
+          const { environment: _before, ...rest } = one;
+          return environment === null ? rest : { ...rest, environment };
+        }),
+      );
+      deps.fleet.publish();
+    },
+    "cluster:mute": async ({ clusterId, untilMs, reason }) => {
+      clusterOf(clusterId);
+      const { operator } = deps;
+      const fromMs = deps.clock.nowMs();
+      const mute = untilMs === null || untilMs <= fromMs ? null : { clusterId, fromMs, untilMs, operator, reason };
+      await deps.mutes.update((saved) => replaceMute(saved, clusterId, mute, fromMs));
+      deps.fleet.publish();
+    },
+    "discovery:start": (argument) => findCluster(deps, argument),
+    "discovery:keep": async ({ name, cluster }) => {
+      const { engine, members } = cluster;
+      const logins = getSavedLogins(deps.inventory.read());
+      const nodes = cluster.nodes.map((one) => ({ ...one, login: logins.get(one.node) ?? one.login }));
+      const added: Cluster = { clusterId: randomUUID(), name, engine, nodes, members, addedAt: deps.clock.nowMs() };
+      await deps.inventory.update((now) => {
+        if (now.some((one) => one.name === name))
+          throw new RequestError("refused", createMessage("request/cluster-name-taken", { name }));
+        return [...now, added];
+      });
+      // A concurrent `fleet:read` request may already have started polling the new cluster.
+      if (!deps.fleet.isPolled(added.clusterId)) deps.fleet.startPolling(added);
+      deps.fleet.publish();
+      return { clusterId: added.clusterId };
+    },
+  };
+}

@@ -1,0 +1,84 @@
+import type { Assessment } from "../../../contract/model/assessment";
+import { redactAll } from "../../../contract/logic/redact";
+import { createMessage } from "../../../contract/i18n/message";
+import { engines } from "../../engine/registry";
+import { readLogs } from "../../logs/read-logs";
+import { buildMemberConfig } from "../../monitor/gather";
+import { RequestError, type Handlers } from "../ipc/dispatch";
+import { readHistoricalFleet, readHistoricalAssessment } from "./history";
+import { exportMetrics } from "./export-metrics";
+import { exportReport } from "./export-report";
+import type { HandlerDeps } from "./handler-deps";
+import type { RequestHelpers } from "./request-helpers";
+
+type RequestName =
+  | "fleet:read"
+  | "cluster:read"
+  | "cluster:refresh"
+  | "evidence:read"
+  | "logs:read"
+  | "history:read"
+  | "past:read"
+  | "cluster:then"
+  | "fleet:then"
+  | "report:export"
+  | "metrics:export";
+
+/** Creates the handlers that read or export what is known of the clusters, now and in the past. */
+export function createReadingHandlers(deps: HandlerDeps, { clusterOf }: RequestHelpers): Pick<Handlers, RequestName> {
+  return {
+    "fleet:read": () => {
+      deps.fleet.syncInventory();
+      return Promise.resolve(deps.fleet.listRows());
+    },
+    "cluster:read": ({ clusterId }) => {
+      // The window sends this request after each poll of the cluster it is showing, and for no other cluster, so poll
+      // that cluster sooner.
+      deps.monitor.hasten(clusterOf(clusterId).clusterId);
+      return Promise.resolve(deps.monitor.latest(clusterId));
+    },
+    "cluster:refresh": ({ clusterId }) => {
+      deps.fleet.syncLogins();
+      deps.access.retryNow(clusterOf(clusterId).nodes.map(({ node }) => node));
+      return deps.monitor.refresh(clusterId);
+    },
+    "evidence:read": ({ clusterId, evidenceId, atMs }) =>
+      atMs !== undefined
+        ? deps.past.evidence(clusterId, evidenceId, atMs)
+        : Promise.resolve(redactAll(deps.monitor.evidence(clusterId, evidenceId))),
+    "logs:read": async ({ clusterId, ...logQuery }) => {
+      const cluster = clusterOf(clusterId);
+      const engine = engines.find(({ id }) => id === cluster.engine);
+      if (engine === undefined)
+        throw new RequestError("not-found", createMessage("request/engine-unknown", { engine: cluster.engine }));
+      const { access, clock } = deps;
+      const clockOffsetMs = (node: string): number | null => getClockOffsetMs(deps.monitor.latest(clusterId), node);
+      const from = { access, siteOf: buildMemberConfig, clockOffsetMs, nowMs: () => clock.nowMs() };
+      const logs = redactAll(await readLogs(from, engine, cluster.members, logQuery));
+      if (deps.core.watch) deps.past.noteLines(clusterId, logs.lines);
+      return logs;
+    },
+    "history:read": ({ clusterId, series, fromMs }) =>
+      deps.history.read(clusterOf(clusterId).clusterId, series, fromMs, deps.monitor.pauseMs()),
+    "past:read": ({ clusterId, fromMs, untilMs }) => deps.past.read(clusterOf(clusterId).clusterId, fromMs, untilMs),
+    "cluster:then": ({ clusterId, atMs }) => readHistoricalAssessment(deps, clusterOf(clusterId).clusterId, atMs),
+    "fleet:then": ({ atMs }) => readHistoricalFleet(deps, atMs),
+    "report:export": (argument) => {
+      const { clusterId } = argument;
+      return exportReport(deps, clusterId === null ? deps.inventory.read() : [clusterOf(clusterId)], argument);
+    },
+    "metrics:export": ({ rows }) => exportMetrics(deps.core, rows),
+  };
+}
+
+/**
+ * Returns a host's clock offset from its displayed metric, so that log times are corrected by the same value that the
+ * user sees.
+ */
+function getClockOffsetMs(assessment: Assessment | null, node: string): number | null {
+  const figures = assessment?.nodes.find((one) => one.node === node)?.figures ?? [];
+  const offset = figures.find(({ name }) => name === "linux/figure.clockOffset")?.figure;
+  // The clock offset was too small to measure.
+  if (offset?.state === "none") return 0;
+  return offset?.state === "known" && typeof offset.value === "number" ? offset.value : null;
+}

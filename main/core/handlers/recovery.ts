@@ -1,0 +1,35 @@
+import type { Handlers } from "../ipc/dispatch";
+import { runPreflight } from "./preflight";
+import type { HandlerDeps } from "./handler-deps";
+import type { RequestHelpers } from "./request-helpers";
+
+type RequestName = Extract<keyof Handlers, `recovery:${string}`> | "preflight:run";
+
+/** Creates the handlers that plan, approve and resolve recoveries. */
+export function createRecoveryHandlers(deps: HandlerDeps, { clusterOf }: RequestHelpers): Pick<Handlers, RequestName> {
+  return {
+    "preflight:run": ({ clusterId }) => {
+      deps.fleet.syncLogins();
+      return runPreflight(deps, clusterOf(clusterId));
+    },
+    "recovery:plan": ({ clusterId, action, target, command }) => {
+      deps.fleet.syncLogins();
+      return deps.runner.plan(clusterOf(clusterId), action, target, command?.trim());
+    },
+    "recovery:plan-rest": ({ runId }) => {
+      deps.fleet.syncLogins();
+      return deps.runner.planRest(runId);
+    },
+    "recovery:plan-undo": ({ runId }) => {
+      deps.fleet.syncLogins();
+      return deps.runner.planUndo(runId);
+    },
+    "recovery:approve": ({ planId, fingerprint, typed, reason }) =>
+      deps.runner.approve(planId, fingerprint, typed, reason),
+    "recovery:stop": ({ runId }) => Promise.resolve(deps.runner.stop(runId)),
+    "recovery:resolve": ({ runId }) => deps.runner.resolve(runId),
+    "recovery:acknowledge": ({ runId, note }) => Promise.resolve(deps.runner.acknowledge(runId, note)),
+    "recovery:journal": () => Promise.resolve({ barred: deps.runner.barred(), problem: deps.runner.journalProblem() }),
+    "recovery:runs": ({ clusterId }) => Promise.resolve([...deps.runner.runs(clusterId)]),
+  };
+}

@@ -1,0 +1,50 @@
+import type { Cluster } from "../../../contract/model/inventory";
+import type { ClusterChange } from "../../../contract/model/settings";
+import { createMessage, type MessageCode } from "../../../contract/i18n/message";
+import { RequestError } from "../ipc/dispatch";
+import type { ClusterHandlerDeps } from "./cluster";
+import type { HandlerDeps } from "./handler-deps";
+
+/** The lookups and refusals that several request handlers share. */
+export interface RequestHelpers extends Pick<ClusterHandlerDeps, "clusterOf" | "note" | "refuseWhileOpen" | "changed"> {
+  /** Throws RequestError if any cluster has a recovery that is running or unresolved. */
+  readonly refuseWhileRecovering: (code: MessageCode) => void;
+}
+
+export function createRequestHelpers(deps: HandlerDeps): RequestHelpers {
+  const clusterOf = (clusterId: string): Cluster => {
+    const cluster = deps.inventory.read().find((one) => one.clusterId === clusterId);
+    if (cluster === undefined)
+      throw new RequestError("not-found", createMessage("request/cluster-unknown", { cluster: clusterId }));
+    return cluster;
+  };
+  /**
+   * If the journal is unusable, report that instead, because the user could not resolve the open run anyway. This does
+   * not apply to a process that is not allowed to run recoveries.
+   */
+  const createOpenRunError = (open: Cluster, code: MessageCode): RequestError => {
+    const barred = deps.core.mayRecover ? deps.runner.barred() : null;
+    return new RequestError("refused", barred ?? createMessage(code, { name: open.name }));
+  };
+  const refuseWhileRecovering = (code: MessageCode): void => {
+    const open = deps.fleet.findRecovering();
+    if (open !== null) throw createOpenRunError(open, code);
+  };
+  const note = (cluster: string, subject: string, changes: ClusterChange["changes"]): void => {
+    if (changes.length > 0)
+      deps.log.append({ at: deps.clock.nowMs(), operator: deps.operator, cluster, subject, changes });
+  };
+  return {
+    refuseWhileRecovering,
+    clusterOf,
+    note,
+    refuseWhileOpen: (cluster, code) => {
+      if (deps.runner.isUnderWay(cluster.clusterId)) throw createOpenRunError(cluster, code);
+    },
+    changed: (cluster) => {
+      deps.fleet.startPolling(cluster);
+      if (deps.core.watch) deps.monitor.refreshSoon(cluster.clusterId);
+      deps.fleet.publish();
+    },
+  };
+}

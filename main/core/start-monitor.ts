@@ -1,0 +1,50 @@
+import { getActiveMaintenance } from "../assess/maintenance";
+import { hostEngine } from "../engine/registry";
+import { createMetricHistoryCache } from "../monitor/metric-history-cache";
+import { createMonitor } from "../monitor/monitor";
+import { createProbeRunner } from "../probe/run-probes";
+import type { CoreContext } from "./context";
+import type { Connections } from "./connections";
+import type { Monitor, MonitorDeps } from "../monitor/monitor";
+
+/** Starts the monitor. Each assessment is written to the history stores before `announce` receives it. */
+export function startMonitor(
+  context: CoreContext,
+  { access, wire }: Connections,
+  { beginsAfter, announce }: Pick<MonitorDeps, "beginsAfter" | "announce">,
+): Monitor {
+  const { core, clock, engineOf, maintenance, preferences, history, past, knownThen, debugLog } = context;
+  const monitor = createMonitor({
+    clock,
+    access,
+    take: createProbeRunner({ clock, wire }),
+    engineOf,
+    host: hostEngine,
+    inMaintenance: () => getActiveMaintenance(maintenance.read(), clock.nowMs()),
+    pastFigures: createMetricHistoryCache(clock, history),
+    pauseMs: () => preferences.read().cycleSeconds * 1000,
+    usedMs: () => {
+      const { user, system } = process.cpuUsage();
+      return (user + system) / 1_000;
+    },
+    watch: core.watch,
+    beginsAfter,
+    announce: (assessment, begunAt) => {
+      // A one-shot CLI command does not write history, because the app may be writing it at the same time.
+      if (core.watch) history.note(assessment);
+      if (core.watch && begunAt !== null) {
+        const changedAtMs = past.note(assessment, (id) => monitor.evidence(assessment.clusterId, id));
+        knownThen.note(assessment, changedAtMs);
+      }
+      debugLog.note("cycle", {
+        cluster: assessment.name,
+        tookMs: assessment.tookMs,
+        level: assessment.level,
+        findings: assessment.findings.map(({ code }) => code),
+        nodes: assessment.nodes,
+      });
+      announce(assessment, begunAt);
+    },
+  });
+  return monitor;
+}
