@@ -1,6 +1,6 @@
 import { defineConfig } from "vitest/config";
 import { SummaryLineReporter } from "./tools/setup/closing-line-reporter";
-import { EngineCoverageReporter } from "./tools/setup/depth/depth-reporter";
+import { EngineCoverageReporter } from "./tools/setup/coverage/coverage-reporter";
 import { isolatedPool } from "./tools/setup/isolation/isolated-pool";
 import { LargestFirstSequencer } from "./tools/setup/lab-order";
 import { findLabFiles, findMockingFiles } from "./tools/setup/test-files";

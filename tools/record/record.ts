@@ -2,21 +2,21 @@ import { spawnSync } from "node:child_process";
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { engines, hostEngine } from "../../main/engine/registry";
-import { computeEngineCoverage, renderCoveragePage, mergeWithCommittedPage } from "../setup/depth/coverage-table";
-import { readRecordedCoverage } from "../setup/depth/recordings";
-import { writeRecordings } from "../setup/depth/recordings-file";
+import { computeEngineCoverage, renderCoveragePage, mergeWithCommittedPage } from "../setup/coverage/coverage-table";
+import { readRecordedCoverage } from "../setup/coverage/recordings";
+import { writeRecordings } from "../setup/coverage/recordings-file";
 import { listCaseNames } from "./case";
 import { parseScenarios, type Scenario } from "./scenarios";
 
 /**
  * `npm run record ENGINE [CASE...]` records cases from the scenarios in `test/live/ENGINE.test.ts` and, for another
- * version, `ENGINE-4.test.ts`. It then writes the expected results and updates docs/engines.md. Without case names it
+ * version, `ENGINE-4.test.ts`. It then writes the expected results and updates docs/development/engine-coverage.md. Without case names it
  * records every missing case. Existing expected results are rewritten only if they differ.
  */
-const page = "docs/engines.md";
+const page = "docs/development/engine-coverage.md";
 const [id = "", ...named] = process.argv.slice(2);
 const ids = [hostEngine, ...engines].map((engine) => engine.id);
-if (!ids.includes(id)) fail(`there is no engine "${id}"; there are: ${ids.join(", ")}`);
+if (!ids.includes(id)) fail(`unknown engine "${id}"; the engines are: ${ids.join(", ")}`);
 
 const script = `tools/record/record-${id}.ts`;
 const files = readdirSync("test/live")
@@ -25,24 +25,24 @@ const files = readdirSync("test/live")
   .map((file) => ({ file, scenarios: parseScenarios(readFileSync(file, "utf8")) }));
 const known = files.flatMap(({ scenarios }) => scenarios.flatMap(({ cases }) => cases));
 const wanted = named.length > 0 ? named : known.filter((name) => !listCaseNames(id).includes(name));
-if (wanted.length === 0) fail(`every case of ${id} is recorded; name the one to be recorded anew: ${known.join(", ")}`);
+if (wanted.length === 0) fail(`every case of ${id} is recorded; name the one to record again: ${known.join(", ")}`);
 
 const byScript = wanted.filter((name) => !known.includes(name));
 if (byScript.length > 0 && !existsSync(script))
   fail(`no scenario of test/live/${id}.test.ts records ${byScript.join(", ")}; there are: ${known.join(", ")}`);
-writeDepthOfRecordings();
+writeRecordedCoverage();
 const ended = [
   ...files
     .filter(({ scenarios }) => scenarios.some(({ cases }) => cases.some((name) => wanted.includes(name))))
     .map(({ file, scenarios }) =>
-      vitest("live on the lab", file, patternOf(scenarios, wanted), { EVENKEEL_DEPTH: "write" }),
+      vitest("live on the lab", file, patternOf(scenarios, wanted), { EVENKEEL_COVERAGE: "write" }),
     ),
   ...(byScript.length > 0 ? [run("tsx", [script, ...byScript])] : []),
   vitest("pure", "test/unit/engine/conformance.test.ts", `${id}\\W+(${wanted.join("|")}) is judged`, {
     EVENKEEL_EXPECT: "write",
   }),
 ];
-writeDepthOfRecordings();
+writeRecordedCoverage();
 console.log(`\nRead what changed before you keep it: git diff test/recordings/${id} ${page}`);
 process.exitCode = ended.every((code) => code === 0) ? 0 : 1;
 
@@ -64,7 +64,7 @@ function run(program: string, words: readonly string[], environment: Readonly<Re
 }
 
 /** Updates the page's information about recordings. */
-function writeDepthOfRecordings(): void {
+function writeRecordedCoverage(): void {
   const recordings = engines.map((engine) => readRecordedCoverage(engine.id, engine.recoveries));
   writeRecordings(recordings);
   writeFileSync(

@@ -4,8 +4,8 @@ import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { Argument, Command, Option } from "commander";
 import { engines } from "../../main/engine/registry";
 import { ensurePostgresInstalled } from "../lab/embedded/install-postgres";
-import { checkEnginesPage } from "./depth/check-engines-page";
-import { clearTestResults } from "./depth/recordings-file";
+import { checkCoveragePage } from "./coverage/check-coverage-page";
+import { clearTestResults } from "./coverage/recordings-file";
 import { addOutcomes, evaluateCheck, failSkipped, type TestOutcome } from "./tiers/outcome";
 import { narrowPlan, planAll, planCi, planDefault, planLab, type TestPlan } from "./tiers/plan";
 import { runStage } from "./tiers/run-stage";
@@ -114,7 +114,7 @@ async function runPlan({ phases, all, summary, outcomes }: TestPlan): Promise<Te
 
 function checkPage(labTitles: readonly string[], hasUnitTests: boolean): TestOutcome {
   try {
-    return evaluateCheck(checkEnginesPage(labTitles, hasUnitTests));
+    return evaluateCheck(checkCoveragePage(labTitles, hasUnitTests));
   } catch (error) {
     // A malformed test title must not prevent the run's summary from being printed.
     return evaluateCheck([String(error)]);

@@ -6,15 +6,14 @@ const root = resolve(import.meta.dirname, "../../..");
 const testRoot = join(root, "test");
 
 interface Row {
-  readonly what: string;
-  readonly how: string;
+  readonly title: string;
   readonly file: string;
 }
 
 /**
  * Parses the rows of every table on a page, without header and separator rows. Example:
  * ```
- * | prompts for an unknown host key | The fingerprint is shown. | `ssh/node-link.test.ts` |
+ * | prompts for an unknown host key | `ssh/node-link.test.ts` |
  * ```
  */
 function parseTableRows(page: string): readonly Row[] {
@@ -28,8 +27,8 @@ function parseTableRows(page: string): readonly Row[] {
         .map((cell) => cell.trim().replaceAll("\\|", "|")),
     );
   return cells
-    .filter(([what]) => what !== "what")
-    .map(([what = "", how = "", file = ""]) => ({ what, how, file: file.replaceAll("`", "") }));
+    .filter(([title]) => title !== "Test")
+    .map(([title = "", file = ""]) => ({ title, file: file.replaceAll("`", "") }));
 }
 
 /** Lists the test titles in a source file: `it("…")`, `it.skipIf(…)("…")`, and `title: "…"` in a table of cases. */
@@ -40,8 +39,8 @@ function listTestTitles(source: string): ReadonlySet<string> {
 
 function findUntestedRows(page: string, titles: ReadonlyMap<string, ReadonlySet<string>>): readonly string[] {
   return parseTableRows(page)
-    .filter(({ what, how, file }) => how === "" || titles.get(file)?.has(what) !== true)
-    .map(({ what, file }) => `${what} (${file})`);
+    .filter(({ title, file }) => titles.get(file)?.has(title) !== true)
+    .map(({ title, file }) => `${title} (${file})`);
 }
 
 const titles = new Map(
@@ -55,9 +54,9 @@ const titles = new Map(
     ),
 );
 
-describe("docs/ssh.md", () => {
+describe("docs/development/ssh-tests.md", () => {
   it("has a test with a matching title for every table row", () => {
-    const page = readFileSync(join(root, "docs/ssh.md"), "utf8");
+    const page = readFileSync(join(root, "docs/development/ssh-tests.md"), "utf8");
     expect(parseTableRows(page).length).toBeGreaterThan(0);
     expect(findUntestedRows(page, titles)).toEqual([]);
   });
@@ -66,8 +65,7 @@ describe("docs/ssh.md", () => {
     const known = new Map([
       ["ssh/a.test.ts", listTestTitles('it("does it", () => {}); const one = { title: "of a \\"table\\"" };')],
     ]);
-    const row = (what: string, file: string): string =>
-      `| what | how | test |\n| --- | --- | --- |\n| ${what} | so | \`${file}\` |`;
+    const row = (title: string, file: string): string => `| Test | File |\n| --- | --- |\n| ${title} | \`${file}\` |`;
     expect(findUntestedRows(row("does it", "ssh/a.test.ts"), known)).toEqual([]);
     expect(findUntestedRows(row('of a "table"', "ssh/a.test.ts"), known)).toEqual([]);
     expect(findUntestedRows(row("does it", "ssh/b.test.ts"), known)).toHaveLength(1);

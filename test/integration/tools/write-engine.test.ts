@@ -14,7 +14,7 @@ function run(program: string, ...words: readonly string[]): string {
     cwd: root,
     encoding: "utf8",
     // Keep the nested test run from adding its results to this run's engine coverage table.
-    env: { ...process.env, EVENKEEL_KEEP_SHOWN: "" },
+    env: { ...process.env, EVENKEEL_SAVE_COVERAGE: "" },
   });
   return status === 0 ? "" : `${stdout}${stderr}`;
 }

@@ -18,7 +18,7 @@ export async function runStage(stage: TestStage, prefix: string): Promise<TestOu
     env: {
       ...process.env,
       PATH: `${resolve("node_modules/.bin")}${delimiter}${process.env.PATH ?? ""}`,
-      EVENKEEL_KEEP_SHOWN: "true",
+      EVENKEEL_SAVE_COVERAGE: "true",
       ...stage.environment,
     },
   });

@@ -9,19 +9,19 @@ import {
 } from "./coverage-table";
 import { saveTestResults, readRecordings } from "./recordings-file";
 
-const coveragePagePath = "docs/engines.md";
+const coveragePagePath = "docs/development/engine-coverage.md";
 
 /**
- * Saves the results of engine tests. `test/setup/run-tests.ts` checks the results of all stages against the coverage
- * table in docs/engines.md.
+ * Saves the results of engine tests. `tools/setup/run-tests.ts` checks the results of all stages against the coverage
+ * table in docs/development/engine-coverage.md.
  */
 export class EngineCoverageReporter implements Reporter {
   onTestRunEnd(modules: readonly TestModule[]): void {
     const tests = modules.flatMap((module) =>
       [...module.children.allTests()].flatMap((test): readonly EngineTestResult[] => {
         const { state } = test.result();
-        const shown = parseEngineTestTitle(test.name, state === "pending" ? "skipped" : state);
-        return shown === null ? [] : [shown];
+        const result = parseEngineTestTitle(test.name, state === "pending" ? "skipped" : state);
+        return result === null ? [] : [result];
       }),
     );
     const countLiveTests = (state: EngineTestResult["state"]): number =>
@@ -30,10 +30,9 @@ export class EngineCoverageReporter implements Reporter {
       console.log(
         `live scenarios: ${countLiveTests("passed")} passed, ${countLiveTests("failed")} failed, ${countLiveTests("skipped")} not run`,
       );
-    if (process.env.EVENKEEL_KEEP_SHOWN === "true") saveTestResults(tests);
-    // Updates docs/engines.md with the results of this run: `EVENKEEL_DEPTH=write npx vitest run test/setup/depth
-    // test/live/etcd.test.ts`.
-    if (process.env.EVENKEEL_DEPTH === "write") {
+    if (process.env.EVENKEEL_SAVE_COVERAGE === "true") saveTestResults(tests);
+    // `npm run record` sets this variable to update the committed page with the results of its run.
+    if (process.env.EVENKEEL_COVERAGE === "write") {
       const coverage = computeEngineCoverage(readRecordings(), tests);
       writeFileSync(
         coveragePagePath,

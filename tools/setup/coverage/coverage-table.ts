@@ -4,13 +4,12 @@
  * live: <engine> / <A to H, a recovery, or a fault>: <description>
  * recorded: <engine> / <A to H, a recovery, or a fault>: <description>
  */
-export type CoverageLevel = "shown live" | "recorded only" | "not yet";
+export type CoverageLevel = "tested live" | "recorded only" | "not tested";
 
 export interface EngineTestResult {
   readonly kind: "live" | "recorded";
   readonly engine: string;
   readonly row: string;
-  readonly sentence: string;
   readonly state: "passed" | "failed" | "skipped";
 }
 
@@ -24,8 +23,7 @@ export interface EngineRecordings {
 
 export interface CoverageRow {
   readonly row: string;
-  readonly depth: CoverageLevel;
-  readonly shownBy: readonly string[];
+  readonly level: CoverageLevel;
 }
 
 export interface EngineCoverage {
@@ -69,10 +67,10 @@ function listEngineFaults(engine: string): readonly string[] {
  */
 export function parseEngineTestTitle(title: string, state: EngineTestResult["state"]): EngineTestResult | null {
   if (!/^(live|recorded):/.test(title)) return null;
-  const [, kind, engine, row, sentence] = /^(live|recorded): ([a-z-]+) \/ ([A-H]|[a-z0-9-]+): (.+)$/.exec(title) ?? [];
-  if (engine === undefined || row === undefined || sentence === undefined)
-    throw new Error(`a title must read "live: <engine> / <row>: <sentence>", and this one does not: ${title}`);
-  return { kind: kind === "live" ? "live" : "recorded", engine, row, sentence, state };
+  const [, kind, engine, row] = /^(live|recorded): ([a-z-]+) \/ ([A-H]|[a-z0-9-]+): .+$/.exec(title) ?? [];
+  if (engine === undefined || row === undefined)
+    throw new Error(`a title must read "live: <engine> / <row>: <description>", and this one does not: ${title}`);
+  return { kind: kind === "live" ? "live" : "recorded", engine, row, state };
 }
 
 /** Computes the coverage table of each engine. Tests cover a row only if all of its tests that ran have passed. */
@@ -89,32 +87,24 @@ export function computeEngineCoverage(
         own.filter((test) => test.row === row && test.kind === kind && test.state !== "skipped");
       const passed = (kind: EngineTestResult["kind"]): boolean =>
         of(kind).length > 0 && of(kind).every(({ state }) => state === "passed");
-      if (passed("live")) return { row, depth: "shown live", shownBy: listDescriptions(of("live")) };
+      if (passed("live")) return { row, level: "tested live" };
       const isRecorded = passed("recorded") || recorded.has(row);
-      return {
-        row,
-        depth: isRecorded ? "recorded only" : "not yet",
-        shownBy: isRecorded ? listDescriptions(of("recorded")) : [],
-      };
+      return { row, level: isRecorded ? "recorded only" : "not tested" };
     });
     return { engine, rows };
   });
 }
 
-function listDescriptions(tests: readonly EngineTestResult[]): readonly string[] {
-  return [...new Set(tests.map(({ sentence }) => sentence))];
-}
-
-/** Renders the coverage tables as the Markdown of docs/engines.md. */
-export function renderCoveragePage(depths: readonly EngineCoverage[]): string {
-  const sections = depths.map(({ engine, rows }) => {
-    const lines = rows.map(({ row, depth, shownBy }) => `| ${formatRowName(row)} | ${depth} | ${shownBy.join("; ")} |`);
-    return [`## ${engine}`, "", "| what | depth | by |", "| --- | --- | --- |", ...lines].join("\n");
+/** Renders the coverage tables as the Markdown of docs/development/engine-coverage.md. */
+export function renderCoveragePage(coverage: readonly EngineCoverage[]): string {
+  const sections = coverage.map(({ engine, rows }) => {
+    const lines = rows.map(({ row, level }) => `| ${formatRowName(row)} | ${level} |`);
+    return [`## ${engine}`, "", "| Row | Coverage |", "| --- | --- |", ...lines].join("\n");
   });
-  return `# Engines: what is shown of each
+  return `# Test coverage by engine
 
-Written by \`npm run test:all\` from the tests that ran, to \`artifacts/engines.md\`; never by hand. _Shown live_: done on real servers of the lab.
-_Recorded only_: judged on recordings of real servers. _Not yet_: neither. A run fails when this page promises more than it showed.
+This page is generated; [Testing](testing.md#engine-coverage) explains how. A row is a capability (A to H), a recovery or a fault.
+_Tested live_ means on real servers in the lab, and _recorded only_ means on recorded responses of real servers.
 
 ${sections.join("\n\n")}
 `;
@@ -127,7 +117,7 @@ function formatRowName(row: string): string {
 
 /** Returns the coverage levels that the committed page claims, keyed by `<engine> / <row>`. */
 export function parseClaimedCoverage(page: string): ReadonlyMap<string, CoverageLevel> {
-  return new Map([...parseCoverageRows(page)].map(([key, { depth }]) => [key, depth]));
+  return new Map([...parseCoverageRows(page)].map(([key, { level }]) => [key, level]));
 }
 
 function parseCoverageRows(page: string): ReadonlyMap<string, CoverageRow> {
@@ -135,13 +125,9 @@ function parseCoverageRows(page: string): ReadonlyMap<string, CoverageRow> {
   let engine = "";
   for (const line of page.split("\n")) {
     engine = /^## (\S+)$/.exec(line)?.[1] ?? engine;
-    const [, row, depth, by] = /^\| (\S+).*? +\| (shown live|recorded only|not yet) +\| (.*?) *\|$/.exec(line) ?? [];
-    if (row === undefined || depth === undefined) continue;
-    rows.set(`${engine} / ${row}`, {
-      row,
-      depth: depth as CoverageLevel,
-      shownBy: by === undefined || by === "" ? [] : [by],
-    });
+    const [, row, level] = /^\| (\S+).*? +\| (tested live|recorded only|not tested) +\|$/.exec(line) ?? [];
+    if (row === undefined || level === undefined) continue;
+    rows.set(`${engine} / ${row}`, { row, level: level as CoverageLevel });
   }
   return rows;
 }
@@ -152,20 +138,20 @@ function parseCoverageRows(page: string): ReadonlyMap<string, CoverageRow> {
  */
 export function mergeWithCommittedPage(
   page: string,
-  depths: readonly EngineCoverage[],
+  coverage: readonly EngineCoverage[],
   tests: readonly EngineTestResult[],
 ): readonly EngineCoverage[] {
   const committed = parseCoverageRows(page);
   const ran = new Set(tests.filter(({ state }) => state !== "skipped").map(({ engine, row }) => `${engine} / ${row}`));
-  return depths.map((one) => {
+  return coverage.map((one) => {
     const own = new Set(one.rows.map(({ row }) => row));
     const others = [...committed].filter(
-      ([key, { row, depth }]) => key.startsWith(`${one.engine} / `) && !own.has(row) && depth === "shown live",
+      ([key, { row, level }]) => key.startsWith(`${one.engine} / `) && !own.has(row) && level === "tested live",
     );
     const rows = one.rows.map((row) => {
       const key = `${one.engine} / ${row.row}`;
       const before = committed.get(key);
-      return !ran.has(key) && before !== undefined && coverageRank[before.depth] > coverageRank[row.depth]
+      return !ran.has(key) && before !== undefined && coverageRank[before.level] > coverageRank[row.level]
         ? before
         : row;
     });
@@ -174,16 +160,16 @@ export function mergeWithCommittedPage(
       (order.indexOf(`${one.engine} / ${row}`) + order.length) % order.length;
     const leftOut = new Set(tests.map(({ engine, row }) => `${engine} / ${row}`).filter((key) => !ran.has(key)));
     // Do not add a new row to the page if all its scenarios were skipped in this run.
-    const reportedRows = rows.filter(({ row, depth }) => {
+    const reportedRows = rows.filter(({ row, level }) => {
       const key = `${one.engine} / ${row}`;
-      return depth !== "not yet" || committed.has(key) || !leftOut.has(key);
+      return level !== "not tested" || committed.has(key) || !leftOut.has(key);
     });
     const all = [...reportedRows, ...others.map(([, row]) => row)];
     return { ...one, rows: all.sort((first, second) => getRowPosition(first) - getRowPosition(second)) };
   });
 }
 
-const coverageRank: Readonly<Record<CoverageLevel, number>> = { "not yet": 0, "recorded only": 1, "shown live": 2 };
+const coverageRank: Readonly<Record<CoverageLevel, number>> = { "not tested": 0, "recorded only": 1, "tested live": 2 };
 
 /**
  * Lists the page's coverage claims that a run contradicts. A row whose scenarios were all skipped keeps its claim as
@@ -191,17 +177,18 @@ const coverageRank: Readonly<Record<CoverageLevel, number>> = { "not yet": 0, "r
  */
 export function findCoverageRegressions(
   page: string,
-  depths: readonly EngineCoverage[],
+  coverage: readonly EngineCoverage[],
   tests: readonly EngineTestResult[],
   checked: Readonly<Partial<Record<CoverageLevel, boolean>>> = {},
 ): readonly string[] {
   return [...parseClaimedCoverage(page)].flatMap(([key, claimed]) => {
     const [engine = "", row = ""] = key.split(" / ");
-    const shown = depths.find((one) => one.engine === engine)?.rows.find((one) => one.row === row)?.depth ?? "not yet";
-    if (checked[claimed] === false || coverageRank[shown] >= coverageRank[claimed]) return [];
+    const actual =
+      coverage.find((one) => one.engine === engine)?.rows.find((one) => one.row === row)?.level ?? "not tested";
+    if (checked[claimed] === false || coverageRank[actual] >= coverageRank[claimed]) return [];
     const scenarios = tests.filter((test) => test.engine === engine && test.row === row && test.kind === "live");
     const isLeftOut = scenarios.length > 0 && scenarios.every(({ state }) => state === "skipped");
-    if (claimed === "shown live" && isLeftOut) return [];
-    return [`${key}: the page says "${claimed}", the run showed "${shown}"`];
+    if (claimed === "tested live" && isLeftOut) return [];
+    return [`${key}: the page says "${claimed}", the run showed "${actual}"`];
   });
 }

@@ -5,7 +5,7 @@ import type { EngineRecordings, EngineTestResult } from "./coverage-table";
 /** A test writes this file, because tests can load the engines and reporters cannot. */
 const recordingsPath = "artifacts/recordings.json";
 /** The directory of engine test results, with one file for each stage of a run. */
-const resultsDirectory = "artifacts/shown";
+const resultsDirectory = "artifacts/coverage";
 
 export function writeRecordings(all: readonly EngineRecordings[]): void {
   mkdirSync("artifacts", { recursive: true });

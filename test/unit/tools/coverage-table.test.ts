@@ -8,14 +8,14 @@ import {
   parseEngineTestTitle,
   parseClaimedCoverage,
   type EngineTestResult,
-} from "../../../tools/setup/depth/coverage-table";
-import { readRecordedCoverage } from "../../../tools/setup/depth/recordings";
-import { writeRecordings } from "../../../tools/setup/depth/recordings-file";
+} from "../../../tools/setup/coverage/coverage-table";
+import { readRecordedCoverage } from "../../../tools/setup/coverage/recordings";
+import { writeRecordings } from "../../../tools/setup/coverage/recordings-file";
 
 const recordings = [{ engine: "etcd", recoveries: ["move-leader"], recorded: new Set(["B", "leader-killed"]) }];
 const test = (title: string, state: EngineTestResult["state"]): EngineTestResult => parseEngineTestTitle(title, state)!;
 
-function depthsOf(tests: readonly EngineTestResult[]): ReadonlyMap<string, string> {
+function computeLevels(tests: readonly EngineTestResult[]): ReadonlyMap<string, string> {
   return parseClaimedCoverage(renderCoveragePage(computeEngineCoverage(recordings, tests)));
 }
 
@@ -31,7 +31,7 @@ describe("the engine coverage table", () => {
   });
 
   it("marks a row as live only if its tests passed on real servers", () => {
-    const depths = depthsOf([
+    const coverage = computeLevels([
       test("live: etcd / A: finds it", "passed"),
       test("live: etcd / move-leader: moves it", "failed"),
       test("live: etcd / leader-killed: one way", "passed"),
@@ -39,12 +39,12 @@ describe("the engine coverage table", () => {
       test("live: etcd / leader-hung: hangs", "skipped"),
       test("recorded: etcd / G: explains lines", "passed"),
     ]);
-    expect(depths.get("etcd / A")).toBe("shown live");
-    expect(depths.get("etcd / B")).toBe("recorded only");
-    expect(depths.get("etcd / G")).toBe("recorded only");
-    expect(depths.get("etcd / move-leader")).toBe("not yet");
-    expect(depths.get("etcd / leader-killed")).toBe("recorded only");
-    expect(depths.get("etcd / leader-hung")).toBe("not yet");
+    expect(coverage.get("etcd / A")).toBe("tested live");
+    expect(coverage.get("etcd / B")).toBe("recorded only");
+    expect(coverage.get("etcd / G")).toBe("recorded only");
+    expect(coverage.get("etcd / move-leader")).toBe("not tested");
+    expect(coverage.get("etcd / leader-killed")).toBe("recorded only");
+    expect(coverage.get("etcd / leader-hung")).toBe("not tested");
   });
 
   it("detects a page that claims more coverage than the run showed", () => {
@@ -56,7 +56,7 @@ describe("the engine coverage table", () => {
     const gone = [test("live: etcd / A: finds it", "skipped")];
     // Without a lab, the claim for row A holds because its test still exists. The other row no longer has a test.
     expect(findCoverageRegressions(page, computeEngineCoverage(recordings, gone), gone)).toEqual([
-      'etcd / leader-hung: the page says "shown live", the run showed "not yet"',
+      'etcd / leader-hung: the page says "tested live", the run showed "not tested"',
     ]);
   });
 
@@ -74,12 +74,12 @@ describe("the engine coverage table", () => {
   it("is committed with an entry for every engine and recovery", () => {
     const all = engines.map((engine) => readRecordedCoverage(engine.id, engine.recoveries));
     writeRecordings(all);
-    const promises = parseClaimedCoverage(readFileSync("docs/engines.md", "utf8"));
+    const claims = parseClaimedCoverage(readFileSync("docs/development/engine-coverage.md", "utf8"));
     const rows = computeEngineCoverage(all, []).flatMap(({ engine, rows: own }) =>
       own.map(({ row }) => `${engine} / ${row}`),
     );
-    expect(rows.filter((row) => !promises.has(row))).toEqual([]);
-    const past = [...promises].filter(([row, depth]) => depth !== "shown live" && !rows.includes(row));
+    expect(rows.filter((row) => !claims.has(row))).toEqual([]);
+    const past = [...claims].filter(([row, level]) => level !== "tested live" && !rows.includes(row));
     expect(past).toEqual([]);
   });
 });
