@@ -185,32 +185,30 @@ function parseLag(member: JsonObject): number | null {
 
 /** Parses a member's tags. Tag values are user-defined and can have any type: `true`, `0`, `"0"` or a name. */
 function parseTags(tags: JsonObject | null): Pick<ListedMember, "tags" | "isKeptFromLeading"> {
-  const readTagValue = (name: string): string =>
-    tryRead(() => String(tags?.flag(name))) ??
-    tryRead(() => String(tags?.number(name))) ??
-    tryRead(() => tags?.textOrNull(name) ?? "") ??
-    "…";
-  const entries = (tags?.names() ?? []).map((name) => ({ name, value: readTagValue(name) }));
+  if (tags === null) return { tags: [], isKeptFromLeading: false };
+  const noFailover = tags.untyped("nofailover");
+  const priority = formatTagValue(tags.untyped("failover_priority"));
   return {
-    tags: entries.flatMap(({ name, value }) =>
-      value === "false" ? [] : [value === "true" ? name : `${name}=${value}`],
-    ),
-    isKeptFromLeading: entries.some(
-      ({ name, value }) =>
-        (name === "nofailover" && value !== "false") ||
-        (name === "failover_priority" && /^-?\d+$/.test(value) && Number(value) <= 0),
-    ),
+    tags: tags.names().flatMap((name) => {
+      const value = tags.untyped(name);
+      if (value === false || value === null) return [];
+      return [value === true ? name : `${name}=${formatTagValue(value)}`];
+    }),
+    // `nofailover` overrides the priority, even if it is false.
+    isKeptFromLeading: noFailover === null ? /^-?\d+$/.test(priority) && Number(priority) <= 0 : isTruthy(noFailover),
   };
 }
 
-/** Returns null if the field has a different type than `read` expects. */
-function tryRead<T>(read: () => T): T | null {
-  try {
-    return read();
-  } catch (error) {
-    if (error instanceof ParseError) return null;
-    throw error;
-  }
+function formatTagValue(value: unknown): string {
+  return typeof value === "string" || typeof value === "number" ? String(value) : "…";
+}
+
+/**
+ * Patroni tests `nofailover` and `use_pg_rewind` as Python tests any value, so 0 is false but the string "false" is
+ * true.
+ */
+function isTruthy(value: unknown): boolean {
+  return typeof value === "object" && value !== null ? Object.keys(value).length > 0 : Boolean(value);
 }
 
 /** The cluster-wide dynamic configuration, with Patroni's defaults for unset values. */
@@ -221,7 +219,7 @@ export interface ClusterSettings {
   readonly allowedLagBytes: number;
   readonly isSynchronous: boolean;
   /** The raw value of `synchronous_mode`, saved so that it can be restored. Null if unset. */
-  readonly synchronousMode: boolean | string | null;
+  readonly synchronousMode: boolean | number | string | null;
   /** The requested number of synchronous replicas. Patroni uses fewer if not enough are available. */
   readonly synchronousCount: number;
   readonly isStrict: boolean;
@@ -238,34 +236,30 @@ export function parseSettings(text: string): ClusterSettings {
     (readOptionalCount(body, name) ?? defaultSeconds) * 1000;
   const postgresql = body.has("postgresql") ? body.object("postgresql") : null;
   const standbyCluster = body.has("standby_cluster") ? body.object("standby_cluster") : null;
+  const synchronousMode = readRawSetting(body, "synchronous_mode");
   return {
     ttlMs: readSecondsAsMs("ttl", 30),
     loopWaitMs: readSecondsAsMs("loop_wait", 10),
     retryTimeoutMs: readSecondsAsMs("retry_timeout", 10),
     allowedLagBytes: readOptionalCount(body, "maximum_lag_on_failover") ?? 1_048_576,
-    isSynchronous: isSettingEnabled(body, "synchronous_mode"),
-    synchronousMode: body.has("synchronous_mode") ? readRawSetting(body, "synchronous_mode") : null,
+    isSynchronous: isSettingEnabled(body, "synchronous_mode") || String(synchronousMode).toLowerCase() === "quorum",
+    synchronousMode,
     synchronousCount: readOptionalCount(body, "synchronous_node_count") ?? 1,
     isStrict: isSettingEnabled(body, "synchronous_mode_strict"),
     isFailsafe: isSettingEnabled(body, "failsafe_mode"),
-    mayRewind: postgresql !== null && isSettingEnabled(postgresql, "use_pg_rewind"),
+    mayRewind: isTruthy(postgresql?.untyped("use_pg_rewind")),
     mayFollowArchive: standbyCluster?.has("restore_command") === true,
   };
 }
 
-/** Returns whether a setting is enabled. Enabled values include `true`, `on` and, since Patroni 4.0, `quorum`. */
+/** Follows Patroni's `parse_bool`: case is ignored, and a value that it does not know disables the setting. */
 function isSettingEnabled(object: JsonObject, name: string): boolean {
-  const value = readRawSetting(object, name);
-  return typeof value === "string" ? !["off", "false", "no"].includes(value) : value;
+  return ["on", "true", "yes", "1"].includes(String(readRawSetting(object, name)).toLowerCase());
 }
 
-function readRawSetting(object: JsonObject, name: string): boolean | string {
-  try {
-    return object.flag(name);
-  } catch (error) {
-    if (error instanceof ParseError) return object.text(name);
-    throw error;
-  }
+function readRawSetting(object: JsonObject, name: string): boolean | number | string | null {
+  const value = object.untyped(name);
+  return typeof value === "boolean" || typeof value === "number" ? value : object.textOrNull(name);
 }
 
 /** An entry in Patroni's history: the timeline that ended, the reason, the time and, if reported, the new leader. */

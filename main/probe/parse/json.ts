@@ -23,6 +23,8 @@ export interface JsonObject {
   texts(name: string): readonly string[];
   numbers(name: string): readonly number[];
   names(): readonly string[];
+  /** Reads a field whose type the user chooses. A missing field is null. */
+  untyped(name: string): unknown;
 }
 
 export function parseJsonObject(what: string, text: string): JsonObject {
@@ -133,6 +135,10 @@ class ParsedObject implements JsonObject {
 
   names(): readonly string[] {
     return Object.keys(this.fields);
+  }
+
+  untyped(name: string): unknown {
+    return this.get(name) ?? null;
   }
 
   private get(name: string): unknown {

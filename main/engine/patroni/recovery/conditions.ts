@@ -77,6 +77,10 @@ export const {
     now.settings?.isSynchronous === true && listSynchronousStandbys(now).length > 0
       ? null
       : createMessage("patroni/not-synchronous-yet"),
+  synchronousModeOn: (now) =>
+    now.settings?.isSynchronous === true
+      ? null
+      : createMessage(now.settings === null ? "patroni/settings-unread" : "patroni/synchronous-is-off"),
   asynchronous: (now) => (now.settings?.isSynchronous === false ? null : createMessage("patroni/synchronous-is-on")),
   startedAfter: (now, { member, startedAt: before }: MemberParams & { readonly startedAt: number }) => {
     const status = findMember(now, member)?.status;

@@ -90,13 +90,14 @@ export function buildPauseStep(by: PatroniMember, paused: boolean): Step {
  * restores `quorum` (Patroni 4 and newer) instead of `true`.
  */
 export function buildSynchronousModeStep(by: PatroniMember, synchronous: boolean, before: ConfigValue): Step {
-  const on = { title: createMessage("patroni/step.synchronousOn"), shown: conditions.synchronous() };
+  // Only the setting is checked, because the mode must be switched off precisely when no replica is synchronous.
+  const on = { title: createMessage("patroni/step.synchronousOn"), shown: conditions.synchronousModeOn() };
   const off = { title: createMessage("patroni/step.synchronousOff"), shown: conditions.asynchronous() };
   return buildConfigToggleStep(by, "synchronous_mode", { wanted: synchronous, before }, { on, off });
 }
 
 /** A value in Patroni's dynamic configuration. `null` removes the setting. */
-type ConfigValue = boolean | string | null;
+type ConfigValue = boolean | number | string | null;
 
 interface ToggleState {
   readonly title: Step["title"];
