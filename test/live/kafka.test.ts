@@ -278,8 +278,10 @@ describe.skipIf(why !== null)(`Kafka on the lab ${why ?? ""}`, () => {
   it("live: kafka / H: shows incoming messages, reads that miss the page cache, and open files with their limit", async () => {
     const collectMetrics = ({ members }: Assessment) =>
       Object.fromEntries(members[0]?.figures.map(({ name, figure }) => [name, figure]) ?? []);
+    // The message rate has its own timer, and is missing for one interval after a broker gets its first partition to lead.
+    const rates = ["kafka/figure.diskReads", "kafka/figure.messages"];
     const seen = await console.until(
-      (now) => collectMetrics(now)["kafka/figure.diskReads"]?.state === "known",
+      (now) => rates.every((name) => collectMetrics(now)[name]?.state === "known"),
       150_000,
     );
     const limit = await lab.run(

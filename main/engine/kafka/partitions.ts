@@ -36,6 +36,11 @@ export const emptyPartitionCounts: BrokerPartitionCounts = {
   leaderless: 0,
 };
 
+/** Lists the in-sync replicas that are running. The metadata lists a dead broker until the controller removes it. */
+export function listLiveInSync({ inSync }: Pick<Partition, "inSync">, gone: ReadonlySet<number>): readonly number[] {
+  return gone.size === 0 ? inSync : inSync.filter((id) => !gone.has(id));
+}
+
 /**
  * Computes the counts for all brokers in a single pass. Rules, metrics and recoveries need them for every broker, and a
  * large cluster has tens of thousands of partitions.
@@ -46,9 +51,10 @@ export function countPartitionsPerBroker(
   gone: ReadonlySet<number>,
 ): ReadonlyMap<number, BrokerPartitionCounts> {
   const counts = new Map<number, { -readonly [N in keyof BrokerPartitionCounts]: number }>();
-  for (const { leader, replicas, inSync, lacking, least } of partitions) {
+  for (const partition of partitions) {
+    const { leader, replicas, lacking, least } = partition;
     const isEverywhere = replicas.filter((id) => inService.has(id)).length === inService.size;
-    const living = gone.size === 0 ? inSync : inSync.filter((id) => !gone.has(id));
+    const living = listLiveInSync(partition, gone);
     for (const id of replicas) {
       const held = counts.get(id) ?? { ...emptyPartitionCounts };
       counts.set(id, held);

@@ -1,6 +1,6 @@
 import { computeHostTolerance } from "../shared/quorum";
 import type { ClusterLayout } from "./parsers";
-import type { EvaluatedPartition } from "./partitions";
+import { listLiveInSync, type EvaluatedPartition } from "./partitions";
 
 /** How the partitions are distributed over the racks of the active brokers. */
 export interface RackDistribution {
@@ -18,6 +18,7 @@ export interface RackDistribution {
 export function computeRackDistribution(
   brokers: ClusterLayout["brokers"],
   partitions: readonly EvaluatedPartition[],
+  gone: ReadonlySet<number>,
 ): RackDistribution | null {
   const racks = new Map(brokers.flatMap(({ id, rack }) => (rack === null ? [] : [[id, rack] as const])));
   const count = new Set(racks.values()).size;
@@ -30,7 +31,8 @@ export function computeRackDistribution(
   const crowded: EvaluatedPartition[] = [];
   let tolerates: number | null = count - 1;
   for (const partition of partitions) {
-    const { replicas, inSync, least, leader } = partition;
+    const { replicas, least, leader } = partition;
+    const inSync = listLiveInSync(partition, gone);
     const used = replicas.map(getRack).reduce((sum, rack, at, all) => sum + Number(all.indexOf(rack) === at), 0);
     if (used < Math.min(count, replicas.length)) crowded.push(partition);
     if (tolerates === null || least === null) tolerates = null;

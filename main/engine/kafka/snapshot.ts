@@ -133,7 +133,7 @@ export function buildKafkaSnapshot(members: readonly ServerReadings[]): KafkaSna
     layout: reported === null || from === undefined ? null : { brokers: reported.layout.brokers, from },
     partitions,
     offline: listLeaderlessPartitions(members, partitions, inService ?? new Set()),
-    racks: reported === null ? null : computeRackDistribution(reported.layout.brokers, partitions),
+    racks: reported === null ? null : computeRackDistribution(reported.layout.brokers, partitions, gone),
     held: countPartitionsPerBroker(partitions, inService ?? new Set(), gone),
     groups: listConsumerGroups(serving),
     transactions: listOpenTransactions(serving, inService, partitions),
@@ -377,10 +377,10 @@ export function listControllers({ servers }: KafkaSnapshot): readonly KafkaServe
   return servers.filter(({ memberConfig }) => memberConfig.settings.controllerPort !== 0);
 }
 
-/** Lists the partitions that are not led by their preferred replica although that replica is in sync. */
-export function listNonPreferredLeaders({ partitions }: KafkaSnapshot): readonly EvaluatedPartition[] {
+/** Lists the partitions that are not led by their preferred replica although that replica is running and in sync. */
+export function listNonPreferredLeaders({ partitions, gone }: KafkaSnapshot): readonly EvaluatedPartition[] {
   return partitions.filter(
-    ({ leader, replicas: [first = -1], inSync }) => leader >= 0 && leader !== first && inSync.includes(first),
+    ({ leader, replicas: [first = -1], inSync }) => leader >= 0 && leader !== first && inSync.includes(first) && !gone.has(first),
   );
 }
 

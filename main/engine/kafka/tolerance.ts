@@ -1,6 +1,7 @@
 import { createMessage } from "../../../contract/i18n/message";
 import type { FaultTolerance } from "../../../contract/model/tolerance";
 import { computeQuorumTolerance } from "../shared/voting";
+import { listLiveInSync } from "./partitions";
 import { kafkaVoting, listQuorumEvidence } from "./quorum";
 import type { RackDistribution } from "./racks";
 import { usesZooKeeper, type KafkaSnapshot } from "./snapshot";
@@ -10,11 +11,11 @@ import { usesZooKeeper, type KafkaSnapshot } from "./snapshot";
  * `acks=all` writes.
  */
 export function assessKafkaTolerance(snapshot: KafkaSnapshot): readonly FaultTolerance[] {
-  const { layout, partitions, racks } = snapshot;
+  const { layout, partitions, racks, gone } = snapshot;
   const isMinIsrKnown = partitions.every(({ least }) => least !== null);
-  const isrCounts = partitions.map(({ inSync, least, leader }) => ({
-    least: least ?? 0,
-    has: leader < 0 ? 0 : inSync.length,
+  const isrCounts = partitions.map((partition) => ({
+    least: partition.least ?? 0,
+    has: partition.leader < 0 ? 0 : listLiveInSync(partition, gone).length,
   }));
   const [weakest] = isMinIsrKnown
     ? isrCounts.sort((one, other) => one.has - one.least - (other.has - other.least))

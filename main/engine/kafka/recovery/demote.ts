@@ -2,6 +2,7 @@ import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../engine";
 import { emptyPlannedSteps } from "../../shared/member-process";
 import { listPartitionPlacements, formatPlacement } from "../placement";
+import { listLiveInSync } from "../partitions";
 import { getPartitionCounts, findServer, findAdminBroker, type KafkaSnapshot } from "../snapshot";
 import { planBrokerDemotion } from "../rebalance";
 import { summarizePartitions } from "../name-lists";
@@ -31,7 +32,7 @@ export const demoteBroker: RecoveryAction<KafkaSnapshot> = {
   plan: (snapshot, member) => {
     const [server, adminBroker] = [findServer(snapshot, member), findAdminBroker(snapshot)];
     if (server === null || adminBroker === null || snapshot.layout === null) return emptyPlannedSteps;
-    const alone = snapshot.partitions.filter(({ leader, inSync }) => leader === server.nodeId && inSync.length === 1);
+    const alone = snapshot.partitions.filter((one) => one.leader === server.nodeId && listLiveInSync(one, snapshot.gone).length <= 1);
     const stays =
       alone.length === 0 ? [] : [createMessage("kafka/warning.leads-alone", { member, ...summarizePartitions(alone) })];
     const all = planBrokerDemotion(snapshot.partitions, server.nodeId);

@@ -238,6 +238,7 @@ it("rack failure tolerance matches trying every combination of racks", () => {
       const told = judgeRacks(
         places.map((one) => ({ ...one, host: "" })),
         judged,
+        new Set(),
       );
       expect(told?.tolerates).toBe(Math.min(...harmful.map(({ length }) => length)) - 1);
     }),
