@@ -29,7 +29,10 @@ export const rollingRestart: RecoveryAction<EtcdSnapshot> = {
       // down.
       ...snapshot.members.map(({ member }) => checks.soundKeys(snapshot, { member })),
     ];
-    return [...risks.filter((one) => one !== null), ...snapshot.members.flatMap(listEtcdControlBlockers)];
+    const blockers = risks.filter((one) => one !== null);
+    if (blockers.length === 0 && chooseNextLeader(snapshot) === null)
+      blockers.push(createMessage("etcd/no-transfer-target", { member: leader.member }));
+    return [...blockers, ...snapshot.members.flatMap(listEtcdControlBlockers)];
   },
   targets: () => [{ target: allMembersTarget, objections: [] }],
 
