@@ -86,6 +86,8 @@ export interface RedisCall {
   readonly command: readonly [string, ...string[]];
   /** Uses a dedicated connection and closes it after the reply. */
   readonly endsSession?: true;
+  /** Uses a dedicated connection that does not log in. A refusal is returned like any other error reply. */
+  readonly isAnonymous?: true;
 }
 
 export interface RedisLogin {

@@ -1,7 +1,7 @@
 import { createMessage } from "../../../contract/i18n/message";
 import { parseInfoFields } from "../../probe/parse/redis-info";
 import { parseClientList, parseRedisMap, type SlowLogEntry, type ClientListEntry } from "../../probe/parse/redis-lists";
-import { parseStringReply } from "../../probe/parse/redis-reply";
+import { getRedisError, parseRedisReply, parseStringReply } from "../../probe/parse/redis-reply";
 import { ValueUnavailableError, ParseError, type Probe } from "../../probe/probe";
 import {
   createRedisCommandProbe,
@@ -12,6 +12,7 @@ import {
   type RdbSaveSettings,
   type ServerProbes,
 } from "../shared/redis-server/server";
+import { getRedisLogin } from "../shared/redis-server/settings";
 import type { RedisClusterMemberConfig } from "./settings";
 import { parseClusterNodes, type KnownNode } from "./topology";
 
@@ -82,7 +83,17 @@ export function parseClusterSettings(text: string): ClusterSettings {
   };
 }
 
+/** Parses the reply to a PING that was sent without a login. */
+function parseLoginRequired(text: string): boolean {
+  const problem = getRedisError(parseRedisReply("PING", text));
+  if (problem === null) return false;
+  if (/^(NOAUTH|NOPERM)/.test(problem)) return true;
+  throw new ValueUnavailableError(createMessage("probe/service-refuses", { problem }));
+}
+
 const settingsIntervalMs = 60_000;
+/** The check opens a connection of its own. Every plan repeats it. */
+const loginCheckIntervalMs = 600_000;
 
 export interface RedisClusterProbes extends ServerProbes, Readonly<Record<string, Probe<unknown>>> {
   readonly nodes: Probe<readonly KnownNode[]>;
@@ -93,6 +104,7 @@ export interface RedisClusterProbes extends ServerProbes, Readonly<Record<string
   readonly slowCalls: Probe<readonly SlowLogEntry[]>;
   readonly replicasNeeded: Probe<number>;
   readonly saving: Probe<RdbSaveSettings>;
+  readonly requiresLogin: Probe<boolean>;
 }
 
 export function createRedisClusterProbes(memberConfig: RedisClusterMemberConfig): RedisClusterProbes {
@@ -110,5 +122,9 @@ export function createRedisClusterProbes(memberConfig: RedisClusterMemberConfig)
     slowCalls: createSlowLogProbe(memberConfig),
     replicasNeeded: createMinReplicasProbe(memberConfig),
     saving: createRdbSettingsProbe(memberConfig),
+    requiresLogin: {
+      ...createRedisCommandProbe(memberConfig, ["PING"], parseLoginRequired, loginCheckIntervalMs),
+      ask: { kind: "redis", login: getRedisLogin(memberConfig), command: ["PING"], isAnonymous: true },
+    },
   };
 }

@@ -21,6 +21,7 @@ export interface ClusterNode extends RedisServer {
   readonly state: Reading<ClusterState>;
   readonly settings: Reading<ClusterSettings>;
   readonly replicas: Reading<readonly ClientListEntry[]>;
+  readonly requiresLogin: Reading<boolean>;
   /** The node ID that the server reports, or else the one saved by discovery. */
   readonly id: string;
   /** The node's own (`myself`) entry in CLUSTER NODES. Null if the node does not respond. */

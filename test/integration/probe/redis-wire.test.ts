@@ -5,6 +5,9 @@ import { tmpdir, userInfo } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { systemClock } from "../../../main/clock";
+import { redisClusterEngine } from "../../../main/engine/redis-cluster";
+import { createRedisClusterProbes } from "../../../main/engine/redis-cluster/probes";
+import { buildMemberConfig } from "../../../main/monitor/gather";
 import { parseRedisInfo } from "../../../main/probe/parse/redis-info";
 import type { RedisCall } from "../../../main/probe/probe";
 import { OutcomeUnknownError } from "../../../main/probe/wire/service-login";
@@ -113,6 +116,18 @@ describe.skipIf(missing === true)("calls to a real redis-server behind a real ss
     expect(JSON.parse(await call(open.port, ["CLUSTER", "NODES"]))).toEqual({
       error: "ERR This instance has cluster support disabled",
     });
+  });
+
+  it("returns the refusal of an anonymous call, and uses no password for it", async () => {
+    const ping = (port: number) => {
+      const login = { target: { kind: "tcp", host: "127.0.0.1", port }, user: "" } as const;
+      return wire.call(node, { kind: "redis", login, command: ["PING"], isAnonymous: true }, 3_000);
+    };
+    const { parse } = createRedisClusterProbes(
+      buildMemberConfig(redisClusterEngine, { member: "r", node: "node", settings: { port: locked.port } }),
+    ).requiresLogin;
+    expect([parse(await ping(open.port)), parse(await ping(locked.port))]).toEqual([false, true]);
+    expect([accepted, refused]).toEqual([[], []]);
   });
 
   it("matches each reply to its call when twenty calls share one connection", async () => {

@@ -3,10 +3,10 @@ import type { Detection } from "../../engine";
 import { getMetricNumber } from "../../shared/metric-values";
 import {
   isFullSyncInProgress,
-  buildLastContactParams,
   buildLinkDownParams,
   createMemberSubject,
 } from "../../shared/redis-server/health";
+import { detectLag } from "../../shared/redis-server/replica-health";
 import { getReplicationInfo } from "../../shared/redis-server/server";
 import { getClusterLagMetric } from "../members";
 import {
@@ -21,18 +21,6 @@ import {
 import { formatSlotRanges } from "../topology";
 import { listShardEvidence } from "./shards";
 import { clusterSubject, type RedisClusterRule, listViewEvidence } from "./views";
-
-/**
- * Lag threshold as a fraction of the replication backlog. If lag exceeds the whole backlog, the next disconnect forces
- * a full resync.
- */
-const lagWatchBacklogRatio = 0.1;
-
-/**
- * Threshold for the time since a replica last received data from its master. The master pings every 10 seconds
- * (`repl-ping-replica-period`).
- */
-const lagWatchSeconds = 20;
 
 export const replicaLinkDownRule: RedisClusterRule = {
   code: "redis-cluster/ReplicaLinkDown",
@@ -55,19 +43,8 @@ export const replicaLaggingRule: RedisClusterRule = {
   level: "watch",
   find: (snapshot) =>
     snapshot.nodes.flatMap((node): readonly Detection[] => {
-      const replication = getReplicationInfo(node);
-      const bytes = getMetricNumber(getClusterLagMetric(snapshot, node));
-      if (replication?.role !== "replica" || bytes === null) return [];
-      const isUnresponsive = replication.isLinkUp && (replication.lastHeardSeconds ?? 0) > lagWatchSeconds;
-      if (bytes <= replication.backlogBytes * lagWatchBacklogRatio && !isUnresponsive) return [];
-      const facts = {
-        member: node.member,
-        lagBytes: bytes,
-        backlogBytes: replication.backlogBytes,
-        ...buildLastContactParams("redis-cluster", replication),
-      };
-      const level = bytes > replication.backlogBytes ? "degraded" : "watch";
-      return [{ subject: createMemberSubject(node), facts, evidence: [node.info.evidence.id], level }];
+      const lag = detectLag("redis-cluster", node, getMetricNumber(getClusterLagMetric(snapshot, node)));
+      return lag === null ? [] : [{ subject: createMemberSubject(node), evidence: [node.info.evidence.id], ...lag }];
     }),
 };
 

@@ -135,7 +135,11 @@ export const finishSlotMigrationAction: RecoveryAction<ClusterSnapshot> = {
   objections: (snapshot) => {
     if (!snapshot.nodes.some(({ own }) => (own?.openSlots.length ?? 0) > 0))
       return [createMessage("redis-cluster/no-slot-open")];
-    return [checkAllMastersServing(snapshot), checkNoSlotConflict(snapshot)].filter((reason) => reason !== null);
+    return [
+      checkAllMastersServing(snapshot),
+      checkNoSlotConflict(snapshot),
+      checkNoLoginRequired(snapshot, "fix"),
+    ].filter((reason) => reason !== null);
   },
   targets: () => [{ target: allMastersTarget, objections: [] }],
   plan: (snapshot) => {
@@ -160,6 +164,14 @@ export const finishSlotMigrationAction: RecoveryAction<ClusterSnapshot> = {
     };
   },
 };
+
+/** redis-cli connects to every node, replicas included, and gets no password from Evenkeel. */
+function checkNoLoginRequired({ nodes }: ClusterSnapshot, verb: "fix" | "rebalance"): Message | null {
+  const locked = nodes.filter(({ requiresLogin }) => requiresLogin.kind === "value" && requiresLogin.value);
+  return locked.length === 0
+    ? null
+    : createMessage("redis-cluster/tool-needs-password", { members: joinMemberNames(locked), verb });
+}
 
 function checkNoSlotConflict(snapshot: ClusterSnapshot): Message | null {
   const twice = findSlotConflicts(snapshot)[0];
@@ -195,6 +207,7 @@ function createRebalanceAction(balanceBy: BalanceMeasure): RecoveryAction<Cluste
         checkAllMastersServing(snapshot),
         checkNoOpenSlots(snapshot),
         checkNoSlotConflict(snapshot),
+        checkNoLoginRequired(snapshot, "rebalance"),
       ].filter((one) => one !== null);
     },
     targets: () => [{ target: allMastersTarget, objections: [] }],

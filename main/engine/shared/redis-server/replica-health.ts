@@ -5,9 +5,13 @@ import { getReplicationInfo, type RedisEngine, type RedisServer } from "./server
 
 type Detected = Omit<Detection, "subject" | "evidence">;
 
+/** A fraction of the replication backlog. If the lag exceeds the whole backlog, the next disconnect forces a full resync. */
 const lagWatchBacklogRatio = 0.1;
-/** An idle master pings its replicas every ten seconds (`repl-ping-replica-period`). */
-const lagWatchSeconds = 10;
+/**
+ * Twice the interval at which an idle master pings its replicas (`repl-ping-replica-period`). The timer runs slightly
+ * late and the age is reported in whole seconds, so a healthy replica sometimes reports 11.
+ */
+const lagWatchSeconds = 20;
 
 export function detectLinkDown(engine: RedisEngine, server: RedisServer, master: string): Detected | null {
   const replication = getReplicationInfo(server);
