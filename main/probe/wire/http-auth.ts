@@ -77,7 +77,11 @@ export function withHttpAuthentication(wire: HttpClient, passwords: PasswordSour
           problem: said.trim(),
         });
       const isOff = said.includes("authentication is not enabled");
-      return { isRight: isOff, answer: null, said: said.trim().slice(0, 200) };
+      const problem = said.trim().slice(0, 200) || String(status);
+      // A member without a leader cannot check any password, and must not make Evenkeel discard the right one.
+      if (!isOff && status !== 401 && !said.includes("authentication failed"))
+        throw new WireError("statement-failed", { ...buildErrorContext(access, login), problem });
+      return { isRight: isOff, answer: null, said: problem };
     });
 
   async function callWithToken(

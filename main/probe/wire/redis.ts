@@ -49,19 +49,26 @@ export function createRedisClient(passwords: PasswordSource): RedisClient {
     const key = JSON.stringify([access.node, login]);
     const existing = sessions.get(key);
     if (existing !== undefined) return existing;
-    const made = openSession(access, login, deadlineMs, passwords, () => sessions.delete(key));
+    const made = openSession(access, login, deadlineMs, passwords, () => forget());
+    // A session that ends late must not remove its replacement, which would leak that connection.
+    const forget = (): void => {
+      if (sessions.get(key) === made) sessions.delete(key);
+    };
     sessions.set(key, made);
-    made.catch(() => sessions.delete(key));
+    made.catch(forget);
     return made;
   }
 
   return {
-    call: async (access, { login, command, endsSession }, deadlineMs, maxBytes, beforeSend) => {
+    call: async (access, { login, command, endsSession, isAnonymous }, deadlineMs, maxBytes, beforeSend) => {
       const remainingMs = startCallTimer(deadlineMs, passwords, access.node);
       const about = buildErrorContext(access, login);
-      const session = await (endsSession === true
-        ? openSession(access, login, deadlineMs, passwords, () => undefined)
-        : getOrOpenSession(access, login, deadlineMs));
+      const isDedicated = endsSession === true || isAnonymous === true;
+      const session = await (isAnonymous === true
+        ? createSession(await access.dial(login.target, { deadlineMs }), about, deadlineMs, () => undefined)
+        : isDedicated
+          ? openSession(access, login, deadlineMs, passwords, () => undefined)
+          : getOrOpenSession(access, login, deadlineMs));
       if (!session.isUsable()) throw new WireError("connection-lost", { ...about, problem: "it had just ended" });
       const leftMs = remainingMs();
       beforeSend();
@@ -72,8 +79,8 @@ export function createRedisClient(passwords: PasswordSource): RedisClient {
         .catch((error: unknown) => {
           throw error instanceof WireError ? new OutcomeUnknownError(error) : error;
         })
-        .finally(() => endsSession && session.drop());
-      return JSON.stringify(throwIfAccessDenied(reply, about));
+        .finally(() => isDedicated && session.drop());
+      return JSON.stringify(isAnonymous === true ? reply : throwIfAccessDenied(reply, about));
     },
     close: () => {
       for (const session of sessions.values())
@@ -150,6 +157,9 @@ async function logIn(
     const words = login.user === "" ? ["AUTH", tried.secret] : ["AUTH", login.user, tried.secret];
     const reply = await withDeadline(session.send(words, maxLoginBytes), deadlineMs, about, session.silence);
     const problem = getRedisError(reply);
+    // Other errors, such as BUSY, say nothing about the password.
+    if (problem !== null && !/^WRONGPASS|invalid password/.test(problem))
+      throw new WireError("statement-failed", { ...about, problem });
     isRight = problem === null;
     if (problem !== null) throw new WireError("login-refused", { ...about, problem });
   } finally {

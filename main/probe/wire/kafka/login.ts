@@ -49,9 +49,8 @@ export async function openAuthenticatedSession(
     }
     session.drop();
   }
-  throw (
-    refusal ?? new WireError("login-refused", { ...about, problem: `it takes ${known?.join(", ") ?? "none"} only` })
-  );
+  const offered = known?.join(", ") ?? "none";
+  throw refusal ?? new WireError("login-refused", { ...about, offered, problem: `it takes ${offered} only` });
 }
 
 /** Runs the SASL exchange. Returns the session lifetime in milliseconds, or 0 if it is unlimited. */

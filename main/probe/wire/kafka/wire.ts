@@ -167,7 +167,8 @@ async function connectAndLogIn(
     if (lifetimeMs > 0) setTimeout(() => retireSession(session, onClosed), lifetimeMs * sessionRenewalFraction).unref();
     return markOpen(session);
   } catch (error) {
-    if (error instanceof WireError && error.kind === "login-refused") isRight = false;
+    // A broker that offers no usable mechanism has not checked the password.
+    if (error instanceof WireError && error.kind === "login-refused" && !("offered" in error.facts)) isRight = false;
     throw error;
   } finally {
     tried.settle(isRight);
