@@ -5,6 +5,7 @@ import {
   type PreflightRecovery,
 } from "../../contract/model/preflight";
 import { createMessage } from "../../contract/i18n/message";
+import { readPasswordFile } from "../core/credentials/password-file";
 import { requestCore, resolveClusterId, type CommandContext } from "./context";
 import type { CoreCommand } from "./definition";
 import { toJsonMessage } from "./output";
@@ -27,12 +28,15 @@ async function runDoctor(context: CommandContext, name: string): Promise<number>
   const { deps, translate } = context;
   const preflight = await requestCore(context, "preflight:run", { clusterId: await resolveClusterId(context, name) });
   const counts = countByStatus(preflight);
-  const code = counts.blocked + preflight.problems.length > 0 ? 1 : counts.wouldWork === 0 ? 3 : 0;
+  // Checked even if no password was needed just now, because `watch` refuses to start with such a file.
+  const passwords = await readPasswordFile(process.env);
+  const problems = [...("problem" in passwords ? [passwords.problem] : []), ...preflight.problems];
+  const code = counts.blocked + problems.length > 0 ? 1 : counts.wouldWork === 0 ? 3 : 0;
   const status = { 0: "OK", 1: "WARNING", 3: "UNKNOWN" }[code];
   context.data({
     status,
     cluster: preflight.name,
-    problems: preflight.problems.map((one) => toJsonMessage(context, one)),
+    problems: problems.map((one) => toJsonMessage(context, one)),
     recoveries: preflight.recoveries.map((recovery) => ({
       action: recovery.action,
       status: recovery.status,
@@ -47,7 +51,7 @@ async function runDoctor(context: CommandContext, name: string): Promise<number>
   deps.out(
     `EVENKEEL ${status} - ${translate(createMessage("discover/preflight.summary", { name: preflight.name, ...counts }))}`,
   );
-  for (const problem of preflight.problems) deps.out(translate(problem));
+  for (const problem of problems) deps.out(translate(problem));
   for (const line of preflight.recoveries.flatMap((recovery) => formatRecovery(context, recovery))) deps.out(line);
   return code;
 }

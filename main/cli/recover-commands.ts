@@ -140,6 +140,7 @@ export const actionsCommand: CoreCommand = {
     context.data({ cluster: name, blockers: blockers.map((one) => toJsonMessage(context, one)), actions: rows });
     const heading = (last: "what" | "why-not"): readonly string[] =>
       (["action", "target", "risk", last] as const).map((column) => translate(createMessage(`cli/column.${column}`)));
+    const describeRisk = ({ risk }: ActionRow): string => translate(createMessage(`cli/risk.${risk}`));
     const open = rows.filter((row) => row.blockers.length === 0);
     const closed = rows.filter((row) => row.blockers.length > 0);
     for (const blocker of blockers) deps.out(translate(blocker));
@@ -151,14 +152,14 @@ export const actionsCommand: CoreCommand = {
       ),
     );
     if (open.length > 0)
-      printTable(context, [heading("what"), ...open.map((row) => [row.name, row.target ?? "-", row.risk, row.title])]);
+      printTable(context, [heading("what"), ...open.map((row) => [row.name, row.target ?? "-", describeRisk(row), row.title])]);
     if (closed.length === 0) return 0;
     deps.out("");
     deps.out(translate(createMessage("cli/actions.not-now")));
     const reasons = closed.map((row) => [
       row.name,
       row.target ?? "-",
-      row.risk,
+      describeRisk(row),
       row.blockers.map(({ text }) => text).join(" "),
     ]);
     printTable(context, [heading("why-not"), ...reasons]);

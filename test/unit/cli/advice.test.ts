@@ -1,0 +1,50 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, it, onTestFinished, vi } from "vitest";
+import { formatMessage } from "../../../contract/i18n/format-message";
+import { doctorCommand } from "../../../main/cli/doctor-command";
+import { actionsCommand } from "../../../main/cli/recover-commands";
+import { catalogues } from "../../../main/core/catalogue";
+import { assessAltered } from "../../support/altered";
+
+/** Runs a command against fixed replies of the core. */
+async function run(command, replies) {
+  const lines = [];
+  let data;
+  const all = { "fleet:read": [{ clusterId: "1", name: "orders" }], ...replies };
+  const context = {
+    core: { handle: async (channel) => ({ ok: true, value: all[channel] }) },
+    deps: { out: (line) => lines.push(line) },
+    translate: (message) => formatMessage(catalogues.en, "en", message),
+    styled: (line) => lines.push(line),
+    data: (value) => (data = value),
+  };
+  const code = await command.run(context, ["orders"], {});
+  return { code, text: lines.join("\n"), data };
+}
+
+it.each([
+  [0o600, 0, []],
+  [0o640, 1, ["alerts/password-file-exposed"]],
+])("doctor checks a password file of mode %i although no password was needed", async (mode, exitCode, problems) => {
+  const directory = mkdtempSync(join(tmpdir(), "evenkeel-doctor-"));
+  onTestFinished(() => {
+    vi.unstubAllEnvs();
+    rmSync(directory, { recursive: true });
+  });
+  const path = join(directory, "passwords");
+  writeFileSync(path, "*:*:*:secret\n", { mode });
+  vi.stubEnv("EVENKEEL_PASSWORD_FILE", path);
+  const recoveries = [{ action: "etcd/defragment", status: "would-work", checks: [], reasons: [] }];
+  const { code, text, data } = await run(doctorCommand, { "preflight:run": { name: "orders", problems: [], recoveries } });
+  expect([code, data.problems.map((one) => one.code), text.includes(path)]).toEqual([exitCode, problems, exitCode === 1]);
+});
+
+it("actions prints the risk in words, and keeps its code in JSON", async () => {
+  const assessment = assessAltered("etcd", "healthy", (raw) => raw);
+  const { text, data } = await run(actionsCommand, { "cluster:read": assessment, "preferences:read": { readOnly: true } });
+  expect(text).toContain("brief interruption");
+  expect(text).not.toMatch(/\bR[0-3]\b/);
+  expect(data.actions.map(({ risk }) => risk)).toContain("R2");
+});
