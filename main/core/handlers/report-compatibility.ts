@@ -1,4 +1,4 @@
-import type { PlanStep } from "../../../contract/model/recovery";
+import type { PlanStep, RunRecord } from "../../../contract/model/recovery";
 import type { Report } from "../../../contract/model/report";
 
 export type ReportSchemaVersion = 1 | 2;
@@ -20,12 +20,22 @@ export function convertReport(report: Report, version: ReportSchemaVersion): obj
     ...addOldKeys(step),
     undo: step.undo.kind === "by" ? addOldKeys(step.undo) : step.undo,
   });
-  return {
-    ...report,
-    schema: `evenkeel-report/${version}`,
-    runs: report.runs.map((run) => ({
+  const convertRuns = (owner: { readonly runs: readonly RunRecord[] }): object => ({
+    ...owner,
+    runs: owner.runs.map((run) => ({
       ...run,
       steps: run.steps.map((one) => ({ ...one, step: convertStep(one.step) })),
     })),
+  });
+  const { period } = report;
+  return {
+    ...convertRuns(report),
+    schema: `evenkeel-report/${version}`,
+    period: {
+      ...period,
+      incidents: period.incidents.map(convertRuns),
+      ...(period.planned !== undefined && { planned: period.planned.map(convertRuns) }),
+      between: convertRuns(period.between),
+    },
   };
 }
