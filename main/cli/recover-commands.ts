@@ -152,7 +152,10 @@ export const actionsCommand: CoreCommand = {
       ),
     );
     if (open.length > 0)
-      printTable(context, [heading("what"), ...open.map((row) => [row.name, row.target ?? "-", describeRisk(row), row.title])]);
+      printTable(context, [
+        heading("what"),
+        ...open.map((row) => [row.name, row.target ?? "-", describeRisk(row), row.title]),
+      ]);
     if (closed.length === 0) return 0;
     deps.out("");
     deps.out(translate(createMessage("cli/actions.not-now")));

@@ -73,8 +73,11 @@ function capitalize(word: string): string {
   return word.charAt(0).toUpperCase() + word.slice(1);
 }
 
+/** The blank hosts and the monitoring host use the addresses from here on. */
+const firstReservedNumber = 200;
+
 /**
- * Returns the start of the next free block of ten host addresses. The last octet must be unique across all lab
+ * Returns the start of the first free block of ten host addresses. The last octet must be unique across all lab
  * clusters.
  */
 function findFreeAddressBlock(root: string): number {
@@ -82,5 +85,7 @@ function findFreeAddressBlock(root: string): number {
   const taken = readdirSync(folder).flatMap((file) =>
     [...read(folder, file).matchAll(/lastNumber: (\d+)/g)].map((found) => Number(found[1])),
   );
-  return 10 * (Math.floor(Math.max(...taken) / 10) + 1);
+  for (let start = 10; start < firstReservedNumber; start += 10)
+    if (!taken.some((number) => number >= start && number < start + 10)) return start;
+  throw new Error("No block of ten host addresses is free. Merge two blocks in tools/lab/clusters first.");
 }

@@ -380,7 +380,8 @@ export function listControllers({ servers }: KafkaSnapshot): readonly KafkaServe
 /** Lists the partitions that are not led by their preferred replica although that replica is running and in sync. */
 export function listNonPreferredLeaders({ partitions, gone }: KafkaSnapshot): readonly EvaluatedPartition[] {
   return partitions.filter(
-    ({ leader, replicas: [first = -1], inSync }) => leader >= 0 && leader !== first && inSync.includes(first) && !gone.has(first),
+    ({ leader, replicas: [first = -1], inSync }) =>
+      leader >= 0 && leader !== first && inSync.includes(first) && !gone.has(first),
   );
 }
 

@@ -15,7 +15,7 @@ it("chooses the newest server and skips installations that are too old, broken o
     return join(root, version);
   };
   const unusable = [install("12.22"), install("17.2", ["psql"]), install("18.1", undefined, 127), join(root, "none")];
-  expect(chooseNewestBinaries(unusable)).toBeNull();
+  expect(chooseNewestBinaries([...unusable, install("14.12")])).toBeNull();
   expect(chooseNewestBinaries([...unusable, install("13.9"), install("16beta1")])).toMatchObject({ major: 16 });
 });
 

@@ -1,8 +1,9 @@
 import { spawnSync } from "node:child_process";
-import { cpSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterEach, expect, it } from "vitest";
+import { clusterRecipes } from "../../../tools/lab/clusters/recipes";
 import { writeEngine } from "../../../tools/new-engine/write-engine";
 
 const here = resolve(import.meta.dirname, "../../..");
@@ -26,6 +27,11 @@ it("generates an engine that passes the type, lint, import and message checks", 
     cpSync(join(here, file), join(root, file));
   symlinkSync(join(here, "node_modules"), join(root, "node_modules"));
   const written = writeEngine(root, "sample-store");
+  const recipe = readFileSync(join(root, "tools/lab/clusters/sample-store.ts"), "utf8");
+  const firstNumber = Number(/lastNumber: (\d+)/.exec(recipe)?.[1]);
+  const taken = clusterRecipes.flatMap(({ hosts }) => hosts.map(({ lastNumber }) => lastNumber));
+  expect(firstNumber + 9).toBeLessThan(255);
+  expect(taken.filter((number) => number > firstNumber && number <= firstNumber + 9)).toEqual([]);
   const sources = written.filter((file) => file.endsWith(".ts"));
   const include = [...sources, "main/**/*.d.ts", "test/**/*.d.ts"];
   writeFileSync(join(root, "own.json"), JSON.stringify({ extends: "./tsconfig.json", include }));

@@ -37,13 +37,22 @@ it.each([
   writeFileSync(path, "*:*:*:secret\n", { mode });
   vi.stubEnv("EVENKEEL_PASSWORD_FILE", path);
   const recoveries = [{ action: "etcd/defragment", status: "would-work", checks: [], reasons: [] }];
-  const { code, text, data } = await run(doctorCommand, { "preflight:run": { name: "orders", problems: [], recoveries } });
-  expect([code, data.problems.map((one) => one.code), text.includes(path)]).toEqual([exitCode, problems, exitCode === 1]);
+  const { code, text, data } = await run(doctorCommand, {
+    "preflight:run": { name: "orders", problems: [], recoveries },
+  });
+  expect([code, data.problems.map((one) => one.code), text.includes(path)]).toEqual([
+    exitCode,
+    problems,
+    exitCode === 1,
+  ]);
 });
 
 it("actions prints the risk in words, and keeps its code in JSON", async () => {
   const assessment = assessAltered("etcd", "healthy", (raw) => raw);
-  const { text, data } = await run(actionsCommand, { "cluster:read": assessment, "preferences:read": { readOnly: true } });
+  const { text, data } = await run(actionsCommand, {
+    "cluster:read": assessment,
+    "preferences:read": { readOnly: true },
+  });
   expect(text).toContain("brief interruption");
   expect(text).not.toMatch(/\bR[0-3]\b/);
   expect(data.actions.map(({ risk }) => risk)).toContain("R2");

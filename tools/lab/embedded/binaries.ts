@@ -14,8 +14,8 @@ export interface PostgresBinaries {
   readonly hasRewind: boolean;
 }
 
-/** The minimum version is 13 because the cluster's configuration uses wal_keep_size and max_slot_wal_keep_size. */
-export const minPostgresMajor = 13;
+/** The minimum version is 15 because the standbys are copied with pg_backup_start. */
+export const minPostgresMajor = 15;
 
 const cache = resolve(import.meta.dirname, "../../../.cache");
 export const debianPostgresDirectory = join(cache, "postgresql-debian");

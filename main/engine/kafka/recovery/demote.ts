@@ -32,7 +32,9 @@ export const demoteBroker: RecoveryAction<KafkaSnapshot> = {
   plan: (snapshot, member) => {
     const [server, adminBroker] = [findServer(snapshot, member), findAdminBroker(snapshot)];
     if (server === null || adminBroker === null || snapshot.layout === null) return emptyPlannedSteps;
-    const alone = snapshot.partitions.filter((one) => one.leader === server.nodeId && listLiveInSync(one, snapshot.gone).length <= 1);
+    const alone = snapshot.partitions.filter(
+      (one) => one.leader === server.nodeId && listLiveInSync(one, snapshot.gone).length <= 1,
+    );
     const stays =
       alone.length === 0 ? [] : [createMessage("kafka/warning.leads-alone", { member, ...summarizePartitions(alone) })];
     const all = planBrokerDemotion(snapshot.partitions, server.nodeId);

@@ -1,11 +1,7 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { Detection } from "../../engine";
 import { getMetricNumber } from "../../shared/metric-values";
-import {
-  isFullSyncInProgress,
-  buildLinkDownParams,
-  createMemberSubject,
-} from "../../shared/redis-server/health";
+import { isFullSyncInProgress, buildLinkDownParams, createMemberSubject } from "../../shared/redis-server/health";
 import { detectLag } from "../../shared/redis-server/replica-health";
 import { getReplicationInfo } from "../../shared/redis-server/server";
 import { getClusterLagMetric } from "../members";

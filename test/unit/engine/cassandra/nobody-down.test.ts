@@ -2,6 +2,9 @@ import { expect, it } from "vitest";
 import { formatMessage } from "../../../../contract/i18n/format-message";
 import { catalogues } from "../../../../main/core/catalogue";
 
-it.each(["cassandra/RowsRefused", "cassandra/LoginsUnavailable"])("%s says so if no node is known to be down", (code) => {
-  expect(formatMessage(catalogues.en, "en", { code, facts: { down: "" } })).toMatch(/: none\.$/);
-});
+it.each(["cassandra/RowsRefused", "cassandra/LoginsUnavailable"])(
+  "%s says so if no node is known to be down",
+  (code) => {
+    expect(formatMessage(catalogues.en, "en", { code, facts: { down: "" } })).toMatch(/: none\.$/);
+  },
+);

@@ -1,6 +1,9 @@
 import { expect, it } from "vitest";
 import { redisClusterEngine } from "../../../../main/engine/redis-cluster";
-import { finishSlotMigrationAction, rebalanceBySlotsAction } from "../../../../main/engine/redis-cluster/recovery/slots";
+import {
+  finishSlotMigrationAction,
+  rebalanceBySlotsAction,
+} from "../../../../main/engine/redis-cluster/recovery/slots";
 import { replayCase } from "../../../../tools/record/case";
 
 const engine = redisClusterEngine.open((opened) => opened);
