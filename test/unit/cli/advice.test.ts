@@ -14,7 +14,7 @@ async function run(command, replies) {
   let data;
   const all = { "fleet:read": [{ clusterId: "1", name: "orders" }], ...replies };
   const context = {
-    core: { handle: async (channel) => ({ ok: true, value: all[channel] }) },
+    core: { handle: (channel) => Promise.resolve({ ok: true, value: all[channel] }) },
     deps: { out: (line) => lines.push(line) },
     translate: (message) => formatMessage(catalogues.en, "en", message),
     styled: (line) => lines.push(line),

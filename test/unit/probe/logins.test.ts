@@ -18,7 +18,7 @@ function recordVerdicts() {
 /** A node whose streams exist only in memory. `reply` returns the RESP reply to a command. */
 function createRedisNode(reply) {
   const streams = [];
-  const dial = async () => {
+  const dial = () => {
     const stream = new Duplex({
       read: () => undefined,
       write(chunk, _encoding, done) {
@@ -27,7 +27,7 @@ function createRedisNode(reply) {
       },
     });
     streams.push(stream);
-    return stream;
+    return Promise.resolve(stream);
   };
   return { node: "n1", dial, streams };
 }
@@ -41,7 +41,7 @@ it.each([
   [503, "etcdserver: request timed out", "statement-failed", null],
 ])("etcd's %i %j to a login is reported as %s", async (status, error, kind, verdict) => {
   const { verdicts, passwords } = recordVerdicts();
-  const wire = { call: async () => `HTTP/1.1 ${status} Error\n\n${JSON.stringify({ error })}` };
+  const wire = { call: () => Promise.resolve(`HTTP/1.1 ${status} Error\n\n${JSON.stringify({ error })}`) };
   const login = { service: "etcd", target, tls: null, account: { by: "etcd-token", user: "root" } };
   const call = { kind: "http", login, method: "GET", path: "/version" };
   await expect(withHttpAuthentication(wire, passwords).call({ node: "n1" }, call)).rejects.toMatchObject({ kind });
