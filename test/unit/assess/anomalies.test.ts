@@ -224,7 +224,7 @@ describe("an anomaly", () => {
       "Latency on r3: 41 ms. Most similar servers are at 12 ms to 12 ms.",
     ]);
     expect(saidAfter(start, 5, still({ r1: 41 }), { usual: usual(8, 15) })).toEqual([
-      "Latency on r1: 41 ms. No server of the cluster had more than 15 ms at this time of day.",
+      "Latency on r1: 41 ms. At this time of day, the cluster's servers usually stay at or below 15 ms.",
     ]);
     expect(saidAfter(start, 5, still({}, 41), { usual: usual(8, 15) })).toEqual([
       "Latency rose on 6 of 6 servers and is now 41 ms to 41 ms. The usual range at this time of day is 8 ms to 15 ms.",
