@@ -1,27 +1,77 @@
-/**
- * Limits how many tasks run at once; the others wait in a queue. A task releases its slot when it finishes or after
- * `atWorkMs`, because by then it is waiting for I/O and not using the CPU.
- */
-export function createLimiter(maxConcurrent: number, maxHoldMs: number): <T>(work: () => Promise<T>) => Promise<T> {
-  const waiting: (() => void)[] = [];
+/** Limits how many tasks hold a slot at once. The others wait in a queue, in order of arrival. */
+export interface Limiter {
+  /**
+   * Waits for a slot and resolves with an idempotent function that releases it. Aborting `signal` removes the request
+   * from the queue.
+   */
+  acquire(signal?: AbortSignal): Promise<() => void>;
+  /**
+   * Runs `work` in a slot. The slot is released when the work finishes, or after `maxHoldMs`, because by then the task
+   * is waiting for I/O and not using the CPU.
+   */
+  run<T>(work: () => Promise<T>, maxHoldMs?: number): Promise<T>;
+  /** Halves the limit, to a minimum of one. */
+  halve(): void;
+  readonly limit: number;
+  readonly activeCount: number;
+  readonly queuedCount: number;
+}
+
+export function createLimiter(initialLimit: number): Limiter {
+  let limit = initialLimit;
   let activeCount = 0;
-  return async (work) => {
-    if (activeCount >= maxConcurrent) await new Promise<void>((begin) => waiting.push(begin));
-    else activeCount += 1;
-    let holdsSlot = true;
-    const releaseSlot = (): void => {
-      if (!holdsSlot) return;
-      holdsSlot = false;
-      clearTimeout(timer);
-      const next = waiting.shift();
-      if (next === undefined) activeCount -= 1;
-      else next();
+  const queue: (() => void)[] = [];
+
+  function takeSlot(): () => void {
+    activeCount += 1;
+    let isReleased = false;
+    return () => {
+      if (isReleased) return;
+      isReleased = true;
+      activeCount -= 1;
+      if (activeCount < limit) queue.shift()?.();
     };
-    const timer = setTimeout(releaseSlot, maxHoldMs);
-    try {
-      return await work();
-    } finally {
-      releaseSlot();
-    }
+  }
+
+  function acquire(signal?: AbortSignal): Promise<() => void> {
+    return new Promise((resolve, reject) => {
+      if (signal?.aborted === true) return reject(signal.reason as Error);
+      if (activeCount < limit) return resolve(takeSlot());
+      const abort = (): void => {
+        queue.splice(queue.indexOf(grantSlot), 1);
+        reject(signal?.reason as Error);
+      };
+      const grantSlot = (): void => {
+        signal?.removeEventListener("abort", abort);
+        resolve(takeSlot());
+      };
+      signal?.addEventListener("abort", abort, { once: true });
+      queue.push(grantSlot);
+    });
+  }
+
+  return {
+    acquire,
+    run: async (work, maxHoldMs) => {
+      // A task starts synchronously if a slot is free.
+      const release = activeCount < limit ? takeSlot() : await acquire();
+      const timer = maxHoldMs === undefined ? undefined : setTimeout(release, maxHoldMs);
+      try {
+        return await work();
+      } finally {
+        clearTimeout(timer);
+        release();
+      }
+    },
+    halve: () => (limit = Math.max(1, Math.floor(limit / 2))),
+    get limit() {
+      return limit;
+    },
+    get activeCount() {
+      return activeCount;
+    },
+    get queuedCount() {
+      return queue.length;
+    },
   };
 }

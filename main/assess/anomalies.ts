@@ -1,6 +1,6 @@
 import type { FindingSubject } from "../../contract/model/health";
 import type { MessageParam } from "../../contract/i18n/message";
-import type { Detection, HealthRule } from "../engine/engine";
+import type { Detection, HealthRule } from "../engine/api/rules";
 import {
   exceedsBaseline,
   computeMedian,

@@ -14,14 +14,9 @@ import type { Cluster } from "../../contract/model/inventory";
 import { getMostSevereLevel } from "../../contract/logic/level";
 import type { RecoveryOffer } from "../../contract/model/recovery";
 import { createMessage } from "../../contract/i18n/message";
-import type {
-  TentativeDetection,
-  Engine,
-  EngineMember,
-  HealthRule,
-  MemberReadings,
-  SettingFields,
-} from "../engine/engine";
+import type { TentativeDetection, HealthRule } from "../engine/api/rules";
+import type { Engine } from "../engine/api/engine";
+import type { EngineMember, MemberReadings, SettingFields } from "../engine/api/member";
 import type { Probes } from "../probe/probe";
 import { certificateRules } from "./certificates";
 import { suppressMaintenanceFindings, type MaintenanceByHost } from "./maintenance";

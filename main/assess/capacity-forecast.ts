@@ -1,5 +1,5 @@
 import type { DayMean } from "../../contract/model/metric-history";
-import type { Detection, HealthRule } from "../engine/engine";
+import type { Detection, HealthRule } from "../engine/api/rules";
 import { selectMetrics, type WatchedMetric, type ClusterMetrics } from "./watched-metrics";
 
 const dayMs = 86_400_000;

@@ -1,4 +1,5 @@
-import type { HealthRule, MemberReadings, SettingFields } from "../engine/engine";
+import type { HealthRule } from "../engine/api/rules";
+import type { MemberReadings, SettingFields } from "../engine/api/member";
 import type { Probes } from "../probe/probe";
 
 const dayMs = 86_400_000;

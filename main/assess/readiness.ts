@@ -1,6 +1,6 @@
 import type { DayMean } from "../../contract/model/metric-history";
 import { listIrreplaceableMembers, type FailureImpact } from "../../contract/model/tolerance";
-import type { HealthRule } from "../engine/engine";
+import type { HealthRule } from "../engine/api/rules";
 
 /** Having no failover candidate for up to this fraction of a day is attributed to restarts. */
 const maxRestartFraction = 0.1;

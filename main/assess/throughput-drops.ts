@@ -1,4 +1,4 @@
-import type { Detection, HealthRule } from "../engine/engine";
+import type { Detection, HealthRule } from "../engine/api/rules";
 import type { AnomalyHistory } from "./anomalies";
 import { listThroughput, throughputWindowMinutes, appendMetricSamples, type PolledMetrics } from "./watched-metrics";
 

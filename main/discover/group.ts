@@ -1,5 +1,5 @@
 import type { DiscoveredCluster, Member, Node } from "../../contract/model/inventory";
-import type { HostDiscoveryResult } from "../engine/engine";
+import type { HostDiscoveryResult } from "../engine/api/discovery";
 import type { DiscoveryWalk } from "./walk";
 
 /** Groups the discovered members into clusters. */

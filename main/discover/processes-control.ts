@@ -1,4 +1,4 @@
-import type { HostProcess } from "../engine/engine";
+import type { HostProcess } from "../engine/api/discovery";
 import { redactArguments, redactedMarker } from "../engine/shared/control/launch";
 import { findUnrelatedProcesses, listAncestors, listUnitProcesses } from "../engine/shared/control/process-table";
 import {

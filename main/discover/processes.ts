@@ -1,5 +1,5 @@
 import { createMessage, type Message } from "../../contract/i18n/message";
-import type { HostProcess } from "../engine/engine";
+import type { HostProcess } from "../engine/api/discovery";
 import { hasSucceeded, runElevated, runIfAllowed } from "../engine/shared/control/host-access";
 import { buildShowUnitCommand } from "../engine/shared/control/systemd";
 import type { Container, SystemdUnit } from "../engine/shared/service-control";

@@ -1,6 +1,7 @@
 import type { AddressHosts, KnownHost, Login, Node } from "../../contract/model/inventory";
 import { createMessage, type Message } from "../../contract/i18n/message";
-import type { AnyEngine, DiscoveryContext, HostDiscoveryResult } from "../engine/engine";
+import type { AnyEngine } from "../engine/api/engine";
+import type { DiscoveryContext, HostDiscoveryResult } from "../engine/api/discovery";
 import type { NodeAccess } from "../ssh/access";
 import { readHostIdentity, type HostIdentity } from "./host";
 

@@ -1,4 +1,4 @@
-import type { AnyEngine } from "./engine";
+import type { AnyEngine } from "./api/engine";
 import { cassandra } from "./cassandra";
 import { etcd } from "./etcd";
 import { kafka } from "./kafka";

@@ -1,11 +1,7 @@
 import { createMessage } from "../../contract/i18n/message";
-import {
-  defineEngine,
-  createConditionEvaluator,
-  type AnyEngine,
-  type MemberReadings,
-  type SettingFields,
-} from "./engine";
+import { defineEngine, type AnyEngine } from "./api/engine";
+import { createConditionEvaluator } from "./api/recovery";
+import type { MemberReadings, SettingFields } from "./api/member";
 import { createMissingMetric } from "./shared/metric-values";
 
 /**

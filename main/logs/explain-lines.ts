@@ -1,5 +1,6 @@
 import type { HostTimeZone, LogLine } from "../../contract/model/logs";
-import type { EngineLogs, LogSource, SettingFields } from "../engine/engine";
+import type { EngineLogs, LogSource } from "../engine/api/logs";
+import type { SettingFields } from "../engine/api/member";
 import { parseLogTimestamp } from "./host-zone";
 
 export interface LogOrigin {

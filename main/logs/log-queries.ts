@@ -1,4 +1,4 @@
-import type { LogSource } from "../engine/engine";
+import type { LogSource } from "../engine/api/logs";
 import type { Command } from "../ssh/access";
 
 /** The text read from a log source, and the position at which the next read continues. */

@@ -1,5 +1,5 @@
 import type { LogLine } from "../../contract/model/logs";
-import type { LogSource } from "../engine/engine";
+import type { LogSource } from "../engine/api/logs";
 import { buildTimeRangeQuery, buildLogSliceQuery, type LogQuery, type LogSlice } from "./log-queries";
 
 export interface EarlierLinesDeps {

@@ -8,7 +8,9 @@ import {
 } from "../../contract/model/logs";
 import type { Member } from "../../contract/model/inventory";
 import { createMessage, type Message } from "../../contract/i18n/message";
-import type { AnyEngine, EngineLogs, LogSource, SettingFields, MemberConfig } from "../engine/engine";
+import type { AnyEngine } from "../engine/api/engine";
+import type { EngineLogs, LogSource } from "../engine/api/logs";
+import type { SettingFields, MemberConfig } from "../engine/api/member";
 import type { SshAccess, NodeAccess } from "../ssh/access";
 import { getErrorText, SshError } from "../ssh/ssh-error";
 import { parseLogLines, mergeLogLines } from "./explain-lines";

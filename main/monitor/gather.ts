@@ -2,13 +2,8 @@ import type { EvidenceId } from "../../contract/model/metric";
 import type { Reachability } from "../../contract/model/health";
 import type { Member } from "../../contract/model/inventory";
 import { createMessage } from "../../contract/i18n/message";
-import {
-  applyOperatorCommands,
-  type Engine,
-  type MemberReadings,
-  type SettingFields,
-  type MemberConfig,
-} from "../engine/engine";
+import { applyOperatorCommands, type Engine } from "../engine/api/engine";
+import type { MemberReadings, SettingFields, MemberConfig } from "../engine/api/member";
 import { buildCertificateProbes } from "../probe/certificates";
 import type { Probes, Reading, Readings, ServiceCertificate, ReadingWithResponse } from "../probe/probe";
 import type { ProbePurpose, ProbeRunner } from "../probe/run-probes";

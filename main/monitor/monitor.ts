@@ -7,7 +7,7 @@ import { buildAssessment } from "../assess/assess";
 import type { MaintenanceByHost } from "../assess/maintenance";
 import { appendMetricSamples, type RecentSamples, type ClusterMetrics } from "../assess/watched-metrics";
 import type { Clock } from "../clock";
-import type { AnyEngine } from "../engine/engine";
+import type { AnyEngine } from "../engine/api/engine";
 import { createLimiter } from "../limiter";
 import type { ReadingWithResponse } from "../probe/probe";
 import type { ProbeRunner } from "../probe/run-probes";
@@ -97,8 +97,9 @@ const maxConcurrentPolls = 16;
 const maxPollSlotHoldMs = 5_000;
 
 export function createMonitor(options: MonitorDeps): Monitor {
-  const limiter = createLimiter(maxConcurrentPolls, maxPollSlotHoldMs);
-  const inLine: typeof limiter = (turn) => options.beginsAfter?.then(() => limiter(turn)) ?? limiter(turn);
+  const limiter = createLimiter(maxConcurrentPolls);
+  const runInSlot = (turn: () => Promise<void>): Promise<void> => limiter.run(turn, maxPollSlotHoldMs);
+  const inLine: typeof runInSlot = (turn) => options.beginsAfter?.then(() => runInSlot(turn)) ?? runInSlot(turn);
   const watched = new Map<string, MonitoredCluster>();
   const deps = {
     ...options,

@@ -1,7 +1,9 @@
 import type { Cluster } from "../../contract/model/inventory";
 import type { PlanStep } from "../../contract/model/recovery";
 import type { Message } from "../../contract/i18n/message";
-import type { StepEffect, Engine, SettingFields } from "../engine/engine";
+import type { StepEffect } from "../engine/api/recovery";
+import type { Engine } from "../engine/api/engine";
+import type { SettingFields } from "../engine/api/member";
 import type { Probes } from "../probe/probe";
 
 /** The result of one poll of a whole cluster, with no readings reused from earlier polls. */

@@ -1,42 +1,20 @@
-import type { Duplex } from "node:stream";
 import type { Message } from "../../contract/i18n/message";
 import type { Clock } from "../clock";
-import type {
-  Command,
-  DurableState,
-  LeaseRequest,
-  LeaseState,
-  CommandLimits,
-  LinkState,
-  NodeAccess,
-  CommandOutput,
-} from "./access";
+import type { CommandLimits, LinkState, NodeAccess } from "./access";
 import { createBackoff } from "./backoff";
 import { createAccountShells, type AccountShells } from "./shell/account-shells";
-import {
-  buildDurableQueryScript,
-  getRecordDirectory,
-  buildClaimScript,
-  assertSpaceAvailable,
-  parseDurableState,
-  buildSpaceCheckScript,
-} from "./shell/durable-run";
-import { buildCommandLine, buildFramedCommand, needsSudo } from "./shell/launch";
-import { buildLeaseScript, parseLeaseState } from "./shell/lease";
-import { runFramedScript } from "./shell/one-command";
-import { createSessionManager, type SessionManager } from "./shell/sessions";
+import { buildCommandLine } from "./shell/launch";
+import { createSessionManager } from "./shell/sessions";
 import type { ShellProcess } from "./shell/shell-process";
 import { getErrorText, SshError } from "./ssh-error";
-import {
-  isSudoPasswordRequired,
-  buildSudoListArgs,
-  wasDurableSudoAccepted,
-  wasSudoPasswordAccepted,
-  type SudoPasswords,
-} from "./shell/sudo";
+import type { SudoPasswords } from "./shell/sudo";
 import type { SshConnection } from "./transport";
 import { formatSshRoute } from "./config/route";
 import { runWithDeadline } from "./deadline";
+import { type ActiveConnection, type ConnectionOpener, type SessionInfo, dialTracked } from "./active-connection";
+import { createNodeCommands } from "./node-commands";
+
+
 
 export interface NodeLinkDeps {
   readonly node: string;
@@ -70,11 +48,6 @@ const firstKillBackoffMs = 10_000;
 const maxKillBackoffMs = 600_000;
 const revalidateTimeoutMs = 5_000;
 const identityLimits: CommandLimits = { deadlineMs: 10_000, maxBytes: 4_096 };
-/** Extra time beyond a durable command's timeout, for SIGTERM, a five-second wait, SIGKILL and the response. */
-const terminationGraceMs = 15_000;
-const statusQueryLimits: CommandLimits = { deadlineMs: 20_000, maxBytes: 1 << 20 };
-/** A host that takes longer than this to answer a lease request is treated as unresponsive. */
-const leaseLimits: CommandLimits = { deadlineMs: 10_000, maxBytes: 4_096 };
 
 /**
  * Prints the shell's UID. /proc/self refers to the shell itself, because a builtin reads it. The line looks like this:
@@ -84,27 +57,6 @@ const leaseLimits: CommandLimits = { deadlineMs: 10_000, maxBytes: 4_096 };
  */
 const identityScript = `while read -r key first rest; do case $key in Uid:) echo "$first";; esac; done </proc/self/status`;
 
-/** An established connection with its sessions and streams. */
-interface ActiveConnection {
-  readonly connection: SshConnection;
-  readonly sessions: SessionManager;
-  readonly accounts: AccountShells;
-  /** The open forwarded streams. They may be carrying calls that change the cluster. */
-  readonly streams: Set<Duplex>;
-  /** A callback to run when the last stream has closed. */
-  whenQuiet: (() => void) | null;
-}
-
-/** Returns the open connection, or establishes one. Rejects if the connection must not be used. */
-type ConnectionOpener = () => Promise<ActiveConnection>;
-
-interface SessionInfo {
-  readonly roundTripMs: number;
-  readonly account: string;
-  readonly isRoot: boolean;
-  readonly certifiedUntil: number | null;
-}
-
 /** Manages the shared SSH connection to one node. It is opened on first use and reopened with backoff when lost. */
 export function createNodeLink(deps: NodeLinkDeps): NodeLink {
   let state: LinkState = { state: "idle" };
@@ -112,13 +64,13 @@ export function createNodeLink(deps: NodeLinkDeps): NodeLink {
   let identity: SessionInfo | null = null;
   let opening: Promise<ActiveConnection> | null = null;
   let places: number | undefined;
-  let sudoNeedsPassword = false;
   let failures = 0;
   let retryAtMs = 0;
   let closed = false;
   const abandoned = new Set<ShellProcess>();
   const endings = createBackoff(deps.clock, { firstMs: firstKillBackoffMs, longestMs: maxKillBackoffMs });
   const unwanted = new AbortController();
+  const commands = createNodeCommands(deps, requireSessionInfo);
 
   function setState(next: LinkState): void {
     state = next;
@@ -206,119 +158,6 @@ export function createNodeLink(deps: NodeLinkDeps): NodeLink {
     return identity;
   }
 
-  /** Runs a script in a new session. Rejects only if the script has not been written to the channel. */
-  async function send(
-    getConnection: ConnectionOpener,
-    limits: CommandLimits,
-    script: (nonce: string) => string,
-    password?: (attempt: number) => Promise<string | null>,
-  ): Promise<CommandOutput> {
-    const startedAtMs = deps.clock.monotonicMs();
-    const { channel, made } = await runWithDeadline(deps.node, limits.deadlineMs, async (signal) => {
-      const made = await getConnection();
-      return { channel: await made.sessions.open(signal), made };
-    });
-    const nonce = deps.newNonce();
-    return runFramedScript(channel, script(nonce), limits, {
-      clock: deps.clock,
-      nonce,
-      startedAtMs,
-      onLost: made.connection.onLost,
-      ...(password && { password }),
-    });
-  }
-
-  /**
-   * Runs `work`, prompting the user if sudo needs a password. The command's outcome shows whether the password was
-   * correct.
-   */
-  async function runWithSudoPassword<T>(
-    work: (password: (attempt: number) => Promise<string | null>) => Promise<T>,
-    wasRight: (outcome: T) => boolean | null,
-  ): Promise<T> {
-    const { account } = requireSessionInfo();
-    const last: { given: string | null } = { given: null };
-    const outcome = await work(async (attempt) => (last.given = await deps.sudo.password(deps.node, account, attempt)));
-    const isRight = last.given === null ? null : wasRight(outcome);
-    if (isRight !== null) deps.sudo.judge(deps.node, account, isRight);
-    return outcome;
-  }
-
-  /**
-   * Runs a read-only command, which is safe to retry. It is first sent without a password, then again with sudo
-   * authentication if sudo requires it.
-   */
-  async function run(getConnection: ConnectionOpener, command: Command, limits: CommandLimits): Promise<CommandOutput> {
-    await runWithDeadline(deps.node, limits.deadlineMs, getConnection);
-    const line = command.checksPermissionOnly ? ":" : buildCommandLine(command, requireSessionInfo());
-    if (!needsSudo(command, requireSessionInfo()))
-      return send(getConnection, limits, (nonce) => buildFramedCommand(line, command.stdin, nonce));
-    if (!sudoNeedsPassword && !command.checksPermissionOnly) {
-      const output = await send(getConnection, limits, (nonce) => buildFramedCommand(line, command.stdin, nonce));
-      if (!isSudoPasswordRequired(output.stderr)) return output;
-      sudoNeedsPassword = true;
-    }
-    const sudo = { listing: buildSudoListArgs(command) };
-    const buildFramedScript = (nonce: string): string => buildFramedCommand(line, command.stdin, nonce, sudo);
-    return runWithSudoPassword(
-      (password) => send(getConnection, limits, buildFramedScript, password),
-      wasSudoPasswordAccepted,
-    );
-  }
-
-  async function runDurably(
-    getConnection: ConnectionOpener,
-    id: string,
-    command: Command,
-    limits: CommandLimits,
-    lease?: Pick<LeaseRequest, "id" | "livesMs">,
-  ): Promise<DurableState> {
-    await runWithDeadline(deps.node, limits.deadlineMs, getConnection);
-    const login = requireSessionInfo();
-    const isViaSudo = needsSudo(command, login);
-    const line = buildCommandLine(command, login);
-    const extendedLimits: CommandLimits = {
-      deadlineMs: limits.deadlineMs + terminationGraceMs,
-      maxBytes: limits.maxBytes + 4_096,
-    };
-    const base = getRecordDirectory(login.isRoot);
-    const claim = (nonce: string): string =>
-      buildClaimScript({ id, command, line, limits, nonce, viaSudo: isViaSudo, base, ...(lease && { lease }) });
-    const sendAndReadState = async (password?: (attempt: number) => Promise<string | null>): Promise<DurableState> =>
-      parseDurableState(deps.node, await send(getConnection, extendedLimits, claim, password), login.account, command);
-    return isViaSudo ? runWithSudoPassword(sendAndReadState, wasDurableSudoAccepted) : sendAndReadState();
-  }
-
-  async function queryDurableCommand(
-    getConnection: ConnectionOpener,
-    act: "report" | "withdraw" | "cancel",
-    id: string,
-  ): Promise<DurableState> {
-    await runWithDeadline(deps.node, statusQueryLimits.deadlineMs, getConnection);
-    const { account, isRoot } = requireSessionInfo();
-    const output = await send(getConnection, statusQueryLimits, (nonce) =>
-      buildDurableQueryScript(act, id, getRecordDirectory(isRoot), nonce),
-    );
-    return parseDurableState(deps.node, output, account, null);
-  }
-
-  async function ensureRecordDirectory(getConnection: ConnectionOpener): Promise<void> {
-    await runWithDeadline(deps.node, statusQueryLimits.deadlineMs, getConnection);
-    assertSpaceAvailable(
-      deps.node,
-      await send(getConnection, statusQueryLimits, (nonce) =>
-        buildSpaceCheckScript(getRecordDirectory(requireSessionInfo().isRoot), nonce),
-      ),
-    );
-  }
-
-  async function sendLeaseRequest(getConnection: ConnectionOpener, result: LeaseRequest): Promise<LeaseState> {
-    return parseLeaseState(
-      deps.node,
-      await send(getConnection, leaseLimits, (nonce) => buildLeaseScript(result, nonce)),
-    );
-  }
-
   async function openOnRoute(way: string): Promise<ActiveConnection> {
     const made = await open();
     const after = formatSshRoute(made.connection.login);
@@ -355,33 +194,17 @@ export function createNodeLink(deps: NodeLinkDeps): NodeLink {
               return sessions.read(script, limits);
             }),
       shown: (command) => buildCommandLine(command, requireSessionInfo()),
-      run: (command, limits) => run(getConnection, command, limits),
-      runDurably: (id, command, limits, held) => runDurably(getConnection, id, command, limits, held),
-      provideRoom: () => ensureRecordDirectory(getConnection),
-      lease: (result) => sendLeaseRequest(getConnection, result),
-      reattach: (id) => queryDurableCommand(getConnection, "report", id),
-      withdraw: (id) => queryDurableCommand(getConnection, "withdraw", id),
-      cancel: (id) => queryDurableCommand(getConnection, "cancel", id),
+      run: (command, limits) => commands.run(getConnection, command, limits),
+      runDurably: (id, command, limits, held) => commands.runDurably(getConnection, id, command, limits, held),
+      provideRoom: () => commands.ensureRecordDirectory(getConnection),
+      lease: (result) => commands.sendLeaseRequest(getConnection, result),
+      reattach: (id) => commands.queryDurableCommand(getConnection, "report", id),
+      withdraw: (id) => commands.queryDurableCommand(getConnection, "withdraw", id),
+      cancel: (id) => commands.queryDurableCommand(getConnection, "cancel", id),
       dial: async (target, limits) =>
         target.kind === "socket" && target.relay !== undefined
           ? (await openAccounts(getConnection, limits.deadlineMs)).dial(target.path, target.relay, limits.deadlineMs)
-          : runWithDeadline(
-              deps.node,
-              limits.deadlineMs,
-              async () => {
-                const made = await getConnection();
-                const stream = await made.connection.dial(target, limits.deadlineMs);
-                made.streams.add(stream);
-                stream.once("close", () => {
-                  made.streams.delete(stream);
-                  if (made.streams.size === 0) made.whenQuiet?.();
-                });
-                return stream;
-              },
-              // Destroy a stream that opens after the timeout. It has no error listener, so a lost connection would
-              // crash the process.
-              (late) => void late.destroy(),
-            ),
+          : dialTracked(deps.node, getConnection, target, limits),
     };
   }
 

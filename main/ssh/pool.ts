@@ -1,11 +1,11 @@
 import { setTimeout as pause } from "node:timers/promises";
 import type { Login } from "../../contract/model/inventory";
 import type { Clock } from "../clock";
-import { createLimiter } from "../limiter";
+import { createLimiter, type Limiter } from "../limiter";
 import type { SshAccess, LinkState, NodeAccess } from "./access";
 import type { Prompter } from "./prompter";
 import { connect } from "./built-in/connection";
-import { createLoginLimiter, type LoginLimiter } from "./login-limiter";
+import { createLoginLimiter } from "./login-limiter";
 import type { HostKeyCheck } from "./host-keys/host-key-check";
 import { createNodeLink, type NodeLink } from "./node-link";
 import type { ResolvedLogin, SystemSshRequirement } from "./config/resolved-login";
@@ -56,7 +56,7 @@ const maxConcurrentLogins = 32;
  */
 const maxLoginSlotMs = 400;
 
-type ConnectAttempt = (gateOf: (hop: ResolvedLogin) => LoginLimiter) => Promise<SshConnection>;
+type ConnectAttempt = (gateOf: (hop: ResolvedLogin) => Limiter) => Promise<SshConnection>;
 
 /**
  * Creates the SSH connection pool. Each node has one connection, opened on first use. Logins are throttled so that
@@ -67,16 +67,17 @@ export function createSshAccess(deps: SshAccessDeps): SshAccess {
   const logins = new Map<string, string>();
   const listeners = new Set<(node: string, state: LinkState) => void>();
   const secrets = deps.secrets ?? createSessionSecrets();
-  const gates = new Map<string, LoginLimiter>();
-  const limitLogins = createLimiter(maxConcurrentLogins, maxLoginSlotMs);
-  const shellGates = new Map<string, LoginLimiter>();
+  const gates = new Map<string, Limiter>();
+  const allLogins = createLimiter(maxConcurrentLogins);
+  const limitLogins = <T>(login: () => Promise<T>): Promise<T> => allLogins.run(login, maxLoginSlotMs);
+  const shellGates = new Map<string, Limiter>();
   const sudo = createSudoPasswords(deps.prompter);
 
   /**
    * Returns the login limiter for a route. The key includes every hop, because the same private address behind two
    * bastions is two different servers.
    */
-  function getRouteLimiter(limiters: Map<string, LoginLimiter>, hops: readonly ResolvedLogin[]): LoginLimiter {
+  function getRouteLimiter(limiters: Map<string, Limiter>, hops: readonly ResolvedLogin[]): Limiter {
     const routeKey = hops.map(({ hostName, port }) => `${hostName}:${port}`).join(" ");
     const gate = limiters.get(routeKey) ?? createLoginLimiter();
     limiters.set(routeKey, gate);
@@ -87,7 +88,7 @@ export function createSshAccess(deps: SshAccessDeps): SshAccess {
     const hops = [...resolved.jumps, resolved];
     let firstDropAtMs: number | null = null;
     for (let drops = 0; ; drops += 1) {
-      let last: LoginLimiter | null = null;
+      let last: Limiter | null = null;
       try {
         return await attempt((hop) => {
           const at = hops.findIndex((one) => one.hostName === hop.hostName && one.port === hop.port);
@@ -99,7 +100,7 @@ export function createSshAccess(deps: SshAccessDeps): SshAccess {
         const nowMs = deps.clock.monotonicMs();
         firstDropAtMs ??= nowMs;
         if (nowMs - firstDropAtMs > dropRetryLimitMs) throw error;
-        (last as LoginLimiter | null)?.narrow();
+        (last as Limiter | null)?.halve();
         await pause(Math.min(maxDropPauseMs, firstDropPauseMs * 2 ** drops) * (0.5 + deps.random()));
       }
     }
@@ -139,7 +140,7 @@ export function createSshAccess(deps: SshAccessDeps): SshAccess {
           if (systemSsh === undefined)
             throw new SshError("system-ssh-unavailable", resolved.host, { ...why, problem: "ssh/system-ssh.not-here" });
           const asks = { prompter: deps.prompter, secrets, unwanted };
-          return gate(resolved.jumps[0] ?? resolved).through(() => systemSsh.connect(login, resolved, asks, why));
+          return gate(resolved.jumps[0] ?? resolved).run(() => systemSsh.connect(login, resolved, asks, why));
         };
     }
   }
@@ -182,7 +183,7 @@ export function createSshAccess(deps: SshAccessDeps): SshAccess {
       random: deps.random,
       newNonce: deps.newNonce,
       sudo,
-      settle: (work) => firstShells.through(work),
+      settle: (work) => firstShells.run(work),
       changed: (state) => listeners.forEach((listener) => listener(node, state)),
       transport: () => choice && describeTransport(choice),
       connect: (unwanted) =>

@@ -1,14 +1,8 @@
 import type { Cluster } from "../../contract/model/inventory";
 import { createMessage } from "../../contract/i18n/message";
-import {
-  defineEngine,
-  createConditionEvaluator,
-  type AnyEngine,
-  type Condition,
-  type StepEffect,
-  type SettingFields,
-  type Step,
-} from "../../main/engine/engine";
+import { defineEngine, type AnyEngine } from "../../main/engine/api/engine";
+import { createConditionEvaluator, type Condition, type StepEffect, type Step } from "../../main/engine/api/recovery";
+import type { SettingFields } from "../../main/engine/api/member";
 import type { Probes } from "../../main/probe/probe";
 import type { ClusterObserver, StepOutcome, StepPerformer } from "../../main/recovery/ports";
 import type { FakeClock } from "./fake-clock";

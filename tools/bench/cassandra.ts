@@ -1,5 +1,6 @@
 import { createHash } from "node:crypto";
-import type { Engine, MemberReadings } from "../../main/engine/engine";
+import type { Engine } from "../../main/engine/api/engine";
+import type { MemberReadings } from "../../main/engine/api/member";
 import { cassandra } from "../../main/engine/cassandra";
 import type { CassandraProbes } from "../../main/engine/cassandra/probes";
 import { decommissionNode } from "../../main/engine/cassandra/recovery/decommission";

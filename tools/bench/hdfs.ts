@@ -1,4 +1,5 @@
-import type { Engine, MemberReadings } from "../../main/engine/engine";
+import type { Engine } from "../../main/engine/api/engine";
+import type { MemberReadings } from "../../main/engine/api/member";
 import { hdfs } from "../../main/engine/hdfs";
 import type { HdfsProbes } from "../../main/engine/hdfs/probes";
 import type { hdfsSettings, HdfsMemberConfig } from "../../main/engine/hdfs/settings";

@@ -1,7 +1,9 @@
 import type { Assessment } from "../../contract/model/assessment";
 import { createMessage } from "../../contract/i18n/message";
 import { buildAssessment } from "../../main/assess/assess";
-import type { Engine, MemberReadings, RecoveryAction } from "../../main/engine/engine";
+import type { Engine } from "../../main/engine/api/engine";
+import type { MemberReadings } from "../../main/engine/api/member";
+import type { RecoveryAction } from "../../main/engine/api/recovery";
 import { kafka } from "../../main/engine/kafka";
 import { layoutFields } from "../../main/engine/kafka/parsers";
 import type { KafkaProbes } from "../../main/engine/kafka/probes";

@@ -1,4 +1,5 @@
-import type { Engine, MemberReadings } from "../../main/engine/engine";
+import type { Engine } from "../../main/engine/api/engine";
+import type { MemberReadings } from "../../main/engine/api/member";
 import { yarn } from "../../main/engine/yarn";
 import type { YarnProbes } from "../../main/engine/yarn/probes";
 import type { yarnSettings } from "../../main/engine/yarn/settings";

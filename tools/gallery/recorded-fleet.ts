@@ -1,7 +1,7 @@
 import type { Assessment } from "../../contract/model/assessment";
 import type { NodeView, Reachability } from "../../contract/model/health";
 import type { Cluster } from "../../contract/model/inventory";
-import type { AnyEngine } from "../../main/engine/engine";
+import type { AnyEngine } from "../../main/engine/api/engine";
 import { engines, hostEngine } from "../../main/engine/registry";
 import { listCaseNames, readCase } from "../record/case";
 import { assessCase } from "../record/evaluate-case";

@@ -1,4 +1,5 @@
-import type { Engine, MemberReadings, SettingFields } from "../../main/engine/engine";
+import type { Engine } from "../../main/engine/api/engine";
+import type { MemberReadings, SettingFields } from "../../main/engine/api/member";
 import type { Message } from "../../contract/i18n/message";
 import type { Assessment } from "../../contract/model/assessment";
 import { buildAssessment } from "../../main/assess/assess";

@@ -3,7 +3,7 @@ import { homedir, userInfo } from "node:os";
 import { setTimeout as pause } from "node:timers/promises";
 import type { Cluster } from "../../contract/model/inventory";
 import { systemClock } from "../../main/clock";
-import type { AnyEngine } from "../../main/engine/engine";
+import type { AnyEngine } from "../../main/engine/api/engine";
 import type { Reading } from "../../main/probe/probe";
 import { gatherReadings } from "../../main/monitor/gather";
 import { createProbeRunner, type ProbePurpose, type ProbeRunner } from "../../main/probe/run-probes";

@@ -2,7 +2,7 @@ import type { ServiceEndpoint } from "../../../contract/model/certificates";
 import type { Cluster, Member } from "../../../contract/model/inventory";
 import { createMessage, type MessageCode } from "../../../contract/i18n/message";
 import type { ClusterChange } from "../../../contract/model/settings";
-import type { AnyEngine } from "../../engine/engine";
+import type { AnyEngine } from "../../engine/api/engine";
 import { buildMemberConfig } from "../../monitor/gather";
 import { buildCertificateCalls, parseCertificate } from "../../probe/certificates";
 import { describeProbeError } from "../../probe/run-probes";

@@ -5,7 +5,7 @@ import { createMessage, type Message } from "../../../contract/i18n/message";
 import { discoverClusters } from "../../discover/discover";
 import { inspectProcesses } from "../../discover/processes";
 import { surveyHost } from "../../discover/survey";
-import type { AnyEngine } from "../../engine/engine";
+import type { AnyEngine } from "../../engine/api/engine";
 import { engines } from "../../engine/registry";
 import { describeProbeError } from "../../probe/run-probes";
 import { resolveKnownHost, listHosts, resolveLogin } from "../../ssh/config/resolve-login";

@@ -11,7 +11,7 @@ import type { AutoRecoveryScheduler } from "../automatic/scheduler";
 import type { Fleet } from "../fleet";
 import type { Clock } from "../../clock";
 import type { CoreDeps } from "../ipc/port";
-import type { AnyEngine } from "../../engine/engine";
+import type { AnyEngine } from "../../engine/api/engine";
 import type { Monitor } from "../../monitor/monitor";
 import type { ServiceClient } from "../../probe/wire/wire";
 import type { Runner } from "../../recovery/runner";

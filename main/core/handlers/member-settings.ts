@@ -2,7 +2,7 @@ import type { Cluster, Member, SettingValue } from "../../../contract/model/inve
 import { redact } from "../../../contract/logic/redact";
 import { createMessage } from "../../../contract/i18n/message";
 import type { ClusterChange, MemberSettings, SettingsChange } from "../../../contract/model/settings";
-import type { SettingField, SettingFields } from "../../engine/engine";
+import type { SettingField, SettingFields } from "../../engine/api/member";
 import { RequestError } from "../ipc/dispatch";
 
 /** Lists every setting of each member, in the order of the engine's fields. */

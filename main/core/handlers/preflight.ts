@@ -45,12 +45,12 @@ function planRecoveries(
   cluster: Cluster,
   loginProblems: ReadonlyMap<string, Message | null>,
 ): Promise<Pick<Preflight, "problems" | "recoveries">> {
-  const limitConcurrency = createLimiter(maxConcurrentPlans, maxPlanSlotMs);
+  const limiter = createLimiter(maxConcurrentPlans);
   const plan = async (
     action: string,
     { target, scenario, snapshot }: PreflightTrial<unknown>,
   ): Promise<PreflightCheck> => {
-    const answer = await limitConcurrency(() => deps.runner.rehearse(cluster, action, target, snapshot));
+    const answer = await limiter.run(() => deps.runner.rehearse(cluster, action, target, snapshot), maxPlanSlotMs);
     if (answer.state === "refused") return { target, scenario, blockers: answer.objections, warnings: [] };
     const nodes = new Set(answer.plan.steps.filter(({ isRemembered }) => isRemembered).map(({ node }) => node));
     const blockers = [...nodes].flatMap((node) => loginProblems.get(node) ?? []);

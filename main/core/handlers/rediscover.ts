@@ -2,7 +2,7 @@ import type { RequestInput } from "../../../contract/ipc/channels";
 import type { Cluster, DiscoveredCluster, Rediscovery, ServiceAccess } from "../../../contract/model/inventory";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import { mergeDiscovery, type DiscoveryMergeResult } from "../../discover/merge";
-import type { AnyEngine } from "../../engine/engine";
+import type { AnyEngine } from "../../engine/api/engine";
 import { RequestError, type Handlers } from "../ipc/dispatch";
 import type { ClusterHandlerDeps } from "./cluster";
 import { runDiscovery } from "./find-cluster";

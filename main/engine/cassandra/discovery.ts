@@ -1,6 +1,6 @@
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { NodeAccess } from "../../ssh/access";
-import type { HostDiscoveryResult, EngineDiscovery, DiscoveryContext, HostProcess } from "../engine";
+import type { HostDiscoveryResult, EngineDiscovery, DiscoveryContext, HostProcess } from "../api/discovery";
 import { parseFilteredYaml } from "../shared/config-files/yaml";
 import { buildYamlFilter } from "../shared/config-files/yaml-filter";
 import { toProcessFilePath } from "../shared/control/host-access";

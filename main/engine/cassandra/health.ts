@@ -1,7 +1,7 @@
 import type { FindingCode, FindingSubject } from "../../../contract/model/health";
 import { createMessage } from "../../../contract/i18n/message";
 import { isTimeoutReason } from "../../probe/probe";
-import type { Detection, TentativeDetection, HealthRule } from "../engine";
+import type { Detection, TentativeDetection, HealthRule } from "../api/rules";
 import { listUnknownMembers } from "../shared/member-process";
 import { createMemberRuleFactory, createDisagreementRule, createPartialReadRule } from "../shared/member-rule";
 import { markUnmonitoredRule } from "../shared/unmonitored";

@@ -1,4 +1,5 @@
-import { createConditionEvaluator, defineEngine } from "../engine";
+import { createConditionEvaluator } from "../api/recovery";
+import { defineEngine } from "../api/engine";
 import { withSharedMessages } from "../shared/messages";
 import { assessCassandraBalance } from "./balance";
 import { assessCassandraConsistency } from "./consistency";

@@ -1,4 +1,4 @@
-import type { HostProcess } from "../engine";
+import type { HostProcess } from "../api/discovery";
 import { createScriptControl } from "../shared/control/launch";
 import { findSystemProperty, omitVariables } from "../shared/java-process";
 import type { ServiceControl } from "../shared/service-control";

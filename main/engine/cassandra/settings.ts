@@ -1,5 +1,5 @@
 import type { CqlCall } from "../../probe/probe";
-import type { SettingFields, MemberConfig } from "../engine";
+import type { SettingFields, MemberConfig } from "../api/member";
 import { getTlsOptions, tlsSettings } from "../shared/tls";
 
 /** The settings of one Cassandra node, filled in by discovery. */

@@ -1,7 +1,7 @@
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import { tryParseUrl } from "../../probe/parse/url";
 import type { NodeAccess } from "../../ssh/access";
-import type { EngineDiscovery, DiscoveryContext, HostProcess, HostDiscoveryResult } from "../engine";
+import type { EngineDiscovery, DiscoveryContext, HostProcess, HostDiscoveryResult } from "../api/discovery";
 import { parseFilteredYaml } from "../shared/config-files/yaml";
 import { buildYamlFilter } from "../shared/config-files/yaml-filter";
 import { toDialAddress, mapPathToHost } from "../shared/control/container";

@@ -1,4 +1,5 @@
-import { defineEngine, createConditionEvaluator } from "../engine";
+import { defineEngine } from "../api/engine";
+import { createConditionEvaluator } from "../api/recovery";
 import { computeEtcdBalance } from "./balance";
 import { assessEtcdConsistency } from "./consistency";
 import { etcdDiscovery } from "./discovery";

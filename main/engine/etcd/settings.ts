@@ -1,5 +1,5 @@
 import type { HttpCall, HttpLogin } from "../../probe/probe";
-import type { SettingFields, MemberConfig } from "../engine";
+import type { SettingFields, MemberConfig } from "../api/member";
 import { mapPathToHost } from "../shared/control/container";
 import { parseServiceControl } from "../shared/service-control";
 import { getTlsOptions, tlsSettings } from "../shared/tls";

@@ -1,6 +1,6 @@
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { NodeAccess } from "../../ssh/access";
-import type { HostDiscoveryResult, EngineDiscovery, DiscoveryContext } from "../engine";
+import type { HostDiscoveryResult, EngineDiscovery, DiscoveryContext } from "../api/discovery";
 import { mergeDiscoveryResults } from "../shared/merge-discovery-results";
 import { buildJmxRequest } from "../shared/hadoop/beans";
 import {

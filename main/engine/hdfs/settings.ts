@@ -1,5 +1,5 @@
 import type { HadoopLogin, HttpLogin } from "../../probe/probe";
-import type { SettingFields, MemberConfig } from "../engine";
+import type { SettingFields, MemberConfig } from "../api/member";
 import { getTlsOptions, tlsSettings } from "../shared/tls";
 
 /** The Java main class of each kind of HDFS daemon. */

@@ -1,6 +1,6 @@
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { Reading } from "../../probe/probe";
-import type { MemberReadings } from "../engine";
+import type { MemberReadings } from "../api/member";
 import type { ServiceManagerState } from "../shared/service-manager";
 import { parseAddress } from "../shared/hadoop/configuration";
 import { getDaemonState, readReportedRole, type DaemonStatus as AnyHadoopDaemon } from "../shared/hadoop/daemon-state";

@@ -1,7 +1,7 @@
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import { parseJsonObject } from "../../probe/parse/json";
 import type { NodeAccess } from "../../ssh/access";
-import type { HostDiscoveryResult, EngineDiscovery, DiscoveryContext, HostProcess } from "../engine";
+import type { HostDiscoveryResult, EngineDiscovery, DiscoveryContext, HostProcess } from "../api/discovery";
 import { buildPropertiesFilter, parseFilteredProperties } from "../shared/config-files/properties";
 import { toProcessFilePath } from "../shared/control/host-access";
 import { mergeDiscoveryResults } from "../shared/merge-discovery-results";

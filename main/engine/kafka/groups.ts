@@ -1,6 +1,6 @@
 import type { EvidenceId } from "../../../contract/model/metric";
 import type { Reading } from "../../probe/probe";
-import type { MemberReadings } from "../engine";
+import type { MemberReadings } from "../api/member";
 import type { ListedGroup, PartitionOffsets } from "./group-parsers";
 import type { KafkaProbes } from "./probes";
 import type { kafkaSettings } from "./settings";

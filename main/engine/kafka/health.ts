@@ -1,6 +1,6 @@
 import type { FindingCode, FindingSubject } from "../../../contract/model/health";
 import { createMessage } from "../../../contract/i18n/message";
-import type { Detection, HealthRule } from "../engine";
+import type { Detection, HealthRule } from "../api/rules";
 import { listUnknownMembers } from "../shared/member-process";
 import { createMemberRuleFactory, createPartialReadRule, createMinorityRule } from "../shared/member-rule";
 import { formatPartitionName } from "./parsers";

@@ -1,6 +1,6 @@
 import type { ObservedMetric } from "../../../contract/model/metric";
 import { createMessage } from "../../../contract/i18n/message";
-import type { EngineMember } from "../engine";
+import type { EngineMember } from "../api/member";
 import {
   extractMetric,
   createKnownMetric,

@@ -1,5 +1,5 @@
 import type { Reading } from "../../probe/probe";
-import type { MemberReadings } from "../engine";
+import type { MemberReadings } from "../api/member";
 import { formatPartitionName, type Partition } from "./parsers";
 import type { PartitionOffsets } from "./group-parsers";
 import type { KafkaProbes } from "./probes";

@@ -1,5 +1,5 @@
 import type { KafkaCall, KafkaLogin } from "../../probe/probe";
-import type { SettingFields, MemberConfig } from "../engine";
+import type { SettingFields, MemberConfig } from "../api/member";
 import { getTlsOptions, tlsSettings } from "../shared/tls";
 
 /** The settings of one Kafka server, filled in by discovery. */

@@ -1,7 +1,7 @@
 import type { EvidenceId } from "../../../contract/model/metric";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { Reading } from "../../probe/probe";
-import type { MemberReadings } from "../engine";
+import type { MemberReadings } from "../api/member";
 import { formatPartitionName } from "./parsers";
 import type { EvaluatedPartition } from "./partitions";
 import type { KafkaProbes } from "./probes";

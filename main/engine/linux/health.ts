@@ -1,6 +1,6 @@
 import type { FindingCode, FindingSubject } from "../../../contract/model/health";
 import { createMessage, type MessageParam, type Message } from "../../../contract/i18n/message";
-import type { TentativeDetection, HealthRule, Detection } from "../engine";
+import type { TentativeDetection, HealthRule, Detection } from "../api/rules";
 import type { FileSystem, KernelState } from "./probes";
 import {
   getClockOffsetMs,

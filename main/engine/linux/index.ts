@@ -1,7 +1,8 @@
 import type { ObservedMetric } from "../../../contract/model/metric";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { NamedMetric } from "../../../contract/model/health";
-import { defineEngine, createConditionEvaluator } from "../engine";
+import { defineEngine } from "../api/engine";
+import { createConditionEvaluator } from "../api/recovery";
 import { extractMetric, createKnownMetric, createMissingMetric, markNotApplicable } from "../shared/metric-values";
 import { isBootPartition, linuxHealthRules } from "./health";
 import en from "./messages.en.json";

@@ -1,5 +1,5 @@
 import type { Reachability } from "../../../contract/model/health";
-import type { MemberReadings, SettingFields } from "../engine";
+import type { MemberReadings, SettingFields } from "../api/member";
 import type { Reading } from "../../probe/probe";
 import type { HostDetails, KernelState, OomKillCount, LinuxProbes, HostMetrics } from "./probes";
 

@@ -1,7 +1,7 @@
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import { tryParseUrl } from "../../probe/parse/url";
 import type { NodeAccess } from "../../ssh/access";
-import type { EngineDiscovery, DiscoveryContext, HostProcess, HostDiscoveryResult } from "../engine";
+import type { EngineDiscovery, DiscoveryContext, HostProcess, HostDiscoveryResult } from "../api/discovery";
 import { quoteShellArgs } from "../../ssh/quote";
 import { toDialAddress } from "../shared/control/container";
 import { toProcessFilePath } from "../shared/control/host-access";

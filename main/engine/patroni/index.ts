@@ -1,4 +1,5 @@
-import { defineEngine, createConditionEvaluator } from "../engine";
+import { defineEngine } from "../api/engine";
+import { createConditionEvaluator } from "../api/recovery";
 import { computePatroniBalance } from "./balance";
 import { checkPatroniConsistency } from "./consistency";
 import { patroniDiscovery } from "./discovery";

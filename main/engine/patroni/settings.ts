@@ -1,5 +1,5 @@
 import type { HttpCall, HttpLogin, PostgresLogin, TlsOptions } from "../../probe/probe";
-import type { SettingFields, MemberConfig } from "../engine";
+import type { SettingFields, MemberConfig } from "../api/member";
 import { findContainer, mapPathToHost } from "../shared/control/container";
 import { buildContainerSocketTarget, buildSocketTarget } from "../shared/postgresql-server/socket";
 import { parseServiceControl } from "../shared/service-control";

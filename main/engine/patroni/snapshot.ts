@@ -1,7 +1,7 @@
 import type { Reachability } from "../../../contract/model/health";
 import { createMessage } from "../../../contract/i18n/message";
 import type { Reading } from "../../probe/probe";
-import type { MemberReadings } from "../engine";
+import type { MemberReadings } from "../api/member";
 import { classifyNotServing, type NotServingState } from "../shared/member-process";
 import { countStalledWrites } from "../shared/postgresql-server/stalls";
 import { computeBlockDelta, type BlockAccessDelta } from "../shared/postgresql-server/blocks";

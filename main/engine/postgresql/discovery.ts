@@ -1,7 +1,7 @@
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import { parseRows, type PostgresRow } from "../../probe/parse/rows";
 import type { NodeAccess } from "../../ssh/access";
-import type { EngineDiscovery, DiscoveryContext, HostDiscoveryResult, HostProcess } from "../engine";
+import type { EngineDiscovery, DiscoveryContext, HostDiscoveryResult, HostProcess } from "../api/discovery";
 import { findContainer } from "../shared/control/container";
 import { mergeDiscoveryResults } from "../shared/merge-discovery-results";
 import { isLoopback } from "../shared/loopback";

@@ -1,6 +1,6 @@
 import type { Message } from "../../../contract/i18n/message";
 import type { NodeAccess } from "../../ssh/access";
-import type { DiscoveryContext } from "../engine";
+import type { DiscoveryContext } from "../api/discovery";
 import { isAccountRefused } from "../shared/postgresql-server/socket";
 
 /**

@@ -1,4 +1,4 @@
-import type { HealthRule } from "../engine";
+import type { HealthRule } from "../api/rules";
 import { createWorkloadRules } from "../shared/postgresql-server/health";
 import { replicationRules } from "./health/replication";
 import { serverRules } from "./health/servers";

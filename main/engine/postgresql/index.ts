@@ -1,4 +1,5 @@
-import { defineEngine, createConditionEvaluator } from "../engine";
+import { defineEngine } from "../api/engine";
+import { createConditionEvaluator } from "../api/recovery";
 import { computePostgresqlBalance } from "./balance";
 import { checkPostgresqlConsistency } from "./consistency";
 import { postgresqlDiscovery } from "./discovery";

@@ -1,4 +1,4 @@
-import type { EngineLogs } from "../engine";
+import type { EngineLogs } from "../api/logs";
 import { listServiceLogSources } from "../shared/control/logs";
 import { normalizeMemberConfig, type postgresqlSettings } from "./settings";
 import { findHostDataDirectory, findHostPath } from "./tools";

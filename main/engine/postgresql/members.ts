@@ -1,7 +1,7 @@
 import type { ObservedMetric, MetricUnit } from "../../../contract/model/metric";
 import type { NamedMetric } from "../../../contract/model/health";
 import { createMessage } from "../../../contract/i18n/message";
-import type { EngineMember } from "../engine";
+import type { EngineMember } from "../api/member";
 import {
   extractMetric,
   createKnownMetric,

@@ -1,4 +1,4 @@
-import type { SettingFields, MemberConfig } from "../engine";
+import type { SettingFields, MemberConfig } from "../api/member";
 import type { PostgresLogin } from "../../probe/probe";
 import { findContainer, mapPathToHost } from "../shared/control/container";
 import { buildContainerSocketTarget, buildSocketTarget } from "../shared/postgresql-server/socket";

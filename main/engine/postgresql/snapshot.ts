@@ -1,6 +1,6 @@
 import type { Reachability } from "../../../contract/model/health";
 import { createMessage, type Message } from "../../../contract/i18n/message";
-import type { MemberReadings } from "../engine";
+import type { MemberReadings } from "../api/member";
 import type { Reading } from "../../probe/probe";
 import { countStalledWrites } from "../shared/postgresql-server/stalls";
 import { computeBlockDelta, type BlockAccessDelta } from "../shared/postgresql-server/blocks";

@@ -1,5 +1,5 @@
 import type { NodeAccess } from "../../ssh/access";
-import type { EngineDiscovery, DiscoveryContext, HostDiscoveryResult } from "../engine";
+import type { EngineDiscovery, DiscoveryContext, HostDiscoveryResult } from "../api/discovery";
 import { mergeDiscoveryResults } from "../shared/merge-discovery-results";
 import {
   buildDiscoveryCall,

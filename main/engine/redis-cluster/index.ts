@@ -1,4 +1,5 @@
-import { defineEngine, createConditionEvaluator } from "../engine";
+import { defineEngine } from "../api/engine";
+import { createConditionEvaluator } from "../api/recovery";
 import { assessRedisClusterBalance } from "./balance";
 import { assessRedisClusterConsistency } from "./consistency";
 import { redisClusterDiscovery } from "./discovery";

@@ -1,6 +1,6 @@
 import type { ClientListEntry } from "../../probe/parse/redis-lists";
 import type { Reading } from "../../probe/probe";
-import type { MemberReadings } from "../engine";
+import type { MemberReadings } from "../api/member";
 import {
   hasMasterContactSince,
   getServerInfo,

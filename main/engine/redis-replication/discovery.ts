@@ -1,7 +1,7 @@
 import type { RedisReplication } from "../../probe/parse/redis-info";
 import { parseClientList } from "../../probe/parse/redis-lists";
 import type { NodeAccess } from "../../ssh/access";
-import type { HostDiscoveryResult, EngineDiscovery, DiscoveryContext } from "../engine";
+import type { HostDiscoveryResult, EngineDiscovery, DiscoveryContext } from "../api/discovery";
 import { mergeDiscoveryResults } from "../shared/merge-discovery-results";
 import { isLoopback } from "../shared/loopback";
 import { formatAddress, parseAddress, type Address } from "../shared/redis-server/address";

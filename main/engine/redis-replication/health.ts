@@ -1,5 +1,5 @@
 import { createMessage } from "../../../contract/i18n/message";
-import type { Detection, HealthRule } from "../engine";
+import type { Detection, HealthRule } from "../api/rules";
 import { getMetricNumber } from "../shared/metric-values";
 import { formatAddress } from "../shared/redis-server/address";
 import { createMemberSubject, createRedisServerRules } from "../shared/redis-server/health";

@@ -1,4 +1,4 @@
-import type { EngineLogs } from "../engine";
+import type { EngineLogs } from "../api/logs";
 import { listRedisLogSources, createRedisLogPatterns, parseRedisLogTime } from "../shared/redis-server/logs";
 import type { replicationSettings } from "./settings";
 

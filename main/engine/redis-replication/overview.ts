@@ -2,7 +2,7 @@ import type { Balance } from "../../../contract/model/balance";
 import type { Consistency } from "../../../contract/model/consistency";
 import type { ObservedMetric } from "../../../contract/model/metric";
 import { createMessage } from "../../../contract/i18n/message";
-import type { EngineMember } from "../engine";
+import type { EngineMember } from "../api/member";
 import { buildDetailTable } from "../shared/detail-table";
 import { extractMetric, createKnownMetric, markNotApplicable } from "../shared/metric-values";
 import { anomalyThresholds } from "../shared/anomaly-thresholds";

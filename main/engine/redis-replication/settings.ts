@@ -1,4 +1,4 @@
-import type { SettingFields, MemberConfig } from "../engine";
+import type { SettingFields, MemberConfig } from "../api/member";
 import { redisServerSettings } from "../shared/redis-server/settings";
 
 export const replicationSettings = {

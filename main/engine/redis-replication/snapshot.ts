@@ -1,7 +1,7 @@
 import type { ObservedMetric } from "../../../contract/model/metric";
 import type { RedisReplication, ConnectedReplica } from "../../probe/parse/redis-info";
 import type { Reading } from "../../probe/probe";
-import type { MemberReadings } from "../engine";
+import type { MemberReadings } from "../api/member";
 import { isLoopback } from "../shared/loopback";
 import { formatAddress, parseAddress, type Address } from "../shared/redis-server/address";
 import type { ConfigFile } from "../shared/redis-server/config-file";

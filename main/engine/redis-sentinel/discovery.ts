@@ -1,7 +1,7 @@
 import { createMessage } from "../../../contract/i18n/message";
 import type { NodeAccess } from "../../ssh/access";
 import { parseRedisMapList, parseClientList } from "../../probe/parse/redis-lists";
-import type { EngineDiscovery, DiscoveryContext, HostDiscoveryResult } from "../engine";
+import type { EngineDiscovery, DiscoveryContext, HostDiscoveryResult } from "../api/discovery";
 import { mergeDiscoveryResults } from "../shared/merge-discovery-results";
 import { isLoopback } from "../shared/loopback";
 import {

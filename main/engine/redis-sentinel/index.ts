@@ -1,4 +1,5 @@
-import { defineEngine, createConditionEvaluator } from "../engine";
+import { defineEngine } from "../api/engine";
+import { createConditionEvaluator } from "../api/recovery";
 import { assessSentinelBalance } from "./balance";
 import { assessSentinelConsistency } from "./consistency";
 import { redisSentinelDiscovery } from "./discovery";

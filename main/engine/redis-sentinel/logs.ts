@@ -1,5 +1,5 @@
 import type { HealthLevel } from "../../../contract/model/health";
-import type { EngineLogs, LogPattern } from "../engine";
+import type { EngineLogs, LogPattern } from "../api/logs";
 import { listRedisLogSources, createRedisLogPatterns, parseRedisLogTime } from "../shared/redis-server/logs";
 import type { redisSentinelSettings } from "./settings";
 

@@ -1,5 +1,5 @@
 import type { Reading } from "../../probe/probe";
-import type { MemberReadings } from "../engine";
+import type { MemberReadings } from "../api/member";
 import type { RedisInfo } from "../../probe/parse/redis-info";
 import {
   hasMasterContactSince,

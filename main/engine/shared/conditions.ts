@@ -1,5 +1,5 @@
 import { createMessage, type MessageCode, type MessageParam, type Message } from "../../../contract/i18n/message";
-import type { ConditionCheck, Condition } from "../engine";
+import type { ConditionCheck, Condition } from "../api/recovery";
 import type { MemberEngine } from "./messages";
 
 /** The parameters of a condition about one member. */

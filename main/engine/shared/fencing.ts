@@ -1,7 +1,7 @@
 import type { Risk } from "../../../contract/model/recovery";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { Reading } from "../../probe/probe";
-import type { Condition, StepEffect, Step } from "../engine";
+import type { Condition, StepEffect, Step } from "../api/recovery";
 import { findContainer } from "./control/container";
 import type { ServiceManagerState } from "./service-manager";
 import { getHungPid, type ProcessMember } from "./member-process";

@@ -1,4 +1,4 @@
-import type { HostProcess } from "../engine";
+import type { HostProcess } from "../api/discovery";
 import { toDialAddress, findContainer, mapPathToHost } from "./control/container";
 
 /** The value of `-Dname=value`; the last one wins, as in the JVM. */

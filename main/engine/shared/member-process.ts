@@ -3,7 +3,7 @@ import { isTimeoutReason, type Reading } from "../../probe/probe";
 import { quoteShellArgs } from "../../ssh/quote";
 import type { MemberParams, ProcessParams } from "./conditions";
 import { findControlBlockers } from "./control/blockers";
-import type { Condition, StepEffect, PlannedSteps, Step } from "../engine";
+import type { Condition, StepEffect, PlannedSteps, Step } from "../api/recovery";
 import type { MemberEngine } from "./messages";
 import { compareActivity, type ProcessActivityStats } from "./process-activity";
 import type { ServiceManagerState } from "./service-manager";

@@ -2,7 +2,7 @@ import type { Evidence } from "../../../contract/model/metric";
 import type { FindingCode } from "../../../contract/model/health";
 import type { MessageParam } from "../../../contract/i18n/message";
 import type { Reading } from "../../probe/probe";
-import type { Detection, UnconfirmedDetection, HealthRule } from "../engine";
+import type { Detection, UnconfirmedDetection, HealthRule } from "../api/rules";
 import { findMajorityValue } from "./majority";
 
 type RuleLevel = NonNullable<Detection["level"]>;

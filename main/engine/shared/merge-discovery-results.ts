@@ -1,4 +1,4 @@
-import type { HostDiscoveryResult } from "../engine";
+import type { HostDiscoveryResult } from "../api/discovery";
 
 /**
  * Merges the results for all processes on one host. Members are sorted by port so that they are named consistently on

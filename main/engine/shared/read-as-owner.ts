@@ -1,6 +1,6 @@
 import type { Message } from "../../../contract/i18n/message";
 import type { Command, NodeAccess } from "../../ssh/access";
-import type { HostProcess } from "../engine";
+import type { HostProcess } from "../api/discovery";
 import { runElevated } from "./control/host-access";
 
 const limits = { deadlineMs: 15_000, maxBytes: 4 << 20 };

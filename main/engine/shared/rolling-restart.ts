@@ -1,5 +1,5 @@
 import { createMessage, type Message } from "../../../contract/i18n/message";
-import type { Condition, PlannedSteps, RecoveryAction, Step } from "../engine";
+import type { Condition, PlannedSteps, RecoveryAction, Step } from "../api/recovery";
 import { emptyPlannedSteps } from "./member-process";
 
 /** A rolling recovery has a single target: the whole cluster. */

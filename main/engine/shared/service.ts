@@ -1,5 +1,5 @@
 import type { Command } from "../../ssh/access";
-import type { ServiceControlAction, StepEffect } from "../engine";
+import type { ServiceControlAction, StepEffect } from "../api/recovery";
 import { fenceContainer, startContainer, stopContainer } from "./control/container-commands";
 import { buildLaunchCommand, buildTerminateCommand } from "./control/launch-commands";
 import { isGeneralPurposeUnit, buildSystemctlCommand, buildUnitScript } from "./control/systemd";

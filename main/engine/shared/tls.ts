@@ -1,5 +1,6 @@
 import type { TlsOptions } from "../../probe/probe";
-import type { DiscoveryContext, SettingFields, MemberConfig } from "../engine";
+import type { DiscoveryContext } from "../api/discovery";
+import type { SettingFields, MemberConfig } from "../api/member";
 
 /** The TLS settings for connecting to a member. */
 export const tlsSettings = {

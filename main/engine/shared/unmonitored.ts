@@ -1,5 +1,5 @@
 import type { EvidenceId } from "../../../contract/model/metric";
-import type { HealthRule } from "../engine";
+import type { HealthRule } from "../api/rules";
 
 /** A member that the engine reports and that is not in the inventory. */
 export interface UnmonitoredMember {

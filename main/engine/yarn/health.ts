@@ -1,6 +1,6 @@
 import type { FindingCode, FindingSubject } from "../../../contract/model/health";
 import { createMessage } from "../../../contract/i18n/message";
-import type { Detection, HealthRule } from "../engine";
+import type { Detection, HealthRule } from "../api/rules";
 import { createDaemonRules, createDaemonPartlyReadRule, createMissingDaemonRule } from "../shared/hadoop/health";
 import { addTopologyParam } from "../shared/hadoop/single-master";
 import { isLoopback } from "../shared/loopback";

@@ -1,4 +1,5 @@
-import { createConditionEvaluator, defineEngine } from "../engine";
+import { createConditionEvaluator } from "../api/recovery";
+import { defineEngine } from "../api/engine";
 import { createKerberosWrapper } from "../shared/hadoop/command-line";
 import { hadoopMessages } from "../shared/hadoop/messages";
 import { withSharedMessages } from "../shared/messages";

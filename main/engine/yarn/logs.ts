@@ -1,4 +1,4 @@
-import type { EngineLogs } from "../engine";
+import type { EngineLogs } from "../api/logs";
 import { hadoopLogs } from "../shared/hadoop/logs";
 import type { yarnSettings } from "./settings";
 

@@ -1,7 +1,7 @@
 import type { ObservedMetric, MetricUnit } from "../../../contract/model/metric";
 import type { NamedMetric } from "../../../contract/model/health";
 import { createMessage, type Message } from "../../../contract/i18n/message";
-import type { EngineMember } from "../engine";
+import type { EngineMember } from "../api/member";
 import { extractMetric, createKnownMetric, markNotApplicable, type DisplayValue } from "../shared/metric-values";
 import { buildRpcMetrics } from "../shared/hadoop/rpc-metrics";
 import { buildRoleMetric } from "../shared/hadoop/daemon-state";

@@ -1,6 +1,6 @@
 import { createMessage } from "../../../contract/i18n/message";
 import type { Reading } from "../../probe/probe";
-import type { MemberReadings } from "../engine";
+import type { MemberReadings } from "../api/member";
 import { parseAddress } from "../shared/hadoop/configuration";
 import { getDaemonState, type DaemonStatus as AnyHadoopDaemon } from "../shared/hadoop/daemon-state";
 import type { ServiceManagerState } from "../shared/service-manager";

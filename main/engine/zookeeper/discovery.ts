@@ -1,6 +1,6 @@
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { NodeAccess } from "../../ssh/access";
-import type { EngineDiscovery, DiscoveryContext, HostProcess, HostDiscoveryResult } from "../engine";
+import type { EngineDiscovery, DiscoveryContext, HostProcess, HostDiscoveryResult } from "../api/discovery";
 import { buildPropertiesFilter, parseFilteredProperties } from "../shared/config-files/properties";
 import { toDialAddress } from "../shared/control/container";
 import { toProcessFilePath, runElevated } from "../shared/control/host-access";

@@ -1,4 +1,5 @@
-import { defineEngine, createConditionEvaluator } from "../engine";
+import { defineEngine } from "../api/engine";
+import { createConditionEvaluator } from "../api/recovery";
 import { assessZookeeperBalance } from "./balance";
 import { assessZookeeperConsistency } from "./consistency";
 import { zookeeperDiscovery } from "./discovery";

@@ -1,4 +1,4 @@
-import type { EngineLogs, LogSource } from "../engine";
+import type { EngineLogs, LogSource } from "../api/logs";
 import { mapPathToHost } from "../shared/control/container";
 import { listServiceLogSources } from "../shared/control/logs";
 import { createLocalTimeParser } from "../shared/log-time";

@@ -1,5 +1,5 @@
 import type { NodeAccess } from "../../ssh/access";
-import type { HostProcess } from "../engine";
+import type { HostProcess } from "../api/discovery";
 import { toProcessFilePath, runElevated } from "../shared/control/host-access";
 import { createScriptControl } from "../shared/control/launch";
 import type { ServiceControl } from "../shared/service-control";

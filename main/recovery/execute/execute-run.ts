@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import { redact } from "../../../contract/logic/redact";
 import type { RunRecord, RunStep } from "../../../contract/model/recovery";
 import { createMessage, type Message } from "../../../contract/i18n/message";
-import type { StepEffect } from "../../engine/engine";
+import type { StepEffect } from "../../engine/api/recovery";
 import { getRollbackPreconditions, findRollbackBlocker, mustStayDown, listRollbackSteps } from "../plan/guards";
 import { observeForSteps, observeUnderLease, describeRecoveryError } from "./check-step";
 import {

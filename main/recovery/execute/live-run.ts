@@ -2,7 +2,7 @@ import type { Cluster } from "../../../contract/model/inventory";
 import { redact } from "../../../contract/logic/redact";
 import type { RunRecord, RunState, RunStep } from "../../../contract/model/recovery";
 import { createMessage, type Message } from "../../../contract/i18n/message";
-import type { Condition, StepEffect } from "../../engine/engine";
+import type { Condition, StepEffect } from "../../engine/api/recovery";
 import { mustStayDown } from "../plan/guards";
 import type { StepCheckDeps } from "./check-step";
 import type { Lease, StepPerformer } from "../ports";

@@ -1,7 +1,9 @@
 import type { Cluster } from "../../../contract/model/inventory";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { Clock } from "../../clock";
-import type { AnyEngine, Condition, Engine, SettingFields } from "../../engine/engine";
+import type { AnyEngine, Engine } from "../../engine/api/engine";
+import type { Condition } from "../../engine/api/recovery";
+import type { SettingFields } from "../../engine/api/member";
 import type { Probes } from "../../probe/probe";
 import type { ClusterObserver } from "../ports";
 import { RecoveryError } from "../recovery-error";

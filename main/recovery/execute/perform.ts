@@ -1,4 +1,4 @@
-import type { StepEffect, SecretInput, StepServiceCall } from "../../engine/engine";
+import type { StepEffect, SecretInput, StepServiceCall } from "../../engine/api/recovery";
 import { readStartFailure } from "../../engine/shared/control/start-failure";
 import { verifyEffects } from "../../engine/shared/control/verify";
 import { createMessage, type Message } from "../../../contract/i18n/message";

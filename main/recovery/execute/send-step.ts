@@ -1,6 +1,6 @@
 import type { RunRecord } from "../../../contract/model/recovery";
 import { createMessage } from "../../../contract/i18n/message";
-import type { StepEffect } from "../../engine/engine";
+import type { StepEffect } from "../../engine/api/recovery";
 import { describeInternalError, observeForSteps } from "./check-step";
 import { getRunStep, reportStepProgress, type ExecutionDeps, type LiveRun, type RunExecution } from "./live-run";
 import type { StepOutcome } from "../ports";

@@ -1,7 +1,7 @@
 import type { PlanStep } from "../../../contract/model/recovery";
 import { redact } from "../../../contract/logic/redact";
 import { createMessage, type Message } from "../../../contract/i18n/message";
-import type { StepEffect } from "../../engine/engine";
+import type { StepEffect } from "../../engine/api/recovery";
 import type { ExecutionDeps } from "./live-run";
 
 /** Limits the check rate, because each check starts processes on the host. */

@@ -1,5 +1,5 @@
 import { createMessage, type MessageCode } from "../../../contract/i18n/message";
-import type { Condition } from "../../engine/engine";
+import type { Condition } from "../../engine/api/recovery";
 import { describePlanChange, type PlanDraft, type PlanDraftResult } from "./planning";
 import type { StepPerformer } from "../ports";
 import { RecoveryError } from "../recovery-error";

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import type { PlanStep } from "../../../contract/model/recovery";
 import { createMessage, type Message } from "../../../contract/i18n/message";
-import type { Step } from "../../engine/engine";
+import type { Step } from "../../engine/api/recovery";
 
 /** A package upgrade can take a long time to download and unpack. */
 const commandTimeoutMs = 3_600_000;

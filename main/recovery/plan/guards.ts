@@ -1,6 +1,6 @@
 import type { PlanUndo, RunRecord, RunStep } from "../../../contract/model/recovery";
 import { createMessage, type Message } from "../../../contract/i18n/message";
-import type { Condition } from "../../engine/engine";
+import type { Condition } from "../../engine/api/recovery";
 import type { ClusterObservation } from "../execute/observe";
 import { isCustomCommand } from "./custom-command";
 import { isRunUnresolved, wasSent } from "../journal/run-state";

@@ -4,7 +4,7 @@ import { redact } from "../../../contract/logic/redact";
 import type { Confirmation, Plan, PlanStep, PlanUndo, Risk, RunRecord } from "../../../contract/model/recovery";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import { getRollingProgress } from "../../../contract/logic/rolling-progress";
-import type { Condition, Operation, StepEffect, PlannedSteps, RecoveryAction, Step } from "../../engine/engine";
+import type { Condition, Operation, StepEffect, PlannedSteps, RecoveryAction, Step } from "../../engine/api/recovery";
 import { observeCluster, createObservation, observeFresh, type ObservationDeps } from "../execute/observe";
 import type { StepPerformer } from "../ports";
 import {

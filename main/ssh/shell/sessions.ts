@@ -4,7 +4,7 @@ import type { CommandLimits, CommandOutput } from "../access";
 import type { Backoff } from "../backoff";
 import { frameScript } from "./launch";
 import { runFramedScript } from "./one-command";
-import { createChannelLimiter } from "./channel-limiter";
+import { createLimiter } from "../../limiter";
 import { buildKillScript, type ShellProcess } from "./shell-process";
 import { createShellWorker, RequestNotSentError, type ShellWorker } from "./shell-worker";
 import { SshError } from "../ssh-error";
@@ -34,6 +34,11 @@ export interface SessionManager {
 
 const workerStartTimeoutMs = 20_000;
 const killScriptLimits: CommandLimits = { deadlineMs: 20_000, maxBytes: 1_000 };
+/**
+ * By default sshd allows ten sessions per connection (MaxSessions). Two are left free for other uses and for sessions
+ * that are still closing.
+ */
+const maxSessions = 8;
 const maxRefusals = 10;
 const refusalPauseMs = 50;
 
@@ -58,7 +63,7 @@ export function createSessionManager(
   },
   places?: number,
 ): SessionManager {
-  const limiter = createChannelLimiter(places);
+  const limiter = createLimiter(places ?? maxSessions);
   let worker: ShellWorker | null = null;
   let startingWorker: Promise<ShellWorker> | null = null;
 
@@ -67,7 +72,7 @@ export function createSessionManager(
    * next needed.
    */
   function closeIdleWorker(): void {
-    if (worker?.isIdle !== true || limiter.places > 1) return;
+    if (worker?.isIdle !== true || limiter.limit > 1) return;
     worker.close();
     worker = null;
   }
@@ -80,7 +85,7 @@ export function createSessionManager(
 
   /** Returns true if abandoned shells occupy all the sessions that the server allows. */
   function isExhausted(): boolean {
-    return stuck.size > 0 && used.size === 0 && limiter.places <= stuck.size;
+    return stuck.size > 0 && used.size === 0 && limiter.limit <= stuck.size;
   }
 
   function throwExhausted(error: SshError): never {
@@ -96,7 +101,7 @@ export function createSessionManager(
     for (let refusals = 1; ; refusals += 1) {
       closeIdleWorker();
       if (isExhausted()) throwExhausted(new SshError("channel-refused", deps.node, { problem: "ssh/shells-hang" }));
-      const leave = await limiter.enter(signal);
+      const leave = await limiter.acquire(signal);
       try {
         const channel = await connection.openShell();
         used.add(channel);
@@ -110,8 +115,8 @@ export function createSessionManager(
       } catch (error) {
         leave();
         if (!isRefusal(error) || signal.aborted) throw error;
-        limiter.shrink();
-        if (isExhausted() || (refusals === maxRefusals && limiter.taken === 0)) throwExhausted(error);
+        limiter.halve();
+        if (isExhausted() || (refusals === maxRefusals && limiter.activeCount === 0)) throwExhausted(error);
         if (refusals === maxRefusals) throw error;
         closeIdleWorker();
         await pause(refusalPauseMs * refusals);
@@ -132,7 +137,7 @@ export function createSessionManager(
     const newWorker = createShellWorker(channel, {
       ...deps,
       onIdle: () => {
-        if (limiter.waiting > 0) closeIdleWorker();
+        if (limiter.queuedCount > 0) closeIdleWorker();
         if (!isKilling && deps.abandoned.size > 0 && deps.endings.isDue()) void killAbandonedShells();
       },
       onAbandoned: (shell) => {
@@ -217,10 +222,10 @@ export function createSessionManager(
       );
     },
     get places() {
-      return limiter.places;
+      return limiter.limit;
     },
     get taken() {
-      return limiter.taken;
+      return limiter.activeCount;
     },
     close: (error) => {
       worker?.close(error);

@@ -8,7 +8,7 @@ import type { PasswordCache } from "../../../main/core/credentials/passwords";
 import { certificateRules } from "../../../main/assess/certificates";
 import { systemClock } from "../../../main/clock";
 import { listProcesses } from "../../../main/discover/processes";
-import type { DiscoveryContext } from "../../../main/engine/engine";
+import type { DiscoveryContext } from "../../../main/engine/api/discovery";
 import { redisClusterEngine } from "../../../main/engine/redis-cluster";
 import type { RedisCall, TlsOptions } from "../../../main/probe/probe";
 import { parseCertificate } from "../../../main/probe/certificates";

@@ -1,7 +1,4 @@
-import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { createLoginLimiter } from "../../../main/ssh/login-limiter";
-import { createChannelLimiter } from "../../../main/ssh/shell/channel-limiter";
 import { isSshdMissing, getErrorKind, createSshFixture, type SshFixture } from "./real-node";
 
 const limits = { deadlineMs: 40_000, maxBytes: 10_000 };
@@ -82,49 +79,6 @@ describe.skipIf(isSshdMissing)("session and login limits", () => {
     expect(outcomes.filter((kind) => kind !== "no error")).toEqual([]);
     await access.close();
   }, 120_000);
-
-  it("the channel limiter admits waiters in order up to its limit, and drops cancelled waiters", async () => {
-    const channelLimiter = createChannelLimiter(2);
-    const never = new AbortController().signal;
-    const [one, two] = [await channelLimiter.enter(never), await channelLimiter.enter(never)];
-    const gone = new AbortController();
-    const order: string[] = [];
-    const left = channelLimiter.enter(gone.signal).then(
-      () => order.push("left"),
-      () => order.push("gave up"),
-    );
-    const third = channelLimiter.enter(never).then((leave) => (order.push("third"), leave));
-    gone.abort(new Error("no longer"));
-    await left;
-    one();
-    one();
-    const leaveThird = await third;
-    expect([order, channelLimiter.taken, channelLimiter.waiting]).toEqual([["gave up", "third"], 2, 0]);
-    channelLimiter.shrink();
-    two();
-    expect([channelLimiter.places, channelLimiter.taken]).toEqual([1, 1]);
-    leaveThird();
-    expect(channelLimiter.taken).toBe(0);
-  });
-
-  it("the login limiter enforces its limit, also after the limit is lowered", async () => {
-    const loginLimiter = createLoginLimiter(4);
-    let inside = 0;
-    let most = 0;
-    const work = async (): Promise<void> => {
-      inside += 1;
-      most = Math.max(most, inside);
-      await pause(5);
-      inside -= 1;
-    };
-    await Promise.all(Array.from({ length: 20 }, () => loginLimiter.through(work)));
-    expect(most).toBe(4);
-    loginLimiter.narrow();
-    loginLimiter.narrow();
-    most = 0;
-    await Promise.all(Array.from({ length: 10 }, () => loginLimiter.through(work)));
-    expect([most, loginLimiter.places]).toEqual([1, 1]);
-  });
 });
 
 /**

@@ -8,7 +8,7 @@ import ssh2 from "ssh2";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { PromptResponse } from "../../../contract/model/inventory";
 import { systemClock } from "../../../main/clock";
-import type { TentativeDetection } from "../../../main/engine/engine";
+import type { TentativeDetection } from "../../../main/engine/api/rules";
 import { hostEngine } from "../../../main/engine/registry";
 import { gatherReadings } from "../../../main/monitor/gather";
 import { createProbeRunner } from "../../../main/probe/run-probes";

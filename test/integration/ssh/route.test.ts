@@ -5,7 +5,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { createMessage } from "../../../contract/i18n/message";
 import { systemClock } from "../../../main/clock";
-import type { StepEffect } from "../../../main/engine/engine";
+import type { StepEffect } from "../../../main/engine/api/recovery";
 import { createPerformer } from "../../../main/recovery/execute/perform";
 import { buildLeaseRequest } from "../../../main/recovery/execute/perform-lease";
 import type { ServiceClient } from "../../../main/probe/wire/wire";

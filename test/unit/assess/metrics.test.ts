@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { formatMessage } from "../../../contract/i18n/format-message";
-import type { Engine } from "../../../main/engine/engine";
+import type { Engine } from "../../../main/engine/api/engine";
 import { listRedisClusterMembers } from "../../../main/engine/redis-cluster/members";
 import { createRedisClusterProbes, type RedisClusterProbes } from "../../../main/engine/redis-cluster/probes";
 import { redisClusterSettings } from "../../../main/engine/redis-cluster/settings";

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { cassandraDiscovery } from "../../../main/engine/cassandra/discovery";
-import type { EngineDiscovery } from "../../../main/engine/engine";
+import type { EngineDiscovery } from "../../../main/engine/api/discovery";
 import { etcdDiscovery } from "../../../main/engine/etcd/discovery";
 import { hdfsDiscovery } from "../../../main/engine/hdfs/discovery";
 import { kafkaDiscovery } from "../../../main/engine/kafka/discovery";

@@ -1,7 +1,8 @@
 import { describe, expect, it } from "vitest";
 import type { SettingValue } from "../../../contract/model/inventory";
 import { discoverClusters, type DiscoveryDeps } from "../../../main/discover/discover";
-import type { AnyEngine, HostDiscoveryResult } from "../../../main/engine/engine";
+import type { AnyEngine } from "../../../main/engine/api/engine";
+import type { HostDiscoveryResult } from "../../../main/engine/api/discovery";
 import type { NodeAccess } from "../../../main/ssh/access";
 
 type Settings = Readonly<Record<string, SettingValue>>;

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import type { DiscoveryContext, HostProcess } from "../../../main/engine/engine";
+import type { DiscoveryContext, HostProcess } from "../../../main/engine/api/discovery";
 import { kafkaDiscovery } from "../../../main/engine/kafka/discovery";
 import { createKafkaProbes } from "../../../main/engine/kafka/probes";
 import type { KafkaMemberConfig } from "../../../main/engine/kafka/settings";

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { discoverClusters, type DiscoveryDeps } from "../../../main/discover/discover";
-import type { AnyEngine, DiscoveryContext, HostProcess } from "../../../main/engine/engine";
+import type { AnyEngine } from "../../../main/engine/api/engine";
+import type { DiscoveryContext, HostProcess } from "../../../main/engine/api/discovery";
 import { patroni } from "../../../main/engine/patroni";
 import { ValueUnavailableError, type HttpCall } from "../../../main/probe/probe";
 import type { NodeAccess } from "../../../main/ssh/access";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { discoverClusters, type DiscoveryDeps } from "../../../main/discover/discover";
-import type { DiscoveryContext, HostProcess } from "../../../main/engine/engine";
+import type { DiscoveryContext, HostProcess } from "../../../main/engine/api/discovery";
 import { redisSentinelEngine } from "../../../main/engine/redis-sentinel";
 import { ValueUnavailableError, type RedisCall } from "../../../main/probe/probe";
 import type { NodeAccess } from "../../../main/ssh/access";

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { describe, expect, it } from "vitest";
 import { listConsequences, listRootFindings } from "../../../contract/logic/findings";
-import type { Step } from "../../../main/engine/engine";
+import type { Step } from "../../../main/engine/api/recovery";
 import { engines, hostEngine } from "../../../main/engine/registry";
 import { ValueUnavailableError, ParseError } from "../../../main/probe/probe";
 import { buildMemberConfig } from "../../../main/monitor/gather";

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { cassandra } from "../../../main/engine/cassandra";
 import { findCassandraControl } from "../../../main/engine/cassandra/launch";
-import type { HostProcess } from "../../../main/engine/engine";
+import type { HostProcess } from "../../../main/engine/api/discovery";
 import { findKafkaControl, findStartScript } from "../../../main/engine/kafka/launch";
 import { findHadoopControl } from "../../../main/engine/shared/hadoop/launch";
 import { mapAddress, mapToHost } from "../../../main/engine/shared/java-process";

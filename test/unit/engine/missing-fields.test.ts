@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { describe, expect, it } from "vitest";
-import type { AnyEngine } from "../../../main/engine/engine";
+import type { AnyEngine } from "../../../main/engine/api/engine";
 import { engines } from "../../../main/engine/registry";
 import { parseProbeResponse } from "../../../main/probe/run-probes";
 import { chooseLength } from "../../../tools/setup/property-runs";

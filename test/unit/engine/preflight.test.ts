@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { chooseTrials } from "../../../main/core/handlers/preflight-checks";
-import type { AnyEngine } from "../../../main/engine/engine";
+import type { AnyEngine } from "../../../main/engine/api/engine";
 import { engines } from "../../../main/engine/registry";
 import { createObservation } from "../../../main/recovery/execute/observe";
 import { replayCase, type ResponseModifier } from "../../../tools/record/case";

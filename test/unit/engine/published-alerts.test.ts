@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { capacityRules } from "../../../main/assess/capacity-forecast";
-import type { AnyEngine } from "../../../main/engine/engine";
+import type { AnyEngine } from "../../../main/engine/api/engine";
 import { engines, hostEngine } from "../../../main/engine/registry";
 import { listCaseNames, readExpected } from "../../../tools/record/case";
 import { modifiedResponses, type ModifiedResponse } from "../../support/modified-responses";

@@ -4,7 +4,7 @@ import { redisClusterHealthRules } from "../../../main/engine/redis-cluster/heal
 import { createRedisClusterProbes, type RedisClusterProbes } from "../../../main/engine/redis-cluster/probes";
 import { redisClusterSettings } from "../../../main/engine/redis-cluster/settings";
 import { buildRedisClusterSnapshot } from "../../../main/engine/redis-cluster/snapshot";
-import type { Engine } from "../../../main/engine/engine";
+import type { Engine } from "../../../main/engine/api/engine";
 import { assessAltered, listFindingCodes } from "../../support/altered";
 import { replayCase, type ResponseModifier } from "../../../tools/record/case";
 

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { createMessage } from "../../../contract/i18n/message";
-import type { Engine, MemberReadings } from "../../../main/engine/engine";
+import type { Engine } from "../../../main/engine/api/engine";
+import type { MemberReadings } from "../../../main/engine/api/member";
 import { redisClusterHealthRules } from "../../../main/engine/redis-cluster/health";
 import { createRedisClusterProbes, type RedisClusterProbes } from "../../../main/engine/redis-cluster/probes";
 import { redisClusterSettings } from "../../../main/engine/redis-cluster/settings";

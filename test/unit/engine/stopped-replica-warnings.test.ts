@@ -1,5 +1,7 @@
 import { describe, expect, it } from "vitest";
-import type { Engine, MemberReadings, PlannedSteps } from "../../../main/engine/engine";
+import type { Engine } from "../../../main/engine/api/engine";
+import type { MemberReadings } from "../../../main/engine/api/member";
+import type { PlannedSteps } from "../../../main/engine/api/recovery";
 import { createPostgresqlProbes, type PostgresqlProbes } from "../../../main/engine/postgresql/probes";
 import { failoverAction, attestedFailoverAction } from "../../../main/engine/postgresql/recovery/failover";
 import { postgresqlSettings } from "../../../main/engine/postgresql/settings";

@@ -13,7 +13,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeEach, describe, expect, it } from "vitest";
-import type { LogSource } from "../../../main/engine/engine";
+import type { LogSource } from "../../../main/engine/api/logs";
 import { buildLogQueries } from "../../../main/logs/log-queries";
 
 /** Runs the exact commands that are sent to hosts, using the local sh. */

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { SettingFields } from "../../../main/engine/engine";
+import type { SettingFields } from "../../../main/engine/api/member";
 import { gatherReadings, type GatheredReadings } from "../../../main/monitor/gather";
 import { createMessage } from "../../../contract/i18n/message";
 import { ValueUnavailableError, ParseError, type Probe } from "../../../main/probe/probe";

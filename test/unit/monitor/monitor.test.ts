@@ -2,7 +2,7 @@ import { setImmediate as turn } from "node:timers/promises";
 import { describe, expect, it, vi } from "vitest";
 import type { Assessment } from "../../../contract/model/assessment";
 import { getFindingMessage } from "../../../contract/logic/findings";
-import { defineEngine, type AnyEngine } from "../../../main/engine/engine";
+import { defineEngine, type AnyEngine } from "../../../main/engine/api/engine";
 import { createMonitor, type Monitor } from "../../../main/monitor/monitor";
 import type { SshAccess } from "../../../main/ssh/access";
 import { createFakeClock } from "../../support/fake-clock";

@@ -2,7 +2,7 @@ import { setImmediate as turn } from "node:timers/promises";
 import type { Cluster } from "../../../contract/model/inventory";
 import type { Plan, RunRecord } from "../../../contract/model/recovery";
 import { createMessage } from "../../../contract/i18n/message";
-import type { AnyEngine } from "../../../main/engine/engine";
+import type { AnyEngine } from "../../../main/engine/api/engine";
 import type { Lease } from "../../../main/recovery/ports";
 import { createRunner, type Runner } from "../../../main/recovery/runner";
 import { createFreshnessTracker, type FreshnessTracker } from "../../../main/recovery/execute/freshness";

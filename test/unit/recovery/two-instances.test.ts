@@ -1,12 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { createMessage, type Message } from "../../../contract/i18n/message";
-import {
-  createConditionEvaluator,
-  defineEngine,
-  type AnyEngine,
-  type SettingFields,
-  type Step,
-} from "../../../main/engine/engine";
+import { createConditionEvaluator, type Step } from "../../../main/engine/api/recovery";
+import { defineEngine, type AnyEngine } from "../../../main/engine/api/engine";
+import type { SettingFields } from "../../../main/engine/api/member";
 import type { Probes } from "../../../main/probe/probe";
 import { RecoveryError } from "../../../main/recovery/recovery-error";
 import {

@@ -1,4 +1,4 @@
-import type { HealthRule } from "../../engine";
+import type { HealthRule } from "../../api/rules";
 import { createMemberRuleFactory } from "../../shared/member-rule";
 import { computeGcPauseShare } from "../jvm";
 import type { CassandraSnapshot, CassandraNode } from "../snapshot";

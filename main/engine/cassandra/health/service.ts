@@ -1,4 +1,4 @@
-import type { Detection, HealthRule } from "../../engine";
+import type { Detection, HealthRule } from "../../api/rules";
 import { isLoopback } from "../../shared/loopback";
 import {
   isConfirmedDown,

@@ -1,5 +1,5 @@
 import { createMessage } from "../../../../contract/i18n/message";
-import type { RecoveryAction, Step } from "../../engine";
+import type { RecoveryAction, Step } from "../../api/recovery";
 import { listRoleAssumptions } from "../../shared/member-process";
 import { listClientKeyspaces, type CassandraSnapshot, type CassandraNode } from "../snapshot";
 import { checks, conditions, listNodetoolBlockers } from "./conditions";

@@ -1,5 +1,5 @@
 import { createMessage } from "../../../../contract/i18n/message";
-import type { RecoveryAction } from "../../engine";
+import type { RecoveryAction } from "../../api/recovery";
 import { planMemberFencing } from "../../shared/fencing";
 import { getHungPid, listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
 import { findNode, type CassandraSnapshot } from "../snapshot";

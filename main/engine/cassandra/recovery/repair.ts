@@ -1,5 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { RecoveryAction, Step } from "../../engine";
+import type { RecoveryAction, Step } from "../../api/recovery";
 import { listRoleAssumptions } from "../../shared/member-process";
 import { listSuccessfulRepairs } from "../repair-status";
 import { getReplicationFactor } from "../ring";

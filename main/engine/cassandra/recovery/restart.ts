@@ -1,5 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { RecoveryAction } from "../../engine";
+import type { RecoveryAction } from "../../api/recovery";
 import { listControlBlockers, listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
 import { findExcessiveDowntime, hasServedFor, isRemoved, getOldestHintAgeMs } from "../downtime";
 import { findNode, countSchemaAgreement, type CassandraSnapshot, type CassandraNode } from "../snapshot";

@@ -1,5 +1,5 @@
 import { createMessage } from "../../../../contract/i18n/message";
-import type { RecoveryAction } from "../../engine";
+import type { RecoveryAction } from "../../api/recovery";
 import { listControlBlockers, listRoleAssumptions } from "../../shared/member-process";
 import { groupMembersByRack, toMemberListParams, tagMemberSteps } from "../../shared/rolling-restart";
 import type { CassandraSnapshot, CassandraNode } from "../snapshot";

@@ -1,5 +1,5 @@
 import { createMessage } from "../../../../contract/i18n/message";
-import type { Condition, Step } from "../../engine";
+import type { Condition, Step } from "../../api/recovery";
 import { getHungPid, createProcessSteps } from "../../shared/member-process";
 import type { CassandraNode } from "../snapshot";
 import { conditions } from "./conditions";

@@ -1,5 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { StepEffect, Operation, Step } from "../../engine";
+import type { StepEffect, Operation, Step } from "../../api/recovery";
 import { buildRewriteFileArgv } from "../../shared/rewrite-file";
 import type { CassandraNode } from "../snapshot";
 import { startupBlockLine, type NodeStorage } from "../storage";

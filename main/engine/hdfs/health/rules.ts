@@ -1,5 +1,5 @@
 import type { FindingCode, FindingSubject } from "../../../../contract/model/health";
-import type { Detection, HealthRule } from "../../engine";
+import type { Detection, HealthRule } from "../../api/rules";
 import { createDaemonRules } from "../../shared/hadoop/health";
 import type { ListedDataNode, NameNodeView } from "../name-node";
 import { serviceNames } from "../settings";

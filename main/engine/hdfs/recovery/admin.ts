@@ -1,5 +1,5 @@
 import type { HadoopCall } from "../../../probe/probe";
-import type { StepEffect } from "../../engine";
+import type { StepEffect } from "../../api/recovery";
 import { buildRpcOrCliEffect, createKerberosWrapper } from "../../shared/hadoop/command-line";
 import { getDaemonKind, buildRpcLogin, type HdfsMemberConfig } from "../settings";
 import type { HdfsSnapshot } from "../snapshot";

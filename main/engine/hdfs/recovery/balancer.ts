@@ -1,5 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { RecoveryAction, Step } from "../../engine";
+import type { RecoveryAction, Step } from "../../api/recovery";
 import { buildCliEffect, listCliBlockers } from "../../shared/hadoop/command-line";
 import { listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
 import { mostRounds, startBalancerScript } from "../balancer-process";

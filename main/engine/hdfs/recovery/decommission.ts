@@ -1,5 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { PlannedSteps, RecoveryAction, Step } from "../../engine";
+import type { PlannedSteps, RecoveryAction, Step } from "../../api/recovery";
 import { buildExcludeEditStep, type ExcludeFileEdit } from "../../shared/hadoop/exclude-file";
 import { listPendingChangeBlockers, type WorkerNode } from "../../shared/hadoop/refresh";
 import { listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";

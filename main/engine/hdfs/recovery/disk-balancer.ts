@@ -1,5 +1,5 @@
 import { createMessage } from "../../../../contract/i18n/message";
-import type { RecoveryAction, Step } from "../../engine";
+import type { RecoveryAction, Step } from "../../api/recovery";
 import { buildCliEffect, buildRpcOrCliEffect, listCliBlockers } from "../../shared/hadoop/command-line";
 import { parseAddress, formatAddress } from "../../shared/hadoop/configuration";
 import { listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";

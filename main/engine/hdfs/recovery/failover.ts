@@ -1,5 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { StepEffect, RecoveryAction } from "../../engine";
+import type { StepEffect, RecoveryAction } from "../../api/recovery";
 import { buildRpcOrCliEffect } from "../../shared/hadoop/command-line";
 import { listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
 import { buildRpcLogin } from "../settings";

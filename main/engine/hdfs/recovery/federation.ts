@@ -1,5 +1,5 @@
 import { createMessage } from "../../../../contract/i18n/message";
-import type { RecoveryAction } from "../../engine";
+import type { RecoveryAction } from "../../api/recovery";
 import { findDaemon, type HdfsSnapshot } from "../snapshot";
 
 /** Actions that affect only the NameNodes of one nameservice. */

@@ -1,5 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { StepEffect, PlannedSteps, RecoveryAction, Step } from "../../engine";
+import type { StepEffect, PlannedSteps, RecoveryAction, Step } from "../../api/recovery";
 import { listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
 import type { JournalStorageInfo } from "../journal-node";
 import { getJournalId, buildRpcLogin } from "../settings";

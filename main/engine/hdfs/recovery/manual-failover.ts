@@ -1,5 +1,5 @@
 import { createMessage } from "../../../../contract/i18n/message";
-import type { StepEffect, Operation, RecoveryAction, Step } from "../../engine";
+import type { StepEffect, Operation, RecoveryAction, Step } from "../../api/recovery";
 import { buildCliEffect } from "../../shared/hadoop/command-line";
 import { planMemberFencing } from "../../shared/fencing";
 import { listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";

@@ -1,5 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { StepEffect, RecoveryAction, Step } from "../../engine";
+import type { StepEffect, RecoveryAction, Step } from "../../api/recovery";
 import { listRoleAssumptions } from "../../shared/member-process";
 import { getHealthCheckError } from "../probes";
 import { findActiveNameNode, getFileSystemView, type HdfsSnapshot, type NameNode } from "../snapshot";

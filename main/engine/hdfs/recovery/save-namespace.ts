@@ -1,5 +1,5 @@
 import { createMessage } from "../../../../contract/i18n/message";
-import type { RecoveryAction, Step } from "../../engine";
+import type { RecoveryAction, Step } from "../../api/recovery";
 import { listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
 import { findActiveNameNode, findNameNode, type HdfsSnapshot, type NameNode, hasSingleNameNode } from "../snapshot";
 import { buildDfsAdminEffect } from "./admin";

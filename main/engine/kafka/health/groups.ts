@@ -1,6 +1,6 @@
 import type { FindingCode, FindingSubject } from "../../../../contract/model/health";
 import type { MessageParam } from "../../../../contract/i18n/message";
-import type { Detection, HealthRule } from "../../engine";
+import type { Detection, HealthRule } from "../../api/rules";
 import {
   estimateLagMs,
   isGroupAbandoned,

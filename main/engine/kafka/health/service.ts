@@ -1,5 +1,5 @@
 import { createMessage } from "../../../../contract/i18n/message";
-import type { Detection, HealthRule } from "../../engine";
+import type { Detection, HealthRule } from "../../api/rules";
 import { isLoopback } from "../../shared/loopback";
 import { listUnmonitoredBrokers, type KafkaSnapshot } from "../snapshot";
 import { formatShortList } from "../name-lists";

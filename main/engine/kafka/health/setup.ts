@@ -1,5 +1,5 @@
 import type { FindingCode } from "../../../../contract/model/health";
-import type { Detection, HealthRule } from "../../engine";
+import type { Detection, HealthRule } from "../../api/rules";
 import { createDisagreementRule } from "../../shared/member-rule";
 import { markUnmonitoredRule } from "../../shared/unmonitored";
 import { listQuorumEvidence } from "../quorum";

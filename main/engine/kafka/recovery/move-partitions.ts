@@ -1,5 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { PlannedSteps, RecoveryAction } from "../../engine";
+import type { PlannedSteps, RecoveryAction } from "../../api/recovery";
 import { emptyPlannedSteps } from "../../shared/member-process";
 import { listPartitionPlacements, listPlacementBrokers } from "../placement";
 import { compareWithReassignTool } from "../preview";

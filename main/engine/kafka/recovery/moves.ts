@@ -1,6 +1,6 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { KafkaCall } from "../../../probe/probe";
-import type { Condition, Operation, PlannedSteps, Step } from "../../engine";
+import type { Condition, Operation, PlannedSteps, Step } from "../../api/recovery";
 import { formatPlacement } from "../placement";
 import { listAddedReplicas, sumBytesToCopy, previewMoves } from "../preview";
 import { buildKafkaCall } from "../settings";

@@ -1,5 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { RecoveryAction, Step } from "../../engine";
+import type { RecoveryAction, Step } from "../../api/recovery";
 import { emptyPlannedSteps } from "../../shared/member-process";
 import type { Throttle } from "../parsers";
 import { findAdminBroker, type KafkaSnapshot, type KafkaServer } from "../snapshot";

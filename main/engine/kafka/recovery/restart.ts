@@ -1,6 +1,6 @@
 import type { Message } from "../../../../contract/i18n/message";
 import { createMessage } from "../../../../contract/i18n/message";
-import type { RecoveryAction } from "../../engine";
+import type { RecoveryAction } from "../../api/recovery";
 import {
   listControlBlockers,
   isUnknownState,

@@ -1,5 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { RecoveryAction, Step } from "../../engine";
+import type { RecoveryAction, Step } from "../../api/recovery";
 import { listControlBlockers, listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
 import { listFailedDirectories, listLostReplicas } from "../directories";
 import type { DirectoryOnDisk } from "../on-disk";

@@ -1,5 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { PlannedSteps, RecoveryAction, Step } from "../../engine";
+import type { PlannedSteps, RecoveryAction, Step } from "../../api/recovery";
 import {
   listControlBlockers,
   isUnknownState,

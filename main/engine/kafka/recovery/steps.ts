@@ -1,6 +1,6 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { KafkaCall } from "../../../probe/probe";
-import type { Step } from "../../engine";
+import type { Step } from "../../api/recovery";
 import { createProcessSteps } from "../../shared/member-process";
 import type { Partition } from "../parsers";
 import { buildKafkaCall } from "../settings";

@@ -1,5 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { RecoveryAction } from "../../engine";
+import type { RecoveryAction } from "../../api/recovery";
 import { isControllerConfirmed, usesZooKeeper, type KafkaSnapshot } from "../snapshot";
 
 /** The recoveries that work in ZooKeeper mode. The others depend on KRaft's requests, throttles or storage format. */

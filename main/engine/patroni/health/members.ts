@@ -1,6 +1,6 @@
 import type { EvidenceId } from "../../../../contract/model/metric";
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { UnconfirmedDetection } from "../../engine";
+import type { UnconfirmedDetection } from "../../api/rules";
 import type { MemberStatus } from "../parsers";
 import { isUnknownState } from "../../shared/member-process";
 import { createMemberRule, type PatroniHealthRule } from "./rule";

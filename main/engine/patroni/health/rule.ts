@@ -1,5 +1,5 @@
 import type { FindingCode, FindingSubject } from "../../../../contract/model/health";
-import type { Detection, UnconfirmedFindingCode, TentativeDetection, HealthRule } from "../../engine";
+import type { Detection, UnconfirmedFindingCode, TentativeDetection, HealthRule } from "../../api/rules";
 import { createMemberRuleFactory } from "../../shared/member-rule";
 import type { PatroniMember, PatroniSnapshot } from "../snapshot";
 

@@ -1,5 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { Condition } from "../../engine";
+import type { Condition } from "../../api/recovery";
 import { defineConditions, type MemberParams, type ProcessParams } from "../../shared/conditions";
 import { listRoleAssumptions, createProcessChecks } from "../../shared/member-process";
 import { isSynchronous, listSynchronousStandbys, listPromotionBlockers } from "../candidates";

@@ -1,5 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { RecoveryAction } from "../../engine";
+import type { RecoveryAction } from "../../api/recovery";
 import { emptyPlannedSteps } from "../../shared/member-process";
 import { listRespondingMembers, findSoleLeader, type RespondingMember, type PatroniSnapshot } from "../snapshot";
 import { listFailoverCandidates, listCloneBlockers } from "../candidates";

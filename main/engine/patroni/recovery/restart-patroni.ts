@@ -1,5 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { Condition, RecoveryAction } from "../../engine";
+import type { Condition, RecoveryAction } from "../../api/recovery";
 import { listControlBlockers, emptyPlannedSteps } from "../../shared/member-process";
 import {
   isPaused,

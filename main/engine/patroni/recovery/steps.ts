@@ -1,5 +1,5 @@
 import { createMessage, type MessageCode } from "../../../../contract/i18n/message";
-import type { Condition, StepEffect, Step } from "../../engine";
+import type { Condition, StepEffect, Step } from "../../api/recovery";
 import { createProcessSteps } from "../../shared/member-process";
 import { buildRestRequest } from "../settings";
 import { getTimeline, type RespondingMember, type PatroniMember } from "../snapshot";

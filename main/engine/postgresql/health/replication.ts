@@ -1,5 +1,5 @@
 import { createMessage } from "../../../../contract/i18n/message";
-import type { Detection, TentativeDetection, HealthRule } from "../../engine";
+import type { Detection, TentativeDetection, HealthRule } from "../../api/rules";
 import { countSynchronousStandbys, getSynchronousRequirement } from "../commits";
 import { listStandbysOfClones } from "../system-identifiers";
 import {

@@ -1,6 +1,6 @@
 import type { EvidenceId } from "../../../../contract/model/metric";
 import { createMessage, type MessageCode, type Message } from "../../../../contract/i18n/message";
-import type { UnconfirmedDetection, HealthRule } from "../../engine";
+import type { UnconfirmedDetection, HealthRule } from "../../api/rules";
 import { isUnknownState, listUnknownMembers } from "../../shared/member-process";
 import { buildLockCommands } from "../recovery/start-lock";
 import { isOutOfConnections } from "../../shared/postgresql-server/health";

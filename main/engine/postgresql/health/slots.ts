@@ -1,4 +1,4 @@
-import type { HealthRule } from "../../engine";
+import type { HealthRule } from "../../api/rules";
 import { detectPerSlot, createSlotRules as sharedRules } from "../../shared/postgresql-server/health";
 import { isLeftoverSlot, listStandbys, type ServersSnapshot } from "../snapshot";
 import { toPostgresqlServers } from "./subjects";

@@ -1,5 +1,5 @@
 import type { FindingSubject } from "../../../../contract/model/health";
-import type { TentativeDetection } from "../../engine";
+import type { TentativeDetection } from "../../api/rules";
 import type { PostgresqlServer } from "../../shared/postgresql-server/health";
 import type { Server, ServersSnapshot } from "../snapshot";
 

@@ -1,5 +1,5 @@
 import { createMessage } from "../../../../contract/i18n/message";
-import type { RecoveryAction } from "../../engine";
+import type { RecoveryAction } from "../../api/recovery";
 import { emptyPlannedSteps } from "../../shared/member-process";
 import { listPrimaries, listStandbys, findUpstreamServer, type Server, type ServersSnapshot } from "../snapshot";
 import { checkSameIdentifier } from "../system-identifiers";

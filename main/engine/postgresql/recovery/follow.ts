@@ -1,5 +1,5 @@
 import { createMessage } from "../../../../contract/i18n/message";
-import type { Condition, StepEffect, Step } from "../../engine";
+import type { Condition, StepEffect, Step } from "../../api/recovery";
 import { getConfiguredSlot, type Server } from "../snapshot";
 import { findTimeline } from "../timelines";
 import { isOlderThan } from "../versions";

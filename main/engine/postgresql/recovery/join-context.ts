@@ -1,6 +1,6 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { pgCtlControl } from "../settings";
-import type { Condition } from "../../engine";
+import type { Condition } from "../../api/recovery";
 import {
   isDelayed,
   findSolePrimary,

@@ -1,5 +1,5 @@
 import { createMessage, type Message, type MessageCode } from "../../../../contract/i18n/message";
-import type { RecoveryAction } from "../../engine";
+import type { RecoveryAction } from "../../api/recovery";
 import type { Server, ServersSnapshot } from "../snapshot";
 
 /**

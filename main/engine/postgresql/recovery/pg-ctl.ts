@@ -1,6 +1,6 @@
 import type { Command } from "../../../ssh/access";
 import { quoteShellArgs } from "../../../ssh/quote";
-import type { StepEffect } from "../../engine";
+import type { StepEffect } from "../../api/recovery";
 import { createControlEffect, createStartEffect, createStopEffect } from "../../shared/service";
 import { parseServiceControl, type ServiceControl } from "../../shared/service-control";
 import type { PostgresqlMemberConfig } from "../settings";

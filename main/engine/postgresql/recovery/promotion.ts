@@ -1,5 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { PlannedSteps } from "../../engine";
+import type { PlannedSteps } from "../../api/recovery";
 import { isDelayed, listStandbys, type Server, type ServersSnapshot } from "../snapshot";
 import { isPausedOrDelayed } from "./candidates";
 import { buildRepointSteps, listJoinedConditions } from "./follow";

@@ -1,5 +1,5 @@
 import { createMessage, type MessageCode } from "../../../../contract/i18n/message";
-import type { RecoveryAction, Step } from "../../engine";
+import type { RecoveryAction, Step } from "../../api/recovery";
 import type { PreparedTransaction } from "../../shared/postgresql-server/probes";
 import { buildPostgresLogin } from "../settings";
 import { findSolePrimary, type Server, type ServersSnapshot } from "../snapshot";

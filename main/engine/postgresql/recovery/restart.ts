@@ -1,5 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { RecoveryAction } from "../../engine";
+import type { RecoveryAction } from "../../api/recovery";
 import { isDelayed, isStreamingFrom, findSolePrimary, type Server, type ServersSnapshot } from "../snapshot";
 import { conditions, listTopologyConditions, checkNoReachablePrimary, findServer } from "./conditions";
 import { listStartBlockers } from "./join-context";

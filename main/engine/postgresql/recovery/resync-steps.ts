@@ -1,5 +1,5 @@
 import { createMessage, type MessageCode } from "../../../../contract/i18n/message";
-import type { Step } from "../../engine";
+import type { Step } from "../../api/recovery";
 import { formatConnection, parseConnection } from "../conninfo";
 import { wasStandby, type Server } from "../snapshot";
 import { findTimeline } from "../timelines";

@@ -1,5 +1,5 @@
 import { createMessage } from "../../../../contract/i18n/message";
-import type { RecoveryAction } from "../../engine";
+import type { RecoveryAction } from "../../api/recovery";
 import { createRollingRecovery, buildRollingTurns } from "../../shared/rolling-restart";
 import { getSynchronousRequirement } from "../commits";
 import { findSolePrimary, listStandbys, type ServersSnapshot } from "../snapshot";

@@ -1,6 +1,6 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import { quoteShellArgs } from "../../../ssh/quote";
-import type { Condition, StepEffect, Operation, Step, RollbackConditions } from "../../engine";
+import type { Condition, StepEffect, Operation, Step, RollbackConditions } from "../../api/recovery";
 import { parseServiceControl } from "../../shared/service-control";
 import { failoverLockPrefix, type StartLock } from "../on-disk";
 import type { PostgresqlMemberConfig } from "../settings";

@@ -1,5 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { PlannedSteps, Step } from "../../engine";
+import type { PlannedSteps, Step } from "../../api/recovery";
 import { isListedAsSynchronous, getSynchronousRequirement } from "../commits";
 import type { Server } from "../snapshot";
 import { conditions } from "./conditions";

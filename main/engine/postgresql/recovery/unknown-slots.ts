@@ -1,5 +1,5 @@
 import { createMessage } from "../../../../contract/i18n/message";
-import type { PlannedSteps } from "../../engine";
+import type { PlannedSteps } from "../../api/recovery";
 import { getConfiguredSlot, type Server, type ServersSnapshot } from "../snapshot";
 import { getSlotName } from "./steps";
 

@@ -1,4 +1,4 @@
-import type { StepEffect } from "../../engine";
+import type { StepEffect } from "../../api/recovery";
 import { formatConnection, isConnectionUri, parseConnection, secretKeywords, conninfoSecretsSql } from "../conninfo";
 import { buildPostgresLogin } from "../settings";
 import type { Server } from "../snapshot";

@@ -1,4 +1,4 @@
-import type { Detection } from "../../engine";
+import type { Detection } from "../../api/rules";
 import { listServerEvidence, isServerDown, isServerStateUnknown } from "../../shared/redis-server/server";
 import {
   listSlotOwningMasters,

@@ -1,6 +1,6 @@
 import type { FindingSubject } from "../../../../contract/model/health";
 import { createMessage } from "../../../../contract/i18n/message";
-import type { Detection, HealthRule } from "../../engine";
+import type { Detection, HealthRule } from "../../api/rules";
 import { createPartialReadRule } from "../../shared/member-rule";
 import { createMemberSubject } from "../../shared/redis-server/health";
 import { isServerStateUnknown, joinMemberNames, isServerDown } from "../../shared/redis-server/server";

@@ -1,5 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { Condition } from "../../engine";
+import type { Condition } from "../../api/recovery";
 import { defineConditions, type MemberParams } from "../../shared/conditions";
 import { getMetricNumber } from "../../shared/metric-values";
 import {

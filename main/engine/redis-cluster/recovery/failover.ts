@@ -1,5 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { Condition, RecoveryAction, Step } from "../../engine";
+import type { Condition, RecoveryAction, Step } from "../../api/recovery";
 import { assessUnreadableReplicas } from "../../shared/unreadable-replicas";
 import { planMemberFencing } from "../../shared/fencing";
 import { emptyPlannedSteps } from "../../shared/member-process";

@@ -1,5 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { Condition, StepEffect, RecoveryAction, Step } from "../../engine";
+import type { Condition, StepEffect, RecoveryAction, Step } from "../../api/recovery";
 import type { RedisCall } from "../../../probe/probe";
 import { isServerStateUnknown, getServerInfo, joinMemberNames } from "../../shared/redis-server/server";
 import { getRedisServiceControl, getRedisLogin } from "../../shared/redis-server/settings";

@@ -1,5 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { RecoveryAction } from "../../engine";
+import type { RecoveryAction } from "../../api/recovery";
 import { assessUnreadableReplicas } from "../../shared/unreadable-replicas";
 import { planMemberFencing } from "../../shared/fencing";
 import { listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";

@@ -1,5 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { StepEffect } from "../../engine";
+import type { StepEffect } from "../../api/recovery";
 import { formatAddress, type Address } from "../../shared/redis-server/address";
 import { buildRewriteFileArgv } from "../../shared/rewrite-file";
 import type { ReplicationServer } from "../snapshot";

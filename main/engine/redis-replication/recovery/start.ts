@@ -1,5 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { Condition, PlannedSteps } from "../../engine";
+import type { Condition, PlannedSteps } from "../../api/recovery";
 import { createProcessSteps } from "../../shared/member-process";
 import { formatAddress, parseAddress } from "../../shared/redis-server/address";
 import { getServerInfo, joinMemberNames } from "../../shared/redis-server/server";

@@ -1,6 +1,6 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RedisCall } from "../../../probe/probe";
-import type { Condition, PlannedSteps, Step } from "../../engine";
+import type { Condition, PlannedSteps, Step } from "../../api/recovery";
 import { isLoopback } from "../../shared/loopback";
 import { formatAddress, parseAddress, type Address } from "../../shared/redis-server/address";
 import { getServerInfo } from "../../shared/redis-server/server";

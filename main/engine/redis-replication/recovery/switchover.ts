@@ -1,5 +1,5 @@
 import { createMessage } from "../../../../contract/i18n/message";
-import type { Condition, RecoveryAction, Step } from "../../engine";
+import type { Condition, RecoveryAction, Step } from "../../api/recovery";
 import { emptyPlannedSteps } from "../../shared/member-process";
 import { canPauseWrites } from "../../shared/redis-server/version";
 import { checkPromotable, listSuccessors } from "../candidates";

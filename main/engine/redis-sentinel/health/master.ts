@@ -1,6 +1,6 @@
 import type { FindingSubject } from "../../../../contract/model/health";
 import { createMessage } from "../../../../contract/i18n/message";
-import type { Detection, HealthRule } from "../../engine";
+import type { Detection, HealthRule } from "../../api/rules";
 import { isLoopback } from "../../shared/loopback";
 import { createMemberSubject } from "../../shared/redis-server/health";
 import {

@@ -1,5 +1,5 @@
 import { createMessage } from "../../../../contract/i18n/message";
-import type { Detection } from "../../engine";
+import type { Detection } from "../../api/rules";
 import { getMetricNumber } from "../../shared/metric-values";
 import { createMemberSubject } from "../../shared/redis-server/health";
 import { detectLag, detectLinkDown } from "../../shared/redis-server/replica-health";

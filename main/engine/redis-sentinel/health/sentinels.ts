@@ -1,5 +1,5 @@
 import { createMessage, type MessageParam } from "../../../../contract/i18n/message";
-import type { Detection, TentativeDetection } from "../../engine";
+import type { Detection, TentativeDetection } from "../../api/rules";
 import { createPartialReadRule } from "../../shared/member-rule";
 import { createMemberSubject } from "../../shared/redis-server/health";
 import {

@@ -1,6 +1,6 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RedisCall } from "../../../probe/probe";
-import type { Condition, StepEffect, Step } from "../../engine";
+import type { Condition, StepEffect, Step } from "../../api/recovery";
 import { parseAddress } from "../../shared/redis-server/address";
 import { getRedisLogin } from "../../shared/redis-server/settings";
 import { listActiveSentinels, type Sentinel, type SentinelSnapshot } from "../snapshot";

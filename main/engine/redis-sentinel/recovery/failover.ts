@@ -1,6 +1,6 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RedisCall } from "../../../probe/probe";
-import type { RecoveryAction, Step } from "../../engine";
+import type { RecoveryAction, Step } from "../../api/recovery";
 import { assessUnreadableReplicas } from "../../shared/unreadable-replicas";
 import { planMemberFencing } from "../../shared/fencing";
 import { listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";

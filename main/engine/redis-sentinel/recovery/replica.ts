@@ -1,5 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { Condition, RecoveryAction, Step } from "../../engine";
+import type { Condition, RecoveryAction, Step } from "../../api/recovery";
 import { getRedisLogin } from "../../shared/redis-server/settings";
 import { emptyPlannedSteps } from "../../shared/member-process";
 import {

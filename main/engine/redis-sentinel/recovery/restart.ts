@@ -1,5 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { Condition, PlannedSteps, RecoveryAction } from "../../engine";
+import type { Condition, PlannedSteps, RecoveryAction } from "../../api/recovery";
 import { isServerDown, joinMemberNames, getReplicationInfo } from "../../shared/redis-server/server";
 import {
   listControlBlockers,

@@ -1,5 +1,5 @@
 import { createMessage } from "../../../../contract/i18n/message";
-import type { Step } from "../../engine";
+import type { Step } from "../../api/recovery";
 import { listControlBlockers } from "../../shared/member-process";
 import { buildLeaderTurn, createRollingRecovery, buildRollingTurns } from "../../shared/rolling-restart";
 import { getRedisLogin } from "../../shared/redis-server/settings";

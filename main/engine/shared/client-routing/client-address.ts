@@ -2,7 +2,7 @@
 import type { EvidenceId } from "../../../../contract/model/metric";
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { isTimeoutReason } from "../../../probe/probe";
-import type { Detection, HealthRule } from "../../engine";
+import type { Detection, HealthRule } from "../../api/rules";
 import { isLoopback } from "../loopback";
 import {
   findRoutedLeader,

@@ -1,5 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { Condition, PlannedSteps, Step } from "../../engine";
+import type { Condition, PlannedSteps, Step } from "../../api/recovery";
 import { findUncheckedReason } from "./client-address";
 import { findRoutedLeader, qualifyMessageCode, type RoutedEngine, type RoutedMember } from "./routing";
 

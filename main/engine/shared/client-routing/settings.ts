@@ -1,4 +1,4 @@
-import type { SettingFields, MemberConfig } from "../../engine";
+import type { SettingFields, MemberConfig } from "../../api/member";
 
 /** How applications reach the leader. Discovery never fills these in. */
 export const clientAddressSettings = {

@@ -1,6 +1,8 @@
 import { createMessage, type Catalogue, type Language } from "../../../../contract/i18n/message";
 import { ValueUnavailableError, ParseError, type Probe, type Probes, type Readings } from "../../../probe/probe";
-import type { Engine, MemberReadings, RecoveryAction, SettingFields, MemberConfig } from "../../engine";
+import type { Engine } from "../../api/engine";
+import type { MemberReadings, SettingFields, MemberConfig } from "../../api/member";
+import type { RecoveryAction } from "../../api/recovery";
 import { addressesScript, parseAddresses } from "../host-addresses";
 import { checkClientsReachLeader, createClientAddressRules } from "./client-address";
 import en from "./messages.en.json";

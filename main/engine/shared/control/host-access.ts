@@ -2,7 +2,7 @@ import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { Command, CommandLimits, NodeAccess, CommandOutput } from "../../../ssh/access";
 import { quoteShellArgs } from "../../../ssh/quote";
 import { buildSudoersRules } from "../../../ssh/shell/sudo";
-import type { HostProcess } from "../../engine";
+import type { HostProcess } from "../../api/discovery";
 
 /** Whether sudo lets the login user run a command. `asks` means that sudo requires a password first. */
 export type SudoPermission = "yes" | "asks" | "no";

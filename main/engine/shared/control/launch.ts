@@ -1,6 +1,6 @@
 import { redact } from "../../../../contract/logic/redact";
 import type { Command } from "../../../ssh/access";
-import type { HostProcess } from "../../engine";
+import type { HostProcess } from "../../api/discovery";
 import type { LaunchContext, ServiceControl } from "../service-control";
 
 type Environment = Readonly<Record<string, string>>;

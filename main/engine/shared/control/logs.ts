@@ -1,4 +1,4 @@
-import type { LogSource } from "../../engine";
+import type { LogSource } from "../../api/logs";
 import { parseServiceControl, findDirectControl, type SystemdUnit } from "../service-control";
 import { buildRuntimeCommand } from "./container";
 import { isGeneralPurposeUnit } from "./systemd";

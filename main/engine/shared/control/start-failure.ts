@@ -1,6 +1,6 @@
 import { parseKeyValueLines } from "../../../probe/parse/key-values";
 import type { Command, CommandLimits, NodeAccess } from "../../../ssh/access";
-import type { StepEffect } from "../../engine";
+import type { StepEffect } from "../../api/recovery";
 import { parseServiceControl, type Container, type SystemdUnit } from "../service-control";
 import { buildRuntimeCommand } from "./container";
 import { runIfAllowed } from "./host-access";

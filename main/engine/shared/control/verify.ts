@@ -2,7 +2,7 @@ import { redact } from "../../../../contract/logic/redact";
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { parseKeyValueLines } from "../../../probe/parse/key-values";
 import type { Command, CommandLimits, NodeAccess, CommandOutput } from "../../../ssh/access";
-import type { StepEffect } from "../../engine";
+import type { StepEffect } from "../../api/recovery";
 import { chooseAccount, buildServiceStartCommand } from "../service";
 import { parseServiceControl, type Container, type ServiceControl, type SystemdUnit } from "../service-control";
 import { lacksRuntime } from "./container";

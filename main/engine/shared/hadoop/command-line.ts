@@ -1,6 +1,6 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { HadoopCall } from "../../../probe/probe";
-import type { StepEffect, Operation, RecoveryAction, Step } from "../../engine";
+import type { StepEffect, Operation, RecoveryAction, Step } from "../../api/recovery";
 import { buildToolCommand } from "../control/container";
 import { parseServiceControl } from "../service-control";
 import type { HadoopEngine } from "./messages";

@@ -1,6 +1,6 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { NodeAccess } from "../../../ssh/access";
-import type { DiscoveryContext, HostProcess } from "../../engine";
+import type { DiscoveryContext, HostProcess } from "../../api/discovery";
 import { findContainer } from "../control/container";
 import { findSystemProperty, mapAddress, mapToHost, resolvePath } from "../java-process";
 import { readAsOwner } from "../read-as-owner";

@@ -1,7 +1,7 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { ValueUnavailableError, type Probe, type Reading } from "../../../probe/probe";
 import { quoteShellArgs } from "../../../ssh/quote";
-import type { Condition, Step } from "../../engine";
+import type { Condition, Step } from "../../api/recovery";
 import type { MemberParams } from "../conditions";
 import { buildRewriteFileArgv } from "../rewrite-file";
 import type { HadoopEngine } from "./messages";

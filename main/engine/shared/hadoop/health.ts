@@ -1,5 +1,5 @@
 import { createMessage } from "../../../../contract/i18n/message";
-import type { HealthRule } from "../../engine";
+import type { HealthRule } from "../../api/rules";
 import { listUnknownMembers, type ProcessMember } from "../member-process";
 import { createMemberRuleFactory, createPartialReadRule } from "../member-rule";
 import type { Reading } from "../../../probe/probe";

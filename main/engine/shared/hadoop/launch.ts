@@ -1,4 +1,4 @@
-import type { HostProcess } from "../../engine";
+import type { HostProcess } from "../../api/discovery";
 import { createScriptControl } from "../control/launch";
 import { findSystemProperty, omitVariables } from "../java-process";
 import type { ServiceControl } from "../service-control";

@@ -1,4 +1,5 @@
-import type { EngineLogs, SettingFields } from "../../engine";
+import type { EngineLogs } from "../../api/logs";
+import type { SettingFields } from "../../api/member";
 import { listServiceLogSources } from "../control/logs";
 import { createLocalTimeParser } from "../log-time";
 

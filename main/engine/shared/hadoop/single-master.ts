@@ -1,4 +1,4 @@
-import type { HealthRule } from "../../engine";
+import type { HealthRule } from "../../api/rules";
 
 /** The message parameter that selects the wording for a cluster without high availability. */
 export const singleMasterParams = { topology: "single" } as const;

@@ -1,5 +1,5 @@
 import type { Evidence } from "../../../../contract/model/metric";
-import type { Detection, TentativeDetection, HealthRule } from "../../engine";
+import type { Detection, TentativeDetection, HealthRule } from "../../api/rules";
 import type { ArchivingStatus, PostgresqlEngine, PreparedTransaction, ReplicationSlot } from "./probes";
 import { forecastDiskFull, estimateMsUntilSlotLost, findUnconfirmedDiskRisk, type ServerSlotUsage } from "./slots";
 import type { HealthIndicators } from "./health-indicators";

@@ -1,6 +1,6 @@
 import type { SettingValue } from "../../../../contract/model/inventory";
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { DiscoveryContext, HostProcess } from "../../engine";
+import type { DiscoveryContext, HostProcess } from "../../api/discovery";
 import { parseRedisInfo, type RedisInfo } from "../../../probe/parse/redis-info";
 import { parseRedisMap } from "../../../probe/parse/redis-lists";
 import { ValueUnavailableError, type RedisCall } from "../../../probe/probe";

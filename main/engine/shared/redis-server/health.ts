@@ -1,7 +1,7 @@
 import type { FindingCode, HealthLevel, FindingSubject } from "../../../../contract/model/health";
 import type { MessageParam } from "../../../../contract/i18n/message";
 import type { RedisInfo } from "../../../probe/parse/redis-info";
-import type { Detection, UnconfirmedDetection, HealthRule } from "../../engine";
+import type { Detection, UnconfirmedDetection, HealthRule } from "../../api/rules";
 import {
   listServerEvidence,
   getCounterIncrease,

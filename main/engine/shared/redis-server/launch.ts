@@ -2,7 +2,7 @@ import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RedisInfo } from "../../../probe/parse/redis-info";
 import { ValueUnavailableError, ParseError } from "../../../probe/probe";
 import type { NodeAccess } from "../../../ssh/access";
-import type { HostProcess } from "../../engine";
+import type { HostProcess } from "../../api/discovery";
 import type { ServiceControl } from "../service-control";
 import { buildConfigFileCommand, parseConfigFile, type ConfigFile } from "./config-file";
 import { checkedDirectives, reconstructLaunch } from "./launch-options";

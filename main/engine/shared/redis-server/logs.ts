@@ -1,5 +1,5 @@
 import type { HealthLevel } from "../../../../contract/model/health";
-import type { LogPattern, LogSource } from "../../engine";
+import type { LogPattern, LogSource } from "../../api/logs";
 import { listServiceLogSources } from "../control/logs";
 import type { RedisServerConfig } from "./settings";
 

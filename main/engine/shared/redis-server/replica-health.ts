@@ -1,5 +1,5 @@
 import type { ConnectedReplica } from "../../../probe/parse/redis-info";
-import type { Detection } from "../../engine";
+import type { Detection } from "../../api/rules";
 import { isFullSyncInProgress, buildLastContactParams, buildLinkDownParams } from "./health";
 import { getReplicationInfo, type RedisEngine, type RedisServer } from "./server";
 

@@ -1,5 +1,5 @@
 import type { RedisLogin } from "../../../probe/probe";
-import type { SettingFields, MemberConfig } from "../../engine";
+import type { SettingFields, MemberConfig } from "../../api/member";
 import { getTlsOptions, tlsSettings } from "../tls";
 import { parseServiceControl, serializeControl, type ServiceControl } from "../service-control";
 import { findContainer } from "../control/container";

@@ -1,5 +1,5 @@
 import { parseRedisInfo, type RedisInfo } from "../../../probe/parse/redis-info";
-import type { DiscoveryContext } from "../../engine";
+import type { DiscoveryContext } from "../../api/discovery";
 import { tryOptionalQuery, buildDiscoveryCall, type RedisEndpoint } from "./discovery";
 import { countSentinelsCommand, parseSentinelCount } from "./sentinel-presence";
 

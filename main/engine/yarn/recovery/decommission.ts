@@ -1,5 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { StepEffect, PlannedSteps, RecoveryAction, Step } from "../../engine";
+import type { StepEffect, PlannedSteps, RecoveryAction, Step } from "../../api/recovery";
 import { buildRpcOrCliEffect } from "../../shared/hadoop/command-line";
 import { buildExcludeEditStep } from "../../shared/hadoop/exclude-file";
 import { listPendingChangeBlockers, type WorkerNode } from "../../shared/hadoop/refresh";

@@ -1,5 +1,5 @@
 import { createMessage } from "../../../../contract/i18n/message";
-import type { PlannedSteps, RecoveryAction, Step } from "../../engine";
+import type { PlannedSteps, RecoveryAction, Step } from "../../api/recovery";
 import { formatExcludeList } from "../../shared/hadoop/exclude-file";
 import { previewNodeRefresh } from "../../shared/hadoop/refresh";
 import { listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";

@@ -1,5 +1,5 @@
 import { createMessage } from "../../../../contract/i18n/message";
-import type { StepEffect, Step } from "../../engine";
+import type { StepEffect, Step } from "../../api/recovery";
 import { buildToolCommand } from "../../shared/control/container";
 import { createProcessSteps } from "../../shared/member-process";
 import { parseServiceControl } from "../../shared/service-control";

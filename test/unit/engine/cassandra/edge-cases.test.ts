@@ -8,7 +8,8 @@ import { removeNode } from "../../../../main/engine/cassandra/recovery/remove-no
 import { restartNode } from "../../../../main/engine/cassandra/recovery/restart";
 import { cassandraSettings } from "../../../../main/engine/cassandra/settings";
 import { buildCassandraSnapshot, type CassandraSnapshot } from "../../../../main/engine/cassandra/snapshot";
-import type { Engine, MemberReadings } from "../../../../main/engine/engine";
+import type { Engine } from "../../../../main/engine/api/engine";
+import type { MemberReadings } from "../../../../main/engine/api/member";
 import type { Liveness } from "../../../../main/engine/shared/process-liveness";
 import { ParseError } from "../../../../main/probe/probe";
 import { assessAltered, listFindingCodes, listOfferedActions as offeredBy } from "../../../support/altered";

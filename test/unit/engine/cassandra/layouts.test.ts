@@ -13,7 +13,7 @@ import {
   buildCassandraSnapshot,
   type CassandraSnapshot,
 } from "../../../../main/engine/cassandra/snapshot";
-import type { Engine } from "../../../../main/engine/engine";
+import type { Engine } from "../../../../main/engine/api/engine";
 import { ParseError } from "../../../../main/probe/probe";
 import { assessAltered, listOfferedActions } from "../../../support/altered";
 import { replayCase, type ResponseModifier } from "../../../../tools/record/case";

@@ -9,7 +9,8 @@ import { getLastRepairTime } from "../../../../main/engine/cassandra/repair-stat
 import { cassandraSettings } from "../../../../main/engine/cassandra/settings";
 import { buildCassandraSnapshot, type CassandraSnapshot } from "../../../../main/engine/cassandra/snapshot";
 import { isSpanWithin, type TokenSpan } from "../../../../main/engine/cassandra/subranges";
-import { createConditionEvaluator, type Engine } from "../../../../main/engine/engine";
+import { createConditionEvaluator } from "../../../../main/engine/api/recovery";
+import type { Engine } from "../../../../main/engine/api/engine";
 import { replayCase, type ResponseModifier } from "../../../../tools/record/case";
 
 const engine = { id: "cassandra", settings: cassandraSettings, probes: createCassandraProbes } as unknown as Engine<

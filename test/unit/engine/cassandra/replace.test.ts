@@ -28,7 +28,9 @@ import { restartNode } from "../../../../main/engine/cassandra/recovery/restart"
 import { cassandraSettings } from "../../../../main/engine/cassandra/settings";
 import { findNode, buildCassandraSnapshot, type CassandraNode } from "../../../../main/engine/cassandra/snapshot";
 import { createStorageProbe, type NodeStorage } from "../../../../main/engine/cassandra/storage";
-import type { StepEffect, Engine, MemberReadings } from "../../../../main/engine/engine";
+import type { StepEffect } from "../../../../main/engine/api/recovery";
+import type { Engine } from "../../../../main/engine/api/engine";
+import type { MemberReadings } from "../../../../main/engine/api/member";
 import { ValueUnavailableError } from "../../../../main/probe/probe";
 import { replayCase } from "../../../../tools/record/case";
 

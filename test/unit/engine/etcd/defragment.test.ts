@@ -1,5 +1,7 @@
 import { describe, expect, it } from "vitest";
-import type { Condition, Engine, MemberReadings } from "../../../../main/engine/engine";
+import type { Condition } from "../../../../main/engine/api/recovery";
+import type { Engine } from "../../../../main/engine/api/engine";
+import type { MemberReadings } from "../../../../main/engine/api/member";
 import { assessEtcdConsistency, findComparableHashes } from "../../../../main/engine/etcd/consistency";
 import { etcdHealthRules } from "../../../../main/engine/etcd/health";
 import type { DataDirectorySpace } from "../../../../main/engine/etcd/directory";

@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
-import type { Engine, MemberReadings } from "../../../../main/engine/engine";
+import type { Engine } from "../../../../main/engine/api/engine";
+import type { MemberReadings } from "../../../../main/engine/api/member";
 import { etcdHealthRules } from "../../../../main/engine/etcd/health";
 import { createEtcdProbes, type EtcdProbes } from "../../../../main/engine/etcd/probes";
 import { checks } from "../../../../main/engine/etcd/recovery/conditions";

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import type { Engine } from "../../../../main/engine/engine";
+import type { Engine } from "../../../../main/engine/api/engine";
 import { createEtcdProbes, type EtcdProbes } from "../../../../main/engine/etcd/probes";
 import { etcdConditionChecks } from "../../../../main/engine/etcd/recovery/conditions";
 import { rollingRestart } from "../../../../main/engine/etcd/recovery/rolling-restart";

@@ -3,7 +3,9 @@ import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import type { Engine, MemberReadings, Step } from "../../../../main/engine/engine";
+import type { Engine } from "../../../../main/engine/api/engine";
+import type { MemberReadings } from "../../../../main/engine/api/member";
+import type { Step } from "../../../../main/engine/api/recovery";
 import { hdfsHealthRules } from "../../../../main/engine/hdfs/health";
 import { assessHdfsFailureImpact } from "../../../../main/engine/hdfs/failure-impact";
 import type { NameNodeView } from "../../../../main/engine/hdfs/name-node";

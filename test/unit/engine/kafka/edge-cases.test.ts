@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { listSuggestedActions } from "../../../../contract/logic/suggested-actions";
-import type { Engine, MemberReadings } from "../../../../main/engine/engine";
+import type { Engine } from "../../../../main/engine/api/engine";
+import type { MemberReadings } from "../../../../main/engine/api/member";
 import { kafkaHealthRules } from "../../../../main/engine/kafka/health";
 import { createKafkaProbes, type KafkaProbes } from "../../../../main/engine/kafka/probes";
 import { electUncleanLeaders } from "../../../../main/engine/kafka/recovery/elect-unclean";

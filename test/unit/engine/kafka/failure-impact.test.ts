@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import type { Engine } from "../../../../main/engine/engine";
+import type { Engine } from "../../../../main/engine/api/engine";
 import {
   assessKafkaFailureImpact,
   computeLossPerBroker,

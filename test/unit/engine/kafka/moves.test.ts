@@ -1,11 +1,7 @@
 import { describe, expect, it } from "vitest";
-import {
-  createConditionEvaluator,
-  type Condition,
-  type StepEffect,
-  type Engine,
-  type MemberReadings,
-} from "../../../../main/engine/engine";
+import { createConditionEvaluator, type Condition, type StepEffect } from "../../../../main/engine/api/recovery";
+import type { Engine } from "../../../../main/engine/api/engine";
+import type { MemberReadings } from "../../../../main/engine/api/member";
 import type { LogDirectory, Partition, Throttle } from "../../../../main/engine/kafka/parsers";
 import { kafkaHealthRules } from "../../../../main/engine/kafka/health";
 import { createKafkaProbes, type KafkaProbes } from "../../../../main/engine/kafka/probes";

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
-import type { Engine, MemberReadings } from "../../../../main/engine/engine";
+import type { Engine } from "../../../../main/engine/api/engine";
+import type { MemberReadings } from "../../../../main/engine/api/member";
 import { consumerGroupRules } from "../../../../main/engine/kafka/health/groups";
 import { createKafkaProbes, type KafkaProbes } from "../../../../main/engine/kafka/probes";
 import { abortTransaction } from "../../../../main/engine/kafka/recovery/abort-transaction";

@@ -1,7 +1,8 @@
 import { describe, expect, it } from "vitest";
 import type { Assessment } from "../../../../contract/model/assessment";
 import { createMessage } from "../../../../contract/i18n/message";
-import type { Engine, MemberReadings } from "../../../../main/engine/engine";
+import type { Engine } from "../../../../main/engine/api/engine";
+import type { MemberReadings } from "../../../../main/engine/api/member";
 import { kafka } from "../../../../main/engine/kafka";
 import type { KafkaProbes } from "../../../../main/engine/kafka/probes";
 import { kafkaEvaluators } from "../../../../main/engine/kafka/recovery/conditions";

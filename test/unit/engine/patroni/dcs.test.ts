@@ -8,7 +8,8 @@ import { reinitializeReplica } from "../../../../main/engine/patroni/recovery/re
 import { switchoverAction } from "../../../../main/engine/patroni/recovery/switchover";
 import { createPatroniProbes } from "../../../../main/engine/patroni/probes";
 import { patroniSettings } from "../../../../main/engine/patroni/settings";
-import type { Engine, MemberReadings } from "../../../../main/engine/engine";
+import type { Engine } from "../../../../main/engine/api/engine";
+import type { MemberReadings } from "../../../../main/engine/api/member";
 import { replayCase } from "../../../../tools/record/case";
 
 type Members = readonly MemberReadings<typeof patroniSettings, ReturnType<typeof createPatroniProbes>>[];

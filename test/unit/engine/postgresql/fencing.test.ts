@@ -3,7 +3,9 @@ import { copyFileSync, existsSync, mkdtempSync, rmSync, symlinkSync, writeFileSy
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import type { Engine, MemberReadings, RecoveryAction } from "../../../../main/engine/engine";
+import type { Engine } from "../../../../main/engine/api/engine";
+import type { MemberReadings } from "../../../../main/engine/api/member";
+import type { RecoveryAction } from "../../../../main/engine/api/recovery";
 import { buildLivenessScript, parseLiveness, type Liveness } from "../../../../main/engine/postgresql/on-disk";
 import { createPostgresqlProbes, type PostgresqlProbes } from "../../../../main/engine/postgresql/probes";
 import { rejoinAsStandby } from "../../../../main/engine/postgresql/recovery/rejoin";

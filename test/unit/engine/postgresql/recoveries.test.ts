@@ -1,5 +1,7 @@
 import { describe, expect, it } from "vitest";
-import type { Condition, Engine, MemberReadings } from "../../../../main/engine/engine";
+import type { Condition } from "../../../../main/engine/api/recovery";
+import type { Engine } from "../../../../main/engine/api/engine";
+import type { MemberReadings } from "../../../../main/engine/api/member";
 import { checkPostgresqlConsistency } from "../../../../main/engine/postgresql/consistency";
 import { postgresqlHealthRules } from "../../../../main/engine/postgresql/health";
 import { parseSynchronousCount } from "../../../../main/engine/postgresql/commits";

@@ -1,7 +1,8 @@
 // Recordings of real servers, modified to simulate a second fault before the first has been cleaned up.
 import { describe, expect, it } from "vitest";
 import { createMessage } from "../../../../contract/i18n/message";
-import type { Engine, MemberReadings } from "../../../../main/engine/engine";
+import type { Engine } from "../../../../main/engine/api/engine";
+import type { MemberReadings } from "../../../../main/engine/api/member";
 import { postgresqlHealthRules } from "../../../../main/engine/postgresql/health";
 import { createPostgresqlProbes, type PostgresqlProbes } from "../../../../main/engine/postgresql/probes";
 import { failoverAction, attestedFailoverAction } from "../../../../main/engine/postgresql/recovery/failover";

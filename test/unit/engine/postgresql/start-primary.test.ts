@@ -4,7 +4,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { createMessage } from "../../../../contract/i18n/message";
-import type { Condition, Engine, MemberReadings } from "../../../../main/engine/engine";
+import type { Condition } from "../../../../main/engine/api/recovery";
+import type { Engine } from "../../../../main/engine/api/engine";
+import type { MemberReadings } from "../../../../main/engine/api/member";
 import type { Liveness } from "../../../../main/engine/postgresql/on-disk";
 import {
   buildTimelineHistoryScript,

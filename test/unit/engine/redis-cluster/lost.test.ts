@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
-import type { Engine, MemberReadings } from "../../../../main/engine/engine";
+import type { Engine } from "../../../../main/engine/api/engine";
+import type { MemberReadings } from "../../../../main/engine/api/member";
 import { isShardMasterDown } from "../../../../main/engine/redis-cluster/health/shards";
 import { createRedisClusterProbes, type RedisClusterProbes } from "../../../../main/engine/redis-cluster/probes";
 import { redisClusterSettings } from "../../../../main/engine/redis-cluster/settings";

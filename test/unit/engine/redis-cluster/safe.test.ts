@@ -1,12 +1,13 @@
 import { describe, expect, it } from "vitest";
-import type { Engine, MemberReadings } from "../../../../main/engine/engine";
+import type { Engine } from "../../../../main/engine/api/engine";
+import type { MemberReadings } from "../../../../main/engine/api/member";
 import { createRedisClusterProbes, type RedisClusterProbes } from "../../../../main/engine/redis-cluster/probes";
 import { forgetNodeAction } from "../../../../main/engine/redis-cluster/recovery/forget";
 import { redisClusterEvaluators } from "../../../../main/engine/redis-cluster/recovery/conditions";
 import { rebalanceBySlotsAction } from "../../../../main/engine/redis-cluster/recovery/slots";
 import { redisClusterSettings } from "../../../../main/engine/redis-cluster/settings";
 import { buildRedisClusterSnapshot, type ClusterSnapshot } from "../../../../main/engine/redis-cluster/snapshot";
-import type { Condition } from "../../../../main/engine/engine";
+import type { Condition } from "../../../../main/engine/api/recovery";
 import { replayCase } from "../../../../tools/record/case";
 
 type Members = readonly MemberReadings<typeof redisClusterSettings, RedisClusterProbes>[];

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
-import type { Engine, MemberReadings } from "../../../../main/engine/engine";
+import type { Engine } from "../../../../main/engine/api/engine";
+import type { MemberReadings } from "../../../../main/engine/api/member";
 import { createSentinelProbes, type RedisSentinelProbes } from "../../../../main/engine/redis-sentinel/probes";
 import { forgetStaleEntriesAction } from "../../../../main/engine/redis-sentinel/recovery/forget";
 import { conditions } from "../../../../main/engine/redis-sentinel/recovery/conditions";

@@ -1,5 +1,7 @@
 import { describe, expect, it } from "vitest";
-import type { Engine, MemberReadings, TentativeDetection } from "../../../../main/engine/engine";
+import type { Engine } from "../../../../main/engine/api/engine";
+import type { MemberReadings } from "../../../../main/engine/api/member";
+import type { TentativeDetection } from "../../../../main/engine/api/rules";
 import { sentinelHealthRules } from "../../../../main/engine/redis-sentinel/health";
 import { createSentinelProbes, type RedisSentinelProbes } from "../../../../main/engine/redis-sentinel/probes";
 import { redisSentinelSettings } from "../../../../main/engine/redis-sentinel/settings";

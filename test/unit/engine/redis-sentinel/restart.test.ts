@@ -1,5 +1,7 @@
 import { describe, expect, it } from "vitest";
-import type { Condition, Engine, MemberReadings } from "../../../../main/engine/engine";
+import type { Condition } from "../../../../main/engine/api/recovery";
+import type { Engine } from "../../../../main/engine/api/engine";
+import type { MemberReadings } from "../../../../main/engine/api/member";
 import { createSentinelProbes, type RedisSentinelProbes } from "../../../../main/engine/redis-sentinel/probes";
 import { restartMemberAction, startMemberAction } from "../../../../main/engine/redis-sentinel/recovery/restart";
 import { conditions, redisSentinelEvaluators } from "../../../../main/engine/redis-sentinel/recovery/conditions";

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
-import type { Engine, MemberReadings } from "../../../../main/engine/engine";
+import type { Engine } from "../../../../main/engine/api/engine";
+import type { MemberReadings } from "../../../../main/engine/api/member";
 import { yarnHealthRules } from "../../../../main/engine/yarn/health";
 import { createYarnProbes, type YarnProbes } from "../../../../main/engine/yarn/probes";
 import { decommissionNodeManager, recommissionNodeManager } from "../../../../main/engine/yarn/recovery/decommission";

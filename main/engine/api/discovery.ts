@@ -1,0 +1,86 @@
+import type { Member, ServiceAccess } from "../../../contract/model/inventory";
+import type { Message } from "../../../contract/i18n/message";
+import type { ForwardedCall } from "../../probe/probe";
+import type { NodeAccess } from "../../ssh/access";
+import type { Container, ServiceControl } from "../shared/service-control";
+
+
+
+/** Finds an engine's members on one host, and further hosts to search, using processes, files and service calls. */
+export interface EngineDiscovery {
+  /** Names of processes, as shell patterns over /proc/<pid>/comm, that `processes` must list for this engine. */
+  readonly processNames: readonly string[];
+  /** Searches the host. Throws SshError only if the connection fails; anything unreadable is reported in `problems`. */
+  look(access: NodeAccess, ask: DiscoveryContext): Promise<HostDiscoveryResult>;
+}
+
+/**
+ * The host information and service calls available to discovery. They are injected so that engines do not depend on
+ * client libraries.
+ */
+export interface DiscoveryContext {
+  /** The address at which this computer reaches the host. */
+  readonly address: string;
+  /** All of the host's own addresses. They include `address` unless the host is behind a gateway. */
+  readonly addresses: readonly string[];
+  /** The service credentials that the user entered; any field may be empty. */
+  readonly given: ServiceAccess;
+  /** Returns the host's processes, listed once for all engines. Processes of other accounts may have fewer details. */
+  processes(): Promise<readonly HostProcess[]>;
+  /** Makes a service call and returns the raw response, in the format documented on `ForwardedCall`. */
+  call(call: ForwardedCall): Promise<string>;
+  /** Converts the error of a failed call into a message for the user. */
+  reasonOf(error: unknown): Message;
+}
+
+/** One process on a host. Fields that the login user cannot read are empty. */
+export interface HostProcess {
+  readonly pid: number;
+  readonly parentPid: number;
+  /** The process name as in /proc/<pid>/comm, at most 15 characters long. */
+  readonly name: string;
+  readonly argv: readonly string[];
+  readonly account: string;
+  readonly program: string;
+  readonly workingDirectory: string;
+  /** The file that receives the process's standard output, if any. */
+  readonly outputFile: string;
+  /** How the process is started and stopped. */
+  readonly service: ServiceControl;
+  /** The prefix through which the host reaches the process's files: `/proc/PID/root` in a container, otherwise empty. */
+  readonly root?: string;
+  /** The PID inside the process's own namespace, as written to its pid file. `pid` is the PID on the host. */
+  readonly namespacePid?: number;
+  /** The server-related environment variables that contain no secret. */
+  readonly environment?: Readonly<Record<string, string>>;
+  readonly container?: Container | null;
+}
+
+export interface HostDiscoveryResult {
+  /**
+   * The members found on this host. Members that share one of their `clusterKeys`, directly or through other members,
+   * form one cluster.
+   */
+  readonly members: readonly {
+    readonly clusterKeys: readonly string[];
+    readonly clusterName: string;
+    /**
+     * A name suffix that distinguishes members of one cluster on the same host, such as `namenode`. The default is the
+     * port, if a suffix is needed.
+     */
+    readonly part?: string;
+    /**
+     * The cluster configuration of a member that does not respond, used only if no cluster lists the member. Such
+     * members are grouped if they share an address in `places`. They are also grouped by `name`, unless their addresses
+     * conflict or a cluster with this `clusterName` responds.
+     */
+    readonly configured?: { readonly name: string; readonly places: readonly string[] };
+    readonly member: Omit<Member, "member">;
+  }[];
+  /**
+   * Other hosts that this host reports. Each has a list of names to try; the first name that the user's ssh_config
+   * knows is preferred.
+   */
+  readonly peers: readonly { readonly names: readonly string[] }[];
+  readonly problems: readonly Message[];
+}

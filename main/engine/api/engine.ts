@@ -1,0 +1,93 @@
+import type { Balance } from "../../../contract/model/balance";
+import type { Consistency } from "../../../contract/model/consistency";
+import type { FindingCode } from "../../../contract/model/health";
+import type { Catalogue, Language, Message } from "../../../contract/i18n/message";
+import type { FailureImpact, FaultTolerance } from "../../../contract/model/tolerance";
+import type { TopologyLayout } from "../../../contract/model/topology";
+import type { Probes } from "../../probe/probe";
+import { commandSettings } from "../shared/service-control";
+import type { PreflightSupport } from "../shared/preflight";
+import { createVersionRule, gateByVersion, type VersionSupport } from "../shared/versions";
+import type { SettingFields, MemberConfig, MemberReadings, EngineMember } from "./member";
+import type { EngineLogs } from "./logs";
+import type { HealthRule } from "./rules";
+import type { Condition, RecoveryAction } from "./recovery";
+import type { EngineDiscovery } from "./discovery";
+
+
+
+export { applyOperatorCommands } from "../shared/service-control";
+
+/**
+ * The interface that every engine implements. `F` is its settings, `P` the probes run on each member, and `S` the
+ * cluster snapshot built from all readings.
+ */
+export interface Engine<F extends SettingFields, P extends Probes, S> {
+  readonly id: string;
+  readonly settings: F;
+  readonly messages: Readonly<Record<Language, Catalogue>>;
+  /** Null for engines that are not discovered as clusters, such as the host itself. */
+  readonly discovery: EngineDiscovery | null;
+  /** The supported versions. Every engine in the registry declares them; the host engine does not. */
+  readonly versions?: VersionSupport<S>;
+  probes(memberConfig: MemberConfig<F>): P;
+  /**
+   * Builds the snapshot without side effects. A failed reading stays missing with its reason and never becomes zero.
+   */
+  snapshot(members: readonly MemberReadings<F, P>[]): S;
+  /** Returns one entry per member, in inventory order. */
+  members(snapshot: S): readonly EngineMember[];
+  /**
+   * Returns layout hints for the topology diagram. Omit it if the tables in `consistency` fully describe replication.
+   */
+  drawing?(snapshot: S): TopologyLayout;
+  readonly health: readonly HealthRule<S>[];
+  balance(snapshot: S): readonly Balance[];
+  consistency(snapshot: S): Consistency;
+  tolerance(snapshot: S): readonly FaultTolerance[];
+  /**
+   * Predicts the impact of each member failing together with the `ended` members, such as those on the same host.
+   * Members that are already down, or whose impact is unknown, are omitted.
+   */
+  ifGone(snapshot: S, ended: ReadonlySet<string>): readonly FailureImpact[];
+  /** Null if the engine has no useful logs. */
+  readonly logs: EngineLogs<F> | null;
+  readonly recoveries: readonly RecoveryAction<S>[];
+  readonly preflight?: PreflightSupport<S>;
+  /** Evaluates a recovery condition against a snapshot, without side effects. Create it with `createConditionEvaluator`. */
+  judge(snapshot: S, claim: Condition): Message | null;
+}
+
+/** An engine with its type parameters hidden. `open` passes the fully typed engine to generic code. */
+export interface AnyEngine {
+  readonly id: string;
+  readonly settings: SettingFields;
+  readonly messages: Readonly<Record<Language, Catalogue>>;
+  readonly discovery: EngineDiscovery | null;
+  readonly findings: readonly FindingCode[];
+  readonly logCodes: readonly string[];
+  readonly recoveries: readonly string[];
+  open<R>(use: <F extends SettingFields, P extends Probes, S>(engine: Engine<F, P, S>) => R): R;
+}
+
+export function defineEngine<const F extends SettingFields, P extends Probes, S>(engine: Engine<F, P, S>): AnyEngine {
+  const { versions } = engine;
+  const gated: Engine<F, P, S> =
+    versions === undefined
+      ? engine
+      : {
+          ...engine,
+          health: [...engine.health, createVersionRule(versions)],
+          recoveries: engine.recoveries.map((recovery) => gateByVersion(versions, recovery)),
+        };
+  return {
+    id: engine.id,
+    settings: "control" in engine.settings ? { ...engine.settings, ...commandSettings } : engine.settings,
+    messages: engine.messages,
+    discovery: engine.discovery,
+    findings: engine.health.map((rule) => rule.code),
+    logCodes: engine.logs?.patterns.map(({ code }) => code) ?? [],
+    recoveries: engine.recoveries.map((recovery) => recovery.action),
+    open: (use) => use(gated),
+  };
+}

@@ -1,0 +1,47 @@
+import type { ObservedMetric } from "../../../contract/model/metric";
+import type { NamedMetric, Reachability } from "../../../contract/model/health";
+import type { SettingValue } from "../../../contract/model/inventory";
+import type { Probes, Reading, Readings, ServiceCertificate } from "../../probe/probe";
+
+
+
+/**
+ * A member setting that discovery finds and the user can override. Its label is the message `<engine>/setting.<name>`.
+ * Settings never contain secrets.
+ */
+export interface SettingField {
+  readonly kind: "text" | "number" | "flag";
+  /** Null means that the value must be discovered or entered by the user. */
+  readonly default: SettingValue | null;
+}
+export type SettingFields = Readonly<Record<string, SettingField>>;
+
+/** A member with its settings, validated against the engine's setting fields. */
+export interface MemberConfig<F extends SettingFields> {
+  readonly member: string;
+  readonly node: string;
+  readonly settings: {
+    readonly [N in keyof F]: F[N]["kind"] extends "number" ? number : F[N]["kind"] extends "flag" ? boolean : string;
+  };
+}
+
+/** One member with its readings from this polling cycle. */
+export interface MemberReadings<F extends SettingFields, P extends Probes> {
+  readonly memberConfig: MemberConfig<F>;
+  readonly reachability: Reachability;
+  readonly readings: Readings<P>;
+  /**
+   * The previous reading of each probe, used to compute rates from counters. It may be older than one cycle if the
+   * reading was cached.
+   */
+  readonly previous?: Readings<P>;
+  /** The certificates of the services that are queried over TLS. */
+  readonly certificates?: readonly Reading<ServiceCertificate>[];
+}
+
+export interface EngineMember {
+  readonly member: string;
+  readonly node: string;
+  readonly role: ObservedMetric;
+  readonly figures: readonly NamedMetric[];
+}

@@ -1,0 +1,175 @@
+import type { AutoRecoveryKind } from "../../../contract/model/automatic";
+import type { FindingCode } from "../../../contract/model/health";
+import type { Risk } from "../../../contract/model/recovery";
+import { createMessage, type MessageParam, type Message } from "../../../contract/i18n/message";
+import type { HadoopCall, HttpCall, KafkaCall, PostgresCall, Probes, RedisCall } from "../../probe/probe";
+import type { Command } from "../../ssh/access";
+import type { SettingFields } from "./member";
+import type { Engine } from "./engine";
+
+
+
+/** `kill` terminates a hung server so that it can be restarted; `fence` prevents a replaced server from running. */
+export type ServiceControlAction = "start" | "stop" | "kill" | "fence";
+
+/** Marks a command as stopping or starting a member, so that the planner verifies it. Created by `createControlEffect`. */
+export interface ControlTag {
+  readonly act: ServiceControlAction;
+  /** The member's serialized `control` setting. */
+  readonly control: string;
+  readonly account: string;
+  /** The process ID; 0 if it is unknown. */
+  readonly pid: number;
+}
+
+/** The command or service call that a recovery step sends. */
+export type StepEffect =
+  | {
+      readonly kind: "run";
+      readonly command: Command;
+      readonly controls?: ControlTag;
+      readonly secretInput?: SecretInput;
+    }
+  | StepServiceCall
+  /** Calls that are sent in order, each only after the previous one has succeeded. */
+  | { readonly kind: "calls"; readonly calls: readonly [StepServiceCall, ...StepServiceCall[]] };
+/**
+ * A secret that a command needs but that must not appear in a plan or the journal. The query runs just before the
+ * command is sent and returns one row with the column `secret`, which is prepended to the command's standard input.
+ */
+export interface SecretInput {
+  readonly node: string;
+  readonly call: PostgresCall;
+}
+export type StepServiceCall = PostgresCall | RedisCall | HttpCall | KafkaCall | HadoopCall;
+
+/**
+ * A condition on a snapshot. Its code selects both the engine's check and the message for the user. Because its
+ * parameters are plain data, it can be shown before a run, stored in the journal and evaluated again later.
+ */
+export type Condition = Message;
+
+/**
+ * Returns null if the snapshot satisfies the condition, or otherwise a message that describes the actual state. A
+ * missing reading never satisfies a condition.
+ */
+export type ConditionCheck<S> = (snapshot: S, facts: Readonly<Record<string, MessageParam>>) => Message | null;
+
+/** Creates an evaluator that selects the check by condition code. A condition with an unknown code never passes. */
+export function createConditionEvaluator<S>(
+  checks: Readonly<Record<string, ConditionCheck<S>>>,
+): Engine<SettingFields, Probes, S>["judge"] {
+  return (snapshot, claim) => {
+    const judge = Object.hasOwn(checks, claim.code) ? checks[claim.code] : undefined;
+    return judge === undefined
+      ? createMessage("recovery/claim-unknown", { claim: claim.code })
+      : judge(snapshot, claim.facts);
+  };
+}
+
+/**
+ * A command or call for a node, with its preconditions and postconditions, all as plain data. A rollback without
+ * postconditions is always sent.
+ */
+export interface Operation {
+  readonly title: Message;
+  readonly node: string;
+  readonly effect: StepEffect;
+  readonly deadlineMs: number;
+  readonly preconditions: readonly Condition[];
+  /**
+   * Preconditions that may take time to become true and are waited for, such as the exit of a server that was told to
+   * stop.
+   */
+  readonly awaited?: readonly Condition[];
+  readonly postconditions: readonly Condition[];
+}
+
+export interface Step extends Operation {
+  /** False for a read-only step. */
+  readonly changes: boolean;
+  readonly undo: Undo;
+  /**
+   * The run must not end right after this step. If any step from here to the next irreversible step definitely fails,
+   * the steps already sent are rolled back immediately. Approving the plan also approves this rollback.
+   */
+  readonly takesBack?: true;
+  /**
+   * The step must be sent within this time after the previous step, whose effect (such as a write pause) expires by
+   * then.
+   */
+  readonly withinMs?: number;
+  /**
+   * In a rolling operation, the member that this step applies to. Each member's steps must be independent of those for
+   * earlier members.
+   */
+  readonly turnOf?: string;
+  /** Set if the step reboots its host. The step finishes when the host is back. */
+  readonly reboots?: true;
+}
+
+/** The conditions that govern the immediate rollback of a step. */
+export interface RollbackConditions {
+  /**
+   * Replaces the preconditions in an immediate rollback, because they may need readings that are unavailable. Also
+   * applies to a later rollback if the operator takes responsibility for what cannot be read.
+   */
+  readonly atOnce?: readonly Condition[];
+  /**
+   * If any of these is observed once after the run has started, rollback is ruled out permanently, even if later
+   * readings no longer show it.
+   */
+  readonly endedBy?: readonly Condition[];
+}
+
+export type Undo =
+  | ({ readonly kind: "by" } & Operation & RollbackConditions)
+  /** The step needs no rollback. */
+  | { readonly kind: "needless"; readonly reason: Message }
+  /**
+   * The step cannot be rolled back, which also prevents rolling back earlier steps. A response that contains
+   * `unlessSaid` proves that the step changed nothing.
+   */
+  | { readonly kind: "none"; readonly reason: Message; readonly unlessSaid?: string };
+
+export interface RecoveryAction<S> {
+  /** The recovery's ID, in the form `<engine>/<action-name>`. */
+  readonly action: string;
+  readonly risk: Risk;
+  readonly answers: readonly FindingCode[];
+  /**
+   * Lists the possible targets, each with its blockers. If the list is empty, `objections` gives the reason. Has no
+   * side effects.
+   */
+  targets(snapshot: S): readonly {
+    readonly target: string;
+    readonly objections: readonly Message[];
+    /** The member that gives up its leader role through this recovery, as is needed before stopping it. */
+    readonly relieves?: string | undefined;
+  }[];
+  objections(snapshot: S): readonly Message[];
+  /** Builds the steps; the same snapshot must always give the same steps. Called only if there are no blockers. */
+  plan(snapshot: S, target: string): PlannedSteps;
+  /** How long to wait for fresh readings to show that the goal was reached. */
+  readonly verifyWithinMs: number;
+  /**
+   * The findings that can trigger this recovery automatically if its kind is enabled. Absent if it can only be started
+   * manually.
+   */
+  readonly byItself?: { readonly kind: AutoRecoveryKind; readonly answers: readonly FindingCode[] };
+}
+
+export interface PlannedSteps {
+  readonly steps: readonly Step[];
+  readonly warnings: readonly Message[];
+  /** Conditions in the snapshot that the plan depends on. A rollback must restore them. */
+  readonly assumptions: readonly Condition[];
+  /** Conditions that must hold when the plan has finished. */
+  readonly goal: readonly Condition[];
+  /** Blockers that only became apparent while the plan was being built. */
+  readonly objections?: readonly Message[];
+  /** Set if this target makes the recovery riskier than usual. */
+  readonly risk?: Risk;
+  /** How long the goal must hold before the run is done. The default is two consecutive polls. */
+  readonly watchMs?: number;
+}

@@ -1,0 +1,70 @@
+import type { EvidenceId } from "../../../contract/model/metric";
+import type { FindingCode, HealthLevel, FindingSubject } from "../../../contract/model/health";
+import type { MessageCode, MessageParam, Message } from "../../../contract/i18n/message";
+
+
+
+type ConfirmedLevel = Exclude<HealthLevel, "ok" | "unknown">;
+
+interface BaseRule<S, D> {
+  /** The codes of findings that this finding causes. The UI nests them under it. */
+  readonly explains?: readonly FindingCode[];
+  /** Set by `shared/unmonitored.ts`. */
+  readonly findsUnmonitored?: true;
+  /**
+   * Returns the occurrences of the problem, without side effects. An empty list means that the problem was checked for
+   * and is absent.
+   */
+  find(snapshot: S): readonly D[];
+}
+
+/** A rule that reports only confirmed findings. */
+interface ConfirmedRule<S> extends BaseRule<S, Detection> {
+  readonly code: FindingCode;
+  readonly level: ConfirmedLevel;
+}
+
+/**
+ * A rule that may lack the readings to confirm its finding. Its `.doubt` messages then explain this and give a
+ * read-only remedy.
+ */
+interface PossiblyUnconfirmedRule<S> extends BaseRule<S, TentativeDetection> {
+  readonly code: UnconfirmedFindingCode;
+  readonly level: ConfirmedLevel;
+}
+
+/** A rule that only reports what could not be read. */
+interface MissingReadingRule<S> extends BaseRule<S, UnconfirmedDetection> {
+  readonly code: FindingCode;
+  readonly level: "unknown";
+}
+
+/**
+ * A rule that detects one kind of problem. A rule that can be unconfirmed does not compile without its `.doubt`
+ * messages.
+ */
+export type HealthRule<S> = ConfirmedRule<S> | PossiblyUnconfirmedRule<S> | MissingReadingRule<S>;
+
+/** The codes of findings that have messages for the unconfirmed case: `<code>.doubt` and `<code>.doubt.remedy`. */
+export type UnconfirmedFindingCode = {
+  [C in MessageCode]: [`${C}.doubt`, `${C}.doubt.remedy`] extends readonly MessageCode[] ? C : never;
+}[MessageCode];
+
+/** A confirmed occurrence of a problem. */
+export interface Detection {
+  readonly subject: FindingSubject;
+  readonly facts: Readonly<Record<string, MessageParam>>;
+  readonly evidence: readonly EvidenceId[];
+  /** Overrides the rule's level for this detection, based on the rule's thresholds. */
+  readonly level?: ConfirmedLevel;
+  readonly cannotTell?: never;
+}
+
+/** A detection that may lack the readings needed to confirm it. */
+export interface TentativeDetection extends Omit<Detection, "cannotTell"> {
+  /**
+   * Describes the missing readings. If set, the finding has the level unknown and suggests no changes to the cluster.
+   */
+  readonly cannotTell?: Message;
+}
+export type UnconfirmedDetection = TentativeDetection & { readonly cannotTell: Message };

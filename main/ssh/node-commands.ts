@@ -1,0 +1,143 @@
+import type { Clock } from "../clock";
+import type { Command, DurableState, LeaseRequest, LeaseState, CommandLimits, CommandOutput } from "./access";
+import { buildDurableQueryScript, getRecordDirectory, buildClaimScript, assertSpaceAvailable, parseDurableState, buildSpaceCheckScript } from "./shell/durable-run";
+import { buildCommandLine, buildFramedCommand, needsSudo } from "./shell/launch";
+import { buildLeaseScript, parseLeaseState } from "./shell/lease";
+import { runFramedScript } from "./shell/one-command";
+import { isSudoPasswordRequired, buildSudoListArgs, wasDurableSudoAccepted, wasSudoPasswordAccepted, type SudoPasswords } from "./shell/sudo";
+import { runWithDeadline } from "./deadline";
+import type { ConnectionOpener, SessionInfo } from "./active-connection";
+
+
+/** Extra time beyond a durable command's timeout, for SIGTERM, a five-second wait, SIGKILL and the response. */
+const terminationGraceMs = 15_000;
+const statusQueryLimits: CommandLimits = { deadlineMs: 20_000, maxBytes: 1 << 20 };
+/** A host that takes longer than this to answer a lease request is treated as unresponsive. */
+const leaseLimits: CommandLimits = { deadlineMs: 10_000, maxBytes: 4_096 };
+
+interface NodeCommandDeps {
+  readonly node: string;
+  readonly clock: Clock;
+  readonly newNonce: () => string;
+  readonly sudo: SudoPasswords;
+}
+
+/** Sends commands to one node, each in a session of its own on the connection that the caller supplies. */
+export function createNodeCommands(deps: NodeCommandDeps, requireSessionInfo: () => SessionInfo) {
+  let sudoNeedsPassword = false;
+
+  /** Runs a script in a new session. Rejects only if the script has not been written to the channel. */
+  async function send(
+    getConnection: ConnectionOpener,
+    limits: CommandLimits,
+    script: (nonce: string) => string,
+    password?: (attempt: number) => Promise<string | null>,
+  ): Promise<CommandOutput> {
+    const startedAtMs = deps.clock.monotonicMs();
+    const { channel, made } = await runWithDeadline(deps.node, limits.deadlineMs, async (signal) => {
+      const made = await getConnection();
+      return { channel: await made.sessions.open(signal), made };
+    });
+    const nonce = deps.newNonce();
+    return runFramedScript(channel, script(nonce), limits, {
+      clock: deps.clock,
+      nonce,
+      startedAtMs,
+      onLost: made.connection.onLost,
+      ...(password && { password }),
+    });
+  }
+
+  /**
+   * Runs `work`, prompting the user if sudo needs a password. The command's outcome shows whether the password was
+   * correct.
+   */
+  async function runWithSudoPassword<T>(
+    work: (password: (attempt: number) => Promise<string | null>) => Promise<T>,
+    wasRight: (outcome: T) => boolean | null,
+  ): Promise<T> {
+    const { account } = requireSessionInfo();
+    const last: { given: string | null } = { given: null };
+    const outcome = await work(async (attempt) => (last.given = await deps.sudo.password(deps.node, account, attempt)));
+    const isRight = last.given === null ? null : wasRight(outcome);
+    if (isRight !== null) deps.sudo.judge(deps.node, account, isRight);
+    return outcome;
+  }
+
+  /**
+   * Runs a read-only command, which is safe to retry. It is first sent without a password, then again with sudo
+   * authentication if sudo requires it.
+   */
+  async function run(getConnection: ConnectionOpener, command: Command, limits: CommandLimits): Promise<CommandOutput> {
+    await runWithDeadline(deps.node, limits.deadlineMs, getConnection);
+    const line = command.checksPermissionOnly ? ":" : buildCommandLine(command, requireSessionInfo());
+    if (!needsSudo(command, requireSessionInfo()))
+      return send(getConnection, limits, (nonce) => buildFramedCommand(line, command.stdin, nonce));
+    if (!sudoNeedsPassword && !command.checksPermissionOnly) {
+      const output = await send(getConnection, limits, (nonce) => buildFramedCommand(line, command.stdin, nonce));
+      if (!isSudoPasswordRequired(output.stderr)) return output;
+      sudoNeedsPassword = true;
+    }
+    const sudo = { listing: buildSudoListArgs(command) };
+    const buildFramedScript = (nonce: string): string => buildFramedCommand(line, command.stdin, nonce, sudo);
+    return runWithSudoPassword(
+      (password) => send(getConnection, limits, buildFramedScript, password),
+      wasSudoPasswordAccepted,
+    );
+  }
+
+  async function runDurably(
+    getConnection: ConnectionOpener,
+    id: string,
+    command: Command,
+    limits: CommandLimits,
+    lease?: Pick<LeaseRequest, "id" | "livesMs">,
+  ): Promise<DurableState> {
+    await runWithDeadline(deps.node, limits.deadlineMs, getConnection);
+    const login = requireSessionInfo();
+    const isViaSudo = needsSudo(command, login);
+    const line = buildCommandLine(command, login);
+    const extendedLimits: CommandLimits = {
+      deadlineMs: limits.deadlineMs + terminationGraceMs,
+      maxBytes: limits.maxBytes + 4_096,
+    };
+    const base = getRecordDirectory(login.isRoot);
+    const claim = (nonce: string): string =>
+      buildClaimScript({ id, command, line, limits, nonce, viaSudo: isViaSudo, base, ...(lease && { lease }) });
+    const sendAndReadState = async (password?: (attempt: number) => Promise<string | null>): Promise<DurableState> =>
+      parseDurableState(deps.node, await send(getConnection, extendedLimits, claim, password), login.account, command);
+    return isViaSudo ? runWithSudoPassword(sendAndReadState, wasDurableSudoAccepted) : sendAndReadState();
+  }
+
+  async function queryDurableCommand(
+    getConnection: ConnectionOpener,
+    act: "report" | "withdraw" | "cancel",
+    id: string,
+  ): Promise<DurableState> {
+    await runWithDeadline(deps.node, statusQueryLimits.deadlineMs, getConnection);
+    const { account, isRoot } = requireSessionInfo();
+    const output = await send(getConnection, statusQueryLimits, (nonce) =>
+      buildDurableQueryScript(act, id, getRecordDirectory(isRoot), nonce),
+    );
+    return parseDurableState(deps.node, output, account, null);
+  }
+
+  async function ensureRecordDirectory(getConnection: ConnectionOpener): Promise<void> {
+    await runWithDeadline(deps.node, statusQueryLimits.deadlineMs, getConnection);
+    assertSpaceAvailable(
+      deps.node,
+      await send(getConnection, statusQueryLimits, (nonce) =>
+        buildSpaceCheckScript(getRecordDirectory(requireSessionInfo().isRoot), nonce),
+      ),
+    );
+  }
+
+  async function sendLeaseRequest(getConnection: ConnectionOpener, result: LeaseRequest): Promise<LeaseState> {
+    return parseLeaseState(
+      deps.node,
+      await send(getConnection, leaseLimits, (nonce) => buildLeaseScript(result, nonce)),
+    );
+  }
+
+  return { run, runDurably, queryDurableCommand, ensureRecordDirectory, sendLeaseRequest };
+}
