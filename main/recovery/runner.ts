@@ -1,44 +1,18 @@
 import type { Cluster } from "../../contract/model/inventory";
 import type { Plan, PlanResponse, RunRecord } from "../../contract/model/recovery";
 import { createMessage, type Message } from "../../contract/i18n/message";
-import {
-  revalidatePlan,
-  assertPlanConfirmed,
-  assertCommandsRecordable,
-  type PlanConfirmation,
-  type PendingPlan,
-} from "./plan/approval";
-import { executeRun, rollBackInterruptedRun } from "./execute/execute-run";
-import { findInterruptedStep, listRecentRuns, findRunBlocker } from "./plan/guards";
-import { getRunCluster, createInDoubtResolver, type InDoubtResolverDeps } from "./execute/in-doubt";
-import type { LiveRun, RunExecution } from "./execute/live-run";
-import {
-  draftPlan,
-  draftUndo,
-  buildResumeRequest,
-  dailyRunThreshold,
-  type PlanDraft,
-  type PlanningDeps,
-  type RecoveryPlanRequest,
-} from "./plan/planning";
-import type { Lease, LeaseHolder, LeaseManager } from "./ports";
+import { revalidatePlan, assertPlanConfirmed, assertCommandsRecordable, type PlanConfirmation, type PendingPlan } from "./plan/approval";
+import { listRecentRuns, findRunBlocker } from "./plan/guards";
+import { getRunCluster, createInDoubtResolver } from "./execute/in-doubt";
+import { draftPlan, draftUndo, buildResumeRequest, dailyRunThreshold, type PlanningDeps, type RecoveryPlanRequest } from "./plan/planning";
+import type { Lease } from "./ports";
 import { RecoveryError } from "./recovery-error";
-import { openRunStore, type RunStoreDeps } from "./journal/run-store";
-import {
-  createOperatorEvent,
-  createRunRecord,
-  appendUndoSteps,
-  type RunApproval,
-  type OperatorContext,
-} from "./journal/run-record";
-import { listBusyNodes, skipUnsentSteps, wasSent } from "./journal/run-state";
+import { openRunStore } from "./journal/run-store";
+import { createOperatorEvent, createRunRecord, appendUndoSteps, type RunApproval } from "./journal/run-record";
+import type { RunnerDeps } from "./runner-deps";
+import { createRunExecutor } from "./execute/run-executor";
 
-export interface RunnerDeps extends PlanningDeps, RunStoreDeps, InDoubtResolverDeps, OperatorContext {
-  /** The host name of this computer, shown to operators on other computers. */
-  readonly desktop: string;
-  readonly leases: LeaseManager;
-  readonly isReadOnly: () => boolean;
-}
+
 
 export interface Runner {
   /** Plans a recovery. `command` is an optional custom command that runs on each host while its server is stopped. */
@@ -102,18 +76,13 @@ export interface Runner {
 }
 
 const maxPendingPlans = 50;
-const leaseReleaseWaitMs = 4_000;
 
 export function createRunner(deps: RunnerDeps): Runner {
   const plans = new Map<string, PendingPlan>();
-  const activeRuns = new Map<string, { stopAsked: boolean }>();
-  const executions = new Map<string, Promise<void>>();
-  const busyClusters = new Set<string>();
-  /** The IDs of the runs that hold a lease or are acquiring one. */
-  const leasedRuns = new Set<string>();
   const runStore = openRunStore(deps);
-  const { left, barred, allRuns, rawRunsOf, presented, runsOf, write, runNamed, openRun } = runStore;
+  const { left, barred, rawRunsOf, runsOf, write, runNamed, openRun } = runStore;
   const { resolve, told, hostIsBack } = createInDoubtResolver(deps, runStore);
+  const executor = createRunExecutor(deps, runStore, told);
 
   function assertCanRecover(clusterId: string): void {
     const reason = barred ?? (deps.isReadOnly() ? createMessage("recovery/read-only") : deps.trust.doubt(clusterId));
@@ -134,27 +103,13 @@ export function createRunner(deps: RunnerDeps): Runner {
     const { clusterId } = cluster;
     assertCanRecover(clusterId);
     const [rival, answer] = await Promise.all([
-      deps.leases.rival(cluster, buildLeaseHolder(cluster, "", planRequest.action), isRunInactive),
+      executor.findRival(cluster, planRequest.action),
       draftAndStore((restsOn) =>
         draftPlan(deps, getCurrentCluster(cluster), planRequest, rawRunsOf(clusterId), restsOn),
       ),
     ]);
     // Report another instance's run first, because it probably explains the cluster's current state.
     return rival === null ? answer : { state: "refused", objections: [rival] };
-  }
-
-  async function rehearse(cluster: Cluster, action: string, target: string, snapshot: unknown): Promise<PlanResponse> {
-    const observer = { observe: () => Promise.resolve({ snapshot: snapshot as never, takenAt: deps.clock.nowMs() }) };
-    const drafted = await draftPlan(
-      { ...deps, observer },
-      cluster,
-      { action, target, command: "", leftOut: [] },
-      [],
-      [],
-    );
-    return "objections" in drafted
-      ? { state: "refused", objections: [...drafted.objections] }
-      : { state: "planned", plan: drafted.draft.plan };
   }
 
   async function approve(
@@ -169,19 +124,18 @@ export function createRunner(deps: RunnerDeps): Runner {
     const { clusterId } = cluster;
     assertCanRecover(clusterId);
     assertPlanConfirmed(pending.draft, confirmed, deps.clock.nowMs());
-    if (busyClusters.has(clusterId)) throw new RecoveryError("refused", createMessage("recovery/another-run"));
+    if (executor.isBusy(clusterId)) throw new RecoveryError("refused", createMessage("recovery/another-run"));
     const others = rawRunsOf(clusterId).filter(({ runId }) => runId !== plan.undoes);
     const runBlocker = findRunBlocker(others, deps.clock.nowMs());
     if (runBlocker !== null) throw new RecoveryError("refused", runBlocker);
     plans.delete(planId);
-    busyClusters.add(clusterId);
     const runId = plan.undoes ?? deps.newId();
     let lease: Lease | null = null;
-    leasedRuns.add(runId);
+    executor.reserve(clusterId, runId);
     try {
       // Take the lease first, so that no other Evenkeel instance can change the cluster between the checks below and
       // the first step.
-      lease = await acquireLease(pending.draft, runId, by);
+      lease = await executor.acquireLease(pending.draft, runId, by);
       const [fresh] = await Promise.all([
         revalidatePlan(pending),
         assertCommandsRecordable(deps.performer, pending.draft),
@@ -194,11 +148,10 @@ export function createRunner(deps: RunnerDeps): Runner {
           ? { ...createRunRecord(deps, fresh, runId, by), lease: lease.reach, leaseId: lease.id }
           : appendUndoSteps(deps, runNamed(runId), fresh, lease, by.reason),
       );
-      start(fresh, run, lease, plan.undoes !== null);
+      executor.start(fresh, run, lease, plan.undoes !== null);
       return run;
     } catch (error) {
-      busyClusters.delete(clusterId);
-      leasedRuns.delete(runId);
+      executor.unreserve(clusterId, runId);
       await lease?.release([]);
       throw error;
     }
@@ -209,91 +162,6 @@ export function createRunner(deps: RunnerDeps): Runner {
     return risk === "R3" || recentRunCount >= dailyRunThreshold
       ? createMessage("recovery/for-a-person", { action, target })
       : null;
-  }
-
-  function buildLeaseHolder({ name }: Cluster, runId: string, action: string): LeaseHolder {
-    return { runId, operator: deps.operator, desktop: deps.desktop, action, cluster: name };
-  }
-
-  /**
-   * Returns true if a run is in this journal and is not executing here. No other process can be executing it, because
-   * the journal has only one writer.
-   */
-  function isRunInactive(runId: string): boolean {
-    return !leasedRuns.has(runId) && allRuns().some((run) => run.runId === runId);
-  }
-
-  /**
-   * Acquires the lease for a run. If that is refused, records the refused run in the journal and throws RecoveryError.
-   */
-  async function acquireLease({ plan, cluster }: PlanDraft, runId: string, by: RunApproval): Promise<Lease> {
-    const needed = plan.steps.map(({ node }) => node);
-    // A lease left by a run must not block the undo of that same run.
-    const isStaleHolder = (other: string): boolean => other === runId || isRunInactive(other);
-    const taken = await deps.leases.take(cluster, needed, buildLeaseHolder(cluster, runId, plan.action), isStaleHolder);
-    if (!("refused" in taken)) return taken;
-    const verdict = taken.refused;
-    if (plan.undoes === null) {
-      const run = createRunRecord(deps, { plan, cluster }, runId, by);
-      write({ ...run, state: "refused", steps: skipUnsentSteps(run.steps), endedAt: deps.clock.nowMs(), verdict });
-    }
-    throw new RecoveryError("refused", verdict);
-  }
-
-  function start(draft: PlanDraft, run: RunRecord, lease: Lease, isUndo: boolean): void {
-    const { cluster, effects, plan, verifyWithinMs } = draft;
-    const from = run.steps.length - effects.length;
-    const work: RunExecution = {
-      cluster,
-      lease,
-      from,
-      effects,
-      isUndo,
-      goal: plan.goal,
-      watchMs: plan.watchMs,
-      verifyWithinMs,
-      wayBack: null,
-    };
-    const execution = executeWithLease(run, lease, (live) => executeRun(deps, live, work));
-    executions.set(
-      run.runId,
-      execution.finally(() => executions.delete(run.runId)),
-    );
-  }
-
-  /** Executes `work` for a run, then releases the lease. `work` must not throw. */
-  async function executeWithLease(
-    { runId, clusterId }: RunRecord,
-    lease: Lease,
-    work: (live: LiveRun) => Promise<void>,
-  ): Promise<void> {
-    const control = { stopAsked: false };
-    activeRuns.set(runId, control);
-    await work({
-      run: () => runNamed(runId),
-      record: (change) => void write({ ...runNamed(runId), ...change }),
-      tell: (told) => deps.announce(presented(told)),
-      isStopAsked: () => control.stopAsked,
-    });
-    activeRuns.delete(runId);
-    busyClusters.delete(clusterId);
-    leasedRuns.delete(runId);
-    const { steps } = runNamed(runId);
-    await lease.release(listBusyNodes(steps));
-  }
-
-  async function resumeInterruptedRun({ runId, clusterId, leaseId, action, steps }: RunRecord): Promise<void> {
-    const cluster = deps.clusterOf(clusterId);
-    if (cluster === null || leaseId === null || deps.isReadOnly()) return;
-    const needed = steps.filter(wasSent).map(({ step }) => step.node);
-    const lease = await deps.leases.resume(cluster, needed, buildLeaseHolder(cluster, runId, action), leaseId);
-    if (lease === null) return;
-    const run = await told(runId);
-    const at = findInterruptedStep(run);
-    if (at === null || busyClusters.has(clusterId)) return lease.release(listBusyNodes(run.steps));
-    busyClusters.add(clusterId);
-    leasedRuns.add(runId);
-    await executeWithLease(run, lease, (live) => rollBackInterruptedRun(deps, live, { cluster, lease }, at));
   }
 
   /**
@@ -308,7 +176,7 @@ export function createRunner(deps: RunnerDeps): Runner {
 
   return {
     plan: (cluster, action, target, command = "") => plan(cluster, { action, target, command, leftOut: [] }),
-    rehearse,
+    rehearse: (...request) => rehearse(deps, ...request),
     planRest: async (runId) => {
       const run = runNamed(runId);
       const rest = buildResumeRequest(run, rawRunsOf(run.clusterId));
@@ -330,24 +198,9 @@ export function createRunner(deps: RunnerDeps): Runner {
       const typed = confirmation.kind === "type" ? confirmation.text : "";
       return approve(planId, { fingerprint, typed }, { reason, isAutomatic: true }, mayStillBegin);
     },
-    ended: async (runId) => {
-      await executions.get(runId);
-      return presented(runNamed(runId));
-    },
-    givenBack: async () => {
-      const ending = [...executions].filter(([runId]) => runNamed(runId).endedAt !== null).map(([, one]) => one);
-      if (ending.length > 0) await Promise.race([Promise.all(ending), deps.pause(leaseReleaseWaitMs)]);
-    },
-    stop: (runId) => {
-      const run = runNamed(runId);
-      const control = activeRuns.get(runId);
-      if (control === undefined || run.state === "verifying")
-        throw new RecoveryError("refused", createMessage("recovery/nothing-to-stop"));
-      if (control.stopAsked) return presented(run);
-      // Set the flag before writing, so that an unwritable journal cannot prevent the operator from stopping the run.
-      control.stopAsked = true;
-      return write({ ...run, acts: [...run.acts, createOperatorEvent(deps, "stop-asked", "")] });
-    },
+    ended: executor.ended,
+    givenBack: executor.givenBack,
+    stop: executor.stop,
     resolve: (runId) => resolve(runId, [createOperatorEvent(deps, "settle-asked", "")]),
     hostIsBack,
     acknowledge: (runId, note) => {
@@ -359,16 +212,30 @@ export function createRunner(deps: RunnerDeps): Runner {
     },
     runs: runsOf,
     openRun,
-    isUnderWay: (clusterId) => busyClusters.has(clusterId) || openRun(clusterId) !== null,
+    isUnderWay: (clusterId) => executor.isBusy(clusterId) || openRun(clusterId) !== null,
     barred: () => barred,
     journalHead: () => deps.journal.head(),
     journalProblem: () => deps.journal.problem(),
     takeUpLeft: async () => {
       if (barred === null)
         await Promise.all(
-          left.filter(({ steps }) => steps.some(({ step }) => step.takesBack)).map(resumeInterruptedRun),
+          left.filter(({ steps }) => steps.some(({ step }) => step.takesBack)).map(executor.resumeInterruptedRun),
         );
     },
     dropPlans: () => plans.clear(),
   };
 }
+
+  async function rehearse(deps: PlanningDeps, cluster: Cluster, action: string, target: string, snapshot: unknown): Promise<PlanResponse> {
+    const observer = { observe: () => Promise.resolve({ snapshot: snapshot as never, takenAt: deps.clock.nowMs() }) };
+    const drafted = await draftPlan(
+      { ...deps, observer },
+      cluster,
+      { action, target, command: "", leftOut: [] },
+      [],
+      [],
+    );
+    return "objections" in drafted
+      ? { state: "refused", objections: [...drafted.objections] }
+      : { state: "planned", plan: drafted.draft.plan };
+  }

@@ -5,8 +5,6 @@ import type { SessionManager } from "./shell/sessions";
 import type { SshConnection } from "./transport";
 import { runWithDeadline } from "./deadline";
 
-
-
 /** An established connection with its sessions and streams. */
 export interface ActiveConnection {
   readonly connection: SshConnection;
@@ -29,22 +27,26 @@ export interface SessionInfo {
 }
 
 /** Opens a forwarded stream and records it, so that the connection is not renewed while a call is in progress. */
-export function dialTracked(node: string, getConnection: ConnectionOpener, ...[target, limits]: Parameters<NodeAccess["dial"]>): Promise<Duplex> {
+export function dialTracked(
+  node: string,
+  getConnection: ConnectionOpener,
+  ...[target, limits]: Parameters<NodeAccess["dial"]>
+): Promise<Duplex> {
   return runWithDeadline(
-              node,
-              limits.deadlineMs,
-              async () => {
-                const made = await getConnection();
-                const stream = await made.connection.dial(target, limits.deadlineMs);
-                made.streams.add(stream);
-                stream.once("close", () => {
-                  made.streams.delete(stream);
-                  if (made.streams.size === 0) made.whenQuiet?.();
-                });
-                return stream;
-              },
-              // Destroy a stream that opens after the timeout. It has no error listener, so a lost connection would
-              // crash the process.
-              (late) => void late.destroy(),
-            );
+    node,
+    limits.deadlineMs,
+    async () => {
+      const made = await getConnection();
+      const stream = await made.connection.dial(target, limits.deadlineMs);
+      made.streams.add(stream);
+      stream.once("close", () => {
+        made.streams.delete(stream);
+        if (made.streams.size === 0) made.whenQuiet?.();
+      });
+      return stream;
+    },
+    // Destroy a stream that opens after the timeout. It has no error listener, so a lost connection would
+    // crash the process.
+    (late) => void late.destroy(),
+  );
 }

@@ -1,13 +1,25 @@
 import type { Clock } from "../clock";
 import type { Command, DurableState, LeaseRequest, LeaseState, CommandLimits, CommandOutput } from "./access";
-import { buildDurableQueryScript, getRecordDirectory, buildClaimScript, assertSpaceAvailable, parseDurableState, buildSpaceCheckScript } from "./shell/durable-run";
+import {
+  buildDurableQueryScript,
+  getRecordDirectory,
+  buildClaimScript,
+  assertSpaceAvailable,
+  parseDurableState,
+  buildSpaceCheckScript,
+} from "./shell/durable-run";
 import { buildCommandLine, buildFramedCommand, needsSudo } from "./shell/launch";
 import { buildLeaseScript, parseLeaseState } from "./shell/lease";
 import { runFramedScript } from "./shell/one-command";
-import { isSudoPasswordRequired, buildSudoListArgs, wasDurableSudoAccepted, wasSudoPasswordAccepted, type SudoPasswords } from "./shell/sudo";
+import {
+  isSudoPasswordRequired,
+  buildSudoListArgs,
+  wasDurableSudoAccepted,
+  wasSudoPasswordAccepted,
+  type SudoPasswords,
+} from "./shell/sudo";
 import { runWithDeadline } from "./deadline";
 import type { ConnectionOpener, SessionInfo } from "./active-connection";
-
 
 /** Extra time beyond a durable command's timeout, for SIGTERM, a five-second wait, SIGKILL and the response. */
 const terminationGraceMs = 15_000;

@@ -14,8 +14,6 @@ import { runWithDeadline } from "./deadline";
 import { type ActiveConnection, type ConnectionOpener, type SessionInfo, dialTracked } from "./active-connection";
 import { createNodeCommands } from "./node-commands";
 
-
-
 export interface NodeLinkDeps {
   readonly node: string;
   readonly clock: Clock;

@@ -4,8 +4,6 @@ import type { ForwardedCall } from "../../probe/probe";
 import type { NodeAccess } from "../../ssh/access";
 import type { Container, ServiceControl } from "../shared/service-control";
 
-
-
 /** Finds an engine's members on one host, and further hosts to search, using processes, files and service calls. */
 export interface EngineDiscovery {
   /** Names of processes, as shell patterns over /proc/<pid>/comm, that `processes` must list for this engine. */

@@ -14,8 +14,6 @@ import type { HealthRule } from "./rules";
 import type { Condition, RecoveryAction } from "./recovery";
 import type { EngineDiscovery } from "./discovery";
 
-
-
 export { applyOperatorCommands } from "../shared/service-control";
 
 /**

@@ -2,8 +2,6 @@ import type { HealthLevel } from "../../../contract/model/health";
 import type { Command } from "../../ssh/access";
 import type { SettingFields, MemberConfig } from "./member";
 
-
-
 /**
  * Describes where an engine's members write their logs and what known lines mean. Logs are read on request, never
  * during polling.

@@ -3,8 +3,6 @@ import type { NamedMetric, Reachability } from "../../../contract/model/health";
 import type { SettingValue } from "../../../contract/model/inventory";
 import type { Probes, Reading, Readings, ServiceCertificate } from "../../probe/probe";
 
-
-
 /**
  * A member setting that discovery finds and the user can override. Its label is the message `<engine>/setting.<name>`.
  * Settings never contain secrets.

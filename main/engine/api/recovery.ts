@@ -7,8 +7,6 @@ import type { Command } from "../../ssh/access";
 import type { SettingFields } from "./member";
 import type { Engine } from "./engine";
 
-
-
 /** `kill` terminates a hung server so that it can be restarted; `fence` prevents a replaced server from running. */
 export type ServiceControlAction = "start" | "stop" | "kill" | "fence";
 

@@ -2,8 +2,6 @@ import type { EvidenceId } from "../../../contract/model/metric";
 import type { FindingCode, HealthLevel, FindingSubject } from "../../../contract/model/health";
 import type { MessageCode, MessageParam, Message } from "../../../contract/i18n/message";
 
-
-
 type ConfirmedLevel = Exclude<HealthLevel, "ok" | "unknown">;
 
 interface BaseRule<S, D> {

@@ -5,10 +5,13 @@ import { unlockPrivateKey } from "../keys/open-locked-key";
 import type { ResolvedLogin } from "../config/resolved-login";
 import { SshError } from "../ssh-error";
 import { findCertificateProblem } from "../keys/user-certificate";
-import { type LoginDeps, type AuthResult, type AuthAttempts, type LoginErrors, runWithTimeoutPaused } from "./login-context";
-
-
-
+import {
+  type LoginDeps,
+  type AuthResult,
+  type AuthAttempts,
+  type LoginErrors,
+  runWithTimeoutPaused,
+} from "./login-context";
 
 /** Offers each certificate and key of a login once. */
 export function createKeyAttempts(login: ResolvedLogin, deps: LoginDeps, errors: LoginErrors) {
@@ -102,7 +105,9 @@ export function createKeyAttempts(login: ResolvedLogin, deps: LoginDeps, errors:
   }
 
   return {
-    tryKeys, findSystemOnlyMethod, recordAcceptedKey,
+    tryKeys,
+    findSystemOnlyMethod,
+    recordAcceptedKey,
     getCertifiedUntilMs: (): number | null => (Number.isFinite(certifiedUntilMs) ? certifiedUntilMs : null),
   };
 }

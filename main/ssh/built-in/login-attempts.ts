@@ -5,8 +5,6 @@ import type { LoginDeps, AuthResult, LoginErrors } from "./login-context";
 import { createKeyAttempts } from "./key-attempts";
 import { createPasswordAttempts } from "./password-attempts";
 
-
-
 export interface LoginAttempts {
   /** Returns the next authentication method to try, or false if none is left. */
   next(): Promise<AnyAuthMethod | false>;

@@ -3,8 +3,6 @@ import type { Prompter } from "../prompter";
 import type { SessionSecrets } from "../session-secrets";
 import { SshError } from "../ssh-error";
 
-
-
 export interface LoginDeps {
   readonly prompter: Prompter;
   readonly secrets: SessionSecrets;
@@ -35,11 +33,11 @@ export interface LoginErrors {
   problem: SshError | null;
 }
 
-  export async function runWithTimeoutPaused<T>(deps: LoginDeps, work: () => Promise<T>): Promise<T> {
-    deps.timeout.pause();
-    try {
-      return await work();
-    } finally {
-      deps.timeout.resume();
-    }
+export async function runWithTimeoutPaused<T>(deps: LoginDeps, work: () => Promise<T>): Promise<T> {
+  deps.timeout.pause();
+  try {
+    return await work();
+  } finally {
+    deps.timeout.resume();
   }
+}

@@ -1,9 +1,13 @@
 import type { ResolvedLogin } from "../config/resolved-login";
 import type { KnownPassword, SessionSecrets } from "../session-secrets";
 import { SshError } from "../ssh-error";
-import { type LoginDeps, type AuthResult, type AuthAttempts, type LoginErrors, runWithTimeoutPaused } from "./login-context";
-
-
+import {
+  type LoginDeps,
+  type AuthResult,
+  type AuthAttempts,
+  type LoginErrors,
+  runWithTimeoutPaused,
+} from "./login-context";
 
 /** The login is abandoned after this many wrong responses to prompts other than the password prompt. */
 const maxPromptFailures = 2;
@@ -143,7 +147,8 @@ export function createPasswordAttempts(login: ResolvedLogin, deps: LoginDeps, er
   }
 
   return {
-    tryPasswords, recordPasswordResult,
+    tryPasswords,
+    recordPasswordResult,
     close: (verdict: "refused" | "unknown"): void => {
       isOver = true;
       recordPasswordResult(verdict);

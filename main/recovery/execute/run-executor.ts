@@ -1,0 +1,147 @@
+import type { Cluster } from "../../../contract/model/inventory";
+import type { RunRecord } from "../../../contract/model/recovery";
+import { createMessage, type Message } from "../../../contract/i18n/message";
+import { executeRun, rollBackInterruptedRun } from "./execute-run";
+import { findInterruptedStep } from "../plan/guards";
+import type { LiveRun, RunExecution } from "./live-run";
+import type { PlanDraft } from "../plan/planning";
+import type { Lease, LeaseHolder } from "../ports";
+import { RecoveryError } from "../recovery-error";
+import { openRunStore } from "../journal/run-store";
+import { createOperatorEvent, createRunRecord, type RunApproval } from "../journal/run-record";
+import { listBusyNodes, skipUnsentSteps, wasSent } from "../journal/run-state";
+import type { RunnerDeps } from "../runner-deps";
+
+
+const leaseReleaseWaitMs = 4_000;
+
+
+/** Takes the lease for an approved run, executes it, and tracks which clusters have a run in progress. */
+export function createRunExecutor(
+  deps: RunnerDeps,
+  { allRuns, presented, write, runNamed }: ReturnType<typeof openRunStore>,
+  refreshRun: (runId: string) => Promise<RunRecord>,
+) {
+  const activeRuns = new Map<string, { stopAsked: boolean }>();
+  const executions = new Map<string, Promise<void>>();
+  const busyClusters = new Set<string>();
+  /** The IDs of the runs that hold a lease or are acquiring one. */
+  const leasedRuns = new Set<string>();
+
+  function reserve(clusterId: string, runId: string): void {
+    busyClusters.add(clusterId);
+    leasedRuns.add(runId);
+  }
+
+  function unreserve(clusterId: string, runId: string): void {
+    busyClusters.delete(clusterId);
+    leasedRuns.delete(runId);
+  }
+
+  function buildLeaseHolder({ name }: Cluster, runId: string, action: string): LeaseHolder {
+    return { runId, operator: deps.operator, desktop: deps.desktop, action, cluster: name };
+  }
+
+  /**
+   * Returns true if a run is in this journal and is not executing here. No other process can be executing it, because
+   * the journal has only one writer.
+   */
+  function isRunInactive(runId: string): boolean {
+    return !leasedRuns.has(runId) && allRuns().some((run) => run.runId === runId);
+  }
+
+  /**
+   * Acquires the lease for a run. If that is refused, records the refused run in the journal and throws RecoveryError.
+   */
+  async function acquireLease({ plan, cluster }: PlanDraft, runId: string, by: RunApproval): Promise<Lease> {
+    const needed = plan.steps.map(({ node }) => node);
+    // A lease left by a run must not block the undo of that same run.
+    const isStaleHolder = (other: string): boolean => other === runId || isRunInactive(other);
+    const taken = await deps.leases.take(cluster, needed, buildLeaseHolder(cluster, runId, plan.action), isStaleHolder);
+    if (!("refused" in taken)) return taken;
+    const verdict = taken.refused;
+    if (plan.undoes === null) {
+      const run = createRunRecord(deps, { plan, cluster }, runId, by);
+      write({ ...run, state: "refused", steps: skipUnsentSteps(run.steps), endedAt: deps.clock.nowMs(), verdict });
+    }
+    throw new RecoveryError("refused", verdict);
+  }
+
+  function start(draft: PlanDraft, run: RunRecord, lease: Lease, isUndo: boolean): void {
+    const { cluster, effects, plan, verifyWithinMs } = draft;
+    const from = run.steps.length - effects.length;
+    const work: RunExecution = {
+      cluster,
+      lease,
+      from,
+      effects,
+      isUndo,
+      goal: plan.goal,
+      watchMs: plan.watchMs,
+      verifyWithinMs,
+      wayBack: null,
+    };
+    const execution = executeWithLease(run, lease, (live) => executeRun(deps, live, work));
+    executions.set(
+      run.runId,
+      execution.finally(() => executions.delete(run.runId)),
+    );
+  }
+
+  /** Executes `work` for a run, then releases the lease. `work` must not throw. */
+  async function executeWithLease(
+    { runId, clusterId }: RunRecord,
+    lease: Lease,
+    work: (live: LiveRun) => Promise<void>,
+  ): Promise<void> {
+    const control = { stopAsked: false };
+    activeRuns.set(runId, control);
+    await work({
+      run: () => runNamed(runId),
+      record: (change) => void write({ ...runNamed(runId), ...change }),
+      tell: (run) => deps.announce(presented(run)),
+      isStopAsked: () => control.stopAsked,
+    });
+    activeRuns.delete(runId);
+    unreserve(clusterId, runId);
+    const { steps } = runNamed(runId);
+    await lease.release(listBusyNodes(steps));
+  }
+
+  async function resumeInterruptedRun({ runId, clusterId, leaseId, action, steps }: RunRecord): Promise<void> {
+    const cluster = deps.clusterOf(clusterId);
+    if (cluster === null || leaseId === null || deps.isReadOnly()) return;
+    const needed = steps.filter(wasSent).map(({ step }) => step.node);
+    const lease = await deps.leases.resume(cluster, needed, buildLeaseHolder(cluster, runId, action), leaseId);
+    if (lease === null) return;
+    const run = await refreshRun(runId);
+    const at = findInterruptedStep(run);
+    if (at === null || busyClusters.has(clusterId)) return lease.release(listBusyNodes(run.steps));
+    reserve(clusterId, runId);
+    await executeWithLease(run, lease, (live) => rollBackInterruptedRun(deps, live, { cluster, lease }, at));
+  }
+
+  return {
+    reserve, unreserve, acquireLease, start, resumeInterruptedRun,
+    isBusy: (clusterId: string): boolean => busyClusters.has(clusterId),
+    findRival: (cluster: Cluster, action: string): Promise<Message | null> => deps.leases.rival(cluster, buildLeaseHolder(cluster, "", action), isRunInactive),
+    ended: async (runId: string): Promise<RunRecord> => {
+      await executions.get(runId);
+      return presented(runNamed(runId));
+    },
+    givenBack: async (): Promise<void> => {
+      const ending = [...executions].filter(([runId]) => runNamed(runId).endedAt !== null).map(([, one]) => one);
+      if (ending.length > 0) await Promise.race([Promise.all(ending), deps.pause(leaseReleaseWaitMs)]);
+    },
+    stop: (runId: string): RunRecord => {
+      const run = runNamed(runId);
+      const control = activeRuns.get(runId);
+      if (control === undefined || run.state === "verifying")
+        throw new RecoveryError("refused", createMessage("recovery/nothing-to-stop"));
+      if (control.stopAsked) return presented(run);
+      // Set the flag before writing, so that an unwritable journal cannot prevent the operator from stopping the run.
+      control.stopAsked = true;
+      return write({ ...run, acts: [...run.acts, createOperatorEvent(deps, "stop-asked", "")] });
+    },
+  };
+}
