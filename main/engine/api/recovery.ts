@@ -2,10 +2,8 @@ import type { AutoRecoveryKind } from "../../../contract/model/automatic";
 import type { FindingCode } from "../../../contract/model/health";
 import type { Risk } from "../../../contract/model/recovery";
 import { createMessage, type MessageParam, type Message } from "../../../contract/i18n/message";
-import type { HadoopCall, HttpCall, KafkaCall, PostgresCall, Probes, RedisCall } from "../../probe/probe";
+import type { HadoopCall, HttpCall, KafkaCall, PostgresCall, RedisCall } from "../../probe/probe";
 import type { Command } from "../../ssh/access";
-import type { SettingFields } from "./member";
-import type { Engine } from "./engine";
 
 /** `kill` terminates a hung server so that it can be restarted; `fence` prevents a replaced server from running. */
 export type ServiceControlAction = "start" | "stop" | "kill" | "fence";
@@ -56,7 +54,7 @@ export type ConditionCheck<S> = (snapshot: S, facts: Readonly<Record<string, Mes
 /** Creates an evaluator that selects the check by condition code. A condition with an unknown code never passes. */
 export function createConditionEvaluator<S>(
   checks: Readonly<Record<string, ConditionCheck<S>>>,
-): Engine<SettingFields, Probes, S>["judge"] {
+): Engine<SettingFields, S>["judge"] {
   return (snapshot, claim) => {
     const judge = Object.hasOwn(checks, claim.code) ? checks[claim.code] : undefined;
     return judge === undefined

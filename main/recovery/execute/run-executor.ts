@@ -7,7 +7,7 @@ import type { LiveRun, RunExecution } from "./live-run";
 import type { PlanDraft } from "../plan/planning";
 import type { Lease, LeaseHolder } from "../ports";
 import { RecoveryError } from "../recovery-error";
-import { openRunStore } from "../journal/run-store";
+import type { openRunStore } from "../journal/run-store";
 import { createOperatorEvent, createRunRecord, type RunApproval } from "../journal/run-record";
 import { listBusyNodes, skipUnsentSteps, wasSent } from "../journal/run-state";
 import type { RunnerDeps } from "../runner-deps";

@@ -197,7 +197,7 @@ describe.skipIf(cannotRun)("reporting a fault on one node", () => {
     trouble.configure("Port 1");
     await expectReported({
       en: /127\.0\.0\.\d+ refused the connection on port 1\. Check that sshd is running on keel-3/,
-      zh: /拒绝端口 1 上的连接。请检查 keel-3 上的 sshd/,
+      zh: /拒绝了端口 1 上的连接。请检查 keel-3 上的 sshd/,
       code: "ssh/connection-refused",
       level: "unknown",
       isHostRead: false,
@@ -215,7 +215,7 @@ describe.skipIf(cannotRun)("reporting a fault on one node", () => {
   it("saves a new cluster without a host that refuses the connection, and reports the omission", async () => {
     trouble.configure("Port 1");
     for (const [language, told] of [
-      ["en", /Added part-en: keel-1, keel-2\n.*1 not read/],
+      ["en", /Added part-en: keel-1, keel-2\n.*Discovery reported 1 error/],
       ["zh-CN", /已添加 part-zh-CN：keel-1, keel-2\n.*有 1 处未能读取/],
     ] as const) {
       const { code, said } = await evenkeel("add", "keel-1", "--name", `part-${language}`, "--language", language);
@@ -238,7 +238,7 @@ describe.skipIf(cannotRun)("reporting a fault on one node", () => {
     trouble.useKey(trouble.strangerKey());
     await expectReported({
       en: /Authentication failed for \S+ on keel-3\. Allowed methods: publickey.*Check the user name, authorized_keys/,
-      zh: /keel-3 拒绝了 \S+ 的所有登录尝试；它接受：publickey.*请检查/,
+      zh: /\S+ 在 keel-3 上认证失败。允许的认证方式：publickey.*请检查/,
       code: "ssh/login-refused",
       level: "unknown",
       isHostRead: false,
@@ -249,7 +249,7 @@ describe.skipIf(cannotRun)("reporting a fault on one node", () => {
     trouble.useKey(trouble.lockedKey());
     await expectReported({
       en: /Could not log in to keel-3: no passphrase was entered for the key \S*locked\. Choose Ask again .* or add the key to the SSH agent/,
-      zh: /locked 需要口令，但没有提供，未登录 keel-3。请在/,
+      zh: /无法登录 keel-3：未输入密钥 \S*locked 的口令。请在/,
       code: "ssh/passphrase-missing",
       level: "unknown",
       isHostRead: false,
@@ -276,7 +276,7 @@ describe.skipIf(cannotRun)("reporting a fault on one node", () => {
     trouble.configure(`Port ${sshd.port}`, `User ${account.name}`, `UserKnownHostsFile ${known}`);
     await expectReported({
       en: /The login of \S+ on keel-3 was cancelled because a prompt was not answered/,
-      zh: /由于问题未得到回答，已放弃以 \S+ 登录 keel-3/,
+      zh: /登录提示未得到响应，已取消以 \S+ 登录 keel-3/,
       code: "ssh/login-cancelled",
       level: "unknown",
       isHostRead: false,
@@ -292,7 +292,7 @@ describe.skipIf(cannotRun)("reporting a fault on one node", () => {
     const { key, knownHosts } = trouble.changeHostKey();
     await expectReported({
       en: /The host key of keel-3 has changed\..*did not connect\. Verify the new key on the host itself/,
-      zh: /keel-3 的主机密钥已改变。.*不会建立连接。请在主机本身查明原因/,
+      zh: /keel-3 的主机密钥已改变。.*未建立连接。请先在该主机上核实新密钥/,
       code: "ssh/host-key-changed",
       level: "unknown",
       isHostRead: false,
@@ -311,7 +311,7 @@ describe.skipIf(cannotRun)("reporting a fault on one node", () => {
     await untilSaid(/keel-3 rejected the login/);
     await expectReported({
       en: /PostgreSQL on keel-3 rejected the login of \S+: pg_hba\.conf rejects .*\. Check the user name, the password and/,
-      zh: /keel-3 上的 PostgreSQL 拒绝 \S+ 登录：pg_hba\.conf rejects .*请检查该用户/,
+      zh: /keel-3 上的 PostgreSQL 拒绝 \S+ 登录：pg_hba\.conf rejects .*请检查用户名/,
       code: "wire/login-refused",
       level: "unknown",
       isHostRead: true,
@@ -320,7 +320,7 @@ describe.skipIf(cannotRun)("reporting a fault on one node", () => {
 
   it("reports a missing or wrong PostgreSQL password", async () => {
     trouble.useHostRules("local all all scram-sha-256\nhost all all all scram-sha-256\n");
-    await untilSaid(/PostgreSQL on keel-3 wants a password/);
+    await untilSaid(/PostgreSQL on keel-3 requires a password/);
     await expectReported({
       en: /PostgreSQL on keel-3 requires a password for \S+, but none was entered.*choose Ask again/,
       zh: /keel-3 上的 PostgreSQL 要求 \S+ 的密码，但没有可尝试的.*请在/,
@@ -378,7 +378,7 @@ describe.skipIf(cannotRun)("reporting a fault on one node", () => {
     trouble.hang();
     await expectReported({
       en: /PostgreSQL on keel-3 is hung: the process \(PID \d+\) exists but shows no activity\./,
-      zh: /keel-3 上的服务器在运行（PID \d+），但完全没有动作。/,
+      zh: /keel-3 上的 PostgreSQL 已挂起：进程（PID \d+）存在但没有任何活动。/,
       code: "postgresql/ServerHung",
       level: "degraded",
       isHostRead: true,
@@ -417,7 +417,7 @@ describe.skipIf(cannotRun)("reporting a fault on one node", () => {
       trouble.useShell("/bin/bash");
       trouble.write(".bashrc", `[ "$(hostname)" = ${faultyNodeName} ] && yes a start file that prints and prints\n`);
       await expectReported({
-        en: /The login shell of keel-3 printed \S+ MiB and went on .* Check for a command that prints endlessly/,
+        en: /The login shell on keel-3 printed \S+ MiB without starting .* Check for a command that prints endlessly/,
         zh: /keel-3 的登录 shell .*输出了 \S+ MiB 且仍未停止.*请检查/,
         code: "ssh/shell-floods",
         level: "unknown",
@@ -440,7 +440,7 @@ describe.skipIf(cannotRun)("reporting a fault on one node", () => {
       trouble.write(file, text);
       await expectReported({
         en: /The login shell on keel-3 exited before \/bin\/sh could start: the shell printed no output\. .*Check for exit or exec in/,
-        zh: /keel-3 的登录 shell 在 \/bin\/sh 启动之前就结束了：它什么也没有说。.*请检查/,
+        zh: /keel-3 的登录 shell 在 \/bin\/sh 启动之前就退出了：shell 没有任何输出。.*请检查/,
         code: "ssh/shell-unusable",
         level: "unknown",
         isHostRead: false,
