@@ -4,7 +4,7 @@ import type { EventName, EventPayload } from "../../contract/ipc/channels";
 import type { Cluster } from "../../contract/model/inventory";
 import { systemClock } from "../clock";
 import type { CoreDeps } from "./ipc/port";
-import type { AnyEngine } from "../engine/engine";
+import type { AnyEngine } from "../engine/api/engine";
 import { engines } from "../engine/registry";
 import { createUnknownEngine } from "../engine/unknown-engine";
 import { findDataBlocker, openDataDirectory, openStores } from "./stores";

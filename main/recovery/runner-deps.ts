@@ -4,8 +4,6 @@ import type { LeaseManager } from "./ports";
 import type { RunStoreDeps } from "./journal/run-store";
 import type { OperatorContext } from "./journal/run-record";
 
-
-
 export interface RunnerDeps extends PlanningDeps, RunStoreDeps, InDoubtResolverDeps, OperatorContext {
   /** The host name of this computer, shown to operators on other computers. */
   readonly desktop: string;

@@ -1,18 +1,29 @@
 import type { Cluster } from "../../contract/model/inventory";
 import type { Plan, PlanResponse, RunRecord } from "../../contract/model/recovery";
 import { createMessage, type Message } from "../../contract/i18n/message";
-import { revalidatePlan, assertPlanConfirmed, assertCommandsRecordable, type PlanConfirmation, type PendingPlan } from "./plan/approval";
+import {
+  revalidatePlan,
+  assertPlanConfirmed,
+  assertCommandsRecordable,
+  type PlanConfirmation,
+  type PendingPlan,
+} from "./plan/approval";
 import { listRecentRuns, findRunBlocker } from "./plan/guards";
 import { getRunCluster, createInDoubtResolver } from "./execute/in-doubt";
-import { draftPlan, draftUndo, buildResumeRequest, dailyRunThreshold, type PlanningDeps, type RecoveryPlanRequest } from "./plan/planning";
+import {
+  draftPlan,
+  draftUndo,
+  buildResumeRequest,
+  dailyRunThreshold,
+  type PlanningDeps,
+  type RecoveryPlanRequest,
+} from "./plan/planning";
 import type { Lease } from "./ports";
 import { RecoveryError } from "./recovery-error";
 import { openRunStore } from "./journal/run-store";
 import { createOperatorEvent, createRunRecord, appendUndoSteps, type RunApproval } from "./journal/run-record";
 import type { RunnerDeps } from "./runner-deps";
 import { createRunExecutor } from "./execute/run-executor";
-
-
 
 export interface Runner {
   /** Plans a recovery. `command` is an optional custom command that runs on each host while its server is stopped. */
@@ -226,16 +237,16 @@ export function createRunner(deps: RunnerDeps): Runner {
   };
 }
 
-  async function rehearse(deps: PlanningDeps, cluster: Cluster, action: string, target: string, snapshot: unknown): Promise<PlanResponse> {
-    const observer = { observe: () => Promise.resolve({ snapshot: snapshot as never, takenAt: deps.clock.nowMs() }) };
-    const drafted = await draftPlan(
-      { ...deps, observer },
-      cluster,
-      { action, target, command: "", leftOut: [] },
-      [],
-      [],
-    );
-    return "objections" in drafted
-      ? { state: "refused", objections: [...drafted.objections] }
-      : { state: "planned", plan: drafted.draft.plan };
-  }
+async function rehearse(
+  deps: PlanningDeps,
+  cluster: Cluster,
+  action: string,
+  target: string,
+  snapshot: unknown,
+): Promise<PlanResponse> {
+  const observer = { observe: () => Promise.resolve({ snapshot: snapshot as never, takenAt: deps.clock.nowMs() }) };
+  const drafted = await draftPlan({ ...deps, observer }, cluster, { action, target, command: "", leftOut: [] }, [], []);
+  return "objections" in drafted
+    ? { state: "refused", objections: [...drafted.objections] }
+    : { state: "planned", plan: drafted.draft.plan };
+}

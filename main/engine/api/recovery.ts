@@ -54,7 +54,7 @@ export type ConditionCheck<S> = (snapshot: S, facts: Readonly<Record<string, Mes
 /** Creates an evaluator that selects the check by condition code. A condition with an unknown code never passes. */
 export function createConditionEvaluator<S>(
   checks: Readonly<Record<string, ConditionCheck<S>>>,
-): Engine<SettingFields, S>["judge"] {
+): (snapshot: S, condition: Condition) => Message | null {
   return (snapshot, claim) => {
     const judge = Object.hasOwn(checks, claim.code) ? checks[claim.code] : undefined;
     return judge === undefined

@@ -12,9 +12,7 @@ import { createOperatorEvent, createRunRecord, type RunApproval } from "../journ
 import { listBusyNodes, skipUnsentSteps, wasSent } from "../journal/run-state";
 import type { RunnerDeps } from "../runner-deps";
 
-
 const leaseReleaseWaitMs = 4_000;
-
 
 /** Takes the lease for an approved run, executes it, and tracks which clusters have a run in progress. */
 export function createRunExecutor(
@@ -122,9 +120,14 @@ export function createRunExecutor(
   }
 
   return {
-    reserve, unreserve, acquireLease, start, resumeInterruptedRun,
+    reserve,
+    unreserve,
+    acquireLease,
+    start,
+    resumeInterruptedRun,
     isBusy: (clusterId: string): boolean => busyClusters.has(clusterId),
-    findRival: (cluster: Cluster, action: string): Promise<Message | null> => deps.leases.rival(cluster, buildLeaseHolder(cluster, "", action), isRunInactive),
+    findRival: (cluster: Cluster, action: string): Promise<Message | null> =>
+      deps.leases.rival(cluster, buildLeaseHolder(cluster, "", action), isRunInactive),
     ended: async (runId: string): Promise<RunRecord> => {
       await executions.get(runId);
       return presented(runNamed(runId));

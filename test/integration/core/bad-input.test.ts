@@ -323,7 +323,7 @@ describe.skipIf(cannotRun)("reporting a fault on one node", () => {
     await untilSaid(/PostgreSQL on keel-3 requires a password/);
     await expectReported({
       en: /PostgreSQL on keel-3 requires a password for \S+, but none was entered.*choose Ask again/,
-      zh: /keel-3 上的 PostgreSQL 要求 \S+ 的密码，但没有可尝试的.*请在/,
+      zh: /keel-3 上的 PostgreSQL 需要 \S+ 的密码，但尚未输入.*请在/,
       code: "wire/password-missing",
       level: "unknown",
       isHostRead: true,
@@ -418,7 +418,7 @@ describe.skipIf(cannotRun)("reporting a fault on one node", () => {
       trouble.write(".bashrc", `[ "$(hostname)" = ${faultyNodeName} ] && yes a start file that prints and prints\n`);
       await expectReported({
         en: /The login shell on keel-3 printed \S+ MiB without starting .* Check for a command that prints endlessly/,
-        zh: /keel-3 的登录 shell .*输出了 \S+ MiB 且仍未停止.*请检查/,
+        zh: /keel-3 的登录 shell .*已输出 \S+ MiB 且仍未停止.*请检查/,
         code: "ssh/shell-floods",
         level: "unknown",
         isHostRead: false,

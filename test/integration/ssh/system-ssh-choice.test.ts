@@ -247,7 +247,9 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("automatic 
     expect([code, facts.keyword, facts.line]).toEqual(["ssh/transport.built-in-although", "PKCS11Provider", 4]);
     const login = { identityFile: world.key("stranger") };
     const stranger = world.reach("built-in", buildHostConfig(world, "plain", [card]), { login }).node;
-    expect(await saidOf(stranger.ready())).toMatch(/^Authentication failed for \S+ on node\. Allowed methods: publickey\. .* configured by PKCS11Provider \(/);
+    expect(await saidOf(stranger.ready())).toMatch(
+      /^Authentication failed for \S+ on node\. Allowed methods: publickey\. .* configured by PKCS11Provider \(/,
+    );
     const bastion = buildHostConfig(world, "other", ["User nobody-here", card], "bastion");
     const behind = [...buildHostConfig(world, "plain", ["ProxyJump bastion"]), ...bastion];
     expect(await saidOf(world.reach("built-in", behind).node.ready())).toMatch(

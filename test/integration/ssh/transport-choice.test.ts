@@ -62,7 +62,7 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("the transp
     const english = (why: string): string =>
       `Uses the built-in SSH client, because the system ssh client that ${why} requires cannot be used: ${missing}`;
     const chinese = (why: string): string =>
-      `由内置客户端连接，虽然 ${why} 要求使用系统的 ssh，但此处无法使用它：本机没有 ssh 程序（软件包 openssh-client）`;
+      `由内置客户端连接，虽然 ${why} 要求使用系统的 ssh，但此处无法使用它：本机未安装 ssh（软件包 openssh-client）`;
     expect(said).toEqual([
       [english("Kerberos authentication"), chinese("Kerberos 认证")],
       [english("a certificate-only entry in known_hosts"), chinese("known_hosts 中仅有的证书记录")],
