@@ -1,7 +1,7 @@
 import type { AnyAuthMethod, AuthenticationType } from "ssh2";
 import type { Prompter } from "../prompter";
 import type { SessionSecrets } from "../session-secrets";
-import { SshError } from "../ssh-error";
+import type { SshError } from "../ssh-error";
 
 export interface LoginDeps {
   readonly prompter: Prompter;
