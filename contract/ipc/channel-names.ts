@@ -62,6 +62,7 @@ export const requestNames = [
   "automatic:read",
   "automatic:upcoming",
   "automatic:allow",
+  "automatic:set-notice",
   "automatic:stop",
   "alerts:list",
   "alerts:save",

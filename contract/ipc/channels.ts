@@ -6,6 +6,7 @@ import {
   autoRecoveryKindSchema,
   autoRecoveryModeSchema,
   autoRecoveryStatusSchema,
+  noticeSecondsSchema,
   scheduledRecoverySchema,
 } from "../model/automatic";
 import { serviceCertificateSchema, serviceEndpointSchema } from "../model/certificates";
@@ -341,6 +342,11 @@ export const requests = {
     z
       .object({ clusterId: z.string().max(64), kind: autoRecoveryKindSchema, mode: autoRecoveryModeSchema.nullable() })
       .strict(),
+    autoRecoveryStatusSchema,
+  ),
+  /** Applies to recoveries that are announced from now on. */
+  "automatic:set-notice": defineRequest(
+    z.object({ clusterId: z.string().max(64), seconds: noticeSecondsSchema }).strict(),
     autoRecoveryStatusSchema,
   ),
   /** Cancels the scheduled recovery until the problem that triggered it clears and recurs. */

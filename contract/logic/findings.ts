@@ -20,12 +20,13 @@ export function listRootFindings(findings: readonly Finding[]): readonly Finding
 }
 
 /**
- * Returns an unconfirmed finding that may be an outage, but only if a confirmed degraded finding also exists. A primary
- * whose host lost power shows up only as standbys that receive nothing. With no confirmed finding, it is more likely
- * that this computer has lost its connection.
+ * Returns an unconfirmed finding that may be an outage, but only if other hosts corroborate it or a confirmed degraded
+ * finding also exists. A primary whose host lost power shows up only as standbys that cannot reach it. Without such a
+ * sign, it is more likely that this computer has lost its connection.
  */
 export function findPossibleOutage(findings: readonly Finding[]): Finding | undefined {
-  return findings.some(({ level }) => level === "degraded") ? findings.find((one) => one.mayBeCritical) : undefined;
+  const isDegraded = findings.some(({ level }) => level === "degraded");
+  return findings.find((one) => one.mayBeCritical && (isDegraded || one.isCorroborated));
 }
 
 /** Returns all findings that a finding explains, directly or indirectly. */

@@ -15,6 +15,14 @@ export const autoRecoveryModeSchema = z.enum(autoRecoveryModes);
 export const autoRecoveryPolicySchema = z.partialRecord(autoRecoveryKindSchema, autoRecoveryModeSchema);
 export type AutoRecoveryPolicy = z.infer<typeof autoRecoveryPolicySchema>;
 
+/**
+ * The time between announcing an automatic recovery and starting it, in which the operator can cancel. Even the
+ * shortest notice adds a poll that must show the problem again.
+ */
+export const noticeBoundsSeconds = { least: 3, most: 600 } as const;
+export const defaultNoticeSeconds = 30;
+export const noticeSecondsSchema = z.number().int().min(noticeBoundsSeconds.least).max(noticeBoundsSeconds.most);
+
 /** The kind of a recovery that can start automatically, and the findings that trigger it. */
 export const autoRecoveryTriggerSchema = z.object({
   kind: autoRecoveryKindSchema,
@@ -51,6 +59,7 @@ export type AutoRecoveryRecord = z.infer<typeof autoRecoveryRecordSchema>;
 
 export const autoRecoveryStatusSchema = z.object({
   allowed: autoRecoveryPolicySchema,
+  noticeSeconds: noticeSecondsSchema.default(defaultNoticeSeconds),
   upcoming: scheduledRecoverySchema.nullable(),
   /** The most recent log entries, newest first. */
   records: z.array(autoRecoveryRecordSchema),

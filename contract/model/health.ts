@@ -33,6 +33,8 @@ export const findingSchema = z.object({
   reason: messageSchema.optional(),
   /** Set on an unconfirmed finding that would be critical if confirmed, such as no server accepting writes. */
   mayBeCritical: z.literal(true).optional(),
+  /** Set on such a finding if the cluster's other hosts cannot reach the unreachable host either. */
+  isCorroborated: z.literal(true).optional(),
   evidence: z.array(evidenceIdSchema),
   /** When the current, uninterrupted occurrence of this finding started, by this computer's clock. */
   firstSeenAt: z.number(),

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { autoRecoveryPolicySchema } from "./automatic";
+import { autoRecoveryPolicySchema, noticeSecondsSchema } from "./automatic";
 import { findingCodeSchema } from "./health";
 import { escapeInvisibleChars } from "../logic/escape-invisible";
 import { messageSchema } from "../i18n/message";
@@ -90,6 +90,8 @@ export const clusterSchema = z.object({
   environment: environmentSchema.optional(),
   /** The recoveries that may start automatically; absent means none. */
   automatic: autoRecoveryPolicySchema.optional(),
+  /** The notice before an automatic recovery; absent means the default. */
+  noticeSeconds: noticeSecondsSchema.optional(),
 });
 export type Cluster = z.infer<typeof clusterSchema>;
 

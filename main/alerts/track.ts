@@ -107,7 +107,7 @@ function listConfirmedAlerts({ cluster, assessment, wording }: ClusterPoll): rea
   const hasCriticalRoot = roots.some(({ level }) => level === "critical");
   const critical = hasCriticalRoot ? [] : assessment.findings.filter(({ level }) => level === "critical");
   const alerts = [...critical, ...roots].flatMap((finding): readonly Alert[] => {
-    if (assessment.takenAt - finding.firstSeenAt < confirmAfterMs[finding.level]) return [];
+    if (!finding.isCorroborated && assessment.takenAt - finding.firstSeenAt < confirmAfterMs[finding.level]) return [];
     const subject = formatAlertSubject(finding.subject);
     // If a primary's host loses power, the only sign is an unconfirmed finding. It must page as critical, because it is
     // probably an outage.

@@ -56,6 +56,8 @@ export interface AssessmentInput<
   readonly staleAfter: (level: HealthLevel) => number;
   /** If true, a finding that was not critical in `previous` stays unconfirmed until a second poll shows it too. */
   readonly looksTwice?: boolean;
+  /** True if neither this computer nor the members that replicate from a host could reach it in the last two polls. */
+  readonly isUpstreamLost?: boolean;
 }
 
 /** Builds a cluster's assessment from one round of readings and the previous assessment. Has no side effects. */
@@ -103,6 +105,7 @@ export function buildAssessment<
     .map((finding) => ({
       ...finding,
       firstSeenAt: findPreviousFinding(input.previous, finding)?.firstSeenAt ?? takenAt,
+      ...(input.isUpstreamLost === true && finding.mayBeCritical && { isCorroborated: true as const }),
     }))
     .map((finding) => (input.looksTwice === true ? requireSecondPoll(input.previous, finding) : finding));
   const { findings, setAside } = suppressMaintenanceFindings(found, maintained, (member) => nodeByMember.get(member));

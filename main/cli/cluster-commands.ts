@@ -1,8 +1,13 @@
-import { autoRecoveryKinds, autoRecoveryModes } from "../../contract/model/automatic";
+import {
+  autoRecoveryKinds,
+  autoRecoveryModes,
+  noticeBoundsSeconds,
+  noticeSecondsSchema,
+} from "../../contract/model/automatic";
 import type { SettingValue } from "../../contract/model/inventory";
 import { createMessage } from "../../contract/i18n/message";
 import type { MemberSetting, SettingsChange } from "../../contract/model/settings";
-import { requestCore, parseChoice, resolveClusterId, failCommand, UsageError } from "./context";
+import { requestCore, parseChoice, rejectInvalidValue, resolveClusterId, failCommand, UsageError } from "./context";
 import type { CoreCommand } from "./definition";
 import { toJsonMessage } from "./output";
 
@@ -80,25 +85,35 @@ export const settingsCommand: CoreCommand = {
   },
 };
 
+function parseNoticeSeconds(value: string): number {
+  const { data } = noticeSecondsSchema.safeParse(/^\d+$/.test(value) ? Number(value) : NaN);
+  return data ?? rejectInvalidValue("notice", value, `${noticeBoundsSeconds.least}..${noticeBoundsSeconds.most}`);
+}
+
 export const automaticCommand: CoreCommand = {
   name: "automatic",
   arguments: "<cluster> [kind=mode...]",
   options: [],
-  examples: ["automatic orders", "automatic orders start=on fail-over=dry-run"],
+  examples: ["automatic orders", "automatic orders start=on fail-over=dry-run", "automatic orders notice=10"],
   access: "read",
   run: async (context, [cluster = "", ...words]) => {
     // Validate all arguments first, so that an invalid one cannot cause a partial change.
-    const changes = words.map(splitAssignment).map(([kind, mode]) => ({
-      kind: parseChoice("KIND", kind, autoRecoveryKinds),
-      mode: parseChoice(kind, mode, [...autoRecoveryModes, "off"]),
-    }));
+    const assignments = words.map(splitAssignment);
+    const notices = assignments.filter(([name]) => name === "notice").map(([, value]) => parseNoticeSeconds(value));
+    const changes = assignments
+      .filter(([name]) => name !== "notice")
+      .map(([kind, mode]) => ({
+        kind: parseChoice("KIND", kind, autoRecoveryKinds),
+        mode: parseChoice(kind, mode, [...autoRecoveryModes, "off"]),
+      }));
     const clusterId = await resolveClusterId(context, cluster);
+    for (const seconds of notices) await requestCore(context, "automatic:set-notice", { clusterId, seconds });
     for (const { kind, mode } of changes)
       await requestCore(context, "automatic:allow", { clusterId, kind, mode: mode === "off" ? null : mode });
-    const { allowed } = await requestCore(context, "automatic:read", { clusterId });
+    const { allowed, noticeSeconds } = await requestCore(context, "automatic:read", { clusterId });
     const modes = autoRecoveryKinds.map((kind) => [kind, allowed[kind] ?? "off"] as const);
-    context.data({ automatic: Object.fromEntries(modes) });
-    for (const row of modes) context.deps.out(row.join("\t"));
+    context.data({ automatic: Object.fromEntries(modes), noticeSeconds });
+    for (const row of [...modes, ["notice", noticeSeconds]]) context.deps.out(row.join("\t"));
     return 0;
   },
 };

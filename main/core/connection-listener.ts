@@ -34,7 +34,7 @@ export function createConnectionListener({
 
 /** Schedules an early poll of the clusters on a host, regardless of the longer polling interval of a large fleet. */
 export function pollHostClustersSoon(fleet: FleetRows, monitor: ConnectionListenerDeps["monitor"], node: string): void {
-  for (const clusterId of listClusterIdsOnHost(fleet, node)) monitor.hasten(clusterId);
+  for (const clusterId of listClusterIdsOnHost(fleet, node)) monitor.hasten(clusterId, node);
 }
 
 function listClusterIdsOnHost(fleet: FleetRows, node: string): readonly string[] {

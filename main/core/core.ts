@@ -39,6 +39,7 @@ export function createCore(deps: CoreDeps): Core & { readonly resumed: Promise<v
   const start = createStartupDelay(deps.interactive ? inventory.read().flatMap(({ nodes }) => nodes).length : 0);
   const monitor = startMonitor(context, connections, {
     beginsAfter: start.painted,
+    isRecovering: (clusterId): boolean => runner.isUnderWay(clusterId),
     announce: (assessment, begunAt) => {
       if (begunAt !== null) trust.roundRead(assessment.clusterId, begunAt);
       if (deps.watch && begunAt !== null) {
@@ -57,7 +58,7 @@ export function createCore(deps: CoreDeps): Core & { readonly resumed: Promise<v
   });
   const fleet = createFleet({ ...context, access, monitor, runner, onPublished: notifier.noteFleet });
   if (deps.watch) access.onChange(createConnectionListener({ fleet: fleet.listHosts, monitor, runner }));
-  const byItself = startAutomaticRecovery(context, { access, runner, fleet, notifier });
+  const byItself = startAutomaticRecovery(context, { access, runner, fleet, monitor, notifier });
   const log = openAuditLog(context.getDataPath("changes.log"), clusterChangeSchema);
   const handlers = createHandlers({ ...context, ...connections, alerting, byItself, fleet, log, monitor, runner });
   for (const cluster of inventory.read()) fleet.startPolling(cluster);

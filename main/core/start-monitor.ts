@@ -11,7 +11,7 @@ import type { Monitor, MonitorDeps } from "../monitor/monitor";
 export function startMonitor(
   context: CoreContext,
   { access, wire }: Connections,
-  { beginsAfter, announce }: Pick<MonitorDeps, "beginsAfter" | "announce">,
+  { beginsAfter, announce, isRecovering }: Required<Pick<MonitorDeps, "beginsAfter" | "announce" | "isRecovering">>,
 ): Monitor {
   const { core, clock, engineOf, maintenance, preferences, history, past, knownThen, debugLog } = context;
   const monitor = createMonitor({
@@ -29,6 +29,7 @@ export function startMonitor(
     },
     watch: core.watch,
     beginsAfter,
+    isRecovering,
     announce: (assessment, begunAt) => {
       // A one-shot CLI command does not write history, because the app may be writing it at the same time.
       if (core.watch) history.note(assessment);

@@ -14,6 +14,9 @@ import type { ProbeRunner } from "../probe/run-probes";
 import type { ClusterObserver } from "../recovery/ports";
 import type { SshAccess } from "../ssh/access";
 import { gatherReadings, type GatheredReadings } from "./gather";
+import { startLivenessWatch } from "./liveness";
+import { prepareLivenessChecks } from "./liveness-checks";
+import { createPeerCheck, type PeerCheck } from "./peer-check";
 import {
   createPollScheduler,
   withLastKnownFallback,
@@ -35,9 +38,12 @@ export interface Monitor extends ClusterObserver {
   refreshSoon(clusterId: string): void;
   /**
    * Schedules the cluster's next poll as if it were unhealthy. In a large fleet, healthy clusters are polled minutes
-   * apart.
+   * apart. If a lost connection to `node` is the reason, the members there are checked instead, and the cluster is
+   * polled at once if one of them does not answer.
    */
-  hasten(clusterId: string): void;
+  hasten(clusterId: string, node?: string): void;
+  /** Adds one poll at this wall-clock time, replacing any that was added before. Null only removes that one. */
+  pollAt(clusterId: string, atMs: number | null): void;
   latest(clusterId: string): Assessment | null;
   evidence(clusterId: string, evidenceId: EvidenceId): EvidenceDetail | null;
   /** Returns the interval between polls of a healthy cluster. */
@@ -65,6 +71,8 @@ export interface MonitorDeps {
   /** Returns the CPU time that the core process has used. */
   readonly usedMs: () => number;
   readonly watch: boolean;
+  /** Returns true while a recovery of the cluster is under way. */
+  readonly isRecovering?: (clusterId: string) => boolean;
   /** Until this resolves, clusters are polled only on request. */
   readonly beginsAfter?: Promise<void> | undefined;
   /**
@@ -79,6 +87,7 @@ interface MonitoredCluster {
   readonly pace: PollScheduler;
   assessment: Assessment | null;
   isHastened: boolean;
+  addedPoll?: NodeJS.Timeout;
   taken: ReadonlyMap<EvidenceId, ReadingWithResponse>;
 }
 
@@ -127,21 +136,42 @@ export function createMonitor(options: MonitorDeps): Monitor {
    */
   const lastObservations = new Map<string, GatheredReadings<never, never>>();
 
+  const liveness = startLivenessWatch({ pollNow: refreshSoon, pollSoon: hasten });
+
+  function refreshSoon(clusterId: string): void {
+    if (connectionCheck === null) watched.get(clusterId)?.pace.soon();
+    else void connectionCheck.then(() => watched.get(clusterId)?.pace.soon());
+  }
+
+  function hasten(clusterId: string, node?: string): void {
+    const entry = watched.get(clusterId);
+    if (entry === undefined || (node !== undefined && liveness.checkNow(clusterId, node)) || entry.isHastened) return;
+    entry.isHastened = true;
+    entry.pace.shorten();
+  }
+
   function add(cluster: Cluster): void {
     remove(cluster.clusterId);
+    const peers = createPeerCheck({ ...deps, isRecovering: () => deps.isRecovering?.(cluster.clusterId) === true });
+    let listChecks: ReturnType<typeof prepareLivenessChecks> | undefined;
     const cycle = createPollCycle(
-      { ...deps, staleAfter },
+      { ...deps, staleAfter, peers },
       cluster,
       (seen) => void (isWatched() && lastObservations.set(cluster.clusterId, seen)),
     );
     const isWatched = (): boolean => watched.get(cluster.clusterId) === entry;
     const poll = async (): Promise<void> => {
       entry.isHastened = false;
+      liveness.disarm(cluster.clusterId);
       const { assessment, taken, begunAt } = await cycle();
       entry.assessment = begunAt > invalidatedAt ? assessment : { ...assessment, staleAfterMs: 0 };
       entry.taken = taken;
       cost.read(cluster.members.length);
-      if (isWatched()) deps.announce(entry.assessment, begunAt);
+      if (!isWatched()) return;
+      deps.announce(entry.assessment, begunAt);
+      if (!deps.watch) return;
+      listChecks ??= prepareLivenessChecks(deps, deps.engineOf(cluster), cluster.members);
+      liveness.arm(cluster.clusterId, listChecks(taken));
     };
     const entry: MonitoredCluster = {
       cluster,
@@ -163,12 +193,9 @@ export function createMonitor(options: MonitorDeps): Monitor {
           for (let pollCount = 1; ; pollCount += 1) {
             const before = entry.assessment?.findings ?? [];
             await poll();
-            if (
-              pollCount === maxConsecutivePolls ||
-              !isWatched() ||
-              !shouldPollAgain(entry.assessment?.findings ?? [], before)
-            )
-              return;
+            const isUnconfirmed =
+              peers.verdict() === "suspected" || shouldPollAgain(entry.assessment?.findings ?? [], before);
+            if (pollCount === maxConsecutivePolls || !isWatched() || !isUnconfirmed) return;
             await new Promise((resolve) => setTimeout(resolve, confirmPollDelayMs));
           }
         },
@@ -180,6 +207,8 @@ export function createMonitor(options: MonitorDeps): Monitor {
 
   function remove(clusterId: string): void {
     watched.get(clusterId)?.pace.stop();
+    clearTimeout(watched.get(clusterId)?.addedPoll);
+    liveness.disarm(clusterId);
     watched.delete(clusterId);
     lastObservations.delete(clusterId);
   }
@@ -191,15 +220,13 @@ export function createMonitor(options: MonitorDeps): Monitor {
       if (connectionCheck !== null) await connectionCheck;
       await watched.get(clusterId)?.pace.now();
     },
-    refreshSoon: (clusterId) => {
-      if (connectionCheck === null) watched.get(clusterId)?.pace.soon();
-      else void connectionCheck.then(() => watched.get(clusterId)?.pace.soon());
-    },
-    hasten: (clusterId) => {
+    refreshSoon,
+    hasten,
+    pollAt: (clusterId, atMs) => {
       const entry = watched.get(clusterId);
-      if (entry === undefined || entry.isHastened) return;
-      entry.isHastened = true;
-      entry.pace.shorten();
+      if (entry === undefined) return;
+      clearTimeout(entry.addedPoll);
+      if (atMs !== null) entry.addedPoll = setTimeout(refreshSoon, Math.max(0, atMs - deps.clock.nowMs()), clusterId);
     },
     latest: (clusterId) => watched.get(clusterId)?.assessment ?? null,
     pauseMs: () => pauses().calm,
@@ -221,6 +248,7 @@ export function createMonitor(options: MonitorDeps): Monitor {
       }
       lastObservations.clear();
       for (const entry of watched.values()) {
+        liveness.disarm(entry.cluster.clusterId);
         if (entry.assessment !== null) {
           entry.assessment = { ...entry.assessment, staleAfterMs: 0 };
           deps.announce(entry.assessment, null);
@@ -230,7 +258,10 @@ export function createMonitor(options: MonitorDeps): Monitor {
         else void ready.then(() => entry.pace.start());
       }
     },
-    close: () => [...watched.keys()].forEach(remove),
+    close: () => {
+      liveness.close();
+      [...watched.keys()].forEach(remove);
+    },
   };
 }
 
@@ -264,7 +295,7 @@ interface PollResult {
 
 /** Returns a function that polls and assesses a cluster once, keeping the state that the next poll is compared with. */
 function createPollCycle(
-  deps: MonitorDeps & { readonly staleAfter: (level: HealthLevel) => number },
+  deps: MonitorDeps & { readonly staleAfter: (level: HealthLevel) => number; readonly peers: PeerCheck },
   cluster: Cluster,
   onObserved: (seen: GatheredReadings<never, never>) => void,
 ): () => Promise<PollResult> {
@@ -280,11 +311,13 @@ function createPollCycle(
       let count = 0;
       return async (): Promise<PollResult> => {
         const startedAt = deps.clock.monotonicMs();
-        const [seen, hostsSeen] = await Promise.all([
+        const gathering = Promise.all([
           gatherReadings(deps, engine, cluster.members, previous?.engine ?? null),
           gatherReadings(deps, host, hosts, previous?.host ?? null),
         ]);
+        const [[seen, hostsSeen]] = await Promise.all([gathering, deps.peers.run(gathering)]);
         onObserved(seen as never);
+        if (deps.watch) deps.peers.note(engine.peerLinks?.(engine.snapshot(seen.members)) ?? []);
         const storedHistory = await deps.pastFigures(cluster.clusterId, () => ({
           members: engine.members(engine.snapshot(seen.members)),
           nodes: host.members(host.snapshot(hostsSeen.members)),
@@ -304,6 +337,7 @@ function createPollCycle(
           evidence: [...taken.values()].map((one) => one.reading.evidence),
           previous: previous?.assessment ?? null,
           looksTwice: true,
+          isUpstreamLost: deps.peers.verdict() === "confirmed",
           cycle: count,
           takenAt: deps.clock.nowMs(),
           tookMs: deps.clock.monotonicMs() - startedAt,

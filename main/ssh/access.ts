@@ -2,6 +2,7 @@ import type { Duplex } from "node:stream";
 import type { Login } from "../../contract/model/inventory";
 import type { Message } from "../../contract/i18n/message";
 import type { ResolvedLogin } from "./config/resolved-login";
+import type { SshError } from "./ssh-error";
 
 /** A command as an argument list. Arguments are quoted only in `quote.ts`, and never joined by string concatenation. */
 export interface Command {
@@ -266,6 +267,11 @@ export interface SshAccess {
    * requests a retry.
    */
   retryNow(nodes: readonly string[]): void;
+  /**
+   * Closes the connection to a node that is known to be off the network, without waiting for keepalives to time out.
+   * Until the node answers or `retryNow` is called, requests fail at once with `error` while reconnecting continues.
+   */
+  abandon(node: string, error: SshError): void;
   /** Registers a listener for connection state changes. Returns a function that removes it. */
   onChange(listener: (node: string, state: LinkState) => void): () => void;
   close(): Promise<void>;

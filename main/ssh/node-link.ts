@@ -36,6 +36,8 @@ export interface NodeLink extends NodeAccess {
   revalidate(): Promise<void>;
   /** Skips the remaining backoff before the next connection attempt. */
   retryNow(): void;
+  /** See `SshAccess.abandon`. */
+  abandon(error: SshError): void;
   close(): void;
 }
 
@@ -65,6 +67,8 @@ export function createNodeLink(deps: NodeLinkDeps): NodeLink {
   let failures = 0;
   let retryAtMs = 0;
   let closed = false;
+  /** Set while the host is known to be off the network. */
+  let lostError: SshError | null = null;
   const abandoned = new Set<ShellProcess>();
   const endings = createBackoff(deps.clock, { firstMs: firstKillBackoffMs, longestMs: maxKillBackoffMs });
   const unwanted = new AbortController();
@@ -82,6 +86,7 @@ export function createNodeLink(deps: NodeLinkDeps): NodeLink {
   function open(): Promise<ActiveConnection> {
     if (closed) return Promise.reject(new SshError("closed", deps.node));
     if (current !== null) return Promise.resolve(current);
+    if (lostError !== null) return reconnectInBackground(lostError);
     if (opening !== null) return opening;
     if (state.state === "broken" && deps.clock.monotonicMs() < retryAtMs) return Promise.reject(state.error);
     if (state.state !== "broken") setState({ state: "connecting" });
@@ -89,10 +94,20 @@ export function createNodeLink(deps: NodeLinkDeps): NodeLink {
     return opening;
   }
 
+  /** Callers do not wait for an attempt that will probably time out. Its outcome is reported through the state. */
+  function reconnectInBackground(error: SshError): Promise<never> {
+    if (opening === null && deps.clock.monotonicMs() >= retryAtMs) {
+      opening = establish().finally(() => (opening = null));
+      opening.catch(() => undefined);
+    }
+    return Promise.reject(error);
+  }
+
   async function establish(): Promise<ActiveConnection> {
     let made: ActiveConnection | null = null;
     try {
       const connection = await deps.connect(unwanted.signal);
+      lostError = null;
       const onExhausted = (error: SshError): void => {
         const renew = (): void => {
           handleConnectionLoss(opened, error);
@@ -148,7 +163,8 @@ export function createNodeLink(deps: NodeLinkDeps): NodeLink {
     const pauseMs = Math.min(maxBackoffMs, firstBackoffMs * 2 ** failures);
     failures += 1;
     retryAtMs = deps.clock.monotonicMs() + pauseMs * (0.75 + 0.5 * deps.random());
-    if (!closed) setState({ state: "broken", since: wasBrokenSince, error });
+    if (error !== lostError && error.kind !== "silent" && error.kind !== "unreachable") lostError = null;
+    if (!closed) setState({ state: "broken", since: wasBrokenSince, error: lostError ?? error });
   }
 
   function requireSessionInfo(): SessionInfo {
@@ -166,7 +182,7 @@ export function createNodeLink(deps: NodeLinkDeps): NodeLink {
   /** The timeout covers only the connection, because it must not run while sudo waits for a password. */
   async function openAccounts(getConnection: ConnectionOpener, deadlineMs: number): Promise<AccountShells> {
     const { accounts } = await runWithDeadline(deps.node, deadlineMs, async () => {
-      await opening;
+      if (lostError === null) await opening;
       return getConnection();
     });
     return accounts;
@@ -232,7 +248,17 @@ export function createNodeLink(deps: NodeLinkDeps): NodeLink {
         retryAtMs = 0;
       }
     },
+    abandon: (error) => {
+      const last = current;
+      // A login that is being completed shows that the host is back.
+      if (last !== null && opening !== null) return;
+      lostError = error;
+      if (last !== null) handleConnectionLoss(last, error);
+      else if (state.state === "broken") setState({ ...state, error });
+      last?.connection.close();
+    },
     retryNow: () => {
+      lostError = null;
       retryAtMs = 0;
       current?.accounts.forgetRefusals();
     },

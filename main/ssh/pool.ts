@@ -216,6 +216,7 @@ export function createSshAccess(deps: SshAccessDeps): SshAccess {
     },
     revalidate: async () => void (await Promise.all([...links.values()].map((link) => link.revalidate()))),
     retryNow: (nodes) => nodes.forEach((node) => links.get(node)?.retryNow()),
+    abandon: (node, error) => links.get(node)?.abandon(error),
     onChange: (listener) => {
       listeners.add(listener);
       return () => listeners.delete(listener);

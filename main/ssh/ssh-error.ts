@@ -35,6 +35,7 @@ export const sshErrorKinds = [
   "account-unusable",
   "silent",
   "link-lost",
+  "lost-to-peers",
   "deadline",
   "channel-refused",
   "dial-refused",

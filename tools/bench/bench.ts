@@ -5,6 +5,7 @@ import { benchCycle } from "./cycle";
 import { benchHdfs } from "./hdfs";
 import { benchKafka } from "./kafka";
 import { benchKafkaCycle } from "./kafka-cycle";
+import { benchLiveness } from "./liveness";
 import { benchSoak } from "./soak";
 import { benchStart } from "./start";
 import { benchSweep } from "./sweep";
@@ -18,7 +19,8 @@ import { benchYarn } from "./yarn";
  * cycle, connection time and leaks, UI cost, and the cost of assessing large Kafka, Cassandra, HDFS and YARN clusters.
  * --soak runs only the connection benchmark; --window, --kafka, --cassandra, --hdfs and --yarn each run only the named
  * benchmark. --kafka-cycle polls a real Kafka cluster in the lab. --start measures app startup. `--watch HOSTS
- * --minutes N` monitors a fleet and runs only when requested. As root, the script first enters its own network
+ * --minutes N` monitors a fleet, and `--liveness SERVERS [--packed]` times the detection of a hung server in one; both
+ * run only when requested. As root, the script first enters its own network
  * namespace, so that one SSH server can listen on a hundred loopback addresses without being exposed on any other
  * address.
  */
@@ -38,6 +40,8 @@ async function runBenchmarks(): Promise<void> {
   if (process.argv.includes("--window")) return benchWindow(isQuick ? 12 : 40);
   if (process.argv.includes("--start")) return benchStart(isQuick ? 3 : 7);
   if (process.argv.includes("--watch")) return benchWatch(readNumberOption("--watch"), readNumberOption("--minutes"));
+  if (process.argv.includes("--liveness"))
+    return benchLiveness(readNumberOption("--liveness"), process.argv.includes("--packed"));
   if (process.argv.includes("--kafka")) return benchKafka(isQuick ? 2 : 9);
   if (process.argv.includes("--kafka-cycle")) return benchKafkaCycle(isQuick ? 10 : 30);
   if (process.argv.includes("--cassandra")) return benchCassandra(isQuick ? 3 : 15);

@@ -7,6 +7,7 @@ export interface FaultContext {
   readonly others: readonly [string, ...string[]];
   /** A random number from 0 to 1. */
   readonly chance: number;
+  readonly noticeSeconds: number;
 }
 
 /**
@@ -50,7 +51,7 @@ export const drillFaults: Readonly<Record<string, Fault>> = {
   },
   // systemd restarts the leader at about the time when an automatic recovery would start.
   "restart-races": {
-    begin: ({ lab, leader, unit, chance }) =>
-      lab.faults.crash(leader, unit, Math.round(28 + 14 * chance), { onlyMain: false }),
+    begin: ({ lab, leader, unit, chance, noticeSeconds }) =>
+      lab.faults.crash(leader, unit, Math.max(1, Math.round(noticeSeconds - 2 + 8 * chance)), { onlyMain: false }),
   },
 };

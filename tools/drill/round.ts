@@ -1,39 +1,37 @@
 import { setTimeout as pause } from "node:timers/promises";
-import { listSuggestedActions } from "../../contract/logic/suggested-actions";
 import type { Assessment } from "../../contract/model/assessment";
 import type { AutoRecoveryKind } from "../../contract/model/automatic";
-import { listRootFindings } from "../../contract/logic/findings";
 import type { RunRecord } from "../../contract/model/recovery";
 import type { Lab } from "../lab/start-lab";
-import { summarizeFindings, type LabConsole } from "../lab/console";
+import type { LabConsole } from "../lab/console";
 import { drillFaults, type FaultContext } from "./faults";
-import type { DrillClient, DrillTarget } from "./targets";
+import { listAdvice, listProblems } from "./operator";
+import type { DrillTarget } from "./targets";
+import { startWriter } from "./writer";
 import { analyzeWrites, type WriteAnalysis, type AcknowledgedWrite } from "./writes";
 
 export interface DrillRound {
   readonly fault: string;
   readonly allowed: readonly AutoRecoveryKind[];
   readonly chance: number;
+  readonly noticeSeconds: number;
+  /** How long the drill leaves the cause of the fault in place, unless the fault has its own duration. */
+  readonly lastsMs: number;
 }
 
 export interface RoundOutcome extends WriteAnalysis {
   /** Whether the overview page had predicted the new leader. Null if the leader did not change. */
   readonly wasForetold: boolean | null;
+  /** The time from the fault to the first notification that the cluster is or may be critical. */
+  readonly alarmMs: number | null;
   readonly runs: readonly RunRecord[];
   /** The problems that remained when the round timed out. */
   readonly left: readonly string[];
 }
 
-/**
- * The default fault duration, which is longer than the delay before an automatic recovery starts. The drill does not
- * remove the cause during this time.
- */
-const defaultFaultMs = 50_000;
 const recoveryTimeoutMs = 190_000;
-const writeIntervalMs = 200;
-let lastId = 0;
 
-/** Injects one fault into a healthy cluster monitored by `desk`, and waits until the cluster is healthy again. */
+/** Injects one fault into a healthy cluster monitored by `evenkeel`, and waits until the cluster is healthy again. */
 export async function runDrillRound(
   lab: Lab,
   subject: DrillTarget,
@@ -43,36 +41,34 @@ export async function runDrillRound(
   const before = await evenkeel.until((seen) => listProblems(seen).length === 0);
   const { clusterId } = before;
   for (const kind of round.allowed) await evenkeel.ask("automatic:allow", { clusterId, kind, mode: "on" });
-  const writes: AcknowledgedWrite[] = [];
-  const ending = new AbortController();
-  const writers = subject.hosts.map((host) => writeContinuously(lab, subject, host, writes, ending.signal));
+  await evenkeel.ask("automatic:set-notice", { clusterId, seconds: round.noticeSeconds });
+  const writer = startWriter(lab, subject);
+  const { writes } = writer;
+  let faultAtMs = Infinity;
   let left: readonly string[];
   try {
     await evenkeel.until(() => writes.length >= 5);
     const leader = writes[0]?.host ?? "";
     const [other = "", ...more] = subject.hosts.filter((host) => host !== leader);
-    const scene: FaultContext = { lab, unit: subject.unit, leader, others: [other, ...more], chance: round.chance };
+    const scene: FaultContext = { ...round, lab, unit: subject.unit, leader, others: [other, ...more] };
+    // A fault that always came just after a poll would show only the longest wait for the next one.
+    await pause(round.chance * 5_000);
+    faultAtMs = performance.now();
     await drillFaults[round.fault]?.begin(scene);
-    const lastsMs = drillFaults[round.fault]?.lastsMs ?? defaultFaultMs;
+    const lastsMs = drillFaults[round.fault]?.lastsMs ?? round.lastsMs;
     await (round.allowed.length === 0 ? simulateOperator(evenkeel, lastsMs) : pause(lastsMs));
     left = await recoverCluster(evenkeel, clusterId, writes, async () => drillFaults[round.fault]?.end?.(scene));
   } finally {
-    ending.abort();
-    await Promise.all(writers);
+    await writer.stop();
   }
   const storedIds = await lab.run(writes.at(-1)?.host ?? "", subject.keptScript);
   const seen = analyzeWrites(writes, new Set(storedIds.trim().split("\n").map(Number)));
   const predictedImpact = before.ifGone.filter(({ member }) => member.startsWith(writes[0]?.host ?? ""));
   const wasForetold = seen.successor === null ? null : JSON.stringify(predictedImpact).includes(seen.successor);
-  return { ...seen, wasForetold, runs: await evenkeel.ask("recovery:runs", { clusterId }), left };
+  const alarm = evenkeel.alarms.find(({ kind, atMs }) => kind === "critical" && atMs > faultAtMs);
+  const alarmMs = alarm === undefined ? null : Math.round(alarm.atMs - faultAtMs);
+  return { ...seen, alarmMs, wasForetold, runs: await evenkeel.ask("recovery:runs", { clusterId }), left };
 }
-
-/**
- * Lists the cluster's problems. Disk findings are ignored, because disks are polled only once a minute and the next
- * round need not wait for that.
- */
-const listProblems = (seen: Assessment): readonly string[] =>
-  summarizeFindings(seen).filter((one) => !/^watch |linux\/Disk/.test(one));
 
 /** Simulates an operator who is watching the overview page when the fault occurs. */
 async function simulateOperator(evenkeel: LabConsole, forMs: number): Promise<void> {
@@ -109,16 +105,9 @@ async function recoverCluster(
  * Runs the first action that the overview page suggests for a finding older than ten seconds. Each action runs only
  * once.
  */
-async function runSuggestedAction(
-  evenkeel: LabConsole,
-  { findings, recoveries }: Assessment,
-  attempted: Set<string>,
-): Promise<void> {
-  const suggestedActions = listRootFindings(findings)
-    .filter(({ level, firstSeenAt }) => level !== "watch" && Date.now() - firstSeenAt > 10_000)
-    .flatMap((finding) => listSuggestedActions(finding, findings, recoveries));
-  for (const { action, target, objections } of suggestedActions) {
-    if (objections.length > 0 || target === null || attempted.has(`${action} ${target}`)) continue;
+async function runSuggestedAction(evenkeel: LabConsole, seen: Assessment, attempted: Set<string>): Promise<void> {
+  for (const { action, target } of listAdvice(seen, 10_000)) {
+    if (attempted.has(`${action} ${target}`)) continue;
     try {
       await evenkeel.recover(action, target);
       return void attempted.add(`${action} ${target}`);
@@ -126,26 +115,4 @@ async function runSuggestedAction(
       console.log(`  not begun: ${action} ${target}: ${String(error)}`);
     }
   }
-}
-
-async function writeContinuously(
-  lab: Lab,
-  subject: DrillTarget,
-  host: string,
-  writes: AcknowledgedWrite[],
-  signal: AbortSignal,
-): Promise<void> {
-  let client: DrillClient | null = null;
-  for (; !signal.aborted; await pause(writeIntervalMs)) {
-    try {
-      client ??= await subject.connect(lab.host(host).address);
-      const [id, sentAt] = [(lastId += 1), performance.now()];
-      if (await client.write(id)) writes.push({ id, host, sentAt, acknowledgedAt: performance.now() });
-    } catch {
-      // Errors are expected during a fault. Unacknowledged writes are not recorded.
-      client?.close();
-      client = null;
-    }
-  }
-  client?.close();
 }

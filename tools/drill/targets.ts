@@ -2,6 +2,7 @@ import { once } from "node:events";
 import { connect } from "node:net";
 import pg from "pg";
 import type { Lab } from "../lab/start-lab";
+import { patroniConfigurator, postgresqlConfigurator, sentinelConfigurator, type Configurator } from "./configurations";
 
 export const password = "postgres";
 const responseTimeoutMs = 2_000;
@@ -18,6 +19,13 @@ export interface DrillTarget {
   readonly engine?: string;
   readonly hosts: readonly [string, ...string[]];
   readonly unit: string;
+  readonly configurator: Configurator;
+  /** The action that hands leadership over as planned. */
+  readonly switchover: string;
+  /** The action that replaces an unreachable leader on the operator's word. */
+  readonly attestedFailover?: string;
+  /** How long the engine's own failover can take. Absent if it has none. */
+  readonly failoverMs?: number;
   prepare(lab: Lab): Promise<void>;
   connect(address: string): Promise<DrillClient>;
   /** A shell command that prints the IDs stored on a server, one per line. */
@@ -26,7 +34,10 @@ export interface DrillTarget {
 
 const buildPsqlCommand = (statement: string): string => `cd / && runuser -u postgres -- psql -qAtX -c "${statement}"`;
 
-function definePostgresTarget(hosts: DrillTarget["hosts"], unit: string): DrillTarget {
+function definePostgresTarget(
+  hosts: DrillTarget["hosts"],
+  unit: string,
+): Omit<DrillTarget, "configurator" | "switchover"> {
   return {
     hosts,
     unit,
@@ -67,6 +78,9 @@ function definePostgresTarget(hosts: DrillTarget["hosts"], unit: string): DrillT
 const sentinelTarget: DrillTarget = {
   hosts: ["s1", "s2", "s3"],
   unit: "redis-server",
+  configurator: sentinelConfigurator,
+  switchover: "redis-sentinel/failover",
+  failoverMs: 20_000,
   keptScript: "redis-cli smembers drill",
   prepare: async (lab) => {
     // Without appendonly, a restarted master has no data. Without min-replicas-to-write, a partitioned master keeps
@@ -87,9 +101,22 @@ const sentinelTarget: DrillTarget = {
   },
 };
 
+const patroniTarget: DrillTarget = {
+  ...definePostgresTarget(["t1", "t2", "t3"], "patroni"),
+  engine: "patroni",
+  configurator: patroniConfigurator,
+  switchover: "patroni/switchover",
+  failoverMs: 40_000,
+};
+
 export const drillTargets: Readonly<Record<string, DrillTarget>> = {
-  postgresql: definePostgresTarget(["p1", "p2", "p3"], "postgresql@15-main"),
-  patroni: definePostgresTarget(["t1", "t2", "t3"], "patroni"),
-  "patroni-4": { ...definePostgresTarget(["t1", "t2", "t3"], "patroni"), engine: "patroni" },
+  postgresql: {
+    ...definePostgresTarget(["p1", "p2", "p3"], "postgresql@15-main"),
+    configurator: postgresqlConfigurator,
+    switchover: "postgresql/switchover",
+    attestedFailover: "postgresql/failover-on-attestation",
+  },
+  patroni: patroniTarget,
+  "patroni-4": patroniTarget,
   "redis-sentinel": sentinelTarget,
 };

@@ -91,6 +91,7 @@ export const recordedHandlers: RequestHandlers = {
   "automatic:upcoming": (_taken, { isUpcoming, clusterIds: [clusterId = ""] }) =>
     isUpcoming === undefined ? {} : { [clusterId]: buildUpcomingRecovery(clusterId) },
   "automatic:read": ({ clusterId }, { isUpcoming }) => ({
+    noticeSeconds: 30,
     allowed: isUpcoming === undefined ? {} : { "fail-over": "on", rejoin: "dry-run" },
     upcoming: null,
     records: isUpcoming === undefined ? [] : buildFakeRecords(clusterId),

@@ -4,17 +4,23 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import type { Assessment } from "../../contract/model/assessment";
-import type { RequestOutput, RequestName, RequestInput } from "../../contract/ipc/channels";
+import type { EventPayload, RequestOutput, RequestName, RequestInput } from "../../contract/ipc/channels";
 import type { PromptResponse, DiscoveredCluster, UserPrompt, SettingValue } from "../../contract/model/inventory";
 import type { PlanResponse, RunRecord } from "../../contract/model/recovery";
 import { createCore } from "../../main/core/core";
 import { noKeyStorage } from "../../main/store/secrets";
+
+export type LabAlarm = EventPayload<"alarm:raised"> & { readonly atMs: number };
 
 /** Drives the app's core without a window against one lab cluster, as an operator would. */
 export interface LabConsole {
   readonly directory: string;
   /** The prompts shown to the user so far. */
   readonly asked: readonly UserPrompt[];
+  /** The notifications raised so far, with their times by `performance.now()`. */
+  readonly alarms: readonly LabAlarm[];
+  /** Closes the core and starts a new one on the same files. */
+  restart(): Promise<void>;
   ask<N extends RequestName>(name: N, argument: RequestInput<N>): Promise<RequestOutput<N>>;
   /** Discovers clusters from one host. */
   discover(host: string): Promise<RequestOutput<"discovery:start">>;
@@ -55,7 +61,7 @@ export interface LabConsole {
  */
 export function openLabConsole(sshConfigPath: string, databasePassword?: string, watch = false): LabConsole {
   const directory = mkdtempSync(join(tmpdir(), "evenkeel-live-"));
-  const core = createCore({
+  const coreDeps: Parameters<typeof createCore>[0] = {
     userDataDirectory: directory,
     version: "0.0.0",
     electron: "none",
@@ -69,9 +75,12 @@ export function openLabConsole(sshConfigPath: string, databasePassword?: string,
     interactive: databasePassword !== undefined,
     watch,
     mayRecover: true,
-  });
+  };
   const asked: UserPrompt[] = [];
-  core.onEvent((name, payload) => {
+  const alarms: LabAlarm[] = [];
+  let core = createCore(coreDeps);
+  const handleEvent: Parameters<typeof core.onEvent>[0] = (name, payload) => {
+    if (name === "alarm:raised") alarms.push({ ...(payload as EventPayload<"alarm:raised">), atMs: performance.now() });
     if (name !== "question:raised") return;
     const question = payload as UserPrompt;
     asked.push(question);
@@ -81,7 +90,8 @@ export function openLabConsole(sshConfigPath: string, databasePassword?: string,
         : { kind: "refuse" };
     // Responds only after the core has finished raising the prompt.
     setImmediate(() => void ask("question:answer", { questionId: question.questionId, answer }));
-  });
+  };
+  core.onEvent(handleEvent);
   let clusterId = "";
   let kept: { readonly cluster: DiscoveredCluster; readonly name: string } | null = null;
 
@@ -157,6 +167,12 @@ export function openLabConsole(sshConfigPath: string, databasePassword?: string,
   return {
     directory,
     asked,
+    alarms,
+    restart: async () => {
+      await core.close();
+      core = createCore(coreDeps);
+      core.onEvent(handleEvent);
+    },
     ask,
     discover: (host) => ask("discovery:start", { discoveryId: "live", login: { host } }),
     keep,

@@ -101,7 +101,8 @@ function computeNextAlarmState(
 function getAlarmSeverity({ level, findings, takenAt }: Assessment): AlarmSeverity | null {
   if (level === "critical") return "critical";
   const feared = findPossibleOutage(findings);
-  return feared !== undefined && takenAt - feared.firstSeenAt >= unconfirmedAlarmDelayMs ? "feared" : null;
+  if (feared === undefined) return null;
+  return feared.isCorroborated || takenAt - feared.firstSeenAt >= unconfirmedAlarmDelayMs ? "feared" : null;
 }
 
 /**

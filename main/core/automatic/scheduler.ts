@@ -1,5 +1,9 @@
 import type { Assessment } from "../../../contract/model/assessment";
-import type { AutoRecoveryStatus, ScheduledRecovery } from "../../../contract/model/automatic";
+import {
+  defaultNoticeSeconds,
+  type AutoRecoveryStatus,
+  type ScheduledRecovery,
+} from "../../../contract/model/automatic";
 import type { Cluster } from "../../../contract/model/inventory";
 import type { RunRecord } from "../../../contract/model/recovery";
 import { createMessage } from "../../../contract/i18n/message";
@@ -77,8 +81,9 @@ export function createAutoRecoveryScheduler(deps: AutoRecoveryDeps): AutoRecover
           return upcoming === null ? [] : [[clusterId, upcoming] as const];
         }),
       ),
-    read: ({ clusterId, automatic }) => ({
+    read: ({ clusterId, automatic, noticeSeconds = defaultNoticeSeconds }) => ({
       allowed: automatic ?? {},
+      noticeSeconds,
       upcoming: tracker.getUpcoming(clusterId),
       records: deps.log
         .records()

@@ -12,7 +12,7 @@ import type { CoreContext } from "../context";
 import type { Notifier } from "../alerts/notifier";
 import type { HandlerDeps } from "../handlers/handler-deps";
 
-type AutomaticParts = Pick<HandlerDeps, "access" | "runner" | "fleet"> & { readonly notifier: Notifier };
+type AutomaticParts = Pick<HandlerDeps, "access" | "runner" | "fleet" | "monitor"> & { readonly notifier: Notifier };
 
 const exitStatusQueryLimits = {
   deadlineMs: 10_000,
@@ -22,7 +22,7 @@ const exitStatusQueryLimits = {
 /** Connects the scheduler of automatic recoveries to the stores, the hosts and the notifications. */
 export function startAutomaticRecovery(
   context: CoreContext,
-  { access, runner, fleet, notifier }: AutomaticParts,
+  { access, runner, fleet, monitor, notifier }: AutomaticParts,
 ): AutoRecoveryScheduler {
   const { clock, operator, announce, getDataPath, preferences, maintenance } = context;
   return createAutoRecoveryScheduler({
@@ -54,7 +54,11 @@ export function startAutomaticRecovery(
         getFindingMessage(finding, (code) => getMessageTemplate(catalogue, code) !== undefined),
       );
     },
-    upcoming: (clusterId, upcoming) => announce("automatic:changed", { clusterId, upcoming }),
+    upcoming: (clusterId, upcoming) => {
+      // A recovery starts only from a poll, so one is due when its notice ends.
+      monitor.pollAt(clusterId, upcoming?.heldBy === null ? upcoming.startsAt : null);
+      announce("automatic:changed", { clusterId, upcoming });
+    },
     call: notifier.noteRecovery,
   });
 }

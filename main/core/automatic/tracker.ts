@@ -1,4 +1,8 @@
-import type { AutoRecoveryRecord, ScheduledRecovery } from "../../../contract/model/automatic";
+import {
+  defaultNoticeSeconds,
+  type AutoRecoveryRecord,
+  type ScheduledRecovery,
+} from "../../../contract/model/automatic";
 import type { Cluster } from "../../../contract/model/inventory";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { AutoRecoveryRequest } from "../../recovery/automatic/policy";
@@ -55,11 +59,6 @@ export interface RecoveryTracker {
   markSkipped(clusterId: string, planRequest: AutoRecoveryRequest): void;
 }
 
-/**
- * The delay before an automatic recovery starts. It gives a service manager time to restart the process, and the user
- * time to cancel.
- */
-const countdownMs = 30_000;
 /** Fencing has a shorter delay, because the data can diverge further every second that two primaries exist. */
 const fenceCountdownMs = 5_000;
 /** A recovery that the user cancelled stays suppressed for this long, or until the problem clears. */
@@ -120,7 +119,8 @@ export function createRecoveryTracker(deps: AutoRecoveryDeps): RecoveryTracker {
   }
 
   function startCountdown(cluster: Cluster, tracked: TrackedRecovery): void {
-    const afterMs = tracked.planRequest.kind === "fence" ? fenceCountdownMs : countdownMs;
+    const noticeMs = (cluster.noticeSeconds ?? defaultNoticeSeconds) * 1000;
+    const afterMs = tracked.planRequest.kind === "fence" ? Math.min(fenceCountdownMs, noticeMs) : noticeMs;
     Object.assign(tracked, { startsAt: clock.nowMs() + afterMs, heldBy: null, noticeAfter: null });
     if (tracked.planRequest.mode === "on")
       deps.call(

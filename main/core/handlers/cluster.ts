@@ -41,6 +41,7 @@ type ClusterRequestName =
   | "automatic:read"
   | "automatic:upcoming"
   | "automatic:allow"
+  | "automatic:set-notice"
   | "automatic:stop";
 
 const certificateTimeoutMs = 10_000;
@@ -108,6 +109,17 @@ export function createClusterHandlers(deps: ClusterHandlerDeps): Pick<Handlers, 
           const allowed = mode === null ? others : { ...others, [kind]: mode };
           return clusters.map((one) => (one.clusterId === clusterId ? { ...one, automatic: allowed } : one));
         });
+      return deps.byItself.read(deps.clusterOf(clusterId));
+    },
+    "automatic:set-notice": async ({ clusterId, seconds }) => {
+      await deps.inventory.update((clusters) => {
+        const { name, noticeSeconds: before = null } = deps.clusterOf(clusterId);
+        if (before !== seconds)
+          deps.note(name, name, [
+            { name: "automatic notice", before: before === null ? null : `${before}`, after: `${seconds}` },
+          ]);
+        return clusters.map((one) => (one.clusterId === clusterId ? { ...one, noticeSeconds: seconds } : one));
+      });
       return deps.byItself.read(deps.clusterOf(clusterId));
     },
     "automatic:stop": ({ clusterId }) => {

@@ -8,7 +8,7 @@ import type { Probes } from "../../probe/probe";
 import { commandSettings } from "../shared/service-control";
 import type { PreflightSupport } from "../shared/preflight";
 import { createVersionRule, gateByVersion, type VersionSupport } from "../shared/versions";
-import type { SettingFields, MemberConfig, MemberReadings, EngineMember } from "./member";
+import type { SettingFields, MemberConfig, MemberReadings, EngineMember, PeerLink } from "./member";
 import type { EngineLogs } from "./logs";
 import type { HealthRule } from "./rules";
 import type { Condition, RecoveryAction } from "./recovery";
@@ -39,6 +39,11 @@ export interface Engine<F extends SettingFields, P extends Probes, S> {
    * Returns layout hints for the topology diagram. Omit it if the tables in `consistency` fully describe replication.
    */
   drawing?(snapshot: S): TopologyLayout;
+  /**
+   * Lists the working replication connections. An engine whose members take long to report a lost leader should define
+   * it, so that the monitor can ask them whether they reach the leader's host.
+   */
+  peerLinks?(snapshot: S): readonly PeerLink[];
   readonly health: readonly HealthRule<S>[];
   balance(snapshot: S): readonly Balance[];
   consistency(snapshot: S): Consistency;

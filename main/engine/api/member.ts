@@ -43,3 +43,10 @@ export interface EngineMember {
   readonly role: ObservedMetric;
   readonly figures: readonly NamedMetric[];
 }
+
+/** A connection from the node `from` to the node `to`, at the address that `from` is known to reach it by. */
+export interface PeerLink {
+  readonly from: string;
+  readonly to: string;
+  readonly target: { readonly kind: "tcp"; readonly host: string; readonly port: number };
+}

@@ -29,7 +29,7 @@ import { startPrimary } from "./recovery/start-primary";
 import { startStandby } from "./recovery/start-standby";
 import { switchoverAction } from "./recovery/switchover";
 import { postgresqlSettings } from "./settings";
-import { buildServersSnapshot } from "./snapshot";
+import { buildServersSnapshot, listStreamingLinks } from "./snapshot";
 import { assessPostgresqlFailureImpact } from "./failure-impact";
 import { postgresqlVersions } from "./versions";
 import { computePostgresqlTolerance } from "./tolerance";
@@ -44,6 +44,7 @@ export const postgresql = defineEngine(
     probes: createPostgresqlProbes,
     snapshot: buildServersSnapshot,
     members: listPostgresqlMembers,
+    peerLinks: listStreamingLinks,
     versions: postgresqlVersions,
     health: postgresqlHealthRules,
     balance: computePostgresqlBalance,

@@ -1,6 +1,6 @@
 import type { Reachability } from "../../../contract/model/health";
 import { createMessage, type Message } from "../../../contract/i18n/message";
-import type { MemberReadings } from "../api/member";
+import type { MemberReadings, PeerLink } from "../api/member";
 import type { Reading } from "../../probe/probe";
 import { countStalledWrites } from "../shared/postgresql-server/stalls";
 import { computeBlockDelta, type BlockAccessDelta } from "../shared/postgresql-server/blocks";
@@ -412,6 +412,16 @@ function listUpstreamAddresses(state: ServerState): readonly Address[] {
  */
 export function findUpstreamAddressOwner(state: ServerState, servers: readonly Server[]): Server | null {
   return findServerByAddress(servers, getUpstreamAddress(state));
+}
+
+export function listStreamingLinks(snapshot: ServersSnapshot): readonly PeerLink[] {
+  return listStandbys(snapshot).flatMap(({ node, memberState: { state } }): readonly PeerLink[] => {
+    const upstream = findUpstreamServer(state, snapshot.servers);
+    const { host, port } = getUpstreamAddress(state);
+    // Before version 11 the receiver does not say which of several configured hosts it uses.
+    if (state.receiver?.status !== "streaming" || upstream === null || host === null || host.includes(",")) return [];
+    return [{ from: node, to: upstream.node, target: { kind: "tcp", host, port } }];
+  });
 }
 
 /** Returns the upstream's member name for display, or its address if it is not a monitored server. */

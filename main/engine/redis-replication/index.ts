@@ -15,7 +15,7 @@ import { fenceMasterAction, rejoinAction } from "./recovery/rejoin";
 import { restartServerAction, replicationRollingRestartAction, startServerAction } from "./recovery/restart";
 import { switchoverAction } from "./recovery/switchover";
 import { replicationSettings } from "./settings";
-import { buildSnapshot, type ReplicationSnapshot } from "./snapshot";
+import { buildSnapshot, listReplicationLinks, type ReplicationSnapshot } from "./snapshot";
 import { measureTolerance, predictFailureImpact } from "./tolerance";
 import { createRedisVersionSupport } from "../shared/redis-server/version";
 import { withClientRouting } from "../shared/client-routing/with-client-routing";
@@ -36,6 +36,7 @@ export const redisReplicationEngine = defineEngine(
     probes: buildProbes,
     snapshot: buildSnapshot,
     members: describeMembers,
+    peerLinks: listReplicationLinks,
     health: replicationHealthRules,
     balance: measureBalance,
     consistency: compareServers,

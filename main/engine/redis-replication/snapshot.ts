@@ -1,7 +1,7 @@
 import type { ObservedMetric } from "../../../contract/model/metric";
 import type { RedisReplication, ConnectedReplica } from "../../probe/parse/redis-info";
 import type { Reading } from "../../probe/probe";
-import type { MemberReadings } from "../api/member";
+import type { MemberReadings, PeerLink } from "../api/member";
 import { isLoopback } from "../shared/loopback";
 import { formatAddress, parseAddress, type Address } from "../shared/redis-server/address";
 import type { ConfigFile } from "../shared/redis-server/config-file";
@@ -98,6 +98,16 @@ export function findMemberByAddress<M extends { readonly memberConfig: Replicati
 
 export function getMasterAddress({ masterHost, masterPort }: ReplicaState): Address {
   return { host: masterHost, port: masterPort };
+}
+
+export function listReplicationLinks({ servers }: ReplicationSnapshot): readonly PeerLink[] {
+  return servers.flatMap((server): readonly PeerLink[] => {
+    const replica = getReplicaState(server);
+    if (replica?.isLinkUp !== true) return [];
+    const address = getMasterAddress(replica);
+    const master = findMemberByAddress(servers, server.memberConfig, address);
+    return master === null ? [] : [{ from: server.node, to: master.node, target: { kind: "tcp", ...address } }];
+  });
 }
 
 export function findServer({ servers }: ReplicationSnapshot, member: string): ReplicationServer | null {

@@ -1,9 +1,11 @@
-import { Button, Modal, SegmentedControl } from "@mantine/core";
+import { Button, Modal, NativeSelect, SegmentedControl } from "@mantine/core";
 import { useEffect, useState, type ReactElement } from "react";
 import type { Assessment } from "../../../contract/model/assessment";
 import {
   autoRecoveryKinds,
   autoRecoveryModes,
+  defaultNoticeSeconds,
+  noticeBoundsSeconds,
   type AutoRecoveryStatus,
   type AutoRecoveryKind,
 } from "../../../contract/model/automatic";
@@ -12,6 +14,33 @@ import { useActionLabels } from "../../i18n/action-labels";
 import { useTranslator } from "../../i18n/translator";
 import { Timestamp } from "../../components/time";
 import { unwrapReply, useStore } from "../../state/store";
+
+const noticeChoicesSeconds = [noticeBoundsSeconds.least, 10, defaultNoticeSeconds, 60, 300];
+
+function NoticeChoice(props: {
+  readonly clusterId: string;
+  readonly seconds: number;
+  readonly onChanged: (status: AutoRecoveryStatus) => void;
+}): ReactElement {
+  const { t } = useTranslator();
+  const { clusterId, onChanged } = props;
+  // The command line can set a value that is not among the choices.
+  const choices = [...new Set([...noticeChoicesSeconds, props.seconds])].sort((one, other) => one - other);
+  const change = (seconds: number): void =>
+    void unwrapReply(request("automatic:set-notice", { clusterId, seconds })).then((now) => now && onChanged(now));
+  return (
+    <div className="row between wraps" style={{ padding: "6px 0" }}>
+      <span>{t("ui/by-itself.notice")}</span>
+      <NativeSelect
+        size="xs"
+        aria-label={t("ui/by-itself.notice")}
+        value={props.seconds}
+        data={choices.map((seconds) => ({ value: `${seconds}`, label: t("ui/by-itself.notice-seconds", { seconds }) }))}
+        onChange={({ currentTarget }) => change(Number(currentTarget.value))}
+      />
+    </div>
+  );
+}
 
 /** Shows a cluster's automatic recovery settings and the log of automatic recoveries, including dry runs. */
 export function AutoRecoveryCard({ assessment }: { readonly assessment: Assessment }): ReactElement | null {
@@ -57,13 +86,14 @@ export function AutoRecoveryCard({ assessment }: { readonly assessment: Assessme
           />
         </div>
       ))}
+      <NoticeChoice clusterId={clusterId} seconds={automation.noticeSeconds} onChanged={setAutomation} />
       <Modal
         opened={isConfirming}
         onClose={() => setConfirming(false)}
         title={t("ui/auto-failover.confirm", { name: assessment.name })}
         closeButtonProps={{ "aria-label": t("ui/close") }}
       >
-        <p>{t("ui/auto-failover.warning")}</p>
+        <p>{t("ui/auto-failover.warning", { seconds: automation.noticeSeconds })}</p>
         <div className="row right" style={{ marginTop: 16 }}>
           <Button variant="default" data-autofocus onClick={() => setConfirming(false)}>
             {t("ui/cancel")}

@@ -194,7 +194,7 @@ describe("an automatic recovery that the operator enabled", () => {
   });
 
   const missing = { state: "missing", reason: createMessage("probe/fault"), evidence: "" } as const;
-  const open = (): AutoRecoveryScheduler =>
+  const open = (noticeSeconds?: number): AutoRecoveryScheduler =>
     createAutoRecoveryScheduler({
       clock: harness.clock,
       runner: harness.runner,
@@ -205,7 +205,7 @@ describe("an automatic recovery that the operator enabled", () => {
         },
         records: () => records,
       },
-      clusterOf: () => ({ ...fakeCluster, automatic: mode === null ? {} : { start: mode } }),
+      clusterOf: () => ({ ...fakeCluster, noticeSeconds, automatic: mode === null ? {} : { start: mode } }),
       fleet: () => [],
       isOff: () => isOff,
       isMaintained: () => isMaintained,
@@ -228,6 +228,18 @@ describe("an automatic recovery that the operator enabled", () => {
     // Acknowledging the run does not trigger another notification.
     scheduler.told(harness.last());
     expect(calls).toEqual(["request/by-itself-soon", "request/by-itself-done"]);
+  });
+
+  it.each([
+    [3, 1],
+    [undefined, 6],
+    [60, 12],
+  ])("with a notice of %s seconds, starts after %i further polls", async (noticeSeconds, polls) => {
+    scheduler = open(noticeSeconds);
+    await poll(polls);
+    expect(harness.service.sends).toEqual([]);
+    await poll(1);
+    expect(harness.service.sends).toEqual(["turn on a"]);
   });
 
   it("only reports its intended action, once, in dry-run mode", async () => {

@@ -1,0 +1,47 @@
+import type { EvidenceId } from "../../contract/model/metric";
+import type { Member } from "../../contract/model/inventory";
+import type { AnyEngine } from "../engine/api/engine";
+import { buildLivenessProbes } from "../probe/liveness-probes";
+import { buildEvidenceId, type Reading, type ReadingWithResponse } from "../probe/probe";
+import type { ProbeRunner } from "../probe/run-probes";
+import type { SshAccess } from "../ssh/access";
+import { buildMemberConfig } from "./gather";
+import type { LivenessCheck } from "./liveness";
+
+type TakenReadings = ReadonlyMap<EvidenceId, ReadingWithResponse>;
+
+const noReadings: TakenReadings = new Map();
+const refusalCodes: readonly string[] = ["wire/statement-failed", "wire/permission-denied"];
+
+/** A server that rejects the request has answered it. */
+function isAnswered(reading: Reading<unknown>): boolean {
+  return reading.kind !== "failed" || refusalCodes.includes(reading.reason.code);
+}
+
+/**
+ * Returns a function that lists the checks for the services that answered a poll. The others are already shown as
+ * failing, and their cluster is polled often for that reason.
+ */
+export function prepareLivenessChecks(
+  deps: { readonly access: SshAccess; readonly take: ProbeRunner },
+  anyEngine: AnyEngine,
+  members: readonly Member[],
+): (taken: TakenReadings) => readonly LivenessCheck[] {
+  const all = members.flatMap((one) => {
+    const { node, member } = one;
+    const probes = anyEngine.open((engine) => buildLivenessProbes(engine.probes(buildMemberConfig(engine, one))));
+    return Object.entries(probes).map(([name, probe]) => ({
+      evidenceId: buildEvidenceId(node, member, name),
+      node,
+      send: async (): Promise<boolean> => {
+        const results = await deps.take(deps.access.node(node), member, { [name]: probe }, noReadings);
+        return Object.values(results).every(({ reading }) => isAnswered(reading));
+      },
+    }));
+  });
+  return (taken) =>
+    all.filter(({ evidenceId }) => {
+      const reading = taken.get(evidenceId)?.reading;
+      return reading !== undefined && isAnswered(reading);
+    });
+}

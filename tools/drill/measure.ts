@@ -1,0 +1,116 @@
+import { loadavg } from "node:os";
+import fc from "fast-check";
+import { autoRecoveryKinds } from "../../contract/model/automatic";
+import { computeMedian } from "../bench/measure";
+import { startLab } from "../lab/start-lab";
+import { openLabConsole, summarizeRun } from "../lab/console";
+import { addCluster } from "./operator";
+import { runDrillRound, type RoundOutcome, type DrillRound } from "./round";
+import { password, type DrillTarget } from "./targets";
+
+export interface MeasureOptions extends Pick<DrillRound, "noticeSeconds" | "lastsMs"> {
+  readonly roundCount: number;
+  readonly seed: number;
+  readonly faultNames: readonly string[];
+  readonly isByHand: boolean;
+}
+
+type CompletedRound = DrillRound & RoundOutcome;
+
+/**
+ * Injects one fault per round and prints the times to the alarm and to restored writes. Returns false if there were two
+ * leaders, if writes were lost that no failover explains, or if the cluster was left broken.
+ */
+export async function measureFaults(recipe: string, subject: DrillTarget, options: MeasureOptions): Promise<boolean> {
+  const pending = buildRounds(options);
+  const completed: CompletedRound[] = [];
+  while (pending.length > 0) completed.push(...(await runRoundsOnNewLab(recipe, subject, pending)));
+  const summarize = (name: string) => summarizeRounds(completed.filter(({ fault }) => fault === name));
+  console.table(Object.fromEntries(options.faultNames.map((name) => [name, summarize(name)])));
+  const abortedCount = options.roundCount - completed.length;
+  console.log(`${recipe}: ${completed.length} rounds played, ${abortedCount} broken off`);
+  return (
+    abortedCount === 0 && !completed.some((one) => one.hadTwoLeaders || one.lostOtherwise > 0 || one.left.length > 0)
+  );
+}
+
+/**
+ * Builds rounds that use every fault equally often, in random order. Automatic start takes precedence over failover, so
+ * it is disabled in every second pass.
+ */
+function buildRounds({ roundCount, seed, faultNames, isByHand, noticeSeconds, lastsMs }: MeasureOptions): DrillRound[] {
+  const chances = fc.sample(fc.nat(100), { seed, numRuns: roundCount, unbiased: true });
+  return fc
+    .sample(fc.shuffledSubarray([...faultNames], { minLength: faultNames.length }), { seed, numRuns: roundCount })
+    .flatMap((pass, at) => pass.map((fault) => ({ fault, mayStart: at % 2 === 1 })))
+    .slice(0, roundCount)
+    .map(({ fault, mayStart }, at) => ({
+      fault,
+      allowed: isByHand ? [] : autoRecoveryKinds.filter((kind) => mayStart || kind !== "start"),
+      chance: (chances[at] ?? 0) / 100,
+      noticeSeconds,
+      lastsMs,
+    }));
+}
+
+/**
+ * Takes rounds from `pending` and runs them on a new lab until one leaves the cluster broken. Each round uses a new
+ * Evenkeel instance, because a single instance would hit its daily limit of automatic recoveries.
+ */
+async function runRoundsOnNewLab(
+  recipe: string,
+  subject: DrillTarget,
+  pending: DrillRound[],
+): Promise<CompletedRound[]> {
+  const completed: CompletedRound[] = [];
+  const lab = await startLab(recipe);
+  try {
+    await subject.prepare(lab);
+    for (let round = pending.shift(); round !== undefined; round = pending.shift()) {
+      const evenkeel = openLabConsole(lab.sshConfigPath, password, true);
+      try {
+        await addCluster(evenkeel, subject, recipe);
+        const outcome = await runDrillRound(lab, subject, evenkeel, round);
+        completed.push({ ...round, ...outcome });
+        printRound(round, outcome);
+        if (outcome.left.length > 0) break;
+        for (const host of subject.hosts) await lab.faults.revive(host, subject.unit);
+      } catch (error) {
+        console.log(`${round.fault} was broken off: ${String(error)}`);
+        break;
+      } finally {
+        await evenkeel.close();
+      }
+    }
+  } finally {
+    await lab.stop();
+  }
+  return completed;
+}
+
+function printRound({ fault }: DrillRound, outcome: RoundOutcome): void {
+  const runs = outcome.runs.map((run) => [
+    run.isAutomatic ? "by itself" : "by hand",
+    run.action,
+    run.target,
+    summarizeRun(run),
+  ]);
+  const load = Math.round(loadavg()[0] ?? NaN);
+  console.log(JSON.stringify({ fault, ...outcome, outageMs: Math.round(outcome.outageMs), runs, load }));
+}
+
+function summarizeRounds(rounds: readonly RoundOutcome[]): Readonly<Record<string, number | string>> {
+  const sum = (of: (one: RoundOutcome) => number | boolean): number =>
+    rounds.reduce((total, one) => total + Number(of(one)), 0);
+  const alarmsMs = rounds.flatMap(({ alarmMs }) => alarmMs ?? []);
+  return {
+    rounds: rounds.length,
+    "alarm, s": alarmsMs.length === 0 ? "none" : Math.round(computeMedian(alarmsMs) / 1000),
+    "no writes, s": Math.round(computeMedian(rounds.map(({ outageMs }) => outageMs)) / 1000),
+    "two leaders": sum((one) => one.hadTwoLeaders),
+    "last writes lost": sum((one) => one.lostAtEnd),
+    "other losses": sum((one) => one.lostOtherwise),
+    "not foretold": sum((one) => one.wasForetold === false),
+    "left broken": sum((one) => one.left.length > 0),
+  };
+}

@@ -1,0 +1,37 @@
+import { listRootFindings } from "../../contract/logic/findings";
+import { listSuggestedActions } from "../../contract/logic/suggested-actions";
+import type { Assessment } from "../../contract/model/assessment";
+import { summarizeFindings, type LabConsole } from "../lab/console";
+import type { DrillTarget } from "./targets";
+
+export interface Advice {
+  readonly action: string;
+  readonly target: string;
+}
+
+/** Discovers and saves the lab's cluster. On an overloaded machine discovery can miss members, which spoils a round. */
+export async function addCluster(evenkeel: LabConsole, subject: DrillTarget, recipe: string): Promise<string> {
+  const { clusters, problems } = await evenkeel.discover(subject.hosts[0]);
+  const found = clusters.find((one) => one.engine === (subject.engine ?? recipe));
+  if (found?.nodes.length !== subject.hosts.length)
+    throw new Error(`not all hosts were found: ${JSON.stringify(problems)}`);
+  return (await evenkeel.keep(found, "drill")).clusterId;
+}
+
+/**
+ * Lists the cluster's problems. Disk findings are ignored, because disks are polled only once a minute and the next
+ * round need not wait for that.
+ */
+export function listProblems(seen: Assessment): readonly string[] {
+  return summarizeFindings(seen).filter((one) => !/^watch |linux\/Disk/.test(one));
+}
+
+/** Lists the actions that the overview page suggests for findings of at least this age, first button first. */
+export function listAdvice({ findings, recoveries }: Assessment, minAgeMs: number): readonly Advice[] {
+  return listRootFindings(findings)
+    .filter(({ level, firstSeenAt }) => level !== "watch" && Date.now() - firstSeenAt >= minAgeMs)
+    .flatMap((finding) => listSuggestedActions(finding, findings, recoveries))
+    .flatMap(({ action, target, objections }) =>
+      objections.length > 0 || target === null ? [] : [{ action, target }],
+    );
+}

@@ -1,0 +1,59 @@
+import { setTimeout as pause } from "node:timers/promises";
+import type { Lab } from "../lab/start-lab";
+import type { DrillClient, DrillTarget } from "./targets";
+import type { AcknowledgedWrite } from "./writes";
+
+/** A client that keeps writing numbered rows to every server. */
+export interface Writer {
+  /** The acknowledged writes so far, in order of acknowledgement. */
+  readonly writes: readonly AcknowledgedWrite[];
+  /** Waits for a write that is sent after this call. Resolves to its host, or to null if none is acknowledged. */
+  waitForWrite(withinMs: number): Promise<string | null>;
+  stop(): Promise<void>;
+}
+
+const writeIntervalMs = 200;
+/** Shared by all rounds, because a lab keeps the rows of earlier rounds. */
+let lastId = 0;
+
+export function startWriter(lab: Lab, subject: DrillTarget): Writer {
+  const writes: AcknowledgedWrite[] = [];
+  const ending = new AbortController();
+  const loops = subject.hosts.map((host) => writeContinuously(lab, subject, host, writes, ending.signal));
+  return {
+    writes,
+    waitForWrite: async (withinMs) => {
+      for (const from = performance.now(); performance.now() < from + withinMs; await pause(writeIntervalMs)) {
+        const last = writes.at(-1);
+        if (last !== undefined && last.sentAt > from) return last.host;
+      }
+      return null;
+    },
+    stop: async () => {
+      ending.abort();
+      await Promise.all(loops);
+    },
+  };
+}
+
+async function writeContinuously(
+  lab: Lab,
+  subject: DrillTarget,
+  host: string,
+  writes: AcknowledgedWrite[],
+  signal: AbortSignal,
+): Promise<void> {
+  let client: DrillClient | null = null;
+  for (; !signal.aborted; await pause(writeIntervalMs)) {
+    try {
+      client ??= await subject.connect(lab.host(host).address);
+      const [id, sentAt] = [(lastId += 1), performance.now()];
+      if (await client.write(id)) writes.push({ id, host, sentAt, acknowledgedAt: performance.now() });
+    } catch {
+      // Errors are expected during a fault. Unacknowledged writes are not recorded.
+      client?.close();
+      client = null;
+    }
+  }
+  client?.close();
+}
