@@ -619,6 +619,9 @@ systemctl start hadoop-hdfs-namenode ${isAutomatic ? "hadoop-hdfs-zkfc" : ""}`;
       cleanUps.push(() =>
         lab.attempt(host, "systemctl reset-failed hadoop-hdfs-namenode; systemctl start hadoop-hdfs-namenode"),
       );
+    // An idle NameNode notices the loss only at its next edit log roll, so force an edit. The request itself fails.
+    for (const host of ["h1", "h2"])
+      await lab.attempt("h3", `curl -s -m 3 -X PUT 'http://${host}:9870/webhdfs/v1/no-quorum?op=MKDIRS&user.name=hdfs'`);
     // The standby also exits when it tries to take over. A plan made before then would correctly be refused at
     // approval.
     const seen = await console.until(

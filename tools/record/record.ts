@@ -6,6 +6,7 @@ import { computeEngineCoverage, renderCoveragePage, mergeWithCommittedPage } fro
 import { readRecordedCoverage } from "../setup/coverage/recordings";
 import { writeRecordings } from "../setup/coverage/recordings-file";
 import { listCaseNames } from "./case";
+import { readWithHelpers } from "../setup/test-files";
 import { parseScenarios, type Scenario } from "./scenarios";
 
 /**
@@ -22,7 +23,7 @@ const script = `tools/record/record-${id}.ts`;
 const files = readdirSync("test/live")
   .filter((name) => new RegExp(`^${id}(-\\d+)?\\.test\\.ts$`).test(name))
   .map((name) => join("test/live", name))
-  .map((file) => ({ file, scenarios: parseScenarios(readFileSync(file, "utf8")) }));
+  .map((file) => ({ file, scenarios: parseScenarios(readWithHelpers(file)) }));
 const known = files.flatMap(({ scenarios }) => scenarios.flatMap(({ cases }) => cases));
 const wanted = named.length > 0 ? named : known.filter((name) => !listCaseNames(id).includes(name));
 if (wanted.length === 0) fail(`every case of ${id} is recorded; name the one to record again: ${known.join(", ")}`);

@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
+import { readWithHelpers } from "../../../tools/setup/test-files";
 
 interface TestReference {
   readonly guarantee: string;
@@ -34,7 +35,7 @@ it("every guarantee in docs/development/guarantees.md refers to an existing test
   const references = parseTestReferences(readFileSync("docs/development/guarantees.md", "utf8"));
   expect(references.length).toBeGreaterThan(20);
   const missing = references.filter(
-    ({ file, words }) => file === "" || !words.every((one) => readFileSync(`test/${file}`, "utf8").includes(one)),
+    ({ file, words }) => file === "" || !words.every((one) => readWithHelpers(`test/${file}`).includes(one)),
   );
   expect(missing).toEqual([]);
 });
