@@ -1,0 +1,183 @@
+import { expect, it } from "vitest";
+import { summarizeRun } from "../../../tools/lab/console";
+import {
+  lab,
+  console,
+  cleanUps,
+  isWell,
+  inRole,
+  leader,
+  others,
+  getFindingParams,
+  waitForHealthyLeader,
+  hasOnly,
+  patch,
+  recordCase,
+  isPromoted,
+  warned,
+  targetsOf,
+} from "./cluster";
+
+export function definePlannedWorkScenarios(): void {
+  it("live: patroni / switchover: promotes the chosen replica, and all members follow it on a new timeline", async () => {
+    const old = await waitForHealthyLeader();
+    const [next = "", third = ""] = others(old);
+    const run = await console.recover("patroni/switchover", next);
+    expect(summarizeRun(run)).toBe("done");
+    const seen = await console.until(isWell);
+    expect(leader(seen)).toBe(next);
+    expect([...inRole(seen, "replica")].sort()).toEqual([old, third].sort());
+  });
+
+  it("live: patroni / leader-changed: a plan made before the leader changed is refused at approval", async () => {
+    const old = await waitForHealthyLeader();
+    const [next = "", third = ""] = others(old);
+    const answer = await console.plan("patroni/switchover", next);
+    if (answer.state === "refused") throw new Error(JSON.stringify(answer));
+    const asked = JSON.stringify({ leader: old, candidate: third });
+    // Patroni refuses the switchover while it considers the candidate to be lagging, so the request is repeated.
+    const leads = async (): Promise<boolean> => {
+      if (await isPromoted(third)) return true;
+      await lab.attempt(old, `curl -s -m 30 -X POST -d '${asked}' 127.0.0.1:8008/switchover`);
+      return isPromoted(third);
+    };
+    await expect.poll(leads, { timeout: 90_000, interval: 1_000 }).toBe(true);
+    await console.until((now) => isWell(now) && leader(now) === third, 90_000);
+    const { planId, fingerprint, confirmation } = answer.plan;
+    const typed = confirmation.kind === "type" ? confirmation.text : "";
+    await expect(console.ask("recovery:approve", { planId, fingerprint, typed, reason: "a test" })).rejects.toThrow(
+      "recovery:approve: refused",
+    );
+    expect(leader(await console.read())).toBe(third);
+  });
+
+  it("live: patroni / G: explains the change of leader from the journal", async () => {
+    const { clusterId } = await console.read();
+    const logs = () => console.ask("logs:read", { clusterId, mostLines: 3000 });
+    await expect
+      .poll(async () => (await logs()).lines.map(({ explanation }) => explanation?.code), { timeout: 30_000 })
+      .toEqual(expect.arrayContaining(["patroni/log.promoted", "patroni/log.failover-request"]));
+    const { sources } = await logs();
+    expect(sources.map(({ reason }) => reason)).toEqual([null, null, null]);
+    // Following each journal from its cursor yields a new line within Patroni's ten-second loop, and no old lines.
+    const after = sources.flatMap(({ cursor }) => cursor ?? []);
+    const readAt = Math.min(...after.map((one) => one.readAt));
+    const followed = () => console.ask("logs:read", { clusterId, mostLines: 3000, after });
+    await expect
+      .poll(async () => new Set((await followed()).lines.map(({ member }) => member)).size, { timeout: 30_000 })
+      .toBe(3);
+    expect((await followed()).lines.filter(({ at }) => (at ?? 0) < readAt - 2_000)).toEqual([]);
+  });
+
+  it("live: patroni / pause: reports a paused cluster and the impact, and a recovery resumes it", async () => {
+    await waitForHealthyLeader();
+    expect(summarizeRun(await console.recover("patroni/pause", "lab"))).toBe("done");
+    const seen = await console.until(hasOnly("watch patroni/Paused"));
+    expect(seen.tolerances[0]?.tolerates).toBe(0);
+    await recordCase("paused", "Patroni was paused.");
+    expect(summarizeRun(await console.recover("patroni/resume", "lab"))).toBe("done");
+  });
+
+  it("live: patroni / switchover-paused: promotes the chosen replica while Patroni is paused, and Patroni stays paused", async () => {
+    const old = await waitForHealthyLeader();
+    const [next = ""] = others(old);
+    expect(summarizeRun(await console.recover("patroni/pause", "lab"))).toBe("done");
+    cleanUps.push(() => patch(next, { pause: null }));
+    expect(await warned("patroni/switchover", next)).toContain("patroni/warning.paused-meanwhile");
+    expect(summarizeRun(await console.recover("patroni/switchover", next))).toBe("done");
+    // The replicas reconnect to the leader within seconds.
+    expect(leader(await console.until(hasOnly("watch patroni/Paused")))).toBe(next);
+  });
+  it("live: patroni / restart-server: the leader's server is restarted while Patroni is paused, and leads again", async () => {
+    const first = await waitForHealthyLeader();
+    expect(summarizeRun(await console.recover("patroni/pause", "lab"))).toBe("done");
+    cleanUps.push(() => patch(first, { pause: null }));
+    expect(await warned("patroni/restart-server", first)).toContain("patroni/warning.paused-meanwhile");
+    expect(summarizeRun(await console.recover("patroni/restart-server", first))).toBe("done");
+    // The replicas reconnect to the leader within seconds.
+    expect(leader(await console.until(hasOnly("watch patroni/Paused")))).toBe(first);
+  });
+
+  it("live: patroni / rolling-restart: the server of every member is restarted, the leader's last", async () => {
+    const first = await waitForHealthyLeader();
+    const run = await console.recover("patroni/rolling-restart", "all");
+    expect([summarizeRun(run), run.steps.length, run.steps.at(-1)?.step.node]).toEqual(["done", 3, first]);
+    expect(await waitForHealthyLeader()).toBe(first);
+  });
+
+  it("live: patroni / reinitialize: rebuilds a replica while Patroni is paused", async () => {
+    const first = await waitForHealthyLeader();
+    const [replica = ""] = others(first);
+    expect(summarizeRun(await console.recover("patroni/pause", "lab"))).toBe("done");
+    cleanUps.push(() => patch(first, { pause: null }));
+    expect(summarizeRun(await console.recover("patroni/reinitialize", replica))).toBe("done");
+    await console.until(hasOnly("watch patroni/Paused"));
+  });
+
+  it("live: patroni / synchronous: only a synchronous replica is offered, and it takes over", async () => {
+    const old = await waitForHealthyLeader();
+    await patch(old, { synchronous_mode: true });
+    cleanUps.push(() => patch(old, { synchronous_mode: null }));
+    const seen = await console.until((now) => isWell(now) && targetsOf(now, "patroni/switchover").length === 1, 60_000);
+    const [next = ""] = targetsOf(seen, "patroni/switchover");
+    await recordCase("healthy-synchronous", "Synchronous mode with one synchronous replica.");
+    const refused = await console.plan("patroni/switchover", others(old).find((one) => one !== next) ?? "");
+    expect(JSON.stringify(refused)).toContain("patroni/is-not-synchronous");
+    expect(await warned("patroni/restart-server", next)).toContain("patroni/warning.not-synchronous-meanwhile");
+    expect(summarizeRun(await console.recover("patroni/switchover", next))).toBe("done");
+  });
+
+  it("live: patroni / synchronous-on: a replica becomes synchronous, and a switchover no longer warns of data loss", async () => {
+    const first = await waitForHealthyLeader();
+    cleanUps.push(async () => {
+      await patch(first, { synchronous_mode: null });
+      // The leader notices the change in its next loop. If the mode were enabled again before then, it would appear as
+      // on, off and on.
+      await console.until((now) => targetsOf(now, "patroni/switchover").length === 2, 60_000);
+    });
+    const [before = ""] = others(first);
+    expect(await warned("patroni/switchover", before)).toContain("patroni/warning.link-may-break");
+    expect(summarizeRun(await console.recover("patroni/synchronous-on", "lab"))).toBe("done");
+    const [next = ""] = targetsOf(await console.read(), "patroni/switchover");
+    expect(await warned("patroni/switchover", next)).not.toContain("patroni/warning.link-may-break");
+  });
+
+  it("live: patroni / synchronous-off: commits no longer wait for a replica", async () => {
+    const first = await waitForHealthyLeader();
+    await patch(first, { synchronous_mode: true });
+    cleanUps.push(() => patch(first, { synchronous_mode: null }));
+    await console.until((now) => isWell(now) && targetsOf(now, "patroni/switchover").length === 1, 60_000);
+    expect(summarizeRun(await console.recover("patroni/synchronous-off", "lab"))).toBe("done");
+    expect(targetsOf(await console.read(), "patroni/switchover").length).toBe(2);
+    expect(await console.plan("patroni/synchronous-off", "lab")).toMatchObject({ state: "refused" });
+  });
+
+  it("live: patroni / synchronous-count: reports fewer synchronous replicas than configured, before the last one is lost", async () => {
+    const first = await waitForHealthyLeader();
+    const [one = ""] = others(first);
+    await patch(first, { synchronous_mode: true, synchronous_node_count: 2 });
+    cleanUps.push(() => patch(first, { synchronous_mode: null, synchronous_node_count: null }));
+    await console.until((now) => isWell(now) && targetsOf(now, "patroni/switchover").length === 2, 60_000);
+    await lab.run(one, "printf 'tags: {nosync: true}\n' >> /etc/patroni/config.yml; systemctl reload patroni");
+    cleanUps.push(() => lab.run(one, "sed -i '/^tags:/d' /etc/patroni/config.yml; systemctl reload patroni"));
+    const seen = await console.until(hasOnly("watch patroni/SynchronousTooFew"));
+    expect(getFindingParams(seen, "SynchronousTooFew")).toMatchObject({ leader: first, has: 1, wanted: 2 });
+    await recordCase("synchronous-too-few", "Two synchronous replicas are asked for and one replica is tagged nosync.");
+  });
+
+  it("live: patroni / resume: is refused if the cluster is not paused", async () => {
+    await waitForHealthyLeader();
+    expect(await console.plan("patroni/resume", "lab")).toMatchObject({ state: "refused" });
+  });
+
+  it("live: patroni / restart-server: reports a pending restart and performs it through Patroni", async () => {
+    const [replica = ""] = others(await waitForHealthyLeader());
+    // Toggles the value in either direction, so that a retry of the test also changes it.
+    const other = "s/shared_buffers: 16MB/shared_buffers: 18MB/;t;s/shared_buffers: 18MB/shared_buffers: 16MB/";
+    await lab.run(replica, `sed -i '${other}' /etc/patroni/config.yml; systemctl reload patroni`);
+    await console.until(hasOnly("watch patroni/PendingRestart"));
+    await recordCase("pending-restart", "shared_buffers was changed on one replica.");
+    expect(summarizeRun(await console.recover("patroni/restart-server", replica))).toBe("done");
+    await console.until(isWell);
+  });
+}

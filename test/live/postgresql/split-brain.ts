@@ -1,0 +1,259 @@
+import { expect, it } from "vitest";
+import type { Assessment } from "../../../contract/model/assessment";
+import { summarizeRun } from "../../../tools/lab/console";
+import {
+  all,
+  unit,
+  data,
+  lab,
+  console,
+  cleanUps,
+  listEngineFindings,
+  listUnreadable,
+  inRole,
+  primary,
+  others,
+  has,
+  waitForHealthyPrimary,
+  sql,
+  listCandidates,
+  offered,
+  stepsOf,
+  recordCase,
+  overflowSlot,
+  waitForReplay,
+  queryPrimaries,
+} from "./cluster";
+
+/**
+ * Expects that no server is reported as down, and that no recovery can kill or replace a server without an operator's
+ * attestation.
+ */
+async function expectNoFailoverOffered(seen: Assessment, first: string): Promise<void> {
+  expect(listEngineFindings(seen).filter((one) => /^critical|Stopped|Hung/.test(one))).toEqual([]);
+  expect([inRole(seen, "stopped"), inRole(seen, "hung")]).toEqual([[], []]);
+  for (const action of ["failover", "failover-on-attestation"]) expect(offered(seen, action)).toEqual([]);
+  expect(await console.plan("postgresql/failover", others(first)[0] ?? "")).toMatchObject({ state: "refused" });
+}
+
+export function defineSplitBrainScenarios(): void {
+  it("live: postgresql / leader-hung: an unresponsive primary is reported as hung, not down; it is killed and a standby is promoted", async () => {
+    const old = await waitForHealthyPrimary();
+    await lab.faults.hang(old, unit);
+    cleanUps.push(() => lab.attempt(old, `systemctl kill -s CONT ${unit}`));
+    const seen = await console.until(
+      (now) => listEngineFindings(now).includes("critical postgresql/NoPrimary"),
+      90_000,
+    );
+    expect(inRole(seen, "hung")).toEqual([old]);
+    expect(listEngineFindings(seen)).toEqual(["critical postgresql/NoPrimary"]);
+    const [heir = ""] = await listCandidates();
+    expect(summarizeRun(await console.recover("postgresql/failover", heir))).toBe("done");
+    expect(summarizeRun(await console.recover("postgresql/rewind-to-primary", old))).toBe("done");
+  });
+
+  it("live: postgresql / split-view: reports two primaries caused by a network partition within one poll", async () => {
+    const old = await waitForHealthyPrimary();
+    const [second = "", third = ""] = others(old);
+    await lab.faults.partition([old], [second, third]);
+    cleanUps.push(() => lab.faults.healPartitions());
+    await lab.run(second, `runuser -u postgres -- /usr/lib/postgresql/15/bin/pg_ctl promote -w -D ${data}`);
+    // Waits for the first poll that reads all three servers.
+    const seen = await console.until((now) => listUnreadable(now).length === 0);
+    expect(listEngineFindings(seen)).toContain("critical postgresql/TwoPrimaries");
+    expect(seen.findings.find(({ code }) => code === "postgresql/TwoPrimaries")?.facts).toEqual({
+      members: [old, second].sort().join(", "),
+    });
+    for (const action of ["switchover", "failover", "point-at-primary", "rewind-to-primary", "drop-slot"])
+      expect(offered(seen, action)).toEqual([]);
+    await lab.run(old, `systemctl stop ${unit}`);
+    await lab.faults.healPartitions();
+    await console.until((now) => primary(now) === second && inRole(now, "stopped").includes(old));
+    await console.until(has("postgresql/StandbyNotStreaming"));
+    await sql(second, "checkpoint");
+    expect(summarizeRun(await console.recover("postgresql/point-at-primary", third))).toBe("done");
+    expect(summarizeRun(await console.recover("postgresql/rewind-to-primary", old))).toBe("done");
+  });
+
+  it("live: postgresql / point-at-primary: a standby that was pointed elsewhere is pointed at the primary again", async () => {
+    const [standby = ""] = others(await waitForHealthyPrimary());
+    const before = await sql(standby, "show primary_conninfo");
+    await sql(standby, "alter system set primary_conninfo = 'host=127.0.0.1 port=1 user=replicator'");
+    await sql(standby, "select pg_reload_conf()");
+    const seen = await console.until(has("postgresql/StandbyNotStreaming"));
+    expect(offered(seen, "point-at-primary")).toEqual([standby]);
+    expect(summarizeRun(await console.recover("postgresql/point-at-primary", standby))).toBe("done");
+    expect(await sql(standby, "show primary_conninfo")).not.toBe(before.replace(/host=\S+/, "host=127.0.0.1"));
+  });
+
+  it("live: postgresql / point-at-primary: repoints a cascading standby whose upstream is down, although its slot on the primary was invalidated", async () => {
+    const first = await waitForHealthyPrimary();
+    const [standby = "", middle = ""] = others(first);
+    const slot = `slot_${standby}`;
+    const lostOn = ({ findings }: Assessment): readonly unknown[] =>
+      findings.filter(({ code }) => code === "postgresql/SlotLost").map(({ facts }) => [facts.member, facts.slot]);
+    await sql(middle, `select pg_create_physical_replication_slot('${slot}', true)`);
+    // A slot on a standby must be dropped manually.
+    cleanUps.push(() => sql(middle, `select pg_drop_replication_slot('${slot}')`));
+    cleanUps.push(() => lab.attempt(middle, `systemctl start ${unit}`));
+    const direct = (await sql(standby, "show primary_conninfo")).trim();
+    const cascaded = direct.replace(/host=\S+/, `host=${lab.host(middle).address}`);
+    await sql(standby, `alter system set primary_conninfo = '${cascaded.replaceAll("'", "''")}'`);
+    await sql(standby, "select pg_reload_conf()");
+    await console.until(has("postgresql/SlotInactive"));
+    await lab.run(
+      middle,
+      `until [ "$(cd / && runuser -u postgres -- psql -qAtXc "select count(*) from pg_stat_replication where state = 'streaming'")" = 1 ]; do sleep 0.1; done`,
+    );
+    await overflowSlot(first, first);
+    await waitForReplay(standby, (await sql(first, "select pg_current_wal_lsn()")).trim());
+    expect(lostOn(await console.until(has("postgresql/SlotLost")))).toEqual([[first, slot]]);
+    await lab.run(middle, `systemctl stop ${unit}`);
+    await console.until(has("postgresql/StandbyNotStreaming"));
+    await recordCase(
+      "cascade-upstream-gone",
+      "A standby received from another; its slot on the primary was lost; the other was stopped.",
+    );
+    expect(await console.plan("postgresql/point-at-primary", standby)).toMatchObject({
+      state: "planned",
+      plan: { warnings: [{}, { code: "postgresql/warning.lost-slot-left-over", facts: { slot, primary: first } }] },
+    });
+    const run = await console.recover("postgresql/point-at-primary", standby);
+    expect(summarizeRun(run)).toBe("done");
+    expect(stepsOf(run)).toEqual(["dropSlot", "createSlot", "pointAt"]);
+    expect(run.undoObstacle).toBe(null);
+    await lab.run(middle, `systemctl start ${unit}`);
+    await console.until((now) => primary(now) === first && inRole(now, "standby").length === 2);
+    // The standby's former slot on the primary is now inactive.
+    await overflowSlot(first, middle);
+    const seen = await console.until(has("postgresql/SlotLost"));
+    expect(lostOn(seen)).toEqual([[middle, slot]]);
+    await recordCase(
+      "slot-of-standby-lost",
+      "A standby kept a slot of one that no longer receives from it, and lost it.",
+    );
+  });
+
+  it("live: postgresql / minority-partition: reports an isolated standby, and reports nothing about the primary", async () => {
+    const first = await waitForHealthyPrimary();
+    const [cut = ""] = others(first);
+    await lab.faults.partition([cut], others(cut));
+    cleanUps.push(() => lab.faults.healPartitions());
+    const seen = await console.until(has("postgresql/StandbyNotStreaming"));
+    expect([primary(seen), seen.level]).toEqual([first, "degraded"]);
+    expect(offered(seen, "failover")).toEqual([]);
+  });
+
+  it("live: postgresql / majority-partition: servers beyond the partition are unreachable, not down, and failover is refused while a standby still streams", async () => {
+    const first = await waitForHealthyPrimary();
+    const [near = "", far = ""] = others(first);
+    await lab.faults.partition(["desktop"], [first, far]);
+    cleanUps.push(() => lab.faults.healPartitions());
+    const seen = await console.until((now) => listUnreadable(now).length === 2, 90_000);
+    expect(listEngineFindings(seen).filter((one) => !one.startsWith("unknown"))).toEqual([]);
+    expect(listEngineFindings(seen)).toContain("unknown postgresql/NoPrimary");
+    expect(await console.plan("postgresql/failover", near)).toMatchObject({ state: "refused" });
+    // Until the SSH connection times out, the primary's host counts as responding, and the failover is refused for that
+    // reason too.
+    const refusal = (now: Assessment): string =>
+      now.recoveries.find(({ action }) => action === "postgresql/failover-on-attestation")?.objections[0]?.code ?? "";
+    await console.until((now) => refusal(now) === "postgresql/standby-still-receives", 90_000);
+    expect(await console.plan("postgresql/failover-on-attestation", near)).toMatchObject({ state: "refused" });
+  });
+
+  it("live: postgresql / leader-slow: a primary that blocks new connections but serves writes is not reported as hung, and no failover is offered", async () => {
+    const first = await waitForHealthyPrimary();
+    await sql(first, "drop table if exists at_work; create table at_work (n int)");
+    const busy = "/run/at-work";
+    await lab.run(first, `touch ${busy}`);
+    const fed = (statements: string): Promise<string> =>
+      lab.run(first, `cd /; { ${statements}; } | runuser -u postgres -- psql -qX`);
+    const written = fed(
+      `n=0; while [ -e ${busy} ]; do n=$((n+1)); echo "insert into at_work values ($n);"; sleep 0.1; done; echo "select max(n) = count(*) and count(*) > 100 from at_work; drop table at_work;"`,
+    );
+    // The writer must be connected before the lock keeps new clients out.
+    await expect.poll(() => sql(first, "select count(*) > 0 from at_work"), { timeout: 60_000 }).toBe("t\n");
+    // Locks pg_database as VACUUM FULL would, so every new connection waits, on the standbys too.
+    const held = fed(
+      `echo "begin; lock table pg_database in access exclusive mode;"; while [ -e ${busy} ]; do sleep 0.2; done; echo "commit;"`,
+    );
+    const over = async (): Promise<string> => {
+      await lab.run(first, `rm -f ${busy}`);
+      return (await Promise.all([written, held]))[0];
+    };
+    cleanUps.push(over);
+    // A standby answers until it has replayed the lock, and a poll in that gap reports the primary as feeding it (silent.feeds).
+    const isBlocked = "cd /; timeout 1 runuser -u postgres -- psql -qXc ''; pgrep -f 'startup [w]aiting'";
+    for (const host of all)
+      await expect.poll(async () => (await lab.attempt(host, isBlocked)).code, { timeout: 60_000 }).toBe(0);
+    const reasons = new Set<unknown>();
+    const atWork = "postgresql/silent.works";
+    for (const until = Date.now() + 90_000; !reasons.has(atWork) && Date.now() < until;) {
+      const seen = await console.read();
+      await expectNoFailoverOffered(seen, first);
+      for (const { code, reason } of seen.findings) if (code === "postgresql/ServerNotRead") reasons.add(reason?.code);
+    }
+    // The first poll may occur before there are two socket table samples to compare.
+    reasons.delete("postgresql/silent.once");
+    expect([...reasons]).toEqual([atWork]);
+    expect(await over()).toContain(" t\n");
+  });
+
+  it("live: postgresql / leader-unseen: a primary that only Evenkeel cannot reach is not reported as down, and no failover is offered", async () => {
+    const first = await waitForHealthyPrimary();
+    await lab.faults.partition(["desktop"], [first]);
+    cleanUps.push(() => lab.faults.healPartitions());
+    await expectNoFailoverOffered(await console.until((now) => listUnreadable(now).length === 1, 90_000), first);
+    // This lasts longer than the SSH timeout, and longer than the standbys would need to notice that they were cut off
+    // too.
+    for (const until = Date.now() + 25_000; Date.now() < until;)
+      await expectNoFailoverOffered(await console.read(), first);
+    expect(await queryPrimaries()).toEqual([first]);
+  });
+
+  it("live: postgresql / leader-alone: a primary that only its standbys cannot reach keeps running, and no failover is offered", async () => {
+    const first = await waitForHealthyPrimary();
+    await lab.faults.partition([first], others(first));
+    cleanUps.push(() => lab.faults.healPartitions());
+    const seen = await console.until((now) => has("postgresql/StandbyNotStreaming")(now), 90_000);
+    expect(primary(seen)).toBe(first);
+    for (const until = Date.now() + 15_000; Date.now() < until;)
+      await expectNoFailoverOffered(await console.read(), first);
+    expect(offered(await console.read(), "switchover")).toEqual([]);
+  });
+
+  it("live: postgresql / desktop-cut-off: if Evenkeel has no network, it reports every server as unreachable", async () => {
+    await waitForHealthyPrimary();
+    await lab.faults.partition(["desktop"], all);
+    cleanUps.push(() => lab.faults.healPartitions());
+    const seen = await console.until((now) => listUnreadable(now).length === 3, 90_000);
+    expect([
+      ...new Set([...listEngineFindings(seen), ...listUnreadable(seen)].map((one) => one.split(" ")[0])),
+    ]).toEqual(["unknown"]);
+    expect(seen.tolerances[0]).toMatchObject({ has: null, tolerates: null });
+  });
+
+  it("live: postgresql / failover-on-attestation: replaces a powered-off primary after the operator's attestation, and reports it if it returns as a second primary", async () => {
+    const old = await waitForHealthyPrimary();
+    await lab.faults.switchOff(old);
+    let isOff = true;
+    cleanUps.push(async () => {
+      if (isOff) await lab.faults.switchOn(old);
+    });
+    const seen = await console.until(
+      (now) => now.unknowns > 0 && offered(now, "failover-on-attestation").length > 0,
+      90_000,
+    );
+    expect(listUnreadable(seen)).toEqual(["unknown postgresql/ServerNotRead"]);
+    expect(offered(seen, "failover")).toEqual([]);
+    await recordCase("primary-host-gone", "The host of the primary was switched off.");
+    const [heir = ""] = offered(seen, "failover-on-attestation");
+    expect(summarizeRun(await console.recover("postgresql/failover-on-attestation", heir))).toBe("done");
+    await lab.faults.switchOn(old);
+    isOff = false;
+    await console.until(has("postgresql/TwoPrimaries"), 180_000);
+    await lab.run(old, `systemctl stop ${unit}`);
+    await console.until((now) => primary(now) === heir && inRole(now, "stopped").includes(old));
+    expect(summarizeRun(await console.recover("postgresql/rewind-to-primary", old))).toBe("done");
+  });
+}
