@@ -12,9 +12,9 @@ try {
   spawnSync("npx", ["oxfmt", ...written], { stdio: "inherit" });
   console.log(`${written.join("\n")}
 
-It works as it stands, on a small service of the lab. Next:
-  npm run record ${name}     runs its scenarios, and records the cases that every engine needs
-Then put your service into tools/lab/clusters/${name}.ts, and go on as CONTRIBUTING.md tells.`);
+The engine already works against a small service in the lab. Next:
+  npm run record ${name}     runs its scenarios and records the cases that every engine needs
+Then start your service in tools/lab/clusters/${name}.ts, and follow docs/development/adding-an-engine.md.`);
 } catch (error) {
   console.error(error instanceof Error ? error.message : error);
   process.exitCode = 1;

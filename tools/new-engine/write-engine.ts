@@ -9,10 +9,8 @@ const template = join(import.meta.dirname, "template");
  */
 export function writeEngine(root: string, name: string): readonly string[] {
   if (!/^[a-z][a-z0-9]*(-[a-z0-9]+)*$/.test(name) || name === "example")
-    throw new Error(
-      `npm run new-engine NAME: a name has small letters, digits and dashes, as "nats", and not "${name}"`,
-    );
-  if (existsSync(join(root, "main/engine", name))) throw new Error(`there is an engine "${name}" already`);
+    throw new Error(`npm run new-engine NAME: use lower-case letters, digits and dashes, as in "nats", not "${name}"`);
+  if (existsSync(join(root, "main/engine", name))) throw new Error(`the engine "${name}" already exists`);
   const [first = "", ...rest] = name.split("-");
   const variable = first + rest.map(capitalize).join("");
   const addresses = findFreeAddressBlock(root);
@@ -21,7 +19,7 @@ export function writeEngine(root: string, name: string): readonly string[] {
   const fillTemplate = (text: string): string =>
     text
       .replaceAll(/example-(?=\d|\$\{number\})/g, host)
-      .replaceAll(/example(?=[A-Z])|(?<=import \{ |export const |recordCaseOf\()example\b/g, variable)
+      .replaceAll(/example(?=[A-Z])|(?<=import \{ |export const |createCaseRecorder\()example\b/g, variable)
       .replaceAll("Example", capitalize(variable))
       .replaceAll("example", name)
       .replaceAll("900 + number", `${addresses} + number`);
@@ -37,7 +35,8 @@ export function writeEngine(root: string, name: string): readonly string[] {
   const insertIntoFile = (file: string, ...additions: readonly (readonly [before: RegExp, text: string])[]): void => {
     let text = read(root, file);
     for (const [before, added] of additions) {
-      if (!before.test(text)) throw new Error(`${file} has no place for an engine any more: ${before.source}`);
+      if (!before.test(text))
+        throw new Error(`${file} no longer has the line at which engines are registered: ${before.source}`);
       text = text.replace(before, (found) => `${found}${added}`);
     }
     written.set(file, text);

@@ -163,7 +163,7 @@ describe("the script that runs a command once", () => {
   });
 
   it("matches the checksum in the documentation, and is short enough to review", () => {
-    const page = readFileSync(join(import.meta.dirname, "../../../docs/ssh.md"), "utf8");
+    const page = readFileSync(join(import.meta.dirname, "../../../docs/security.md"), "utf8");
     expect(page).toContain(durableScriptSha256);
     expect(Buffer.byteLength(durableScript)).toBeLessThanOrEqual(8 << 10);
   });

@@ -5,7 +5,7 @@ import { listVersionBlockers } from "../../../main/engine/shared/versions";
 import { listCaseNames, replayCase } from "../../../tools/record/case";
 import { assessMembers } from "../../../tools/record/evaluate-case";
 
-const manual = readFileSync(new URL("../../../docs/discovery.md", import.meta.url), "utf8");
+const manual = readFileSync(new URL("../../../docs/engines/README.md", import.meta.url), "utf8");
 
 describe.each(engines.map((engine) => ({ id: engine.id, engine })))("$id", ({ engine }) => {
   it("declares the versions that the manual lists", () => {
