@@ -37,7 +37,7 @@ test("a failover from the cluster page takes two button presses by keyboard, no 
   const { page, lab } = world();
   await tabTo(page, page.getByRole("region", { name: "demo" }).getByRole("button", { name: "Open" }));
   await page.keyboard.press("Enter");
-  await tabTo(page, page.getByRole("button", { name: /^Create plan.*Fail over to keel-2$/ }));
+  await tabTo(page, page.getByRole("button", { name: /^Plan: Fail over to keel-2$/ }));
   await page.keyboard.press("Enter");
   await expect(page.getByText("Pre-checks")).toBeVisible(patient);
   const run = page.getByRole("button", { name: "Fail over to keel-2", exact: true });

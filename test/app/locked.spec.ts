@@ -413,7 +413,7 @@ test("hostile text from a host is shown as plain text in the window and in the r
   await app.evaluate(({ dialog }, chosen) => {
     dialog.showSaveDialog = () => Promise.resolve({ canceled: false, filePath: chosen });
   }, path);
-  await page.getByRole("button", { name: "Report" }).click();
+  await page.getByRole("button", { name: "Report", exact: true }).click();
   await page.getByRole("menuitem", { name: "Export HTML" }).click();
   await expect.poll(() => existsSync(path)).toBe(true);
   const report = readFileSync(path, "utf8");

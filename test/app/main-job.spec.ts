@@ -165,7 +165,7 @@ test("the report includes the timeline, in HTML and in PDF", async () => {
     await app.evaluate(({ dialog }, chosen) => {
       dialog.showSaveDialog = () => Promise.resolve({ canceled: false, filePath: chosen });
     }, path);
-    await page.getByRole("button", { name: "Report" }).click();
+    await page.getByRole("button", { name: "Report", exact: true }).click();
     await page.getByRole("menuitem", { name: `Export ${format.toUpperCase()}` }).click();
     await expect(page.getByText(`Saved to ${path}`)).toBeVisible();
     return readFileSync(path, "latin1");
@@ -176,7 +176,7 @@ test("the report includes the timeline, in HTML and in PDF", async () => {
   copyFileSync(join(directory, "demo.pdf"), test.info().outputPath("summary.pdf"));
   rmSync(join(directory, "demo.pdf"));
   await page.getByRole("button", { name: "Close" }).click();
-  await page.getByRole("button", { name: "Report" }).click();
+  await page.getByRole("button", { name: "Report", exact: true }).click();
   await page.getByRole("menuitem", { name: "PDF with commands and evidence" }).click();
   await page.keyboard.press("Escape");
   expect(pagesOf(await written("pdf"))).toBeGreaterThan(4);

@@ -75,7 +75,7 @@ for (const { name, title, install, kill } of setups)
         await app.evaluate(({ dialog }, filePath) => {
           dialog.showSaveDialog = () => Promise.resolve({ canceled: false, filePath });
         }, path);
-        await page.getByRole("button", { name: "Report" }).click();
+        await page.getByRole("button", { name: "Report", exact: true }).click();
         await page.getByRole("menuitem", { name: "Export HTML" }).click();
         await expect(page.getByText(`Saved to ${path}`)).toBeVisible(patient);
         const report = readFileSync(path, "utf8");

@@ -28,7 +28,7 @@ export async function runFailoverWalkthrough(
       longTimeout,
     );
     await takeScreenshot("2-critical");
-    console.log("Critical: no server is accepting writes. Failing over to keel-2.");
+    console.log("Critical: no server accepts writes. Failing over to keel-2.");
     await runRecoveryInUi(page, "Fail over to keel-2", () => takeScreenshot("3-plan"));
     await page.getByLabel("What you checked").fill("keel-2 took over");
     await page.getByRole("button", { name: "Acknowledge" }).click();
@@ -40,7 +40,7 @@ export async function runFailoverWalkthrough(
     await app.evaluate(({ dialog }, path) => {
       dialog.showSaveDialog = () => Promise.resolve({ canceled: false, filePath: path });
     }, report);
-    await page.getByRole("button", { name: "Report" }).click();
+    await page.getByRole("button", { name: "Report", exact: true }).click();
     await page.getByRole("menuitem", { name: "Export HTML" }).click();
     await expect(page.getByText(`Saved to ${report}`)).toBeVisible(longTimeout);
   } finally {

@@ -83,7 +83,7 @@ test("the report includes all of these events", async () => {
   await app.evaluate(({ dialog }, chosen) => {
     dialog.showSaveDialog = () => Promise.resolve({ canceled: false, filePath: chosen });
   }, path);
-  await page.getByRole("button", { name: "Report" }).click();
+  await page.getByRole("button", { name: "Report", exact: true }).click();
   await page.getByRole("menuitem", { name: "Export HTML" }).click();
   await expect(page.getByText(`Saved to ${path}`)).toBeVisible();
   for (const told of ["n1:namenode is not running", "hadoop-hdfs-namenode", "refreshNodes", "Decommissioned"])
