@@ -136,7 +136,11 @@ export function createMonitor(options: MonitorDeps): Monitor {
    */
   const lastObservations = new Map<string, GatheredReadings<never, never>>();
 
-  const liveness = startLivenessWatch({ pollNow: refreshSoon, pollSoon: hasten });
+  const liveness = startLivenessWatch({
+    // A recovery stops servers on purpose. Polling at that very moment would raise an alarm for every switchover.
+    pollNow: (clusterId) => (deps.isRecovering?.(clusterId) === true ? hasten(clusterId) : refreshSoon(clusterId)),
+    pollSoon: hasten,
+  });
 
   function refreshSoon(clusterId: string): void {
     if (connectionCheck === null) watched.get(clusterId)?.pace.soon();

@@ -42,8 +42,8 @@ export async function benchLiveness(serverCount: number, isPacked: boolean): Pro
     ).map((cluster) => (isPacked ? packOntoOneHost(cluster) : cluster));
     const evenkeel = openLabConsole(writeFleetSshConfig(directory, sshd, clusters.length + 1), undefined, true);
     stops.push(() => evenkeel.close());
-    const limit = createLimiter(concurrentClusters, noticeLimitMs);
-    await Promise.all(clusters.map((cluster) => limit(() => addCluster(evenkeel, cluster))));
+    const limiter = createLimiter(concurrentClusters);
+    await Promise.all(clusters.map((cluster) => limiter.run(() => addCluster(evenkeel, cluster))));
     const spare = packOntoOneHost(buildBenchCluster(directory, clusters.length));
     const members = spare.members.slice(0, 1).map((one) => ({ ...one, settings: { port: victimPort, pidFile } }));
     const victimId = await addCluster(evenkeel, { ...spare, engine: "redis-replication", members });
