@@ -54,14 +54,25 @@ async function runSteps(scene: Scene, { steps }: DrawnRound): Promise<SequenceOu
   const seenRuns = new Set<string>();
   let checkedSteps = 0;
   for (const { name, pick } of [...steps, ...closing.map((one) => ({ name: one, pick: 0 }))]) {
+    const wasDown = performance.now() - (scene.writer.writes.at(-1)?.acknowledgedAt ?? 0) > noticeWithinMs;
     const done = await drillSteps[name](scene, pick);
     if (done === null) continue;
     console.log(`  ${name}: ${done}`);
-    const violations = await checkStep(scene, seenRuns);
+    // Only removing the faults can bring back a cluster that was already down, apart from the runs that are awaited.
+    const waitMs = wasDown && name !== "mend" ? 1_000 : (scene.subject.failoverMs ?? noticeWithinMs);
+    const violations = await checkStep(scene, seenRuns, waitMs);
     checkedSteps += 1;
     if (violations.length > 0) return { checkedSteps, violations, left: listProblems(await scene.evenkeel.read()) };
   }
-  return { checkedSteps, violations: [], left: listProblems(await scene.evenkeel.read()) };
+  return { checkedSteps, violations: [], left: await waitForHealth(scene) };
+}
+
+/** Replicas reconnect by themselves a few seconds after a fault ends. Returns the problems that remain. */
+async function waitForHealth({ evenkeel }: Scene): Promise<readonly string[]> {
+  for (const until = performance.now() + noticeWithinMs; ; await pause(1_000)) {
+    const left = listProblems(await evenkeel.read());
+    if (left.length === 0 || performance.now() > until) return left;
+  }
 }
 
 /** Waits for the automatic recoveries that are due or running, and returns all runs. */
@@ -74,9 +85,9 @@ async function waitForRuns({ evenkeel, clusterId }: Scene): Promise<readonly Run
   return Promise.all(runs.map(({ runId }) => evenkeel.ended(runId)));
 }
 
-async function checkStep(scene: Scene, seenRuns: Set<string>): Promise<readonly Violation[]> {
+async function checkStep(scene: Scene, seenRuns: Set<string>, waitMs: number): Promise<readonly Violation[]> {
   const { lab, subject, evenkeel, writer } = scene;
-  const wasWritable = (await writer.waitForWrite(subject.failoverMs ?? noticeWithinMs)) !== null;
+  const wasWritable = (await writer.waitForWrite(waitMs)) !== null;
   await evenkeel.read();
   const runs = await waitForRuns(scene);
   const newRuns = runs.filter(({ runId }) => !seenRuns.has(runId));
@@ -91,6 +102,9 @@ async function checkStep(scene: Scene, seenRuns: Set<string>): Promise<readonly 
     const by = run.isAutomatic ? "automatic" : "by hand";
     console.log(`    ${by}: ${run.action} ${run.target} ${run.risk} ${JSON.stringify(summarizeRun(run))}`);
   }
+  const [decision] = (await evenkeel.ask("automatic:read", { clusterId: scene.clusterId })).records;
+  if (leader === null && decision?.reason != null)
+    console.log(`    ${decision.what}: ${decision.action} ${decision.target}: ${decision.reason.code}`);
   console.log(`    writes on ${leader ?? "none"}; ${[seen.level, ...listProblems(seen)].join(", ")}`);
   return listViolations({
     writes,
