@@ -18,7 +18,6 @@ export type ChannelKind = z.infer<typeof channelKindSchema>;
 /** The levels that a channel can use as its minimum, most severe first. */
 export const alertLevels = ["critical", "degraded", "unknown", "watch"] as const;
 export const alertLevelSchema = z.enum(alertLevels);
-export type AlertLevel = z.infer<typeof alertLevelSchema>;
 
 /** `key` is the signing secret, or PagerDuty's routing key. */
 export const secretFields = ["url", "key", "proxy"] as const;

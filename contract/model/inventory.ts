@@ -124,7 +124,6 @@ export type DiscoveredCluster = z.infer<typeof discoveredClusterSchema>;
 
 /** An address that a member reports, but that belongs to no known host and could not be reached over SSH. */
 export const unresolvedAddressSchema = z.object({ address: z.string(), reportedBy: z.string() });
-export type UnresolvedAddress = z.infer<typeof unresolvedAddressSchema>;
 
 /** Maps each reported address to the SSH host that the operator assigned to it. */
 export const addressHostsSchema = z.record(z.string().min(1).max(255), loginSchema.shape.host);

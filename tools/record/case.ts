@@ -12,7 +12,7 @@ import type { Evidence } from "../../contract/model/metric";
 import { buildEvidenceId, type Probes, type Reading, type Readings } from "../../main/probe/probe";
 import { parseProbeResponse } from "../../main/probe/run-probes";
 import { buildMemberConfig } from "../../main/monitor/gather";
-import { caseExtension, casesRoot, readSections, writeSections } from "./case-file";
+import { caseExtension, casesRoot, readSections, writeSections, type Sections } from "./case-file";
 
 /** One recorded poll of a cluster. The recorder writes it from a real cluster; nobody edits it by hand. */
 export const caseSchema = z.object({
@@ -124,14 +124,31 @@ export function replayCase<F extends SettingFields, P extends Probes>(
   alter: ResponseModifier = asRecorded,
 ): readonly MemberReadings<F, P>[] {
   const hasPrevious = readSections(engine.id, name).has(`${previousPrefix}case`);
-  const before = hasPrevious ? replayPoll(engine, name, previousPrefix, asRecorded) : [];
-  return replayPoll(engine, name, "", alter).map((now) => {
+  const before = hasPrevious ? replayUnchanged(engine, name, previousPrefix) : [];
+  const current = alter === asRecorded ? replayUnchanged(engine, name, "") : replayPoll(engine, name, "", alter);
+  return current.map((now) => {
     const previous = before.find(
       ({ memberConfig }) =>
         memberConfig.node === now.memberConfig.node && memberConfig.member === now.memberConfig.member,
     );
     return previous === undefined ? now : { ...now, previous: previous.readings };
   });
+}
+
+const replayed = new WeakMap<Sections, Map<object, Map<string, unknown>>>();
+
+/** Parses each poll once per process, because many tests replay every case and readings are immutable. */
+function replayUnchanged<F extends SettingFields, P extends Probes>(
+  engine: Engine<F, P, unknown>,
+  name: string,
+  prefix: string,
+): readonly MemberReadings<F, P>[] {
+  const sections = readSections(engine.id, name);
+  const byEngine = replayed.get(sections) ?? new Map<object, Map<string, unknown>>();
+  const polls = byEngine.get(engine) ?? new Map<string, unknown>();
+  replayed.set(sections, byEngine.set(engine, polls));
+  if (!polls.has(prefix)) polls.set(prefix, replayPoll(engine, name, prefix, asRecorded));
+  return polls.get(prefix) as readonly MemberReadings<F, P>[];
 }
 
 function replayPoll<F extends SettingFields, P extends Probes>(

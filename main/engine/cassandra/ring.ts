@@ -169,15 +169,6 @@ export function findCriticalNodes(
   return needed;
 }
 
-/** Returns the fraction of the ring (0 to 1) whose replicas satisfy `isSo`. */
-export function computeMatchingShare(
-  ring: Ring,
-  replicas: ReplicasByRange,
-  predicate: (nodes: readonly number[]) => boolean,
-): number {
-  return ring.ranges.reduce((sum, { share }, at) => (predicate(replicas[at] ?? []) ? sum + share : sum), 0);
-}
-
 /**
  * Returns the fraction of the ring that each node holds a replica of: "Owns (effective)" in `nodetool status KEYSPACE`.
  */

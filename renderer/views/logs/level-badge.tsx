@@ -2,9 +2,7 @@ import { Badge } from "@mantine/core";
 import { IconAlertTriangle, IconCircleCheck, IconCircleX, IconEye, IconHelpCircle } from "@tabler/icons-react";
 import type { ReactElement } from "react";
 import type { HealthLevel } from "../../../contract/model/health";
-import { getCurrentLevel, type PollFreshness } from "../../../contract/logic/level";
 import { useTranslator } from "../../i18n/translator";
-import { useNow } from "../../state/clock";
 
 export const levelColours: Readonly<Record<HealthLevel, string>> = {
   ok: "teal",
@@ -42,15 +40,4 @@ export function LevelBadge({
       {t(`ui/level.${level}`)}
     </Badge>
   );
-}
-
-/** Shows a cluster's current health level, updated automatically when the data becomes stale. */
-export function CurrentLevelBadge({
-  seen,
-  size = "md",
-}: {
-  readonly seen: PollFreshness & { readonly level: HealthLevel };
-  readonly size?: "md" | "lg";
-}): ReactElement {
-  return <LevelBadge level={getCurrentLevel(seen, useNow())} size={size} />;
 }

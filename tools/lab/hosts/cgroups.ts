@@ -56,11 +56,6 @@ export function setHostFrozen(groups: LabCgroups, host: string, frozen: boolean)
   writeFileSync(join(getUnifiedPath(groups), host, "cgroup.freeze"), frozen ? "1" : "0");
 }
 
-/** Returns the cgroup directories of one host, so that a process can be accounted to that host. */
-export function listHostCgroups(groups: LabCgroups, host: string): readonly string[] {
-  return Object.values(groups).map((group) => join(group, host));
-}
-
 function getUnifiedPath(groups: LabCgroups): string {
   const path = groups["unified"];
   if (path === undefined) throw new Error(`this machine has no cgroup version 2 hierarchy under ${mountPoint}`);

@@ -118,26 +118,6 @@ export function toProcessFilePath({ root = "", workingDirectory, pid }: HostProc
   return workingDirectory === "" ? `/proc/${pid}/cwd/${path}` : `${root}${workingDirectory.replace(/\/$/, "")}/${path}`;
 }
 
-/**
- * Reads a whole file of a running process, through sudo if necessary. Do not use this for files that contain secrets.
- * Throws SshError.
- */
-export async function readProcessFile(
-  access: NodeAccess,
-  process: HostProcess,
-  path: string,
-): Promise<{ readonly text: string } | { readonly problem: Message }> {
-  const limits: CommandLimits = { deadlineMs: 15_000, maxBytes: 1 << 20 };
-  const argv = ["cat", "--", toProcessFilePath(process, path)] as const;
-  const asLogin = await access.run({ argv }, limits);
-  const isDenied = asLogin.stderr.includes("Permission denied") || (process.root ?? "") !== "";
-  const { output, problem } =
-    !hasSucceeded(asLogin) && isDenied ? await runElevated(access, argv, limits) : { output: asLogin, problem: null };
-  if (hasSucceeded(output)) return { text: output.stdout };
-  const said = output.stderr.trim() || output.ending.kind;
-  return { problem: problem ?? createMessage("control/file-unreadable", { node: access.node, path, said }) };
-}
-
 export function hasSucceeded({ ending }: CommandOutput): boolean {
   return ending.kind === "exited" && ending.code === 0;
 }
