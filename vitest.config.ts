@@ -63,6 +63,17 @@ export default defineConfig({
       {
         extends: true,
         test: {
+          name: "under Wine",
+          include: ["test/windows/*.test.ts"],
+          testTimeout: 300_000,
+          // The first run downloads Node for Windows and sets up Wine.
+          hookTimeout: 900_000,
+          sequence: { groupOrder: 4 },
+        },
+      },
+      {
+        extends: true,
+        test: {
           name: "live on the lab",
           include: labFiles,
           maxWorkers: isListing ? 1 : 2,

@@ -1,7 +1,6 @@
-import { homedir } from "node:os";
-import { join } from "node:path";
 import { createElectronClient } from "../core/ipc/electron-client";
 import type { MessageToCore } from "../core/ipc/process-protocol";
+import { findDataDirectory } from "../store/data-directory";
 import { allowsColour, openErrorOutput, openInput, trapSignals } from "./terminal";
 import { version } from "../../package.json";
 
@@ -44,7 +43,7 @@ async function main(): Promise<void> {
   const exitCode = await runCommand(process.argv.slice(2), {
     version,
     standardDirectory:
-      process.env.EVENKEEL_USER_DATA ?? join(process.env.XDG_CONFIG_HOME ?? join(homedir(), ".config"), "Evenkeel"),
+      process.env.EVENKEEL_USER_DATA ?? findDataDirectory(),
     out: (line) => void process.stdout.write(`${line}\n`),
     err: (line) => void errorOutput.write(`${line}\n`),
     write: (bytes) => void process.stdout.write(bytes),

@@ -8,6 +8,7 @@ import { createMessage } from "../../contract/i18n/message";
 import { formatMetrics } from "../alerts/prometheus";
 import { failCommand, rejectInvalidValue, type CommandContext } from "./context";
 import type { Options } from "./definition";
+import { retryWhileInUse } from "../files/file-in-use";
 
 const writeIntervalMs = 15_000;
 
@@ -80,7 +81,7 @@ async function writeMetrics(context: CommandContext, path: string): Promise<() =
   // default permissions because the collector runs as another user.
   const write = async (): Promise<void> => {
     await writeFile(`${path}.new`, await collectMetrics(context));
-    await rename(`${path}.new`, path);
+    await retryWhileInUse(() => rename(`${path}.new`, path));
   };
   await write().catch((error: unknown) => failCommand(context, describe(error)));
   const report = (error: unknown): void => context.deps.err(context.translate(describe(error)));

@@ -2,6 +2,7 @@ import { join } from "node:path";
 import { app, dialog, powerMonitor, type BrowserWindow } from "electron";
 import { version } from "../../package.json";
 import { findCliCommand } from "../cli/commands";
+import { findDataDirectory } from "../store/data-directory";
 import { findNewerFormatFile } from "../store/newer-data";
 import { switchToTemporaryUserData, exitOnNewerData } from "./newer-data";
 import { runWithoutWindow } from "./command-line";
@@ -20,8 +21,7 @@ let window: BrowserWindow | null = null;
 if (!app.commandLine.hasSwitch("no-sandbox")) app.enableSandbox();
 registerScheme();
 // Tests and the demo can override the data directory. An installed app always uses the user's default directory.
-if (!app.isPackaged && process.env.EVENKEEL_USER_DATA !== undefined)
-  app.setPath("userData", process.env.EVENKEEL_USER_DATA);
+app.setPath("userData", (app.isPackaged ? undefined : process.env.EVENKEEL_USER_DATA) ?? findDataDirectory());
 // A second instance only brings the existing window to the front. Its arguments are ignored.
 app.on("second-instance", () => {
   if (window?.isMinimized() === true) window.restore();

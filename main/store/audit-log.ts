@@ -1,9 +1,9 @@
 import { createHash } from "node:crypto";
-import { closeSync, existsSync, fsyncSync, ftruncateSync, mkdirSync, openSync, readFileSync, writeSync } from "node:fs";
+import { closeSync, existsSync, fsyncSync, mkdirSync, openSync, readFileSync, truncateSync, writeSync } from "node:fs";
 import { dirname } from "node:path";
 import type { z } from "zod";
 import { isTornWrite } from "../files/hash-chain";
-import { currentFormatVersion, readFormatVersion } from "../files/format-version";
+import { currentFormatVersion, isRecord, readFormatVersion } from "../files/format-version";
 import { parseKnownKeys } from "../files/unknown-keys";
 import { NewerFormatError, StoreError } from "./store-error";
 
@@ -40,18 +40,19 @@ export function openAuditLog<T>(path: string, schema: z.ZodType<T>): AuditLog<T>
     const tail = bytes.subarray(completeLines.length);
     const damagedLine = chain.damagedLine ?? (isTornWrite(tail, chain.head) ? null : chain.records.length + 1);
     if (damagedLine !== null) throw new StoreError("audit-damaged", { path, line: damagedLine });
-    return { ...chain, wholeBytes: completeLines.length };
+    return { ...chain, wholeBytes: completeLines.length, tornBytes: tail.length };
   };
   return {
     records: () => read().records,
     append: (record) => {
       mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
-      const { head, wholeBytes } = read();
+      const { head, wholeBytes, tornBytes } = read();
       const body = JSON.stringify({ previous: head, format: currentFormatVersion, record });
       const line = Buffer.from(`${computeDigest(body)} ${body}\n`);
       const handle = openSync(path, "a", 0o600);
       try {
-        ftruncateSync(handle, wholeBytes);
+        // Windows cannot truncate through a handle that appends.
+        if (tornBytes > 0) truncateSync(path, wholeBytes);
         // On a full disk, only part of the line is written, and only the returned byte count shows it.
         if (writeSync(handle, line) < line.length) throw new Error("the disk took only a part of the line");
         fsyncSync(handle);
@@ -68,9 +69,10 @@ interface Chain<T> {
   readonly records: readonly T[];
   readonly head: string;
   readonly wholeBytes: number;
+  readonly tornBytes: number;
 }
 
-interface VerificationResult<T> extends Omit<Chain<T>, "wholeBytes"> {
+interface VerificationResult<T> extends Omit<Chain<T>, "wholeBytes" | "tornBytes"> {
   readonly damagedLine: number | null;
   /** The first intact line that this version cannot read. */
   readonly unknown: { readonly line: number; readonly format: number } | null;
@@ -92,12 +94,17 @@ export function verifyAuditLog<T>(text: string, schema: z.ZodType<T>): Verificat
   return { records, head, damagedLine: null, unknown: null };
 }
 
-/** Parses one line. Returns null if its digest or its link to the previous line is wrong. */
+/** Parses one line. Returns null if it is not a JSON object, or its digest or its link to the previous line is wrong. */
 function parseLine(line: string, previous: string): { readonly record?: unknown } | null {
   const body = line.slice(65);
   if (line[64] !== " " || computeDigest(body) !== line.slice(0, 64)) return null;
-  const parsed = JSON.parse(body) as { readonly previous?: unknown; readonly record?: unknown };
-  return parsed.previous === previous ? parsed : null;
+  try {
+    const parsed: unknown = JSON.parse(body);
+    return isRecord(parsed) && parsed["previous"] === previous ? parsed : null;
+  } catch (error) {
+    if (error instanceof SyntaxError) return null;
+    throw error;
+  }
 }
 
 function computeDigest(body: string): string {

@@ -1,5 +1,6 @@
-import { mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
+import { renameWithRetry } from "../files/file-in-use";
 import type { CorruptFile } from "../../contract/model/corrupt-file";
 import { createMessage, type MessageCode } from "../../contract/i18n/message";
 import type { NewerFormatError } from "./store-error";
@@ -87,7 +88,7 @@ export function createCorruptionLog(directory: string, onChange: () => void): Co
 export function quarantineFile(path: string, nowMs: number): string {
   const aside = join(dirname(path), quarantineFolderName, `${basename(path)}.${nowMs}`);
   mkdirSync(dirname(aside), { recursive: true, mode: 0o700 });
-  renameSync(path, aside);
+  renameWithRetry(path, aside);
   return aside;
 }
 

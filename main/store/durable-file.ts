@@ -6,7 +6,6 @@ import {
   realpathSync,
   mkdirSync,
   readFileSync,
-  renameSync,
   rmSync,
   statSync,
   writeFileSync,
@@ -17,6 +16,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import type { z } from "zod";
 import { currentFormatVersion, readFormatVersion, addFormatVersion } from "../files/format-version";
 import { syncDirectory, createFileDurably } from "../files/durable-write";
+import { renameWithRetry, retryWhileInUseSync } from "../files/file-in-use";
 import { parseKnownKeys, restoreUnknownKeys } from "../files/unknown-keys";
 import { quarantineFile, wasQuarantined, type CorruptFileReport } from "./corruption-log";
 import { tryAcquireLock, type LockResult } from "./lock";
@@ -248,11 +248,12 @@ function writeAndRename(path: string, temporary: string, bytes: Buffer, keepBack
     rmSync(temporary, { force: true });
     createFileDurably(temporary, bytes);
     if (!readFileSync(temporary).equals(bytes)) throw new Error("what was read back is not what was written");
-    if (keepBackup && existsSync(path)) {
-      rmSync(`${path}.bak`, { force: true });
-      linkSync(path, `${path}.bak`);
-    }
-    renameSync(temporary, path);
+    if (keepBackup && existsSync(path))
+      retryWhileInUseSync(() => {
+        rmSync(`${path}.bak`, { force: true });
+        linkSync(path, `${path}.bak`);
+      });
+    renameWithRetry(temporary, path);
     syncDirectory(dirname(path));
   } catch (error) {
     rmSync(temporary, { force: true });

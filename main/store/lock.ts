@@ -1,7 +1,9 @@
-import { linkSync, readFileSync, renameSync, rmSync } from "node:fs";
+import { linkSync, rmSync } from "node:fs";
 import { hostname } from "node:os";
 import { currentFormatVersion } from "../files/format-version";
 import { createFileDurably } from "../files/durable-write";
+import { renameWithRetry } from "../files/file-in-use";
+import { createLocalSystem, readFileOrNull, type LocalSystem } from "./local-system";
 
 /**
  * The process that holds a lock. `startedAt` distinguishes it from a later process with the same PID, and is null if
@@ -21,6 +23,10 @@ export interface LockHolder {
   readonly boot: string | null;
   readonly pid: number;
   readonly startedAt: string | null;
+  /** When the process started, by the clock. It stands in for `startedAt`, and is null if an older version wrote the lock. */
+  readonly startedAtMs: number | null;
+  /** The system's uptime when the lock was taken, or null if an older version wrote the lock. */
+  readonly uptimeSeconds: number | null;
   /** Distinguishes two holders within one process. */
   readonly token: string;
 }
@@ -30,21 +36,25 @@ export type LockResult =
   /** `by` is null if a newer version wrote the lock in an unrecognized format. */
   | { readonly kind: "busy"; readonly by: LockHolder | null };
 
+const localSystem = createLocalSystem(process.platform);
+
 /**
  * Tries to acquire a lock file without waiting. A lock whose process has exited is taken over, unless it belongs to
  * another machine, whose processes cannot be checked. Throws if the disk is full or not writable, and leaves no files
  * behind.
  */
-export function tryAcquireLock(path: string, token: string): LockResult {
+export function tryAcquireLock(path: string, token: string, system = localSystem): LockResult {
   // Check the lock first, so that a waiting caller does not write to the disk on every attempt.
   const now = readFileOrNull(path);
-  if (now !== null && isBusy(now)) return { kind: "busy", by: parseLockHolder(now) };
+  if (now !== null && isBusy(now, system)) return { kind: "busy", by: parseLockHolder(now) };
   const self: LockHolder = {
     host: hostname(),
-    machine: readMachineId(),
-    boot: readBootId(),
+    machine: system.readMachineId(),
+    boot: system.readBootId(),
     pid: process.pid,
-    startedAt: readProcessStartTime(process.pid),
+    startedAt: system.readStartTicks(process.pid),
+    startedAtMs: Math.round(performance.timeOrigin),
+    uptimeSeconds: Math.floor(system.readUptimeSeconds()),
     token,
   };
   const own = `${path}.${token}`;
@@ -56,7 +66,7 @@ export function tryAcquireLock(path: string, token: string): LockResult {
       if (tryLink(own, path)) return { kind: "held", release: () => release(path, token) };
       const text = readFileOrNull(path);
       if (text === null) continue;
-      if (isBusy(text)) return { kind: "busy", by: parseLockHolder(text) };
+      if (isBusy(text, system)) return { kind: "busy", by: parseLockHolder(text) };
       removeStaleLock(path, `${own}.stale`, text);
     }
     return { kind: "busy", by: parseLockHolder(readFileOrNull(path) ?? "") };
@@ -68,7 +78,7 @@ export function tryAcquireLock(path: string, token: string): LockResult {
 /** Returns true if a running process holds the lock. Writes nothing. */
 export function isLockHeld(path: string): boolean {
   const text = readFileOrNull(path);
-  return text !== null && isBusy(text);
+  return text !== null && isBusy(text, localSystem);
 }
 
 function tryLink(own: string, path: string): boolean {
@@ -85,7 +95,7 @@ function tryLink(own: string, path: string): boolean {
 /** Removes a stale lock. If another process has replaced it since it was read, that process's lock is restored. */
 function removeStaleLock(path: string, aside: string, stale: string): void {
   try {
-    renameSync(path, aside);
+    renameWithRetry(path, aside);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === "ENOENT") return;
     throw error;
@@ -98,18 +108,10 @@ function release(path: string, token: string): void {
   if (parseLockHolder(readFileOrNull(path) ?? "")?.token === token) rmSync(path, { force: true });
 }
 
-function readFileOrNull(path: string): string | null {
-  try {
-    return readFileSync(path, "utf8");
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === "ENOENT") return null;
-    throw error;
-  }
-}
-
 function parseLockHolder(text: string): LockHolder | null {
   try {
-    const { host, machine, boot, pid, startedAt, token } = JSON.parse(text) as Partial<LockHolder>;
+    const stored = JSON.parse(text) as Partial<LockHolder> | null;
+    const { host, machine, boot, pid, startedAt, startedAtMs, uptimeSeconds, token } = stored ?? {};
     const toStringOrNull = (value: unknown): string | null => (typeof value === "string" ? value : null);
     return typeof host === "string" && typeof pid === "number" && typeof token === "string"
       ? {
@@ -118,6 +120,8 @@ function parseLockHolder(text: string): LockHolder | null {
           boot: toStringOrNull(boot),
           pid,
           startedAt: toStringOrNull(startedAt),
+          startedAtMs: typeof startedAtMs === "number" ? startedAtMs : null,
+          uptimeSeconds: typeof uptimeSeconds === "number" ? uptimeSeconds : null,
           token,
         }
       : null;
@@ -127,9 +131,9 @@ function parseLockHolder(text: string): LockHolder | null {
   }
 }
 
-function isBusy(text: string): boolean {
+function isBusy(text: string, system: LocalSystem): boolean {
   const by = parseLockHolder(text);
-  return by === null ? !isCorruptLock(text) : isHolderAlive(by);
+  return by === null ? !isCorruptLock(text) : isHolderAlive(by, system);
 }
 
 /**
@@ -146,49 +150,49 @@ function isCorruptLock(text: string): boolean {
   }
 }
 
-function isHolderAlive(holder: LockHolder): boolean {
+/** Allows for `ps`, which reports whole seconds. */
+const startToleranceMs = 2_000;
+/** A lock on a document lasts milliseconds, so no program is started to examine the holder of so young a lock. */
+const youngLockSeconds = 5;
+
+function isHolderAlive(holder: LockHolder, system: LocalSystem): boolean {
   const { pid, startedAt } = holder;
-  if (isOnOtherMachine(holder)) return true;
+  if (isOnOtherMachine(holder, system)) return true;
   try {
     process.kill(pid, 0);
   } catch (error) {
     // Only ESRCH means that the process has exited. EPERM means that it exists but belongs to another user.
     if ((error as NodeJS.ErrnoException).code === "ESRCH") return false;
   }
-  const now = readProcessStartTime(pid);
-  return now === null ? process.platform !== "linux" : startedAt === null || now === startedAt;
+  if (system.platform !== "linux") return !isPidReused(holder, system);
+  const now = system.readStartTicks(pid);
+  return now !== null && (startedAt === null || now === startedAt);
+}
+
+/**
+ * Returns true if the process with the holder's PID is provably another one. The time of the last boot proves nothing,
+ * because setting the clock moves it, and a running holder would lose its lock.
+ */
+function isPidReused({ pid, startedAtMs, uptimeSeconds }: LockHolder, system: LocalSystem): boolean {
+  if (startedAtMs === null || uptimeSeconds === null) return false;
+  const uptimeNowSeconds = system.readUptimeSeconds();
+  const ageSeconds = uptimeNowSeconds - uptimeSeconds;
+  const hasRebooted = ageSeconds < -youngLockSeconds;
+  if (hasRebooted) return true;
+  const seemsOfThisBoot = startedAtMs > Date.now() - uptimeNowSeconds * 1000;
+  if (seemsOfThisBoot && ageSeconds < youngLockSeconds) return false;
+  const createdAtMs = system.queryStartMs(pid);
+  return createdAtMs !== null && createdAtMs > startedAtMs + startToleranceMs;
 }
 
 /**
  * Returns true if the holder is on another machine. A machine keeps its ID when it is renamed, for example by DHCP, but
- * clones of one image share an ID and may share a home directory. If the host name differs, the boot ID must therefore
- * match too.
+ * clones of one Linux image share an ID and may share a home directory. If the host name differs, the boot ID must
+ * therefore match too. A Mac's ID belongs to its hardware.
  */
-function isOnOtherMachine({ host, machine, boot }: LockHolder): boolean {
-  const here = readMachineId();
+function isOnOtherMachine({ host, machine, boot }: LockHolder, system: LocalSystem): boolean {
+  const here = system.readMachineId();
   if (host === hostname()) return machine !== null && here !== null && machine !== here;
-  return machine === null || boot === null || machine !== here || boot !== readBootId();
-}
-
-/** Returns the systemd machine ID, or null. An image that has never booted contains `uninitialized` instead. */
-function readMachineId(): string | null {
-  return /^[0-9a-f]{32}$/.exec(readFileOrNull("/etc/machine-id")?.trim() ?? "")?.[0] ?? null;
-}
-
-function readBootId(): string | null {
-  return readFileOrNull("/proc/sys/kernel/random/boot_id")?.trim() ?? null;
-}
-
-/**
- * Returns a process's start time in clock ticks since boot. Returns null if there is no /proc, or the process has
- * exited or is a zombie.
- * ```
- * 4711 (node) S 1 4711 4711 0 -1 4194304 … 8835217 …
- * ```
- */
-function readProcessStartTime(pid: number): string | null {
-  const text = readFileOrNull(`/proc/${pid}/stat`);
-  if (text === null) return null;
-  const [state, ...rest] = text.slice(text.lastIndexOf(")") + 2).split(" ");
-  return state === "Z" || state === "X" ? null : (rest[18] ?? null);
+  if (machine === null || machine !== here) return true;
+  return system.platform !== "darwin" && (boot === null || boot !== system.readBootId());
 }

@@ -1,6 +1,7 @@
 import { createCipheriv, createDecipheriv, randomBytes } from "node:crypto";
-import { existsSync, mkdirSync, renameSync } from "node:fs";
+import { existsSync, mkdirSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
+import { renameWithRetry } from "../files/file-in-use";
 import { z } from "zod";
 import {
   secretNameSchema,
@@ -162,7 +163,7 @@ export function createSecretVault(deps: {
     const directory = join(dirname(path), "damaged");
     mkdirSync(directory, { recursive: true, mode: 0o700 });
     for (const one of [path, `${path}.bak`])
-      if (existsSync(one)) renameSync(one, join(directory, `${basename(one)}.${nowMs()}`));
+      if (existsSync(one)) renameWithRetry(one, join(directory, `${basename(one)}.${nowMs()}`));
     document = null;
   }
 

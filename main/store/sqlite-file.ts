@@ -1,5 +1,6 @@
-import { existsSync, mkdirSync, renameSync } from "node:fs";
+import { existsSync, mkdirSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
+import { renameWithRetry } from "../files/file-in-use";
 import type { DatabaseSyncInstance } from "@photostructure/sqlite";
 import { currentFormatVersion } from "../files/format-version";
 import { readDatabaseFormat } from "./newer-data";
@@ -66,7 +67,7 @@ function isCorruptionError(error: unknown): boolean {
 function quarantineDatabase(path: string, nowMs: number): string {
   const aside = join(dirname(path), "damaged", `${basename(path)}.${nowMs}`);
   mkdirSync(dirname(aside), { recursive: true, mode: 0o700 });
-  for (const part of ["", "-wal", "-shm"]) if (existsSync(path + part)) renameSync(path + part, aside + part);
+  for (const part of ["", "-wal", "-shm"]) if (existsSync(path + part)) renameWithRetry(path + part, aside + part);
   return aside;
 }
 

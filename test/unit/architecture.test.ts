@@ -154,6 +154,7 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
     "main/core/ipc/port",
     "main/core/ipc/process-protocol",
     "main/files/format-version",
+    "main/store/data-directory",
     "main/store/newer-data",
     "main/electron/",
     "package.json",

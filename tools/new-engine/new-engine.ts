@@ -1,5 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { resolve } from "node:path";
+import { buildPackageCommand } from "../setup/package-command.mjs";
 import { writeEngine } from "./write-engine";
 
 /**
@@ -9,7 +10,7 @@ import { writeEngine } from "./write-engine";
 const [name = ""] = process.argv.slice(2);
 try {
   const written = writeEngine(resolve(import.meta.dirname, "../.."), name);
-  spawnSync("npx", ["oxfmt", ...written], { stdio: "inherit" });
+  spawnSync(...buildPackageCommand("oxfmt", written), { stdio: "inherit" });
   console.log(`${written.join("\n")}
 
 The engine already works against a small service in the lab. Next:

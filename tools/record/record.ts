@@ -5,6 +5,7 @@ import { engines, hostEngine } from "../../main/engine/registry";
 import { computeEngineCoverage, renderCoveragePage, mergeWithCommittedPage } from "../setup/coverage/coverage-table";
 import { readRecordedCoverage } from "../setup/coverage/recordings";
 import { writeRecordings } from "../setup/coverage/recordings-file";
+import { buildPackageCommand } from "../setup/package-command.mjs";
 import { listCaseNames } from "./case";
 import { readWithHelpers } from "../setup/test-files";
 import { parseScenarios, type Scenario } from "./scenarios";
@@ -61,7 +62,7 @@ function vitest(project: string, test: string, pattern: string, environment: Rea
 
 function run(program: string, words: readonly string[], environment: Readonly<Record<string, string>> = {}): number {
   const env = { ...process.env, EVENKEEL_RECORD: wanted.join(","), ...environment };
-  return spawnSync("npx", [program, ...words], { stdio: "inherit", env }).status ?? 1;
+  return spawnSync(...buildPackageCommand(program, words), { stdio: "inherit", env }).status ?? 1;
 }
 
 /** Updates the page's information about recordings. */

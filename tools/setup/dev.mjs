@@ -3,11 +3,12 @@
 // process changes.
 import { spawn } from "node:child_process";
 import { electronProgram } from "./electron-runtime.mjs";
+import { buildPackageCommand } from "./package-command.mjs";
 
 // Call this first, because it can modify the environment variables.
 const electron = electronProgram();
 const root = process.getuid?.() === 0;
-const child = spawn("npx", ["electron-vite", "dev", "--watch", ...process.argv.slice(2)], {
+const child = spawn(...buildPackageCommand("electron-vite", ["dev", "--watch", ...process.argv.slice(2)]), {
   stdio: "inherit",
   env: { ...process.env, ELECTRON_EXEC_PATH: electron, ...(root && { NO_SANDBOX: "1" }) },
 });

@@ -5,6 +5,7 @@ import { execFileSync } from "node:child_process";
 import { existsSync, statSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { formatInstallLine, installPackages, isDebian, isInstalled } from "./debian.mjs";
+import { buildNpmCommand } from "./package-command.mjs";
 import { unpackTools } from "./unpacked-tools.mjs";
 
 /** Debian packages, grouped by purpose. */
@@ -37,6 +38,7 @@ const packages = {
   // Packages needed to build and run the lab. The lab hosts get their own packages in a root file system that the lab
   // builds. Software that Debian does not package, such as Kafka, comes from Maven Central.
   layers: [...(hasProgram("mvn") ? [] : ["maven"]), ...(hasProgram("pip") ? [] : ["python3-pip"])],
+  wine: ["wine", "wine64"],
   lab: ["openssh-client", "mmdebstrap", "lxcfs", "nftables", "iproute2", "e2fsprogs", "mount", "util-linux"],
 };
 
@@ -52,7 +54,7 @@ function installNodePackages() {
   const installed = "node_modules/.package-lock.json";
   if (existsSync(installed) && statSync(installed).mtimeMs >= statSync("package-lock.json").mtimeMs) return;
   console.log("Installing the npm packages of package-lock.json.");
-  execFileSync("npm", ["ci", "--ignore-scripts"], { stdio: "inherit" });
+  execFileSync(...buildNpmCommand(["ci", "--ignore-scripts"]), { stdio: "inherit" });
 }
 
 function installSystemPackages(wanted) {

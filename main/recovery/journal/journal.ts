@@ -1,19 +1,20 @@
 import {
   closeSync,
   existsSync,
+  fstatSync,
   fsyncSync,
-  ftruncateSync,
   mkdirSync,
   openSync,
-  renameSync,
   rmSync,
   statSync,
+  truncateSync,
 } from "node:fs";
 import { dirname } from "node:path";
 import type { RunRecord } from "../../../contract/model/recovery";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { Clock } from "../../clock";
 import { buildChainedLine, initialChainDigest } from "../../files/hash-chain";
+import { renameWithRetry } from "../../files/file-in-use";
 import { currentFormatVersion } from "../../files/format-version";
 import { restoreUnknownKeys } from "../../files/unknown-keys";
 import { syncDirectory, writeAllBytes } from "../../files/durable-write";
@@ -85,8 +86,8 @@ export function openJournal(path: string, clock: Clock, segmentBytes = defaultSe
       }
       fsyncSync(newHandle);
       // The file is already renamed if an earlier rotation failed between its two renames.
-      if (existsSync(path)) renameSync(path, getNextSegmentPath(path));
-      renameSync(next, path);
+      if (existsSync(path)) renameWithRetry(path, getNextSegmentPath(path));
+      renameWithRetry(next, path);
       syncDirectory(dirname(path));
       closeSync(handle);
       earlier = latest;
@@ -111,7 +112,7 @@ export function openJournal(path: string, clock: Clock, segmentBytes = defaultSe
         fsyncSync(handle);
       } catch (error) {
         broken = true;
-        truncatePartialLine(handle, length);
+        truncatePartialLine(path, handle, length);
         throw createWriteError(path, error);
       }
       length += line.length;
@@ -175,7 +176,8 @@ function openActiveSegment(path: string, follows: string | null): ActiveSegment 
       }
       const problem = checkSegment(path, segment, follows);
       if (problem !== null) throw new RecoveryError("journal", problem);
-      if (segment.tornBytes > 0) ftruncateSync(handle, segment.wholeBytes);
+      // Windows cannot truncate through a handle that appends.
+      if (segment.tornBytes > 0) truncateSync(path, segment.wholeBytes);
       return {
         handle,
         length: segment.wholeBytes,
@@ -264,9 +266,10 @@ export function readJournal(path: string): Journal {
 }
 
 /** Removes a partial line, such as one left by a full disk, so that the rest of the journal stays readable. */
-function truncatePartialLine(handle: number, length: number): void {
+function truncatePartialLine(path: string, handle: number, length: number): void {
   try {
-    ftruncateSync(handle, length);
+    // After a rotation that failed halfway, the path may name another file than the handle.
+    if (statSync(path).ino === fstatSync(handle).ino) truncateSync(path, length);
   } catch (error) {
     // The torn line is the last one, so it is truncated the next time the journal is opened.
     if (!(error instanceof Error)) throw error;

@@ -12,7 +12,7 @@ export async function expandGlob(pattern: string): Promise<readonly string[]> {
   if (!wildcard.test(pattern)) return [pattern];
   const { root } = parse(pattern);
   let found: readonly string[] = [root];
-  for (const part of pattern.slice(root.length).split(sep)) {
+  for (const part of pattern.slice(root.length).split(sep === "/" ? sep : /[\\/]/)) {
     if (!wildcard.test(part)) found = found.map((path) => join(path, part));
     else {
       const like = globToRegExp(part);

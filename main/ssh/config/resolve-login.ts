@@ -3,16 +3,15 @@ import { escapeInvisibleChars } from "../../../contract/logic/escape-invisible";
 import { SshError } from "../ssh-error";
 import { needsFinalPass, selectBlocks } from "./block-index";
 import { parseProxyJump, parseSshPort } from "./jump-hops";
+import { expandHome, getDefaultAgent, getSystemSshPath, isWindowsNullDevice, normaliseAgentPath, type LocalEnvironment } from "./local-environment";
 import { evaluateMatchCriteria, matchesPatternList, type MatchContext } from "./match-criteria";
 import type { ResolvedLogin, SystemSshKeyword, SystemSshRequirement } from "./resolved-login";
 import { parseSshSeconds } from "./setting-problem";
 import {
-  expandHome,
   createConfigError,
   type ConfigBlock,
   type InvalidConfigEntry,
   type BlockCondition,
-  type LocalEnvironment,
   type ConfigLocation,
   type ConfigSetting,
   type SshConfig,
@@ -100,7 +99,8 @@ function resolveHop(config: SshConfig, login: Login, context: JumpContext): Reso
     expandTokens(path, { desktop, host: hostName, original: login.host, user, port });
   const files = (keyword: string, defaults: readonly string[]): readonly string[] => {
     const given = found.get(keyword)?.[0]?.words;
-    return (given === undefined ? defaults : given.filter((word) => word.toLowerCase() !== "none")).map(expand);
+    const isFile = (word: string): boolean => word.toLowerCase() !== "none" && !isWindowsNullDevice(word, desktop);
+    return (given?.filter(isFile) ?? defaults).map(expand);
   };
   const defaultKeys = ["id_rsa", "id_ecdsa", "id_ecdsa_sk", "id_ed25519", "id_ed25519_sk"].map(
     (name) => `~/.ssh/${name}`,
@@ -127,7 +127,7 @@ function resolveHop(config: SshConfig, login: Login, context: JumpContext): Reso
     identitiesOnly: login.identityFile !== undefined || isOn(one("identitiesonly")),
     identityAgent: resolveAgentSocket(one("identityagent"), desktop, expand),
     userKnownHostsFiles: files("userknownhostsfile", ["~/.ssh/known_hosts", "~/.ssh/known_hosts2"]),
-    globalKnownHostsFiles: files("globalknownhostsfile", ["/etc/ssh/ssh_known_hosts", "/etc/ssh/ssh_known_hosts2"]),
+    globalKnownHostsFiles: files("globalknownhostsfile", ["ssh_known_hosts", "ssh_known_hosts2"].map((name) => getSystemSshPath(name, desktop))),
     hostKeyAlias: one("hostkeyalias"),
     strictHostKeyChecking: parseStrictHostKeyChecking(one("stricthostkeychecking")),
     revokedHostKeysFiles: files("revokedhostkeys", []),
@@ -204,9 +204,9 @@ function resolveAgentSocket(
   desktop: LocalEnvironment,
   expand: (path: string) => string,
 ): string | null {
-  if (value === null || value === "SSH_AUTH_SOCK") return desktop.environment.SSH_AUTH_SOCK ?? null;
+  if (value === null || value === "SSH_AUTH_SOCK") return getDefaultAgent(desktop);
   if (value === "none") return null;
-  return value.startsWith("$") ? (desktop.environment[value.slice(1)] ?? null) : expand(value);
+  return value.startsWith("$") ? (desktop.environment[value.slice(1)] ?? null) : normaliseAgentPath(expand(value), desktop);
 }
 
 function getLoginKey({ host, user = "", port = 0 }: Login): string {

@@ -3,15 +3,9 @@ import { readFileBytes, readRegularFile } from "../../files/regular-file";
 import { getErrorText, SshError } from "../ssh-error";
 import { parseConfigLine, type ConfigLine } from "./config-line";
 import { expandGlob } from "./file-pattern";
+import { decodeConfigText, expandHome, getSystemSshPath, type LocalEnvironment } from "./local-environment";
 import { parseMatchCriteria, type MatchCriterion } from "./match-criteria";
 import { validateConfigLine, type SettingProblem } from "./setting-problem";
-
-/** The properties of the local computer that ssh_config can refer to. */
-export interface LocalEnvironment {
-  readonly homeDirectory: string;
-  readonly user: string;
-  readonly environment: Readonly<Record<string, string | undefined>>;
-}
 
 /** The blocks of the user's config followed by those of the system config, in the order that OpenSSH reads them. */
 export interface SshConfig {
@@ -63,7 +57,6 @@ export interface InvalidConfigEntry extends SettingProblem {
   readonly at: { readonly file: string; readonly line: number | null };
 }
 
-const systemConfigPath = "/etc/ssh/ssh_config";
 const maxIncludeDepth = 16;
 const maxConfigBytes = 16 * 2 ** 20;
 
@@ -72,7 +65,7 @@ const maxConfigBytes = 16 * 2 ** 20;
  * given.
  */
 export function listConfigFiles(path: string | null, desktop: LocalEnvironment): readonly string[] {
-  return path === null ? [join(desktop.homeDirectory, ".ssh", "config"), systemConfigPath] : [path];
+  return path === null ? [join(desktop.homeDirectory, ".ssh", "config"), getSystemSshPath("ssh_config", desktop)] : [path];
 }
 
 /**
@@ -83,7 +76,7 @@ export async function readSshConfig(path: string | null, desktop: LocalEnvironme
   const blocks: ConfigBlock[] = [];
   for (const file of listConfigFiles(path, desktop)) {
     // Like ssh, check the permissions of the default user config and included files, but not of a custom config file.
-    const from = { desktop, depth: 0, isOwned: path === null && file !== systemConfigPath };
+    const from = { desktop, depth: 0, isOwned: path === null && file !== getSystemSshPath("ssh_config", desktop) };
     try {
       blocks.push(...(await readBlocks(file, from)));
     } catch (error) {
@@ -122,7 +115,7 @@ interface ReadContext {
 const parseCache = new Map<string, { readonly text: string; readonly blocks: readonly ConfigBlock[] }>();
 
 async function readBlocks(file: string, from: ReadContext): Promise<readonly ConfigBlock[]> {
-  const text = await readConfigText(file, from.isOwned);
+  const text = await readConfigText(file, from);
   if (typeof text !== "string") return [createGlobalBlock({ file, line: 1 }, [text])];
   const last = parseCache.get(file);
   if (last?.text === text) return last.blocks;
@@ -205,6 +198,7 @@ async function readIncluded(
   from: ReadContext,
 ): Promise<readonly ConfigBlock[]> {
   if (from.depth >= maxIncludeDepth) throw new IncludeDepthError(at);
+  const systemConfigPath = getSystemSshPath("ssh_config", from.desktop);
   const blocks: ConfigBlock[] = [];
   for (const pattern of patterns) {
     const expanded = expandHome(pattern, from.desktop);
@@ -218,7 +212,7 @@ async function readIncluded(
 }
 
 /** Reads a config file. A missing file is treated as empty; any other failure returns an error entry. */
-async function readConfigText(file: string, isOwned: boolean): Promise<string | InvalidConfigEntry> {
+async function readConfigText(file: string, { isOwned, desktop }: ReadContext): Promise<string | InvalidConfigEntry> {
   const whole = { file, line: null };
   try {
     const found = await readRegularFile(file, maxConfigBytes);
@@ -228,7 +222,7 @@ async function readConfigText(file: string, isOwned: boolean): Promise<string | 
     const hasUnsafePermissions = own !== undefined && ((uid !== 0 && uid !== own) || (mode & 0o022) !== 0);
     return isOwned && hasUnsafePermissions && found.bytes.length > 0
       ? createInvalidEntry(whole, "ssh/config.others-write")
-      : found.bytes.toString("utf8");
+      : decodeConfigText(found.bytes, desktop);
   } catch (error) {
     const isAbsent = ["ENOENT", "ENOTDIR"].includes((error as NodeJS.ErrnoException).code ?? "");
     return isAbsent ? "" : createInvalidEntry(whole, getErrorText(error));
@@ -245,8 +239,4 @@ export function createConfigError(
   facts: SettingProblem["facts"] = {},
 ): SshError {
   return new SshError("config-unreadable", "", { where: line === null ? file : `${file}:${line}`, problem, ...facts });
-}
-
-export function expandHome(path: string, desktop: LocalEnvironment): string {
-  return path === "~" || path.startsWith("~/") ? join(desktop.homeDirectory, path.slice(1)) : path;
 }

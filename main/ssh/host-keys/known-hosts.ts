@@ -2,6 +2,7 @@ import { createHmac, randomBytes } from "node:crypto";
 import { constants } from "node:fs";
 import { copyFile, mkdir, open, realpath, rename, rm, stat } from "node:fs/promises";
 import { dirname } from "node:path";
+import { retryWhileInUse } from "../../files/file-in-use";
 import { readFileBytes } from "../../files/regular-file";
 import { getKeyType, readPublicKey } from "../keys/public-key";
 
@@ -232,9 +233,11 @@ async function rewriteIfUnchanged(file: string, before: string, after: string): 
   try {
     await writeNewFile(next, after, mode & 0o777);
     await copyFile(target, `${target}.old`);
-    if ((await readKnownHostsText(target)) !== before) return false;
-    await rename(next, target);
-    return true;
+    return await retryWhileInUse(async () => {
+      if ((await readKnownHostsText(target)) !== before) return false;
+      await rename(next, target);
+      return true;
+    });
   } finally {
     await rm(next, { force: true });
   }

@@ -7,7 +7,8 @@ import { afterAll, beforeAll, expect, it } from "vitest";
 import type { Login } from "../../../contract/model/inventory";
 import { listInvalidLines, resolveLogin } from "../../../main/ssh/config/resolve-login";
 import type { ResolvedLogin } from "../../../main/ssh/config/resolved-login";
-import { readSshConfig, type LocalEnvironment } from "../../../main/ssh/config/ssh-config";
+import type { LocalEnvironment } from "../../../main/ssh/config/local-environment";
+import { readSshConfig } from "../../../main/ssh/config/ssh-config";
 
 const count = Number(process.env.EVENKEEL_SSH_CONFIGS ?? "1200");
 const desktop: LocalEnvironment = { homeDirectory: homedir(), user: userInfo().username, environment: {} };

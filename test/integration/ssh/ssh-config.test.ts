@@ -6,7 +6,8 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { Login } from "../../../contract/model/inventory";
 import { listInvalidLines, listHosts, resolveLogin } from "../../../main/ssh/config/resolve-login";
 import type { ResolvedLogin } from "../../../main/ssh/config/resolved-login";
-import { readSshConfig, type LocalEnvironment } from "../../../main/ssh/config/ssh-config";
+import type { LocalEnvironment } from "../../../main/ssh/config/local-environment";
+import { readSshConfig } from "../../../main/ssh/config/ssh-config";
 import { SshError } from "../../../main/ssh/ssh-error";
 
 const desktop: LocalEnvironment = { homeDirectory: homedir(), user: userInfo().username, environment: {} };

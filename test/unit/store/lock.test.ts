@@ -1,11 +1,12 @@
 import { execFileSync, spawn, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { hostname, tmpdir } from "node:os";
+import { hostname, tmpdir, uptime } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { z } from "zod";
 import { openDocument } from "../../../main/store/durable-file";
+import { createLocalSystem } from "../../../main/store/local-system";
 import { tryAcquireLock } from "../../../main/store/lock";
 
 let directory: string;
@@ -71,6 +72,35 @@ describe("a lock", () => {
     expect(tryAcquireLock(path, "one")).toMatchObject({ kind: "busy", by: { host: "elsewhere" } });
     writeFileSync(path, '{"held":"as a later version says it"}');
     expect(tryAcquireLock(path, "one")).toEqual({ kind: "busy", by: null });
+  });
+});
+
+describe.skipIf(process.platform === "win32")("a lock on a system without /proc", () => {
+  // `ps` reports a start time on Linux as it does on macOS. Only the hardware ID has to be supplied.
+  const mac = { ...createLocalSystem("darwin"), readMachineId: () => "this-mac" };
+  const acquireAfter = (changed: object, system = mac) => {
+    rmSync(path, { force: true });
+    tryAcquireLock(path, "other", mac);
+    const lock = JSON.parse(readFileSync(path, "utf8"));
+    writeFileSync(path, JSON.stringify({ ...lock, uptimeSeconds: uptime() - 60, ...changed }));
+    return tryAcquireLock(path, "one", system).kind;
+  };
+
+  it("is respected while its process runs, and if the start of that process cannot be read", () => {
+    expect(acquireAfter({ startedAtMs: Date.now() + 60_000 })).toBe("busy");
+    expect(acquireAfter({}, { ...mac, queryStartMs: () => performance.timeOrigin - 50 })).toBe("busy");
+    expect(acquireAfter({ startedAtMs: 1 }, { ...mac, queryStartMs: () => null })).toBe("busy");
+  });
+
+  it("is taken over if a later process has its PID, or the computer has rebooted", () => {
+    expect(acquireAfter({ startedAtMs: performance.timeOrigin - 86_400_000 })).toBe("held");
+    expect(acquireAfter({ uptimeSeconds: uptime() + 3_600 })).toBe("held");
+  });
+
+  it("is taken over after the Mac changed its name, but not from another Mac", () => {
+    const left = { host: "as-dhcp-named-it", pid: 2 ** 22 + 1 };
+    expect(acquireAfter(left)).toBe("held");
+    expect(acquireAfter({ ...left, machine: "other-mac" })).toBe("busy");
   });
 });
 

@@ -4,6 +4,7 @@ import { delimiter, resolve } from "node:path";
 import { createInterface } from "node:readline";
 import { downloadForLab } from "../isolation/download";
 import { isolateNetwork } from "../isolation/network";
+import { buildPackageCommand } from "../package-command.mjs";
 import { evaluateStage, type TestOutcome } from "./outcome";
 import type { TestStage } from "./stages";
 
@@ -12,7 +13,8 @@ export async function runStage(stage: TestStage, prefix: string): Promise<TestOu
   console.log(`\n== ${stage.name}`);
   const startedAt = Date.now();
   if (stage.labSpecs !== undefined) await downloadForLab(stage.labSpecs);
-  const [program, ...args] = stage.labSpecs === undefined ? stage.command : isolateNetwork(stage.command);
+  const [node, script] = buildPackageCommand(stage.command[0], stage.command.slice(1));
+  const [program, ...args] = stage.labSpecs === undefined ? [node, ...script] : isolateNetwork([node, ...script]);
   const child = spawn(program, args, {
     stdio: ["ignore", "pipe", "pipe"],
     env: {

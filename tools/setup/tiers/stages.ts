@@ -65,6 +65,13 @@ export const appTestStage: TestStage = {
   countsTests: true,
 };
 
+/** The command line and the core in Node for Windows. Only `npm run test:all` has this stage, because Wine needs 1.5 GB. */
+export const windowsStage: TestStage = {
+  name: "windows",
+  command: ["vitest", "run", "--project", "under Wine"],
+  countsTests: true,
+};
+
 export function defineAppLabStage(labSpecs: readonly string[]): TestStage {
   return { name: "app-lab", command: ["playwright", "test", "--project", "app-lab"], countsTests: true, labSpecs };
 }

@@ -1,0 +1,35 @@
+import { existsSync } from "node:fs";
+import { homedir } from "node:os";
+import { posix, win32 } from "node:path";
+
+export interface UserAccount {
+  readonly platform: NodeJS.Platform;
+  readonly homeDirectory: string;
+  readonly environment: Readonly<Record<string, string | undefined>>;
+}
+
+/** A directory is in use once a cluster or a host was saved there. Merely opening the app creates none of these. */
+const savedHostFiles = ["inventory.json", "inventory.json.bak", "hosts.json"];
+
+/**
+ * Returns the default data directory of both the app and the command line: the system's place for application data.
+ * On Windows and macOS the command line used to keep its data in `~/.config`. That directory stays in use, by both, as
+ * long as only it has saved hosts.
+ */
+export function findDataDirectory(
+  account: UserAccount = { platform: process.platform, homeDirectory: homedir(), environment: process.env },
+  exists: (path: string) => boolean = existsSync,
+): string {
+  const { platform, homeDirectory, environment } = account;
+  const paths = platform === "win32" ? win32 : posix;
+  const locate = (variable: string | undefined, ...belowHome: string[]): string =>
+    paths.join(variable === undefined || variable === "" ? paths.join(homeDirectory, ...belowHome) : variable, "Evenkeel");
+  const xdg = locate(environment.XDG_CONFIG_HOME, ".config");
+  if (platform !== "win32" && platform !== "darwin") return xdg;
+  const standard =
+    platform === "win32"
+      ? locate(environment.APPDATA, "AppData", "Roaming")
+      : locate(undefined, "Library", "Application Support");
+  const isInUse = (directory: string): boolean => savedHostFiles.some((name) => exists(paths.join(directory, name)));
+  return [standard, xdg].find(isInUse) ?? standard;
+}
