@@ -1,6 +1,8 @@
-import { IconLayoutList, IconSearch, IconServer2, IconSettings } from "@tabler/icons-react";
+import { IconBellOff, IconLayoutList, IconSearch, IconServer2, IconSettings } from "@tabler/icons-react";
 import { memo, useMemo, type ReactElement } from "react";
 import type { ClusterSummary } from "../contract/model/assessment";
+import { modifierKey } from "./search/modifier-key";
+import { useNotificationResult } from "./state/notification-result";
 import { openSearch } from "./search/shortcuts";
 import { useTranslator } from "./i18n/translator";
 import { LevelIcon, useIsStale, useCurrentLevel } from "./components/level-icon";
@@ -18,6 +20,8 @@ export function SideBar(): ReactElement {
   const { t } = useTranslator();
   const groups = useEnvironmentGroups();
   const place = useStore((state) => state.place);
+  const hasNotificationFailed = useNotificationResult(({ result }) => result?.isShown === false);
+  const wantsNotifications = useStore((state) => state.preferences.notifies !== false);
   const current = place.kind === "cluster" ? place.clusterId : null;
   return (
     <nav className="side" aria-label={t("ui/clusters")}>
@@ -28,7 +32,7 @@ export function SideBar(): ReactElement {
       <button type="button" className="find" onClick={openSearch}>
         <IconSearch size={16} aria-hidden />
         <span className="grow left">{t("ui/find-or-do")}</span>
-        <kbd>Ctrl K</kbd>
+        <kbd>{modifierKey} K</kbd>
       </button>
       <button
         type="button"
@@ -61,6 +65,12 @@ export function SideBar(): ReactElement {
         ))}
       </div>
       <div className="side-foot">
+        {hasNotificationFailed && wantsNotifications && (
+          <button type="button" className="to" style={{ color: "var(--degraded-text)" }} onClick={() => navigate({ kind: "settings" })}>
+            <IconBellOff size={16} aria-hidden />
+            {t("ui/notifications.failed")}
+          </button>
+        )}
         <button
           type="button"
           className="to"

@@ -11,6 +11,7 @@ import {
 } from "../model/automatic";
 import { serviceCertificateSchema, serviceEndpointSchema } from "../model/certificates";
 import { corruptFileSchema } from "../model/corrupt-file";
+import { desktopStateSchema, notificationResultSchema } from "../model/desktop";
 import { evidenceDetailSchema } from "../model/metric";
 import { healthLevelSchema } from "../model/health";
 import { historyRequestSchema, metricHistorySchema } from "../model/metric-history";
@@ -75,6 +76,10 @@ export const requests = {
   "catalogue:read": defineRequest(z.object({ language: languageSchema }).strict(), catalogueSchema),
   "preferences:read": defineRequest(voidSchema, preferencesSchema),
   "preferences:write": defineRequest(preferencesSchema.strict(), preferencesSchema),
+  "desktop:read": defineRequest(voidSchema, desktopStateSchema),
+  "desktop:start-at-login": defineRequest(z.object({ isOn: z.boolean() }).strict(), desktopStateSchema),
+  /** The result follows as `notification:settled`. */
+  "desktop:test-notification": defineRequest(voidSchema, voidSchema),
 
   "alerts:list": defineRequest(voidSchema, z.array(channelStatusSchema)),
   /** Refused if a channel has this name already, unless `replace` is set. */
@@ -410,6 +415,7 @@ export const events = {
     title: z.string(),
     body: z.string(),
   }),
+  "notification:settled": notificationResultSchema,
   /** The number of clusters that need attention, with the labels for the tray icon. */
   "attention:changed": z.object({
     level: healthLevelSchema,

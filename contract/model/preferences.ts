@@ -9,6 +9,8 @@ export const preferencesSchema = z.object({
   cycleSeconds: z.number().int().min(2).max(600),
   /** If true, no recovery starts automatically, regardless of each cluster's policy. The default is false. */
   automaticOff: z.boolean().optional(),
+  /** If true, closing the window quits the app instead of leaving it in the tray. The default is false. */
+  quitsOnClose: z.boolean().optional(),
   /** Enables debug logging. The default is false. */
   debugLog: z.boolean().optional(),
   /** Whether to show a system notification when a cluster becomes critical. The default is true. */

@@ -1,19 +1,9 @@
 import { utilityProcess, ipcMain, type BrowserWindow, type IpcMainInvokeEvent, type UtilityProcess } from "electron";
-import { eventChannel, requestChannel } from "../../contract/ipc/channel-names";
-import type { EventName, EventPayload, RequestFailure, RequestReply, RequestName } from "../../contract/ipc/channels";
-import type { Language } from "../../contract/i18n/message";
-import type {
-  ElectronHandlers,
-  ElectronResponse,
-  MessageToCore,
-  MessageToElectron,
-} from "../core/ipc/process-protocol";
+import { requestChannel } from "../../contract/ipc/channel-names";
+import type { RequestFailure, RequestReply, RequestName } from "../../contract/ipc/channels";
+import type { ElectronResponse, MessageToCore, MessageToElectron } from "../core/ipc/process-protocol";
 import type { CoreDeps } from "../core/ipc/port";
-import { keyStorageHandlers } from "./key-storage";
-import { showMenu } from "./menu";
-import { showNotification } from "./notify";
-import { printPdf } from "./print";
-import { createTray } from "./tray";
+import type { Desktop } from "./desktop";
 import { createFailure, validateIpcRequest, type IpcSender } from "./validate-request";
 
 export interface CoreHostDeps {
@@ -21,9 +11,8 @@ export interface CoreHostDeps {
   readonly core: Omit<CoreDeps, "shell">;
   /** The only origin from which requests are accepted. */
   readonly origin: string;
-  readonly window: () => BrowserWindow | null;
-  readonly chooseSavePath: (suggestedName: string) => Promise<string | null>;
-  readonly chooseOpenPath: () => Promise<string | null>;
+  readonly window: BrowserWindow;
+  readonly desktop: Desktop;
 }
 
 /** A crashed core is restarted with exponential backoff, to avoid a tight restart loop. */
@@ -57,8 +46,7 @@ export function startCoreHost(parts: CoreHostDeps): {
   /** The error that prevented the core from starting. Null after a successful start. */
   let startupError: string | null = null;
 
-  const send = (name: EventName, payload: unknown): void =>
-    parts.window()?.webContents.send(eventChannel, name, payload);
+  const { window, desktop } = parts;
   const postToCore = (message: MessageToCore): void => core?.postMessage(message);
   const createUnavailableFailure = (): RequestFailure =>
     startupError === null
@@ -74,10 +62,9 @@ export function startCoreHost(parts: CoreHostDeps): {
     });
   }
 
-  const updateMenu = (language: Language): void => showMenu(language, (item) => send("menu:chosen", { item }));
-  async function translateMenu(): Promise<void> {
-    const reply = (await sendCoreRequest("preferences:read", undefined)) as RequestReply<"preferences:read">;
-    if (reply.ok) updateMenu(reply.value.language);
+  async function initializeDesktop(): Promise<void> {
+    const preferences = (await sendCoreRequest("preferences:read", undefined)) as RequestReply<"preferences:read">;
+    if (preferences.ok) desktop.applyPreferences(preferences.value);
   }
 
   function start(): void {
@@ -91,27 +78,11 @@ export function startCoreHost(parts: CoreHostDeps): {
         settle(createUnavailableFailure());
       }
       if (stopped) return;
-      tray.doubt();
-      send("core:state", { state: "stopped" });
+      desktop.handleEvent("core:state", { state: "stopped" });
       setTimeout(() => !stopped && start(), restartMs);
       restartMs = Math.min(maxRestartMs, restartMs * 2);
     });
     child.postMessage({ kind: "start", parts: parts.core } satisfies MessageToCore);
-  }
-
-  const open = (): void => {
-    if (parts.window()?.isMinimized() === true) parts.window()?.restore();
-    parts.window()?.show();
-    parts.window()?.focus();
-  };
-  const tray = createTray(open);
-
-  /** Shows a notification even if the window has focus, because the user may be away or viewing another cluster. */
-  function notifyUser(alarm: EventPayload<"alarm:raised">): void {
-    showNotification(alarm, () => {
-      open();
-      send("cluster:wanted", { clusterId: alarm.clusterId });
-    });
   }
 
   async function handleCoreMessage(message: MessageToElectron): Promise<void> {
@@ -119,8 +90,8 @@ export function startCoreHost(parts: CoreHostDeps): {
       case "started":
         restartMs = firstRestartMs;
         startupError = null;
-        send("core:state", { state: "running" });
-        return translateMenu();
+        desktop.handleEvent("core:state", { state: "running" });
+        return initializeDesktop();
       case "failed":
         console.error(message.problem);
         startupError = message.problem;
@@ -131,11 +102,7 @@ export function startCoreHost(parts: CoreHostDeps): {
         waiting.delete(message.id);
         return;
       case "event":
-        if (message.name === "alarm:raised") notifyUser(message.payload as EventPayload<"alarm:raised">);
-        if (message.name === "attention:changed") tray.show(message.payload as EventPayload<"attention:changed">);
-        if (message.name === "preferences:changed")
-          updateMenu((message.payload as EventPayload<"preferences:changed">).language);
-        send(message.name, message.payload);
+        desktop.handleEvent(message.name, message.payload);
         return;
       case "ask-shell":
         postToCore({ kind: "shell-answer", id: message.id, answer: await handleShellRequest(message) });
@@ -143,18 +110,12 @@ export function startCoreHost(parts: CoreHostDeps): {
     }
   }
 
-  const shellHandlers: ElectronHandlers = {
-    ...keyStorageHandlers,
-    "choose-save-path": parts.chooseSavePath,
-    "choose-open-path": parts.chooseOpenPath,
-    "print-pdf": printPdf,
-  };
   async function handleShellRequest({
     ask,
     taken,
   }: Extract<MessageToElectron, { kind: "ask-shell" }>): Promise<ElectronResponse> {
     try {
-      const act: (given: never) => Promise<unknown> = shellHandlers[ask];
+      const act: (given: never) => Promise<unknown> = desktop.handlers[ask];
       return { ok: true, value: await act(taken as never) };
     } catch (error) {
       return { ok: false, problem: (error as Error).message };
@@ -163,7 +124,7 @@ export function startCoreHost(parts: CoreHostDeps): {
 
   // A destroyed frame has no URL and is treated as an unknown sender.
   const getSender = ({ senderFrame }: IpcMainInvokeEvent): IpcSender => ({
-    isWindow: senderFrame !== null && senderFrame === parts.window()?.webContents.mainFrame,
+    isWindow: senderFrame !== null && !window.isDestroyed() && senderFrame === window.webContents.mainFrame,
     url: senderFrame?.url ?? "",
   });
   ipcMain.handle(requestChannel, (event, name: unknown, argument: unknown) => {
@@ -172,7 +133,6 @@ export function startCoreHost(parts: CoreHostDeps): {
     return sendCoreRequest(name as RequestName, argument);
   });
   start();
-  updateMenu("en");
   return {
     power: (state) => postToCore({ kind: "power", state }),
     stop: async () => {

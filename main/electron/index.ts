@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { app, dialog, powerMonitor, type BrowserWindow } from "electron";
+import { app, powerMonitor } from "electron";
 import { version } from "../../package.json";
 import { findCliCommand } from "../cli/commands";
 import { findDataDirectory } from "../store/data-directory";
@@ -7,6 +7,8 @@ import { findNewerFormatFile } from "../store/newer-data";
 import { switchToTemporaryUserData, exitOnNewerData } from "./newer-data";
 import { runWithoutWindow } from "./command-line";
 import { startCoreHost } from "./core-host";
+import { createDesktop } from "./desktop";
+import { readLoginShellEnvironment } from "./login-shell";
 import { appOrigin, createWindow, lockSession, registerScheme } from "./window";
 import { openWindowStore } from "./window-store";
 
@@ -14,19 +16,15 @@ import { openWindowStore } from "./window-store";
 const buildDirectory = join(__dirname, "..");
 /** In development, `npm run dev` serves the renderer. An installed app loads only its bundled files. */
 const origin = (app.isPackaged ? undefined : process.env.ELECTRON_RENDERER_URL) ?? appOrigin;
-let window: BrowserWindow | null = null;
 
 // Chromium's sandbox does not work as root, so the start script passes --no-sandbox in that case. An installed app
 // never passes it.
 if (!app.commandLine.hasSwitch("no-sandbox")) app.enableSandbox();
 registerScheme();
 // Tests and the demo can override the data directory. An installed app always uses the user's default directory.
-app.setPath("userData", (app.isPackaged ? undefined : process.env.EVENKEEL_USER_DATA) ?? findDataDirectory());
-// A second instance only brings the existing window to the front. Its arguments are ignored.
-app.on("second-instance", () => {
-  if (window?.isMinimized() === true) window.restore();
-  window?.focus();
-});
+if (!app.isPackaged && process.env.EVENKEEL_USER_DATA !== undefined)
+  app.setPath("userData", process.env.EVENKEEL_USER_DATA);
+else if (process.platform !== "linux") app.setPath("userData", findDataDirectory());
 /** An unpackaged app receives its directory (".") as the first argument, so remove that argument. */
 const command = findCliCommand(
   process.argv.slice(1).filter((one) => app.isPackaged || one !== "."),
@@ -37,18 +35,24 @@ const newerDataError = findNewerFormatFile(dataDirectory);
 if (newerDataError !== null) switchToTemporaryUserData();
 if (command !== null) runWithoutWindow(join(buildDirectory, "main", "cli.cjs"), command, dataDirectory);
 else if (newerDataError !== null) void exitOnNewerData(newerDataError.sentence);
-else if (app.requestSingleInstanceLock()) void app.whenReady().then(startApp);
+else if (app.requestSingleInstanceLock()) void Promise.all([app.whenReady(), importLoginShellEnvironment()]).then(startApp);
 else app.quit();
 
 function startApp(): void {
   app.on("window-all-closed", () => app.quit());
   lockSession(join(buildDirectory, "renderer"));
+  // Windows attributes notifications by this ID. It must be the installer's `appId`.
+  if (process.platform === "win32") app.setAppUserModelId("org.evenkeel.Evenkeel");
+  const store = openWindowStore(dataDirectory);
+  const window = createWindow(join(buildDirectory, "preload", "index.cjs"), store, origin);
+  const desktop = createDesktop(window, store);
+  // Starting the app again, or a click on its Dock icon, only brings back the window. Arguments are ignored.
+  app.on("second-instance", desktop.open).on("activate", desktop.open);
   const coreHost = startCoreHost({
     corePath: join(buildDirectory, "main", "core-process.cjs"),
     origin,
-    window: () => window,
-    chooseSavePath,
-    chooseOpenPath,
+    window,
+    desktop,
     core: {
       userDataDirectory: app.getPath("userData"),
       version,
@@ -67,20 +71,14 @@ function startApp(): void {
     // event.
     void coreHost.stop().finally(() => setImmediate(() => app.quit()));
   });
-  window = createWindow(join(buildDirectory, "preload", "index.cjs"), openWindowStore(app.getPath("userData")), origin);
-  window.once("closed", () => (window = null));
 }
 
-async function chooseSavePath(suggestedName: string): Promise<string | null> {
-  if (window === null) return null;
-  const chosen = await dialog.showSaveDialog(window, { defaultPath: suggestedName });
-  return chosen.canceled || chosen.filePath === "" ? null : chosen.filePath;
-}
-
-async function chooseOpenPath(): Promise<string | null> {
-  if (window === null) return null;
-  // Show hidden files and use no extension filter, because inventories often have no extension and ssh_config is in a
-  // hidden directory.
-  const chosen = await dialog.showOpenDialog(window, { properties: ["openFile", "showHiddenFiles"] });
-  return chosen.canceled ? null : (chosen.filePaths[0] ?? null);
+/** A terminal sets `TERM`, and an app that was started from one has the shell's environment already. */
+async function importLoginShellEnvironment(): Promise<void> {
+  if (process.platform !== "darwin" || process.env.TERM !== undefined) return;
+  try {
+    Object.assign(process.env, await readLoginShellEnvironment(process.env.SHELL ?? "/bin/zsh", process.env, 10_000));
+  } catch (error) {
+    console.error(`The login shell's PATH and SSH agent are not used: ${(error as Error).message}`);
+  }
 }

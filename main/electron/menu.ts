@@ -1,63 +1,66 @@
-import { Menu, type MenuItemConstructorOptions as Item } from "electron";
+import type { MenuItemConstructorOptions as Item } from "electron";
 import type { EventPayload } from "../../contract/ipc/channels";
-import type { Language } from "../../contract/i18n/message";
-import en from "./menu.en.json";
-import zhCN from "./menu.zh-CN.json";
+import type { LabelCode, Translate } from "./labels";
 
 type MenuItemId = EventPayload<"menu:chosen">["item"];
 
-/** Menu labels are kept outside the core's message catalogue, so that the menus work even if the core cannot start. */
-const labels: Readonly<Record<Language, typeof en>> = { en, "zh-CN": zhCN };
+export interface MenuActions {
+  readonly choose: (item: MenuItemId) => void;
+  readonly showAbout: () => void;
+  readonly quit: () => void;
+}
 
-/**
- * Installs the application menu, without Electron's reload and developer tools items. On macOS, paste does not work
- * without a menu.
- */
-export function showMenu(language: Language, choose: (item: MenuItemId) => void): void {
-  const menuLabels = labels[language];
-  const createRoleItem = (role: keyof typeof en & Item["role"]): Item => ({ role, label: menuLabels[role] });
+const separator: Item = { type: "separator" };
+
+/** Builds the application menu in the platform's usual layout, without Electron's reload and developer tools items. */
+export function buildMenu(platform: NodeJS.Platform, t: Translate, actions: MenuActions): Item[] {
+  const isMac = platform === "darwin";
+  const createRoleItems = (...roles: (LabelCode & NonNullable<Item["role"]>)[]): Item[] =>
+    roles.map((role) => ({ role, label: t(role) }));
   /** The renderer handles these shortcuts itself, so the menu displays them without registering them. */
   const createAppItem = (item: MenuItemId, accelerator?: string): Item => ({
-    label: menuLabels[item],
-    click: () => choose(item),
+    label: t(item),
+    click: () => actions.choose(item),
     ...(accelerator !== undefined && { accelerator, registerAccelerator: false }),
   });
-  const separator: Item = { type: "separator" };
-  const menus: Item[] = [
-    { label: menuLabels.file, submenu: [createAppItem("settings"), separator, createRoleItem("quit")] },
-    {
-      label: menuLabels.edit,
-      submenu: [
-        createRoleItem("undo"),
-        createRoleItem("redo"),
-        separator,
-        createRoleItem("cut"),
-        createRoleItem("copy"),
-        createRoleItem("paste"),
-        createRoleItem("selectAll"),
-      ],
-    },
-    {
-      label: menuLabels.view,
-      submenu: [
-        createRoleItem("zoomIn"),
-        createRoleItem("zoomOut"),
-        createRoleItem("resetZoom"),
-        separator,
-        createRoleItem("togglefullscreen"),
-      ],
-    },
-    {
-      label: menuLabels.go,
-      submenu: [
-        createAppItem("back", "Alt+Left"),
-        createAppItem("forward", "Alt+Right"),
-        separator,
-        createAppItem("fleet"),
-        createAppItem("find", "CmdOrCtrl+K"),
-      ],
-    },
-    { label: menuLabels.help, submenu: [createAppItem("keys")] },
+  const about: Item = { label: t("about"), click: actions.showAbout };
+  const settings = createAppItem("settings", "CmdOrCtrl+,");
+  // Not the `quit` role, which would not ask during a recovery.
+  const quit: Item = { label: t("quit"), accelerator: "CmdOrCtrl+Q", click: actions.quit };
+  const edit: Item = {
+    label: t("edit"),
+    submenu: [...createRoleItems("undo", "redo"), separator, ...createRoleItems("cut", "copy", "paste", "selectAll")],
+  };
+  const view: Item = {
+    label: t("view"),
+    submenu: [...createRoleItems("zoomIn", "zoomOut", "resetZoom"), separator, ...createRoleItems("togglefullscreen")],
+  };
+  const go: Item = {
+    label: t("go"),
+    submenu: [
+      createAppItem("back", isMac ? "Cmd+[" : "Alt+Left"),
+      createAppItem("forward", isMac ? "Cmd+]" : "Alt+Right"),
+      separator,
+      createAppItem("fleet"),
+      createAppItem("find", "CmdOrCtrl+K"),
+    ],
+  };
+  if (!isMac)
+    return [
+      { label: t("file"), submenu: [settings, separator, quit] },
+      edit,
+      view,
+      go,
+      { label: t("help"), submenu: [createAppItem("keys"), separator, about] },
+    ];
+  const system = [...createRoleItems("services"), separator, ...createRoleItems("hide", "hideOthers", "unhide")];
+  return [
+    { label: "Evenkeel", submenu: [about, separator, settings, separator, ...system, separator, quit] },
+    { label: t("file"), submenu: createRoleItems("close") },
+    edit,
+    view,
+    go,
+    { role: "window", label: t("window"), submenu: [...createRoleItems("minimize", "zoom"), separator, ...createRoleItems("front")] },
+    { role: "help", label: t("help"), submenu: [createAppItem("keys")] },
   ];
-  Menu.setApplicationMenu(Menu.buildFromTemplate(menus));
 }

@@ -8,35 +8,41 @@ import type { WindowBounds } from "./window-bounds";
 export interface WindowStore {
   read(): unknown;
   write(place: WindowBounds): void;
+  /** Returns true if the user was told that closing the window leaves the app running. */
+  hasSeenTrayNotice(): boolean;
+  noteTrayNoticeSeen(): void;
 }
+
+type StoredWindow = Partial<Record<"format" | "place" | "hasSeenTrayNotice", unknown>>;
 
 /**
  * Opens the store for the window bounds. electron-store 11.0.2 throws on an unreadable file and ignores a full disk, so
  * it is used only for this expendable data. Important data must use a `Document`.
  */
 export function openWindowStore(directory: string): WindowStore {
-  const open = (): Store<{ format: number; place: unknown }> =>
-    new Store({ cwd: directory, name: "window", clearInvalidConfig: true });
+  const open = (): Store<StoredWindow> => new Store({ cwd: directory, name: "window", clearInvalidConfig: true });
+  function read(): StoredWindow {
+    try {
+      return open().store;
+    } catch (error) {
+      console.error(`The saved window position could not be read and was reset: ${(error as Error).message}`);
+      rmSync(join(directory, "window.json"), { force: true, recursive: true });
+      return {};
+    }
+  }
+  function update(change: (stored: StoredWindow) => StoredWindow): void {
+    try {
+      const store = open();
+      const stored = store.store;
+      if (readFormatVersion(stored) <= currentFormatVersion) store.set({ format: currentFormatVersion, ...change(stored) });
+    } catch (error) {
+      console.error(`The window position could not be saved: ${(error as Error).message}`);
+    }
+  }
   return {
-    read: () => {
-      try {
-        return open().get("place");
-      } catch (error) {
-        console.error(`The window's place is forgotten: ${(error as Error).message}`);
-        rmSync(join(directory, "window.json"), { force: true, recursive: true });
-        return null;
-      }
-    },
-    write: (place) => {
-      try {
-        const store = open();
-        const stored = store.store;
-        if (readFormatVersion(stored) > currentFormatVersion) return;
-        const { place: before } = stored;
-        store.set({ format: currentFormatVersion, place: { ...(isRecord(before) && before), ...place } });
-      } catch (error) {
-        console.error(`The window's place is not kept: ${(error as Error).message}`);
-      }
-    },
+    read: () => read().place,
+    write: (place) => update(({ place: before }) => ({ place: { ...(isRecord(before) && before), ...place } })),
+    hasSeenTrayNotice: () => read().hasSeenTrayNotice === true,
+    noteTrayNoticeSeen: () => update(() => ({ hasSeenTrayNotice: true })),
   };
 }

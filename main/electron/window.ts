@@ -108,7 +108,7 @@ function getNextZoomLevel(level: number, { type, control, meta, alt, key }: Inpu
   return key === "-" ? Math.max(-maxZoomLevel, level - zoomStep) : null;
 }
 
-/** Creates the main window, which is the app's only visible window. */
+/** Creates the app's only window, without showing it. */
 export function createWindow(preloadPath: string, store: WindowStore, origin: string): BrowserWindow {
   const areas = screen.getAllDisplays().map(({ workArea }) => workArea);
   const { isMaximized, ...bounds } = restoreWindowBounds(store.read(), areas);
@@ -133,9 +133,15 @@ export function createWindow(preloadPath: string, store: WindowStore, origin: st
     event.preventDefault();
     webContents.setZoomLevel(next);
   });
-  if (isMaximized) window.maximize();
-  window.on("close", () => store.write({ ...window.getNormalBounds(), isMaximized: window.isMaximized() }));
-  window.once("ready-to-show", () => window.show());
+  // Maximising shows a window, so it waits until the window is meant to be seen.
+  let isMaximizeDue = isMaximized;
+  window.once("show", () => {
+    if (isMaximizeDue) window.maximize();
+    isMaximizeDue = false;
+  });
+  window.on("close", () => {
+    store.write({ ...window.getNormalBounds(), isMaximized: isMaximizeDue || window.isMaximized() });
+  });
   const load = (): void => void window.loadURL(`${origin}/index.html`);
   // Reload the page if the renderer process exits. The core keeps running and supplies the state again.
   webContents.on("render-process-gone", () => setTimeout(() => !window.isDestroyed() && load(), reloadDelayMs));

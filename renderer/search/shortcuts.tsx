@@ -4,6 +4,7 @@ import { create } from "zustand";
 import { subscribeToEvent } from "../api";
 import { useTranslator } from "../i18n/translator";
 import { navigate } from "../state/store";
+import { isMac, modifierKey } from "./modifier-key";
 
 const LazySearchDialog = lazy(() => import("./search-dialog").then((file) => ({ default: file.SearchDialog })));
 
@@ -28,12 +29,13 @@ const shortcutActions = {
 };
 
 const shortcutHelp = [
-  ["Ctrl K", "ui/key.find"],
+  [`${modifierKey} K`, "ui/key.find"],
+  [`${modifierKey} ,`, "ui/settings"],
   ["/", "ui/key.filter"],
   ["?", "ui/key.help"],
-  ["Alt ←  Alt →", "ui/key.back"],
-  ["Ctrl +  Ctrl −  Ctrl 0", "ui/key.zoom"],
-  ["Alt", "ui/key.menu"],
+  [isMac ? "⌘ [  ⌘ ]" : "Alt ←  Alt →", "ui/key.back"],
+  [`${modifierKey} +  ${modifierKey} −  ${modifierKey} 0`, "ui/key.zoom"],
+  ...(isMac ? [] : [["Alt", "ui/key.menu"] as const]),
 ] as const;
 
 /** Registers the global keyboard shortcuts and renders the dialog that lists them. */
@@ -77,9 +79,13 @@ export function KeyboardShortcuts(): ReactElement {
 }
 
 function findShortcutAction(event: KeyboardEvent): (() => void) | null {
-  if ((event.ctrlKey || event.metaKey) && event.key.toLowerCase() === "k") return openSearch;
-  if (event.altKey && event.key === "ArrowLeft") return shortcutActions.back;
-  if (event.altKey && event.key === "ArrowRight") return shortcutActions.forward;
+  // On macOS, Ctrl+K and Alt with an arrow key edit text.
+  const hasModifier = isMac ? event.metaKey : event.ctrlKey;
+  if (hasModifier && event.key.toLowerCase() === "k") return openSearch;
+  if (hasModifier && event.key === ",") return shortcutActions.settings;
+  const [isHistoryKey, back, forward] = isMac ? [hasModifier, "[", "]"] : [event.altKey, "ArrowLeft", "ArrowRight"];
+  if (isHistoryKey && event.key === back) return shortcutActions.back;
+  if (isHistoryKey && event.key === forward) return shortcutActions.forward;
   if (event.key === "?" && !isEditableTarget(event.target)) return shortcutActions.keys;
   return null;
 }

@@ -10,6 +10,7 @@ import type { ReportFormat } from "../../contract/model/report";
 import type { RunRecord } from "../../contract/model/recovery";
 import type { Catalogue, Message } from "../../contract/i18n/message";
 import { subscribeToEvent, request } from "../api";
+import { useNotificationResult } from "./notification-result";
 import { serializeLastKnown, applyLastKnown } from "./last-known";
 import { pushRoute, subscribeToNavigation, replaceRoute, type Route } from "./route";
 import { reuseUnchangedParts, reuseUnchangedRows, type Fleet } from "./structural-sharing";
@@ -141,6 +142,7 @@ export async function initializeStore(): Promise<void> {
     if (useStore.getState().preferences.sounds !== true) return;
     void import("./alarm-sound").then(({ playAlertSound: sound }) => sound(kind));
   });
+  subscribeToEvent("notification:settled", (result) => useNotificationResult.setState({ result }));
   subscribeToEvent("core:state", ({ state }) => {
     useStore.setState({ isCoreRunning: state === "running" });
     if (state === "running") void loadState();

@@ -10,14 +10,15 @@ export interface LaunchedApp {
 }
 
 /** Starts the built app with the test's own user data directory and ssh_config. */
-export async function launchApp(userDataDirectory: string, sshConfigPath: string): Promise<LaunchedApp> {
+export async function launchApp(userDataDirectory: string, sshConfigPath: string, { args = [], env = {} }: { readonly args?: readonly string[]; readonly env?: Readonly<Record<string, string>> } = {}): Promise<LaunchedApp> {
   const app = await _electron.launch({
     executablePath: electronProgram(),
-    args: ["."],
+    args: [".", ...args],
     env: {
       ...(process.env as Record<string, string>),
       EVENKEEL_USER_DATA: userDataDirectory,
       EVENKEEL_SSH_CONFIG: sshConfigPath,
+      ...env,
     },
   });
   const page = await app.firstWindow();

@@ -25,7 +25,7 @@ export async function withPractice(
   const directory = mkdtempSync(join(tmpdir(), "evenkeel-practice-"));
   try {
     const target = await preparePractice(lab, engine, action, directory);
-    const { app, page } = await launchApp(directory, lab.sshConfigPath);
+    const { app, page } = await launchApp(directory, lab.sshConfigPath, { args: ["--quit-on-close"] });
     try {
       await navigateToPlan(page, getLabPassword(engine), target === null ? null : action);
       await use(page, target !== null);

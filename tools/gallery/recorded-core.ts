@@ -59,6 +59,7 @@ export const recordedHandlers: RequestHandlers = {
   "about:read": () => ({ version: "gallery", electron: "", engines: [] }),
   "catalogue:read": ({ language }) => ({ ...catalogues[language] }),
   "preferences:read": (_taken, { language, colours }) => ({ ...defaultPreferences, language, colours }),
+  "desktop:read": () => ({ hasTray: true, startAtLogin: "off" }),
   "alerts:list": () => [],
   "damage:read": () => [],
   "fleet:read": (_taken, options) =>

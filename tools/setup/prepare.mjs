@@ -33,7 +33,7 @@ const packages = {
   // Only CI installs these packages. Elsewhere, a test that needs a missing one is skipped with the reason.
   ci: [
     ...["postgresql", "ansible-core", "sudo", "zsh", "mksh", "fish", "tcsh", "busybox", "gnome-keyring", "dbus"],
-    ...["redis-server", "krb5-kdc", "krb5-admin-server", "krb5-user"],
+    ...["redis-server", "krb5-kdc", "krb5-admin-server", "krb5-user", "dbus-tests"],
   ],
   // Packages needed to build and run the lab. The lab hosts get their own packages in a root file system that the lab
   // builds. Software that Debian does not package, such as Kafka, comes from Maven Central.

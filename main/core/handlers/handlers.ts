@@ -8,6 +8,7 @@ import { createRediscoveryHandlers } from "./rediscover";
 import type { HandlerDeps } from "./handler-deps";
 import { createApplicationHandlers } from "./application";
 import { createCredentialHandlers } from "./credentials";
+import { createDesktopHandlers } from "./desktop";
 import { createHostHandlers } from "./hosts";
 import { createInventoryHandlers } from "./inventory";
 import { createReadingHandlers } from "./readings";
@@ -20,6 +21,7 @@ export function createHandlers(deps: HandlerDeps): Handlers {
   const editing: ClusterHandlerDeps = { ...deps, ...helpers };
   return {
     ...createApplicationHandlers(deps),
+    ...createDesktopHandlers(deps.core.shell.desktop),
     ...createInventoryHandlers(deps, helpers),
     ...createReadingHandlers(deps, helpers),
     ...createHostHandlers(deps, helpers),

@@ -1,4 +1,5 @@
 import type { EventName, EventPayload, RequestReply, RequestName, RequestInput } from "../../../contract/ipc/channels";
+import type { DesktopState } from "../../../contract/model/desktop";
 import type { KeyStorage } from "../../store/secrets";
 
 /**
@@ -31,6 +32,14 @@ export interface DesktopServices {
   chooseOpenPath(): Promise<string | null>;
   /** Renders HTML as a PDF. Null if no renderer is available, as in plain Node. */
   readonly printPdf: ((html: string) => Promise<Uint8Array>) | null;
+  /** Absent on the command line. */
+  readonly desktop?: DesktopIntegration;
+}
+
+export interface DesktopIntegration {
+  readState(): Promise<DesktopState>;
+  setStartAtLogin(isOn: boolean): Promise<DesktopState>;
+  sendTestNotification(): Promise<void>;
 }
 
 export interface CoreDeps {

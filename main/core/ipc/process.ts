@@ -51,6 +51,11 @@ function startCore(parts: Extract<MessageToCore, { kind: "start" }>["parts"]): v
         chooseSavePath: (suggestedName) => shell.ask("choose-save-path", suggestedName),
         chooseOpenPath: () => shell.ask("choose-open-path", null),
         printPdf: (html) => shell.ask("print-pdf", html),
+        desktop: {
+          readState: () => shell.ask("read-desktop", null),
+          setStartAtLogin: (isOn) => shell.ask("start-at-login", isOn),
+          sendTestNotification: () => shell.ask("test-notification", null),
+        },
       },
     });
     core.onEvent((name, payload) => sendToElectron({ kind: "event", name, payload }));

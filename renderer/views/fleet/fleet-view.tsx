@@ -8,6 +8,7 @@ import { useTranslator } from "../../i18n/translator";
 import { useClock } from "../../state/clock";
 import { ReportMenu } from "../../components/report-menu";
 import { useStore } from "../../state/store";
+import { FirstSteps } from "./first-steps";
 import { groupFleetByStatus } from "./fleet-model";
 import { FleetList } from "./fleet-list";
 import { FleetHeadline } from "./headline";
@@ -37,8 +38,8 @@ export function FleetView(): ReactElement {
           <FleetHeadline parts={parts} isRead={fleet !== null} />
           {fleet !== null && fleet.length > 0 && <FleetCounts fleet={fleet} />}
         </div>
-        <div className="row">
-          {fleet !== null && fleet.length > 0 && <ReportMenu clusterId={null} />}
+        {fleet !== null && fleet.length > 0 && <div className="row">
+          <ReportMenu clusterId={null} />
           <Button
             ref={importButton}
             variant="default"
@@ -48,15 +49,15 @@ export function FleetView(): ReactElement {
             {t("ui/import")}
           </Button>
           <Button
-            variant={fleet?.length === 0 ? "filled" : "default"}
+            variant="default"
             leftSection={<IconPlus size={16} aria-hidden />}
             onClick={() => setDialog("add")}
           >
             {t("ui/add")}
           </Button>
-        </div>
+        </div>}
       </div>
-      {fleet?.length === 0 && <p className="card pad">{t("ui/empty-help")}</p>}
+      {fleet?.length === 0 && <FirstSteps addCluster={() => setDialog("add")} importHosts={() => setDialog("import")} importButton={importButton} />}
       {cards.map((one) => (
         <IncidentCard key={one.clusterId} cluster={one} />
       ))}

@@ -1,8 +1,11 @@
-import { Group, Switch, TextInput } from "@mantine/core";
+import { Alert, Button, Group, Switch, Text, TextInput } from "@mantine/core";
 import type { ReactElement } from "react";
 import type { Preferences } from "../../../contract/model/preferences";
+import { request } from "../../api";
 import { useTranslator } from "../../i18n/translator";
 import { playAlertSound } from "../../state/alarm-sound";
+import { useNotificationResult } from "../../state/notification-result";
+import { unwrapReply } from "../../state/store";
 
 interface NotificationSettingsProps {
   readonly preferences: Preferences;
@@ -22,6 +25,7 @@ export function NotificationSettings({ preferences, change }: NotificationSettin
         checked={notifies}
         onChange={(event) => change({ notifies: event.currentTarget.checked })}
       />
+      {notifies && <NotificationTest />}
       <Switch
         label={t("ui/sounds")}
         checked={sounds}
@@ -53,6 +57,30 @@ export function NotificationSettings({ preferences, change }: NotificationSettin
             />
           ))}
         </Group>
+      )}
+    </>
+  );
+}
+
+function NotificationTest(): ReactElement {
+  const { t } = useTranslator();
+  const { result } = useNotificationResult();
+  return (
+    <>
+      <Group>
+        <Button variant="default" onClick={() => void unwrapReply(request("desktop:test-notification", undefined))}>
+          {t("ui/notifications.test")}
+        </Button>
+      </Group>
+      {result?.isShown === true && (
+        <Text size="sm" role="status">
+          {t("ui/notifications.accepted")}
+        </Text>
+      )}
+      {result?.isShown === false && (
+        <Alert color="orange" title={t("ui/notifications.failed")}>
+          {t("ui/notifications.failed-help")} {result.detail}
+        </Alert>
       )}
     </>
   );

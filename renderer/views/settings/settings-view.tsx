@@ -5,6 +5,7 @@ import { request } from "../../api";
 import { useTranslator } from "../../i18n/translator";
 import { unwrapReply, useStore } from "../../state/store";
 import { AlertSettings } from "../alerts/alert-settings";
+import { DesktopSettings } from "./desktop-settings";
 import { HelpSettings } from "./help-settings";
 import { HostKeysSettings } from "./host-keys-settings";
 import { SavedSecretsSettings } from "./saved-secrets-settings";
@@ -59,6 +60,7 @@ export function SettingsView(): ReactElement {
         disabled={preferences.readOnly}
         onChange={(event) => change({ automaticOff: event.currentTarget.checked ? undefined : true })}
       />
+      <DesktopSettings preferences={preferences} change={change} />
       <NotificationSettings preferences={preferences} change={change} />
       <AlertSettings />
       <HostKeysSettings />

@@ -1,0 +1,13 @@
+import { z } from "zod";
+
+/** What the desktop environment offers the app. */
+export const desktopStateSchema = z.object({
+  hasTray: z.boolean(),
+  /** `needs-approval`: macOS waits for the user's consent. `unavailable`: the app is not installed. */
+  startAtLogin: z.enum(["on", "off", "needs-approval", "unavailable"]),
+});
+export type DesktopState = z.infer<typeof desktopStateSchema>;
+
+/** Whether the system showed a notification. `detail` is the system's own error text, if it gave one. */
+export const notificationResultSchema = z.object({ isShown: z.boolean(), detail: z.string() });
+export type NotificationResult = z.infer<typeof notificationResultSchema>;

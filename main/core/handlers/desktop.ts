@@ -1,0 +1,21 @@
+import { createMessage } from "../../../contract/i18n/message";
+import { RequestError, type Handlers } from "../ipc/dispatch";
+import type { DesktopIntegration } from "../ipc/port";
+
+export function createDesktopHandlers(
+  desktop: DesktopIntegration | undefined,
+): Pick<Handlers, Extract<keyof Handlers, `desktop:${string}`>> {
+  async function askDesktop<T>(ask: (available: DesktopIntegration) => Promise<T>): Promise<T> {
+    if (desktop === undefined) throw new RequestError("unavailable", createMessage("request/no-desktop"));
+    try {
+      return await ask(desktop);
+    } catch (error) {
+      throw new RequestError("refused", createMessage("request/desktop-refused", { problem: (error as Error).message }));
+    }
+  }
+  return {
+    "desktop:read": () => askDesktop((one) => one.readState()),
+    "desktop:start-at-login": ({ isOn }) => askDesktop((one) => one.setStartAtLogin(isOn)),
+    "desktop:test-notification": () => askDesktop((one) => one.sendTestNotification()),
+  };
+}

@@ -1,0 +1,155 @@
+// Presents the core's state outside the page: in the menus, the tray, notifications and native dialogs.
+import { app, dialog, Menu, type BrowserWindow } from "electron";
+import { eventChannel } from "../../contract/ipc/channel-names";
+import type { EventName, EventPayload } from "../../contract/ipc/channels";
+import type { DesktopState, NotificationResult } from "../../contract/model/desktop";
+import { defaultPreferences } from "../../contract/model/preferences";
+import type { RunState } from "../../contract/model/recovery";
+import { version } from "../../package.json";
+import type { ElectronHandlers } from "../core/ipc/process-protocol";
+import { createFileDialogs } from "./file-dialogs";
+import { keyStorageHandlers } from "./key-storage";
+import { createTranslate } from "./labels";
+import { manageLifetime } from "./lifetime";
+import { buildMenu } from "./menu";
+import { showNotification } from "./notify";
+import { printPdf } from "./print";
+import { readStartAtLogin, setStartAtLogin, wasStartedAtLogin } from "./start-at-login";
+import { createTray } from "./tray";
+import type { WindowStore } from "./window-store";
+
+export interface Desktop {
+  readonly handlers: ElectronHandlers;
+  /** Shows the window and gives it the focus. */
+  readonly open: () => void;
+  /** Reacts to an event of the core and passes it on to the page. */
+  readonly handleEvent: (name: EventName, payload: unknown) => void;
+  readonly applyPreferences: (preferences: EventPayload<"preferences:changed">) => void;
+}
+
+/** The states in which the core is still sending or verifying steps. */
+const executingStates: readonly RunState[] = ["approved", "running", "verifying", "undoing"];
+
+export function createDesktop(window: BrowserWindow, store: WindowStore): Desktop {
+  let preferences = defaultPreferences;
+  let hasClusters = false;
+  let hasTrayStatus = false;
+  const clusterNameByRun = new Map<string, string>();
+  const t = createTranslate(() => preferences.language);
+
+  function send(name: EventName, payload: unknown): void {
+    if (!window.isDestroyed()) window.webContents.send(eventChannel, name, payload);
+  }
+  function open(): void {
+    if (window.isDestroyed()) return;
+    if (window.isMinimized()) window.restore();
+    window.show();
+    window.focus();
+  }
+  /** Does not take the focus, because the user may be typing elsewhere. */
+  function callAttention(): void {
+    if (window.isDestroyed() || window.isFocused()) return;
+    if (!window.isVisible()) window.showInactive();
+    window.flashFrame(true);
+  }
+
+  const quit = manageLifetime({
+    window,
+    store,
+    t,
+    open,
+    hasTray: () => tray.isVisible(),
+    // The demo passes this switch, because it ends with its window.
+    quitsOnClose: () => preferences.quitsOnClose === true || app.commandLine.hasSwitch("quit-on-close"),
+    hasClusters: () => hasClusters,
+    listRecoveringClusters: () => [...new Set(clusterNameByRun.values())],
+  });
+  const tray = createTray(open, quit);
+
+  function showUnknownStatus(): void {
+    tray.show({ level: "unknown", count: 0, title: t("tray.unknown"), open: t("open"), quit: t("quit") });
+  }
+  function showAbout(): void {
+    open();
+    const facts = { electron: process.versions.electron, directory: app.getPath("userData") };
+    const about = { title: t("about"), message: `Evenkeel ${version}`, detail: t("about.detail", facts) };
+    void dialog.showMessageBox(window, { type: "info", ...about, buttons: [t("about.close")] });
+  }
+  function choose(item: EventPayload<"menu:chosen">["item"]): void {
+    if (!window.isVisible()) open();
+    send("menu:chosen", { item });
+  }
+  function applyPreferences(changed: typeof preferences): void {
+    preferences = changed;
+    Menu.setApplicationMenu(Menu.buildFromTemplate(buildMenu(process.platform, t, { choose, showAbout, quit })));
+    if (!hasTrayStatus) showUnknownStatus();
+  }
+
+  function reportNotification(result: NotificationResult): void {
+    send("notification:settled", result);
+    if (!result.isShown) callAttention();
+  }
+  /** Shows a notification even if the window has focus, because the user may be away or viewing another cluster. */
+  function notifyUser(alarm: EventPayload<"alarm:raised">): void {
+    const openCluster = (): void => {
+      open();
+      send("cluster:wanted", { clusterId: alarm.clusterId });
+    };
+    showNotification(alarm, openCluster, reportNotification);
+  }
+
+  const listeners: { readonly [N in EventName]?: (payload: EventPayload<N>) => void } = {
+    "alarm:raised": notifyUser,
+    "preferences:changed": applyPreferences,
+    "fleet:changed": (fleet) => (hasClusters = fleet.length > 0),
+    "cluster:changed": () => (hasClusters = true),
+    // A prompt for a passphrase or a host key would expire unseen in a hidden window.
+    "question:raised": callAttention,
+    "attention:changed": (status) => {
+      hasTrayStatus = true;
+      tray.show(status);
+    },
+    "run:changed": ({ runId, state, clusterName }) => {
+      if (executingStates.includes(state)) clusterNameByRun.set(runId, clusterName);
+      else clusterNameByRun.delete(runId);
+    },
+    "core:state": ({ state }) => {
+      if (state === "running") return;
+      clusterNameByRun.clear();
+      hasTrayStatus = false;
+      showUnknownStatus();
+    },
+  };
+  const readState = async (): Promise<DesktopState> => ({ hasTray: await tray.isVisible(), startAtLogin: readStartAtLogin() });
+
+  async function showUnlessStartedInTray(): Promise<void> {
+    if (!(wasStartedAtLogin() && (await tray.isVisible()))) window.show();
+  }
+
+  applyPreferences(preferences);
+  window.on("focus", () => window.flashFrame(false));
+  window.once("ready-to-show", () => void showUnlessStartedInTray());
+  return {
+    open,
+    applyPreferences,
+    handleEvent: (name, payload) => {
+      const listener: ((given: never) => void) | undefined = listeners[name];
+      listener?.(payload as never);
+      send(name, payload);
+    },
+    handlers: {
+      ...keyStorageHandlers,
+      ...createFileDialogs(window),
+      "print-pdf": printPdf,
+      "read-desktop": readState,
+      "start-at-login": (isOn) => {
+        setStartAtLogin(isOn);
+        return readState();
+      },
+      "test-notification": () => {
+        showNotification({ title: "Evenkeel", body: t("test-notification") }, open, reportNotification);
+        return Promise.resolve(undefined);
+      },
+    },
+  };
+}

@@ -1,0 +1,14 @@
+import { formatMessage } from "../../contract/i18n/format-message";
+import type { Language } from "../../contract/i18n/message";
+import en from "./labels.en.json";
+import zhCN from "./labels.zh-CN.json";
+
+export type LabelCode = keyof typeof en;
+export type Translate = (code: LabelCode, facts?: Readonly<Record<string, string>>) => string;
+
+/** These texts are kept outside the core's catalogue, so that menus and dialogs work even if the core cannot start. */
+const labels: Readonly<Record<Language, typeof en>> = { en, "zh-CN": zhCN };
+
+export function createTranslate(getLanguage: () => Language): Translate {
+  return (code, facts = {}) => formatMessage(labels[getLanguage()], getLanguage(), { code, facts: { ...facts } });
+}

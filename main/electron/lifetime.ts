@@ -1,0 +1,102 @@
+// What closing the window and quitting do.
+import { app, dialog, type BrowserWindow, type MessageBoxOptions } from "electron";
+import type { Translate } from "./labels";
+import type { WindowStore } from "./window-store";
+
+export interface LifetimeDeps {
+  readonly window: BrowserWindow;
+  readonly store: WindowStore;
+  readonly t: Translate;
+  readonly open: () => void;
+  readonly hasTray: () => Promise<boolean>;
+  readonly quitsOnClose: () => boolean;
+  readonly hasClusters: () => boolean;
+  /** Returns the names of the clusters on which a recovery is being executed. */
+  readonly listRecoveringClusters: () => readonly string[];
+}
+
+/**
+ * Keeps the app running when its window is closed. Returns the function for a user's request to quit, which asks first
+ * during a recovery. `app.quit()` itself does not ask, because it also serves SIGTERM and the end of the session.
+ */
+export function manageLifetime(deps: LifetimeDeps): () => void {
+  const { window, store, t } = deps;
+  let isQuitting = false;
+  let isDeciding = false;
+
+  async function ask(options: MessageBoxOptions): Promise<number> {
+    deps.open();
+    return (await dialog.showMessageBox(window, { title: "Evenkeel", defaultId: 0, cancelId: 0, noLink: true, ...options })).response;
+  }
+
+  async function confirmAndQuit(): Promise<void> {
+    const clusters = deps.listRecoveringClusters();
+    if (clusters.length > 0) {
+      const choice = await ask({
+        type: "warning",
+        message: t("recovering.message", { clusters: clusters.join(", ") }),
+        detail: t("recovering.detail"),
+        buttons: [t("recovering.stay"), t("recovering.quit")],
+      });
+      if (choice === 0) return;
+    }
+    isQuitting = true;
+    app.quit();
+  }
+
+  async function closeToTray(): Promise<void> {
+    if (!store.hasSeenTrayNotice()) {
+      const choice = await ask({
+        type: "info",
+        message: t("tray.message"),
+        detail: t(process.platform === "darwin" ? "tray.detail-mac" : "tray.detail"),
+        buttons: [t("tray.stay"), t("quit")],
+      });
+      if (choice !== 0) return confirmAndQuit();
+      store.noteTrayNoticeSeen();
+    }
+    // Hiding a full-screen window leaves a black screen on macOS.
+    if (process.platform === "darwin" && window.isFullScreen())
+      window.once("leave-full-screen", () => window.hide()).setFullScreen(false);
+    else window.hide();
+  }
+
+  /** Without a tray, a hidden app could go on recovering clusters unnoticed, so the window stays in the task bar. */
+  async function closeWithoutTray(): Promise<void> {
+    if (!deps.hasClusters()) return confirmAndQuit();
+    const choice = await ask({
+      type: "question",
+      message: t("no-tray.message"),
+      detail: t("no-tray.detail"),
+      buttons: [t("no-tray.stay"), t("quit")],
+    });
+    return choice === 0 ? window.minimize() : confirmAndQuit();
+  }
+
+  async function handleClose(): Promise<void> {
+    if (deps.quitsOnClose()) return confirmAndQuit();
+    return (await deps.hasTray()) ? closeToTray() : closeWithoutTray();
+  }
+
+  /** Ignores a second click while a dialog is open. */
+  function decideOnce(decide: () => Promise<void>): void {
+    if (isDeciding) return;
+    isDeciding = true;
+    // Electron ignores app.quit() inside the event that was just cancelled.
+    setImmediate(() => void decide().catch(console.error).finally(() => (isDeciding = false)));
+  }
+
+  app.on("before-quit", (event) => {
+    // The Dock's Quit item arrives only as this event.
+    if (process.platform === "darwin" && !isQuitting && deps.listRecoveringClusters().length > 0) {
+      event.preventDefault();
+      decideOnce(confirmAndQuit);
+    } else isQuitting = true;
+  });
+  window.on("close", (event) => {
+    if (isQuitting) return;
+    event.preventDefault();
+    decideOnce(handleClose);
+  });
+  return () => decideOnce(confirmAndQuit);
+}

@@ -1,0 +1,66 @@
+import { Button, SimpleGrid, Stack, Text, Title } from "@mantine/core";
+import { IconFileImport, IconPlus } from "@tabler/icons-react";
+import { useEffect, useState, type ReactElement, type ReactNode, type Ref } from "react";
+import { request } from "../../api";
+import { useTranslator } from "../../i18n/translator";
+import { useStore } from "../../state/store";
+
+interface FirstStepsProps {
+  readonly addCluster: () => void;
+  readonly importHosts: () => void;
+  readonly importButton: Ref<HTMLButtonElement>;
+}
+
+/** The fleet page before any cluster is saved: the two ways to begin, and the supported engines. */
+export function FirstSteps({ addCluster, importHosts, importButton }: FirstStepsProps): ReactElement {
+  const { t, has } = useTranslator();
+  const isCoreRunning = useStore((state) => state.isCoreRunning);
+  const [engines, setEngines] = useState<readonly string[]>([]);
+  useEffect(() => {
+    // A core that is not running has its own banner, and the list is read again when it starts.
+    if (isCoreRunning)
+      void request("about:read", undefined).then((reply) => reply.ok && setEngines(reply.value.engines.map(({ engine }) => engine)));
+  }, [isCoreRunning]);
+  return (
+    <Stack maw={860}>
+      <SimpleGrid cols={2}>
+        <FirstStep title={t("ui/first-steps.host")} help={t("ui/empty-help")}>
+          <Button leftSection={<IconPlus size={16} aria-hidden />} onClick={addCluster}>
+            {t("ui/add")}
+          </Button>
+        </FirstStep>
+        <FirstStep title={t("ui/first-steps.list")} help={t("ui/first-steps.list-help")}>
+          <Button ref={importButton} variant="default" leftSection={<IconFileImport size={16} aria-hidden />} onClick={importHosts}>
+            {t("ui/import")}
+          </Button>
+        </FirstStep>
+      </SimpleGrid>
+      {engines.length > 0 && (
+        <Stack component="section" className="card pad" gap="xs">
+          <Title order={2} size="h4">
+            {t("ui/first-steps.engines")}
+          </Title>
+          <SimpleGrid component="ul" cols={3} verticalSpacing={4} m={0} pl="md">
+            {engines.map((engine) => (
+              <li key={engine}>{has(`${engine}/title`) ? t(`${engine}/title`) : engine}</li>
+            ))}
+          </SimpleGrid>
+        </Stack>
+      )}
+    </Stack>
+  );
+}
+
+function FirstStep({ title, help, children }: { readonly title: string; readonly help: string; readonly children: ReactNode }): ReactElement {
+  return (
+    <Stack component="section" className="card pad" gap="xs" align="start">
+      <Title order={2} size="h4">
+        {title}
+      </Title>
+      <Text size="sm" flex={1}>
+        {help}
+      </Text>
+      {children}
+    </Stack>
+  );
+}
