@@ -34,6 +34,11 @@ export function isHostAddress(text: string): boolean {
   );
 }
 
+/** Returns true for a line of words or of Chinese text, which is a title if it stands above a list of IP addresses. */
+export function isTitle(text: string): boolean {
+  return /^[\p{L}\p{N} ]+[:：]?$/u.test(text) && /\p{sc=Han}| /u.test(text);
+}
+
 /** Parses `[ssh://][user@]host[:port]`, where the host may be an IPv6 address in brackets. Returns null for anything else. */
 export function parseAddress(cell: string): SshAddress | null {
   if (cell.length > 400) return null;

@@ -6,8 +6,9 @@ import { maxHostRows, readHostTable, type TableRow } from "./table-hosts";
 import { ImportLimitError } from "./budget";
 
 const maxRows = maxHostRows + maxRowsBeforeHeadings + 1;
-/** The space separator matches any run of spaces or tabs, as in a table with aligned columns. */
-const separators = [",", ";", "\t", "|", "，", " "];
+/** In a table with aligned columns, one space stands for any run of blanks. Two allow single blanks inside a cell. */
+const blankRuns: Readonly<Partial<Record<string, RegExp>>> = { " ": /[ \t]+/g, "  ": /[ \t]{2,}|\t/g };
+const separators = [",", ";", "\t", "|", "，", " ", "  "];
 
 /**
  * Reads hosts from a delimited text file with RFC 4180 quoting. Throws `ImportLimitError` if the file has too many rows.
@@ -32,13 +33,20 @@ export function detectSeparator(text: string): { readonly separator: string; rea
       line
         .replaceAll('"', "")
         .trim()
-        .split(separator === " " ? /\s+/ : separator),
+        .split(blankRuns[separator] ?? separator),
     );
     // Ordinary text also contains spaces, so a space-separated line counts only if every word is a heading.
-    const counts = rows.map((cells) =>
-      separator === " " && countHeadings(cells) < cells.length ? 0 : countHeadings(cells),
-    );
-    const cellCount = separator === " " ? 0 : rows.reduce((sum, cells) => sum + cells.length, 0);
+    // Nor does an aligned comment, such as the one that many /etc/hosts files begin with.
+    // "IP Address" above single words is one heading.
+    const isText = (cells: readonly string[], below: readonly string[] | undefined): boolean =>
+      separator === " " ? countHeadings(cells) < cells.length || below?.length === 1 : separator === "  " && cells[0]?.startsWith("#") === true;
+    const counts = rows.map((cells, at) => (isText(cells, rows.slice(at + 1).find((next) => /\w/.test(next.join("")))) ? 0 : countHeadings(cells)));
+    // Without headings, blanks separate only if nothing else does and every line has as many words.
+    const isAligned = separator === " " && new Set(rows.filter(([first]) => first !== "").map(({ length }) => length)).size === 1;
+    const cellCount =
+      separator in blankRuns
+        ? Number(isAligned && (rows[0]?.length ?? 0) > 1) / 2
+        : rows.reduce((sum, cells) => sum + cells.length - 1, 0);
     return { separator, headingCount: Math.max(...counts), cellCount };
   });
   return candidates.reduce((best, one) =>
@@ -63,15 +71,16 @@ function splitRows(written: string, file: string, brokenRows: ImportProblem[]): 
   const declared = /^sep=(.)(?=\r?\n)/i.exec(written);
   const separator = declared?.[1] ?? detectSeparator(written).separator;
   const body = written.slice(declared?.[0].length ?? 0);
-  const text = separator === " " ? body.replace(/[ \t]+/g, " ").replace(/^ | $/gm, "") : body;
+  const blanks = blankRuns[separator];
+  const text = blanks === undefined ? body : body.replace(blanks, "\t").replace(/^[ \t]|[ \t]$/gm, "");
   const parsed: unknown = parse(text, {
     to: maxRows + 1,
-    delimiter: separator,
+    delimiter: blanks === undefined ? separator : "\t",
     // A file edited by several programs may mix all three line endings.
     record_delimiter: ["\r\n", "\n", "\r"],
     info: true,
     relax_column_count: true,
-    trim: separator !== "\t" && separator !== " ",
+    trim: separator !== "\t" && blanks === undefined,
     skip_empty_lines: true,
     // Spreadsheets export empty rows that contain only spaces and separators.
     skip_records_with_empty_values: true,

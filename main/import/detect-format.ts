@@ -1,7 +1,7 @@
 import { isIP } from "node:net";
 import { basename, extname } from "node:path";
 import type { ImportFormat } from "../../contract/model/hosts";
-import { parseAddress } from "./address";
+import { isTitle, parseAddress } from "./address";
 import { detectSeparator } from "./csv-hosts";
 import { splitNodeSets } from "./node-set";
 import { listContentLines, psshLinePattern } from "./plain-lists";
@@ -30,7 +30,9 @@ export function detectFormat(path: string, text: string): Exclude<ImportFormat, 
   if ([".yml", ".yaml", ".json"].includes(extension)) return "ansible-yaml";
   if (/^(?:config|ssh_config)$/.test(basename(path))) return "ssh-config";
   if (lines.length === 0 || lines.some((line) => line.includes("="))) return "ansible-ini";
-  if (lines.filter(isEtcHostsLine).length > lines.length / 2) return "etc-hosts";
+  if (lines.filter(isEtcHostsLine).length > lines.length / 2) return repeatsNames(lines) ? "csv" : "etc-hosts";
+  const isAboveIps = lines.slice(1).filter((line) => isIP(line) !== 0).length > (lines.length - 1) / 2;
+  if (isAboveIps && (isTitle(first) || /^(?:ip|address|host(?:name)?s?)$/i.test(first))) return "csv";
   if (isClushGroups(lines)) return "clush-groups";
   if (lines.some((line) => psshLinePattern.test(line))) return "host-list";
   if (lines.some((line) => line.includes(separator)) && lines.some(mixesColumns)) return "csv";
@@ -45,7 +47,7 @@ function isYamlStart(line: string): boolean {
 
 function isClushGroups(lines: readonly string[]): boolean {
   const isGroup = (line: string): boolean =>
-    /^[\w.-]+:(?:$|\s+[\w@])/.test(line) && !/^(?:hosts|children|vars|plugin):/.test(line);
+    /^[\w.-]+:(?:$|\s+["']?[\w@])/.test(line) && !/^(?:hosts|children|vars|plugin):/.test(line);
   return lines.every(isGroup) && lines.some((line) => !line.endsWith(":"));
 }
 
@@ -54,6 +56,12 @@ function isEtcHostsLine(line: string): boolean {
   return (
     isIP(address) !== 0 && names.length > 0 && names.every((name) => /^[\w.-]*[a-z][\w.-]*$/i.test(name.slice(0, 255)))
   );
+}
+
+/** `192.0.2.11 root` looks like a line of /etc/hosts, but there the second word differs from host to host. */
+function repeatsNames(lines: readonly string[]): boolean {
+  const names = lines.map((line) => line.split(/\s+/)[1]);
+  return lines.every((line) => /^(?!127\.|0\.)\d+\./.test(line)) && new Set(names).size <= names.length / 2;
 }
 
 /**

@@ -56,8 +56,11 @@ export const psshLinePattern = /^([^\s@,;]+:\d+)\s+([A-Za-z_][\w-]*)$/;
  */
 export function readHostList(text: string, file: string): ParsedHosts {
   const expand = createExpander();
-  const rows = listContentLines(text).flatMap((line) => {
-    const [, address, user] = psshLinePattern.exec(line.text) ?? [];
+  const lines = listContentLines(text);
+  // Once one line names a user after its port, the second word of every line is a user.
+  const pattern = lines.some((line) => psshLinePattern.test(line.text)) ? /^([^\s@,;]+)\s+([A-Za-z_][\w-]*)$/ : psshLinePattern;
+  const rows = lines.flatMap((line) => {
+    const [, address, user] = pattern.exec(line.text) ?? [];
     return expand(user === undefined ? splitNodeSets(line.text) : [`${user}@${address}`], { file, line: line.number });
   });
   return collectHosts([...new Map(rows.map((row) => [JSON.stringify("host" in row ? row.host : row), row])).values()]);
@@ -86,12 +89,17 @@ export function readEtcHosts(text: string, file: string): ParsedHosts {
 export function readClushGroups(text: string, file: string): ParsedHosts {
   const expand = createExpander();
   const unreadable: ImportProblem[] = [];
-  const definitions = new Map<string, { readonly sets: readonly string[]; readonly at: FilePosition }>();
+  const definitions = new Map<string, { readonly sets: string[]; readonly at: FilePosition }>();
   for (const line of listContentLines(text)) {
     const at = { file, line: line.number };
     const [, group, sets = ""] = /^([\w.-]+):(.*)$/.exec(line.text) ?? [];
     if (group === undefined || /[!&^]/.test(sets)) unreadable.push(createImportProblem(at, "import/clush-line"));
-    else definitions.set(group, { sets: splitNodeSets(sets), at });
+    else {
+      // In groups.yaml the nodes may be quoted, and several sources may define one group.
+      const known = definitions.get(group) ?? { sets: [], at };
+      for (const set of splitNodeSets(sets.trim().replace(/^(["'])(.*)\1$/, "$2"))) known.sets.push(set);
+      definitions.set(group, known);
+    }
   }
   const hosts = new Map<string, ImportedHost>();
   for (const group of definitions.keys()) {

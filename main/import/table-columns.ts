@@ -30,10 +30,10 @@ const headingPatterns: readonly (readonly [ColumnKind, rank: number, RegExp])[] 
     /^(?:private|public|internal|external|primary|management|mgmt|node|lan|内网|外网|私网|公网|私有|管理|业务|节点)(?:ip(?:v[46])?(?:address|地址)?|address|地址)$/,
   ],
   ["user", 3, /^(?:ansible(?:ssh)?user|(?:ssh|login|登录)(?:user(?:name)?|用户名?|[账帐][号户]))$/],
-  ["user", 2, /^(?:user(?:name)?|用户名?)$/],
-  ["user", 1, /^(?:login|[账帐][号户]|登录名)$/],
-  ["port", 3, /^(?:ansible(?:ssh)?port|ssh(?:port|端口号?)|登录端口)$/],
-  ["port", 2, /^(?:port(?:number)?|端口号?)$/],
+  ["user", 2, /^(?:user(?:name|id)?|用户名?|使用者(?:名称)?)$/],
+  ["user", 1, /^(?:login(?:name|id)?|[账帐][号户]|登录名)$/],
+  ["port", 3, /^(?:ansible(?:ssh)?port|ssh(?:port(?:number|no)?|端口号?)|(?:登录|远程|连接)端口号?)$/],
+  ["port", 2, /^(?:port(?:number|no|nr)?|端口号?|连接埠)$/],
   [
     "key",
     2,
@@ -50,10 +50,39 @@ function normalizeHeading(heading: string): string {
     .replace(/\([^)]*\)|[\s_.*:#-]/g, "");
 }
 
+/** The traditional forms of the characters in the patterns, each followed by its simplified form. */
+const simplifiedForms = new Map("機机 稱称 別别 務务 節节 點点 內内 網网 戶户 帳帐 號号 連连 組组 鑰钥".split(" ").map((pair) => [pair[0], pair[1]]));
+
+/** A heading may have alternatives, as in `主机名/Hostname` or `Host or IP`. They must all mean the same, or a host. */
 function matchHeading(heading: string): { readonly kind: ColumnKind; readonly rank: number } | null {
-  const simple = normalizeHeading(heading);
-  const found = headingPatterns.find(([, , pattern]) => pattern.test(simple));
-  return found === undefined ? null : { kind: found[0], rank: found[1] };
+  const parts = normalizeCell(heading.slice(0, 100)).replace(/\([^)]*\)/g, "");
+  const whole = findPattern(parts);
+  if (whole !== undefined) return { kind: whole[0], rank: whole[1] };
+  const found = parts.split(/[/\n或]| or |(?<=\p{sc=Han}) (?=[a-z])/iu).map(findPattern);
+  const [first] = found;
+  if (first === undefined) return null;
+  if (found.every((one) => one?.[0] === first[0])) return { kind: first[0], rank: first[1] };
+  return found.every((one) => one?.[0] === "host" || one?.[0] === "address") ? { kind: "host", rank: 2 } : null;
+}
+
+function findPattern(heading: string): (typeof headingPatterns)[number] | undefined {
+  const simple = normalizeHeading(heading).replace(/\p{sc=Han}/gu, (one) => simplifiedForms.get(one) ?? one);
+  return headingPatterns.find(([, , pattern]) => pattern.test(simple));
+}
+
+/**
+ * Returns the columns that hold IP addresses under a heading that only suggests it, such as `Service IP` or
+ * `IP-Adresse`. The heading of a single column may be anything.
+ */
+export function findIpColumns(headings: readonly string[], rows: readonly (readonly string[])[]): readonly number[] {
+  // These addresses belong to something other than the host's operating system.
+  const isOfOtherDevice = /ipmi|bmc|ilo|drac|oob|vip|virtual|floating|gateway|dns|mask|带外|网关|虚拟?ip|浮动|掩码/i;
+  return headings.flatMap((heading, index) => {
+    const isCandidate = headings.length === 1 || (/ip|adress|address|地址|位址/i.test(heading) && !isOfOtherDevice.test(heading));
+    if (!isCandidate) return [];
+    const filled = rows.map((cells) => cells[index]?.trim() ?? "").filter((cell) => cell !== "");
+    return filled.filter((cell) => isIP(parseAddress(cell)?.host ?? "") !== 0).length > filled.length / 2 ? [index] : [];
+  });
 }
 
 function findChoice(choices: readonly ColumnChoice[], heading: string, index: number): ColumnMeaning | undefined {
@@ -103,8 +132,8 @@ export interface ColumnAssignment {
   readonly rivals: readonly number[];
 }
 
-/** Assigns a meaning to each column. The user's choices take precedence over the headings. */
-export function assignColumns(names: readonly string[], choices: readonly ColumnChoice[]): ColumnAssignment {
+/** Assigns a meaning to each column. The user's choices take precedence over the headings, and those over `ipColumns`. */
+export function assignColumns(names: readonly string[], choices: readonly ColumnChoice[], ipColumns: readonly number[]): ColumnAssignment {
   const meanings = names.map((): ColumnMeaning => "ignore");
   const claims = names.flatMap((name, index) => {
     const chosen = findChoice(choices, name, index);
@@ -128,6 +157,11 @@ export function assignColumns(names: readonly string[], choices: readonly Column
     claims.filter(({ kind, index }) => kind === "host" && meanings[index] === "ignore");
   for (const meaning of ["name", "address"] as const)
     if (!meanings.includes(meaning)) assignMeaning(meaning, listFreeHosts());
+  if (!meanings.includes("address")) {
+    const isFree = (index: number): boolean =>
+      meanings[index] === "ignore" && findChoice(choices, names[index] ?? "", index) === undefined;
+    assignMeaning("address", ipColumns.filter(isFree).map((index) => ({ kind: "address", rank: 0, index })));
+  }
   // A `Host` column is ambiguous if the table also has a name column and an address column.
   const third = listFreeHosts().find(({ index }) => normalizeHeading(names[index] ?? "") === "host");
   if (third !== undefined && choices.length === 0)

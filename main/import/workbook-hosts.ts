@@ -1,6 +1,6 @@
 import type { ColumnChoice } from "../../contract/model/hosts";
 import { createFailedImport, createImportProblem, type ParsedHosts } from "./parse-result";
-import { findHeadingRow } from "./table-columns";
+import { countHeadings, findHeadingRow, maxRowsBeforeHeadings } from "./table-columns";
 import { readHostTable, type TableRow } from "./table-hosts";
 import { ImportLimitError } from "./budget";
 
@@ -40,7 +40,11 @@ export async function readWorkbookHosts(
         choices,
       ) >= 0,
   );
-  const [chosen = sheets[0], ...others] = tables;
+  // A cover sheet often has a cell such as "Name", but no second heading beside it.
+  const hasSeveralHeadings = ({ rows }: Sheet): boolean =>
+    rows.slice(0, maxRowsBeforeHeadings + 1).some(({ cells }) => countHeadings(cells, choices) > 1);
+  const chosen = tables.find(hasSeveralHeadings) ?? tables[0] ?? sheets[0];
+  const others = tables.filter((sheet) => sheet !== chosen);
   const found = readHostTable(chosen?.rows ?? [], file, choices);
   const skipped = others.map(({ name }) =>
     createImportProblem(filePosition, "import/sheet-not-read", { sheet: name, read: chosen?.name ?? "" }),

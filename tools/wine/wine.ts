@@ -46,6 +46,8 @@ export function toWindowsPath(path: string): string {
 
 export function createWindowsAccount(): WindowsAccount {
   installOnce();
+  // Wine's services inherit the output of whichever program starts them, so they are started here and kept running.
+  execFileSync("sh", ["-c", "wineserver -p300; wine cmd /c exit"], { env: wineEnvironment, stdio: "ignore" });
   const home = mkdtempSync(join(prefix, "drive_c/users/evenkeel-"));
   const windowsHome = `C:\\users\\${basename(home)}`;
   let started = 0;
