@@ -157,7 +157,8 @@ export function assignColumns(names: readonly string[], choices: readonly Column
     claims.filter(({ kind, index }) => kind === "host" && meanings[index] === "ignore");
   for (const meaning of ["name", "address"] as const)
     if (!meanings.includes(meaning)) assignMeaning(meaning, listFreeHosts());
-  if (!meanings.includes("address")) {
+  // If not even the name was understood, the user and port were not either, and the user should assign the columns.
+  if (!meanings.includes("address") && (meanings.includes("name") || names.length === 1)) {
     const isFree = (index: number): boolean =>
       meanings[index] === "ignore" && findChoice(choices, names[index] ?? "", index) === undefined;
     assignMeaning("address", ipColumns.filter(isFree).map((index) => ({ kind: "address", rank: 0, index })));

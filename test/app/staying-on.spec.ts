@@ -36,7 +36,7 @@ async function startTray() {
   const name = "org.kde.StatusNotifierWatcher";
   const options = { env: { ...process.env, ...env } };
   daemons.push(spawn("dbus-test-tool", ["echo", "--session", `--name=${name}`], options));
-  await expect.poll(() => spawnSync("dbus-send", ["--print-reply", `--dest=${name}`, "/", "a.b"], options).status).toBe(0);
+  await expect.poll(() => spawnSync("dbus-send", ["--print-reply", `--dest=${name}`, "/", "org.example.Ping"], options).status).toBe(0);
 }
 
 /** Starts the app. Its native dialogs are recorded, and answered with their first button unless a test says otherwise. */
@@ -100,7 +100,7 @@ test("closing the window quits in the demo, and if the user turned background mo
 
   const { app, page } = await start();
   await page.keyboard.press("Control+,");
-  await page.getByText("Keep monitoring in the background").click();
+  await page.getByRole("switch", { name: /Keep monitoring/ }).click();
   await expect(page.getByRole("switch", { name: /Keep monitoring/ })).not.toBeChecked();
   await expectExit(app, () => closeWindow(app));
 });
@@ -123,10 +123,10 @@ test("Settings turns start at login on and off, and warns if a notification is n
   await page.getByRole("navigation").getByRole("button", { name: "Settings" }).click();
   await expect(page.getByText("This desktop has no tray")).toBeVisible();
   const entry = join(directory, "config/autostart/evenkeel.desktop");
-  await page.getByText("Start at login").click();
+  await page.getByRole("switch", { name: /Start at login/ }).click();
   await expect(page.getByRole("switch", { name: /Start at login/ })).toBeChecked();
   expect(readFileSync(entry, "utf8")).toMatch(/^Exec=.+ --hidden$/m);
-  await page.getByText("Start at login").click();
+  await page.getByRole("switch", { name: /Start at login/ }).click();
   await expect(page.getByRole("switch", { name: /Start at login/ })).not.toBeChecked();
   expect(existsSync(entry)).toBe(false);
 
