@@ -66,7 +66,12 @@ export function SideBar(): ReactElement {
       </div>
       <div className="side-foot">
         {hasNotificationFailed && wantsNotifications && (
-          <button type="button" className="to" style={{ color: "var(--degraded-text)" }} onClick={() => navigate({ kind: "settings" })}>
+          <button
+            type="button"
+            className="to"
+            style={{ color: "var(--degraded-text)" }}
+            onClick={() => navigate({ kind: "settings" })}
+          >
             <IconBellOff size={16} aria-hidden />
             {t("ui/notifications.failed")}
           </button>

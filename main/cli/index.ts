@@ -42,8 +42,7 @@ async function main(): Promise<void> {
   const { runCommand } = await import("./command");
   const exitCode = await runCommand(process.argv.slice(2), {
     version,
-    standardDirectory:
-      process.env.EVENKEEL_USER_DATA ?? findDataDirectory(),
+    standardDirectory: process.env.EVENKEEL_USER_DATA ?? findDataDirectory(),
     out: (line) => void process.stdout.write(`${line}\n`),
     err: (line) => void errorOutput.write(`${line}\n`),
     write: (bytes) => void process.stdout.write(bytes),

@@ -120,7 +120,10 @@ export function createDesktop(window: BrowserWindow, store: WindowStore): Deskto
       showUnknownStatus();
     },
   };
-  const readState = async (): Promise<DesktopState> => ({ hasTray: await tray.isVisible(), startAtLogin: readStartAtLogin() });
+  const readState = async (): Promise<DesktopState> => ({
+    hasTray: await tray.isVisible(),
+    startAtLogin: readStartAtLogin(),
+  });
 
   async function showUnlessStartedInTray(): Promise<void> {
     if (!(wasStartedAtLogin() && (await tray.isVisible()))) window.show();

@@ -3,12 +3,16 @@ import { app, dialog, type BrowserWindow } from "electron";
 import type { ElectronHandlers } from "../core/ipc/process-protocol";
 
 /** Since Electron 43 a dialog always starts in Downloads, so each of these returns to the directory it was last used in. */
-export function createFileDialogs(window: BrowserWindow): Pick<ElectronHandlers, "choose-save-path" | "choose-open-path"> {
+export function createFileDialogs(
+  window: BrowserWindow,
+): Pick<ElectronHandlers, "choose-save-path" | "choose-open-path"> {
   let saveDirectory = "";
   let openDirectory = app.getPath("home");
   return {
     "choose-save-path": async (suggestedName) => {
-      const { canceled, filePath } = await dialog.showSaveDialog(window, { defaultPath: join(saveDirectory, suggestedName) });
+      const { canceled, filePath } = await dialog.showSaveDialog(window, {
+        defaultPath: join(saveDirectory, suggestedName),
+      });
       if (canceled || filePath === "") return null;
       saveDirectory = dirname(filePath);
       return filePath;
@@ -16,7 +20,10 @@ export function createFileDialogs(window: BrowserWindow): Pick<ElectronHandlers,
     "choose-open-path": async () => {
       // No extension filter, because inventories often have none. On Linux the dialog's own setting (Ctrl+H) decides
       // whether hidden files are shown.
-      const chosen = await dialog.showOpenDialog(window, { defaultPath: openDirectory, properties: ["openFile", "showHiddenFiles"] });
+      const chosen = await dialog.showOpenDialog(window, {
+        defaultPath: openDirectory,
+        properties: ["openFile", "showHiddenFiles"],
+      });
       const path = chosen.canceled ? undefined : chosen.filePaths[0];
       if (path === undefined) return null;
       openDirectory = dirname(path);

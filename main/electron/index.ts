@@ -35,7 +35,8 @@ const newerDataError = findNewerFormatFile(dataDirectory);
 if (newerDataError !== null) switchToTemporaryUserData();
 if (command !== null) runWithoutWindow(join(buildDirectory, "main", "cli.cjs"), command, dataDirectory);
 else if (newerDataError !== null) void exitOnNewerData(newerDataError.sentence);
-else if (app.requestSingleInstanceLock()) void Promise.all([app.whenReady(), importLoginShellEnvironment()]).then(startApp);
+else if (app.requestSingleInstanceLock())
+  void Promise.all([app.whenReady(), importLoginShellEnvironment()]).then(startApp);
 else app.quit();
 
 function startApp(): void {

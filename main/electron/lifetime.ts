@@ -26,7 +26,9 @@ export function manageLifetime(deps: LifetimeDeps): () => void {
 
   async function ask(options: MessageBoxOptions): Promise<number> {
     deps.open();
-    return (await dialog.showMessageBox(window, { title: "Evenkeel", defaultId: 0, cancelId: 0, noLink: true, ...options })).response;
+    return (
+      await dialog.showMessageBox(window, { title: "Evenkeel", defaultId: 0, cancelId: 0, noLink: true, ...options })
+    ).response;
   }
 
   async function confirmAndQuit(): Promise<void> {
@@ -83,7 +85,12 @@ export function manageLifetime(deps: LifetimeDeps): () => void {
     if (isDeciding) return;
     isDeciding = true;
     // Electron ignores app.quit() inside the event that was just cancelled.
-    setImmediate(() => void decide().catch(console.error).finally(() => (isDeciding = false)));
+    setImmediate(
+      () =>
+        void decide()
+          .catch(console.error)
+          .finally(() => (isDeciding = false)),
+    );
   }
 
   app.on("before-quit", (event) => {

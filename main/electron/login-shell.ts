@@ -14,11 +14,17 @@ export function readLoginShellEnvironment(
 ): Promise<Record<string, string>> {
   // Shell files may print anything, so markers surround the values. This syntax is valid in sh, fish and csh.
   const marker = randomUUID();
-  const script = [...importedNames.map((name) => `echo ${marker}; /usr/bin/printenv ${name}`), `echo ${marker}`].join("; ");
+  const script = [...importedNames.map((name) => `echo ${marker}; /usr/bin/printenv ${name}`), `echo ${marker}`].join(
+    "; ",
+  );
   // csh accepts -l only as its sole option.
   const options = basename(shell).endsWith("csh") ? ["-i", "-c"] : ["-i", "-l", "-c"];
   return new Promise((resolve, reject) => {
-    const child = spawn(shell, [...options, script], { env: environment, stdio: ["ignore", "pipe", "ignore"], detached: true });
+    const child = spawn(shell, [...options, script], {
+      env: environment,
+      stdio: ["ignore", "pipe", "ignore"],
+      detached: true,
+    });
     const timer = setTimeout(() => {
       child.kill("SIGKILL");
       fail(new Error(`${shell} did not answer within ${timeoutMs} ms`));

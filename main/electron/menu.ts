@@ -60,7 +60,11 @@ export function buildMenu(platform: NodeJS.Platform, t: Translate, actions: Menu
     edit,
     view,
     go,
-    { role: "window", label: t("window"), submenu: [...createRoleItems("minimize", "zoom"), separator, ...createRoleItems("front")] },
+    {
+      role: "window",
+      label: t("window"),
+      submenu: [...createRoleItems("minimize", "zoom"), separator, ...createRoleItems("front")],
+    },
     { role: "help", label: t("help"), submenu: [createAppItem("keys")] },
   ];
 }

@@ -25,5 +25,8 @@ export function setStartAtLogin(isOn: boolean): void {
 
 /** macOS passes no arguments to a login item. */
 export function wasStartedAtLogin(): boolean {
-  return app.commandLine.hasSwitch(hiddenSwitch) || (process.platform === "darwin" && app.getLoginItemSettings().wasOpenedAtLogin);
+  return (
+    app.commandLine.hasSwitch(hiddenSwitch) ||
+    (process.platform === "darwin" && app.getLoginItemSettings().wasOpenedAtLogin)
+  );
 }

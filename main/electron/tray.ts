@@ -18,7 +18,11 @@ export function createTray(open: () => void, quit: () => void): AppTray {
     show: ({ level, count, title, ...labels }) => {
       // The menu bar of macOS shows an image at its own size, and is too low for 32 points.
       const scaleFactor = process.platform === "darwin" ? 2 : 1;
-      const image = nativeImage.createFromBitmap(drawTrayIcon(level, count), { width: iconSize, height: iconSize, scaleFactor });
+      const image = nativeImage.createFromBitmap(drawTrayIcon(level, count), {
+        width: iconSize,
+        height: iconSize,
+        scaleFactor,
+      });
       try {
         if (tray === null) {
           tray = new Tray(image);

@@ -34,7 +34,8 @@ export function openWindowStore(directory: string): WindowStore {
     try {
       const store = open();
       const stored = store.store;
-      if (readFormatVersion(stored) <= currentFormatVersion) store.set({ format: currentFormatVersion, ...change(stored) });
+      if (readFormatVersion(stored) <= currentFormatVersion)
+        store.set({ format: currentFormatVersion, ...change(stored) });
     } catch (error) {
       console.error(`The window position could not be saved: ${(error as Error).message}`);
     }

@@ -39,10 +39,20 @@ export function detectSeparator(text: string): { readonly separator: string; rea
     // Nor does an aligned comment, such as the one that many /etc/hosts files begin with.
     // "IP Address" above single words is one heading.
     const isText = (cells: readonly string[], below: readonly string[] | undefined): boolean =>
-      separator === " " ? countHeadings(cells) < cells.length || below?.length === 1 : separator === "  " && cells[0]?.startsWith("#") === true;
-    const counts = rows.map((cells, at) => (isText(cells, rows.slice(at + 1).find((next) => /\w/.test(next.join("")))) ? 0 : countHeadings(cells)));
+      separator === " "
+        ? countHeadings(cells) < cells.length || below?.length === 1
+        : separator === "  " && cells[0]?.startsWith("#") === true;
+    const counts = rows.map((cells, at) =>
+      isText(
+        cells,
+        rows.slice(at + 1).find((next) => /\w/.test(next.join(""))),
+      )
+        ? 0
+        : countHeadings(cells),
+    );
     // Without headings, blanks separate only if nothing else does and every line has as many words.
-    const isAligned = separator === " " && new Set(rows.filter(([first]) => first !== "").map(({ length }) => length)).size === 1;
+    const isAligned =
+      separator === " " && new Set(rows.filter(([first]) => first !== "").map(({ length }) => length)).size === 1;
     const cellCount =
       separator in blankRuns
         ? Number(isAligned && (rows[0]?.length ?? 0) > 1) / 2

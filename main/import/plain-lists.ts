@@ -58,7 +58,9 @@ export function readHostList(text: string, file: string): ParsedHosts {
   const expand = createExpander();
   const lines = listContentLines(text);
   // Once one line names a user after its port, the second word of every line is a user.
-  const pattern = lines.some((line) => psshLinePattern.test(line.text)) ? /^([^\s@,;]+)\s+([A-Za-z_][\w-]*)$/ : psshLinePattern;
+  const pattern = lines.some((line) => psshLinePattern.test(line.text))
+    ? /^([^\s@,;]+)\s+([A-Za-z_][\w-]*)$/
+    : psshLinePattern;
   const rows = lines.flatMap((line) => {
     const [, address, user] = pattern.exec(line.text) ?? [];
     return expand(user === undefined ? splitNodeSets(line.text) : [`${user}@${address}`], { file, line: line.number });

@@ -51,7 +51,9 @@ function normalizeHeading(heading: string): string {
 }
 
 /** The traditional forms of the characters in the patterns, each followed by its simplified form. */
-const simplifiedForms = new Map("機机 稱称 別别 務务 節节 點点 內内 網网 戶户 帳帐 號号 連连 組组 鑰钥".split(" ").map((pair) => [pair[0], pair[1]]));
+const simplifiedForms = new Map(
+  "機机 稱称 別别 務务 節节 點点 內内 網网 戶户 帳帐 號号 連连 組组 鑰钥".split(" ").map((pair) => [pair[0], pair[1]]),
+);
 
 /** A heading may have alternatives, as in `主机名/Hostname` or `Host or IP`. They must all mean the same, or a host. */
 function matchHeading(heading: string): { readonly kind: ColumnKind; readonly rank: number } | null {
@@ -78,10 +80,13 @@ export function findIpColumns(headings: readonly string[], rows: readonly (reado
   // These addresses belong to something other than the host's operating system.
   const isOfOtherDevice = /ipmi|bmc|ilo|drac|oob|vip|virtual|floating|gateway|dns|mask|带外|网关|虚拟?ip|浮动|掩码/i;
   return headings.flatMap((heading, index) => {
-    const isCandidate = headings.length === 1 || (/ip|adress|address|地址|位址/i.test(heading) && !isOfOtherDevice.test(heading));
+    const isCandidate =
+      headings.length === 1 || (/ip|adress|address|地址|位址/i.test(heading) && !isOfOtherDevice.test(heading));
     if (!isCandidate) return [];
     const filled = rows.map((cells) => cells[index]?.trim() ?? "").filter((cell) => cell !== "");
-    return filled.filter((cell) => isIP(parseAddress(cell)?.host ?? "") !== 0).length > filled.length / 2 ? [index] : [];
+    return filled.filter((cell) => isIP(parseAddress(cell)?.host ?? "") !== 0).length > filled.length / 2
+      ? [index]
+      : [];
   });
 }
 
@@ -133,7 +138,11 @@ export interface ColumnAssignment {
 }
 
 /** Assigns a meaning to each column. The user's choices take precedence over the headings, and those over `ipColumns`. */
-export function assignColumns(names: readonly string[], choices: readonly ColumnChoice[], ipColumns: readonly number[]): ColumnAssignment {
+export function assignColumns(
+  names: readonly string[],
+  choices: readonly ColumnChoice[],
+  ipColumns: readonly number[],
+): ColumnAssignment {
   const meanings = names.map((): ColumnMeaning => "ignore");
   const claims = names.flatMap((name, index) => {
     const chosen = findChoice(choices, name, index);
@@ -161,7 +170,10 @@ export function assignColumns(names: readonly string[], choices: readonly Column
   if (!meanings.includes("address") && (meanings.includes("name") || names.length === 1)) {
     const isFree = (index: number): boolean =>
       meanings[index] === "ignore" && findChoice(choices, names[index] ?? "", index) === undefined;
-    assignMeaning("address", ipColumns.filter(isFree).map((index) => ({ kind: "address", rank: 0, index })));
+    assignMeaning(
+      "address",
+      ipColumns.filter(isFree).map((index) => ({ kind: "address", rank: 0, index })),
+    );
   }
   // A `Host` column is ambiguous if the table also has a name column and an address column.
   const third = listFreeHosts().find(({ index }) => normalizeHeading(names[index] ?? "") === "host");

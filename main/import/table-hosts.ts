@@ -10,7 +10,13 @@ import type {
 import { isTitle, normalizeCell, parseAddress } from "./address";
 import { isHostName, buildLogin } from "./ansible-hosts";
 import { createFailedImport, createImportProblem, type ParsedHosts, type FilePosition } from "./parse-result";
-import { assignColumns, findHeadingRow, findIpColumns, findUnmatchedColumnChoice, guessColumnChoices } from "./table-columns";
+import {
+  assignColumns,
+  findHeadingRow,
+  findIpColumns,
+  findUnmatchedColumnChoice,
+  guessColumnChoices,
+} from "./table-columns";
 
 export interface TableRow {
   readonly cells: readonly string[];
@@ -38,7 +44,10 @@ export function readHostTable(
         body.map(({ cells }) => cells),
         headings.length,
       );
-  const ipColumns = findIpColumns(headings, body.slice(0, 100).map(({ cells }) => cells));
+  const ipColumns = findIpColumns(
+    headings,
+    body.slice(0, 100).map(({ cells }) => cells),
+  );
   const { meanings, rivals } = assignColumns(headings, given.length > 0 ? given : guessed, ipColumns);
   const columns = meanings.map((meaning, index) => describeColumn(headings[index] ?? "", meaning, body, index));
   const refuse = (why: ImportProblem): ParsedHosts => ({ ...createFailedImport(why), columns });
@@ -88,7 +97,12 @@ function splitHeadings(
   // A header row with unrecognized headings can still be detected, because only the rows below it contain IP addresses.
   const hasIp = ({ cells }: TableRow): boolean => cells.some((cell) => isIP(parseAddress(cell)?.host ?? "") !== 0);
   const [first, second] = rows;
-  const isUnknownHeading = first && second && (countFilled(first) > 1 || isTitle(first.cells[0] ?? "")) && !hasIp(first) && rows.slice(1, 10).every(hasIp);
+  const isUnknownHeading =
+    first &&
+    second &&
+    (countFilled(first) > 1 || isTitle(first.cells[0] ?? "")) &&
+    !hasIp(first) &&
+    rows.slice(1, 10).every(hasIp);
   const at = known < 0 && isUnknownHeading ? 0 : known;
   const body = rows.slice(at + 1);
   const head = rows[at];

@@ -23,7 +23,10 @@ export function findDataDirectory(
   const { platform, homeDirectory, environment } = account;
   const paths = platform === "win32" ? win32 : posix;
   const locate = (variable: string | undefined, ...belowHome: string[]): string =>
-    paths.join(variable === undefined || variable === "" ? paths.join(homeDirectory, ...belowHome) : variable, "Evenkeel");
+    paths.join(
+      variable === undefined || variable === "" ? paths.join(homeDirectory, ...belowHome) : variable,
+      "Evenkeel",
+    );
   const xdg = locate(environment.XDG_CONFIG_HOME, ".config");
   if (platform !== "win32" && platform !== "darwin") return xdg;
   const standard =

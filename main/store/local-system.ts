@@ -21,7 +21,8 @@ export function createLocalSystem(platform: NodeJS.Platform): LocalSystem {
   let machineId: string | null = null;
   return {
     platform,
-    readMachineId: () => (platform === "darwin" ? (machineId ??= queryMacHardwareId()) : isLinux ? readSystemdId() : null),
+    readMachineId: () =>
+      platform === "darwin" ? (machineId ??= queryMacHardwareId()) : isLinux ? readSystemdId() : null,
     readBootId: () => (isLinux ? (readFileOrNull("/proc/sys/kernel/random/boot_id")?.trim() ?? null) : null),
     readUptimeSeconds: uptime,
     readStartTicks: (pid) => (isLinux ? readStartTicks(pid) : null),

@@ -10,7 +10,11 @@ export interface LaunchedApp {
 }
 
 /** Starts the built app with the test's own user data directory and ssh_config. */
-export async function launchApp(userDataDirectory: string, sshConfigPath: string, { args = [], env = {} }: { readonly args?: readonly string[]; readonly env?: Readonly<Record<string, string>> } = {}): Promise<LaunchedApp> {
+export async function launchApp(
+  userDataDirectory: string,
+  sshConfigPath: string,
+  { args = [], env = {} }: { readonly args?: readonly string[]; readonly env?: Readonly<Record<string, string>> } = {},
+): Promise<LaunchedApp> {
   const app = await _electron.launch({
     executablePath: electronProgram(),
     args: [".", ...args],

@@ -20,8 +20,12 @@ let daemons: ChildProcess[];
 test.beforeEach(async () => {
   directory = mkdtempSync(join(tmpdir(), "evenkeel-staying-"));
   writeFileSync(join(directory, "ssh_config"), "");
-  const policy = '<policy context="default"><allow own="*"/><allow send_destination="*"/><allow receive_sender="*"/></policy>';
-  writeFileSync(join(directory, "bus.conf"), `<busconfig><listen>unix:path=${directory}/bus</listen>${policy}</busconfig>`);
+  const policy =
+    '<policy context="default"><allow own="*"/><allow send_destination="*"/><allow receive_sender="*"/></policy>';
+  writeFileSync(
+    join(directory, "bus.conf"),
+    `<busconfig><listen>unix:path=${directory}/bus</listen>${policy}</busconfig>`,
+  );
   const bus = spawn("dbus-daemon", [`--config-file=${directory}/bus.conf`, "--nofork", "--print-address"]);
   daemons = [bus];
   await once(bus.stdout, "data");
@@ -36,7 +40,9 @@ async function startTray() {
   const name = "org.kde.StatusNotifierWatcher";
   const options = { env: { ...process.env, ...env } };
   daemons.push(spawn("dbus-test-tool", ["echo", "--session", `--name=${name}`], options));
-  await expect.poll(() => spawnSync("dbus-send", ["--print-reply", `--dest=${name}`, "/", "org.example.Ping"], options).status).toBe(0);
+  await expect
+    .poll(() => spawnSync("dbus-send", ["--print-reply", `--dest=${name}`, "/", "org.example.Ping"], options).status)
+    .toBe(0);
 }
 
 /** Starts the app. Its native dialogs are recorded, and answered with their first button unless a test says otherwise. */
@@ -55,7 +61,8 @@ async function start(args: string[] = [], sshConfigPath = join(directory, "ssh_c
   return { app, page, dialogs, readDialogs: () => dialogs.evaluate(({ shown }) => shown) };
 }
 
-const isVisible = (app: ElectronApplication) => app.evaluate(({ BrowserWindow }) => BrowserWindow.getAllWindows()[0]!.isVisible());
+const isVisible = (app: ElectronApplication) =>
+  app.evaluate(({ BrowserWindow }) => BrowserWindow.getAllWindows()[0]!.isVisible());
 const closeWindow = (app: ElectronApplication) =>
   app.evaluate(({ BrowserWindow }) => void setTimeout(() => BrowserWindow.getAllWindows()[0]!.close()));
 const chooseMenuItem = (app: ElectronApplication, label: string) =>
@@ -113,7 +120,9 @@ test("without a tray the window is shown even at login, and closing it quits an 
   expect(await findAccessibilityProblems(page)).toEqual([]);
   await saveScreenshot(page, "first-steps");
   await chooseMenuItem(app, "About Evenkeel");
-  await expect.poll(readDialogs).toEqual([expect.stringMatching(new RegExp(`^Evenkeel \\d.*Apache-2.0.*${directory}`, "s"))]);
+  await expect
+    .poll(readDialogs)
+    .toEqual([expect.stringMatching(new RegExp(`^Evenkeel \\d.*Apache-2.0.*${directory}`, "s"))]);
   await expectExit(app, () => closeWindow(app));
 });
 
@@ -147,7 +156,9 @@ test("quitting asks first during a recovery, and closing the window asks first i
     const switchOver = page.getByRole("button", { name: "Switch over to keel-2", exact: true });
     await switchOver.click();
     await page.getByLabel("Confirmation").pressSequentially("demo");
-    const corePid = await app.evaluate((electron) => electron.app.getAppMetrics().find(({ name }) => name === "Evenkeel core")!.pid);
+    const corePid = await app.evaluate(
+      (electron) => electron.app.getAppMetrics().find(({ name }) => name === "Evenkeel core")!.pid,
+    );
     await switchOver.click();
     // Suspending the core keeps the recovery running for as long as the test needs.
     await expect.poll(() => lab.isRunning("keel-1"), { intervals: [20], timeout: 60_000 }).toBe(false);

@@ -67,7 +67,10 @@ async function runInteractiveDemo(lab: EmbeddedCluster, directory: string): Prom
   );
   const root = process.getuid?.() === 0 ? ["--no-sandbox"] : [];
   const environment = { ...process.env, EVENKEEL_USER_DATA: directory, EVENKEEL_SSH_CONFIG: lab.sshConfigPath };
-  const app = spawn(electronProgram(), [".", "--quit-on-close", ...root], { stdio: ["ignore", "inherit", "inherit"], env: environment });
+  const app = spawn(electronProgram(), [".", "--quit-on-close", ...root], {
+    stdio: ["ignore", "inherit", "inherit"],
+    env: environment,
+  });
   const keys = createInterface({ input: process.stdin });
   keys.on("line", (line) => injectTypedFault(lab, line.trim()));
   const end = (): void => void app.kill();

@@ -20,8 +20,9 @@ export function buildPackageCommand(program, args) {
 
 /** Returns the file and the arguments that run npm: the one that started this script, or else the one beside Node. */
 export function buildNpmCommand(args) {
-  const script = [process.env.npm_execpath ?? "", join(dirname(process.execPath), "node_modules/npm/bin/npm-cli.js")].find(
-    (path) => basename(path) === "npm-cli.js" && existsSync(path),
-  );
+  const script = [
+    process.env.npm_execpath ?? "",
+    join(dirname(process.execPath), "node_modules/npm/bin/npm-cli.js"),
+  ].find((path) => basename(path) === "npm-cli.js" && existsSync(path));
   return script === undefined ? ["npm", [...args]] : [process.execPath, [script, ...args]];
 }

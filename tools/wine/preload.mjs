@@ -17,7 +17,8 @@ fs.openSync = (path, flags = "r", mode) => {
   return handle;
 };
 fs.ftruncateSync = (handle, length) => {
-  if (appendsByHandle.get(handle)) throw Object.assign(new Error("EPERM: ftruncate while appending"), { code: "EPERM" });
+  if (appendsByHandle.get(handle))
+    throw Object.assign(new Error("EPERM: ftruncate while appending"), { code: "EPERM" });
   real.truncate(handle, length);
 };
 syncBuiltinESMExports();

@@ -67,7 +67,11 @@ export function createWindowsAccount(): WindowsAccount {
       });
       closeSync(output);
       const readOutput = (): string => readFileSync(outputPath, "utf8");
-      return { child, readOutput, ended: once(child, "exit").then(([exitCode]) => ({ exitCode, output: readOutput() })) };
+      return {
+        child,
+        readOutput,
+        ended: once(child, "exit").then(([exitCode]) => ({ exitCode, output: readOutput() })),
+      };
     },
     remove: () => {
       // The first command fails if the server has already exited.

@@ -10,7 +10,10 @@ export function createDesktopHandlers(
     try {
       return await ask(desktop);
     } catch (error) {
-      throw new RequestError("refused", createMessage("request/desktop-refused", { problem: (error as Error).message }));
+      throw new RequestError(
+        "refused",
+        createMessage("request/desktop-refused", { problem: (error as Error).message }),
+      );
     }
   }
   return {

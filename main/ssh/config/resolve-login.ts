@@ -3,7 +3,14 @@ import { escapeInvisibleChars } from "../../../contract/logic/escape-invisible";
 import { SshError } from "../ssh-error";
 import { needsFinalPass, selectBlocks } from "./block-index";
 import { parseProxyJump, parseSshPort } from "./jump-hops";
-import { expandHome, getDefaultAgent, getSystemSshPath, isWindowsNullDevice, normaliseAgentPath, type LocalEnvironment } from "./local-environment";
+import {
+  expandHome,
+  getDefaultAgent,
+  getSystemSshPath,
+  isWindowsNullDevice,
+  normaliseAgentPath,
+  type LocalEnvironment,
+} from "./local-environment";
 import { evaluateMatchCriteria, matchesPatternList, type MatchContext } from "./match-criteria";
 import type { ResolvedLogin, SystemSshKeyword, SystemSshRequirement } from "./resolved-login";
 import { parseSshSeconds } from "./setting-problem";
@@ -127,7 +134,10 @@ function resolveHop(config: SshConfig, login: Login, context: JumpContext): Reso
     identitiesOnly: login.identityFile !== undefined || isOn(one("identitiesonly")),
     identityAgent: resolveAgentSocket(one("identityagent"), desktop, expand),
     userKnownHostsFiles: files("userknownhostsfile", ["~/.ssh/known_hosts", "~/.ssh/known_hosts2"]),
-    globalKnownHostsFiles: files("globalknownhostsfile", ["ssh_known_hosts", "ssh_known_hosts2"].map((name) => getSystemSshPath(name, desktop))),
+    globalKnownHostsFiles: files(
+      "globalknownhostsfile",
+      ["ssh_known_hosts", "ssh_known_hosts2"].map((name) => getSystemSshPath(name, desktop)),
+    ),
     hostKeyAlias: one("hostkeyalias"),
     strictHostKeyChecking: parseStrictHostKeyChecking(one("stricthostkeychecking")),
     revokedHostKeysFiles: files("revokedhostkeys", []),
@@ -206,7 +216,9 @@ function resolveAgentSocket(
 ): string | null {
   if (value === null || value === "SSH_AUTH_SOCK") return getDefaultAgent(desktop);
   if (value === "none") return null;
-  return value.startsWith("$") ? (desktop.environment[value.slice(1)] ?? null) : normaliseAgentPath(expand(value), desktop);
+  return value.startsWith("$")
+    ? (desktop.environment[value.slice(1)] ?? null)
+    : normaliseAgentPath(expand(value), desktop);
 }
 
 function getLoginKey({ host, user = "", port = 0 }: Login): string {

@@ -65,7 +65,9 @@ const maxConfigBytes = 16 * 2 ** 20;
  * given.
  */
 export function listConfigFiles(path: string | null, desktop: LocalEnvironment): readonly string[] {
-  return path === null ? [join(desktop.homeDirectory, ".ssh", "config"), getSystemSshPath("ssh_config", desktop)] : [path];
+  return path === null
+    ? [join(desktop.homeDirectory, ".ssh", "config"), getSystemSshPath("ssh_config", desktop)]
+    : [path];
 }
 
 /**

@@ -19,7 +19,9 @@ export function FirstSteps({ addCluster, importHosts, importButton }: FirstSteps
   useEffect(() => {
     // A core that is not running has its own banner, and the list is read again when it starts.
     if (isCoreRunning)
-      void request("about:read", undefined).then((reply) => reply.ok && setEngines(reply.value.engines.map(({ engine }) => engine)));
+      void request("about:read", undefined).then(
+        (reply) => reply.ok && setEngines(reply.value.engines.map(({ engine }) => engine)),
+      );
   }, [isCoreRunning]);
   return (
     <Stack maw={860}>
@@ -30,7 +32,12 @@ export function FirstSteps({ addCluster, importHosts, importButton }: FirstSteps
           </Button>
         </FirstStep>
         <FirstStep title={t("ui/first-steps.list")} help={t("ui/first-steps.list-help")}>
-          <Button ref={importButton} variant="default" leftSection={<IconFileImport size={16} aria-hidden />} onClick={importHosts}>
+          <Button
+            ref={importButton}
+            variant="default"
+            leftSection={<IconFileImport size={16} aria-hidden />}
+            onClick={importHosts}
+          >
             {t("ui/import")}
           </Button>
         </FirstStep>
@@ -51,7 +58,15 @@ export function FirstSteps({ addCluster, importHosts, importButton }: FirstSteps
   );
 }
 
-function FirstStep({ title, help, children }: { readonly title: string; readonly help: string; readonly children: ReactNode }): ReactElement {
+function FirstStep({
+  title,
+  help,
+  children,
+}: {
+  readonly title: string;
+  readonly help: string;
+  readonly children: ReactNode;
+}): ReactElement {
   return (
     <Stack component="section" className="card pad" gap="xs" align="start">
       <Title order={2} size="h4">

@@ -38,26 +38,30 @@ export function FleetView(): ReactElement {
           <FleetHeadline parts={parts} isRead={fleet !== null} />
           {fleet !== null && fleet.length > 0 && <FleetCounts fleet={fleet} />}
         </div>
-        {fleet !== null && fleet.length > 0 && <div className="row">
-          <ReportMenu clusterId={null} />
-          <Button
-            ref={importButton}
-            variant="default"
-            leftSection={<IconFileImport size={16} aria-hidden />}
-            onClick={() => setDialog("import")}
-          >
-            {t("ui/import")}
-          </Button>
-          <Button
-            variant="default"
-            leftSection={<IconPlus size={16} aria-hidden />}
-            onClick={() => setDialog("add")}
-          >
-            {t("ui/add")}
-          </Button>
-        </div>}
+        {fleet !== null && fleet.length > 0 && (
+          <div className="row">
+            <ReportMenu clusterId={null} />
+            <Button
+              ref={importButton}
+              variant="default"
+              leftSection={<IconFileImport size={16} aria-hidden />}
+              onClick={() => setDialog("import")}
+            >
+              {t("ui/import")}
+            </Button>
+            <Button variant="default" leftSection={<IconPlus size={16} aria-hidden />} onClick={() => setDialog("add")}>
+              {t("ui/add")}
+            </Button>
+          </div>
+        )}
       </div>
-      {fleet?.length === 0 && <FirstSteps addCluster={() => setDialog("add")} importHosts={() => setDialog("import")} importButton={importButton} />}
+      {fleet?.length === 0 && (
+        <FirstSteps
+          addCluster={() => setDialog("add")}
+          importHosts={() => setDialog("import")}
+          importButton={importButton}
+        />
+      )}
       {cards.map((one) => (
         <IncidentCard key={one.clusterId} cluster={one} />
       ))}

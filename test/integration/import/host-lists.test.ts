@@ -219,14 +219,39 @@ describe("lists that are easily misread", () => {
     ["an unknown heading above IP addresses", "Hostname;IP-Adresse;Port No.;User ID\npg1;198.51.100.7;2200;dba", one],
     ["the address of a management controller", "Hostname,IPMI IP,User\npg1,198.51.100.7,dba", ["pg1=dba@pg1"]],
     ["a column of names or addresses", "Hostname/IP,User\npg1,dba", ["pg1=dba@pg1"]],
-    ["aligned headings of several words", "Host Name  IP Address    SSH Port  User\n-----  -----\npg1        198.51.100.7  2200      dba", one],
-    ["/etc/hosts with aligned headings in a comment", "# IP address  Hostname\n127.0.0.1  localhost\n198.51.100.7  pg1\n", plain],
+    [
+      "aligned headings of several words",
+      "Host Name  IP Address    SSH Port  User\n-----  -----\npg1        198.51.100.7  2200      dba",
+      one,
+    ],
+    [
+      "/etc/hosts with aligned headings in a comment",
+      "# IP address  Hostname\n127.0.0.1  localhost\n198.51.100.7  pg1\n",
+      plain,
+    ],
     ["a name and an address", "pg1 198.51.100.7\n", plain],
     ["a title above addresses", "数据库服务器\n198.51.100.7\n", ["198.51.100.7=198.51.100.7"]],
     ["a heading above addresses", "IP Address\n198.51.100.7\n", ["198.51.100.7=198.51.100.7"]],
     ["pssh lines with and without a port", "pg1:2200 dba\npg2 dba\n", ["pg1=dba@pg1:2200", "pg2=dba@pg2"]],
-    ["ClusterShell's groups.yaml", "roles:\n  db: 'pg[1-2]'\nracks:\n  r1: \"pg1\"\n", ["pg1=pg1[db,r1]", "pg2=pg2[db]"]],
-    ["a cover sheet", createWorkbook({ Cover: [["Name", "Assets"], ["Version", 3]], Hosts: [["Host", "IP"], ["pg1", "198.51.100.7"]] }), plain],
+    [
+      "ClusterShell's groups.yaml",
+      "roles:\n  db: 'pg[1-2]'\nracks:\n  r1: \"pg1\"\n",
+      ["pg1=pg1[db,r1]", "pg2=pg2[db]"],
+    ],
+    [
+      "a cover sheet",
+      createWorkbook({
+        Cover: [
+          ["Name", "Assets"],
+          ["Version", 3],
+        ],
+        Hosts: [
+          ["Host", "IP"],
+          ["pg1", "198.51.100.7"],
+        ],
+      }),
+      plain,
+    ],
   ])("reads %s", async (_what, content, hosts) => {
     expect(await read({ hosts: content })).toMatchObject({ hosts, errors: [] });
   });
@@ -239,7 +264,13 @@ describe("lists that are easily misread", () => {
   it("does not take a list of addresses and users for /etc/hosts", async () => {
     const files = { hosts: "198.51.100.7 dba\n198.51.100.8 dba\n" };
     expect(await read(files)).toMatchObject({ hosts: [], errors: ["csv-no-name"] });
-    const columns = [{ column: "1", meaning: "address" }, { column: "2", meaning: "user" }];
-    expect((await read(files, { columns })).hosts).toEqual(["198.51.100.7=dba@198.51.100.7", "198.51.100.8=dba@198.51.100.8"]);
+    const columns = [
+      { column: "1", meaning: "address" },
+      { column: "2", meaning: "user" },
+    ];
+    expect((await read(files, { columns })).hosts).toEqual([
+      "198.51.100.7=dba@198.51.100.7",
+      "198.51.100.8=dba@198.51.100.8",
+    ]);
   });
 });

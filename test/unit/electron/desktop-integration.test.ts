@@ -44,11 +44,24 @@ it("the autostart entry quotes its program, and counts as off if the desktop dis
 
 it("the menus of macOS have the standard items and Cmd keys", () => {
   const ignore = () => undefined;
-  const menus = buildMenu("darwin", createTranslate(() => "en"), { choose: ignore, showAbout: ignore, quit: ignore });
+  const menus = buildMenu(
+    "darwin",
+    createTranslate(() => "en"),
+    { choose: ignore, showAbout: ignore, quit: ignore },
+  );
   expect(menus.map(({ label }) => label)).toEqual(["Evenkeel", "File", "Edit", "View", "Go", "Window", "Help"]);
   const items = menus.flatMap(({ submenu }) => submenu as Electron.MenuItemConstructorOptions[]);
   expect(items.map(({ role, accelerator, label }) => role ?? accelerator ?? label)).toEqual(
-    expect.arrayContaining(["About Evenkeel", "hide", "close", "minimize", "paste", "CmdOrCtrl+,", "CmdOrCtrl+Q", "Cmd+["]),
+    expect.arrayContaining([
+      "About Evenkeel",
+      "hide",
+      "close",
+      "minimize",
+      "paste",
+      "CmdOrCtrl+,",
+      "CmdOrCtrl+Q",
+      "Cmd+[",
+    ]),
   );
 });
 

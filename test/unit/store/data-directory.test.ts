@@ -3,7 +3,11 @@ import { findDataDirectory } from "../../../main/store/data-directory";
 
 const linux = { platform: "linux", homeDirectory: "/home/ops", environment: {} } as const;
 const mac = { platform: "darwin", homeDirectory: "/Users/ops", environment: {} } as const;
-const windows = { platform: "win32", homeDirectory: "C:\\Users\\ops", environment: { APPDATA: "D:\\Roaming" } } as const;
+const windows = {
+  platform: "win32",
+  homeDirectory: "C:\\Users\\ops",
+  environment: { APPDATA: "D:\\Roaming" },
+} as const;
 const library = "/Users/ops/Library/Application Support/Evenkeel";
 const former = "/Users/ops/.config/Evenkeel";
 

@@ -63,7 +63,12 @@ export async function planLab(engine: string | undefined, engines: readonly stri
 export async function planAll(): Promise<TestPlan> {
   const all = await listScenarios();
   const first = planDefault({ ...stages.longUnitStage, name: "unit" });
-  return { ...first, phases: [...first.phases, ...arrangeSuites(all, all), [[stages.windowsStage]]], all, selected: all };
+  return {
+    ...first,
+    phases: [...first.phases, ...arrangeSuites(all, all), [[stages.windowsStage]]],
+    all,
+    selected: all,
+  };
 }
 
 /** Plans the stages that CI runs after `npm test`. */
