@@ -3,7 +3,7 @@ import { findingCodeSchema } from "./health";
 import { messageSchema } from "../i18n/message";
 
 /** The kinds of automatic recovery. Kinds that cannot lose data come first. */
-export const autoRecoveryKinds = ["fence", "start", "rejoin", "fail-over"] as const;
+export const autoRecoveryKinds = ["fence", "start", "rejoin", "fail-over", "power-off"] as const;
 export const autoRecoveryKindSchema = z.enum(autoRecoveryKinds);
 export type AutoRecoveryKind = z.infer<typeof autoRecoveryKindSchema>;
 

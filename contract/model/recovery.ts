@@ -29,6 +29,11 @@ export const recoveryOfferSchema = z.object({
   objections: z.array(messageSchema),
   /** Absent if the recovery can only be started manually. */
   byItself: autoRecoveryTriggerSchema.optional(),
+  /**
+   * Present on a failover if the cluster has a fencing command. Lists the unreachable hosts that a command would power
+   * off.
+   */
+  canPowerOff: z.array(z.string()).optional(),
 });
 export type RecoveryOffer = z.infer<typeof recoveryOfferSchema>;
 
@@ -124,6 +129,17 @@ const rollingStateSchema = z.object({
   command: z.string(),
 });
 
+/** A server that a failover could not reach. `action` fences it when its host answers again. */
+const deferredFenceSchema = z.object({ action: z.string(), member: z.string(), node: z.string() });
+export type DeferredFence = z.infer<typeof deferredFenceSchema>;
+
+const deferredFenceShape = {
+  /** The approval of this failover also covers these fences. */
+  deferredFences: z.array(deferredFenceSchema).optional(),
+  /** On a deferred fence, the ID of the failover run whose approval covers it. */
+  fencesFor: z.string().optional(),
+};
+
 export const planSchema = z.object({
   planId: z.string(),
   clusterId: z.string(),
@@ -138,6 +154,12 @@ export const planSchema = z.object({
    */
   command: z.string().nullable().default(null),
   rolling: rollingStateSchema.optional(),
+  ...deferredFenceShape,
+  /**
+   * Set if the plan first powers off this host with the operator's fencing command, and only the unknown state of that
+   * host makes the plan R3.
+   */
+  powersOff: z.string().optional(),
   steps: z.array(planStepSchema),
   /** Conditions that the plan depends on. The plan is refused if any of them no longer holds. */
   assumptions: z.array(messageSchema),
@@ -248,6 +270,7 @@ export const runRecordSchema = z.object({
   origin: z.array(messageSchema),
   goal: z.array(messageSchema),
   rolling: rollingStateSchema.optional(),
+  ...deferredFenceShape,
   steps: z.array(runStepSchema),
   acts: z.array(operatorEventSchema),
   /** The result of verifying the run with fresh readings after the last step. */

@@ -284,9 +284,11 @@ function buildRecoveryOffers<F extends SettingFields, P extends Probes, S>(
     const objections = [...recovery.objections(snapshot)];
     if (targets.length === 0 && objections.length === 0) objections.push(createMessage("recovery/nobody-to-act-on"));
     const { action, risk, answers, byItself } = recovery;
+    const canPowerOff = recovery.listHostsToPowerOff?.(snapshot) ?? null;
     return {
       ...{ action, risk, answers: [...answers], targets, objections },
       ...(byItself !== undefined && { byItself: { ...byItself, answers: [...byItself.answers] } }),
+      ...(canPowerOff !== null && { canPowerOff: [...canPowerOff] }),
     };
   });
 }

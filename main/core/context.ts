@@ -7,6 +7,7 @@ import type { CoreDeps } from "./ipc/port";
 import type { AnyEngine } from "../engine/api/engine";
 import { engines } from "../engine/registry";
 import { createUnknownEngine } from "../engine/unknown-engine";
+import { openLeaderMemory, withLastLeader, type LeaderMemory } from "./automatic/leader-memory";
 import { findDataBlocker, openDataDirectory, openStores } from "./stores";
 import type { Clock } from "../clock";
 
@@ -24,6 +25,7 @@ export type CoreContext = ReturnType<typeof openStores> &
     readonly findDataBlocker: () => ReturnType<typeof findDataBlocker>;
     /** Returns null if the cluster is not in the inventory. */
     readonly findCluster: (clusterId: string) => Cluster | null;
+    readonly leaders: LeaderMemory;
     readonly engineOf: (cluster: Cluster) => AnyEngine;
   };
 
@@ -35,6 +37,11 @@ export function openCoreContext(core: CoreDeps, announce: Announce): CoreContext
     announce("damage:changed", [...damage.unseen()]),
   );
   const stores = openStores(getDataPath, clock, care);
+  const leaders = openLeaderMemory({
+    path: getDataPath("leaders.json"),
+    care,
+    listClusterIds: () => stores.inventory.read().map(({ clusterId }) => clusterId),
+  });
   return {
     ...stores,
     core,
@@ -43,7 +50,8 @@ export function openCoreContext(core: CoreDeps, announce: Announce): CoreContext
     care,
     announce,
     getDataPath,
-    engineOf,
+    leaders,
+    engineOf: (cluster) => withLastLeader(findEngine(cluster), () => leaders.findLeader(cluster.clusterId)),
     operator: userInfo().username,
     findDataBlocker: () => findDataBlocker(core.userDataDirectory, stores, damage),
     findCluster: (clusterId) => stores.inventory.read().find((cluster) => cluster.clusterId === clusterId) ?? null,
@@ -54,6 +62,6 @@ export function openCoreContext(core: CoreDeps, announce: Announce): CoreContext
  * Returns the cluster's engine, or a placeholder if the engine is unknown, so that a cluster saved by a newer version
  * does not stop the others from being polled.
  */
-function engineOf({ engine }: Cluster): AnyEngine {
+function findEngine({ engine }: Cluster): AnyEngine {
   return engines.find(({ id }) => id === engine) ?? createUnknownEngine(engine);
 }

@@ -44,6 +44,7 @@ export function createCore(deps: CoreDeps): Core & { readonly resumed: Promise<v
       if (begunAt !== null) trust.roundRead(assessment.clusterId, begunAt);
       if (deps.watch && begunAt !== null) {
         notifier.notePoll(assessment);
+        if (recovery.barred === null) context.leaders.note(assessment);
         if (deps.mayRecover) void byItself.seen(assessment);
       }
       fleet.publishCluster(assessment.clusterId);
@@ -54,14 +55,21 @@ export function createCore(deps: CoreDeps): Core & { readonly resumed: Promise<v
     recovery,
     observer: monitor,
     trust,
-    onRunChanged: (run) => byItself.told(run),
+    onRunChanged: (run) => {
+      byItself.told(run);
+      if (run.endedAt !== null) watchFences(run.clusterId);
+    },
   });
   const fleet = createFleet({ ...context, access, monitor, runner, onPublished: notifier.noteFleet });
   if (deps.watch) access.onChange(createConnectionListener({ fleet: fleet.listHosts, monitor, runner }));
-  const byItself = startAutomaticRecovery(context, { access, runner, fleet, monitor, notifier });
+  const { byItself, fences } = startAutomaticRecovery(context, { access, runner, fleet, monitor, notifier });
   const log = openAuditLog(context.getDataPath("changes.log"), clusterChangeSchema);
   const handlers = createHandlers({ ...context, ...connections, alerting, byItself, fleet, log, monitor, runner });
   for (const cluster of inventory.read()) fleet.startPolling(cluster);
+  const watchFences = (clusterId: string): void => {
+    if (deps.watch && runner.barred() === null) void fences.watch(clusterId);
+  };
+  for (const { clusterId } of inventory.read()) watchFences(clusterId);
   // Resolves once the runs that were interrupted between two steps have been rolled back.
   const resumed = runner.takeUpLeft();
 
@@ -91,11 +99,13 @@ export function createCore(deps: CoreDeps): Core & { readonly resumed: Promise<v
     },
     close: async () => {
       clearInterval(beat);
+      fences.close();
       monitor.close();
       connections.questions.close();
       await closeControl?.();
       // Flush the stores first, so that pending writes do not wait for hosts that may be unresponsive.
       await alerting.close();
+      await context.leaders.close();
       await context.history.close();
       await context.past.close();
       await context.knownThen.close();

@@ -8,7 +8,7 @@ import {
   type PlanConfirmation,
   type PendingPlan,
 } from "./plan/approval";
-import { listRecentRuns, findRunBlocker } from "./plan/guards";
+import { findDeferredFenceBlocker, listRecentRuns, findRunBlocker } from "./plan/guards";
 import { getRunCluster, createInDoubtResolver } from "./execute/in-doubt";
 import {
   draftPlan,
@@ -32,6 +32,8 @@ export interface Runner {
   rehearse(cluster: Cluster, action: string, target: string, snapshot: unknown): Promise<PlanResponse>;
   /** Plans the rest of a rolling operation, for the members that a run did not reach. */
   planRest(runId: string): Promise<PlanResponse>;
+  /** Plans a fence that the failover `runId` deferred. `approveByItself` starts it under that failover's approval. */
+  planDeferredFence(runId: string, member: string): Promise<PlanResponse>;
   /** Plans the undo of a run's changes. */
   planUndo(runId: string): Promise<PlanResponse>;
   /**
@@ -41,11 +43,12 @@ export interface Runner {
   approve(planId: string, fingerprint: string, typed: string, reason: string): Promise<RunRecord>;
   /**
    * Like `approve`, for an automatic recovery. A plan that may lose data (R3) or has run too often recently is refused,
-   * because only an operator may approve it.
+   * because only an operator may approve it. The exception is a plan that is R3 only because the host `mayPowerOff` is
+   * unreachable, and that powers this host off first.
    */
-  approveByItself(plan: Plan, reason: string, mayStillBegin: () => boolean): Promise<RunRecord>;
+  approveByItself(plan: Plan, reason: string, mayStillBegin: () => boolean, mayPowerOff?: string): Promise<RunRecord>;
   /** Returns the reason that a plan needs an operator's approval, or null if it may start automatically. */
-  whyNotByItself(plan: Plan): Message | null;
+  whyNotByItself(plan: Plan, mayPowerOff?: string): Message | null;
   /** Resolves with the run once it has finished and released its lease. */
   ended(runId: string): Promise<RunRecord>;
   /**
@@ -137,7 +140,10 @@ export function createRunner(deps: RunnerDeps): Runner {
     assertPlanConfirmed(pending.draft, confirmed, deps.clock.nowMs());
     if (executor.isBusy(clusterId)) throw new RecoveryError("refused", createMessage("recovery/another-run"));
     const others = rawRunsOf(clusterId).filter(({ runId }) => runId !== plan.undoes);
-    const runBlocker = findRunBlocker(others, deps.clock.nowMs());
+    const runBlocker =
+      plan.fencesFor === undefined
+        ? findRunBlocker(others, deps.clock.nowMs())
+        : findDeferredFenceBlocker(others, plan.fencesFor);
     if (runBlocker !== null) throw new RecoveryError("refused", runBlocker);
     plans.delete(planId);
     const runId = plan.undoes ?? deps.newId();
@@ -168,9 +174,14 @@ export function createRunner(deps: RunnerDeps): Runner {
     }
   }
 
-  function whyNotByItself({ clusterId, action, target, risk }: Plan): Message | null {
+  function whyNotByItself(
+    { clusterId, action, target, risk, fencesFor, powersOff }: Plan,
+    mayPowerOff?: string,
+  ): Message | null {
+    if (fencesFor !== undefined) return null;
     const recentRunCount = listRecentRuns(rawRunsOf(clusterId), action, target, deps.clock.nowMs()).length;
-    return risk === "R3" || recentRunCount >= dailyRunThreshold
+    const isRiskAccepted = risk !== "R3" || (mayPowerOff !== undefined && powersOff === mayPowerOff);
+    return !isRiskAccepted || recentRunCount >= dailyRunThreshold
       ? createMessage("recovery/for-a-person", { action, target })
       : null;
   }
@@ -193,6 +204,13 @@ export function createRunner(deps: RunnerDeps): Runner {
       const rest = buildResumeRequest(run, rawRunsOf(run.clusterId));
       return "code" in rest ? { state: "refused", objections: [rest] } : plan(getRunCluster(deps, run), rest);
     },
+    planDeferredFence: async (runId, member) => {
+      const run = runNamed(runId);
+      const action = run.deferredFences?.find((fence) => fence.member === member)?.action;
+      if (action === undefined)
+        return { state: "refused", objections: [createMessage("recovery/target-unknown", { target: member })] };
+      return plan(getRunCluster(deps, run), { action, target: member, command: "", leftOut: [], fencesFor: runId });
+    },
     planUndo: async (runId) => {
       const { clusterId } = getRunCluster(deps, runNamed(runId));
       assertCanRecover(clusterId);
@@ -202,8 +220,8 @@ export function createRunner(deps: RunnerDeps): Runner {
     },
     approve: (planId, fingerprint, typed, reason) => approve(planId, { fingerprint, typed }, { reason }),
     whyNotByItself,
-    approveByItself: (plan, reason, mayStillBegin) => {
-      const why = whyNotByItself(plan);
+    approveByItself: (plan, reason, mayStillBegin, mayPowerOff) => {
+      const why = whyNotByItself(plan, mayPowerOff);
       if (why !== null) return Promise.reject(new RecoveryError("refused", why));
       const { planId, fingerprint, confirmation } = plan;
       const typed = confirmation.kind === "type" ? confirmation.text : "";

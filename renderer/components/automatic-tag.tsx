@@ -11,7 +11,7 @@ export function AutomaticTag(props: { readonly clusterId: string; readonly isSho
   const code = useStore(({ fleet, preferences }) => {
     const allowed = fleet?.get(props.clusterId)?.automatic ?? {};
     if (preferences.readOnly || preferences.automaticOff === true) return null;
-    if (allowed["fail-over"] === "on") return "ui/auto-failover.on";
+    if (allowed["fail-over"] === "on" || allowed["power-off"] === "on") return "ui/auto-failover.on";
     return Object.values(allowed).includes("on") ? "ui/auto-recovery.on" : null;
   });
   return code === null ? null : (

@@ -5,6 +5,7 @@ import type { Message } from "../../../contract/i18n/message";
 import type { Clock } from "../../clock";
 import type { ExitReason } from "../../engine/shared/exit-reason";
 import type { AutoRecoveryRequest } from "../../recovery/automatic/policy";
+import type { FailoverReadiness } from "../../recovery/automatic/failover-readiness";
 import type { Runner } from "../../recovery/runner";
 import type { AuditLog } from "../../store/audit-log";
 
@@ -15,6 +16,7 @@ export interface AutoRecoveryDeps {
   /** Returns null if the cluster has been removed from the inventory. */
   readonly clusterOf: (clusterId: string) => Cluster | null;
   readonly fleet: () => readonly ClusterSummary[];
+  readonly findReadiness: (clusterId: string) => FailoverReadiness | null;
   /** While this returns true, no automatic recovery starts, regardless of the cluster's settings. */
   readonly isOff: () => boolean;
   /** Returns true if any host of the cluster is in maintenance. */

@@ -94,5 +94,10 @@ function updateTracked(
 }
 
 function isSameRecovery(one: AutoRecoveryRequest, other: AutoRecoveryRequest): boolean {
-  return one.action === other.action && one.target === other.target && one.mode === other.mode;
+  return (
+    one.action === other.action &&
+    one.target === other.target &&
+    one.mode === other.mode &&
+    one.powersOff === other.powersOff
+  );
 }

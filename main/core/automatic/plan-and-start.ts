@@ -28,7 +28,10 @@ export async function planAndStart(
   if (deliberateStop !== null) return refuse(deliberateStop);
   const answer = await runner.plan(cluster, planRequest.action, planRequest.target);
   if (answer.state === "refused") return refuse(answer.objections[0] ?? createMessage("recovery/nothing-to-do"));
-  const manualOnlyReason = runner.whyNotByItself(answer.plan);
+  // A host that answers again calls for the checks of an ordinary failover.
+  if (planRequest.powersOff !== undefined && answer.plan.risk !== "R3")
+    return refuse(createMessage("recovery/held.in-doubt"));
+  const manualOnlyReason = runner.whyNotByItself(answer.plan, planRequest.powersOff);
   if (manualOnlyReason !== null) {
     tracker.markSkipped(clusterId, planRequest);
     return refuse(manualOnlyReason);
@@ -49,7 +52,12 @@ export async function planAndStart(
   if (!canStillStart()) return;
   if (planRequest.mode === "on") {
     try {
-      const { runId } = await runner.approveByItself(answer.plan, deps.reasonOf(planRequest), canStillStart);
+      const { runId } = await runner.approveByItself(
+        answer.plan,
+        deps.reasonOf(planRequest),
+        canStillStart,
+        planRequest.powersOff,
+      );
       tracked.runId = runId;
       tracker.activeRuns.set(runId, planRequest);
     } catch (error) {

@@ -7,7 +7,6 @@ import {
 import type { Cluster } from "../../../contract/model/inventory";
 import type { RunRecord } from "../../../contract/model/recovery";
 import { createMessage } from "../../../contract/i18n/message";
-import { updateFailoverReadiness, type FailoverReadiness } from "../../recovery/automatic/failover-readiness";
 import type { AutoRecoveryDeps } from "./deps";
 import { createRecoveryTracker, getActionParams } from "./tracker";
 import { evaluateCluster } from "./evaluate";
@@ -34,14 +33,12 @@ const maxRecordsShown = 50;
 export function createAutoRecoveryScheduler(deps: AutoRecoveryDeps): AutoRecoveryScheduler {
   const { runner } = deps;
   const tracker = createRecoveryTracker(deps);
-  const ready = new Map<string, FailoverReadiness | null>();
   return {
     seen: async (assessment) => {
       const cluster = deps.clusterOf(assessment.clusterId);
       if (cluster === null) return void tracker.trackedByCluster.delete(assessment.clusterId);
-      ready.set(cluster.clusterId, updateFailoverReadiness(ready.get(cluster.clusterId) ?? null, assessment));
       try {
-        await evaluateCluster(deps, tracker, cluster, assessment, ready.get(cluster.clusterId) ?? null);
+        await evaluateCluster(deps, tracker, cluster, assessment, deps.findReadiness(cluster.clusterId));
       } catch (error) {
         // Only an audit log write can throw here. No recovery starts unless it can be logged.
         tracker.reportLogFailure(cluster, error);

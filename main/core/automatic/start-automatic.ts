@@ -1,3 +1,4 @@
+import { setTimeout as pause } from "node:timers/promises";
 import { autoRecoveryRecordSchema } from "../../../contract/model/automatic";
 import { getFindingMessage } from "../../../contract/logic/findings";
 import { formatMessage, getMessageTemplate } from "../../../contract/i18n/format-message";
@@ -5,6 +6,9 @@ import { getActiveMaintenance } from "../../assess/maintenance";
 import { buildExitReasonCommand, parseExitReason } from "../../engine/shared/exit-reason";
 import { getUserFacingMessage } from "../ipc/dispatch";
 import { createAutoRecoveryScheduler, type AutoRecoveryScheduler } from "./scheduler";
+import type { AutoRecoveryDeps } from "./deps";
+import { createFenceWatcher, type FenceWatcher } from "./fence-watcher";
+import { knockOnHost } from "./knock";
 import { catalogues } from "../catalogue";
 import { describeProbeError } from "../../probe/run-probes";
 import { openAuditLog } from "../../store/audit-log";
@@ -23,14 +27,15 @@ const exitStatusQueryLimits = {
 export function startAutomaticRecovery(
   context: CoreContext,
   { access, runner, fleet, monitor, notifier }: AutomaticParts,
-): AutoRecoveryScheduler {
+): { readonly byItself: AutoRecoveryScheduler; readonly fences: FenceWatcher } {
   const { clock, operator, announce, getDataPath, preferences, maintenance } = context;
-  return createAutoRecoveryScheduler({
+  const deps: AutoRecoveryDeps = {
     clock,
     runner,
     log: openAuditLog(getDataPath("by-itself.log"), autoRecoveryRecordSchema),
     clusterOf: context.findCluster,
     fleet: fleet.listRows,
+    findReadiness: context.leaders.findReadiness,
     isOff: () =>
       preferences.read().readOnly || preferences.read().automaticOff === true || context.findDataBlocker() !== null,
     howEnded: async ({ members }, name) => {
@@ -60,5 +65,16 @@ export function startAutomaticRecovery(
       announce("automatic:changed", { clusterId, upcoming });
     },
     call: notifier.noteRecovery,
+  };
+  const fences = createFenceWatcher({
+    ...deps,
+    runner,
+    knock: (node) => knockOnHost(access, node),
+    pause: (ms) => pause(ms, undefined, { ref: false }),
+    translate: (message) => {
+      const { language } = preferences.read();
+      return formatMessage(catalogues[language], language, message);
+    },
   });
+  return { byItself: createAutoRecoveryScheduler(deps), fences };
 }

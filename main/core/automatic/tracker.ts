@@ -119,13 +119,17 @@ export function createRecoveryTracker(deps: AutoRecoveryDeps): RecoveryTracker {
   }
 
   function startCountdown(cluster: Cluster, tracked: TrackedRecovery): void {
+    const { powersOff } = tracked.planRequest;
     const noticeMs = (cluster.noticeSeconds ?? defaultNoticeSeconds) * 1000;
     const afterMs = tracked.planRequest.kind === "fence" ? Math.min(fenceCountdownMs, noticeMs) : noticeMs;
     Object.assign(tracked, { startsAt: clock.nowMs() + afterMs, heldBy: null, noticeAfter: null });
     if (tracked.planRequest.mode === "on")
       deps.call(
         cluster,
-        [createMessage("request/by-itself-soon", { ...getActionParams(tracked.planRequest), afterMs })],
+        [
+          createMessage("request/by-itself-soon", { ...getActionParams(tracked.planRequest), afterMs }),
+          ...(powersOff === undefined ? [] : [createMessage("request/by-itself-powers-off", { node: powersOff })]),
+        ],
         false,
       );
     emitUpcoming(cluster.clusterId);

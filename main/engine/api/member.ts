@@ -33,6 +33,8 @@ export interface MemberReadings<F extends SettingFields, P extends Probes> {
    * reading was cached.
    */
   readonly previous?: Readings<P>;
+  /** Set if Evenkeel last saw this member as the leader, possibly before a restart: the timeline that it was on. */
+  readonly ledTimeline?: number;
   /** The certificates of the services that are queried over TLS. */
   readonly certificates?: readonly Reading<ServiceCertificate>[];
 }

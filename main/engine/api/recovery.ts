@@ -1,6 +1,6 @@
 import type { AutoRecoveryKind } from "../../../contract/model/automatic";
 import type { FindingCode } from "../../../contract/model/health";
-import type { Risk } from "../../../contract/model/recovery";
+import type { DeferredFence, Risk } from "../../../contract/model/recovery";
 import { createMessage, type MessageParam, type Message } from "../../../contract/i18n/message";
 import type { HadoopCall, HttpCall, KafkaCall, PostgresCall, RedisCall } from "../../probe/probe";
 import type { Command } from "../../ssh/access";
@@ -146,6 +146,13 @@ export interface RecoveryAction<S> {
   objections(snapshot: S): readonly Message[];
   /** Builds the steps; the same snapshot must always give the same steps. Called only if there are no blockers. */
   plan(snapshot: S, target: string): PlannedSteps;
+  /**
+   * Plans the fence of a server that a failover replaced without reaching it. No steps and no blockers mean that the
+   * server needs no fence. The plan runs unattended, so it must keep the server's data.
+   */
+  planDeferredFence?(snapshot: S, member: string): PlannedSteps;
+  /** Lists the unreachable hosts that the plan would power off. Returns null if no fencing command is set. */
+  listHostsToPowerOff?(snapshot: S): readonly string[] | null;
   /** How long to wait for fresh readings to show that the goal was reached. */
   readonly verifyWithinMs: number;
   /**
@@ -164,6 +171,12 @@ export interface PlannedSteps {
   readonly goal: readonly Condition[];
   /** Blockers that only became apparent while the plan was being built. */
   readonly objections?: readonly Message[];
+  /** The unreachable servers that may return as a second leader. */
+  readonly deferredFences?: readonly DeferredFence[];
+  /** The old leader's host, if its unknown state is the only reason that the plan is R3. */
+  readonly attestedNode?: string;
+  /** Set to `attestedNode` if the plan first powers that host off, and no other. */
+  readonly powersOff?: string;
   /** Set if this target makes the recovery riskier than usual. */
   readonly risk?: Risk;
   /** How long the goal must hold before the run is done. The default is two consecutive polls. */

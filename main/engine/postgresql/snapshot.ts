@@ -47,6 +47,8 @@ export interface Server extends ServerSlotUsage, ServerAddresses {
   readonly unlogged: Reading<readonly string[]>;
   /** The server's current state, or its last known state. Null if it has not responded since Evenkeel started. */
   readonly lastState: ServerState | null;
+  /** The timeline on which Evenkeel last saw this server as the only primary, if no other has led since. */
+  readonly ledTimeline: number | null;
   /** The server's state in the previous poll, or null if there was none. */
   readonly previousState: ServerState | null;
   readonly managers: Reading<readonly string[]>;
@@ -154,7 +156,7 @@ function hasIncreased<T>(before: Reading<T>, now: Reading<T>, of: (value: T) => 
 }
 
 function buildServer(
-  { memberConfig, reachability, readings, previous }: Readings,
+  { memberConfig, reachability, readings, previous, ledTimeline }: Readings,
   receivers: readonly string[],
   sites: readonly PostgresqlMemberConfig[],
 ): Server {
@@ -168,6 +170,7 @@ function buildServer(
     memberState: computeMemberState(memberConfig.member, readings, previous, receivers),
     ...readings,
     lastState: readings.state.kind === "value" ? readings.state.value : previousState,
+    ledTimeline: ledTimeline ?? null,
     previousState,
     receivers,
     walBytesPerSecond: previous === undefined ? null : computeWalRate(previous.state, readings.state),

@@ -4,11 +4,12 @@ import type { Server } from "./snapshot";
  * Returns the newest timeline for which a server has WAL, from SQL, its WAL files or its last known state. Returns null
  * if it is unknown.
  */
-export function findTimeline({ state, walTimeline, lastState }: Server): number | null {
+export function findTimeline({ state, walTimeline, lastState, ledTimeline }: Server): number | null {
   if (state.kind === "value" && (!state.value.isInRecovery || state.value.receiver?.status === "streaming"))
     return state.value.timeline;
   if (walTimeline.kind === "value") return walTimeline.value;
-  return lastState?.isInRecovery === false ? lastState.timeline : null;
+  if (lastState === null) return ledTimeline;
+  return lastState.isInRecovery ? null : lastState.timeline;
 }
 
 /** The newest timeline that a server holds or has a history file for; 0 if nothing was read. */

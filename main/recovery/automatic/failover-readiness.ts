@@ -8,6 +8,8 @@ import { createMessage, type Message } from "../../../contract/i18n/message";
  */
 export interface FailoverReadiness {
   readonly seenAt: number;
+  /** The leader that the prediction was about. */
+  readonly member: string;
   /** The leader's role, used to detect in later polls whether a leader is still running. */
   readonly role: string | null;
   /**
@@ -37,7 +39,8 @@ export function updateFailoverReadiness(
     members.map(({ member, role }) => [member, role.state === "known" ? String(role.value) : null]),
   );
   const leader = ifGone.find(({ lossBytes = Infinity }) => lossBytes <= maxLossBytes);
-  if (leader !== undefined) return { seenAt: takenAt, role: roles.get(leader.member) ?? null, isDoubted: false };
+  if (leader !== undefined)
+    return { seenAt: takenAt, member: leader.member, role: roles.get(leader.member) ?? null, isDoubted: false };
   if (before === null || ![...roles.values()].includes(before.role)) return before;
   return before.isDoubted ? null : { ...before, isDoubted: true };
 }
@@ -46,7 +49,15 @@ export function updateFailoverReadiness(
  * Returns the reason that a failover for this finding needs an operator's decision, or null if it was recently
  * predicted to lose little data.
  */
-export function checkFailoverReadiness(ready: FailoverReadiness | null, { firstSeenAt }: Finding): Message | null {
-  const isReady = ready !== null && firstSeenAt - ready.seenAt <= maxReadinessAgeMs;
+export function checkFailoverReadiness(
+  ready: FailoverReadiness | null,
+  { firstSeenAt }: Finding,
+  { members }: Assessment,
+): Message | null {
+  // If that leader is now a replica, the leader changed while Evenkeel was not running.
+  const role = members.find(({ member }) => member === ready?.member)?.role;
+  const isFailedLeader =
+    role !== undefined && (role.state !== "known" || /\/role\.(stopped|hung)$/.test(String(role.value)));
+  const isReady = ready !== null && isFailedLeader && firstSeenAt - ready.seenAt <= maxReadinessAgeMs;
   return isReady ? null : createMessage("recovery/held.loss-unknown", { bytes: maxLossBytes });
 }

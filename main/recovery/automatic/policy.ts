@@ -16,6 +16,8 @@ import { checkFailoverReadiness, type FailoverReadiness } from "./failover-readi
 export type AutoRecoveryRequest = Pick<ScheduledRecovery, "action" | "target" | "mode"> & {
   readonly kind: AutoRecoveryKind;
   readonly finding: Finding;
+  /** For the kind `power-off`, the host that the fencing command powers off. */
+  readonly powersOff?: string;
 };
 
 const dayMs = 24 * 3_600_000;
@@ -30,7 +32,7 @@ const correlatedFailureMs = 10 * 60_000;
 /**
  * Chooses the automatic recovery to run on a cluster now, or returns null if none applies. Enabled recoveries come
  * before dry runs, and those that lose no data come first. Unconfirmed findings and findings seen only once trigger
- * nothing. `isPassedOver` excludes recoveries that have already failed or that need an operator.
+ * nothing, except for a failover that begins by powering off the host in doubt. `isSkipped` excludes recoveries that have already failed or that need an operator.
  */
 export function chooseAutoRecovery(
   { findings, recoveries }: Assessment,
@@ -38,7 +40,7 @@ export function chooseAutoRecovery(
   isSkipped: (action: string, target: string) => boolean = () => false,
 ): AutoRecoveryRequest | null {
   const certain = findings.filter(({ level }) => level === "critical" || level === "degraded");
-  for (const mode of ["on", "dry-run"] as const)
+  for (const mode of ["on", "dry-run"] as const) {
     for (const kind of autoRecoveryKinds.filter((one) => allowed[one] === mode))
       for (const offer of recoveries.filter(({ byItself }) => byItself?.kind === kind))
         for (const finding of certain.filter(({ code }) => offer.byItself?.answers.includes(code))) {
@@ -46,6 +48,27 @@ export function chooseAutoRecovery(
           if (target !== null && !isSkipped(offer.action, target))
             return { kind, action: offer.action, target, mode, finding };
         }
+    const powerOff = allowed["power-off"] === mode ? choosePowerOff(findings, recoveries) : null;
+    if (powerOff !== null && !isSkipped(powerOff.action, powerOff.target)) return { ...powerOff, mode };
+  }
+  return null;
+}
+
+/**
+ * Chooses the failover from a leader whose host is lost. The other hosts must have failed to reach it too, because a
+ * fault between this computer and a working leader must never power that leader off.
+ */
+function choosePowerOff(
+  findings: readonly Finding[],
+  offers: readonly RecoveryOffer[],
+): Omit<AutoRecoveryRequest, "mode"> | null {
+  for (const { action, answers, objections, targets, canPowerOff = [] } of offers) {
+    const [powersOff, ...others] = canPowerOff;
+    const finding = findings.find(({ code, isCorroborated }) => isCorroborated && answers.includes(code));
+    const target = targets.find((one) => one.objections.length === 0)?.target;
+    if (powersOff === undefined || others.length > 0 || objections.length > 0) continue;
+    if (finding !== undefined && target !== undefined) return { kind: "power-off", action, target, finding, powersOff };
+  }
   return null;
 }
 
@@ -71,31 +94,42 @@ interface AutoRecoveryContext {
 
 /** Returns the reason that an applicable automatic recovery must not start now, or null if it may start. */
 export function findAutoRecoveryBlocker(
-  { kind, finding }: Pick<AutoRecoveryRequest, "kind" | "finding">,
+  { kind, finding, powersOff }: Pick<AutoRecoveryRequest, "kind" | "finding" | "powersOff">,
   { assessment, fleet, runs, ready, nowMs }: AutoRecoveryContext,
 ): Message | null {
   const { clusterId, nodes, findings } = assessment;
   const maintained = findings.find(({ code }) => code === "assess/InMaintenance");
   if (maintained !== undefined) return createMessage("recovery/held.maintenance", maintained.facts);
   const unreachableNodes = nodes
-    .filter(({ reachability }) => reachability.state !== "reachable")
+    .filter(({ node, reachability }) => reachability.state !== "reachable" && node !== powersOff)
     .map(({ node }) => node);
   if (unreachableNodes.length > 0)
     return createMessage("recovery/held.hosts-silent", { nodes: unreachableNodes.join(", ") });
 
-  const members = listStoppedMembers(assessment);
+  const lostMembers = assessment.members.filter(({ node }) => node === powersOff).map(({ member }) => member);
+  const members = [...lostMembers, ...listStoppedMembers(assessment)];
   if (members.length > 1) return createMessage("recovery/held.several-down", { members: members.join(", ") });
 
-  const unready = kind === "fail-over" ? checkFailoverReadiness(ready, finding) : null;
+  const unready =
+    kind === "fail-over" || kind === "power-off" ? checkFailoverReadiness(ready, finding, assessment) : null;
   if (unready !== null) return unready;
 
   const others = fleet
-    .filter((one) => one.clusterId !== clusterId && isCorrelatedFailure(one, finding, nowMs))
+    .filter(
+      (one) =>
+        one.clusterId !== clusterId &&
+        (isCorrelatedFailure(one, finding, nowMs) ||
+          (powersOff !== undefined && hasLostOtherHost(one, finding, powersOff))),
+    )
     .map(({ name }) => name);
   if (others.length > 0) return createMessage("recovery/held.others-down", { clusters: others.join(", ") });
 
   const count = runs.filter(
-    (run) => run.isAutomatic === true && run.state !== "refused" && nowMs - run.approvedAt < dayMs,
+    (run) =>
+      run.isAutomatic === true &&
+      run.fencesFor === undefined &&
+      run.state !== "refused" &&
+      nowMs - run.approvedAt < dayMs,
   ).length;
   return count >= maxRunsPerDay ? createMessage("recovery/held.too-often", { count }) : findRunBlocker(runs, nowMs);
 }
@@ -127,4 +161,19 @@ export function listStoppedMembers({ members }: Assessment): readonly string[] {
 function isCorrelatedFailure(row: ClusterSummary, { firstSeenAt }: Finding, nowMs: number): boolean {
   const since = row.worstFinding?.firstSeenAt ?? -Infinity;
   return getCurrentLevel(row, nowMs) === "critical" && Math.abs(firstSeenAt - since) < correlatedFailureMs;
+}
+
+/** Returns true if another cluster lost a different host at about the same time, which suggests a network failure. */
+function hasLostOtherHost(
+  { nodes, reachableNodeCount, worstFinding }: ClusterSummary,
+  { firstSeenAt }: Finding,
+  node: string,
+): boolean {
+  const otherCount = nodes.filter((one) => one !== node).length;
+  const since = worstFinding?.firstSeenAt ?? -Infinity;
+  return (
+    reachableNodeCount !== null &&
+    reachableNodeCount < otherCount &&
+    Math.abs(firstSeenAt - since) < correlatedFailureMs
+  );
 }

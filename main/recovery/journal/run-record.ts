@@ -48,6 +48,8 @@ export function createRunRecord(
     origin: plan.assumptions,
     goal: plan.goal,
     ...(plan.rolling !== undefined && { rolling: plan.rolling }),
+    ...(plan.deferredFences !== undefined && { deferredFences: plan.deferredFences }),
+    ...(plan.fencesFor !== undefined && { fencesFor: plan.fencesFor }),
     steps: plan.steps.map((step) => ({ ...initialStepState, step, undoes: null })),
     acts: [createOperatorEvent(context, "approved", by.reason, plan.fingerprint)],
     verdict: null,

@@ -20,6 +20,15 @@ export function findRunBlocker(runs: readonly RunRecord[], nowMs: number): Messa
 }
 
 /**
+ * Like `findRunBlocker`, for a fence that the run `failoverRunId` deferred. It is part of that failover, so it waits
+ * neither for the cooldown nor for the failover or an earlier attempt to be resolved.
+ */
+export function findDeferredFenceBlocker(runs: readonly RunRecord[], failoverRunId: string): Message | null {
+  const others = runs.filter(({ runId, fencesFor }) => runId !== failoverRunId && fencesFor !== failoverRunId);
+  return others.some(isRunUnresolved) ? createMessage("recovery/another-run") : null;
+}
+
+/**
  * Returns the time a member was fenced by one of the given actions. Returns null if it was never fenced or a later
  * recovery has completed on it.
  */

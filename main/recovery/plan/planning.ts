@@ -53,6 +53,8 @@ export interface RecoveryPlanRequest {
   readonly leftOut: readonly string[];
   /** Warnings about the earlier run that this plan continues. */
   readonly told?: readonly Message[];
+  /** Set to plan a deferred fence: the ID of the failover run that announced it. */
+  readonly fencesFor?: string;
 }
 
 /**
@@ -62,7 +64,7 @@ export interface RecoveryPlanRequest {
 export function draftPlan(
   deps: PlanningDeps,
   cluster: Cluster,
-  { action, target, command, leftOut, told = [] }: RecoveryPlanRequest,
+  { action, target, command, leftOut, told = [], fencesFor }: RecoveryPlanRequest,
   runs: readonly RunRecord[],
   restsOn: readonly Condition[],
 ): Promise<PlanDraftResult> {
@@ -72,10 +74,12 @@ export function draftPlan(
     const snapshot = await observeFresh(deps, engine, cluster);
     const changed = createObservation(engine, snapshot).missing(restsOn);
     if (changed !== null) return { objections: [changed] };
-    const objections = listTargetBlockers(recovery, snapshot, target);
+    const deferred = fencesFor === undefined ? undefined : recovery.planDeferredFence?.(snapshot, target);
+    const objections = deferred === undefined ? listTargetBlockers(recovery, snapshot, target) : [];
     if (objections.length > 0) return { objections };
-    const plannedSteps = addFenceWarning(recovery.plan(snapshot, target), recovery, engine.recoveries, runs, target);
-    const { warnings, assumptions, goal, watchMs = 0, risk = recovery.risk } = plannedSteps;
+    const plannedSteps =
+      deferred ?? addFenceWarning(recovery.plan(snapshot, target), recovery, engine.recoveries, runs, target);
+    const { warnings, assumptions, goal, watchMs = 0, risk = recovery.risk, deferredFences = [] } = plannedSteps;
     const left = plannedSteps.steps.filter(({ turnOf }) => turnOf === undefined || !leftOut.includes(turnOf));
     const steps = command === "" ? left : insertCustomCommand(left, command);
     if (steps.length === 0 && left.length > 0) return { objections: [createMessage("recovery/no-place-for-command")] };
@@ -97,7 +101,11 @@ export function draftPlan(
         ...(command === "" ? [] : listCommandWarnings(steps)),
         ...told,
         ...warnings,
+        ...deferredFences.map(({ member, node }) => createMessage("recovery/warning.fence-deferred", { member, node })),
       ],
+      ...(deferredFences.length > 0 && { deferredFences: [...deferredFences] }),
+      ...(plannedSteps.powersOff !== undefined && { powersOff: plannedSteps.powersOff }),
+      ...(fencesFor !== undefined && { fencesFor }),
       // A resumed rolling operation must use the same command as before, so the command cannot be edited.
       command: supportsCustomCommand(left) && leftOut.length === 0 ? command : null,
       ...(steps.some(({ turnOf }) => turnOf !== undefined) && { rolling: { leftOut: [...leftOut], command } }),
@@ -329,7 +337,15 @@ function buildConfirmation(
  */
 export function computePlanFingerprint(
   cluster: Cluster,
-  { action, target, risk, undoes, goal }: Pick<Plan, "action" | "target" | "risk" | "undoes" | "goal">,
+  {
+    action,
+    target,
+    risk,
+    undoes,
+    goal,
+    deferredFences = [],
+    powersOff,
+  }: Pick<Plan, "powersOff" | "action" | "target" | "risk" | "undoes" | "goal" | "deferredFences">,
   steps: readonly PlanStep[],
 ): string {
   const sent = steps.map(
@@ -346,7 +362,19 @@ export function computePlanFingerprint(
     ],
   );
   return createHash("sha256")
-    .update(JSON.stringify([cluster.clusterId, action, target, risk, undoes, goal, sent]))
+    .update(
+      JSON.stringify([
+        cluster.clusterId,
+        action,
+        target,
+        risk,
+        undoes,
+        goal,
+        sent,
+        ...deferredFences,
+        ...(powersOff === undefined ? [] : [powersOff]),
+      ]),
+    )
     .digest("hex");
 }
 

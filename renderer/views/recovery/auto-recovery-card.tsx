@@ -51,6 +51,7 @@ export function AutoRecoveryCard({ assessment }: { readonly assessment: Assessme
   const upcoming = useStore((state) => state.upcoming[clusterId]);
   const [automation, setAutomation] = useState<AutoRecoveryStatus | null>(null);
   const [isConfirming, setConfirming] = useState(false);
+  const [kindToConfirm, setKindToConfirm] = useState<AutoRecoveryKind>("fail-over");
   const allow = (kind: AutoRecoveryKind, mode: (typeof autoRecoveryModes)[number] | null): void =>
     void unwrapReply(request("automatic:allow", { clusterId, kind, mode })).then((now) => now && setAutomation(now));
   // Reload whenever the pending recovery changes, because the same response contains the log.
@@ -58,7 +59,12 @@ export function AutoRecoveryCard({ assessment }: { readonly assessment: Assessme
     () => void unwrapReply(request("automatic:read", { clusterId })).then(setAutomation),
     [clusterId, upcoming],
   );
-  const kinds = autoRecoveryKinds.filter((kind) => recoveries.some(({ byItself }) => byItself?.kind === kind));
+  const kinds = autoRecoveryKinds.filter((kind) =>
+    // A permission stays visible after its fencing command is removed, so that it can be withdrawn.
+    kind === "power-off"
+      ? automation?.allowed[kind] !== undefined || recoveries.some(({ canPowerOff }) => canPowerOff !== undefined)
+      : recoveries.some(({ byItself }) => byItself?.kind === kind),
+  );
   if (automation === null || kinds.length === 0) return null;
   const modes = kinds.flatMap((kind) => automation.allowed[kind] ?? []);
   const state = modes.length === 0 ? "none" : isOff ? "all-off" : modes.includes("on") ? "some" : "dry";
@@ -80,8 +86,9 @@ export function AutoRecoveryCard({ assessment }: { readonly assessment: Assessme
             data={["off", ...autoRecoveryModes].map((value) => ({ value, label: t(`ui/by-itself.mode-${value}`) }))}
             onChange={(value) => {
               const mode = autoRecoveryModes.find((one) => one === value) ?? null;
-              if (kind === "fail-over" && mode === "on") setConfirming(true);
-              else allow(kind, mode);
+              if (mode !== "on" || (kind !== "fail-over" && kind !== "power-off")) return allow(kind, mode);
+              setKindToConfirm(kind);
+              setConfirming(true);
             }}
           />
         </div>
@@ -93,7 +100,11 @@ export function AutoRecoveryCard({ assessment }: { readonly assessment: Assessme
         title={t("ui/auto-failover.confirm", { name: assessment.name })}
         closeButtonProps={{ "aria-label": t("ui/close") }}
       >
-        <p>{t("ui/auto-failover.warning", { seconds: automation.noticeSeconds })}</p>
+        <p>
+          {t(kindToConfirm === "power-off" ? "ui/auto-failover.power-off" : "ui/auto-failover.warning", {
+            seconds: automation.noticeSeconds,
+          })}
+        </p>
         <div className="row right" style={{ marginTop: 16 }}>
           <Button variant="default" data-autofocus onClick={() => setConfirming(false)}>
             {t("ui/cancel")}
@@ -101,7 +112,7 @@ export function AutoRecoveryCard({ assessment }: { readonly assessment: Assessme
           <Button
             onClick={() => {
               setConfirming(false);
-              allow("fail-over", "on");
+              allow(kindToConfirm, "on");
             }}
           >
             {t("ui/auto-failover.turn-on")}

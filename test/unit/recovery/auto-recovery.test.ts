@@ -207,6 +207,7 @@ describe("an automatic recovery that the operator enabled", () => {
       },
       clusterOf: () => ({ ...fakeCluster, noticeSeconds, automatic: mode === null ? {} : { start: mode } }),
       fleet: () => [],
+      findReadiness: () => null,
       isOff: () => isOff,
       isMaintained: () => isMaintained,
       howEnded: () => Promise.resolve(ended),

@@ -6,6 +6,7 @@ import { checkSameIdentifier } from "../system-identifiers";
 import { compareTimelines } from "../timelines";
 import { listFileAccessBlockers } from "./join-context";
 import { conditions, listTopologyConditions, findServer } from "./conditions";
+import { planDeferredFence } from "./deferred-fence";
 import { lockRunningPrimary } from "./start-lock";
 import { markIrreversible, buildStopStep } from "./steps";
 
@@ -31,6 +32,7 @@ export const fencePrimary: RecoveryAction<ServersSnapshot> = {
         }));
   },
 
+  planDeferredFence,
   plan: (snapshot, targetName) => {
     const target = findServer(snapshot, targetName);
     const survivor = target === null ? undefined : findSurvivingPrimary(snapshot, target);

@@ -28,9 +28,9 @@ export function joinServerNames(servers: readonly Server[]): string {
  * known state.
  */
 export function wouldStartAsPrimary(server: Server): boolean {
-  const { liveness, lastState } = server;
+  const { liveness, lastState, ledTimeline } = server;
   if (liveness.kind === "value" && !liveness.value.isDirectoryClosed) return !wasStandby(server);
-  return lastState?.isInRecovery === false;
+  return lastState === null ? ledTimeline !== null : !lastState.isInRecovery;
 }
 
 /**

@@ -127,6 +127,23 @@ export function lockRunningPrimary(primary: Server, preconditions: readonly Cond
   });
 }
 
+const lockAnyStateScript = `cd "$1" || exit 1; set -C
+[ -e recovery.conf ] || printf '%s\\n' "$2" >recovery.conf || [ -e recovery.conf ] || exit 1
+[ -O . ] || chown --reference=. recovery.conf
+sync recovery.conf`;
+
+/**
+ * Builds the lock step for a replaced primary on a host that is booting. The step is the same whether the server is
+ * stopped, starting or running, so that a start in the meantime does not invalidate the plan.
+ */
+export function lockReplacedPrimary(server: Server, preconditions: readonly Condition[]): Step {
+  return {
+    ...buildLockStep(server, null, preconditions, { preconditions: [] }),
+    effect: buildScriptEffect(server, lockAnyStateScript, lockText),
+    undo: markIrreversible("postgresql/no-undo.fenced", server.member),
+  };
+}
+
 /** Builds the step that removes the start lock from a stopped server. */
 export function buildUnlockStep(server: Server, preconditions: readonly Condition[]): Step {
   const { member, node } = server;

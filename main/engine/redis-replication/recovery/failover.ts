@@ -71,25 +71,34 @@ export const replicationFailoverAction: RecoveryAction<ReplicationSnapshot> = {
       (replica) => findReplicationSource(snapshot, replica) === candidate,
     );
     const fenced = fences.flatMap(({ goal = [] }) => goal);
-    return {
-      assumptions: [conditions.noMaster(), ...listRoleAssumptions("redis-replication", snapshot.servers)],
-      watchMs: Math.max(0, ...fences.map(({ watchMs }) => watchMs)),
-      ...joinPlanFragments(
-        describeLoss(snapshot, candidate),
-        ...fences,
-        {
-          steps: [buildPromoteStep(candidate, [conditions.noLiveSource(), conditions.mostAdvanced(target), ...fenced])],
-          goal: [conditions.acceptsWrites(target)],
-          objections: collectBlockers(checkEnoughFollowers(candidate, followers.length + existingFollowers.length)),
-          warnings: collectBlockers(...cutOff.values()),
-        },
-        // Replication is restored before any file is written, because a failed write ends the run.
-        ...followers.map((replica) => planRepoint(replica, candidate)),
-        planSaveRole(candidate, null, [conditions.soleMaster(target)]),
-        ...followers.map((replica) =>
-          planSaveRole(replica, getAnnouncedAddress(candidate), [conditions.replica(replica.member)]),
-        ),
+    const planned = joinPlanFragments(
+      describeLoss(snapshot, candidate),
+      ...fences,
+      {
+        steps: [buildPromoteStep(candidate, [conditions.noLiveSource(), conditions.mostAdvanced(target), ...fenced])],
+        goal: [conditions.acceptsWrites(target)],
+        objections: collectBlockers(checkEnoughFollowers(candidate, followers.length + existingFollowers.length)),
+        warnings: collectBlockers(...cutOff.values()),
+      },
+      // Replication is restored before any file is written, because a failed write ends the run.
+      ...followers.map((replica) => planRepoint(replica, candidate)),
+      planSaveRole(candidate, null, [conditions.soleMaster(target)]),
+      ...followers.map((replica) =>
+        planSaveRole(replica, getAnnouncedAddress(candidate), [conditions.replica(replica.member)]),
       ),
+    );
+    const source = findReplicationSource(snapshot, candidate);
+    const unknown = snapshot.servers.filter(isServerStateUnknown);
+    const isOnlySourceUnknown =
+      unknown.length === 1 && unknown[0] === source && listUnmonitoredMasters(snapshot).length === 0;
+    return {
+      ...(source !== null && isOnlySourceUnknown && planned.risk === undefined && { attestedNode: source.node }),
+      assumptions: [conditions.noMaster(), ...listRoleAssumptions("redis-replication", snapshot.servers)],
+      deferredFences: snapshot.servers
+        .filter(isServerStateUnknown)
+        .map(({ member, node }) => ({ action: "redis-replication/fence", member, node })),
+      watchMs: Math.max(0, ...fences.map(({ watchMs }) => watchMs)),
+      ...joinPlanFragments(describeUnfenced(snapshot), planned),
     };
   },
 };
@@ -129,13 +138,19 @@ function planFence(server: ReplicationServer): PlanFragment & { readonly watchMs
   };
 }
 
-function describeLoss(snapshot: ReplicationSnapshot, candidate: ReplicationServer): PlanFragment {
-  const { member } = candidate;
-  const source = findReplicationSource(snapshot, candidate);
+function describeUnfenced(snapshot: ReplicationSnapshot): PlanFragment {
   const unfenced = [
     ...snapshot.servers.filter(isServerStateUnknown).map((server) => server.member),
     ...listUnmonitoredMasters(snapshot),
   ];
+  return unfenced.length === 0
+    ? {}
+    : { warnings: [createMessage("redis-replication/warning.unfenced", { members: unfenced.join(", ") })], risk: "R3" };
+}
+
+function describeLoss(snapshot: ReplicationSnapshot, candidate: ReplicationServer): PlanFragment {
+  const { member } = candidate;
+  const source = findReplicationSource(snapshot, candidate);
   const leftOut = snapshot.servers.filter(
     (server) => server !== source && isServerDown(server) && readSavedMaster(server) !== formatAddress(fenceAddress),
   );
@@ -146,9 +161,6 @@ function describeLoss(snapshot: ReplicationSnapshot, candidate: ReplicationServe
       (!sharesHistory(candidate, other) || getOffset(other) > getOffset(candidate)),
   );
   const risks: readonly Message[] = [
-    ...(unfenced.length > 0
-      ? [createMessage("redis-replication/warning.unfenced", { members: unfenced.join(", ") })]
-      : []),
     ...assessUnreadableReplicas(
       "redis-replication",
       member,

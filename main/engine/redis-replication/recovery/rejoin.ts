@@ -1,19 +1,22 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { RecoveryAction } from "../../api/recovery";
+import type { PlannedSteps, RecoveryAction } from "../../api/recovery";
 import { listControlBlockers, listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
 import { getServerInfo, getReplicationInfo } from "../../shared/redis-server/server";
 import {
   fenceAddress,
   findServer,
   findSoleMaster,
+  getReplicaState,
   isDownstream,
   isFenced,
   listFollowers,
   listMasters,
+  listReplicas,
   type ReplicationSnapshot,
   type ReplicationServer,
 } from "../snapshot";
 import { checks, collectBlockers, conditions } from "./conditions";
+import { readSavedMaster } from "./saved-role";
 import { planStartAsReplica } from "./start";
 import {
   buildReplicaOfCall,
@@ -48,39 +51,71 @@ export const fenceMasterAction: RecoveryAction<ReplicationSnapshot> = {
     listMasters(snapshot)
       .toSorted((one, other) => countReplicas(one) - countReplicas(other))
       .map(({ member }) => ({ target: member, objections: [] })),
-  plan: (snapshot, member) => {
-    const server = findServer(snapshot, member);
-    if (server === null) return emptyPlannedSteps;
-    const masters = listMasters(snapshot);
-    const assumptions = [conditions.noSentinel(), ...masters.map((master) => conditions.master(master.member))];
-    const isClearlyStale =
-      countReplicas(server) === 0 && masters.some((other) => other !== server && countReplicas(other) > 0);
-    return {
-      assumptions,
-      ...joinPlanFragments(
-        {
-          steps: [
-            {
-              title: createMessage("redis-replication/step.fence", { member }),
-              node: server.node,
-              effect: buildReplicaOfCall(server, fenceAddress),
-              changes: true,
-              deadlineMs: commandTimeoutMs,
-              preconditions: assumptions,
-              postconditions: [conditions.fenced(member)],
-              undo: { kind: "none", reason: createMessage("redis-replication/no-undo.fenced", { member }) },
-            },
-          ],
-          goal: [conditions.fenced(member)],
-          objections: collectBlockers(checkReadOnlyAsReplica(server)),
-          warnings: [...masters.map(describeMaster), createMessage("redis-replication/warning.fenced", { member })],
-          ...(!isClearlyStale && { risk: "R3" }),
-        },
-        planSaveRole(server, fenceAddress, [conditions.fenced(member)]),
-      ),
-    };
-  },
+  plan: planMasterFence,
+  planDeferredFence,
 };
+
+function planMasterFence(snapshot: ReplicationSnapshot, member: string): PlannedSteps {
+  const server = findServer(snapshot, member);
+  if (server === null) return emptyPlannedSteps;
+  const masters = listMasters(snapshot);
+  const assumptions = [conditions.noSentinel(), ...masters.map((master) => conditions.master(master.member))];
+  const isClearlyStale =
+    countReplicas(server) === 0 && masters.some((other) => other !== server && countReplicas(other) > 0);
+  return {
+    assumptions,
+    ...joinPlanFragments(
+      {
+        steps: [
+          {
+            title: createMessage("redis-replication/step.fence", { member }),
+            node: server.node,
+            effect: buildReplicaOfCall(server, fenceAddress),
+            changes: true,
+            deadlineMs: commandTimeoutMs,
+            preconditions: assumptions,
+            postconditions: [conditions.fenced(member)],
+            undo: { kind: "none", reason: createMessage("redis-replication/no-undo.fenced", { member }) },
+          },
+        ],
+        goal: [conditions.fenced(member)],
+        objections: collectBlockers(checkReadOnlyAsReplica(server)),
+        warnings: [...masters.map(describeMaster), createMessage("redis-replication/warning.fenced", { member })],
+        ...(!isClearlyStale && { risk: "R3" }),
+      },
+      planSaveRole(server, fenceAddress, [conditions.fenced(member)]),
+    ),
+  };
+}
+
+/**
+ * Fences a replaced master whose host has returned. Redis does not number its masters, so the server is left to an
+ * operator if it has more replicas than every other master: the roles may have been changed by hand since the failover.
+ */
+function planDeferredFence(snapshot: ReplicationSnapshot, member: string): PlannedSteps {
+  const server = findServer(snapshot, member);
+  if (server === null || getReplicaState(server) !== null) return emptyPlannedSteps;
+  const masters = listMasters(snapshot);
+  const isStopped = server.memberState.kind === "stopped";
+  if (isStopped && (readSavedMaster(server) ?? "") !== "") return emptyPlannedSteps;
+  if (masters.includes(server) && listReplicas(snapshot).length === snapshot.servers.length - 1)
+    return emptyPlannedSteps;
+  const successor = masters.find((other) => other !== server && countReplicas(other) >= countReplicas(server));
+  const sentinel = checks.noSentinel(snapshot);
+  if (sentinel !== null || successor === undefined || !(isStopped || masters.includes(server)))
+    return {
+      ...emptyPlannedSteps,
+      objections: [sentinel ?? createMessage("redis-replication/not-proven-replaced", { member })],
+    };
+  if (!isStopped) return planMasterFence(snapshot, member);
+  const assumptions = [conditions.master(successor.member)];
+  const saved = planSaveRole(server, fenceAddress, assumptions);
+  // If the file cannot be edited, the server can be fenced only once it runs.
+  return {
+    assumptions,
+    ...joinPlanFragments(saved, { objections: saved.risk === undefined ? [] : (saved.warnings ?? []) }),
+  };
+}
 
 function countReplicas(server: ReplicationServer): number {
   return getReplicationInfo(server)?.replicas.length ?? 0;

@@ -26,8 +26,13 @@ export function addClientRouting(
   // While a leader exists, the client address can be checked in advance. A plan whose goal cannot be checked would end
   // in doubt.
   const unchecked = findUncheckedReason(members);
+  const [poweredOff, ...alsoOff] = change.kind === "attested-promotion" ? (listHostsToPowerOff(members) ?? []) : [];
   return {
     ...plan,
+    ...(commands !== null &&
+      poweredOff !== undefined &&
+      poweredOff === plan.attestedNode &&
+      alsoOff.length === 0 && { powersOff: poweredOff }),
     steps: [...(commands?.before ?? []), ...plan.steps, ...(commands?.after ?? [])],
     goal: [
       ...plan.goal,
@@ -46,6 +51,14 @@ export function addClientRouting(
       ],
     }),
   };
+}
+
+/** Lists the unreachable hosts that have a fencing command. Returns null if no member has one. */
+export function listHostsToPowerOff(members: readonly RoutedMember[]): readonly string[] | null {
+  const fenceable = members.filter(({ settings }) => Boolean(settings.fenceCommand));
+  return fenceable.length === 0
+    ? null
+    : [...new Set(fenceable.filter(({ isReachable }) => !isReachable).map(({ node }) => node))];
 }
 
 function warnClientsNotMoved(

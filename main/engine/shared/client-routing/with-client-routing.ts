@@ -7,7 +7,7 @@ import { addressesScript, parseAddresses } from "../host-addresses";
 import { checkClientsReachLeader, createClientAddressRules } from "./client-address";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
-import { addClientRouting, checkLeadsAlone, type LeaderChange } from "./promotion";
+import { addClientRouting, checkLeadsAlone, listHostsToPowerOff, type LeaderChange } from "./promotion";
 import {
   qualifyMessageCode,
   type RoutedSnapshot,
@@ -77,6 +77,9 @@ export function withClientRouting<F extends SettingFields, P extends Probes, S e
     if (kind === undefined) return recovery;
     return {
       ...recovery,
+      ...(kind === "attested-promotion" && {
+        listHostsToPowerOff: (snapshot: RoutedSnapshot<S>) => listHostsToPowerOff(snapshot.clientRouting),
+      }),
       plan: (snapshot, target) =>
         addClientRouting(id, snapshot.clientRouting, { kind, target }, recovery.plan(snapshot, target)),
     };

@@ -1,0 +1,30 @@
+import type { Message } from "../../../contract/i18n/message";
+import type { SshAccess } from "../../ssh/access";
+import { SshError } from "../../ssh/ssh-error";
+
+/** `refused` means that something answered, but the login failed. */
+export type HostAnswer = { readonly kind: "ready" | "silent" } | { readonly kind: "refused"; readonly reason: Message };
+
+const networkErrors: readonly SshError["kind"][] = [
+  "unresolvable",
+  "unreachable",
+  "connection-refused",
+  "silent",
+  "link-lost",
+  "lost-to-peers",
+  "deadline",
+  "closed",
+];
+
+/** Tries to connect to a host now, however long the backoff after its earlier failures has grown. */
+export async function knockOnHost(access: SshAccess, node: string): Promise<HostAnswer> {
+  const host = access.node(node);
+  if (host.state().state === "broken") access.retryNow([node]);
+  try {
+    await host.ready();
+    return { kind: "ready" };
+  } catch (error) {
+    if (!(error instanceof SshError)) throw error;
+    return networkErrors.includes(error.kind) ? { kind: "silent" } : { kind: "refused", reason: error.sentence };
+  }
+}

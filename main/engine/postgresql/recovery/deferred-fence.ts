@@ -1,0 +1,59 @@
+import { createMessage, type Message } from "../../../../contract/i18n/message";
+import type { PlannedSteps } from "../../api/recovery";
+import { emptyPlannedSteps } from "../../shared/member-process";
+import { listPrimaries, type Server, type ServersSnapshot } from "../snapshot";
+import { checkSameIdentifier } from "../system-identifiers";
+import { compareTimelines, findTimeline } from "../timelines";
+import { checks, conditions, findServer } from "./conditions";
+import { listFileAccessBlockers } from "./join-context";
+import { wouldStartAsPrimary } from "./lost-primary";
+import { lockReplacedPrimary } from "./start-lock";
+import { buildStopStep, markIrreversible } from "./steps";
+
+/**
+ * Locks and stops a replaced primary whose host has returned. Only a later timeline on another server proves the
+ * replacement, because an operator may have changed the roles by hand since the failover.
+ */
+export function planDeferredFence(snapshot: ServersSnapshot, member: string): PlannedSteps {
+  const server = findServer(snapshot, member);
+  if (server === null || server.memberState.kind === "standby") return emptyPlannedSteps;
+  const unreadable = listFileAccessBlockers(server);
+  if (unreadable.length > 0) return refuse(unreadable);
+  const isFenced = checks.locked(snapshot, { member }) === null && server.memberState.kind === "stopped";
+  if (isFenced || !(server.memberState.kind === "primary" || wouldStartAsPrimary(server))) return emptyPlannedSteps;
+  const successor = snapshot.servers.find((other) => compareTimelines(other, server) > 0);
+  if (successor === undefined)
+    return leadsAgain(snapshot, server)
+      ? emptyPlannedSteps
+      : refuse([createMessage("postgresql/not-proven-replaced", { member })]);
+  const { title, node, effect, deadlineMs, postconditions } = buildStopStep(server, []);
+  const undo = markIrreversible("postgresql/no-undo.fenced", member);
+  return {
+    steps: [
+      lockReplacedPrimary(server, []),
+      {
+        title,
+        node,
+        effect,
+        deadlineMs,
+        postconditions,
+        preconditions: [conditions.locked(member)],
+        changes: true,
+        undo,
+      },
+    ],
+    warnings: [createMessage("postgresql/warning.fences", { member, primary: successor.member })],
+    assumptions: [],
+    goal: [conditions.stopped(member), conditions.locked(member)],
+    objections: checkSameIdentifier(successor, server),
+  };
+}
+
+function leadsAgain(snapshot: ServersSnapshot, server: Server): boolean {
+  const [primary, ...others] = listPrimaries(snapshot);
+  return primary === server && others.length === 0 && snapshot.servers.every((one) => findTimeline(one) !== null);
+}
+
+function refuse(objections: readonly Message[]): PlannedSteps {
+  return { ...emptyPlannedSteps, objections };
+}
