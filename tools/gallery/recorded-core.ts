@@ -93,7 +93,7 @@ export const recordedHandlers: RequestHandlers = {
     isUpcoming === undefined ? {} : { [clusterId]: buildUpcomingRecovery(clusterId) },
   "automatic:read": ({ clusterId }, { isUpcoming }) => ({
     noticeSeconds: 30,
-    allowed: isUpcoming === undefined ? {} : { "fail-over": "on", rejoin: "dry-run" },
+    allowed: isUpcoming === undefined ? {} : { "fail-over": "on", rejoin: "dry-run", "power-off": "dry-run" },
     upcoming: null,
     records: isUpcoming === undefined ? [] : buildFakeRecords(clusterId),
   }),

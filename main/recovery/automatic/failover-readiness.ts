@@ -1,5 +1,4 @@
 import type { Assessment } from "../../../contract/model/assessment";
-import type { Finding } from "../../../contract/model/health";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 
 /**
@@ -46,18 +45,18 @@ export function updateFailoverReadiness(
 }
 
 /**
- * Returns the reason that a failover for this finding needs an operator's decision, or null if it was recently
+ * Returns the reason that a failover needs an operator's decision, or null if it was recently
  * predicted to lose little data.
  */
 export function checkFailoverReadiness(
   ready: FailoverReadiness | null,
-  { firstSeenAt }: Finding,
+  failedAt: number,
   { members }: Assessment,
 ): Message | null {
   // If that leader is now a replica, the leader changed while Evenkeel was not running.
   const role = members.find(({ member }) => member === ready?.member)?.role;
   const isFailedLeader =
     role !== undefined && (role.state !== "known" || /\/role\.(stopped|hung)$/.test(String(role.value)));
-  const isReady = ready !== null && isFailedLeader && firstSeenAt - ready.seenAt <= maxReadinessAgeMs;
+  const isReady = ready !== null && isFailedLeader && failedAt - ready.seenAt <= maxReadinessAgeMs;
   return isReady ? null : createMessage("recovery/held.loss-unknown", { bytes: maxLossBytes });
 }

@@ -1,6 +1,7 @@
 import type { Assessment, ClusterSummary } from "../../../contract/model/assessment";
 import {
   autoRecoveryKinds,
+  noticeBoundsSeconds,
   type AutoRecoveryPolicy,
   type AutoRecoveryKind,
   type ScheduledRecovery,
@@ -110,8 +111,11 @@ export function findAutoRecoveryBlocker(
   const members = [...lostMembers, ...listStoppedMembers(assessment)];
   if (members.length > 1) return createMessage("recovery/held.several-down", { members: members.join(", ") });
 
+  // An unreachable leader may have kept working long after the finding appeared, so its readiness also expires with time.
+  const failedAt =
+    kind === "power-off" ? Math.max(finding.firstSeenAt, nowMs - noticeBoundsSeconds.most * 1000) : finding.firstSeenAt;
   const unready =
-    kind === "fail-over" || kind === "power-off" ? checkFailoverReadiness(ready, finding, assessment) : null;
+    kind === "fail-over" || kind === "power-off" ? checkFailoverReadiness(ready, failedAt, assessment) : null;
   if (unready !== null) return unready;
 
   const others = fleet

@@ -61,17 +61,6 @@ describe.skipIf(siteSkipReason !== null)("a leader whose host loses power", { ti
       await site.lab.faults.switchOn(first.name);
       const fence = await waitForRun(app, clusterId, ({ fencesFor }) => fencesFor === failover.runId);
       expect(fence).toMatchObject({ action: "postgresql/fence-primary", target: first.name });
-      console.log(
-        "FIG",
-        failover.approvedAt,
-        failover.endedAt,
-        fence.approvedAt,
-        fence.steps.map((s) => s.startedAt),
-        await site.run(
-          first,
-          "journalctl -b -o short-unix | grep -E 'Server listening|ready to accept|shut down' || true",
-        ),
-      );
       await site.run(first, "systemctl start postgresql-17 || true");
       await site.waitFor(first, "systemctl is-failed postgresql-17");
       await expectReplication(cluster, successor, standbys);
