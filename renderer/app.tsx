@@ -19,6 +19,9 @@ const LazyHistoricalFleet = lazy(() =>
 );
 const HostView = lazy(() => import("./views/hosts/host-view").then((file) => ({ default: file.HostView })));
 const HostsView = lazy(() => import("./views/hosts/hosts-view").then((file) => ({ default: file.HostsView })));
+const PlatformView = lazy(() =>
+  import("./views/platform/platform-view").then((file) => ({ default: file.PlatformView })),
+);
 const SettingsView = lazy(() =>
   import("./views/settings/settings-view").then((file) => ({ default: file.SettingsView })),
 );
@@ -133,6 +136,8 @@ const RouteView = memo(function RouteView({ place }: { readonly place: Route }):
       return <SettingsView />;
     case "hosts":
       return <HostsView />;
+    case "platform":
+      return <PlatformView clusterId={place.clusterId} />;
     case "host":
       return <HostView key={place.node} node={place.node} />;
     case "cluster":

@@ -1,4 +1,4 @@
-import { IconBellOff, IconLayoutList, IconSearch, IconServer2, IconSettings } from "@tabler/icons-react";
+import { IconBellOff, IconLayoutList, IconSearch, IconServer2, IconSettings, IconStack2 } from "@tabler/icons-react";
 import { memo, useMemo, type ReactElement } from "react";
 import type { ClusterSummary } from "../contract/model/assessment";
 import { modifierKey } from "./search/modifier-key";
@@ -8,7 +8,8 @@ import { useTranslator } from "./i18n/translator";
 import { LevelIcon, useIsStale, useCurrentLevel } from "./components/level-icon";
 import { useBriefAge } from "./components/time";
 import { navigate, useStore } from "./state/store";
-import { groupByEnvironment, type EnvironmentGroup } from "./views/fleet/fleet-model";
+import { usePlatforms } from "./state/use-platforms";
+import { gatherPlatforms, groupByEnvironment, type EnvironmentGroup } from "./views/fleet/fleet-model";
 
 type SidebarCluster = Pick<ClusterSummary, "clusterId" | "environment" | "level" | "name">;
 
@@ -19,6 +20,7 @@ type SidebarCluster = Pick<ClusterSummary, "clusterId" | "environment" | "level"
 export function SideBar(): ReactElement {
   const { t } = useTranslator();
   const groups = useEnvironmentGroups();
+  const platforms = usePlatforms();
   const place = useStore((state) => state.place);
   const hasNotificationFailed = useNotificationResult(({ result }) => result?.isShown === false);
   const wantsNotifications = useStore((state) => state.preferences.notifies !== false);
@@ -31,7 +33,9 @@ export function SideBar(): ReactElement {
       </div>
       <button type="button" className="find" onClick={openSearch}>
         <IconSearch size={16} aria-hidden />
-        <span className="grow left">{t("ui/find-or-do")}</span>
+        <span className="grow left cut" title={t("ui/find-or-do")}>
+          {t("ui/find-or-do")}
+        </span>
         <kbd>{modifierKey} K</kbd>
       </button>
       <button
@@ -58,9 +62,27 @@ export function SideBar(): ReactElement {
             {(groups.length > 1 || environment !== null) && (
               <div className="side-head">{t(`ui/environment.${environment ?? "none"}`)}</div>
             )}
-            {clusters.map(({ clusterId }) => (
-              <ClusterLink key={clusterId} clusterId={clusterId} isCurrent={current === clusterId} />
-            ))}
+            {gatherPlatforms(clusters, platforms).map((ids) => {
+              const links = ids.map((id) => <ClusterLink key={id} clusterId={id} isCurrent={current === id} />);
+              const [clusterId = ""] = ids;
+              return ids.length === 1 ? (
+                links[0]
+              ) : (
+                <div key={ids.toSorted().join()} className="side-platform">
+                  <button
+                    type="button"
+                    className="to"
+                    aria-current={place.kind === "platform" && ids.includes(place.clusterId) ? "page" : undefined}
+                    onClick={() => navigate({ kind: "platform", clusterId })}
+                  >
+                    <IconStack2 size={16} aria-hidden />
+                    {t("ui/platform.title")}
+                    <span className="since">{t("ui/count-clusters", { count: ids.length })}</span>
+                  </button>
+                  {links}
+                </div>
+              );
+            })}
           </div>
         ))}
       </div>

@@ -25,12 +25,14 @@ const placeholderPattern =
  * and a missing one as "(not reported)". A code without a template is printed as is, so that the mistake is visible.
  */
 export function formatMessage(catalogue: Catalogue, language: Language, sentence: Message): string {
-  return renderTemplate(
+  const text = renderTemplate(
     catalogue,
     language,
     replaceClosedPortError(catalogue, sentence),
     () => getMessageTemplate(catalogue, "assess/not-told") ?? "…",
   );
+  // A shortened list that ends a sentence needs no full stop after its ellipsis.
+  return text.endsWith(", ….") ? text.slice(0, -1) : text;
 }
 
 /**

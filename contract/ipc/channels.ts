@@ -39,7 +39,7 @@ import { hostPlanSchema, maintenanceSchema } from "../model/maintenance";
 import { eventHistoryRequestSchema, eventHistorySchema } from "../model/event-history";
 import { preferencesSchema } from "../model/preferences";
 import { preflightSchema } from "../model/preflight";
-import { planResponseSchema, runRecordSchema } from "../model/recovery";
+import { optionValuesSchema, planResponseSchema, runRecordSchema } from "../model/recovery";
 import { reportFormatSchema } from "../model/report";
 import { savedSecretsSchema, secretNameSchema } from "../model/secrets";
 import { catalogueSchema, languageSchema, messageSchema } from "../i18n/message";
@@ -281,6 +281,7 @@ export const requests = {
         target: z.string().max(255),
         /** An operator-supplied command, run as root on each host while its server is stopped. */
         command: z.string().max(4_000).optional(),
+        options: optionValuesSchema.optional(),
       })
       .strict(),
     planResponseSchema,

@@ -1,32 +1,128 @@
 import type { ClusterSummary } from "../model/assessment";
+import { isStale } from "./level";
 
-/** The engines that each engine usually relies on. */
-const dependencies: Readonly<Record<string, readonly string[]>> = {
-  hdfs: ["zookeeper"],
-  yarn: ["zookeeper", "hdfs"],
-  patroni: ["etcd", "zookeeper"],
-};
+export type ClusterHosts = Pick<ClusterSummary, "clusterId" | "engine" | "nodes" | "aliases" | "dependencies">;
 
-type ClusterHosts = Pick<ClusterSummary, "clusterId" | "engine" | "nodes">;
+export interface Dependency {
+  readonly from: string;
+  readonly on: string;
+  /** False if the dependency is inferred from the two engines and a shared host. */
+  readonly isConfigured: boolean;
+}
+
+/** Clusters of different engines that share hosts or depend on each other. */
+export interface Platform<T> {
+  readonly clusters: readonly T[];
+  readonly dependencies: readonly Dependency[];
+}
+
+/** A configuration often has `z1.example.org` where ssh_config has `z1`. Two qualified names must match in full. */
+function isSameHost(one: string, other: string): boolean {
+  const [short = "", long = ""] = [one.toLowerCase(), other.toLowerCase()].sort((a, b) => a.length - b.length);
+  return short === long || (/^[a-z][^.]*$/.test(short) && long.startsWith(`${short}.`));
+}
+
+function findDependency(from: ClusterHosts, on: ClusterHosts): Dependency | null {
+  const hosts = from.dependencies?.find(({ engine }) => engine === on.engine)?.hosts;
+  if (hosts === undefined) return null;
+  const isConfigured = hosts.length > 0;
+  const isMatch = isConfigured
+    ? [...on.nodes, ...(on.aliases ?? [])].some((name) => hosts.some((host) => isSameHost(host, name)))
+    : on.nodes.some((node) => from.nodes.includes(node));
+  return isMatch ? { from: from.clusterId, on: on.clusterId, isConfigured } : null;
+}
+
+/** Groups a fleet into platforms. Clusters that belong to none are left out. */
+export function findPlatforms<T extends ClusterHosts>(fleet: readonly T[]): readonly Platform<T>[] {
+  const dependencies = fleet
+    .filter((from) => (from.dependencies?.length ?? 0) > 0)
+    .flatMap((from) => fleet.flatMap((on) => findDependency(from, on) ?? []));
+  const groups = new Map(fleet.map((cluster) => [cluster.clusterId, new Set([cluster])]));
+  const join = (one: string, other: string): void => {
+    const [kept, merged] = [groups.get(one), groups.get(other)];
+    if (kept === undefined || merged === undefined || kept === merged) return;
+    for (const cluster of merged) groups.set(cluster.clusterId, kept.add(cluster));
+  };
+  const firstOnHost = new Map<string, string>();
+  for (const { clusterId, nodes } of fleet)
+    for (const node of nodes) {
+      const first = firstOnHost.get(node);
+      if (first === undefined) firstOnHost.set(node, clusterId);
+      else join(first, clusterId);
+    }
+  for (const { from, on } of dependencies) join(on, from);
+  return [...new Set(groups.values())]
+    .filter((group) => new Set([...group].map(({ engine }) => engine)).size > 1)
+    .map((group) => ({
+      clusters: fleet.filter((cluster) => group.has(cluster)),
+      dependencies: dependencies.filter(({ from }) => groups.get(from) === group),
+    }));
+}
+
+export type RootCause =
+  | { readonly kind: "hosts"; readonly nodes: readonly string[]; readonly affected: readonly string[] }
+  | { readonly kind: "cluster"; readonly clusterId: string; readonly affected: readonly string[] };
+
+type ClusterState = Pick<ClusterSummary, "clusterId" | "level" | "hosts" | "takenAt" | "staleAfterMs">;
+
+/**
+ * Lists the failures that explain the problems of other clusters, deepest first: unreachable hosts that several clusters
+ * share, then each critical cluster that does not itself rely on a critical one. Stale readings explain nothing.
+ */
+export function findRootCauses(
+  { clusters, dependencies }: Platform<ClusterState>,
+  nowMs: number,
+): readonly RootCause[] {
+  const troubled = clusters.filter((one) => !isStale(one, nowMs) && one.level !== "ok" && one.level !== "watch");
+  const clustersByHost = new Map<string, string[]>();
+  for (const { clusterId, hosts = [] } of troubled)
+    for (const { node, isUnreachable } of hosts)
+      if (isUnreachable === true) clustersByHost.set(node, [...(clustersByHost.get(node) ?? []), clusterId]);
+  const shared = [...clustersByHost].filter(([, ids]) => ids.length > 1);
+  const critical = troubled.filter(({ level }) => level === "critical").map(({ clusterId }) => clusterId);
+  const listRequired = (clusterId: string): ReadonlySet<string> => {
+    const required = new Set<string>();
+    const visit = (id: string): void => {
+      for (const { from, on } of dependencies) {
+        if (from !== id || required.has(on)) continue;
+        required.add(on);
+        visit(on);
+      }
+    };
+    visit(clusterId);
+    return required;
+  };
+  const roots = critical
+    .filter((clusterId) => !critical.some((other) => listRequired(clusterId).has(other)))
+    .map((clusterId) => ({
+      kind: "cluster" as const,
+      clusterId,
+      affected: troubled.map((one) => one.clusterId).filter((other) => listRequired(other).has(clusterId)),
+    }));
+  const nodes = shared.map(([node]) => node);
+  const hosts = { kind: "hosts", nodes, affected: [...new Set(shared.flatMap(([, ids]) => ids))] } as const;
+  return [hosts, ...roots].filter(({ affected }) => affected.length > 0);
+}
 
 export interface Neighbour<T> {
   readonly cluster: T;
   readonly sharedHosts: readonly string[];
-  /** Inferred from the two engines and their shared hosts, not read from a configuration. */
   readonly relation: "dependency" | "dependent" | "none";
 }
 
-/** The other clusters on the hosts of a cluster, with its likely dependencies first. */
+/** Lists the clusters that share a host or a dependency with a cluster, with those that it relies on first. */
 export function findNeighbours<T extends ClusterHosts>(own: ClusterHosts, fleet: Iterable<T>): readonly Neighbour<T>[] {
   const hosts = new Set(own.nodes);
-  const reliesOn = (one: ClusterHosts, other: ClusterHosts): boolean =>
-    dependencies[one.engine]?.includes(other.engine) === true;
   return [...fleet]
     .flatMap((cluster): readonly Neighbour<T>[] => {
+      if (cluster.clusterId === own.clusterId) return [];
       const sharedHosts = cluster.nodes.filter((node) => hosts.has(node));
-      if (cluster.clusterId === own.clusterId || sharedHosts.length === 0) return [];
-      const relation = reliesOn(own, cluster) ? "dependency" : reliesOn(cluster, own) ? "dependent" : "none";
-      return [{ cluster, sharedHosts, relation }];
+      const relation = findDependency(own, cluster)
+        ? "dependency"
+        : findDependency(cluster, own)
+          ? "dependent"
+          : "none";
+      return sharedHosts.length === 0 && relation === "none" ? [] : [{ cluster, sharedHosts, relation }];
     })
     .sort((one, other) => Number(other.relation === "dependency") - Number(one.relation === "dependency"));
 }

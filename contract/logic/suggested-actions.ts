@@ -4,6 +4,7 @@ import type { Finding } from "../model/health";
 import type { Plan, RecoveryOffer } from "../model/recovery";
 import { createMessage, type Message } from "../i18n/message";
 import { isHandoverAction } from "./build-topology";
+import { listOfferBlockers } from "./recovery-options";
 
 /** A recovery suggested for a finding, with its target and anything that blocks it. */
 export interface SuggestedAction {
@@ -121,12 +122,13 @@ function findOwnTargets({ action, targets }: RecoveryOffer, { subject, facts }: 
  * result.
  */
 export function findNewPlanBlockers(
-  { action, target, madeAt, undoes }: Pick<Plan, "action" | "target" | "madeAt" | "undoes">,
+  { action, target, madeAt, undoes, options }: Pick<Plan, "action" | "target" | "madeAt" | "undoes" | "options">,
   { takenAt, recoveries }: Pick<Assessment, "takenAt" | "recoveries">,
 ): readonly Message[] {
   const offer = recoveries.find((one) => one.action === action);
   if (offer === undefined || undoes !== null || takenAt <= madeAt) return [];
-  if (offer.objections.length > 0) return offer.objections;
+  const blockers = listOfferBlockers(offer, options);
+  if (blockers.length > 0) return blockers;
   return (
     offer.targets.find((one) => one.target === target)?.objections ?? [
       createMessage("recovery/target-unknown", { target }),

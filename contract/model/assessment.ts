@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { autoRecoveryPolicySchema } from "./automatic";
-import { balanceSchema } from "./balance";
+import { balanceSchema, moveProgressSchema } from "./balance";
 import { consistencySchema } from "./consistency";
 import { evidenceSchema } from "./metric";
 import { findingSchema, healthLevelSchema, memberViewSchema, nodeViewSchema } from "./health";
@@ -33,6 +33,8 @@ export const assessmentSchema = z.object({
   /** Findings about hosts in maintenance and their servers. They do not affect the level or trigger alerts. */
   setAside: z.array(findingSchema).default([]),
   balances: z.array(balanceSchema),
+  /** The running data transfers; absent if the engine reports none of this kind. */
+  moves: z.array(moveProgressSchema).optional(),
   consistency: consistencySchema,
   tolerances: z.array(faultToleranceSchema),
   /** The predicted impact of losing each running server, if it can be predicted. */
@@ -58,6 +60,10 @@ export const clusterSummarySchema = z.object({
   reachableNodeCount: z.number().nullable(),
   /** The names of the cluster's hosts. */
   nodes: z.array(z.string()),
+  /** Other names and addresses of those hosts. */
+  aliases: z.array(z.string()).optional(),
+  /** The services that this cluster relies on. `hosts` is empty if its settings do not say where a service runs. */
+  dependencies: z.array(z.object({ engine: z.string(), hosts: z.array(z.string()) })).optional(),
   /**
    * Each host with the roles of this cluster's servers on it; absent before the first poll. A value that could not be
    * read is null.
@@ -68,6 +74,7 @@ export const clusterSummarySchema = z.object({
         node: z.string(),
         /** The worst level of the host and its servers. */
         level: healthLevelSchema,
+        isUnreachable: z.literal(true).optional(),
         roles: z.array(z.string()),
         cpu: z.number().nullable(),
         memory: z.number().nullable(),

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { messageSchema } from "../i18n/message";
 import { observedMetricSchema, metricUnitSchema } from "./metric";
 
 /**
@@ -64,3 +65,25 @@ export const balanceSchema = z.object({
   plan: balancePlanSchema.nullable(),
 });
 export type Balance = z.infer<typeof balanceSchema>;
+
+/** A data transfer that is running in the cluster, such as the HDFS balancer or a Kafka reassignment. */
+export const dataMoveSchema = z.object({
+  /** Identifies the transfer from one poll to the next. */
+  id: z.string(),
+  title: messageSchema,
+  /** Null if the amount could not be read. */
+  leftBytes: z.number().nullable(),
+  /** The size of the whole transfer, if the engine reports it. */
+  totalBytes: z.number().optional(),
+  /** The recovery that halts the transfer and keeps what has been moved; null if the engine has none. */
+  pause: z.object({ action: z.string(), target: z.string() }).nullable(),
+});
+export type DataMove = z.infer<typeof dataMoveSchema>;
+
+export const moveProgressSchema = dataMoveSchema.extend({
+  /** The first measurement of this transfer; null until there is one. */
+  first: z.object({ atMs: z.number(), leftBytes: z.number() }).nullable(),
+  /** The time left at the mean rate since the first measurement; null until data has been seen to move. */
+  leftMs: z.number().nullable(),
+});
+export type MoveProgress = z.infer<typeof moveProgressSchema>;

@@ -10,6 +10,21 @@ import { messageSchema } from "../i18n/message";
 export const riskSchema = z.enum(["R0", "R1", "R2", "R3"]);
 export type Risk = z.infer<typeof riskSchema>;
 
+/** A whole number that the operator can choose for a recovery. Its label is the message `recovery/option.<name>`. */
+export const recoveryOptionSchema = z.object({
+  name: z.string(),
+  default: z.number(),
+  min: z.number(),
+  max: z.number(),
+  /** The code of a blocker that depends on this value. An offer lists the blockers of the default value. */
+  decides: z.string().optional(),
+});
+export type RecoveryOption = z.infer<typeof recoveryOptionSchema>;
+
+/** The chosen values by option name. An option that is absent has its default. */
+export const optionValuesSchema = z.record(z.string().max(64), z.number());
+export type OptionValues = Readonly<z.infer<typeof optionValuesSchema>>;
+
 /** The current availability of a recovery: its possible targets and anything that blocks it. */
 export const recoveryOfferSchema = z.object({
   /** The recovery's ID, in the form `<engine>/<action-name>`. It is also the message code of its title. */
@@ -23,6 +38,8 @@ export const recoveryOfferSchema = z.object({
       objections: z.array(messageSchema),
       /** The member that gives up its leader role through this recovery and can then be stopped. */
       relieves: z.string().optional(),
+      /** The transfer limit per server, if the target is a bandwidth. */
+      bytesPerSecond: z.number().optional(),
     }),
   ),
   /** Blockers that apply to every target. */
@@ -34,6 +51,7 @@ export const recoveryOfferSchema = z.object({
    * off.
    */
   canPowerOff: z.array(z.string()).optional(),
+  options: z.array(recoveryOptionSchema).optional(),
 });
 export type RecoveryOffer = z.infer<typeof recoveryOfferSchema>;
 
@@ -153,6 +171,8 @@ export const planSchema = z.object({
    * does not support one.
    */
   command: z.string().nullable().default(null),
+  /** The option values that the plan was requested with. */
+  options: optionValuesSchema.optional(),
   rolling: rollingStateSchema.optional(),
   ...deferredFenceShape,
   /**

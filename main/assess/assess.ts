@@ -22,6 +22,7 @@ import { certificateRules } from "./certificates";
 import { suppressMaintenanceFindings, type MaintenanceByHost } from "./maintenance";
 import { capacityRules, type DailyMeansBySeries } from "./capacity-forecast";
 import { detectAnomalies, anomalyRules, type AnomalyHistory } from "./anomalies";
+import { trackMoves } from "./move-progress";
 import { readinessRules } from "./readiness";
 import { findThroughputDrops, throughputRules } from "./throughput-drops";
 
@@ -133,6 +134,7 @@ export function buildAssessment<
     findings: [...findings],
     setAside: [...setAside],
     balances: [...engine.balance(snapshot)],
+    ...(engine.moves && { moves: trackMoves(engine.moves(snapshot), input.previous?.moves ?? [], takenAt) }),
     consistency: engine.consistency(snapshot),
     tolerances: [...engine.tolerance(snapshot)],
     ifGone,
@@ -276,17 +278,19 @@ function buildRecoveryOffers<F extends SettingFields, P extends Probes, S>(
   snapshot: S,
 ): RecoveryOffer[] {
   return engine.recoveries.map((recovery) => {
-    const targets = recovery.targets(snapshot).map(({ target, objections, relieves }) => ({
+    const targets = recovery.targets(snapshot).map(({ target, objections, relieves, bytesPerSecond }) => ({
       target,
       objections: [...objections],
       ...(relieves !== undefined && { relieves }),
+      ...(bytesPerSecond !== undefined && { bytesPerSecond }),
     }));
     const objections = [...recovery.objections(snapshot)];
     if (targets.length === 0 && objections.length === 0) objections.push(createMessage("recovery/nobody-to-act-on"));
-    const { action, risk, answers, byItself } = recovery;
+    const { action, risk, answers, byItself, options } = recovery;
     const canPowerOff = recovery.listHostsToPowerOff?.(snapshot) ?? null;
     return {
       ...{ action, risk, answers: [...answers], targets, objections },
+      ...(options !== undefined && { options: [...options] }),
       ...(byItself !== undefined && { byItself: { ...byItself, answers: [...byItself.answers] } }),
       ...(canPowerOff !== null && { canPowerOff: [...canPowerOff] }),
     };

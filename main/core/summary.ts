@@ -7,6 +7,7 @@ import { getMostSevereLevel } from "../../contract/logic/level";
 import type { Mute } from "../../contract/model/mutes";
 import { listIrreplaceableMembers } from "../../contract/model/tolerance";
 import { assessStatus } from "../../contract/logic/verdicts";
+import { listDependencies, listHostAliases } from "./dependencies";
 
 /** The maximum number of consequences of the worst finding that a cluster's card shows. */
 const maxConsequences = 3;
@@ -46,6 +47,8 @@ export function buildClusterSummary(
     environment: cluster.environment ?? null,
     memberCount: cluster.members.length,
     nodes: cluster.nodes.map(({ node }) => node),
+    aliases: listHostAliases(cluster),
+    dependencies: listDependencies(cluster),
     reachableNodeCount:
       assessment?.nodes.filter(({ reachability }) => reachability.state === "reachable").length ?? null,
     level: assessment?.level ?? "unknown",
@@ -75,6 +78,7 @@ function summarizeHosts({ nodes, members }: Assessment): NonNullable<ClusterSumm
     return {
       node,
       level: getMostSevereLevel([{ level }, ...own, { level: reachability.state === "reachable" ? "ok" : "unknown" }]),
+      ...(reachability.state === "unreachable" && { isUnreachable: true as const }),
       roles: [...new Set(own.flatMap(listRoleLabels))],
       cpu: read("linux/figure.cpu"),
       memory: read("linux/figure.memoryUsed"),

@@ -1,5 +1,5 @@
 import type { Cluster } from "../../contract/model/inventory";
-import type { Plan, PlanResponse, RunRecord } from "../../contract/model/recovery";
+import type { OptionValues, Plan, PlanResponse, RunRecord } from "../../contract/model/recovery";
 import { createMessage, type Message } from "../../contract/i18n/message";
 import {
   revalidatePlan,
@@ -27,7 +27,13 @@ import { createRunExecutor } from "./execute/run-executor";
 
 export interface Runner {
   /** Plans a recovery. `command` is an optional custom command that runs on each host while its server is stopped. */
-  plan(cluster: Cluster, action: string, target: string, command?: string): Promise<PlanResponse>;
+  plan(
+    cluster: Cluster,
+    action: string,
+    target: string,
+    command?: string,
+    options?: OptionValues,
+  ): Promise<PlanResponse>;
   /** Plans from a given snapshot of the cluster's engine, for the preflight check. The plan is not saved, so it cannot be approved. */
   rehearse(cluster: Cluster, action: string, target: string, snapshot: unknown): Promise<PlanResponse>;
   /** Plans the rest of a rolling operation, for the members that a run did not reach. */
@@ -197,7 +203,8 @@ export function createRunner(deps: RunnerDeps): Runner {
   }
 
   return {
-    plan: (cluster, action, target, command = "") => plan(cluster, { action, target, command, leftOut: [] }),
+    plan: (cluster, action, target, command = "", options = {}) =>
+      plan(cluster, { action, target, command, options, leftOut: [] }),
     rehearse: (...request) => rehearse(deps, ...request),
     planRest: async (runId) => {
       const run = runNamed(runId);

@@ -283,7 +283,7 @@ function renderRun(page: HtmlContext, one: RunRecord): string {
     when: at(one.approvedAt),
     end: at(one.endedAt),
   };
-  return `<article><h3>${page.buildMessage(one.action)} → ${escapeHtml(one.target)} (${one.risk}) — ${page.buildMessage(`report/run.${one.state}`)}</h3>
+  return `<article><h3>${page.buildMessage(one.action)} → ${escapeHtml(one.target)} (${page.buildMessage(`recovery/risk.${one.risk}`)}) — ${page.buildMessage(`report/run.${one.state}`)}</h3>
 <p>${page.said(createMessage("report/run", facts))}${one.lease === null ? "" : ` ${page.said(one.lease)}`}</p><ol>${steps.join("")}</ol>${one.verdict === null ? "" : `<p><b>${page.said(one.verdict)}</b></p>`}<p class="small">${escapeHtml(one.runId)} · ${escapeHtml(one.fingerprint)}</p></article>`;
 }
 

@@ -8,15 +8,20 @@ import { useStore } from "../state/store";
  */
 export function AutomaticTag(props: { readonly clusterId: string; readonly isShort?: boolean }): ReactElement | null {
   const { t } = useTranslator();
-  const code = useStore(({ fleet, preferences }) => {
-    const allowed = fleet?.get(props.clusterId)?.automatic ?? {};
-    if (preferences.readOnly || preferences.automaticOff === true) return null;
-    if (allowed["fail-over"] === "on" || allowed["power-off"] === "on") return "ui/auto-failover.on";
-    return Object.values(allowed).includes("on") ? "ui/auto-recovery.on" : null;
-  });
+  const code = useAutomaticLabel(props.clusterId);
   return code === null ? null : (
     <span className="tag automatic" title={t(code)}>
       {t(props.isShort === true ? "ui/auto-short" : code)}
     </span>
   );
+}
+
+/** Returns the message code for what may start automatically on a cluster, or null if nothing may. */
+export function useAutomaticLabel(clusterId: string): string | null {
+  return useStore(({ fleet, preferences }) => {
+    const allowed = fleet?.get(clusterId)?.automatic ?? {};
+    if (preferences.readOnly || preferences.automaticOff === true) return null;
+    if (allowed["fail-over"] === "on" || allowed["power-off"] === "on") return "ui/auto-failover.on";
+    return Object.values(allowed).includes("on") ? "ui/auto-recovery.on" : null;
+  });
 }

@@ -1,22 +1,27 @@
-import type { ReactElement } from "react";
+import { useState, type ReactElement, type ReactNode } from "react";
 import type { Assessment } from "../../contract/model/assessment";
+import type { OptionValues, RecoveryOffer } from "../../contract/model/recovery";
 import { useTranslator } from "../i18n/translator";
 import type { RecoveryChoice } from "../state/route";
 import { navigate } from "../state/store";
 import { useViewedTime } from "../state/clock";
 import { useIsStale } from "./level-icon";
+import { OptionFields } from "./option-fields";
 import { TargetPicker } from "./target-picker";
 
 interface PlanButtonProps {
   readonly wanted: RecoveryChoice;
   readonly assessment: Assessment;
+  /** Renders a note about the selected target and options. */
+  readonly describe?: (offer: RecoveryOffer, target: string, values: OptionValues) => ReactNode;
 }
 
 /**
  * Opens a recovery's plan for a selected target (such as a balancer's bandwidth), or shows why the recovery is blocked.
  * Hidden for historical or stale data.
  */
-export function PlanButton({ wanted: { action, target }, assessment }: PlanButtonProps): ReactElement | null {
+export function PlanButton({ wanted: { action, target }, assessment, describe }: PlanButtonProps): ReactElement | null {
+  const [values, setValues] = useState<OptionValues>({});
   const { t, said } = useTranslator();
   const isStale = useIsStale(assessment);
   if (useViewedTime().atMs !== undefined || isStale) return null;
@@ -27,8 +32,17 @@ export function PlanButton({ wanted: { action, target }, assessment }: PlanButto
   const plan = (wanted: RecoveryChoice): void => navigate({ kind: "cluster", clusterId, page: "recovery", wanted });
   return offer === undefined ? null : (
     <div className="row wraps" style={{ maxWidth: "100%" }}>
-      <span className="dim small">{t(action)}</span>
-      <TargetPicker key={action} offer={offer} suggested={target} plan={plan} />
+      <span className="strong small" style={{ width: "100%" }}>
+        {t(action)}
+      </span>
+      {offer.options !== undefined && <OptionFields options={offer.options} values={values} change={setValues} />}
+      <TargetPicker
+        offer={offer}
+        suggested={target}
+        values={values}
+        describe={(picked) => describe?.(offer, picked, values)}
+        plan={plan}
+      />
     </div>
   );
 }

@@ -1,6 +1,7 @@
 import { Button, Select } from "@mantine/core";
-import { useState, type ReactElement } from "react";
-import type { RecoveryOffer } from "../../contract/model/recovery";
+import { useState, type ReactElement, type ReactNode } from "react";
+import { listOfferBlockers, listOptionProblems } from "../../contract/logic/recovery-options";
+import type { OptionValues, RecoveryOffer } from "../../contract/model/recovery";
 import { useActionLabels } from "../i18n/action-labels";
 import { useTranslator } from "../i18n/translator";
 import type { RecoveryChoice } from "../state/route";
@@ -10,6 +11,9 @@ interface TargetPickerProps {
   /** The target that is selected until the user picks another. */
   readonly suggested: string;
   readonly isBlocked?: boolean;
+  readonly values?: OptionValues;
+  /** Renders a note about the selected target before the list. */
+  readonly describe?: (target: string) => ReactNode;
   readonly plan: (wanted: RecoveryChoice) => void;
 }
 
@@ -17,7 +21,8 @@ interface TargetPickerProps {
 const maxOptions = 100;
 
 /** A button that plans a recovery, with a searchable list of targets. Blocked targets are listed with the reason. */
-export function TargetPicker({ offer, suggested, isBlocked = false, plan }: TargetPickerProps): ReactElement {
+export function TargetPicker(props: TargetPickerProps): ReactElement {
+  const { offer, suggested, isBlocked = false, values = {}, describe, plan } = props;
   const { t, said } = useTranslator();
   const { title, targetName } = useActionLabels();
   const [picked, pick] = useState<string | null>(null);
@@ -25,51 +30,56 @@ export function TargetPicker({ offer, suggested, isBlocked = false, plan }: Targ
   // If the picked target becomes blocked, disable the button. Never switch to another target automatically.
   const target = picked ?? suggested;
   const blockers = new Map(targets.map((one) => [one.target, one.objections]));
-  const isAvailable = offer.objections.length === 0 && blockers.get(target)?.length === 0;
+  const isAvailable =
+    listOfferBlockers(offer, values).length + listOptionProblems(offer.options ?? [], values).length === 0 &&
+    blockers.get(target)?.length === 0;
   const options = [...blockers]
     .map(([value, objections]) => ({ value, label: targetName(value), disabled: objections.length > 0 }))
     .sort((one, other) => Number(one.disabled) - Number(other.disabled));
   return (
-    <span className="row right">
-      {targets.length === 1 ? (
-        <span className="cut" title={target}>
-          {targetName(target)}
-        </span>
-      ) : (
-        <Select
-          size="xs"
-          w={170}
-          searchable
-          allowDeselect={false}
-          limit={maxOptions}
-          aria-label={t("ui/target-of", { action })}
-          nothingFoundMessage={t("ui/find.nothing")}
-          comboboxProps={{ width: 340, position: "bottom-end", keepMounted: false }}
-          data={options}
-          value={target}
-          onChange={pick}
-          onFocus={(event) => event.currentTarget.select()}
-          renderOption={({ option }) => (
-            <span>
-              {option.label}
-              <span className="small" style={{ display: "block" }}>
-                {(blockers.get(option.value) ?? []).map(said).join(" ")}
+    <>
+      {describe?.(target)}
+      <span className="row right">
+        {targets.length === 1 ? (
+          <span className="cut" title={target}>
+            {targetName(target)}
+          </span>
+        ) : (
+          <Select
+            size="xs"
+            w={170}
+            searchable
+            allowDeselect={false}
+            limit={maxOptions}
+            aria-label={t("ui/target-of", { action })}
+            nothingFoundMessage={t("ui/find.nothing")}
+            comboboxProps={{ width: 340, position: "bottom-end", keepMounted: false }}
+            data={options}
+            value={target}
+            onChange={pick}
+            onFocus={(event) => event.currentTarget.select()}
+            renderOption={({ option }) => (
+              <span>
+                {option.label}
+                <span className="small" style={{ display: "block" }}>
+                  {(blockers.get(option.value) ?? []).map(said).join(" ")}
+                </span>
               </span>
-            </span>
-          )}
-        />
-      )}
-      <Button
-        variant="default"
-        size="compact-sm"
-        flex="none"
-        disabled={isBlocked || !isAvailable}
-        aria-label={title({ action, target })}
-        title={title({ action, target })}
-        onClick={() => plan({ action, target })}
-      >
-        {t("ui/plan-it")}
-      </Button>
-    </span>
+            )}
+          />
+        )}
+        <Button
+          variant="default"
+          size="compact-sm"
+          flex="none"
+          disabled={isBlocked || !isAvailable}
+          aria-label={title({ action, target })}
+          title={title({ action, target })}
+          onClick={() => plan({ action, target, ...(offer.options !== undefined && { options: values }) })}
+        >
+          {t("ui/plan-it")}
+        </Button>
+      </span>
+    </>
   );
 }

@@ -1,3 +1,5 @@
+import type { OptionValues } from "../../contract/model/recovery";
+
 export const clusterTabs = ["overview", "balance", "consistency", "metrics", "servers", "logs", "recovery"] as const;
 export type ClusterTab = (typeof clusterTabs)[number];
 
@@ -8,6 +10,7 @@ export const tabByAspect = { health: "overview", balance: "balance", consistency
 export interface RecoveryChoice {
   readonly action: string;
   readonly target: string;
+  readonly options?: OptionValues | undefined;
 }
 
 /** Identifies the page that the window shows. */
@@ -16,6 +19,8 @@ export type Route =
   | { readonly kind: "fleet"; readonly atMs?: number }
   | { readonly kind: "settings" }
   | { readonly kind: "hosts" }
+  /** The platform that this cluster belongs to. */
+  | { readonly kind: "platform"; readonly clusterId: string }
   /** The page that shows the impact of stopping a host. */
   | { readonly kind: "host"; readonly node: string }
   | {

@@ -12,7 +12,7 @@ import type { Catalogue, Message } from "../../contract/i18n/message";
 import { subscribeToEvent, request } from "../api";
 import { useNotificationResult } from "./notification-result";
 import { serializeLastKnown, applyLastKnown } from "./last-known";
-import { pushRoute, subscribeToNavigation, replaceRoute, type Route } from "./route";
+import { pushRoute, subscribeToNavigation, replaceRoute, type RecoveryChoice, type Route } from "./route";
 import { reuseUnchangedParts, reuseUnchangedRows, type Fleet } from "./structural-sharing";
 
 interface AppState {
@@ -216,6 +216,17 @@ export function startSavingFleet(): void {
   };
   setInterval(saveFleet, saveIntervalMs);
   addEventListener("pagehide", saveFleet);
+}
+
+/** Opens the plan of a follow-up recovery. The runner requires the previous run to be acknowledged, so that is done first.
+ * A run that failed or is in doubt is left for the operator to acknowledge. */
+export async function planAfterAcknowledging(run: RunRecord, wanted: RecoveryChoice, note: string): Promise<void> {
+  if (run.needsAcknowledgement && ["done", "undone", "stopped"].includes(run.state)) {
+    const acknowledged = await unwrapReply(request("recovery:acknowledge", { runId: run.runId, note }));
+    if (acknowledged === null) return;
+    storeRun(acknowledged);
+  }
+  navigate({ kind: "cluster", clusterId: run.clusterId, page: "recovery", wanted });
 }
 
 /**

@@ -6,6 +6,8 @@ import { buildClusterSummary } from "../../main/core/summary";
 import type { ClusterTab as Tab } from "../../renderer/state/route";
 import { getGalleryTimeMs } from "../../tools/gallery/clock";
 import { buildFrameUrl, withGallery } from "../../tools/gallery/open-gallery";
+import { platformOptions } from "../../tools/gallery/screenshots";
+import { buildManyServers } from "../../tools/bench/cluster-tabs";
 import { buildCaseAssessment, buildCaseCluster } from "../../tools/gallery/recorded-fleet";
 import { findAccessibilityProblems } from "./accessibility";
 
@@ -112,11 +114,68 @@ async function useRecoveries(page: Page): Promise<void> {
   await see(page.getByRole("heading", { name: "Switch over to pg-3" })).toBeVisible();
 }
 
+async function useBalancer(page: Page): Promise<void> {
+  const estimate = page.getByRole("region", { name: "Space used on the DataNodes" });
+  await see(estimate).toContainText("At least 4 s at 10 MiB/s per server.");
+  const plan = estimate.getByRole("button", { name: /^Start the balancer/ });
+  await estimate.getByLabel("Threshold").fill("0");
+  await see(estimate).toContainText("must be a whole number from 1 to 100");
+  await see(plan).toBeDisabled();
+  await estimate.getByLabel("Threshold").fill("5");
+  await plan.click();
+  const approve = page.locator(".approval").getByRole("button", { name: /^Start the balancer/ });
+  const threshold = page.getByRole("region", { name: "Options" }).getByLabel("Threshold");
+  await see(threshold).toHaveValue("5");
+  await see(approve).toBeEnabled();
+  // A value that is not in the plan must not be approved.
+  await threshold.fill("7");
+  await see(approve).toBeDisabled();
+  await page.getByRole("button", { name: "Update plan" }).click();
+  await see(approve).toBeEnabled();
+  await page.getByRole("button", { name: "Show all commands" }).click();
+  await see(page.getByRole("main")).toContainText("balancer -threshold 7");
+}
+
+async function useRunningMove(page: Page): Promise<void> {
+  const running = buildCaseAssessment("hdfs/balancing", Date.now());
+  const move = { ...running.moves![0]!, leftBytes: 2 ** 30, first: { atMs: 0, leftBytes: 2 ** 32 }, leftMs: 7_200_000 };
+  await deliver(page, { ...running, moves: [move] });
+  const moves = page.getByRole("region", { name: "Data being moved" });
+  await see(moves).toContainText("75%, 1 GiB to go, about 2 h left");
+  expect(await findAccessibilityProblems(page)).toEqual([]);
+  await moves.getByRole("button", { name: "Pause" }).click();
+  await see(page.getByRole("heading", { name: /^Stop the balancer on/ })).toBeVisible();
+}
+
+async function useManyServers(page: Page): Promise<void> {
+  await deliver(page, buildManyServers(200));
+  const table = page.getByRole("table", { name: "Servers" });
+  await table.getByRole("rowgroup").press("End");
+  await see(table.getByRole("rowheader").last()).toHaveText("r200");
+  expect(await table.getByRole("rowheader").count()).toBeLessThan(30);
+  await page.screenshot({ path: "artifacts/gallery/servers-200.png" });
+  expect(await findAccessibilityProblems(page)).toEqual([]);
+}
+
+async function usePlatform(page: Page): Promise<void> {
+  await see(
+    page.getByRole("alert").filter({ hasText: "Likely cause: coordination (ZooKeeper) is critical" }),
+  ).toContainText("Affected: datalake.");
+  await page
+    .getByRole("navigation")
+    .getByRole("button", { name: /^Platform/ })
+    .click();
+  await see(page.getByRole("img", { name: "datalake relies on coordination." })).toBeVisible();
+  expect(await findAccessibilityProblems(page)).toEqual([]);
+  await page.getByRole("button", { name: "Open coordination" }).click();
+  await see(page.getByRole("heading", { level: 1 })).toHaveText("coordination");
+}
+
 it("charts, maps, lists and the target picker respond to the user", async () => {
   await withGallery(async (page, address) => {
     await page.setViewportSize({ width: 1280, height: 800 });
-    const open = async (clusterId: string, tab: Tab): Promise<void> => {
-      const planRequest = { language: "en", colours: "light", clusterIds: [clusterId], run: null };
+    const open = async (clusterId: string, tab: Tab, options = {}): Promise<void> => {
+      const planRequest = { language: "en", colours: "light", clusterIds: [clusterId], run: null, ...options };
       await page.goto(buildFrameUrl(address, planRequest, { kind: "cluster", clusterId, page: tab }));
       await page.getByRole("tabpanel").locator("section").first().waitFor();
     };
@@ -127,5 +186,17 @@ it("charts, maps, lists and the target picker respond to the user", async () => 
     await useLargeKafka(page);
     await open("postgresql/healthy", "recovery");
     await useRecoveries(page);
+    await open("hdfs/healthy-uneven", "balance");
+    await useBalancer(page);
+    await open("hdfs/balancing", "balance");
+    await useRunningMove(page);
+    await open("redis-cluster/healthy", "servers");
+    await useManyServers(page);
+    await open("hdfs/zookeeper-lost", "overview", platformOptions);
+    await usePlatform(page);
+    await open("postgresql/primary-killed", "recovery", { run: "undone" });
+    const receipt = page.getByRole("region", { name: "rolled back" });
+    await see(receipt.getByRole("heading")).toHaveText(/^Rolled back: /);
+    await see(receipt).not.toHaveAttribute("data-level", "ok");
   }, "real");
 }, 400_000);

@@ -1,9 +1,10 @@
 import { spawnSync } from "node:child_process";
 import { cpus, loadavg, totalmem } from "node:os";
 import { benchCassandra } from "./cassandra";
+import { benchClusterTabs, buildManyServers } from "./cluster-tabs";
 import { benchCycle } from "./cycle";
 import { benchHdfs } from "./hdfs";
-import { benchKafka } from "./kafka";
+import { assessLargeKafka, benchKafka } from "./kafka";
 import { benchKafkaCycle } from "./kafka-cycle";
 import { benchLiveness } from "./liveness";
 import { benchSoak } from "./soak";
@@ -18,7 +19,8 @@ import { benchYarn } from "./yarn";
  * --yarn]` measures fleet sweep time (compared with other tools in the same run), the cost of a PostgreSQL polling
  * cycle, connection time and leaks, UI cost, and the cost of assessing large Kafka, Cassandra, HDFS and YARN clusters.
  * --soak runs only the connection benchmark; --window, --kafka, --cassandra, --hdfs and --yarn each run only the named
- * benchmark. --kafka-cycle polls a real Kafka cluster in the lab. --start measures app startup. `--watch HOSTS
+ * benchmark. --kafka-cycle polls a real Kafka cluster in the lab. --tabs measures each tab of three clusters.
+ * --start measures app startup. `--watch HOSTS
  * --minutes N` monitors a fleet, and `--liveness SERVERS [--packed]` times the detection of a hung server in one; both
  * run only when requested. As root, the script first enters its own network
  * namespace, so that one SSH server can listen on a hundred loopback addresses without being exposed on any other
@@ -38,6 +40,7 @@ async function runBenchmarks(): Promise<void> {
     throw new Error("--soak takes a number of cycles");
   if (soakCycles !== null) return benchSoak(soakCycles);
   if (process.argv.includes("--window")) return benchWindow(isQuick ? 12 : 40);
+  if (process.argv.includes("--tabs")) return benchTabs(isQuick ? 3 : 9);
   if (process.argv.includes("--start")) return benchStart(isQuick ? 3 : 7);
   if (process.argv.includes("--watch")) return benchWatch(readNumberOption("--watch"), readNumberOption("--minutes"));
   if (process.argv.includes("--liveness"))
@@ -51,11 +54,18 @@ async function runBenchmarks(): Promise<void> {
   await benchCycle(isQuick ? 10 : 30);
   await benchSoak(isQuick ? 50 : 500);
   await benchWindow(isQuick ? 12 : 40);
+  await benchTabs(isQuick ? 3 : 9);
   await benchStart(isQuick ? 3 : 7);
   await benchKafka(isQuick ? 2 : 9);
   await benchCassandra(isQuick ? 3 : 15);
   await benchHdfs(isQuick ? 3 : 15);
   await benchYarn(isQuick ? 3 : 15);
+}
+
+async function benchTabs(times: number): Promise<void> {
+  await benchClusterTabs("a cluster of 12 servers", buildManyServers(12), times);
+  await benchClusterTabs("a cluster of 200 servers", buildManyServers(200), times);
+  await benchClusterTabs("a Kafka cluster of 40,000 partitions", assessLargeKafka(), times);
 }
 
 function readNumberOption(option: string): number {

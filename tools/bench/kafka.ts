@@ -15,9 +15,10 @@ import { buildMemberConfig } from "../../main/monitor/gather";
 import { parseProbeResponse } from "../../main/probe/run-probes";
 import { decodeResponseToJson } from "../../main/probe/wire/kafka/codec";
 import { encodeMetadataResponse, metadataVersion } from "./kafka-frames";
-import { benchKafkaView, displayedClusterId } from "./kafka-view";
 import { measureHeapMiB, measure, computeMedian } from "./measure";
 
+/** The recorded cluster that the generated one replaces in the gallery. */
+const displayedClusterId = "kafka/healthy";
 const brokerCount = 60;
 const topicCount = 800;
 const partitionsPerTopic = 50;
@@ -30,8 +31,8 @@ type Members = readonly MemberReadings<typeof kafkaSettings, KafkaProbes>[];
 type Kafka = Engine<typeof kafkaSettings, KafkaProbes, KafkaSnapshot>;
 
 /**
- * Measures, for a cluster of 40,000 partitions, the cost of parsing responses, assessing the cluster, planning
- * reassignments and rendering. Consumer groups read half of the topics. Reassignments are planned for a cluster whose
+ * Measures, for a cluster of 40,000 partitions, the cost of parsing responses, assessing the cluster and planning
+ * reassignments. Consumer groups read half of the topics. Reassignments are planned for a cluster whose
  * last broker is new and empty.
  */
 export async function benchKafka(times: number): Promise<void> {
@@ -67,7 +68,14 @@ export async function benchKafka(times: number): Promise<void> {
         `  ${computeMedian(wallMs).toFixed(0)} ms, client CPU ${computeMedian(cpuMs ?? []).toFixed(0)} ms, ${name}`,
       );
     console.log(`  ${heldMiB.toFixed(0)} MiB are held of what was read, now and at the look before`);
-    await benchKafkaView(assessCluster(engine, members));
+  });
+}
+
+/** Assesses the generated cluster, with its last broker empty, for the benchmark of the window. */
+export function assessLargeKafka(): Assessment {
+  return kafka.open((opened) => {
+    const engine = opened as unknown as Kafka;
+    return assessCluster(engine, buildTwoObservations(engine, buildResponses(brokerCount - 1)));
   });
 }
 

@@ -39,6 +39,7 @@ Object.assign(window, { tell, given });
 
 const { initializeStore: begin, navigate: go } = await import("../../renderer/state/store");
 await import("../../renderer/draw");
+Object.assign(window, { go });
 await begin();
 go(JSON.parse(urlParams.get("place") ?? '{"kind":"fleet"}') as Route);
 requestAnimationFrame(() => document.body.setAttribute("data-drawn", ""));

@@ -1,6 +1,8 @@
 import { mkdirSync } from "node:fs";
 import { dirname, resolve } from "node:path";
-import type { Page } from "@playwright/test";
+import { isDeepStrictEqual } from "node:util";
+import type { Page, Request } from "@playwright/test";
+import { saveContactSheets } from "./contact-sheets";
 import { buildFrameUrl, withGallery } from "./open-gallery";
 import { screenshotSpecs, tourScreenshotPrefix, type ScreenshotSpec } from "./screenshots";
 import { serveGallery } from "./serve";
@@ -8,10 +10,11 @@ import { serveGallery } from "./serve";
 /**
  * Shows every view for every recorded case, without a cluster. `npm run gallery` serves the gallery and rebuilds it
  * when the source changes. `npm run gallery -- --pictures [words]` saves screenshots of the views whose names match
- * every argument, with commas separating alternatives: `--pictures redis,etcd overview en-light`.
+ * every argument, with commas separating alternatives: `--pictures redis,etcd overview en-light`. `--sheets` does
+ * the same and also puts them on contact sheets.
  */
 async function main([first, ...filters]: readonly string[]): Promise<void> {
-  if (first !== "--pictures") {
+  if (first !== "--pictures" && first !== "--sheets") {
     const { address } = await serveGallery(true);
     console.log(`The gallery is open at ${address} until you press Ctrl C.`);
     return;
@@ -20,12 +23,19 @@ async function main([first, ...filters]: readonly string[]): Promise<void> {
     filters.every((word) => word.split(",").some((one) => name.includes(one))),
   );
   await withGallery(async (page, address) => {
-    for (const picture of selectedScreenshots) {
+    const waitUntilQuiet = watchRequests(page);
+    for (const [at, picture] of selectedScreenshots.entries()) {
       const path = getScreenshotPath(picture);
       mkdirSync(dirname(path), { recursive: true });
-      await takeScreenshot(page, address, picture, path);
+      await openView(page, address, picture, selectedScreenshots[at - 1]);
+      // The pointer starts in the middle of the window, where it would open a tooltip.
+      await page.mouse.move(2, 2);
+      await waitUntilQuiet();
+      await page.screenshot({ path, animations: "disabled" });
       console.log(path);
     }
+    if (first === "--sheets")
+      console.log((await saveContactSheets(page, selectedScreenshots.map(getScreenshotPath))).join("\n"));
   });
 }
 
@@ -37,16 +47,45 @@ function getScreenshotPath({ name }: ScreenshotSpec): string {
   );
 }
 
-async function takeScreenshot(page: Page, address: string, picture: ScreenshotSpec, path: string): Promise<void> {
+/** Opens a view. Another tab of the same cluster is opened in place, which is several times faster than loading the page. */
+async function openView(
+  page: Page,
+  address: string,
+  picture: ScreenshotSpec,
+  previous?: ScreenshotSpec,
+): Promise<void> {
   const { galleryOptions, place, width, height, act } = picture;
   await page.setViewportSize({ width, height });
+  if (
+    picture.name.startsWith("case-") &&
+    previous?.name.startsWith("case-") &&
+    isDeepStrictEqual(previous.galleryOptions, galleryOptions)
+  )
+    return page.evaluate((route) => (window as unknown as { go(to: unknown): void }).go(route), place);
   await page.goto(buildFrameUrl(address, galleryOptions, place));
   await page.locator("[data-drawn]").waitFor({ state: "attached", timeout: 120_000 });
   await act?.(page);
-  // Wait for lazy loading: charts request their history once they are mounted, and views load when they are opened.
-  await page.waitForLoadState("networkidle");
-  await page.evaluate(() => document.fonts.ready.then(() => undefined));
-  await page.screenshot({ path, animations: "disabled" });
+}
+
+/** Returns a function that waits for lazy loading: views load when they are opened, and charts then request their history. */
+function watchRequests(page: Page): () => Promise<void> {
+  const pending = new Set<Request>();
+  let startedCount = 0;
+  page.on("request", (request) => {
+    pending.add(request);
+    startedCount += 1;
+  });
+  page.on("requestfinished", (request) => pending.delete(request));
+  page.on("requestfailed", (request) => pending.delete(request));
+  page.on("framenavigated", () => pending.clear());
+  return async () => {
+    for (let seenCount = -1; seenCount !== startedCount || pending.size > 0;) {
+      seenCount = startedCount;
+      // React holds a suspended view back for up to 300 ms.
+      await page.waitForTimeout(400);
+      await page.evaluate(() => document.fonts.ready.then(() => undefined));
+    }
+  };
 }
 
 await main(process.argv.slice(2));

@@ -7,7 +7,7 @@ import type { RequestOutput, RequestName, RequestInput } from "../../contract/ip
 import type { EventEpisode } from "../../contract/model/event-history";
 import type { Mute } from "../../contract/model/mutes";
 import { defaultPreferences } from "../../contract/model/preferences";
-import type { Plan, RunRecord, RunStep } from "../../contract/model/recovery";
+import type { OptionValues, Plan, RunRecord, RunStep } from "../../contract/model/recovery";
 import type { Language, Message } from "../../contract/i18n/message";
 import { systemClock } from "../../main/clock";
 import { catalogues } from "../../main/core/catalogue";
@@ -40,6 +40,8 @@ export interface GalleryOptions {
   readonly run: RunRecord["state"] | null;
   /** True if the suggested recovery is about to start automatically. */
   readonly isUpcoming?: true;
+  /** True to show the recorded HDFS, YARN and ZooKeeper clusters on the same hosts, n1 to n3. */
+  readonly sharesHosts?: true;
   /** When the cluster was last polled. Defaults to just now. */
   readonly read?: "not-yet" | "long-ago";
 }
@@ -103,8 +105,8 @@ export const recordedHandlers: RequestHandlers = {
   "recovery:journal": () => ({ barred: null, problem: null }),
   "recovery:runs": async ({ clusterId }, { run, clusterIds }) =>
     run === null || clusterId !== clusterIds[0] ? [] : [await buildFakeRun(clusterId, run)],
-  "recovery:plan": async ({ clusterId, action, target }) => {
-    const drafted = await buildRecordedPlan(clusterId, action, target);
+  "recovery:plan": async ({ clusterId, action, target, options }) => {
+    const drafted = await buildRecordedPlan(clusterId, action, target, options);
     return "plan" in drafted
       ? { state: "planned", plan: drafted.plan }
       : { state: "refused", objections: [...drafted.objections] };
@@ -193,6 +195,7 @@ async function buildRecordedPlan(
   clusterId: string,
   action: string,
   target: string,
+  options: OptionValues = {},
 ): Promise<{ readonly plan: Plan } | { readonly objections: readonly Message[] }> {
   const login = { account: "root", isRoot: true };
   const access = {
@@ -229,7 +232,7 @@ async function buildRecordedPlan(
   const drafted = await draftPlan(
     planningDeps,
     buildCaseCluster(clusterId),
-    { action, target, command: "", leftOut: [] },
+    { action, target, command: "", options, leftOut: [] },
     [],
     [],
   );
@@ -257,7 +260,7 @@ async function buildFakeRun(clusterId: string, state: RunRecord["state"]): Promi
   const plan = await buildSuggestedPlan(clusterId);
   const approvedAt = getGalleryTimeMs() - 20_000;
   const isOver = !["running", "approved", "undoing"].includes(state);
-  const done = state === "done" || state === "verifying" ? plan.steps.length : plan.rolling === undefined ? 1 : 2;
+  const done = ["done", "undone", "verifying"].includes(state) ? plan.steps.length : plan.rolling === undefined ? 1 : 2;
   const steps = plan.steps.map((step, at): RunStep => {
     const isLast = at === done - 1 && done < plan.steps.length;
     const reached = at < done;

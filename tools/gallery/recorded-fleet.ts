@@ -39,6 +39,9 @@ const displayNames: Readonly<Record<string, string>> = {
   "hdfs/healthy": "archive",
   "yarn/healthy": "reports",
   "hdfs/healthy-uneven": "warehouse",
+  "hdfs/zookeeper-lost": "datalake",
+  "zookeeper/quorum-lost": "coordination",
+  "redis-replication/healthy": "counters",
   "kafka/last-copy-killed": "clickstream",
   "kafka/consumer-lag": "billing-events",
 };
@@ -55,7 +58,9 @@ export function buildCaseCluster(clusterId: string): Cluster {
     nodes: [...new Set(members.map(({ node }) => node))].map((node) => ({ node, login: { host: node } })),
     members,
     addedAt: 0,
-    environment: environments[clusterId.length % environments.length] ?? "production",
+    environment: /^(?:hdfs|yarn|zookeeper)\//.test(clusterId)
+      ? "production"
+      : (environments[clusterId.length % environments.length] ?? "production"),
   };
 }
 

@@ -29,6 +29,14 @@ const hostLostCase = "postgresql/primary-host-gone";
 const offlinePartitionCase = "kafka/last-copy-killed";
 const failover = { action: "postgresql/failover", target: "pg-2" };
 
+const platformCases = ["hdfs/zookeeper-lost", "zookeeper/quorum-lost", "yarn/healthy"];
+export const platformOptions = {
+  clusterIds: [...platformCases, healthyCase, "kafka/healthy"],
+  run: null,
+  sharesHosts: true,
+} as const;
+const platformPlace: Route = { kind: "platform", clusterId: "hdfs/zookeeper-lost" };
+
 const tourScreenshots: readonly ScreenshotSpec[] = (
   [
     ["fleet", { kind: "fleet" }, null],
@@ -43,6 +51,7 @@ const tourScreenshots: readonly ScreenshotSpec[] = (
     ["balance", { kind: "cluster", clusterId: "hdfs/healthy-uneven", page: "balance" }, null],
     ["consistency", { kind: "cluster", clusterId: "kafka/last-copy-killed", page: "consistency" }, null],
     ["metrics", { kind: "cluster", clusterId: "kafka/consumer-lag", page: "metrics" }, null],
+    ["platform", platformPlace, null],
     ["logs", { kind: "cluster", clusterId: primaryKilledCase, page: "logs" }, "done"],
   ] as const
 ).map(([name, place, run]) => ({
@@ -52,6 +61,7 @@ const tourScreenshots: readonly ScreenshotSpec[] = (
     colours: "light",
     clusterIds: listFleetClusterIds("clusterId" in place ? place.clusterId : primaryKilledCase, false),
     run,
+    ...(name === "platform" && platformOptions),
   },
   place,
   width: 1280,
@@ -81,7 +91,7 @@ const galleryScreenshots: readonly ScreenshotSpec[] = appearances.flatMap((appea
   });
   const fleet: Route = { kind: "fleet" };
   const recovery: Route = { kind: "cluster", clusterId: primaryKilledCase, page: "recovery" };
-  const runs = ["running", "in-doubt", "stopped", "done"] as const;
+  const runs = ["running", "in-doubt", "stopped", "done", "undone"] as const;
   return [
     defineScreenshot("fleet", primaryKilledCase, fleet),
     defineScreenshot("fleet-wide", primaryKilledCase, fleet, { width: 1920, height: 1080 }),
@@ -109,6 +119,15 @@ const galleryScreenshots: readonly ScreenshotSpec[] = appearances.flatMap((appea
     }),
     defineScreenshot("host-lost", hostLostCase, { kind: "cluster", clusterId: hostLostCase, page: "overview" }),
     defineScreenshot("fleet-host-lost", hostLostCase, fleet),
+    ...[platformPlace, fleet].map((place) => ({
+      ...defineScreenshot(`platform-${place.kind}`, primaryKilledCase, place),
+      galleryOptions: { ...appearance, ...platformOptions },
+    })),
+    defineScreenshot("balancer-plan", "hdfs/healthy-uneven", {
+      ...recovery,
+      clusterId: "hdfs/healthy-uneven",
+      wanted: { action: "hdfs/start-balancer", target: "50 MiB/s", options: { thresholdPercent: 5 } },
+    }),
     defineScreenshot("hosts", primaryKilledCase, { kind: "hosts" }),
     defineScreenshot("settings", primaryKilledCase, { kind: "settings" }),
     ...["pg-1", "s1", "r1"].map((node) => defineScreenshot(`host-${node}`, healthyCase, { kind: "host", node })),

@@ -71,10 +71,13 @@ function serveRecordedRequest(name: string, httpRequest: IncomingMessage, respon
       taken?: unknown;
       galleryOptions: GalleryOptions;
     };
-    void buildReply(decodeURIComponent(name), taken, galleryOptions).then((reply) =>
+    void buildReply(decodeURIComponent(name), taken, galleryOptions).then((reply) => {
       // Replace the temporary directories of the recorded test servers with a realistic path.
-      response.end(JSON.stringify(reply).replaceAll(/\/tmp\/keel-\w+/g, "/var/lib/postgresql")),
-    );
+      const json = JSON.stringify(reply).replaceAll(/\/tmp\/keel-\w+/g, "/var/lib/postgresql");
+      response.end(
+        name !== "cases" && galleryOptions.sharesHosts === true ? json.replaceAll(/\b[hyz]([123])\b/g, "n$1") : json,
+      );
+    });
   });
 }
 

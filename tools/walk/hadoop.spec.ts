@@ -3,7 +3,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test, type Page } from "@playwright/test";
 import { launchApp, saveScreenshot, type LaunchedApp } from "../../test/app/launch";
+import { killAllApplications, submitApplication } from "../../test/live/yarn-application";
 import { startLab, checkLabRequirements, type Lab } from "../lab/start-lab";
+import { approvePlan, waitForReceipt } from "./approve";
 
 const why = checkLabRequirements("hadoop");
 const name = "lab-hdfs";
@@ -41,6 +43,104 @@ test("HDFS, YARN and ZooKeeper are found from one host", async () => {
   await page.getByRole("navigation").getByRole("button", { name }).click();
   await expect(page.getByRole("row", { name: /n1:namenode active/ })).toBeVisible();
   await saveScreenshot(page, "hadoop-2-healthy");
+});
+
+test("the three clusters form one platform, with HDFS's configured dependency on ZooKeeper", async () => {
+  const { page } = launched;
+  await page
+    .getByRole("navigation")
+    .getByRole("button", { name: /^Platform/ })
+    .click();
+  await expect(
+    page.getByRole("img", {
+      name: new RegExp(`${name} relies on .* probably relies on ${name}|probably relies on ${name}.*${name} relies on`),
+    }),
+  ).toBeVisible();
+  await saveScreenshot(page, "hadoop-platform");
+  await page.getByRole("navigation").getByRole("button", { name }).click();
+});
+
+test("Balance shows an uneven cluster, and the balancer evens it out with a pause in between", async () => {
+  const { page } = launched;
+  const create = "op=CREATE&replication=1&user.name=hdfs&namenoderpcaddress=lab";
+  await lab.run("n3", `head -c 39M /dev/zero | curl -sSf -T - 'http://n3:9864/webhdfs/v1/lopsided?${create}'`);
+  // The balancer skips volumes that have sent no block report since the NameNode became active.
+  await lab.run("n3", "runuser -u hdfs -- hdfs dfsadmin -triggerBlockReport n3:9867");
+  const openBalance = () => page.getByRole("tab", { name: "Balance" }).click();
+  const moves = page.getByRole("region", { name: "Data being moved" });
+  const startBalancer = async (pictureName: string): Promise<void> => {
+    // On a busy machine a host can miss its deadline, which refuses the plan.
+    await expect(async () => {
+      await openBalance();
+      await page.getByLabel("Threshold").fill("9");
+      await page
+        .getByRole("region", { name: "Space used on the DataNodes" })
+        .getByRole("button", { name: /^Start the balancer/ })
+        .click();
+      await expect(page.getByText("Pre-checks")).toBeVisible({ timeout: 15_000 });
+    }).toPass({ timeout: 120_000 });
+    await approvePlan(page, name, /^Start the balancer/, pictureName);
+    await waitForReceipt(page);
+    await page.getByRole("button", { name: "Acknowledge" }).click();
+    await openBalance();
+    await expect(moves).toContainText("threshold 9 points");
+  };
+  await openBalance();
+  await expect(page.getByText("Above the limit: n3:datanode.")).toBeVisible();
+  await saveScreenshot(page, "hadoop-balance-uneven");
+  await startBalancer("hadoop-balancer");
+  await moves.getByRole("button", { name: "Pause" }).click();
+  await approvePlan(page, name, /^Stop the balancer/, "hadoop-pause");
+  await waitForReceipt(page);
+  await page.getByRole("button", { name: "Acknowledge" }).click();
+  await openBalance();
+  await expect(moves).toBeHidden();
+  await startBalancer("hadoop-resume");
+  await expect(moves).toContainText(/about .* left/, { timeout: 180_000 });
+  await saveScreenshot(page, "hadoop-balance-moving");
+  await expect(page.getByRole("heading", { name: /^Space used on the DataNodes: .* out of balance/ })).toBeHidden({
+    timeout: 300_000,
+  });
+  await expect(page.getByRole("button", { name: "Space used on the DataNodes", exact: true })).toBeVisible();
+  await saveScreenshot(page, "hadoop-balance-even");
+});
+
+test("Consistency shows the file that a stopped DataNode makes unreadable", async () => {
+  const { page } = launched;
+  await page.getByRole("tab", { name: "Consistency" }).click();
+  await lab.faults.kill("n3", "hadoop-hdfs-datanode");
+  await expect(page.getByRole("rowheader", { name: "/lopsided" })).toBeVisible({ timeout: 120_000 });
+  await expect(page.getByRole("region", { name: "Now" })).toHaveAttribute("data-level", "critical");
+  await saveScreenshot(page, "hadoop-consistency");
+  await lab.faults.revive("n3", "hadoop-hdfs-datanode");
+  await expect(page.getByRole("rowheader", { name: "/lopsided" })).toBeHidden({ timeout: 120_000 });
+  await lab.run("n3", "runuser -u hdfs -- hdfs dfs -rm -skipTrash /lopsided");
+  await page.getByRole("tab", { name: "Health" }).click();
+});
+
+test("YARN's Consistency tab lists a running application", async () => {
+  const { page } = launched;
+  await page.getByRole("navigation").getByRole("button", { name: "lab-yarn" }).click();
+  const active = (
+    await page
+      .getByRole("row", { name: /resourcemanager active/ })
+      .getByRole("rowheader")
+      .innerText()
+  ).split(":")[0]!;
+  await submitApplication(lab, active, {
+    name: "nightly",
+    queue: "default",
+    containers: 1,
+    containerMb: 64,
+    masterMb: 128,
+  });
+  await page.getByRole("tab", { name: "Consistency" }).click();
+  await expect(page.getByRole("group", { name: "Running applications" })).toContainText(/nightly.*MiB/, {
+    timeout: 120_000,
+  });
+  await saveScreenshot(page, "hadoop-applications");
+  await killAllApplications(lab, active);
+  await page.getByRole("navigation").getByRole("button", { name }).click();
 });
 
 test("after the active NameNode is killed, shows which NameNode took over and why", async () => {
@@ -92,11 +192,7 @@ test("the report includes all of these events", async () => {
 
 async function recover(page: Page, title: string, pictureName: string): Promise<void> {
   await page.getByRole("button", { name: title }).first().click();
-  await expect(page.getByText("Pre-checks")).toBeVisible();
-  const confirmation = page.getByLabel("Confirmation");
-  if (await confirmation.isVisible()) await confirmation.pressSequentially(name);
-  await saveScreenshot(page, `hadoop-${pictureName}-plan`);
-  await page.getByRole("button", { name: title, exact: true }).click();
+  await approvePlan(page, name, title, `hadoop-${pictureName}`);
   await page.getByLabel("What you checked").fill("as planned", { timeout: 120_000 });
   await saveScreenshot(page, `hadoop-${pictureName}-done`);
   await page.getByRole("button", { name: "Acknowledge" }).click();

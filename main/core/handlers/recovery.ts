@@ -12,9 +12,9 @@ export function createRecoveryHandlers(deps: HandlerDeps, { clusterOf }: Request
       deps.fleet.syncLogins();
       return runPreflight(deps, clusterOf(clusterId));
     },
-    "recovery:plan": ({ clusterId, action, target, command }) => {
+    "recovery:plan": ({ clusterId, action, target, command, options }) => {
       deps.fleet.syncLogins();
-      return deps.runner.plan(clusterOf(clusterId), action, target, command?.trim());
+      return deps.runner.plan(clusterOf(clusterId), action, target, command?.trim(), options);
     },
     "recovery:plan-rest": ({ runId }) => {
       deps.fleet.syncLogins();

@@ -1,4 +1,4 @@
-import type { Balance } from "../../../contract/model/balance";
+import type { Balance, DataMove } from "../../../contract/model/balance";
 import type { Consistency } from "../../../contract/model/consistency";
 import type { FindingCode } from "../../../contract/model/health";
 import type { Catalogue, Language, Message } from "../../../contract/i18n/message";
@@ -46,6 +46,8 @@ export interface Engine<F extends SettingFields, P extends Probes, S> {
   peerLinks?(snapshot: S): readonly PeerLink[];
   readonly health: readonly HealthRule<S>[];
   balance(snapshot: S): readonly Balance[];
+  /** Lists the data transfers that are running, whoever started them. */
+  moves?(snapshot: S): readonly DataMove[];
   consistency(snapshot: S): Consistency;
   tolerance(snapshot: S): readonly FaultTolerance[];
   /**

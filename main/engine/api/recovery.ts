@@ -1,6 +1,6 @@
 import type { AutoRecoveryKind } from "../../../contract/model/automatic";
 import type { FindingCode } from "../../../contract/model/health";
-import type { DeferredFence, Risk } from "../../../contract/model/recovery";
+import type { DeferredFence, OptionValues, RecoveryOption, Risk } from "../../../contract/model/recovery";
 import { createMessage, type MessageParam, type Message } from "../../../contract/i18n/message";
 import type { HadoopCall, HttpCall, KafkaCall, PostgresCall, RedisCall } from "../../probe/probe";
 import type { Command } from "../../ssh/access";
@@ -142,10 +142,14 @@ export interface RecoveryAction<S> {
     readonly objections: readonly Message[];
     /** The member that gives up its leader role through this recovery, as is needed before stopping it. */
     readonly relieves?: string | undefined;
+    /** The transfer limit per server, if the target is a bandwidth. */
+    readonly bytesPerSecond?: number;
   }[];
-  objections(snapshot: S): readonly Message[];
+  /** The values that the operator can choose. The planner validates them before it passes them on. */
+  readonly options?: readonly RecoveryOption[];
+  objections(snapshot: S, options?: OptionValues): readonly Message[];
   /** Builds the steps; the same snapshot must always give the same steps. Called only if there are no blockers. */
-  plan(snapshot: S, target: string): PlannedSteps;
+  plan(snapshot: S, target: string, options?: OptionValues): PlannedSteps;
   /**
    * Plans the fence of a server that a failover replaced without reaching it. No steps and no blockers mean that the
    * server needs no fence. The plan runs unattended, so it must keep the server's data.

@@ -1,11 +1,14 @@
-import type { Balance, BalancePlan } from "../../../contract/model/balance";
+import type { Balance, BalancePlan, DataMove } from "../../../contract/model/balance";
 import type { EvidenceId } from "../../../contract/model/metric";
 import { createMessage } from "../../../contract/i18n/message";
 import { createKnownMetric, createMissingMetric } from "../shared/metric-values";
 import { computeBalance } from "../shared/shares";
 import {
   balanceThresholdPercent,
+  estimateBytesToMove,
+  getDiskPlan,
   getUtilization,
+  listRunningBalancers,
   planBlockMoves,
   computeMaxDeviation,
   listDataNodeStores,
@@ -14,14 +17,38 @@ import {
   type BlockMove,
   type StorageUnit,
 } from "./utilization";
-import { lowestBandwidth, startBalancer } from "./recovery/balancer";
-import { startDiskBalancer } from "./recovery/disk-balancer";
+import { lowestBandwidth, startBalancer, stopBalancer } from "./recovery/balancer";
+import { startDiskBalancer, stopDiskBalancer } from "./recovery/disk-balancer";
 import { findActiveNameNode, type HdfsSnapshot } from "./snapshot";
 
 type BalanceAction = Pick<BalancePlan, "action" | "target">;
 
 export function assessHdfsBalance(snapshot: HdfsSnapshot): readonly Balance[] {
   return [...assessDataNodeBalance(snapshot), ...assessVolumeBalance(snapshot)];
+}
+
+export function listHdfsMoves(snapshot: HdfsSnapshot): readonly DataMove[] {
+  const balancers = listRunningBalancers(snapshot).map(({ beside: { node }, points }) => ({
+    id: `balancer ${node}`,
+    title: createMessage("hdfs/move.balancer", { node, points }),
+    leftBytes: estimateBytesToMove(snapshot, points),
+    pause: { action: stopBalancer.action, target: node },
+  }));
+  const diskBalancers = snapshot.dataNodes.flatMap((dataNode): readonly DataMove[] => {
+    const plan = getDiskPlan(dataNode);
+    if (plan?.isRunning !== true) return [];
+    const { member } = dataNode;
+    return [
+      {
+        id: `disks ${member} ${plan.id}`,
+        title: createMessage("hdfs/move.disks", { member }),
+        leftBytes: Math.max(0, plan.totalBytes - plan.movedBytes),
+        totalBytes: plan.totalBytes,
+        pause: { action: stopDiskBalancer.action, target: member },
+      },
+    ];
+  });
+  return [...balancers, ...diskBalancers];
 }
 
 function assessDataNodeBalance(snapshot: HdfsSnapshot): readonly Balance[] {

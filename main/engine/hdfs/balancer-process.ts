@@ -1,6 +1,12 @@
 import type { Probe } from "../../probe/probe";
 import { quoteShellArgs } from "../../ssh/quote";
-import { buildLivenessScript, parseLiveness, type Liveness } from "../shared/process-liveness";
+import {
+  buildProcessLoop,
+  parseLiveness,
+  processStatScript,
+  uptimeScript,
+  type Liveness,
+} from "../shared/process-liveness";
 
 /**
  * Two arguments that identify the wrapper shell. The probe sees a process's arguments concatenated, so it matches the
@@ -45,18 +51,33 @@ for second in 1 2 3 4 5 6 7 8 9 10; do
  kill -0 $! 2>/dev/null || { tail -n 20 "$log"; wait $!; exit; }
 done`;
 
+/** `thresholdPercent` is absent if the balancer was started without `-threshold`. */
+export type BalancerProcess = Liveness & { readonly thresholdPercent?: number };
+
+const wrapperProcess = { name: "sh", words: [processMarker.join("")], control: "" };
+const javaProcess = { name: "java", words: ["org.apache.hadoop.hdfs.server.balancer.Balancer"], control: "" };
+
+/** `$line` holds the arguments without separators. Only the number after `-threshold` leaves the host. */
+const thresholdScript =
+  'case $line in *-threshold[0-9]*) line=${line##*-threshold}; echo "threshold ${line%%[!0-9.]*}";; esac';
+
 /**
  * Finds the process to kill in order to stop the balancer: Evenkeel's wrapper shell, or else a balancer started outside
  * Evenkeel.
  */
-export const balancerProbe: Probe<Liveness> = {
+export const balancerProbe: Probe<BalancerProcess> = {
   ask: {
     kind: "read",
     script: [
-      buildLivenessScript({ name: "sh", words: [processMarker.join("")], control: "" }),
-      buildLivenessScript({ name: "java", words: ["org.apache.hadoop.hdfs.server.balancer.Balancer"], control: "" }),
+      ...[wrapperProcess, javaProcess].map((process) =>
+        buildProcessLoop(process, `${thresholdScript}; ${processStatScript}`),
+      ),
+      uptimeScript,
     ].join("\n"),
   },
-  parse: parseLiveness,
+  parse: (text) => {
+    const threshold = /^threshold (\d+(?:\.\d+)?)$/m.exec(text)?.[1];
+    return { ...parseLiveness(text), ...(threshold !== undefined && { thresholdPercent: Number(threshold) }) };
+  },
   everyMs: 5_000,
 };

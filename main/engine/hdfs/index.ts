@@ -2,7 +2,7 @@ import { createConditionEvaluator } from "../api/recovery";
 import { defineEngine } from "../api/engine";
 import { hadoopMessages } from "../shared/hadoop/messages";
 import { withSharedMessages } from "../shared/messages";
-import { assessHdfsBalance } from "./balance";
+import { assessHdfsBalance, listHdfsMoves } from "./balance";
 import { assessHdfsConsistency } from "./consistency";
 import { hdfsDiscovery } from "./discovery";
 import { buildHdfsDiagram } from "./drawing";
@@ -52,6 +52,7 @@ export const hdfs = defineEngine({
   drawing: buildHdfsDiagram,
   health: hdfsHealthRules,
   balance: assessHdfsBalance,
+  moves: listHdfsMoves,
   consistency: assessHdfsConsistency,
   tolerance: assessHdfsTolerance,
   ifGone: assessHdfsFailureImpact,

@@ -10,7 +10,7 @@ import { createServiceManagerProbe, type ServiceManagerState } from "../shared/s
 import { createActivityProbe, type ProcessActivityStats } from "../shared/process-activity";
 import { buildLivenessScript, parseLiveness, type Liveness } from "../shared/process-liveness";
 import { quoteShellArgs } from "../../ssh/quote";
-import { balancerProbe } from "./balancer-process";
+import { balancerProbe, type BalancerProcess } from "./balancer-process";
 import { parseDataNode, type DataNodeView } from "./data-node";
 import { createElectionProbes } from "./election";
 import { createFencingProbe, type FencingConfig } from "./fencing";
@@ -126,7 +126,7 @@ export interface HdfsProbes extends Readonly<Record<string, Probe<unknown>>> {
   readonly fencing?: Probe<FencingConfig>;
   readonly image?: Probe<boolean>;
   /** The balancer process on a NameNode's host. */
-  readonly balancer?: Probe<Liveness>;
+  readonly balancer?: Probe<BalancerProcess>;
   /** The DataNode's balancer bandwidth limit, in bytes per second. */
   readonly bandwidth?: Probe<number>;
   readonly freeBytes?: Probe<number>;

@@ -4,7 +4,8 @@ import type { MemberReadings } from "../api/member";
 import type { ServiceManagerState } from "../shared/service-manager";
 import { parseAddress } from "../shared/hadoop/configuration";
 import { getDaemonState, readReportedRole, type DaemonStatus as AnyHadoopDaemon } from "../shared/hadoop/daemon-state";
-import { isCrashLooping, type Liveness } from "../shared/process-liveness";
+import { isCrashLooping } from "../shared/process-liveness";
+import type { BalancerProcess } from "./balancer-process";
 import { findMostReported } from "../shared/majority";
 import type { DataNodeView } from "./data-node";
 import { listElectionServers, type ElectionServer } from "./election";
@@ -29,7 +30,7 @@ export interface NameNode extends Daemon {
   readonly fencing: Reading<FencingConfig>;
   /** Whether the NameNode has an fsimage; null if its directories are unknown. */
   readonly image: Reading<boolean> | null;
-  readonly balancer: Reading<Liveness>;
+  readonly balancer: Reading<BalancerProcess>;
   /** Free space on the NameNode's fullest metadata disk; null if its directories are unknown. */
   readonly freeBytes: Reading<number> | null;
 }

@@ -119,10 +119,10 @@ export function listDataNodeStores(
 }
 
 /** Returns null if there is no report from an active NameNode. */
-export function estimateBytesToMove(snapshot: HdfsSnapshot): number | null {
+export function estimateBytesToMove(snapshot: HdfsSnapshot, points = balanceThresholdPercent): number | null {
   return getFileSystemView(snapshot) === null
     ? null
-    : sumMovedBytes(planBlockMoves(listDataNodeStores(snapshot), balanceThresholdPercent));
+    : sumMovedBytes(planBlockMoves(listDataNodeStores(snapshot), points));
 }
 
 /** Lists a DataNode's volumes of its most unbalanced storage type; empty if the DataNode could not be read. */
@@ -147,9 +147,10 @@ export function getDiskPlan(daemon: HdfsDaemon | null): DiskPlan | null {
 /** Lists the balancers running on the NameNode hosts. */
 export function listRunningBalancers({
   nameNodes,
-}: HdfsSnapshot): readonly { readonly beside: NameNode; readonly pid: number }[] {
+}: HdfsSnapshot): readonly { readonly beside: NameNode; readonly pid: number; readonly points: number }[] {
   return nameNodes.flatMap((beside) => {
     const { balancer } = beside;
-    return balancer.kind === "value" && balancer.value.kind === "running" ? [{ beside, pid: balancer.value.pid }] : [];
+    if (balancer.kind !== "value" || balancer.value.kind !== "running") return [];
+    return [{ beside, pid: balancer.value.pid, points: balancer.value.thresholdPercent ?? balanceThresholdPercent }];
   });
 }

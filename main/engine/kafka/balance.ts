@@ -1,11 +1,11 @@
-import type { Balance, BalancePlan } from "../../../contract/model/balance";
+import type { Balance, BalancePlan, DataMove } from "../../../contract/model/balance";
 import type { ObservedMetric, MetricUnit } from "../../../contract/model/metric";
 import { createMessage } from "../../../contract/i18n/message";
 import { createKnownMetric, createMissingMetric, getMetricNumber } from "../shared/metric-values";
 import { computeBalance } from "../shared/shares";
-import type { LogDirectory } from "./parsers";
+import { formatPartitionName, type LogDirectory } from "./parsers";
 import { getDataSizeMetric, getPartitionCountMetric, getMessageRateMetric } from "./members";
-import { listPartitionPlacements, listPlacementBrokers } from "./placement";
+import { computeCopyProgress, listPartitionPlacements, listPlacementBrokers } from "./placement";
 import { allPartitionsTarget, rebalancePartitions } from "./recovery/move-partitions";
 import { getServerName, usesZooKeeper, type KafkaSnapshot, type KafkaServer } from "./snapshot";
 import type { PartitionMove } from "./placement-model";
@@ -49,6 +49,20 @@ export function assessKafkaBalance(snapshot: KafkaSnapshot): readonly Balance[] 
       return group == null ? share : { ...share, group };
     }),
   }));
+}
+
+export function listKafkaMoves(snapshot: KafkaSnapshot): readonly DataMove[] {
+  const moving = snapshot.layout?.from.moving;
+  if (moving?.kind !== "value" || moving.value.size === 0) return [];
+  const { copiedBytes, bytes } = computeCopyProgress(snapshot, [...moving.value.keys()]);
+  // A leader whose sizes were not read would count as empty, and the copy as finished.
+  const isMeasured = snapshot.partitions.every(
+    (one) =>
+      !moving.value.has(formatPartitionName(one)) ||
+      snapshot.servers.find(({ nodeId }) => nodeId === one.leader)?.directories.kind === "value",
+  );
+  const title = createMessage("kafka/move.reassignment", { count: moving.value.size });
+  return [{ id: "reassignment", title, leftBytes: isMeasured ? bytes - copiedBytes : null, pause: null }];
 }
 
 type Shares = Balance["shares"];

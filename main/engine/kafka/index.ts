@@ -1,7 +1,7 @@
 import { createConditionEvaluator } from "../api/recovery";
 import { defineEngine } from "../api/engine";
 import { withSharedMessages } from "../shared/messages";
-import { assessKafkaBalance } from "./balance";
+import { assessKafkaBalance, listKafkaMoves } from "./balance";
 import { assessKafkaConsistency } from "./consistency";
 import { kafkaDiscovery } from "./discovery";
 import { buildKafkaDiagram } from "./drawing";
@@ -42,6 +42,7 @@ export const kafka = defineEngine({
   drawing: buildKafkaDiagram,
   health: kafkaHealthRules,
   balance: assessKafkaBalance,
+  moves: listKafkaMoves,
   consistency: assessKafkaConsistency,
   tolerance: assessKafkaTolerance,
   ifGone: assessKafkaFailureImpact,

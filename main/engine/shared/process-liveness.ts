@@ -30,8 +30,11 @@ export interface ProcessMatcher {
  * Uses only shell builtins. The command line is read as one word, because `read` drops the NUL bytes between arguments.
  */
 export function buildLivenessScript(wanted: ProcessMatcher): string {
-  return `${buildProcessLoop(wanted, 'line=; read -r line <"$p/stat" && echo "process $line"')}\n${uptimeScript}`;
+  return `${buildProcessLoop(wanted, processStatScript)}\n${uptimeScript}`;
 }
+
+/** Prints the line that `parseLiveness` reads for the process in `$p`. */
+export const processStatScript = 'line=; read -r line <"$p/stat" && echo "process $line"';
 
 /** Builds a script that runs `script` for each matching process, with its /proc directory in `$p`. */
 export function buildProcessLoop({ name, words, control }: ProcessMatcher, script: string): string {

@@ -1,3 +1,4 @@
+import type { OptionValues } from "../../../contract/model/recovery";
 import type { EvidenceId } from "../../../contract/model/metric";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 
@@ -96,7 +97,7 @@ export function createVersionRule<S>(support: VersionSupport<S>) {
 interface GatedRecovery<S> {
   readonly action: string;
   targets(snapshot: S): readonly { readonly target: string; readonly objections: readonly Message[] }[];
-  objections(snapshot: S): readonly Message[];
+  objections(snapshot: S, options?: OptionValues): readonly Message[];
 }
 
 /**
@@ -109,11 +110,11 @@ export function gateByVersion<S, R extends GatedRecovery<S>>(support: VersionSup
   const isUnknown = (snapshot: S): boolean => support.reported(snapshot).length === 0;
   return {
     ...recovery,
-    objections: (snapshot: S) => {
+    objections: (snapshot: S, options?: OptionValues) => {
       const blockers = isUnknown(snapshot) ? [] : listVersionBlockers(support, snapshot);
       const targets = blockers.length === 0 ? [] : recovery.targets(snapshot);
       const blocksAll = targets.length > 0 && targets.every((target) => isDependent(snapshot, target));
-      return [...(blocksAll ? blockers : []), ...recovery.objections(snapshot)];
+      return [...(blocksAll ? blockers : []), ...recovery.objections(snapshot, options)];
     },
     targets: (snapshot: S) => {
       const blockers = listVersionBlockers(support, snapshot);

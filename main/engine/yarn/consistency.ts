@@ -12,6 +12,7 @@ import {
   findNodeManagerMember,
   type YarnSnapshot,
 } from "./snapshot";
+import { maxRunningApplications } from "./probes";
 
 const mebibyte = 1 << 20;
 
@@ -43,7 +44,12 @@ export function assessYarnConsistency(snapshot: YarnSnapshot): Consistency {
         ({ says }) => says,
       ),
     ],
-    tables: [buildNodeManagerTable(snapshot), buildQueueTable(snapshot), buildPendingAppsTable(snapshot)],
+    tables: [
+      buildNodeManagerTable(snapshot),
+      buildQueueTable(snapshot),
+      buildPendingAppsTable(snapshot),
+      buildRunningAppsTable(snapshot),
+    ],
     maps: [],
   };
 }
@@ -108,6 +114,28 @@ function buildPendingAppsTable(snapshot: YarnSnapshot): DetailTableData {
       ["yarn/column.reason", "text", ({ said }) => said],
     ],
     complete: waiting?.kind === "value",
+    evidence: listEvidenceIds(snapshot),
+  });
+}
+
+function buildRunningAppsTable(snapshot: YarnSnapshot): DetailTableData {
+  const running = findActiveResourceManager(snapshot)?.running;
+  const from = running?.evidence.id ?? "";
+  return buildDetailTable({
+    name: "yarn/table.running",
+    rows: (running?.kind === "value" ? running.value : []).map((of) => ({ subject: of.id, from, of })),
+    columns: [
+      ["yarn/column.name", "text", ({ name }) => name],
+      ["yarn/column.user", "text", ({ user }) => user],
+      ["yarn/column.queue", "text", ({ queue }) => queue],
+      ["yarn/column.elapsed", "duration", ({ elapsedMs }) => elapsedMs ?? createMessage("probe/not-told")],
+      [
+        "yarn/column.used",
+        "bytes",
+        ({ usedMb }) => (usedMb === null ? createMessage("probe/not-told") : usedMb * mebibyte),
+      ],
+    ],
+    complete: running?.kind === "value" && running.value.length < maxRunningApplications,
     evidence: listEvidenceIds(snapshot),
   });
 }

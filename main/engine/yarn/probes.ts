@@ -12,6 +12,8 @@ import {
   parseInactiveNodeManagers,
   parseResourceManager,
   parsePendingApplications,
+  parseRunningApplications,
+  type RunningApplication,
   type YarnClusterInfo,
   type ListedNodeManager,
   type ResourceManagerView,
@@ -33,6 +35,7 @@ export interface YarnProbes extends Readonly<Record<string, Probe<unknown>>> {
    * been waiting.
    */
   readonly waitingEarlier?: Probe<readonly PendingApplication[]>;
+  readonly running?: Probe<readonly RunningApplication[]>;
   readonly addresses?: Probe<readonly string[]>;
   readonly zooKeepers?: Probe<readonly string[]>;
   readonly excluded?: Probe<readonly string[]>;
@@ -44,6 +47,10 @@ export interface YarnProbes extends Readonly<Record<string, Probe<unknown>>> {
 const maxResponseBytes = 16 << 20;
 
 const pendingAppsPath = "apps?states=NEW,NEW_SAVING,SUBMITTED,ACCEPTED&limit=100";
+
+export const maxRunningApplications = 1_000;
+/** Without `deSelects`, each application lists all its resource requests. */
+const runningAppsPath = `apps?states=RUNNING&deSelects=resourceRequests&limit=${maxRunningApplications}`;
 
 export function createYarnProbes(memberConfig: YarnMemberConfig): YarnProbes {
   const kind = getDaemonKind(memberConfig);
@@ -72,6 +79,7 @@ export function createYarnProbes(memberConfig: YarnMemberConfig): YarnProbes {
         info: createRestProbe("info", parseClusterInfo),
         gone: createRestProbe("nodes?states=LOST,DECOMMISSIONED,SHUTDOWN,REBOOTED", parseInactiveNodeManagers),
         waiting: createRestProbe(pendingAppsPath, parsePendingApplications),
+        running: { ...createRestProbe(runningAppsPath, parseRunningApplications), everyMs: 30_000 },
         waitingEarlier: {
           ...createRestProbe(pendingAppsPath, parsePendingApplications),
           everyMs: 15 * 60_000,

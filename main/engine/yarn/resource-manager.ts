@@ -167,6 +167,27 @@ export function parseInactiveNodeManagers(text: string): readonly ListedNodeMana
   }));
 }
 
+export interface RunningApplication extends Pick<PendingApplication, "id" | "name" | "user" | "queue"> {
+  /** Both are null if YARN reports 0 or -1, as it does for an application that the login may not view. */
+  readonly elapsedMs: number | null;
+  readonly usedMb: number | null;
+}
+
+const readPositive = (value: number): number | null => (value > 0 ? value : null);
+
+/** Parses the list of running applications, which has the same format as that of the pending ones. */
+export function parseRunningApplications(text: string): readonly RunningApplication[] {
+  const applications = parseWebService("the running applications", text).objectOrNull("apps")?.objects("app") ?? [];
+  return applications.map((one) => ({
+    id: one.text("id"),
+    name: one.textOrNull("name") ?? "",
+    user: one.textOrNull("user") ?? "",
+    queue: one.text("queue"),
+    elapsedMs: readPositive(one.number("elapsedTime")),
+    usedMb: readPositive(one.number("allocatedMB")),
+  }));
+}
+
 /** An application that is waiting to run. */
 export interface PendingApplication {
   readonly id: string;

@@ -8,7 +8,13 @@ import { isLoopback } from "../shared/loopback";
 import { isCrashLooping } from "../shared/process-liveness";
 import type { NodeManagerView } from "./node-manager";
 import type { YarnProbes } from "./probes";
-import type { YarnClusterInfo, ListedNodeManager, ResourceManagerView, PendingApplication } from "./resource-manager";
+import type {
+  YarnClusterInfo,
+  ListedNodeManager,
+  ResourceManagerView,
+  PendingApplication,
+  RunningApplication,
+} from "./resource-manager";
 import { type DaemonKind, type YarnMemberConfig, type yarnSettings } from "./settings";
 
 interface Daemon extends AnyHadoopDaemon<YarnMemberConfig> {
@@ -22,6 +28,7 @@ export interface ResourceManager extends Daemon {
   /** NodeManagers that no longer send heartbeats. Only the active ResourceManager reports them. */
   readonly gone: Reading<readonly ListedNodeManager[]>;
   readonly waiting: Reading<readonly PendingApplication[]>;
+  readonly running: Reading<readonly RunningApplication[]>;
   readonly addresses: Reading<readonly string[]>;
   /** The ZooKeeper servers that the ResourceManager's host is connected to. */
   readonly zooKeepers: Reading<readonly string[]>;
@@ -76,6 +83,7 @@ function buildDaemon(read: Readings): readonly YarnDaemon[] {
     info,
     gone,
     waiting,
+    running,
     addresses,
     zooKeepers,
     excluded = null,
@@ -106,7 +114,7 @@ function buildDaemon(read: Readings): readonly YarnDaemon[] {
     keepsRestarting: isCrashLooping(previous?.liveness, liveness),
   };
   // The probes that are present identify the kind of daemon.
-  if (resourceManager && info && gone && waiting && addresses && zooKeepers)
+  if (resourceManager && info && gone && waiting && running && addresses && zooKeepers)
     return [
       {
         ...daemon,
@@ -115,6 +123,7 @@ function buildDaemon(read: Readings): readonly YarnDaemon[] {
         info,
         gone,
         waiting: measureWaits(waiting, [previous?.waiting, readings.waitingEarlier, previous?.waitingEarlier]),
+        running,
         addresses,
         zooKeepers,
         excluded,

@@ -1,7 +1,16 @@
 import { createHash } from "node:crypto";
 import type { Cluster } from "../../../contract/model/inventory";
 import { redact } from "../../../contract/logic/redact";
-import type { Confirmation, Plan, PlanStep, PlanUndo, Risk, RunRecord } from "../../../contract/model/recovery";
+import { listOptionProblems } from "../../../contract/logic/recovery-options";
+import type {
+  Confirmation,
+  OptionValues,
+  Plan,
+  PlanStep,
+  PlanUndo,
+  Risk,
+  RunRecord,
+} from "../../../contract/model/recovery";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import { getRollingProgress } from "../../../contract/logic/rolling-progress";
 import type { Condition, Operation, StepEffect, PlannedSteps, RecoveryAction, Step } from "../../engine/api/recovery";
@@ -49,6 +58,7 @@ export interface RecoveryPlanRequest {
   readonly target: string;
   /** The user's custom command to run while each server is stopped, or an empty string. */
   readonly command: string;
+  readonly options?: OptionValues;
   /** Members to skip, because an earlier run has already processed them. */
   readonly leftOut: readonly string[];
   /** Warnings about the earlier run that this plan continues. */
@@ -64,21 +74,23 @@ export interface RecoveryPlanRequest {
 export function draftPlan(
   deps: PlanningDeps,
   cluster: Cluster,
-  { action, target, command, leftOut, told = [], fencesFor }: RecoveryPlanRequest,
+  { action, target, command, options = {}, leftOut, told = [], fencesFor }: RecoveryPlanRequest,
   runs: readonly RunRecord[],
   restsOn: readonly Condition[],
 ): Promise<PlanDraftResult> {
   return deps.engineOf(cluster).open(async (engine): Promise<PlanDraftResult> => {
     const recovery = engine.recoveries.find((one) => one.action === action);
     if (recovery === undefined) return { objections: [createMessage("recovery/action-unknown", { action })] };
+    const invalid = listOptionProblems(recovery.options ?? [], options);
+    if (invalid.length > 0) return { objections: invalid };
     const snapshot = await observeFresh(deps, engine, cluster);
     const changed = createObservation(engine, snapshot).missing(restsOn);
     if (changed !== null) return { objections: [changed] };
     const deferred = fencesFor === undefined ? undefined : recovery.planDeferredFence?.(snapshot, target);
-    const objections = deferred === undefined ? listTargetBlockers(recovery, snapshot, target) : [];
+    const objections = deferred === undefined ? listTargetBlockers(recovery, snapshot, target, options) : [];
     if (objections.length > 0) return { objections };
     const plannedSteps =
-      deferred ?? addFenceWarning(recovery.plan(snapshot, target), recovery, engine.recoveries, runs, target);
+      deferred ?? addFenceWarning(recovery.plan(snapshot, target, options), recovery, engine.recoveries, runs, target);
     const { warnings, assumptions, goal, watchMs = 0, risk = recovery.risk, deferredFences = [] } = plannedSteps;
     const left = plannedSteps.steps.filter(({ turnOf }) => turnOf === undefined || !leftOut.includes(turnOf));
     const steps = command === "" ? left : insertCustomCommand(left, command);
@@ -109,6 +121,7 @@ export function draftPlan(
       // A resumed rolling operation must use the same command as before, so the command cannot be edited.
       command: supportsCustomCommand(left) && leftOut.length === 0 ? command : null,
       ...(steps.some(({ turnOf }) => turnOf !== undefined) && { rolling: { leftOut: [...leftOut], command } }),
+      ...(recovery.options !== undefined && { options }),
       assumptions: [...assumptions],
       goal: [...goal],
       watchMs,
@@ -264,8 +277,13 @@ function computeRollbackFlags(steps: readonly Step[]): readonly boolean[] {
   });
 }
 
-function listTargetBlockers<S>(recovery: RecoveryAction<S>, snapshot: S, target: string): readonly Message[] {
-  const general = recovery.objections(snapshot);
+function listTargetBlockers<S>(
+  recovery: RecoveryAction<S>,
+  snapshot: S,
+  target: string,
+  options: OptionValues,
+): readonly Message[] {
+  const general = recovery.objections(snapshot, options);
   const own = recovery.targets(snapshot).find((one) => one.target === target);
   return own === undefined
     ? [...general, createMessage("recovery/target-unknown", { target })]
@@ -382,7 +400,10 @@ export function computePlanFingerprint(
 export function describePlanChange(seen: Plan, now: Plan): Message | null {
   if (seen.fingerprint === now.fingerprint) return null;
   if (seen.risk !== now.risk)
-    return createMessage("recovery/plan-risk-changed", { before: seen.risk, after: now.risk });
+    return createMessage("recovery/plan-risk-changed", {
+      before: `recovery/risk.${seen.risk}`,
+      after: `recovery/risk.${now.risk}`,
+    });
   const at = seen.steps.findIndex((step, index) => formatStepCommand(step) !== formatStepCommand(now.steps[index]));
   const before = seen.steps[at];
   const after = now.steps[at];

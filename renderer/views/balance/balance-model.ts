@@ -1,6 +1,7 @@
-import type { Balance } from "../../../contract/model/balance";
+import type { Balance, BalancePlan, MoveProgress } from "../../../contract/model/balance";
 import { computeLimits, findOutliers, predictShares, readNumber } from "../../../contract/logic/balance-limits";
 import type { ObservedMetric } from "../../../contract/model/metric";
+import type { RunRecord } from "../../../contract/model/recovery";
 import { compareSeverity } from "../../../contract/logic/level";
 import { rateBalance } from "../../../contract/logic/verdicts";
 
@@ -68,4 +69,45 @@ export function countBins(bars: readonly ShareBar[], top: number, count: number)
     if (bin !== undefined) bin[isOutside ? "outside" : "inside"] += 1;
   }
   return bins;
+}
+
+/**
+ * Returns the shortest time that a plan can take, which is that of the server that sends or receives the most. Null if a
+ * size is unknown.
+ */
+export function estimateDurationMs({ moves }: BalancePlan, bytesPerSecond: number): number | null {
+  const transferred = new Map<string, number>();
+  for (const { from, to, bytes } of moves) {
+    const size = readNumber(bytes);
+    if (size === null) return null;
+    for (const key of [`from ${from}`, `to ${to}`]) transferred.set(key, (transferred.get(key) ?? 0) + size);
+  }
+  return 1_000 * Math.max(1, Math.ceil(Math.max(0, ...transferred.values()) / bytesPerSecond));
+}
+
+/** Returns the finished share of a transfer, from 0 to 1; null if it was not measured. */
+export function computeMovedShare({ leftBytes, totalBytes, first }: MoveProgress): number | null {
+  const wholeBytes = totalBytes ?? first?.leftBytes ?? 0;
+  return leftBytes === null || wholeBytes === 0 ? null : Math.max(0, 1 - leftBytes / wholeBytes);
+}
+
+/** Whether a run moves data in steps of its own. HDFS's balancers outlive the run that starts them. */
+export function isRebalanceRun({ action }: Pick<RunRecord, "action">): boolean {
+  return /^kafka\/(?:spread-partitions|empty-broker|relieve-broker)$|^redis-cluster\/rebalance-/.test(action);
+}
+
+/** Returns null if the size of a move is unknown. */
+export function sumPlanBytes({ moves }: BalancePlan): number | null {
+  const sizes = moves.map(({ bytes }) => readNumber(bytes));
+  return sizes.includes(null) ? null : sizes.reduce<number>((sum, size) => sum + (size ?? 0), 0);
+}
+
+/**
+ * Returns the preview that covers all the data that a plan's recovery copies. One recovery can even out several measures,
+ * and the preview of Kafka's leaders leaves out the copies of followers.
+ */
+export function findFullPlan(plan: BalancePlan, balances: readonly Balance[]): BalancePlan {
+  return balances
+    .flatMap((one) => (one.plan?.action === plan.action && one.plan.target === plan.target ? [one.plan] : []))
+    .reduce((largest, one) => ((sumPlanBytes(one) ?? 0) > (sumPlanBytes(largest) ?? Infinity) ? one : largest), plan);
 }

@@ -1,7 +1,9 @@
 import { lazy, Suspense, useMemo, useState, type ReactElement } from "react";
 import type { Assessment } from "../../../contract/model/assessment";
 import type { Balance, BalancePlan } from "../../../contract/model/balance";
-import { computeLimits, readNumber } from "../../../contract/logic/balance-limits";
+import { computeLimits } from "../../../contract/logic/balance-limits";
+import { getOptionValue, listOptionProblems } from "../../../contract/logic/recovery-options";
+import type { OptionValues, RecoveryOffer } from "../../../contract/model/recovery";
 import { buildSeriesId } from "../../../contract/model/metric-history";
 import { listMetrics } from "../../../contract/logic/chart-metrics";
 import { evaluateBalance, rateBalance } from "../../../contract/logic/verdicts";
@@ -12,8 +14,18 @@ import { MetricValueText } from "../../components/metric-value-text";
 import { LevelIcon } from "../../components/level-icon";
 import { PlanButton } from "../../components/plan-button";
 import { VerdictBanner } from "../../components/verdict-banner";
-import { listBars, maxBars, pickMeasure, rankBars, type ShareBar } from "./balance-model";
+import {
+  estimateDurationMs,
+  findFullPlan,
+  sumPlanBytes,
+  listBars,
+  maxBars,
+  pickMeasure,
+  rankBars,
+  type ShareBar,
+} from "./balance-model";
 import { DiskMap } from "./disk-map";
+import { RunningMoves } from "./running-moves";
 
 const BalanceChart = lazy(() => import("./balance-chart").then((file) => ({ default: file.BalanceChart })));
 const maxListed = 10;
@@ -31,6 +43,7 @@ export function BalancePage({ assessment }: { readonly assessment: Assessment })
   return (
     <>
       <VerdictBanner verdict={evaluateBalance(assessment)} assessment={assessment} />
+      <RunningMoves assessment={assessment} />
       {shown !== undefined && <MeasurePanel balance={shown} assessment={assessment} choose={setMeasure} />}
       <div className="pair">
         {byDisk !== undefined && <DiskMap balance={byDisk} assessment={assessment} />}
@@ -129,9 +142,9 @@ function RebalanceEstimate({
   readonly assessment: Assessment;
 }): ReactElement {
   const { t, language } = useTranslator();
-  const sizes = plan.moves.map(({ bytes }) => readNumber(bytes));
+  const fullPlan = findFullPlan(plan, assessment.balances);
   const count = plan.moves.reduce((sum, move) => sum + move.count, 0);
-  const totalBytes = sizes.includes(null) ? null : sizes.reduce<number>((sum, size) => sum + (size ?? 0), 0);
+  const totalBytes = sumPlanBytes(fullPlan);
   return (
     <div className="estimate">
       <h2>{t("ui/balance.estimate")}</h2>
@@ -148,9 +161,42 @@ function RebalanceEstimate({
         </div>
       </div>
       <p className="dim small">{t("ui/balance-plan", { before: plan.skewBefore, after: plan.skewAfter })}</p>
-      <PlanButton wanted={plan} assessment={assessment} />
+      <PlanButton
+        key={plan.action}
+        wanted={plan}
+        assessment={assessment}
+        describe={(offer, target, values) => <DurationNote plan={fullPlan} {...{ offer, target, values }} />}
+      />
     </div>
   );
+}
+
+interface DurationNoteProps {
+  readonly plan: BalancePlan;
+  readonly offer: RecoveryOffer;
+  readonly target: string;
+  readonly values: OptionValues;
+}
+
+/** Shows the shortest time that the plan takes at the selected bandwidth or throttle. */
+function DurationNote({
+  plan,
+  offer: { targets, options = [] },
+  target,
+  values,
+}: DurationNoteProps): ReactElement | null {
+  const { t } = useTranslator();
+  if (listOptionProblems(options, values).length > 0) return null;
+  if (options.some((one) => one.decides !== undefined && getOptionValue(one, values) !== one.default))
+    return <p className="dim small">{t("ui/balance.other-threshold")}</p>;
+  const throttle = options.find(({ name }) => name === "throttleMiBPerSecond");
+  const bytesPerSecond =
+    throttle === undefined
+      ? targets.find((one) => one.target === target)?.bytesPerSecond
+      : getOptionValue(throttle, values) * 2 ** 20;
+  const atLeastMs = bytesPerSecond === undefined ? null : estimateDurationMs(plan, bytesPerSecond);
+  if (bytesPerSecond === undefined || atLeastMs === null) return null;
+  return <p className="dim small">{t("ui/balance.duration", { atLeastMs, bytesPerSecond })}</p>;
 }
 
 function BalanceTable({

@@ -1,12 +1,12 @@
-import { Alert, Button } from "@mantine/core";
 import { memo, type ReactElement } from "react";
 import type { ClusterSummary } from "../../../contract/model/assessment";
-import { getFindingMessage } from "../../../contract/logic/findings";
 import { findNeighbours, type Neighbour } from "../../../contract/logic/platform";
 import { formatNameList } from "../../../contract/logic/verdicts";
 import { useTranslator } from "../../i18n/translator";
-import { LevelIcon, useIsStale, useCurrentLevel } from "../../components/level-icon";
+import { LevelIcon, useCurrentLevel } from "../../components/level-icon";
+import { RootCauseAlert } from "../../components/root-cause";
 import { navigate, useStore } from "../../state/store";
+import { usePlatformOf, useRootCauses } from "../../state/use-platforms";
 
 const maxNeighbours = 12;
 
@@ -16,42 +16,22 @@ function useNeighbours(clusterId: string): readonly Neighbour<ClusterSummary>[] 
   return own === undefined ? [] : findNeighbours(own, fleet?.values() ?? []);
 }
 
-/** Shows any critical clusters that this unhealthy cluster probably depends on. */
+/** Shows the failures elsewhere on the platform that probably explain this cluster's problems. */
 export const LikelyCauses = memo(function LikelyCauses({ clusterId }: { readonly clusterId: string }): ReactElement {
+  const platform = usePlatformOf(clusterId);
+  const causes = useRootCauses(platform === undefined ? [] : [platform]).filter(({ affected }) =>
+    affected.includes(clusterId),
+  );
   return (
     <>
-      {useNeighbours(clusterId).map(
-        ({ cluster, relation }) =>
-          relation === "dependency" &&
-          cluster.level === "critical" && <LikelyCause key={cluster.clusterId} cluster={cluster} />,
-      )}
+      {causes.map((cause) => (
+        <RootCauseAlert key={JSON.stringify(cause)} cause={cause} />
+      ))}
     </>
   );
 });
 
-function LikelyCause({ cluster }: { readonly cluster: ClusterSummary }): ReactElement | null {
-  const { t, said, has } = useTranslator();
-  const { clusterId, name, engine, worstFinding } = cluster;
-  if (useIsStale(cluster)) return null;
-  return (
-    <Alert color="orange" title={t("ui/platform.cause", { name, engine: `${engine}/title` })}>
-      <div className="row between">
-        <span>
-          {worstFinding !== null && said(getFindingMessage(worstFinding, has))} {t("ui/platform.cause.help")}
-        </span>
-        <Button
-          variant="default"
-          flex="none"
-          onClick={() => navigate({ kind: "cluster", clusterId, page: "overview" })}
-        >
-          {t("ui/platform.open", { name })}
-        </Button>
-      </div>
-    </Alert>
-  );
-}
-
-/** Lists the other clusters that run on this cluster's hosts. */
+/** Lists the other clusters that share a host or a dependency with this one. */
 export const ColocatedClusters = memo(function ColocatedClusters({
   clusterId,
 }: {
@@ -59,10 +39,18 @@ export const ColocatedClusters = memo(function ColocatedClusters({
 }): ReactElement | null {
   const { t } = useTranslator();
   const neighbours = useNeighbours(clusterId);
+  const isOnPlatform = usePlatformOf(clusterId) !== undefined;
   if (neighbours.length === 0) return null;
   return (
     <section className="card pad">
-      <h2>{t("ui/platform")}</h2>
+      <div className="row between">
+        <h2>{t("ui/platform")}</h2>
+        {isOnPlatform && (
+          <button type="button" className="plain-button link" onClick={() => navigate({ kind: "platform", clusterId })}>
+            {t("ui/platform.show")}
+          </button>
+        )}
+      </div>
       <ul className="events named">
         {neighbours.slice(0, maxNeighbours).map((one) => (
           <NeighbourRow key={one.cluster.clusterId} {...one} />

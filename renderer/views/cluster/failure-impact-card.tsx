@@ -3,6 +3,7 @@ import type { Assessment } from "../../../contract/model/assessment";
 import { compareSeverity } from "../../../contract/logic/level";
 import type { FailureImpact, FaultTolerance } from "../../../contract/model/tolerance";
 import { useTranslator } from "../../i18n/translator";
+import { useAutomaticLabel } from "../../components/automatic-tag";
 import { useLastRunDuration } from "../recovery/last-run-duration";
 
 /** The maximum number of distinct failure outcomes shown. */
@@ -16,6 +17,7 @@ export const FailureImpactCard = memo(function FailureImpactCard({
   ifGone,
 }: Pick<Assessment, "clusterId" | "tolerances" | "ifGone">): ReactElement {
   const { t, said } = useTranslator();
+  const isAutomatic = useAutomaticLabel(clusterId) === "ui/auto-failover.on";
   return (
     <section className="card pad">
       <h2>{t("ui/what-if")}</h2>
@@ -29,7 +31,11 @@ export const FailureImpactCard = memo(function FailureImpactCard({
                 {members.length > maxNames && ` ${t("ui/and-more", { count: members.length - maxNames })}`}
               </span>
               <span className={level === "ok" ? undefined : "told"} data-level={level}>
-                {said(outcome)}
+                {said(
+                  isAutomatic && outcome.code.endsWith("/gone.by-hand")
+                    ? { ...outcome, code: "ui/gone.automatic" }
+                    : outcome,
+                )}
                 {notes.length > 0 && (
                   <span className="dim small" style={{ display: "block" }}>
                     {notes.map((one) => said(one)).join(" ")}

@@ -96,11 +96,7 @@ function WorstFinding({ finding, assessment }: FindingProps): ReactElement {
 
 function FindingAge({ sinceMs }: { readonly sinceMs: number }): ReactElement {
   const { t } = useTranslator();
-  return (
-    <span className="dim" style={{ fontWeight: 500 }}>
-      {t("ui/for-age", { age: useBriefAge(sinceMs) })}
-    </span>
-  );
+  return <span className="tag age">{t("ui/for-age", { age: useBriefAge(sinceMs) })}</span>;
 }
 
 /**

@@ -1,11 +1,12 @@
 import { Anchor } from "@mantine/core";
-import type { ReactElement } from "react";
+import { memo, type ReactElement } from "react";
 import type { Assessment } from "../../../contract/model/assessment";
 import type { NodeView } from "../../../contract/model/health";
 import { useTranslator } from "../../i18n/translator";
 import { HostLogin } from "./host-login";
 import { LevelIcon } from "../../components/level-icon";
 import { Timestamp } from "../../components/time";
+import { VirtualRows } from "../../components/virtual-rows";
 import { navigate } from "../../state/store";
 import { ServerTable } from "./servers";
 
@@ -18,9 +19,16 @@ export function ServersPage({ assessment }: { readonly assessment: Assessment })
       <section className="card">
         <h2 style={{ padding: "10px 14px 4px" }}>{t("ui/nodes")}</h2>
         <div className="rows hosts" role="table" aria-label={t("ui/nodes")}>
-          {assessment.nodes.map((node) => (
-            <HostRow key={node.node} node={node} clusterId={assessment.clusterId} />
-          ))}
+          <VirtualRows
+            rows={assessment.nodes}
+            renderRow={({ node, level, reachability, transport, address }) => (
+              <HostRow
+                key={node}
+                {...{ node, level, reachability, transport, address }}
+                clusterId={assessment.clusterId}
+              />
+            )}
+          />
         </div>
       </section>
     </>
@@ -31,16 +39,16 @@ export function ServersPage({ assessment }: { readonly assessment: Assessment })
  * Shows a host's reachability and SSH client. If no connection is open, the client is labelled as that of the last
  * attempt.
  */
-function HostRow({ node, clusterId }: { readonly node: NodeView; readonly clusterId: string }): ReactElement {
+const HostRow = memo(function HostRow(props: Omit<NodeView, "figures"> & { readonly clusterId: string }): ReactElement {
   const { t, said } = useTranslator();
-  const { reachability, transport, address } = node;
+  const { node, level, reachability, transport, address, clusterId } = props;
   const how = transport === null ? "" : said(transport.how);
   return (
     <div role="row">
       <span role="rowheader" className="row">
-        <LevelIcon level={node.level} />
+        <LevelIcon level={level} />
         <span className="strong cut" title={address}>
-          {node.node}
+          {node}
         </span>
       </span>
       <span role="cell">
@@ -60,13 +68,13 @@ function HostRow({ node, clusterId }: { readonly node: NodeView; readonly cluste
           component="button"
           type="button"
           size="xs"
-          aria-label={t("ui/stop-host.of", { node: node.node })}
-          onClick={() => navigate({ kind: "host", node: node.node })}
+          aria-label={t("ui/stop-host.of", { node })}
+          onClick={() => navigate({ kind: "host", node })}
         >
           {t("ui/stop-host")}
         </Anchor>
-        <HostLogin clusterId={clusterId} node={node.node} />
+        <HostLogin clusterId={clusterId} node={node} />
       </span>
     </div>
   );
-}
+});

@@ -6,6 +6,7 @@ import type { ObservedMetric } from "../../../contract/model/metric";
 import { useTranslator } from "../../i18n/translator";
 import { MetricValueText } from "../../components/metric-value-text";
 import { LevelIcon } from "../../components/level-icon";
+import { VirtualRows } from "../../components/virtual-rows";
 import { useStableValue } from "../../state/use-stable-value";
 import {
   listColumns,
@@ -47,9 +48,10 @@ export function ServerTable({ assessment }: { readonly assessment: Assessment })
               <SortableHeader key={name} column={name} label={t(name)} order={order} turn={turn} />
             ))}
           </div>
-          {sortServerRows(rows, order).map((row) => (
-            <ServerTableRow key={row.member} row={row} columns={columns} />
-          ))}
+          <VirtualRows
+            rows={sortServerRows(rows, order)}
+            renderRow={(row) => <ServerTableRow key={row.member} row={row} columns={columns} />}
+          />
         </div>
       </div>
     </section>

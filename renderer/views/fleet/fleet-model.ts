@@ -2,6 +2,7 @@ import type { ClusterSummary } from "../../../contract/model/assessment";
 import type { HealthLevel } from "../../../contract/model/health";
 import { environments, type Environment } from "../../../contract/model/inventory";
 import { compareSeverity } from "../../../contract/logic/level";
+import type { Platform } from "../../../contract/logic/platform";
 
 export interface EnvironmentGroup<T> {
   /** Null for clusters that have no environment assigned. */
@@ -26,6 +27,24 @@ export function groupByEnvironment<T extends SortableCluster>(fleet: readonly T[
  */
 export function sortClustersBySeverity<T extends SortableCluster>(fleet: readonly T[]): readonly T[] {
   return fleet.toSorted((one, other) => compareSeverity(one.level, other.level) || one.name.localeCompare(other.name));
+}
+
+type ClusterId = Pick<ClusterSummary, "clusterId">;
+
+/** Gathers the IDs of a platform's clusters at the position of its first one. Every other cluster stands alone. */
+export function gatherPlatforms(
+  clusters: readonly ClusterId[],
+  platforms: readonly Platform<ClusterId>[],
+): readonly (readonly string[])[] {
+  const platformOf = new Map(
+    platforms.flatMap((one) => one.clusters.map(({ clusterId }) => [clusterId, one] as const)),
+  );
+  const groups = new Map<Platform<ClusterId> | string, string[]>();
+  for (const { clusterId } of clusters) {
+    const key = platformOf.get(clusterId) ?? clusterId;
+    groups.set(key, [...(groups.get(key) ?? []), clusterId]);
+  }
+  return [...groups.values()];
 }
 
 export interface FleetStatusGroups {

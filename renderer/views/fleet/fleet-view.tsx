@@ -7,7 +7,9 @@ import { getCurrentLevel } from "../../../contract/logic/level";
 import { useTranslator } from "../../i18n/translator";
 import { useClock } from "../../state/clock";
 import { ReportMenu } from "../../components/report-menu";
+import { RootCauseAlert } from "../../components/root-cause";
 import { useStore } from "../../state/store";
+import { usePlatforms, useRootCauses } from "../../state/use-platforms";
 import { FirstSteps } from "./first-steps";
 import { groupFleetByStatus } from "./fleet-model";
 import { FleetList } from "./fleet-list";
@@ -30,7 +32,12 @@ export function FleetView(): ReactElement {
   const [dialog, setDialog] = useState<"add" | "import" | null>(null);
   const importButton = useRef<HTMLButtonElement>(null);
   const parts = groupFleetByStatus(fleet ?? [], levels.split(" ") as HealthLevel[]);
-  const cards = parts.critical.slice(0, maxIncidentCards);
+  const causes = useRootCauses(usePlatforms());
+  const isRoot = ({ clusterId }: ClusterSummary): boolean =>
+    causes.some((one) => one.kind === "cluster" && one.clusterId === clusterId);
+  const cards = parts.critical
+    .toSorted((one, other) => Number(isRoot(other)) - Number(isRoot(one)))
+    .slice(0, maxIncidentCards);
   return (
     <>
       <div className="row between" style={{ alignItems: "start" }}>
@@ -62,6 +69,9 @@ export function FleetView(): ReactElement {
           importButton={importButton}
         />
       )}
+      {causes.slice(0, maxIncidentCards).map((cause) => (
+        <RootCauseAlert key={JSON.stringify(cause)} cause={cause} />
+      ))}
       {cards.map((one) => (
         <IncidentCard key={one.clusterId} cluster={one} />
       ))}

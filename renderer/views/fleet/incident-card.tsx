@@ -70,7 +70,7 @@ export const IncidentCard = memo(function IncidentCard({
 function IncidentAge({ sinceMs }: { readonly sinceMs: number }): ReactElement {
   const { t } = useTranslator();
   return (
-    <span className="dim" style={{ fontWeight: 500 }}>
+    <span className="tag age">
       {t("ui/for-age", { age: useBriefAge(sinceMs) })}
       {t("ui/comma")}
       {t("ui/since-time")} <Timestamp atMs={sinceMs} />

@@ -1,5 +1,6 @@
 import { useThrottledValue } from "@mantine/hooks";
 import { useMemo, type ReactElement } from "react";
+import type { ClusterSummary } from "../../../contract/model/assessment";
 import type { MetricUnit } from "../../../contract/model/metric";
 import { formatUnit } from "../../../contract/i18n/format";
 import { compareSeverity, isStale } from "../../../contract/logic/level";
@@ -21,7 +22,26 @@ export function HostsView(): ReactElement {
     useStore((state) => state.fleet),
     redrawMs,
   );
-  const fleet = useMemo(() => [...(known?.values() ?? [])], [known]);
+  const clusters = useMemo(() => [...(known?.values() ?? [])], [known]);
+  return (
+    <>
+      <h1>{t("ui/hosts")}</h1>
+      {clusters.length === 0 ? (
+        <p className="card pad">{t(known === null ? "ui/loading" : "ui/hosts.none")}</p>
+      ) : (
+        <HostTable clusters={clusters} title={t("ui/hosts.all")} />
+      )}
+    </>
+  );
+}
+
+export function HostTable({
+  clusters: fleet,
+  title,
+}: {
+  readonly clusters: readonly ClusterSummary[];
+  readonly title: string;
+}): ReactElement {
   const staleIds = useClock((now) => fleet.flatMap((one) => (isStale(one, now) ? [one.clusterId] : [])).join("\n"));
   const rows = useMemo(
     () =>
@@ -31,17 +51,7 @@ export function HostsView(): ReactElement {
       ),
     [fleet, staleIds],
   );
-  const columns = useColumns();
-  return (
-    <>
-      <h1>{t("ui/hosts")}</h1>
-      {rows.length === 0 ? (
-        <p className="card pad">{t(known === null ? "ui/loading" : "ui/hosts.none")}</p>
-      ) : (
-        <DataTable title={t("ui/hosts.all")} columns={columns} rows={rows} maxHeight="calc(100vh - 140px)" />
-      )}
-    </>
-  );
+  return <DataTable title={title} columns={useColumns()} rows={rows} maxHeight="calc(100vh - 140px)" />;
 }
 
 function useColumns(): readonly DataColumn<HostRow>[] {

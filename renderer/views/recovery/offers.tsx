@@ -1,10 +1,11 @@
-import { useMemo, type ReactElement } from "react";
+import { useMemo, useState, type ReactElement } from "react";
 import { listSuggestedActions } from "../../../contract/logic/suggested-actions";
 import type { Assessment } from "../../../contract/model/assessment";
 import { listRootFindings } from "../../../contract/logic/findings";
-import type { RecoveryOffer, Risk } from "../../../contract/model/recovery";
+import type { OptionValues, RecoveryOffer, Risk } from "../../../contract/model/recovery";
 import type { RecoveryChoice } from "../../state/route";
 import { useTranslator } from "../../i18n/translator";
+import { OptionFields } from "../../components/option-fields";
 import { TargetPicker } from "../../components/target-picker";
 
 const maxFindings = 20;
@@ -53,7 +54,7 @@ export function RecoveryOfferList({ assessment, isBlocked, draw }: OffersProps):
       {others.length > 0 && (
         <details className="card pad">
           <summary>{t("ui/offers-not-now", { count: others.length })}</summary>
-          <BlockedOffers offers={others} />
+          <BlockedOffers offers={others} isBlocked={isBlocked} draw={draw} />
         </details>
       )}
     </>
@@ -125,24 +126,43 @@ export function RiskText({ risk }: { readonly risk: Risk }): ReactElement {
   const level = risk === "R3" ? "critical" : risk === "R2" ? "degraded" : "ok";
   return (
     <span className="told" data-level={level}>
-      {t(`ui/risk.${risk}`)}
+      {t(`recovery/risk.${risk}`)}
     </span>
   );
 }
 
-function BlockedOffers({ offers }: { readonly offers: readonly RecoveryOffer[] }): ReactElement {
+/** Lets the operator change an option that blocks the recovery at its default, such as a balancer's threshold. */
+function UnblockingOptions({ offer, isBlocked, draw }: Omit<OfferProps, "suggested">): ReactElement | null {
+  const [values, setValues] = useState<OptionValues>({});
+  const { objections, targets, options = [] } = offer;
+  const isDecided = objections.every(({ code }) => options.some(({ decides }) => decides === code));
+  if (objections.length === 0 || !isDecided || targets[0] === undefined) return null;
+  return (
+    <div className="row wraps" style={{ alignItems: "end", marginTop: 4 }}>
+      <OptionFields options={options} values={values} change={setValues} />
+      <TargetPicker offer={offer} suggested={targets[0].target} values={values} isBlocked={isBlocked} plan={draw} />
+    </div>
+  );
+}
+
+interface BlockedOffersProps extends Pick<OffersProps, "isBlocked" | "draw"> {
+  readonly offers: readonly RecoveryOffer[];
+}
+
+function BlockedOffers({ offers, isBlocked, draw }: BlockedOffersProps): ReactElement {
   const { t, said } = useTranslator();
   return (
     <ul className="events named">
-      {offers.map(({ action, objections, targets }) => (
-        <li key={action}>
+      {offers.map((offer) => (
+        <li key={offer.action}>
           <span className="dim" style={{ maxWidth: 240 }}>
-            {t(action)}
+            {t(offer.action)}
           </span>
-          <span>
-            {objections.map(said).join(" ")}
-            {objections.length === 0 && <Blockers targets={targets} />}
-          </span>
+          <div>
+            {offer.objections.map(said).join(" ")}
+            {offer.objections.length === 0 && <Blockers targets={offer.targets} />}
+            <UnblockingOptions offer={offer} isBlocked={isBlocked} draw={draw} />
+          </div>
         </li>
       ))}
     </ul>

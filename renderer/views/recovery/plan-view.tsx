@@ -10,11 +10,13 @@ import {
 import { useState, type ReactElement } from "react";
 import { findNewPlanBlockers } from "../../../contract/logic/suggested-actions";
 import type { Assessment } from "../../../contract/model/assessment";
-import type { Plan } from "../../../contract/model/recovery";
+import { getOptionValue, listOptionProblems } from "../../../contract/logic/recovery-options";
+import type { OptionValues, Plan } from "../../../contract/model/recovery";
 import type { Message } from "../../../contract/i18n/message";
 import { request } from "../../api";
 import { useActionLabels } from "../../i18n/action-labels";
 import { useTranslator } from "../../i18n/translator";
+import { OptionFields } from "../../components/option-fields";
 import { useClock } from "../../state/clock";
 import { useBriefAge } from "../../components/time";
 import { unwrapReply, storeRun } from "../../state/store";
@@ -31,8 +33,8 @@ interface PlanViewProps {
   /** The reason why the plan cannot run now, such as stale data. Null if it can run. */
   readonly obstacle: Message | null;
   readonly close: () => void;
-  /** Recreates the plan with a custom command. */
-  readonly draw: (command: string) => void;
+  /** Recreates the plan with a custom command or other option values. */
+  readonly draw: (change: { readonly command: string } | { readonly options: OptionValues }) => void;
 }
 
 /**
@@ -45,10 +47,12 @@ export function PlanView({ plan, assessment, obstacle, close, draw }: PlanViewPr
   const isExpired = useClock((now) => now >= plan.expiresAt);
   const newBlockers = findNewPlanBlockers(plan, assessment);
   const [typed, setTyped] = useState(plan.command ?? "");
-  /**
-   * Block approval while the entered command differs from the planned one, so that only the reviewed command can run.
-   */
-  const isPlanned = typed.trim() === (plan.command ?? "");
+  const [values, setValues] = useState<OptionValues>(plan.options ?? {});
+  const options =
+    plan.undoes === null ? (assessment.recoveries.find((one) => one.action === plan.action)?.options ?? []) : [];
+  const hasNewValues = options.some((one) => getOptionValue(one, values) !== getOptionValue(one, plan.options));
+  // Block approval while the entered command or options differ from the plan, so that only what was reviewed can run.
+  const isPlanned = typed.trim() === (plan.command ?? "") && !hasNewValues;
   return (
     <>
       <div className="row between wraps">
@@ -59,9 +63,26 @@ export function PlanView({ plan, assessment, obstacle, close, draw }: PlanViewPr
       </div>
       <div className="beside">
         <div className="stack">
+          {options.length > 0 && (
+            <section className="card pad row wraps" style={{ alignItems: "end" }} aria-label={t("ui/plan-options")}>
+              <OptionFields options={options} values={values} change={setValues} />
+              <Button
+                variant="default"
+                disabled={!hasNewValues || listOptionProblems(options, values).length > 0}
+                onClick={() => draw({ options: values })}
+              >
+                {t("ui/plan-options.apply")}
+              </Button>
+            </section>
+          )}
           <PlanSteps steps={plan.steps} />
           {plan.command !== null && (
-            <CustomCommandField command={plan.command} typed={typed} type={setTyped} draw={() => draw(typed.trim())} />
+            <CustomCommandField
+              command={plan.command}
+              typed={typed}
+              type={setTyped}
+              draw={() => draw({ command: typed.trim() })}
+            />
           )}
         </div>
         <div className="stack">

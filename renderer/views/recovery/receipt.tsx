@@ -1,6 +1,7 @@
 import { Button } from "@mantine/core";
 import {
   IconAlertTriangle,
+  IconArrowBackUp,
   IconCheck,
   IconCircleCheck,
   IconCircleX,
@@ -16,7 +17,6 @@ import { formatUnit } from "../../../contract/i18n/format";
 import type { EventHistory, TimeInterval } from "../../../contract/model/event-history";
 import type { RunRecord, RunStep } from "../../../contract/model/recovery";
 import { buildEventTimeline } from "../../../contract/logic/timeline";
-import { request } from "../../api";
 import { useActionLabels } from "../../i18n/action-labels";
 import { useEventText } from "../../i18n/event-text";
 import { useTranslator } from "../../i18n/translator";
@@ -25,7 +25,7 @@ import { LevelIcon } from "../../components/level-icon";
 import { formatLocalTime } from "../../charts/time-model";
 import { useEventHistory } from "../../state/use-event-history";
 import type { RecoveryChoice } from "../../state/route";
-import { unwrapReply, navigate, storeRun, saveReport } from "../../state/store";
+import { planAfterAcknowledging, saveReport } from "../../state/store";
 import { useCandidateLagText } from "./last-lag";
 import { findOutage } from "./outage-model";
 import { RunSteps } from "./run-steps";
@@ -56,9 +56,18 @@ export function RunReceipt({ run, assessment }: ReceiptProps): ReactElement {
   const timeline = useRunTimeline(run, assessment);
   const lag = useCandidateLagText(assessment, run, run.approvedAt);
   const took = formatUnit(Math.max(0, (run.endedAt ?? run.approvedAt) - run.approvedAt), "duration", language);
-  // The plan's first goal is the most important one, so use it as the headline.
-  const [outcome = t("ui/run.done"), ...alsoSeen] = run.goal.map(said);
-  const costs = [timeline.downFor, t("ui/run-took", { took }), lag].filter((one) => one !== null).join(" ");
+  // The plan's first goal is the most important one, so use it as the headline. A rollback gave up that goal.
+  const isUndone = run.state === "undone";
+  const [outcome = t("ui/run.done"), ...alsoSeen] = isUndone
+    ? [t("ui/rolled-back", { act: title(run) })]
+    : run.goal.map(said);
+  const costs = (
+    isUndone
+      ? [run.verdict === null ? null : said(run.verdict), timeline.downFor]
+      : [timeline.downFor, t("ui/run-took", { took }), lag]
+  )
+    .filter((one) => one !== null)
+    .join(" ");
   const forChat = [
     `${assessment.name}${t("ui/colon")}${title(run)}`,
     outcome,
@@ -67,8 +76,12 @@ export function RunReceipt({ run, assessment }: ReceiptProps): ReactElement {
   ].join("\n");
   return (
     <>
-      <section className="incident" data-level="ok" aria-label={t("ui/run.done")}>
-        <IconCircleCheck size={22} color="var(--ok)" aria-hidden />
+      <section className="incident" data-level={isUndone ? "degraded" : "ok"} aria-label={t(`ui/run.${run.state}`)}>
+        {isUndone ? (
+          <IconArrowBackUp size={22} color="var(--degraded)" aria-hidden />
+        ) : (
+          <IconCircleCheck size={22} color="var(--ok)" aria-hidden />
+        )}
         <div>
           <h2>{outcome}</h2>
           <p>{costs}</p>
@@ -158,7 +171,12 @@ function useRunTimeline(
       ? null
       : {
           atMs: run.endedAt,
-          sign: <IconCircleCheck size={16} color="var(--ok)" aria-hidden />,
+          sign:
+            run.state === "undone" ? (
+              <IconArrowBackUp size={16} aria-hidden />
+            ) : (
+              <IconCircleCheck size={16} color="var(--ok)" aria-hidden />
+            ),
           text: run.verdict === null ? t(`ui/run.${run.state}`) : said(run.verdict),
         },
   ];
@@ -218,19 +236,11 @@ function NextSteps({
 }): ReactElement {
   const { t, said, has } = useTranslator();
   const { title } = useActionLabels();
-  const { clusterId, findings, recoveries } = assessment;
+  const { findings, recoveries } = assessment;
   // Ignore findings from before the last step, because they include the problem that the run just fixed.
   const left = isReadSince ? listRootFindings(findings) : [];
-  // The next run requires this one to be acknowledged, so acknowledge it when the user chooses a follow-up action.
-  const planNext = async (wanted: RecoveryChoice): Promise<void> => {
-    if (run.needsAcknowledgement) {
-      const note = t("ui/acknowledged-by-next", { act: title(wanted) });
-      const acknowledged = await unwrapReply(request("recovery:acknowledge", { runId: run.runId, note }));
-      if (acknowledged === null) return;
-      storeRun(acknowledged);
-    }
-    navigate({ kind: "cluster", clusterId, page: "recovery", wanted });
-  };
+  const planNext = (wanted: RecoveryChoice): Promise<void> =>
+    planAfterAcknowledging(run, wanted, t("ui/acknowledged-by-next", { act: title(wanted) }));
   return (
     <section className="card pad">
       <h2>{t("ui/left-to-do")}</h2>

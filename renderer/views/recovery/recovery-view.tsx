@@ -64,8 +64,8 @@ export function RecoveryView({ assessment, wanted }: RecoveryViewProps): ReactEl
           assessment={assessment}
           obstacle={refusal[0] ?? obstacle}
           close={() => setPlan(null)}
-          draw={(command) =>
-            void draw(request("recovery:plan", { clusterId, action: plan.action, target: plan.target, command }))
+          draw={(change) =>
+            void draw(request("recovery:plan", { clusterId, action: plan.action, target: plan.target, ...change }))
           }
         />
       </>
@@ -119,7 +119,8 @@ function useRequestedPlan(
   useEffect(() => {
     if (wanted === null) return;
     navigateInPlace({ kind: "cluster", clusterId, page: "recovery" });
-    void draw(request("recovery:plan", { clusterId, action: wanted.action, target: wanted.target }));
+    const { action, target, options } = wanted;
+    void draw(request("recovery:plan", { clusterId, action, target, ...(options !== undefined && { options }) }));
     // oxlint-disable-next-line react/exhaustive-deps -- `draw` is made anew at every drawing, and a plan is asked for once
   }, [clusterId, wanted]);
 }

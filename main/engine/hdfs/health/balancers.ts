@@ -12,7 +12,7 @@ export const balancerRules: readonly HdfsRule[] = [
     level: "watch",
     find: (snapshot) => {
       const [balancers, active] = [listRunningBalancers(snapshot), findActiveNameNode(snapshot)];
-      const leftBytes = balancers.length === 0 ? null : estimateBytesToMove(snapshot);
+      const leftBytes = balancers.length === 0 ? null : estimateBytesToMove(snapshot, balancers[0]?.points);
       if (leftBytes === null || active === null) return [];
       return balancers.map(({ beside: { member, node, balancer } }) => ({
         subject: { kind: "object", object: node, member },

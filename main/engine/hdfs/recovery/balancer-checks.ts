@@ -24,9 +24,14 @@ export const balancerChecks = {
     listRunningBalancers(now).some((one) => one.beside.member === member && one.pid === pid)
       ? null
       : createMessage("hdfs/no-balancer"),
-  /** Also passes if nothing is left to move, because a short balancer run can finish before the next poll. */
-  balancing: (now: HdfsSnapshot): Message | null =>
-    listRunningBalancers(now).length > 0 || estimateBytesToMove(now) === 0 ? null : createMessage("hdfs/no-balancer"),
+  /**
+   * Also passes if nothing is left to move at the threshold `points`, because a short balancer run can finish before the
+   * next poll. Older runs have no `points`.
+   */
+  balancing: (now: HdfsSnapshot, { points }: { readonly points: number }): Message | null =>
+    listRunningBalancers(now).length > 0 || estimateBytesToMove(now, points) === 0
+      ? null
+      : createMessage("hdfs/no-balancer"),
   disksIdle: (now: HdfsSnapshot, { member }: MemberParams): Message | null => {
     const plan = getDiskPlan(findDaemon(now, member));
     if (plan === null) return createMessage("hdfs/disk-balancer-off", { member });

@@ -1,4 +1,6 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
+import { getOptionValue } from "../../../../contract/logic/recovery-options";
+import type { OptionValues, RecoveryOption } from "../../../../contract/model/recovery";
 import type { RecoveryAction, Step } from "../../api/recovery";
 import { buildCliEffect, listCliBlockers } from "../../shared/hadoop/command-line";
 import { listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
@@ -11,11 +13,22 @@ import { checks, conditions } from "./conditions";
 const deadlineMs = 60_000;
 
 export const lowestBandwidth = "10 MiB/s";
-/** The bandwidth limits offered to the operator, in bytes per second per DataNode. The last is Hadoop's default. */
+/** The bandwidth limits offered to the operator, in bytes per second per DataNode. Hadoop's default is 100 MiB/s. */
 const bandwidths: Readonly<Record<string, number>> = {
   [lowestBandwidth]: 10 << 20,
   "50 MiB/s": 50 << 20,
   "100 MiB/s": 100 << 20,
+  "250 MiB/s": 250 << 20,
+  "1 GiB/s": 1 << 30,
+};
+
+/** The range that Hadoop's balancer accepts. */
+const thresholdOption: RecoveryOption = {
+  name: "thresholdPercent",
+  default: balanceThresholdPercent,
+  min: 1,
+  max: 100,
+  decides: "hdfs/is-balanced",
 };
 
 /**
@@ -28,19 +41,22 @@ export const startBalancer: RecoveryAction<HdfsSnapshot> = {
   answers: ["hdfs/DataNodeFull"],
   verifyWithinMs: 30_000,
   objections: listBalancerBlockers,
-  targets: () => Object.keys(bandwidths).map((target) => ({ target, objections: [] })),
+  options: [thresholdOption],
+  targets: () =>
+    Object.entries(bandwidths).map(([target, bytesPerSecond]) => ({ target, objections: [], bytesPerSecond })),
 
-  plan: (snapshot, target) => {
+  plan: (snapshot, target, options) => {
+    const points = getOptionValue(thresholdOption, options);
     const [active, bytesPerSecond, leftBytes] = [
       findActiveNameNode(snapshot),
       bandwidths[target],
-      estimateBytesToMove(snapshot),
+      estimateBytesToMove(snapshot, points),
     ];
     if (active === null || bytesPerSecond === undefined || leftBytes === null) return emptyPlannedSteps;
     return {
       steps: [
         ...(active.memberConfig.settings.kerberos ? [] : [buildBandwidthStep(active, bytesPerSecond)]),
-        buildStartStep(snapshot, active, bytesPerSecond),
+        buildStartStep(snapshot, active, bytesPerSecond, points),
       ],
       warnings: [
         createMessage("hdfs/warning.balancer", { leftBytes }),
@@ -48,7 +64,7 @@ export const startBalancer: RecoveryAction<HdfsSnapshot> = {
         ...listStaleWarnings(snapshot),
       ],
       assumptions: listRoleAssumptions("hdfs", snapshot.nameNodes),
-      goal: [conditions.balancing()],
+      goal: [conditions.balancing({ points })],
     };
   },
 };
@@ -58,11 +74,11 @@ function listStaleWarnings(snapshot: HdfsSnapshot): readonly Message[] {
   return count === 0 ? [] : [createMessage("hdfs/warning.stale-storages", { count })];
 }
 
-function listBalancerBlockers(snapshot: HdfsSnapshot): readonly Message[] {
+function listBalancerBlockers(snapshot: HdfsSnapshot, options?: OptionValues): readonly Message[] {
   const active = findActiveNameNode(snapshot);
   if (active === null) return [createMessage("hdfs/no-one-active")];
-  if (estimateBytesToMove(snapshot) === 0)
-    return [createMessage("hdfs/is-balanced", { points: balanceThresholdPercent })];
+  const points = getOptionValue(thresholdOption, options);
+  if (estimateBytesToMove(snapshot, points) === 0) return [createMessage("hdfs/is-balanced", { points })];
   return [
     ...listCliBlockers("hdfs", active.memberConfig),
     checks.active(snapshot, active),
@@ -93,6 +109,7 @@ function buildStartStep(
   { nameNodes }: HdfsSnapshot,
   { member, node, memberConfig }: NameNode,
   bytesPerSecond: number,
+  points: number,
 ): Step {
   // With Kerberos the DataNodes' limit cannot be read, so a separate step could not be verified. The limit is set in
   // this step instead.
@@ -104,7 +121,7 @@ function buildStartStep(
     node,
     effect: buildCliEffect(
       memberConfig,
-      ["balancer", "-threshold", String(balanceThresholdPercent)],
+      ["balancer", "-threshold", String(points)],
       `${limitCommand}${startBalancerScript}`,
     ),
     changes: true,
@@ -114,7 +131,7 @@ function buildStartStep(
       conditions.blocksWhole(),
       ...nameNodes.map((one) => conditions.noBalancer(one.member)),
     ],
-    postconditions: [conditions.balancing()],
+    postconditions: [conditions.balancing({ points })],
     undo: { kind: "none", reason: createMessage("hdfs/no-undo.balancing") },
   };
 }

@@ -25,7 +25,10 @@ export function limitInFederation(recovery: RecoveryAction<HdfsSnapshot>): Recov
     daemons.some(({ memberConfig }) => memberConfig.settings.otherNameNodes !== "");
   const refusal = createMessage("hdfs/shared-with-nameservices");
   if (recovery.action !== "hdfs/restart-daemon")
-    return { ...recovery, objections: (now) => (isFederated(now) ? [refusal] : recovery.objections(now)) };
+    return {
+      ...recovery,
+      objections: (now, options) => (isFederated(now) ? [refusal] : recovery.objections(now, options)),
+    };
   const isSharedAndRunning = (now: HdfsSnapshot, member: string): boolean => {
     const daemon = findDaemon(now, member);
     return (

@@ -1,4 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
+import type { OptionValues } from "../../../../contract/model/recovery";
 import type { PlannedSteps, RecoveryAction } from "../../api/recovery";
 import { emptyPlannedSteps } from "../../shared/member-process";
 import { listPartitionPlacements, listPlacementBrokers } from "../placement";
@@ -7,7 +8,7 @@ import { getPartitionCounts, findServer, findAdminBroker, type KafkaSnapshot, ty
 import { maxMovesPerRun, type PlacementBroker, type PartitionPlacement } from "../placement-model";
 import { planBrokerDrain, planRebalance, isUneven, planBrokerOffload, type RebalanceResult } from "../rebalance";
 import { checks, conditions } from "./conditions";
-import { buildReassignmentPlan } from "./moves";
+import { buildReassignmentPlan, reassignmentOptions } from "./moves";
 
 /** The only target of a rebalance: all partitions. */
 export const allPartitionsTarget = "all";
@@ -21,6 +22,7 @@ export const drainBroker: RecoveryAction<KafkaSnapshot> = {
   risk: "R2",
   answers: [],
   verifyWithinMs: 60_000,
+  options: reassignmentOptions,
 
   objections: listReassignmentBlockers,
   targets: (snapshot) => {
@@ -30,11 +32,11 @@ export const drainBroker: RecoveryAction<KafkaSnapshot> = {
       .map((server) => ({ target: server.member, objections: listDrainBlockers(snapshot, server, lacking) }));
   },
 
-  plan: (snapshot, target) => {
+  plan: (snapshot, target, options) => {
     const server = findServer(snapshot, target);
     if (server === null) return emptyPlannedSteps;
     const spread: MovePlanner = (partitions, places) => planBrokerDrain(partitions, places, server.nodeId);
-    const plan = buildPlan(snapshot, spread, server);
+    const plan = buildPlan(snapshot, spread, options, server);
     return { ...plan, warnings: [...plan.warnings, createMessage("kafka/warning.may-get-new", { member: target })] };
   },
 };
@@ -48,6 +50,7 @@ export const offloadBroker: RecoveryAction<KafkaSnapshot> = {
   risk: "R2",
   answers: ["kafka/LogDirectoryFull"],
   verifyWithinMs: 60_000,
+  options: reassignmentOptions,
 
   objections: (snapshot) => {
     const lacking = snapshot.layout === null ? null : checks.noneLacking(snapshot);
@@ -66,11 +69,11 @@ export const offloadBroker: RecoveryAction<KafkaSnapshot> = {
           : [createMessage("kafka/not-heavier", { member: server.member, heavy: overloadFactor })],
     }));
   },
-  plan: (snapshot, target) => {
+  plan: (snapshot, target, options) => {
     const server = findServer(snapshot, target);
     return server === null
       ? emptyPlannedSteps
-      : buildPlan(snapshot, (partitions, places) => planBrokerOffload(partitions, places, server.nodeId));
+      : buildPlan(snapshot, (partitions, places) => planBrokerOffload(partitions, places, server.nodeId), options);
   },
 };
 
@@ -83,6 +86,7 @@ export const rebalancePartitions: RecoveryAction<KafkaSnapshot> = {
   risk: "R2",
   answers: ["kafka/BrokerEmpty", "kafka/PartitionsShareRack"],
   verifyWithinMs: 60_000,
+  options: reassignmentOptions,
 
   objections: (snapshot) => {
     const places = listPlacementBrokers(snapshot);
@@ -93,7 +97,7 @@ export const rebalancePartitions: RecoveryAction<KafkaSnapshot> = {
     return [...listReassignmentBlockers(snapshot), ...[lacking, even].filter((one) => one !== null)];
   },
   targets: () => [{ target: allPartitionsTarget, objections: [] }],
-  plan: (snapshot) => buildPlan(snapshot, planRebalance),
+  plan: (snapshot, _target, options) => buildPlan(snapshot, planRebalance, options),
 };
 
 /** Lists the blockers that prevent any partition reassignment. */
@@ -128,7 +132,12 @@ function listDrainBlockers(
 
 type MovePlanner = (partitions: readonly PartitionPlacement[], places: readonly PlacementBroker[]) => RebalanceResult;
 
-function buildPlan(snapshot: KafkaSnapshot, spread: MovePlanner, leaving: KafkaServer | null = null): PlannedSteps {
+function buildPlan(
+  snapshot: KafkaSnapshot,
+  spread: MovePlanner,
+  options: OptionValues | undefined,
+  leaving: KafkaServer | null = null,
+): PlannedSteps {
   const places = listPlacementBrokers(snapshot);
   const adminBroker = findAdminBroker(snapshot);
   if (adminBroker === null || "code" in places) return emptyPlannedSteps;
@@ -142,7 +151,7 @@ function buildPlan(snapshot: KafkaSnapshot, spread: MovePlanner, leaving: KafkaS
   if (moves.length === 0) return emptyPlannedSteps;
   const complete = leaving === null ? conditions.noneLacking() : conditions.noneLackingElsewhere(leaving.member);
   const staying = places.map(({ id }) => id).filter((id) => id !== leaving?.nodeId);
-  const plan = buildReassignmentPlan(adminBroker, moves, partitions, places, complete);
+  const plan = buildReassignmentPlan(adminBroker, moves, partitions, places, complete, options);
   const more =
     moves.length < maxMovesPerRun ? [] : [createMessage("kafka/warning.more-moves", { count: moves.length })];
   return { ...plan, warnings: [...plan.warnings, compareWithReassignTool(partitions, staying), ...more] };

@@ -1,4 +1,6 @@
 import { createMessage } from "../../../../contract/i18n/message";
+import { getOptionValue } from "../../../../contract/logic/recovery-options";
+import type { OptionValues, RecoveryOption } from "../../../../contract/model/recovery";
 import type { KafkaCall } from "../../../probe/probe";
 import type { Condition, Operation, PlannedSteps, Step } from "../../api/recovery";
 import { formatPlacement } from "../placement";
@@ -10,10 +12,11 @@ import { conditions } from "./conditions";
 import { buildElectionCall, buildElectionStep } from "./steps";
 import { buildRemoveThrottlesCall, buildSetThrottlesCall, buildThrottles } from "./throttles";
 
-/** The replication throttle per broker and direction: less than half of a 1 Gbit/s link. */
-const copyBytesPerSecond = 50 << 20;
-/** The number of moves per batch. A run can be reviewed and stopped after each batch. */
-const movesPerBatch = 50;
+/** The replication throttle per broker and direction. The default is less than half of a 1 Gbit/s link. */
+const throttleOption: RecoveryOption = { name: "throttleMiBPerSecond", default: 50, min: 1, max: 10_240 };
+/** Kafka cannot pause a reassignment, so a run pauses between batches. Smaller batches pause sooner. */
+const batchOption: RecoveryOption = { name: "partitionsPerBatch", default: 50, min: 1, max: 50 };
+export const reassignmentOptions = [throttleOption, batchOption];
 const requestTimeoutMs = 60_000;
 /** At the throttled rate, a large partition may take a day to copy. */
 const copyTimeoutMs = 24 * 3_600_000;
@@ -40,12 +43,15 @@ export function buildReassignmentPlan(
   partitions: readonly PartitionPlacement[],
   places: readonly PlacementBroker[],
   complete: Condition,
+  options?: OptionValues,
 ): PlannedSteps {
+  const copyBytesPerSecond = getOptionValue(throttleOption, options) * 2 ** 20;
+  const movesPerBatch = getOptionValue(batchOption, options);
   const batches = Array.from({ length: Math.ceil(moves.length / movesPerBatch) }, (_, at) =>
     moves.slice(at * movesPerBatch, (at + 1) * movesPerBatch),
   );
   const copied = moves.filter((move) => listAddedReplicas(move).length > 0);
-  const [begin, end] = buildThrottleSteps(by, copied);
+  const [begin, end] = buildThrottleSteps(by, copied, copyBytesPerSecond);
   return {
     steps: [
       ...(copied.length === 0 ? batches.map((batch) => buildReorderStep(by, batch)) : []),
@@ -159,7 +165,11 @@ function buildCopySteps(by: KafkaServer, batch: readonly PartitionMove[], comple
  * Builds the steps that set and remove the throttle. A rollback also copies under the throttle, then removes it and
  * finally elects the former leaders.
  */
-function buildThrottleSteps(by: KafkaServer, copied: readonly PartitionMove[]): readonly [begin: Step, end: Step] {
+function buildThrottleSteps(
+  by: KafkaServer,
+  copied: readonly PartitionMove[],
+  copyBytesPerSecond: number,
+): readonly [begin: Step, end: Step] {
   const throttles = buildThrottles(copied, copyBytesPerSecond);
   const settings = JSON.stringify(throttles);
   const gone = conditions.throttleGone({ settings });

@@ -31,9 +31,9 @@ export function limitInZooKeeperMode(recovery: RecoveryAction<KafkaSnapshot>): R
   };
   return {
     ...recovery,
-    objections: (now) => {
+    objections: (now, options) => {
       const blocker = findBlocker(now);
-      return blocker === null ? recovery.objections(now) : [blocker];
+      return blocker === null ? recovery.objections(now, options) : [blocker];
     },
   };
 }

@@ -80,8 +80,8 @@ export function withClientRouting<F extends SettingFields, P extends Probes, S e
       ...(kind === "attested-promotion" && {
         listHostsToPowerOff: (snapshot: RoutedSnapshot<S>) => listHostsToPowerOff(snapshot.clientRouting),
       }),
-      plan: (snapshot, target) =>
-        addClientRouting(id, snapshot.clientRouting, { kind, target }, recovery.plan(snapshot, target)),
+      plan: (snapshot, target, options) =>
+        addClientRouting(id, snapshot.clientRouting, { kind, target }, recovery.plan(snapshot, target, options)),
     };
   };
   return {

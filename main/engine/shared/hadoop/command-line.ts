@@ -69,8 +69,8 @@ export function createKerberosWrapper<S, T extends CliMemberConfig>(
   });
   return (recovery) => ({
     ...recovery,
-    plan: (snapshot, target) => {
-      const plan = recovery.plan(snapshot, target);
+    plan: (snapshot, target, options) => {
+      const plan = recovery.plan(snapshot, target, options);
       const used = listMembers(snapshot).filter(
         (memberConfig) => memberConfig.settings.kerberos && plan.steps.some((step) => usesCli(step, memberConfig)),
       );

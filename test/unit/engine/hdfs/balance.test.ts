@@ -36,7 +36,9 @@ it("previews both balancers, each with an available action", () => {
   expect(plans.map(({ action }) => action)).toEqual(["hdfs/start-balancer", "hdfs/start-disk-balancer"]);
   for (const { action, target, skewBefore, skewAfter } of plans) {
     expect(skewAfter).toBeLessThan(skewBefore);
-    expect(recoveries.find((one) => one.action === action)?.targets).toContainEqual({ target, objections: [] });
+    expect(recoveries.find((one) => one.action === action)?.targets).toContainEqual(
+      expect.objectContaining({ target, objections: [] }),
+    );
   }
 });
 
@@ -72,4 +74,13 @@ echo "Dec 25, 2026, 1:04:39 AM          0                 2 MB            31.41 
 echo "Metrics source Balancer-BP-1179706568-127.0.0.1-1798158863341 already exists!"; exit 255`;
   spawnSync("/bin/sh", ["-c", balancerLoopScript, "sh", "", "log", "/bin/sh", "-c", dies], { cwd, timeout: 100_000 });
   expect(readFileSync(join(cwd, "starts"), "utf8")).toHaveLength(mostRounds);
+});
+
+it("measures a running balancer against the threshold that it was started with", () => {
+  const readMove = (line: string) =>
+    seen("balancing", (raw, probe) => (probe === "balancer" ? `${line}${raw}` : raw)).moves?.find(({ id }) =>
+      id.startsWith("balancer"),
+    );
+  expect(readMove("")).toMatchObject({ title: { facts: { points: 10 } }, pause: { action: "hdfs/stop-balancer" } });
+  expect(readMove("threshold 2\n")!.leftBytes).toBeGreaterThan(readMove("")!.leftBytes!);
 });

@@ -1,0 +1,37 @@
+import { NumberInput } from "@mantine/core";
+import type { ReactElement } from "react";
+import { getOptionValue, listOptionProblems } from "../../contract/logic/recovery-options";
+import type { OptionValues, RecoveryOption } from "../../contract/model/recovery";
+import { useTranslator } from "../i18n/translator";
+
+interface OptionFieldsProps {
+  readonly options: readonly RecoveryOption[];
+  readonly values: OptionValues;
+  readonly change: (values: OptionValues) => void;
+}
+
+/** One number field for each option of a recovery. An empty field has the value NaN, which no option accepts. */
+export function OptionFields({ options, values, change }: OptionFieldsProps): ReactElement {
+  const { t, said } = useTranslator();
+  return (
+    <div className="option-fields">
+      {options.map((option) => {
+        const value = getOptionValue(option, values);
+        const [problem] = listOptionProblems([option], { [option.name]: value });
+        return (
+          <NumberInput
+            key={option.name}
+            size="xs"
+            hideControls
+            allowDecimal={false}
+            allowNegative={false}
+            label={t(`recovery/option.${option.name}`)}
+            error={problem === undefined ? undefined : said(problem)}
+            value={Number.isNaN(value) ? "" : value}
+            onChange={(typed) => change({ ...values, [option.name]: typed === "" ? Number.NaN : Number(typed) })}
+          />
+        );
+      })}
+    </div>
+  );
+}

@@ -1,0 +1,42 @@
+import { useVirtualizer } from "@tanstack/react-virtual";
+import { useRef, type ReactElement } from "react";
+
+interface VirtualRowsProps<Row> {
+  readonly rows: readonly Row[];
+  /** Renders an element with the role `row` and a key. */
+  readonly renderRow: (row: Row) => ReactElement;
+}
+
+/** Shorter lists are rendered whole, so that screen readers and the browser's search can see all rows. */
+const minVirtualRows = 50;
+const viewport = { width: 0, height: 456 };
+
+/** The rows of a `.rows` table. A long list scrolls within the table and renders only the rows in sight. */
+export function VirtualRows<Row>({ rows, renderRow }: VirtualRowsProps<Row>): ReactElement {
+  const scroller = useRef<HTMLDivElement>(null);
+  const isVirtual = rows.length >= minVirtualRows;
+  const virtual = useVirtualizer({
+    enabled: isVirtual,
+    count: rows.length,
+    getScrollElement: () => scroller.current,
+    estimateSize: () => 38,
+    initialRect: viewport,
+    overscan: 3,
+  });
+  if (!isVirtual) return <>{rows.map(renderRow)}</>;
+  const items = virtual.getVirtualItems();
+  return (
+    <div ref={scroller} className="virtual-rows" role="rowgroup" tabIndex={0} style={{ height: viewport.height }}>
+      <div style={{ boxSizing: "border-box", height: virtual.getTotalSize(), paddingTop: items[0]?.start }}>
+        {items.map(({ index }) => {
+          const row = renderRow(rows[index] as Row);
+          return (
+            <div key={row.key} data-index={index} ref={virtual.measureElement}>
+              {row}
+            </div>
+          );
+        })}
+      </div>
+    </div>
+  );
+}

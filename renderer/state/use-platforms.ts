@@ -1,0 +1,56 @@
+import {
+  findPlatforms,
+  findRootCauses,
+  type ClusterHosts,
+  type Platform,
+  type RootCause,
+} from "../../contract/logic/platform";
+import { useClock } from "./clock";
+import { useStore } from "./store";
+import { reuseUnchangedParts, type Fleet } from "./structural-sharing";
+
+let cache: { fleet: Fleet | null; layout: readonly ClusterHosts[]; platforms: readonly Platform<ClusterHosts>[] } = {
+  fleet: null,
+  layout: [],
+  platforms: [],
+};
+
+/** Regroups the fleet only if a host or dependency changed, which an ordinary poll never does. */
+function selectPlatforms(fleet: Fleet | null): readonly Platform<ClusterHosts>[] {
+  if (fleet === cache.fleet) return cache.platforms;
+  const layout = reuseUnchangedParts(
+    cache.layout,
+    [...(fleet?.values() ?? [])].map(({ clusterId, engine, nodes, aliases, dependencies }) => ({
+      clusterId,
+      engine,
+      nodes,
+      aliases,
+      dependencies,
+    })),
+  );
+  cache = { fleet, layout, platforms: layout === cache.layout ? cache.platforms : findPlatforms(layout) };
+  return cache.platforms;
+}
+
+export function usePlatforms(): readonly Platform<ClusterHosts>[] {
+  return useStore(({ fleet }) => selectPlatforms(fleet));
+}
+
+export function usePlatformOf(clusterId: string): Platform<ClusterHosts> | undefined {
+  return usePlatforms().find(({ clusters }) => clusters.some((one) => one.clusterId === clusterId));
+}
+
+export function useRootCauses(platforms: readonly Platform<ClusterHosts>[]): readonly RootCause[] {
+  const fleet = useStore((state) => (platforms.length === 0 ? null : state.fleet));
+  const causes = useClock((now) =>
+    JSON.stringify(
+      platforms.flatMap(({ clusters, dependencies }) =>
+        findRootCauses(
+          { clusters: clusters.flatMap(({ clusterId }) => fleet?.get(clusterId) ?? []), dependencies },
+          now,
+        ),
+      ),
+    ),
+  );
+  return JSON.parse(causes) as readonly RootCause[];
+}

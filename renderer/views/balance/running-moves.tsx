@@ -1,0 +1,151 @@
+import { Button, Progress } from "@mantine/core";
+import type { ReactElement } from "react";
+import { formatUnit } from "../../../contract/i18n/format";
+import type { Assessment } from "../../../contract/model/assessment";
+import type { MoveProgress } from "../../../contract/model/balance";
+import type { RunRecord } from "../../../contract/model/recovery";
+import { request } from "../../api";
+import { useIsStale } from "../../components/level-icon";
+import { useActionLabels } from "../../i18n/action-labels";
+import { useTranslator } from "../../i18n/translator";
+import { useViewedTime } from "../../state/clock";
+import type { RecoveryChoice } from "../../state/route";
+import { navigate, planAfterAcknowledging, storeRun, unwrapReply, useStore } from "../../state/store";
+import { computeMovedShare, isRebalanceRun } from "./balance-model";
+
+/** Shows the running data transfers with their progress, and a rebalancing run that is active or paused. */
+export function RunningMoves({ assessment }: { readonly assessment: Assessment }): ReactElement | null {
+  const { t } = useTranslator();
+  const { clusterId, moves = [] } = assessment;
+  const isNow = useViewedTime().atMs === undefined;
+  const canAct = !useIsStale(assessment) && isNow;
+  const runs = Object.values(useStore((state) => state.runs))
+    .filter((one) => one.clusterId === clusterId)
+    .sort((one, other) => other.approvedAt - one.approvedAt);
+  // Resuming removes the throttle first. That run must not hide the paused one.
+  const last = runs.find(({ action }) => action !== removeThrottleAction);
+  const isShown =
+    isNow && last !== undefined && isRebalanceRun(last) && ["approved", "running", "stopped"].includes(last.state);
+  const run =
+    isShown && (last.state !== "stopped" || moves.length > 0 || findResumeStep(last, assessment) !== null)
+      ? last
+      : null;
+  if (moves.length === 0 && run === null) return null;
+  return (
+    <section className="card pad stack tight" aria-label={t("ui/moves")}>
+      {run !== null && <RebalanceRun run={run} newest={runs[0] ?? run} assessment={assessment} canAct={canAct} />}
+      {moves.map((move) => (
+        <MoveRow key={move.id} move={move} pause={canAct ? move.pause : null} clusterId={clusterId} newest={runs[0]} />
+      ))}
+    </section>
+  );
+}
+
+const removeThrottleAction = "kafka/remove-throttle";
+
+/** Returns the recovery that resumes a paused run, or null if there is none now. Kafka's old throttle must go first. */
+function findResumeStep({ action, target }: RunRecord, { recoveries }: Assessment): RecoveryChoice | null {
+  const isOpen = (wanted: RecoveryChoice): boolean =>
+    recoveries.some(
+      (offer) =>
+        offer.action === wanted.action &&
+        offer.objections.length === 0 &&
+        offer.targets.some((one) => one.target === wanted.target && one.objections.length === 0),
+    );
+  return (
+    [
+      { action, target },
+      { action: removeThrottleAction, target: "all" },
+    ].find(isOpen) ?? null
+  );
+}
+
+interface RebalanceRunProps {
+  readonly run: RunRecord;
+  readonly newest: RunRecord;
+  readonly assessment: Assessment;
+  readonly canAct: boolean;
+}
+
+function RebalanceRun({ run, newest, assessment, canAct }: RebalanceRunProps): ReactElement {
+  const { t } = useTranslator();
+  const { title } = useActionLabels();
+  const done = run.steps.filter(({ state }) => state === "kept" || state === "already").length;
+  const isPaused = run.state === "stopped";
+  const isPausing = run.acts.at(-1)?.kind === "stop-asked";
+  const next = isPaused && canAct ? findResumeStep(run, assessment) : null;
+  const pause = async (): Promise<void> => {
+    const stopped = await unwrapReply(request("recovery:stop", { runId: run.runId }));
+    if (stopped !== null) storeRun(stopped);
+  };
+  return (
+    <div className="row between">
+      <div>
+        <h2>
+          {title(run)} <span className="tag">{t(isPaused ? "ui/moves.paused" : "ui/run.running")}</span>
+        </h2>
+        <p className="dim small">
+          {t("ui/moves.steps", { done, count: run.steps.length })}{" "}
+          {t(isPaused ? "ui/moves.paused.help" : "ui/moves.pause.help")}
+        </p>
+      </div>
+      {!isPaused && (
+        <Button variant="default" flex="none" disabled={isPausing} onClick={() => void pause()}>
+          {t("ui/moves.pause")}
+        </Button>
+      )}
+      {next !== null && (
+        <Button
+          variant="default"
+          flex="none"
+          onClick={() => void planAfterAcknowledging(newest, next, t("ui/acknowledged-by-next", { act: title(next) }))}
+        >
+          {next.action === run.action ? t("ui/moves.resume") : title(next)}…
+        </Button>
+      )}
+    </div>
+  );
+}
+
+interface MoveRowProps {
+  readonly move: MoveProgress;
+  readonly pause: RecoveryChoice | null;
+  readonly clusterId: string;
+  readonly newest: RunRecord | undefined;
+}
+
+function MoveRow({ move, pause, clusterId, newest }: MoveRowProps): ReactElement {
+  const { t, said, language } = useTranslator();
+  const { title } = useActionLabels();
+  const { leftBytes, leftMs } = move;
+  const share = computeMovedShare(move);
+  const notes =
+    leftBytes === null
+      ? [t("ui/moves.unread")]
+      : [
+          ...(share === null ? [] : [formatUnit(share, "ratio", language)]),
+          t("ui/moves.left", { leftBytes }),
+          leftMs === null ? t("ui/moves.no-rate") : t("ui/moves.time-left", { leftMs: Math.max(1_000, leftMs) }),
+        ];
+  const planPause = (wanted: RecoveryChoice): void => {
+    if (newest !== undefined)
+      void planAfterAcknowledging(newest, wanted, t("ui/acknowledged-by-next", { act: title(wanted) }));
+    else navigate({ kind: "cluster", clusterId, page: "recovery", wanted });
+  };
+  return (
+    <div className="row" style={{ gap: 16 }}>
+      <div className="grow">
+        <div className="row between wraps">
+          <span className="strong">{said(move.title)}</span>
+          <span className="dim">{notes.join(t("ui/comma"))}</span>
+        </div>
+        {share !== null && <Progress mt={6} value={100 * share} aria-label={said(move.title)} />}
+      </div>
+      {pause !== null && (
+        <Button variant="default" flex="none" title={title(pause)} onClick={() => planPause(pause)}>
+          {t("ui/moves.pause")}…
+        </Button>
+      )}
+    </div>
+  );
+}
