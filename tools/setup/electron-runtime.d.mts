@@ -1,5 +1,5 @@
-/** The path of an Electron program that runs here: the declared one, else a substitute that is fetched once. */
+/** Returns the path of Electron for the demo and the tests: the declared one, or the substitute if that is refused. */
 export function electronProgram(): string;
 
-/** The path of the Electron that package.json names, downloaded when it is missing; null where that is refused. */
+/** Returns the path of the Electron that package.json names, downloading it if needed, or null if that is refused. */
 export function declaredProgram(): string | null;

@@ -1,8 +1,8 @@
-import { execFileSync } from "node:child_process";
+import { execFileSync, spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
-import { join, resolve } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import { useUnpackedTools } from "./unpacked-tools.mjs";
 
 /**
@@ -15,42 +15,57 @@ const substitute = {
   version: "33.2.1",
   integrity: "sha512-bWBeKf5c7ctqsQfXIuvjYoIpEU/1KWXOrzgJgm6iF0VEqHba7KOKaxlw6R+CmUkKg+nN5kRA/OUVum+jnYlx8A==",
 };
+const substituteFlag = "--substitute-electron";
+const refusedExitCode = 2;
 const cache = resolve(".cache");
 const directory = join(cache, `electron-${substitute.version}`);
+let chosenProgram;
 
 /**
- * Returns the path of a usable Electron binary: the version in package.json if available, or else the substitute, which
- * is downloaded once.
+ * Returns the path of Electron for the demo and the tests: the version in package.json, or the substitute where that
+ * download is refused.
  */
 export function electronProgram() {
   useUnpackedTools();
-  return declaredProgram() ?? substituteProgram();
+  return (chosenProgram ??= declaredProgram() ?? substituteProgram());
+}
+
+/**
+ * Returns the Electron for `npm start` and `npm run dev`, and the remaining arguments. These use real keys and clusters,
+ * so they take the substitute, which gets no security updates, only when asked.
+ */
+export function chooseElectronForRealUse(args) {
+  useUnpackedTools();
+  const rest = args.filter((one) => one !== substituteFlag);
+  const program = declaredProgram() ?? (args.includes(substituteFlag) ? substituteProgram() : null);
+  if (program !== null) return { program, args: rest };
+  console.error(
+    `Set ELECTRON_MIRROR to a mirror that you can reach, or accept the outdated Electron ${substitute.version} with: npm start -- ${substituteFlag}`,
+  );
+  return process.exit(1);
 }
 
 /**
  * Returns the path of the Electron version named in package.json, downloading it if needed. Returns null if the
- * download fails.
+ * download is refused, and throws if it fails after it has begun.
  */
 export function declaredProgram() {
-  const own = createRequire(import.meta.url)
-    .resolve("electron/package.json")
-    .replace(/package\.json$/, "");
+  const own = dirname(createRequire(import.meta.url).resolve("electron/package.json"));
   if (!existsSync(join(own, "path.txt"))) {
-    try {
-      execFileSync(process.execPath, [join(own, "install.js")], { stdio: "ignore", timeout: 20_000 });
-    } catch {
-      // The download failed or timed out, so the caller uses the substitute.
-      return null;
-    }
+    const output = { stdio: ["ignore", "ignore", "inherit"] };
+    const { status } = spawnSync(process.execPath, ["tools/setup/download-electron.mjs"], output);
+    if (status === refusedExitCode) return null;
+    if (status !== 0) throw new Error("The download of Electron failed. Run the command again.");
+    execFileSync(process.execPath, [join(own, "install.js")], output);
   }
-  return existsSync(join(own, "path.txt")) ? join(own, "dist", readFileSync(join(own, "path.txt"), "utf8")) : null;
+  return join(own, "dist", readFileSync(join(own, "path.txt"), "utf8"));
 }
 
 function substituteProgram() {
   const program = join(directory, "electron");
   if (!existsSync(program)) unpack();
   console.log(
-    `Electron ${substitute.version} from npm stands in for the declared one, whose download is refused here; it is never packaged for a release.`,
+    `Using the substitute Electron ${substitute.version}, which is never part of a release.`,
   );
   return program;
 }

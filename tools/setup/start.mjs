@@ -4,12 +4,12 @@
 import { spawn } from "node:child_process";
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { electronProgram } from "./electron-runtime.mjs";
+import { chooseElectronForRealUse } from "./electron-runtime.mjs";
 
 const directoryOfLabs = "/run/evenkeel-lab";
 
 // Call this first, because it can modify the environment variables.
-const electron = electronProgram();
+const { program: electron, args } = chooseElectronForRealUse(process.argv.slice(2));
 const environment = { ...process.env };
 const labs = environment.EVENKEEL_SSH_CONFIG === undefined ? labsOfThisCheckout() : [];
 if (labs.length > 0) {
@@ -22,7 +22,7 @@ if (labs.length > 0) {
 
 // Chromium's sandbox does not run as root. It is disabled only in development, never in an installed app.
 const root = process.getuid?.() === 0 ? ["--no-sandbox"] : [];
-const child = spawn(electron, [".", ...root, ...process.argv.slice(2)], {
+const child = spawn(electron, [".", ...root, ...args], {
   stdio: "inherit",
   env: environment,
 });

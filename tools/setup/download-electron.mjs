@@ -1,0 +1,31 @@
+#!/usr/bin/env node
+// Downloads the declared Electron into the cache that its installer reads, showing progress and without a time limit.
+// Exits with 2 if the download is refused, and with 1 if it fails after it has begun.
+import { createRequire } from "node:module";
+import { downloadArtifact } from "@electron/get";
+
+const require = createRequire(import.meta.url);
+const { version } = require("electron/package.json");
+const stepBytes = 5_000_000;
+let shownSteps = -1;
+
+try {
+  await downloadArtifact({
+    version,
+    artifactName: "electron",
+    cacheRoot: process.env.electron_config_cache,
+    checksums: require("electron/checksums.json"),
+    downloadOptions: { quiet: true, getProgressCallback: showProgress },
+  });
+} catch (error) {
+  console.error(`Electron ${version} could not be downloaded: ${error.cause?.message ?? error.message}`);
+  process.exitCode = shownSteps < 0 ? 2 : 1;
+}
+
+function showProgress({ transferred, total }) {
+  const steps = Math.floor(transferred / stepBytes);
+  if (steps === shownSteps) return;
+  shownSteps = steps;
+  const ofTotal = total === null ? "" : ` of ${Math.round(total / 1e6)}`;
+  console.error(`Downloading Electron ${version}: ${Math.round(transferred / 1e6)}${ofTotal} MB`);
+}
