@@ -23,6 +23,7 @@ export const commandNames: readonly string[] = [
 const globalFlags = [
   "--help",
   "-h",
+  "-v",
   "--version",
   "--language",
   "--data",
@@ -33,14 +34,21 @@ const globalFlags = [
 ];
 const isOption = (one: string): boolean => globalFlags.includes(one.split("=")[0] ?? "");
 
+/** Chromium's switches that a script may have put before a command. */
+const chromiumSwitch = /^--(no-sandbox|disable-gpu|headless|ozone-platform=.*|log-level=.*)$/;
+
 /**
  * Returns the CLI command in the app's arguments, such as `report db --format pdf`, or null if a window should open. An
  * installed app also treats an unknown word as a mistyped command, because a monitoring plugin would mistake an opened
  * window for success.
  */
 export function findCliCommand(args: readonly string[], isInstalled: boolean): readonly string[] | null {
+  // The launchers in packaging/ put the user's arguments after `--`, where Chromium does not interpret them.
+  const separator = args.indexOf("--");
+  if (separator > 0 && args[separator - 1] === "--evenkeel-command") return args.slice(separator + 1);
   const at = args.findIndex((one) => isOption(one) || !one.startsWith("-"));
   const first = args[at] ?? "";
   const isCommand = isOption(first) || commandNames.includes(first) || (isInstalled && /^[a-z][a-z-]*$/i.test(first));
-  return isCommand ? args.slice(at) : null;
+  // Keep the options that precede the command. Dropping `--dry-run` would turn a preview into a recovery.
+  return isCommand ? args.filter((one, index) => index >= at || !chromiumSwitch.test(one)) : null;
 }

@@ -1,10 +1,16 @@
+#!/usr/bin/env node
 import { createElectronClient } from "../core/ipc/electron-client";
 import type { MessageToCore } from "../core/ipc/process-protocol";
 import { findDataDirectory } from "../store/data-directory";
+import { openRelayedStreams, watchStreams } from "./output-relay";
 import { allowsColour, openErrorOutput, openInput, trapSignals } from "./terminal";
 import { version } from "../../package.json";
 
-const errorOutput = openErrorOutput();
+/** The port to Electron's main process, which renders PDFs. Defined only if the installed app runs the command. */
+const port = process.parentPort as typeof process.parentPort | undefined;
+const relay = process.env.EVENKEEL_RELAY ?? "";
+const { stdout, stderr, flush } =
+  port !== undefined && relay !== "" ? openRelayedStreams(port) : watchStreams(process.stdout, openErrorOutput());
 
 /**
  * Reports an uncaught error and exits with code 3 (UNKNOWN). Node's default code, 1, would mean WARNING to a monitoring
@@ -12,20 +18,12 @@ const errorOutput = openErrorOutput();
  */
 function exitOnCrash(error: unknown): void {
   const message = error instanceof Error ? error.message : String(error);
-  process.stdout.write(`EVENKEEL UNKNOWN - ${message.split("\n")[0] ?? ""}\n`);
-  errorOutput.write(`${error instanceof Error ? (error.stack ?? message) : message}\n`);
+  stdout.write(`EVENKEEL UNKNOWN - ${message.split("\n")[0] ?? ""}\n`);
+  stderr.write(`${error instanceof Error ? (error.stack ?? message) : message}\n`);
   process.exit(3);
 }
 process.on("uncaughtException", exitOnCrash);
 
-let isOutputLost = false;
-// Ignore a closed pipe or terminal (such as `| head`), which must not abort a recovery. Any other write error, such as
-// a full disk, makes the command fail.
-process.stdout.on("error", ({ code }: NodeJS.ErrnoException) => (isOutputLost ||= code !== "EPIPE" && code !== "EIO"));
-errorOutput.on("error", () => undefined);
-
-/** The port to Electron's main process, which renders PDFs. Defined only if the installed app runs the command. */
-const port = process.parentPort as typeof process.parentPort | undefined;
 const shell = port && createElectronClient((message) => port.postMessage(message));
 port?.on("message", ({ data }: { data: MessageToCore }) => {
   if (data.kind === "shell-answer") shell?.heard(data.id, data.answer);
@@ -43,21 +41,19 @@ async function main(): Promise<void> {
   const exitCode = await runCommand(process.argv.slice(2), {
     version,
     standardDirectory: process.env.EVENKEEL_USER_DATA ?? findDataDirectory(),
-    out: (line) => void process.stdout.write(`${line}\n`),
-    err: (line) => void errorOutput.write(`${line}\n`),
-    write: (bytes) => void process.stdout.write(bytes),
+    out: (line) => void stdout.write(`${line}\n`),
+    err: (line) => void stderr.write(`${line}\n`),
+    write: (bytes) => void stdout.write(bytes),
     untilEnded: () =>
       new Promise((resolve) => {
         process.on("SIGTERM", () => resolve()).once("SIGINT", () => resolve());
       }),
     printPdf: shell === undefined ? null : (html) => shell.ask("print-pdf", html),
-    hasColour: allowsColour(process.env, process.stdout.isTTY),
-    input: openInput(port === undefined, errorOutput),
+    hasColour: allowsColour(process.env, relay === "terminal" || process.stdout.isTTY),
+    input: openInput(port === undefined, stderr),
     trapSignals,
   });
-  // Flush standard output first, because writes to a pipe can be asynchronous and process.exit() would drop them.
-  await new Promise((resolve) => process.stdout.write("", () => setImmediate(resolve)));
-  process.exit(isOutputLost ? 3 : exitCode);
+  process.exit((await flush()) ? exitCode : 3);
 }
 
 main().catch(exitOnCrash);

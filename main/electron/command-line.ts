@@ -3,56 +3,47 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { isatty } from "node:tty";
-import { app, utilityProcess } from "electron";
+import { app, utilityProcess, type UtilityProcess } from "electron";
+import { watchStreams, type RelayRequest, type RelayResponse } from "../cli/output-relay";
 import type { MessageToCore, MessageToElectron } from "../core/ipc/process-protocol";
 import { printPdf } from "./print";
 
 /**
  * Without these switches Chromium exits if there is no display, as under cron. Chromium reads them before any
- * application code runs.
+ * application code runs, so packaging/launcher/evenkeel passes them too.
  */
 const headlessSwitches = ["--ozone-platform=headless", "--disable-gpu", "--log-level=3"];
 
+/** The terminal sends these signals to the whole process group, so the command receives them without forwarding. */
 const terminalSignals = ["SIGINT", "SIGHUP"] as const;
 const ignore = (): void => undefined;
+const parentCheckIntervalMs = 500;
 
 /** Runs one CLI command without a window and exits with the command's exit code. */
 export function runWithoutWindow(cliPath: string, command: readonly string[], dataDirectory: string): void {
-  if (process.platform === "linux" && app.commandLine.getSwitchValue("ozone-platform") !== "headless") {
-    // Ignore terminal signals here. The terminal sends them to the whole process group, and the child process handles
-    // them.
-    for (const signal of terminalSignals) process.on(signal, ignore);
-    const { status } = spawnSync(process.execPath, [...headlessSwitches, ...process.argv.slice(1)], {
-      stdio: "inherit",
-    });
-    process.exit(status ?? 3);
-  }
+  if (process.platform === "linux" && app.commandLine.getSwitchValue("ozone-platform") !== "headless")
+    restartHeadless(command);
   // Use a temporary Chromium session directory, because a running app may have locked the default one.
   const sessionDirectory = mkdtempSync(join(tmpdir(), "evenkeel-"));
   app.setPath("sessionData", sessionDirectory);
   // Do not quit when the hidden window used for PDF printing closes.
-  app.on("window-all-closed", () => undefined);
+  app.on("window-all-closed", ignore);
   void app.whenReady().then(() => {
+    app.dock?.hide();
+    const isRelayed = process.platform === "win32" || app.commandLine.hasSwitch("relay-output");
     const child = utilityProcess.fork(cliPath, [...command], {
       serviceName: "Evenkeel command",
-      env: { ...process.env, EVENKEEL_USER_DATA: dataDirectory, EVENKEEL_STDERR: isatty(2) ? "terminal" : "" },
+      env: {
+        ...process.env,
+        EVENKEEL_USER_DATA: dataDirectory,
+        EVENKEEL_STDERR: isatty(2) ? "terminal" : "",
+        EVENKEEL_RELAY: isRelayed ? (isatty(1) ? "terminal" : "pipe") : "",
+      },
     });
-    // Leave signal handling to the command, because Electron would exit with 0 and abort a running recovery. Removing
-    // the listeners first makes Node reinstall its handler over Chromium's.
-    for (const signal of terminalSignals) process.removeAllListeners(signal).on(signal, ignore);
-    process.removeAllListeners("SIGTERM").on("SIGTERM", () => {
-      if (child.pid === undefined) app.exit(3);
-      else process.kill(child.pid, "SIGTERM");
-    });
-    child.on("message", (message: MessageToElectron) => {
-      if (message.kind !== "ask-shell" || message.ask !== "print-pdf") return;
-      const sendResponse = (answer: Extract<MessageToCore, { kind: "shell-answer" }>["answer"]): void =>
-        child.postMessage({ kind: "shell-answer", id: message.id, answer } satisfies MessageToCore);
-      printPdf(message.taken as string).then(
-        (value) => sendResponse({ ok: true, value }),
-        (error: unknown) => sendResponse({ ok: false, problem: (error as Error).message }),
-      );
-    });
+    forwardSignals(child);
+    stopWithParent(child);
+    servePdfRequests(child);
+    if (isRelayed) writeRelayedOutput(child);
     child.once("exit", (code) => {
       // Exit even if the cleanup fails because Chromium is still writing. Leftover temporary files are harmless.
       try {
@@ -61,5 +52,69 @@ export function runWithoutWindow(cliPath: string, command: readonly string[], da
         app.exit(code);
       }
     });
+  });
+}
+
+/**
+ * Starts the program again with the headless switches, for an AppImage or a program that was started without the
+ * launcher. The wait must block, because Chromium would look for a display as soon as this script returns.
+ */
+function restartHeadless(command: readonly string[]): never {
+  for (const signal of terminalSignals) process.on(signal, ignore);
+  const args = [
+    ...headlessSwitches,
+    ...(app.commandLine.hasSwitch("no-sandbox") ? ["--no-sandbox"] : []),
+    `--evenkeel-parent=${process.pid}`,
+    ...(app.isPackaged ? [] : [app.getAppPath()]),
+    ...["--evenkeel-command", "--", ...command],
+  ];
+  process.exit(spawnSync(process.execPath, args, { stdio: "inherit" }).status ?? 3);
+}
+
+/** Stops the command when the process that called `restartHeadless` is killed, because that one cannot forward a signal. */
+function stopWithParent(child: UtilityProcess): void {
+  const parent = app.commandLine.getSwitchValue("evenkeel-parent");
+  if (parent === "") return;
+  const timer = setInterval(() => {
+    if (process.ppid === Number(parent)) return;
+    clearInterval(timer);
+    terminateCommand(child);
+  }, parentCheckIntervalMs);
+}
+
+/**
+ * Leaves signal handling to the command, because Electron would exit with 0 and abort a running recovery. Removing the
+ * listeners first makes Node reinstall its handler over Chromium's.
+ */
+function forwardSignals(child: UtilityProcess): void {
+  for (const signal of terminalSignals) process.removeAllListeners(signal).on(signal, ignore);
+  process.removeAllListeners("SIGTERM").on("SIGTERM", () => terminateCommand(child));
+}
+
+function terminateCommand({ pid }: UtilityProcess): void {
+  if (pid === undefined) app.exit(3);
+  else process.kill(pid, "SIGTERM");
+}
+
+function servePdfRequests(child: UtilityProcess): void {
+  child.on("message", (message: MessageToElectron | RelayRequest) => {
+    if (message.kind !== "ask-shell" || message.ask !== "print-pdf") return;
+    const sendResponse = (answer: Extract<MessageToCore, { kind: "shell-answer" }>["answer"]): void =>
+      child.postMessage({ kind: "shell-answer", id: message.id, answer } satisfies MessageToCore);
+    printPdf(message.taken as string).then(
+      (value) => sendResponse({ ok: true, value }),
+      (error: unknown) => sendResponse({ ok: false, problem: (error as Error).message }),
+    );
+  });
+}
+
+function writeRelayedOutput(child: UtilityProcess): void {
+  const streams = watchStreams(process.stdout, process.stderr);
+  child.on("message", (message: MessageToElectron | RelayRequest) => {
+    if (message.kind === "output") streams[message.stream].write(message.bytes);
+    if (message.kind === "flush")
+      void streams
+        .flush()
+        .then((isWritten) => child.postMessage({ kind: "flushed", isOutputLost: !isWritten } satisfies RelayResponse));
   });
 }

@@ -162,6 +162,16 @@ it.each([
     ["--language", "zh-CN", "check", "db"],
   ],
   [["--no-sandbox", "--help"], ["--help"]],
+  [
+    ["--no-sandbox", "--dry-run", "failover", "db", "--yes"],
+    ["--dry-run", "failover", "db", "--yes"],
+  ],
+  [
+    ["--disable-gpu", "--evenkeel-command", "--", "--reason", "a:b", "--", "--no-sandbox"],
+    ["--reason", "a:b", "--", "--no-sandbox"],
+  ],
+  [["--evenkeel-command", "--"], []],
+  [["-v"], ["-v"]],
   [["/home/someone/hosts.ini"], null],
   [[], null],
 ])("the installed app started with %j passes %j to the command line", (args, command) => {

@@ -1,0 +1,55 @@
+import { Writable } from "node:stream";
+
+/** What a command sends to Electron's main process, which writes the output on its behalf. */
+export type RelayRequest =
+  | { readonly kind: "output"; readonly stream: "stdout" | "stderr"; readonly bytes: Uint8Array }
+  | { readonly kind: "flush" };
+
+/** The response to `flush`. `isOutputLost` is true if standard output could not be written. */
+export interface RelayResponse {
+  readonly kind: "flushed";
+  readonly isOutputLost: boolean;
+}
+
+export interface OutputStreams {
+  readonly stdout: Writable;
+  readonly stderr: Writable;
+  /** Waits until everything is written, because process.exit() drops pending writes. Returns false if output was lost. */
+  readonly flush: () => Promise<boolean>;
+}
+
+/** Watches the two streams of this process for write errors. */
+export function watchStreams(stdout: Writable, stderr: Writable): OutputStreams {
+  let isOutputLost = false;
+  // Ignore a closed pipe or terminal (such as `| head`), which must not abort a recovery. Any other write error, such
+  // as a full disk, makes the command fail.
+  stdout.on("error", ({ code }: NodeJS.ErrnoException) => (isOutputLost ||= code !== "EPIPE" && code !== "EIO"));
+  stderr.on("error", () => undefined);
+  const drain = (stream: Writable): Promise<void> =>
+    new Promise((resolve) => stream.write("", () => setImmediate(resolve)));
+  return { stdout, stderr, flush: () => Promise.all([drain(stdout), drain(stderr)]).then(() => !isOutputLost) };
+}
+
+/**
+ * Sends output through the message port. On Windows, Electron gives a utility process no output handles, and with
+ * `stdio: "pipe"` it discards what is still unread when the process exits.
+ */
+export function openRelayedStreams(port: typeof process.parentPort): OutputStreams {
+  const send = (request: RelayRequest): void => port.postMessage(request);
+  const open = (stream: "stdout" | "stderr"): Writable =>
+    new Writable({
+      write: (chunk: Buffer, _encoding, done) => {
+        // Copy the bytes, because a small Buffer is a view of a shared pool that would be sent whole.
+        send({ kind: "output", stream, bytes: new Uint8Array(chunk) });
+        done();
+      },
+    });
+  const flush = (): Promise<boolean> =>
+    new Promise((resolve) => {
+      port.on("message", ({ data }: { data: RelayResponse | { readonly kind: "shell-answer" } }) => {
+        if (data.kind === "flushed") resolve(!data.isOutputLost);
+      });
+      send({ kind: "flush" });
+    });
+  return { stdout: open("stdout"), stderr: open("stderr"), flush };
+}
