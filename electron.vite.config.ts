@@ -18,10 +18,14 @@ const withoutNativeHelpers: Plugin = {
 const node = "node20";
 const chrome = "chrome130";
 
+/** Each bundle lists the libraries that it contains, with their licences. */
+const license = { fileName: "THIRD-PARTY-NOTICES.md" };
+
 function bundle(inputs: Readonly<Record<string, string>>, directory: string): object {
   return {
     target: node,
     externalizeDeps: false,
+    license,
     outDir: `out/${directory}`,
     rolldownOptions: {
       // The only native module. It is not bundled, because it loads its binary from its own directory.
@@ -57,6 +61,7 @@ export default defineConfig({
     build: {
       target: chrome,
       minify: "oxc",
+      license,
       // Corresponds to the size budget of the first page: 400 KB after gzip.
       chunkSizeWarningLimit: 1_300,
       outDir: "out/renderer",

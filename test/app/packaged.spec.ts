@@ -1,4 +1,5 @@
-import { execFileSync, spawn, type StdioOptions } from "node:child_process";
+import { execFileSync, spawn, spawnSync, type StdioOptions } from "node:child_process";
+import { once } from "node:events";
 import {
   chmodSync,
   chownSync,
@@ -16,6 +17,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { expect, test } from "@playwright/test";
 import { listPackage } from "@electron/asar";
+import { expectCompleteOutput, runMainJob } from "./installed-command";
 import { attachToApp, type AttachedApp } from "./launch";
 import { readBuilderConfig, readElectronFuses, packageForTest } from "../../tools/setup/package-for-test";
 
@@ -32,6 +34,7 @@ const options = {
 };
 
 let directory: string;
+let packages: { deb: string; rpm: string };
 let installedHere = false;
 
 test.beforeAll(() => {
@@ -52,14 +55,15 @@ test.afterAll(() => {
 function whyNot(): string | null {
   if (process.getuid?.() !== 0) return "only root may install a package";
   if (!existsSync("/usr/bin/apt-get")) return "this is no Debian";
+  for (const program of ["rpmbuild", "man"]) if (!existsSync(`/usr/bin/${program}`)) return `there is no ${program}`;
   return existsSync(opt) ? "Evenkeel is installed on this machine" : null;
 }
 
 test("the .deb is built and installed", async () => {
-  test.setTimeout(300_000);
-  const deb = await packageForTest(directory);
+  test.setTimeout(900_000);
+  packages = await packageForTest(directory);
   installedHere = true;
-  execFileSync("apt-get", ["install", ...apt, deb], options);
+  execFileSync("apt-get", ["install", ...apt, packages.deb], options);
   expect(execFileSync("dpkg-query", ["-W", "-f", "${Status} ${Version}", "evenkeel"], { encoding: "utf8" })).toBe(
     `install ok installed ${version}`,
   );
@@ -88,12 +92,15 @@ test("the installation has the expected files, launcher, menu entry and Electron
     "/package.json",
   ]);
   expect(files).toContain("/out/main/core-process.cjs");
+  expect(files.filter((name) => name.endsWith(".node")).map((name) => name.split("/").at(-2))).toEqual([
+    `linux-${process.arch}`,
+  ]);
   expect(existsSync(`${opt}/resources/default_app.asar`)).toBe(false);
   expect(existsSync(`${opt}/resources/evenkeel-watch.service`)).toBe(true);
   // There is no update feed, so no code can be delivered through one.
   expect(existsSync(`${opt}/resources/app-update.yml`)).toBe(false);
 
-  expect(execFileSync("readlink", ["-f", "/usr/bin/evenkeel"], { encoding: "utf8" }).trim()).toBe(`${opt}/evenkeel`);
+  expect(execFileSync("readlink", ["-f", "/usr/bin/evenkeel"], { encoding: "utf8" }).trim()).toBe(`${opt}/resources/bin/evenkeel`);
   const entry = readFileSync("/usr/share/applications/evenkeel.desktop", "utf8");
   expect(entry).toMatch(/^Name=Evenkeel$/m);
   expect(entry).toMatch(/^Exec=.*evenkeel/m);
@@ -111,6 +118,86 @@ test("the installation has the expected files, launcher, menu entry and Electron
   for (const [name, state] of Object.entries(found)) expect([name, state]).toEqual([name, declared[name]]);
   expect(Object.keys(found).length).toBeGreaterThanOrEqual(7);
 });
+
+test("the main job runs from the .deb in another prefix, as root and without a display", async () => {
+  test.setTimeout(600_000);
+  const prefix = extractDeb();
+  await runMainJob(join(prefix, "usr/bin/evenkeel"), directory, ["html", "pdf"]);
+});
+
+test("the package has a service, a man page, completions and the licences", () => {
+  // Container images tell dpkg to omit /usr/share/man and /usr/share/doc, so this reads the extracted package.
+  const read = (path: string): string => readFileSync(join(extractDeb(), "usr", path), "utf8");
+  expect(read("lib/systemd/system/evenkeel-watch.service")).toMatch(/^ExecStart=\/usr\/bin\/evenkeel watch$/m);
+  const man = spawnSync("man", ["--warnings", "-l", join(extractDeb(), "usr/share/man/man1/evenkeel.1.gz")], {
+    encoding: "utf8",
+  });
+  expect(man.stderr).toBe("");
+  expect(man.stdout).toMatch(/^ +failover CLUSTER \[TARGET\]$[^]*--dry-run/m);
+  const complete = `source "$0"; COMP_WORDS=(evenkeel fail) COMP_CWORD=1; _evenkeel; echo "\${COMPREPLY[@]}"`;
+  expect(execFileSync("bash", ["-c", complete, "/usr/share/bash-completion/completions/evenkeel"]).toString()).toBe(
+    "failover\n",
+  );
+  expect(read("share/zsh/vendor-completions/_evenkeel")).toMatch(/^#compdef evenkeel\n/);
+  expect(read("share/fish/vendor_completions.d/evenkeel.fish")).toMatch(/^complete -c evenkeel/);
+  expect(read("share/doc/evenkeel/copyright")).toBe(readFileSync("LICENSE", "utf8"));
+  const notices = read("share/doc/evenkeel/THIRD-PARTY-NOTICES.md");
+  for (const name of ["ssh2", "react", "@fontsource-variable/inter", "@photostructure/sqlite", "node-gyp-build"])
+    expect(notices).toContain(`\n## ${name} - `);
+  expect(notices).toContain("SIL OPEN FONT LICENSE");
+});
+
+test("the .rpm has the files of the .deb, and its command runs", () => {
+  const root = join(directory, "rpm-root");
+  // The dependencies are Debian's packages here, which rpm's database does not know, and the root has no shell.
+  execFileSync("rpm", ["--root", root, "--install", "--nodeps", "--noscripts", packages.rpm], { stdio: "pipe" });
+  const list = (prefix: string): readonly string[] =>
+    readdirSync(prefix, { recursive: true, encoding: "utf8" })
+      .filter((path) => /^(opt|usr)\/.*evenkeel/i.test(path))
+      .map((path) => path.replace("site-functions", "vendor-completions"))
+      .sort();
+  expect(list(root)).toEqual(list(extractDeb()));
+  expect(execFileSync(join(root, "usr/bin/evenkeel"), ["--version"]).toString()).toBe(`${version}\n`);
+});
+
+test("a command prints no Chromium messages, and a mistake exits with 3, with or without root", () => {
+  for (const account of [createAccount(), { env: { PATH: "/usr/bin:/bin", HOME: directory } }]) {
+    const run = (...args: string[]) => spawnSync("/usr/bin/evenkeel", args, { ...account, encoding: "utf8" });
+    expect(run("--version")).toMatchObject({ status: 0, stdout: `${version}\n`, stderr: "" });
+    for (const args of [["-v"], []])
+      expect(run(...args)).toMatchObject({ status: 3, stdout: expect.stringMatching(/^EVENKEEL UNKNOWN - /) });
+  }
+});
+
+test("a slow reader gets the whole output, also through the relay that Windows uses", async () => {
+  await expectCompleteOutput(["/usr/bin/evenkeel"], directory);
+  const switches = ["--no-sandbox", "--ozone-platform=headless", "--disable-gpu", "--relay-output"];
+  await expectCompleteOutput([`${opt}/evenkeel`, ...switches, "--evenkeel-command", "--"], directory);
+});
+
+for (const [program, signal, ending] of [
+  ["/usr/bin/evenkeel", "SIGTERM", [0, null]],
+  ["/usr/bin/evenkeel", "SIGKILL", [null, "SIGKILL"]],
+  // An AppImage starts the program without the launcher.
+  [`${opt}/evenkeel`, "SIGKILL", [null, "SIGKILL"]],
+] as const)
+  test(`${signal} stops ${program} watch and leaves no process`, async () => {
+    const account = createAccount();
+    const lock = join(account.cwd, ".config/Evenkeel/journal.lock");
+    const child = spawn(program, ["watch", "--json"], account);
+    let output = "";
+    child.stdout.on("data", (bytes) => (output += String(bytes)));
+    try {
+      await expect.poll(() => output, { timeout: 120_000 }).toContain('"started"');
+      expect(existsSync(lock)).toBe(true);
+      child.kill(signal);
+      expect(await once(child, "exit")).toEqual(ending);
+      await expect.poll(appProcesses).toEqual([]);
+      if (signal === "SIGTERM") expect(existsSync(lock)).toBe(false);
+    } finally {
+      child.kill("SIGKILL");
+    }
+  });
 
 test("the installed app opens on its fleet page, sandboxed and as an ordinary account", async () => {
   const installed = await startInstalled([]);
@@ -163,6 +250,14 @@ test("a CLI command runs without a display and writes a PDF", () => {
   expect(readFileSync(path, "latin1")).toMatch(/^%PDF-[^]*\/Type \/Page\b/);
 });
 
+test("the smoke test of the release workflow passes", () => {
+  const script = ["tools/setup/smoke-test.ts", "/usr/bin/evenkeel", `${opt}/evenkeel`, "--no-sandbox"];
+  const env = { PATH: "/usr/bin:/bin", HOME: mkdtempSync(join(directory, "home-")), DISPLAY: process.env["DISPLAY"] };
+  expect(execFileSync(process.execPath, ["--import", "tsx", ...script], { env, encoding: "utf8" })).toContain(
+    "opens its window",
+  );
+});
+
 test("hostile arguments and environment start nothing but the app", async () => {
   const marker = join(directory, "ran");
   const script = `require("fs").writeFileSync(${JSON.stringify(marker)}, "")`;
@@ -187,8 +282,22 @@ test("purging the package leaves no files behind", () => {
   execFileSync("apt-get", ["purge", ...apt, "evenkeel"], options);
   installedHere = false;
   for (const path of [opt, "/usr/bin/evenkeel", "/usr/share/applications/evenkeel.desktop"])
-    expect(existsSync(path)).toBe(false);
+    expect(lstatSync(path, { throwIfNoEntry: false })).toBeUndefined();
 });
+
+/** Extracts the .deb into a temporary prefix, once, and returns the prefix. */
+function extractDeb(): string {
+  const prefix = join(directory, "deb-root");
+  if (!existsSync(prefix)) execFileSync("dpkg-deb", ["--extract", packages.deb, prefix]);
+  return prefix;
+}
+
+/** Returns the options that run a command as `nobody`, with a new home directory and no display. */
+function createAccount() {
+  const home = mkdtempSync(join(directory, "home-"));
+  chownSync(home, nobody.uid, nobody.gid);
+  return { ...nobody, cwd: home, env: { PATH: "/usr/bin:/bin", HOME: home } };
+}
 
 /** Saves a cluster whose only host refuses connections. */
 function keepSilentCluster(home: string): void {

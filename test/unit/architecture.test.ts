@@ -151,6 +151,7 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
   "main/electron/": [
     "contract/",
     "main/cli/commands",
+    "main/cli/output-relay",
     "main/core/ipc/port",
     "main/core/ipc/process-protocol",
     "main/files/format-version",
@@ -165,6 +166,8 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
 };
 
 const root = resolve(import.meta.dirname, "../..");
+
+const libraryImport = /(?:^import |^(?:import |export |\}).* ?from |\bimport\()"(?!node:|\.)((?:@[\w-]+\/)?[\w.-]+)/gm;
 
 function sources(directory: string): readonly string[] {
   return readdirSync(directory).flatMap((name) => {
@@ -217,6 +220,15 @@ describe("import rules", () => {
       .flatMap((top) => sources(join(root, top)))
       .flatMap((file) => findForbiddenImports(file, readFileSync(join(root, file), "utf8")));
     expect(found).toEqual([]);
+  });
+
+  it("every library that the app imports is listed in dependencies", () => {
+    const { dependencies } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
+    const imported = ["contract", "main", "preload", "renderer"]
+      .flatMap((top) => sources(join(root, top)))
+      .flatMap((file) => [...readFileSync(join(root, file), "utf8").matchAll(libraryImport)].map(([, name]) => name));
+    // Electron is the runtime, and electron-builder requires it in devDependencies.
+    expect([...new Set(imported)].filter((name) => !Object.hasOwn(dependencies, name))).toEqual(["electron"]);
   });
 
   it("there are no import cycles", () => {

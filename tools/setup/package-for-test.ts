@@ -46,9 +46,9 @@ export function readBuilderConfig(): BuilderConfig {
 
 /**
  * Packages the built app according to electron-builder.yml, but into a test directory and with the locally available
- * Electron. Returns the path of the .deb file.
+ * Electron. Returns the paths of the packages.
  */
-export async function packageForTest(directory: string): Promise<string> {
+export async function packageForTest(directory: string): Promise<{ readonly deb: string; readonly rpm: string }> {
   const program = electronProgram();
   const declared = readBuilderConfig();
   const known = Object.keys(await readElectronFuses(program));
@@ -59,14 +59,19 @@ export async function packageForTest(directory: string): Promise<string> {
     electronDist: dirname(program),
     electronFuses: Object.fromEntries(Object.entries(declared.electronFuses).filter(([name]) => known.includes(name))),
     deb: { ...(declared["deb"] as object), compression: "gz" },
+    rpm: { ...(declared["rpm"] as object), compression: "gzip" },
   };
   const path = join(directory, "electron-builder.yml");
   writeFileSync(path, stringify(configuration));
-  execFileSync("npx", ["electron-builder", "--linux", "--config", path], {
+  execFileSync("npx", ["electron-builder", "--linux", "deb", "rpm", "--config", path], {
     stdio: ["ignore", "ignore", "inherit"],
-    env: { ...process.env, CUSTOM_FPM_PATH: resolve("packaging/fpm-over-dpkg.mjs") },
+    env: { ...process.env, CUSTOM_FPM_PATH: resolve("packaging/linux/fpm-substitute.mjs") },
   });
-  const packages = readdirSync(join(directory, "packages")).filter((name) => name.endsWith(".deb"));
-  if (packages.length !== 1) throw new Error(`one .deb was to be made, not ${packages.join(", ") || "none"}`);
-  return join(directory, "packages", packages[0] ?? "");
+  return { deb: findPackage(join(directory, "packages"), ".deb"), rpm: findPackage(join(directory, "packages"), ".rpm") };
+}
+
+function findPackage(directory: string, extension: string): string {
+  const [first, ...others] = readdirSync(directory).filter((name) => name.endsWith(extension));
+  if (first === undefined || others.length > 0) throw new Error(`Expected one ${extension} file in ${directory}.`);
+  return join(directory, first);
 }

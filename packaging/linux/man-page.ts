@@ -1,0 +1,50 @@
+import { globalOptions, optionDefinitions } from "../../main/cli/definition";
+import type { CommandDefinition, OptionDefinition, OptionName } from "../../main/cli/definition";
+
+/** Builds evenkeel(1) from the command definitions and English messages that `--help` uses. */
+export function buildManPage(
+  commands: readonly CommandDefinition[],
+  messages: Readonly<Record<string, string | undefined>>,
+  version: string,
+): string {
+  const paragraphs = (key: string): readonly string[] =>
+    (messages[`cli/${key}`]?.split("\n") ?? []).flatMap((line) => [".PP", escapeRoff(line)]);
+  const describeOption = (name: OptionName): readonly string[] => {
+    const { value, choices }: OptionDefinition = optionDefinitions[name];
+    const description = messages[`cli/option.${name}`];
+    if (description === undefined) throw new Error(`The option --${name} has no message cli/option.${name}.`);
+    return [
+      ".TP",
+      `\\fB${escapeRoff(`--${name}`)}\\fR${value === undefined ? "" : ` \\fI${escapeRoff(value)}\\fR`}`,
+      escapeRoff(choices === undefined ? description : `${description} (${choices.join(", ")})`),
+    ];
+  };
+  const describeCommand = ({ name, arguments: operands, options, examples }: CommandDefinition): readonly string[] => [
+    `.SS ${escapeRoff(`${name} ${operands.toUpperCase().replaceAll(/[<>]/g, "")}`.trim())}`,
+    ...paragraphs(`about.${name.replace(" ", ".")}`).slice(1),
+    ...paragraphs(`details.${name.replace(" ", ".")}`),
+    ...options.flatMap(describeOption),
+    ...[".PP", ".EX", ...examples.map((example) => escapeRoff(`evenkeel ${example}`)), ".EE"],
+  ];
+  return [
+    `.TH EVENKEEL 1 "" "Evenkeel ${version}" "User Commands"`,
+    ...[".SH NAME", "evenkeel \\- monitor and recover data clusters over SSH"],
+    ...[".SH SYNOPSIS", "\\fBevenkeel\\fR [\\fICOMMAND\\fR [\\fIOPTIONS\\fR]]"],
+    ...[".SH DESCRIPTION", "Without a command, evenkeel opens its window.", ...paragraphs("details")],
+    ...[".SH OPTIONS", ...globalOptions.flatMap(describeOption)],
+    ...[".SH COMMANDS", ...commands.flatMap(describeCommand)],
+    ...[".SH FILES", ".TP", ".I ~/.config/Evenkeel", "Clusters, settings, history and the recovery journal."],
+    ...[".SH SEE ALSO", ".BR ssh_config (5)", ""],
+  ].join("\n");
+}
+
+/** A line that starts with a dot or an apostrophe is a roff request, and a plain hyphen is not printed as a minus. */
+function escapeRoff(text: string): string {
+  return text
+    .replaceAll("\\", "\\e")
+    .replaceAll("-", "\\-")
+    .replaceAll("'", "\\(aq")
+    .replaceAll('"', "\\(dq")
+    .replaceAll(/[^ -~]/gu, (one) => `\\[u${(one.codePointAt(0) ?? 0).toString(16).toUpperCase().padStart(4, "0")}]`)
+    .replace(/^\./, "\\&.");
+}

@@ -1,0 +1,43 @@
+// Adds what a .deb or .rpm installs outside /opt to a staged package. Usage: `tsx write-system-files.ts ROOT deb|rpm`.
+import { execFileSync } from "node:child_process";
+import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { gzipSync } from "node:zlib";
+import messages from "../../main/cli/messages.en.json";
+import { commandRegistry } from "../../main/cli/registry";
+import { version } from "../../package.json";
+import { buildManPage } from "./man-page";
+
+const [root = "", format] = process.argv.slice(2);
+const app = "/opt/Evenkeel";
+
+// zsh loads this file as the body of _evenkeel. The script registers the real function, which must then run once.
+const zshCompletion = `#compdef evenkeel\n${readCompletion("zsh")}_bash_complete -F _evenkeel\n`;
+const files = {
+  "lib/systemd/system/evenkeel-watch.service": readFileSync("packaging/evenkeel-watch.service"),
+  "share/man/man1/evenkeel.1.gz": gzipSync(buildManPage(commandRegistry, messages, version)),
+  "share/bash-completion/completions/evenkeel": readCompletion("bash"),
+  "share/fish/vendor_completions.d/evenkeel.fish": readCompletion("fish"),
+  [`share/zsh/${format === "deb" ? "vendor-completions" : "site-functions"}/_evenkeel`]: zshCompletion,
+  "share/doc/evenkeel/copyright": readFileSync("LICENSE"),
+};
+const links = {
+  "bin/evenkeel": "resources/bin/evenkeel",
+  "share/doc/evenkeel/THIRD-PARTY-NOTICES.md": "resources/THIRD-PARTY-NOTICES.md",
+  "share/doc/evenkeel/LICENSE.electron.txt": "LICENSE.electron.txt",
+  "share/doc/evenkeel/LICENSES.chromium.html": "LICENSES.chromium.html",
+};
+for (const [path, content] of Object.entries(files)) writeFileSync(preparePath(path), content);
+// The links are relative, so that an extracted package works in any directory.
+for (const [path, target] of Object.entries(links))
+  symlinkSync(`${"../".repeat(path.split("/").length)}${app.slice(1)}/${target}`, preparePath(path));
+
+function readCompletion(shell: string): string {
+  return execFileSync(process.execPath, ["out/main/cli.cjs", "completion", shell], { encoding: "utf8" });
+}
+
+function preparePath(pathUnderUsr: string): string {
+  const path = join(root, "usr", pathUnderUsr);
+  mkdirSync(dirname(path), { recursive: true });
+  return path;
+}

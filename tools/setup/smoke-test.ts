@@ -1,0 +1,53 @@
+// Checks an installed Evenkeel on any desktop, without a cluster. Usage: `tsx smoke-test.ts COMMAND APP [SWITCH...]`.
+import assert from "node:assert/strict";
+import { spawn, spawnSync } from "node:child_process";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { version } from "../../package.json";
+import { attachToApp } from "../../test/app/launch";
+
+const [command = "", app = "", ...switches] = process.argv.slice(2);
+const data = mkdtempSync(join(tmpdir(), "evenkeel-smoke-"));
+try {
+  checkCommand();
+  await checkWindow();
+  console.log(`Evenkeel ${version} runs commands and opens its window.`);
+} finally {
+  rmSync(data, { recursive: true, force: true, maxRetries: 10 });
+}
+
+function checkCommand(): void {
+  assert.deepEqual(run("--version"), [0, version]);
+  const node = { node: "silent", login: { host: "127.0.0.1", port: 1 } };
+  const settings = { host: "silent", dataDirectory: "/data", binDirectory: "/bin" };
+  const members = [{ member: "silent", node: "silent", settings }];
+  const cluster = { clusterId: "one", name: "silent", engine: "postgresql", nodes: [node], members, addedAt: 0 };
+  writeFileSync(join(data, "inventory.json"), JSON.stringify([cluster]));
+  // On Windows, Electron would reject the arguments that follow a fingerprint.
+  const [code, line] = run("check", "--accept-host-key", `SHA256:${"A".repeat(43)}`, "silent", "--data", data);
+  assert.match(`${code} ${line}`, /^3 EVENKEEL UNKNOWN - silent: /);
+  // A PDF report needs SQLite and Chromium.
+  const report = join(data, "report.pdf");
+  assert.deepEqual(run("report", "silent", "--format", "pdf", "--out", report, "--data", data), [0, `Written: ${report}`]);
+  assert.match(readFileSync(report, "latin1"), /^%PDF-/);
+}
+
+async function checkWindow(): Promise<void> {
+  const window = await attachToApp(spawn(app, [...switches, "--remote-debugging-port=0", `--user-data-dir=${join(data, "app")}`]));
+  try {
+    await window.page.getByRole("button", { name: "Add a cluster" }).waitFor({ timeout: 120_000 });
+  } finally {
+    await window.stop();
+  }
+}
+
+function run(...args: string[]): readonly [number | null, string] {
+  // The Windows launcher is a batch file, which only a shell can start.
+  const { status, stdout, error } =
+    process.platform === "win32"
+      ? spawnSync([command, ...args].map((word) => `"${word}"`).join(" "), { shell: true, encoding: "utf8" })
+      : spawnSync(command, args, { encoding: "utf8" });
+  assert.ifError(error);
+  return [status, stdout.trim()];
+}
