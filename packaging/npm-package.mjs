@@ -33,7 +33,7 @@ function prepareGitClone() {
 
 function build() {
   if (!existsSync("node_modules/electron-vite"))
-    runNode(env.npm_execpath, "ci", "--ignore-scripts", "--include=dev", "--global=false", "--location=project", "--dry-run=false", "--prefix=.");
+    runNode(env.npm_execpath, "ci", "--ignore-scripts", "--include=dev", "--prefer-offline", "--global=false", "--location=project", "--dry-run=false", "--prefix=.");
   runNode("node_modules/electron-vite/bin/electron-vite.js", "build", "--logLevel=warn");
 }
 
