@@ -1,6 +1,15 @@
 // npm's lifecycle scripts, which make `npm pack` and `npm install -g GIT_URL` produce the command line. Needs only Node.
 import { execFileSync } from "node:child_process";
-import { existsSync, lstatSync, mkdirSync, readFileSync, realpathSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import {
+  existsSync,
+  lstatSync,
+  mkdirSync,
+  readFileSync,
+  realpathSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
 
 const { env } = process;
@@ -33,7 +42,17 @@ function prepareGitClone() {
 
 function build() {
   if (!existsSync("node_modules/electron-vite"))
-    runNode(env.npm_execpath, "ci", "--ignore-scripts", "--include=dev", "--prefer-offline", "--global=false", "--location=project", "--dry-run=false", "--prefix=.");
+    runNode(
+      env.npm_execpath,
+      "ci",
+      "--ignore-scripts",
+      "--include=dev",
+      "--prefer-offline",
+      "--global=false",
+      "--location=project",
+      "--dry-run=false",
+      "--prefix=.",
+    );
   runNode("node_modules/electron-vite/bin/electron-vite.js", "build", "--logLevel=warn");
 }
 
@@ -52,7 +71,19 @@ function readManifest() {
  * keeps it from downloading them.
  */
 function writeTrimmedManifest(manifest) {
-  const kept = ["name", "version", "description", "license", "author", "homepage", "private", "type", "bin", "files", "engines"];
+  const kept = [
+    "name",
+    "version",
+    "description",
+    "license",
+    "author",
+    "homepage",
+    "private",
+    "type",
+    "bin",
+    "files",
+    "engines",
+  ];
   const trimmed = {
     ...Object.fromEntries(kept.map((key) => [key, manifest[key]])),
     dependencies: { [sqlite]: manifest.dependencies[sqlite] },

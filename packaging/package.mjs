@@ -5,7 +5,9 @@ import { resolve } from "node:path";
 import { declaredProgram } from "../tools/setup/electron-runtime.mjs";
 
 if (declaredProgram() === null) {
-  console.error("Nothing was packaged, because a release needs the declared Electron. Set ELECTRON_MIRROR or try another network.");
+  console.error(
+    "Nothing was packaged, because a release needs the declared Electron. Set ELECTRON_MIRROR or try another network.",
+  );
   process.exit(1);
 }
 // A CI service sets a secret that does not exist to "", which electron-builder would take for a certificate's path.

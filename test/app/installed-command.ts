@@ -27,7 +27,11 @@ export async function runMainJob(program: string, directory: string, formats: re
     const [stdout, stderr, [code]] = await Promise.all([text(child.stdout), text(child.stderr), once(child, "close")]);
     return { code, stdout, stderr };
   };
-  const saying = (code: number, pattern: RegExp) => ({ code, stdout: expect.stringMatching(pattern), stderr: expect.not.stringMatching(chromiumLogLine) });
+  const saying = (code: number, pattern: RegExp) => ({
+    code,
+    stdout: expect.stringMatching(pattern),
+    stderr: expect.not.stringMatching(chromiumLogLine),
+  });
   try {
     expect(await run("add keel-1 --name orders")).toEqual(saying(0, /orders/));
     // The hosts are this machine, whose load can be worth a warning.

@@ -100,7 +100,9 @@ test("the installation has the expected files, launcher, menu entry and Electron
   // There is no update feed, so no code can be delivered through one.
   expect(existsSync(`${opt}/resources/app-update.yml`)).toBe(false);
 
-  expect(execFileSync("readlink", ["-f", "/usr/bin/evenkeel"], { encoding: "utf8" }).trim()).toBe(`${opt}/resources/bin/evenkeel`);
+  expect(execFileSync("readlink", ["-f", "/usr/bin/evenkeel"], { encoding: "utf8" }).trim()).toBe(
+    `${opt}/resources/bin/evenkeel`,
+  );
   const entry = readFileSync("/usr/share/applications/evenkeel.desktop", "utf8");
   expect(entry).toMatch(/^Name=Evenkeel$/m);
   expect(entry).toMatch(/^Exec=.*evenkeel/m);

@@ -64,9 +64,7 @@ export function declaredProgram() {
 function substituteProgram() {
   const program = join(directory, "electron");
   if (!existsSync(program)) unpack();
-  console.log(
-    `Using the substitute Electron ${substitute.version}, which is never part of a release.`,
-  );
+  console.log(`Using the substitute Electron ${substitute.version}, which is never part of a release.`);
   return program;
 }
 

@@ -67,7 +67,10 @@ export async function packageForTest(directory: string): Promise<{ readonly deb:
     stdio: ["ignore", "ignore", "inherit"],
     env: { ...process.env, CUSTOM_FPM_PATH: resolve("packaging/linux/fpm-substitute.mjs") },
   });
-  return { deb: findPackage(join(directory, "packages"), ".deb"), rpm: findPackage(join(directory, "packages"), ".rpm") };
+  return {
+    deb: findPackage(join(directory, "packages"), ".deb"),
+    rpm: findPackage(join(directory, "packages"), ".rpm"),
+  };
 }
 
 function findPackage(directory: string, extension: string): string {

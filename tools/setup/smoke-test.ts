@@ -29,12 +29,17 @@ function checkCommand(): void {
   assert.match(`${code} ${line}`, /^3 EVENKEEL UNKNOWN - silent: /);
   // A PDF report needs SQLite and Chromium.
   const report = join(data, "report.pdf");
-  assert.deepEqual(run("report", "silent", "--format", "pdf", "--out", report, "--data", data), [0, `Written: ${report}`]);
+  assert.deepEqual(run("report", "silent", "--format", "pdf", "--out", report, "--data", data), [
+    0,
+    `Written: ${report}`,
+  ]);
   assert.match(readFileSync(report, "latin1"), /^%PDF-/);
 }
 
 async function checkWindow(): Promise<void> {
-  const window = await attachToApp(spawn(app, [...switches, "--remote-debugging-port=0", `--user-data-dir=${join(data, "app")}`]));
+  const window = await attachToApp(
+    spawn(app, [...switches, "--remote-debugging-port=0", `--user-data-dir=${join(data, "app")}`]),
+  );
   try {
     await window.page.getByRole("button", { name: "Add a cluster" }).waitFor({ timeout: 120_000 });
   } finally {
