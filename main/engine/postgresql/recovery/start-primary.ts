@@ -12,6 +12,7 @@ import {
   type ServersSnapshot,
 } from "../snapshot";
 import { assessHaManagerRisk, warnOfHiddenHaManagers } from "./ha-manager-warnings";
+import { listJoinedConditions } from "./follow";
 import { listStartBlockers } from "./join-context";
 import { conditions, listTopologyConditions, findServer } from "./conditions";
 import { findFailedPrimary, joinServerNames, listOtherPossiblePrimaries } from "./lost-primary";
@@ -71,9 +72,7 @@ export const startPrimary: RecoveryAction<ServersSnapshot> = {
       assumptions: [...listTopologyConditions(snapshot), ...startPreconditions],
       goal: [
         conditions.solePrimary(member),
-        ...listRecentStandbys(snapshot, target).map((one) =>
-          conditions.streams({ member: one.member, primary: member }),
-        ),
+        ...listRecentStandbys(snapshot, target).flatMap((one) => listJoinedConditions(one, target)),
       ],
       ...((haManagerRisk.risk ?? slots.risk) !== undefined && { risk: "R3" }),
     };

@@ -127,6 +127,16 @@ describe("starting a stopped primary", () => {
     expect(refusals(inCycle)).toHaveLength(1);
   });
 
+  it("does not wait for a delayed standby to stream, because it asks for WAL only after its delay", () => {
+    const delayed = having(killed, ["pg-3"], (readings) => ({
+      ...readings,
+      replay: { ...readings.replay, value: { ...readings.replay.value, delayMs: 3_600_000 } },
+    }));
+    const { goal } = startPrimary.plan(buildServersSnapshot(delayed), "pg-1");
+    const awaited = goal.filter(({ code }) => code === "postgresql/holds.streams");
+    expect(awaited.map(({ facts }) => facts["member"])).toEqual(["pg-2"]);
+  });
+
   it("does not wait for a standby that had already stopped following it", () => {
     const long = saying(killed, "pg-3", { receiveBytes: 1 << 24, replayBytes: 1 << 24 });
     const { goal } = startPrimary.plan(buildServersSnapshot(long), "pg-1");
