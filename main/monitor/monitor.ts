@@ -87,6 +87,8 @@ interface MonitoredCluster {
   readonly pace: PollScheduler;
   assessment: Assessment | null;
   isHastened: boolean;
+  /** The nodes that lost a connection during the current poll, which may have read them just before. */
+  readonly uncheckedNodes: Set<string>;
   addedPoll?: NodeJS.Timeout;
   taken: ReadonlyMap<EvidenceId, ReadingWithResponse>;
 }
@@ -149,7 +151,9 @@ export function createMonitor(options: MonitorDeps): Monitor {
 
   function hasten(clusterId: string, node?: string): void {
     const entry = watched.get(clusterId);
-    if (entry === undefined || (node !== undefined && liveness.checkNow(clusterId, node)) || entry.isHastened) return;
+    if (entry === undefined || (node !== undefined && liveness.checkNow(clusterId, node))) return;
+    if (node !== undefined) entry.uncheckedNodes.add(node);
+    if (entry.isHastened) return;
     entry.isHastened = true;
     entry.pace.shorten();
   }
@@ -166,6 +170,7 @@ export function createMonitor(options: MonitorDeps): Monitor {
     const isWatched = (): boolean => watched.get(cluster.clusterId) === entry;
     const poll = async (): Promise<void> => {
       entry.isHastened = false;
+      entry.uncheckedNodes.clear();
       liveness.disarm(cluster.clusterId);
       const { assessment, taken, begunAt } = await cycle();
       entry.assessment = begunAt > invalidatedAt ? assessment : { ...assessment, staleAfterMs: 0 };
@@ -176,11 +181,13 @@ export function createMonitor(options: MonitorDeps): Monitor {
       if (!deps.watch) return;
       listChecks ??= prepareLivenessChecks(deps, deps.engineOf(cluster), cluster.members);
       liveness.arm(cluster.clusterId, listChecks(taken));
+      for (const node of entry.uncheckedNodes) liveness.checkNow(cluster.clusterId, node);
     };
     const entry: MonitoredCluster = {
       cluster,
       assessment: null,
       isHastened: false,
+      uncheckedNodes: new Set(),
       taken: new Map(),
       pace: createPollScheduler({
         pauseMs: () => {

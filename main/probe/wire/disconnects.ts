@@ -22,7 +22,9 @@ export function watchDisconnects(
     service.calledAt = monotonicMs();
     const handleEnd = (): void => {
       const idleMs = monotonicMs() - service.calledAt;
-      const isIdleTimeout = Math.abs(idleMs - service.lastIdleMs) <= idleToleranceMs;
+      // A database does not close a session just after a call, so that is never taken for its habit.
+      const isSessionCut = (call.kind === "postgres" || call.kind === "redis") && idleMs <= idleToleranceMs;
+      const isIdleTimeout = !isSessionCut && Math.abs(idleMs - service.lastIdleMs) <= idleToleranceMs;
       service.lastIdleMs = idleMs;
       if (!isIdleTimeout) onDisconnect(access.node);
     };

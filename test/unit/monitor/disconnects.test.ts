@@ -14,10 +14,10 @@ it("a service's idle timeout triggers only one poll, and a disconnect at a diffe
     () => told.push(nowMs),
     () => nowMs,
   );
-  for (const idleMs of [60_000, 61_000, 60_000, 25_000]) {
+  for (const idleMs of [60_000, 61_000, 60_000, 25_000, 10, 1_000]) {
     const stream = await heard(fakeNode, call).dial(target, { deadlineMs: 1 });
     nowMs += idleMs;
     stream.emit("end");
   }
-  expect(told).toEqual([60_000, 206_000]);
+  expect(told).toEqual([60_000, 206_000, 206_010, 207_010]);
 });
