@@ -1,0 +1,177 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { describe, expect, it, onTestFinished } from "vitest";
+import { createFenceWatcher } from "../../../main/core/automatic/fence-watcher";
+import { openLeaderMemory } from "../../../main/core/automatic/leader-memory";
+import { buildClusterSummary } from "../../../main/core/summary";
+import { engines } from "../../../main/engine/registry";
+import { listPendingFences } from "../../../main/recovery/automatic/deferred-fences";
+import { updateFailoverReadiness } from "../../../main/recovery/automatic/failover-readiness";
+import { updateLastLeader } from "../../../main/recovery/automatic/last-leader";
+import { chooseAutoRecovery, findAutoRecoveryBlocker } from "../../../main/recovery/automatic/policy";
+import { assessCase } from "../../../tools/record/evaluate-case";
+import { createFakeClock } from "../../support/fake-clock";
+import { fakeCluster } from "../../support/fake-service";
+import { createRunnerHarness } from "./runner-harness";
+
+const assess = (name: string) => engines.find(({ id }) => id === "postgresql").open((one) => assessCase(one, name));
+const [healthy, killed] = ["healthy", "primary-killed"].map(assess);
+const lostNode = "pg-1";
+/** This case was recorded under other host names, and an assessment of a recording lists no hosts. */
+const gone = {
+  ...JSON.parse(JSON.stringify(assess("primary-host-gone")).replaceAll(/"p(\d)"/g, '"pg-$1"')),
+  nodes: [{ node: lostNode, level: "unknown", figures: [], reachability: { state: "unreachable" } }],
+};
+
+describe("the automatic kind power-off", () => {
+  const action = "postgresql/failover-on-attestation";
+  const lose = ({ isCorroborated = true, canPowerOff = [lostNode] } = {}) => ({
+    ...gone,
+    findings: gone.findings.map((one) => (one.mayBeCritical && isCorroborated ? { ...one, isCorroborated } : one)),
+    recoveries: gone.recoveries.map((one) => (one.action === action ? { ...one, canPowerOff } : one)),
+  });
+  const allowed = { "power-off": "on" };
+  const findBlocker = (more = {}) =>
+    findAutoRecoveryBlocker(chooseAutoRecovery(lose(), allowed), {
+      ...{ assessment: lose(), fleet: [], runs: [], ready: updateFailoverReadiness(null, healthy), nowMs: 0 },
+      ...more,
+    })?.code;
+
+  it("needs its own permission, a fencing command, and peers that cannot reach the host either", () => {
+    expect(chooseAutoRecovery(lose(), allowed)).toMatchObject({ action, powersOff: lostNode });
+    expect(findBlocker()).toBeUndefined();
+    expect(chooseAutoRecovery(lose(), { "fail-over": "on", fence: "on" })).toBeNull();
+    expect(chooseAutoRecovery(lose({ canPowerOff: [] }), allowed)).toBeNull();
+    expect(chooseAutoRecovery(lose({ isCorroborated: false }), allowed)).toBeNull();
+  });
+
+  it("waits if the loss is unknown, the leader has changed, or another cluster lost another host", () => {
+    expect(findBlocker({ ready: null })).toBe("recovery/held.loss-unknown");
+    expect(findBlocker({ nowMs: 3_600_000 })).toBe("recovery/held.loss-unknown");
+    const standby = gone.members.find(({ node }) => node !== lostNode).member;
+    const ready = { ...updateFailoverReadiness(null, healthy), member: standby };
+    expect(findBlocker({ ready })).toBe("recovery/held.loss-unknown");
+    const other = { ...buildClusterSummary(fakeCluster, gone, null), reachableNodeCount: 2 };
+    expect(findBlocker({ fleet: [{ ...other, nodes: ["a", "b", "c"] }] })).toBe("recovery/held.others-down");
+    expect(findBlocker({ fleet: [{ ...other, nodes: ["a", "b", lostNode] }] })).toBeUndefined();
+  });
+
+  it("accepts an R3 plan only if it powers off the permitted host", async () => {
+    const harness = createRunnerHarness([{ name: "a", undo: "by" }]);
+    const plan = { ...(await harness.plan()), risk: "R3" };
+    const isAccepted = (powersOff, permitted) =>
+      harness.runner.whyNotByItself({ ...plan, powersOff }, permitted) === null;
+    expect(isAccepted("n1", "n1")).toBe(true);
+    expect([
+      isAccepted("n1", undefined),
+      isAccepted(undefined, "n1"),
+      isAccepted("n2", "n1"),
+      isAccepted(undefined, undefined),
+    ]).not.toContain(true);
+  });
+});
+
+describe("the memory of leaders", () => {
+  it("keeps the leader and the readiness across a restart, but trusts no backup", async () => {
+    const directory = mkdtempSync(join(tmpdir(), "evenkeel-leaders-"));
+    onTestFinished(() => rmSync(directory, { recursive: true }));
+    const { clusterId } = healthy;
+    const path = join(directory, "leaders.json");
+    const open = () =>
+      openLeaderMemory({ path, care: { nowMs: () => 0, noted: () => {} }, listClusterIds: () => [clusterId] });
+    for (const assessment of [healthy, { ...healthy, takenAt: 5 }, killed]) {
+      const memory = open();
+      memory.note({ ...assessment, clusterId });
+      await memory.close();
+    }
+    expect(open().findLeader(clusterId)).toEqual({ member: "pg-1", timeline: 1 });
+    expect(open().findReadiness(clusterId)).toMatchObject({ member: "pg-1", seenAt: 5 });
+    writeFileSync(path, "[{");
+    expect(open().findReadiness(clusterId)).toBeNull();
+  });
+
+  it("does not take a returning primary on an older timeline for the last leader", () => {
+    const role = gone.members.find(({ node }) => node === lostNode).role;
+    const returned = {
+      ...healthy,
+      members: healthy.members.map((one) => (one.member === "pg-2" ? { ...one, role } : one)),
+    };
+    const successor = { member: "pg-2", timeline: 2 };
+    expect(updateLastLeader(successor, returned)).toEqual(successor);
+    expect(updateLastLeader(successor, healthy)).toEqual({ member: "pg-1", timeline: 1 });
+  });
+});
+
+describe("a deferred fence", () => {
+  const [member, node] = ["n1", "n1"];
+  const promotion = { step: { undo: { kind: "none" } }, state: "kept" };
+  const failover = {
+    ...{ runId: "failover", clusterId: "fake", target: "successor", state: "done", endedAt: 1, steps: [promotion] },
+    deferredFences: [{ action: "fake/fence", member, node }],
+  };
+
+  it("is pending from the promotion until another recovery completes on its member", () => {
+    expect(listPendingFences([failover])).toMatchObject([{ member }]);
+    expect(listPendingFences([{ ...failover, state: "in-doubt" }])).toHaveLength(1);
+    expect(listPendingFences([{ ...failover, steps: [{ ...promotion, state: "skipped" }] }])).toEqual([]);
+    expect(listPendingFences([failover, { target: member, state: "done", endedAt: 2, steps: [] }])).toEqual([]);
+  });
+
+  /** Watches a host that answers as `answers` says, once for each attempt. */
+  async function watch(answers, { records = [], isOff = false, state = "done" } = {}) {
+    const clock = createFakeClock();
+    const [runs, urgent, pauses] = [[failover], [], []];
+    const watcher = createFenceWatcher({
+      clock,
+      log: { records: () => records, append: (record) => records.push(record) },
+      clusterOf: () => ({ ...fakeCluster, members: [{ member, node, settings: {} }] }),
+      isOff: () => isOff,
+      spoken: (error) => ({ code: String(error), facts: {} }),
+      translate: ({ code }) => code,
+      call: (_cluster, messages, isUrgent) => isUrgent && urgent.push(messages.at(-1).code),
+      knock: () => Promise.resolve({ kind: answers[pauses.length], reason: { code: "ssh/login-refused", facts: {} } }),
+      pause: (ms) => {
+        clock.pass(ms);
+        if (pauses.push(ms) === answers.length) watcher.close();
+        return Promise.resolve();
+      },
+      runner: {
+        runs: () => runs,
+        planDeferredFence: () =>
+          Promise.resolve(
+            runs.length > 1 && state === "done"
+              ? { state: "refused", objections: [{ code: "recovery/nothing-to-do" }] }
+              : { state: "planned", plan: {} },
+          ),
+        approveByItself: () =>
+          Promise.resolve({ runId: runs.push({ fencesFor: "failover", target: member, state, steps: [] }) }),
+        ended: () => Promise.resolve({ state }),
+      },
+    });
+    await watcher.watch("fake");
+    return { fenceCount: runs.length - 1, records, urgent, pauses };
+  }
+
+  it("runs once when the host answers, and not again after a restart", async () => {
+    const first = await watch(["silent", "silent", "ready", "ready", "ready"]);
+    expect(first).toMatchObject({ fenceCount: 1, pauses: [1_000, 1_000, 1_000], urgent: [] });
+    expect(await watch(["ready"], { records: first.records })).toMatchObject({ fenceCount: 0, pauses: [] });
+  });
+
+  it("backs off from a host that refuses the login, and notifies once", async () => {
+    const { pauses, urgent } = await watch(Array(8).fill("refused"));
+    expect(pauses.map((ms) => ms / 1_000)).toEqual([1, 2, 4, 8, 16, 32, 60, 60]);
+    expect(urgent).toEqual(["ssh/login-refused"]);
+  });
+
+  it("notifies instead of running if automatic recovery is off, and stops after five failed runs", async () => {
+    const answers = Array(30).fill("ready");
+    expect(await watch(answers, { isOff: true })).toMatchObject({
+      fenceCount: 0,
+      urgent: ["request/fence-switched-off"],
+    });
+    const failing = await watch(answers, { state: "failed" });
+    expect([failing.fenceCount, failing.urgent.at(-1)]).toEqual([5, "request/fence-attempts-failed"]);
+  });
+});
