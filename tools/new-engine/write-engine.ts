@@ -43,7 +43,7 @@ export function writeEngine(root: string, name: string): readonly string[] {
   };
   insertIntoFile(
     "main/engine/registry.ts",
-    [/import type \{ AnyEngine \} from "\.\/engine";\n/, `import { ${variable} } from "./${name}";\n`],
+    [/import type \{ AnyEngine \} from "\.\/api\/engine";\n/, `import { ${variable} } from "./${name}";\n`],
     [/export const engines: readonly AnyEngine\[\] = \[/, `${variable}, `],
   );
   insertIntoFile(
