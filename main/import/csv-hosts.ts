@@ -28,37 +28,44 @@ export function readCsvHosts(text: string, file: string, choices: readonly Colum
  */
 export function detectSeparator(text: string): { readonly separator: string; readonly headingCount: number } {
   const lines = text.slice(0, 64 << 10).split(/[\r\n]+/, maxRowsBeforeHeadings + 1);
-  const candidates = separators.map((separator) => {
-    const rows = lines.map((line) =>
-      line
-        .replaceAll('"', "")
-        .trim()
-        .split(blankRuns[separator] ?? separator),
-    );
-    // Ordinary text also contains spaces, so a space-separated line counts only if every word is a heading.
-    // Nor does an aligned comment, such as the one that many /etc/hosts files begin with.
-    // "IP Address" above single words is one heading.
-    const isText = (cells: readonly string[], below: readonly string[] | undefined): boolean =>
-      separator === " "
-        ? countHeadings(cells) < cells.length || below?.length === 1
-        : separator === "  " && cells[0]?.startsWith("#") === true;
-    const counts = rows.map((cells, at) =>
-      isText(
-        cells,
-        rows.slice(at + 1).find((next) => /\w/.test(next.join(""))),
-      )
-        ? 0
-        : countHeadings(cells),
-    );
-    // Without headings, blanks separate only if nothing else does and every line has as many words.
-    const isAligned =
-      separator === " " && new Set(rows.filter(([first]) => first !== "").map(({ length }) => length)).size === 1;
-    const cellCount =
-      separator in blankRuns
-        ? Number(isAligned && (rows[0]?.length ?? 0) > 1) / 2
-        : rows.reduce((sum, cells) => sum + cells.length - 1, 0);
-    return { separator, headingCount: Math.max(...counts), cellCount };
+  // In `Name<tab>IP Address` every word is a heading too, but the wider gaps are the separators.
+  const hasWideHeadings = lines.some((line) => {
+    const cells = line.trim().split(/[ \t]{2,}|\t/);
+    return cells.length > 1 && countHeadings(cells) === cells.length && cells.some((cell) => cell.includes(" "));
   });
+  const candidates = separators
+    .filter((separator) => separator !== " " || !hasWideHeadings)
+    .map((separator) => {
+      const rows = lines.map((line) =>
+        line
+          .replaceAll('"', "")
+          .trim()
+          .split(blankRuns[separator] ?? separator),
+      );
+      // Ordinary text also contains spaces, so a space-separated line counts only if every word is a heading.
+      // Nor does an aligned comment, such as the one that many /etc/hosts files begin with.
+      // "IP Address" above single words is one heading.
+      const isText = (cells: readonly string[], below: readonly string[] | undefined): boolean =>
+        separator === " "
+          ? countHeadings(cells) < cells.length || below?.length === 1
+          : separator === "  " && cells[0]?.startsWith("#") === true;
+      const counts = rows.map((cells, at) =>
+        isText(
+          cells,
+          rows.slice(at + 1).find((next) => /\w/.test(next.join(""))),
+        )
+          ? 0
+          : countHeadings(cells),
+      );
+      // Without headings, blanks separate only if nothing else does and every line has as many words.
+      const isAligned =
+        separator === " " && new Set(rows.filter(([first]) => first !== "").map(({ length }) => length)).size === 1;
+      const cellCount =
+        separator in blankRuns
+          ? Number(isAligned && (rows[0]?.length ?? 0) > 1) / 2
+          : rows.reduce((sum, cells) => sum + cells.length - 1, 0);
+      return { separator, headingCount: Math.max(...counts), cellCount };
+    });
   return candidates.reduce((best, one) =>
     (one.headingCount - best.headingCount || one.cellCount - best.cellCount) > 0 ? one : best,
   );

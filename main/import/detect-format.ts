@@ -27,6 +27,9 @@ export function detectFormat(path: string, text: string): Exclude<ImportFormat, 
   if (lines.some((line) => /^(?:Host|Match|Include)\s+\S/i.test(line)) && !isSheet) return "ssh-config";
   if (isSheet || (headingCount === 1 && (extension === ".txt" || (separator !== " " && first.includes(separator)))))
     return "csv";
+  // ClusterShell's groups.yaml begins with the name of a source, and has ranges or references to other groups.
+  if (first.endsWith(":") && isClushGroups(lines) && lines.some((line) => /\[\d|[ "',]@/.test(line)))
+    return "clush-groups";
   if ([".yml", ".yaml", ".json"].includes(extension)) return "ansible-yaml";
   if (/^(?:config|ssh_config)$/.test(basename(path))) return "ssh-config";
   if (lines.length === 0 || lines.some((line) => line.includes("="))) return "ansible-ini";

@@ -115,10 +115,11 @@ describe("the data directory", () => {
     const watch = startEvenkeel("watch");
     await expect.poll(() => readFileSync(at(`${data}/journal.log`), "utf8") === journal, patient).toBe(true);
     await expect.poll(() => existsSync(at(`${data}/control.json`)), patient).toBe(true);
-    // This command finds the lock held, and goes through the named pipe of `watch`.
+    // This command finds the lock held, and goes through the named pipe of `watch`. It is refused because
+    // the journal still has the earlier switchover.
     expect(await startEvenkeel("switchover db keel-1 --dry-run").ended).toMatchObject({
-      output: expect.stringContaining("keel-1"),
-      exitCode: 0,
+      output: expect.stringContaining("changed this cluster less than an hour ago"),
+      exitCode: 1,
     });
     for (const { child, ended } of [watch, bystander]) {
       child.kill("SIGKILL");

@@ -229,6 +229,11 @@ describe("lists that are easily misread", () => {
       "# IP address  Hostname\n127.0.0.1  localhost\n198.51.100.7  pg1\n",
       plain,
     ],
+    [
+      "tabs between headings whose words are headings",
+      "Host Name\tIP Address\tPort\tUser\npg1\t198.51.100.7\t2200\tdba",
+      one,
+    ],
     ["a name and an address", "pg1 198.51.100.7\n", plain],
     ["a title above addresses", "数据库服务器\n198.51.100.7\n", ["198.51.100.7=198.51.100.7"]],
     ["a heading above addresses", "IP Address\n198.51.100.7\n", ["198.51.100.7=198.51.100.7"]],
@@ -254,6 +259,10 @@ describe("lists that are easily misread", () => {
     ],
   ])("reads %s", async (_what, content, hosts) => {
     expect(await read({ hosts: content })).toMatchObject({ hosts, errors: [] });
+  });
+
+  it("does not take ClusterShell's groups.yaml for Ansible because of its extension", async () => {
+    expect((await read({ "groups.yaml": "roles:\n  db: 'pg[1-2]'\n" })).hosts).toEqual(["pg1=pg1[db]", "pg2=pg2[db]"]);
   });
 
   it("asks which column holds the address if two unknown ones could", async () => {
