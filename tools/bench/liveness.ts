@@ -16,8 +16,8 @@ import {
 } from "./watched-fleet";
 
 const victimPort = 7_201;
-const hangCount = 4;
-const quietMs = 60_000;
+const hangCount = 2;
+const quietMs = 30_000;
 const noticeLimitMs = 120_000;
 const concurrentClusters = 4;
 
@@ -45,11 +45,13 @@ export async function benchLiveness(serverCount: number, isPacked: boolean): Pro
     const limiter = createLimiter(concurrentClusters);
     await Promise.all(clusters.map((cluster) => limiter.run(() => addCluster(evenkeel, cluster))));
     const spare = packOntoOneHost(buildBenchCluster(directory, clusters.length));
-    const members = spare.members.slice(0, 1).map((one) => ({ ...one, settings: { port: victimPort, pidFile } }));
+    const members = spare.members
+      .slice(0, 1)
+      .map((one) => ({ ...one, settings: { port: victimPort, pidFile, announced: `127.0.0.1:${victimPort}` } }));
     const victimId = await addCluster(evenkeel, { ...spare, engine: "redis-replication", members });
     const hostCount = clusters.flatMap(({ nodes }) => nodes).length;
     console.log(`${clusters.length * membersPerCluster} servers on ${hostCount} hosts:`);
-    for (let minute = 0; minute < 2; minute += 1) await measureQuietMinute(evenkeel);
+    for (let count = 0; count < 2; count += 1) await measureQuietPeriod(evenkeel);
     const pid = Number(readFileSync(pidFile, "utf8"));
     for (let count = 0; count < hangCount; count += 1) await measureHang(evenkeel, victimId, pid);
   } finally {
@@ -72,7 +74,7 @@ async function addCluster(evenkeel: LabConsole, { engine, nodes, members, name }
 const isHealthy = ({ level }: ClusterSummary): boolean => level === "ok" || level === "watch";
 const formatLoad = (): string => `load ${loadavg()[0]?.toFixed(0) ?? "unknown"}`;
 
-async function measureQuietMinute(evenkeel: LabConsole): Promise<void> {
+async function measureQuietPeriod(evenkeel: LabConsole): Promise<void> {
   const [before, fromMs] = [process.cpuUsage(), Date.now()];
   await pause(quietMs);
   const { user, system } = process.cpuUsage(before);
@@ -81,7 +83,7 @@ async function measureQuietMinute(evenkeel: LabConsole): Promise<void> {
   const polledCount = fleet.filter(({ takenAt }) => (takenAt ?? 0) > fromMs).length;
   const others = fleet.filter((one) => !isHealthy(one)).map(({ worstFinding }) => worstFinding?.code);
   console.log(
-    `  ${percent.toFixed(1)} % of a processor, ${polledCount} of ${fleet.length} clusters polled in a minute, ${others.length} not healthy ${[...new Set(others)].join(" ")}, ${formatLoad()}`,
+    `  ${percent.toFixed(1)} % of a processor, ${polledCount} of ${fleet.length} clusters polled in ${quietMs / 1000} s, ${others.length} not healthy ${[...new Set(others)].join(" ")}, ${formatLoad()}`,
   );
 }
 
