@@ -1,7 +1,8 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../api/recovery";
+import { getSynchronousRequirement } from "../commits";
 import { isDelayed, isStreamingFrom, findSolePrimary, type Server, type ServersSnapshot } from "../snapshot";
-import { conditions, listTopologyConditions, checkNoReachablePrimary, findServer } from "./conditions";
+import { checks, conditions, listTopologyConditions, checkNoReachablePrimary, findServer } from "./conditions";
 import { listStartBlockers } from "./join-context";
 import { getPrimaryRestartConditions, buildPreStopCheckpointStep, buildStartStep, buildStopStep } from "./steps";
 import { assessHaManagerRisk, warnOfHiddenHaManagers } from "./ha-manager-warnings";
@@ -41,6 +42,12 @@ export const restartServerAction: RecoveryAction<ServersSnapshot> = {
       ? getPrimaryRestartConditions(server).atOnce
       : [conditions.solePrimary(primary.member)];
     const haManagerRisk = isPrimary ? assessHaManagerRisk(snapshot) : { warnings: [] };
+    // Unless commits hang already, the restart is not over until the synchronous standbys are back.
+    const commits =
+      getSynchronousRequirement(primary.memberState.state) !== null &&
+      checks.commitsComplete(snapshot, { member: primary.member }) === null
+        ? [conditions.commitsComplete(primary.member)]
+        : [];
     return {
       steps: [
         ...(isPrimary ? [buildPreStopCheckpointStep(server)] : []),
@@ -62,7 +69,7 @@ export const restartServerAction: RecoveryAction<ServersSnapshot> = {
           : []),
       ],
       assumptions: listTopologyConditions(snapshot),
-      goal: roleConditions,
+      goal: [...roleConditions, ...commits],
       ...("risk" in haManagerRisk && { risk: haManagerRisk.risk }),
     };
   },

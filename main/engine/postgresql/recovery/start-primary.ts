@@ -11,6 +11,8 @@ import {
   type Server,
   type ServersSnapshot,
 } from "../snapshot";
+import { findStandbyName } from "../standby-names";
+import { isPausedOrDelayed } from "./candidates";
 import { assessHaManagerRisk, warnOfHiddenHaManagers } from "./ha-manager-warnings";
 import { listJoinedConditions } from "./follow";
 import { listStartBlockers } from "./join-context";
@@ -20,6 +22,7 @@ import { assessUnknownSlots } from "./unknown-slots";
 import { findReplacementEvidence } from "./replacement-checks";
 import { buildLockCommands } from "./start-lock";
 import { buildStartStep } from "./steps";
+import { planCommitsAfterStart } from "./synchronous";
 
 /**
  * The time allowed for crash recovery at startup. A longer wait would block a failover. The server continues recovering
@@ -59,6 +62,10 @@ export const startPrimary: RecoveryAction<ServersSnapshot> = {
     ];
     const haManagerRisk = assessHaManagerRisk(snapshot);
     const slots = assessUnknownSlots(snapshot, target);
+    const followers = listStandbys(snapshot).filter(
+      (one) => findUpstreamServer(one.memberState.state, snapshot.servers) === target && !isPausedOrDelayed(one),
+    );
+    const commits = planCommitsAfterStart(target, followers.map(findStandbyName));
     return {
       steps: [buildStartStep(target, startPreconditions, [conditions.solePrimary(member)], crashRecoveryTimeoutMs)],
       warnings: [
@@ -67,12 +74,14 @@ export const startPrimary: RecoveryAction<ServersSnapshot> = {
         target.controlFile.kind === "value" && target.controlFile.value.isShutDown
           ? createMessage("postgresql/warning.was-shut-down", { primary: member })
           : createMessage("postgresql/warning.recovers-first", { primary: member }),
+        ...commits.warnings,
         ...warnOfHiddenHaManagers(snapshot),
       ],
       assumptions: [...listTopologyConditions(snapshot), ...startPreconditions],
       goal: [
         conditions.solePrimary(member),
         ...listRecentStandbys(snapshot, target).flatMap((one) => listJoinedConditions(one, target)),
+        ...commits.goal,
       ],
       ...((haManagerRisk.risk ?? slots.risk) !== undefined && { risk: "R3" }),
     };

@@ -1,6 +1,6 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { PlannedSteps, Step } from "../../api/recovery";
-import { isListedAsSynchronous, getSynchronousRequirement } from "../commits";
+import { isListedAsSynchronous, getSynchronousRequirement, parseSynchronousCount } from "../commits";
 import type { Server } from "../snapshot";
 import { conditions } from "./conditions";
 import { quoteSqlLiteral, buildSqlCall } from "./steps";
@@ -18,13 +18,35 @@ export function findSynchronousShortage({ state, member }: Server, names: readon
     : createMessage("postgresql/commits-would-hang", { member, ...awaited, has, names: names.join(", ") });
 }
 
+/** The `synchronous_standby_names` that a server's commits wait for, from its last known state or else its files. */
+function findAwaitedStandbys({ storedSettings, lastState }: Server): string {
+  if (lastState !== null) return getSynchronousRequirement(lastState)?.wanted ?? "";
+  return storedSettings.kind === "value" ? storedSettings.value.synchronousStandbyNames : "";
+}
+
+/**
+ * Requires commits to complete once a primary has started, or warns if the standbys with these names are too few for
+ * that. The start is not refused, because the missing standbys may need the primary to recover.
+ */
+export function planCommitsAfterStart(
+  primary: Server,
+  names: readonly string[],
+): Pick<PlannedSteps, "warnings" | "goal"> {
+  const wanted = findAwaitedStandbys(primary);
+  if (wanted === "") return { warnings: [], goal: [] };
+  const { member } = primary;
+  const has = names.filter((name) => isListedAsSynchronous(wanted, name)).length;
+  return has >= parseSynchronousCount(wanted)
+    ? { warnings: [], goal: [conditions.commitsComplete(member)] }
+    : { warnings: [createMessage("postgresql/warning.commits-will-wait", { member, wanted })], goal: [] };
+}
+
 /**
  * Warns if the target would commit asynchronously. `synchronous_standby_names` is not replicated, so a value set only
  * on the old primary stops applying after the promotion.
  */
 export function warnOfAsynchronousCommits(old: Server, target: Server): readonly Message[] {
-  const stored = old.storedSettings.kind === "value" ? old.storedSettings.value.synchronousStandbyNames : "";
-  const wanted = old.lastState === null ? stored : (getSynchronousRequirement(old.lastState)?.wanted ?? "");
+  const wanted = findAwaitedStandbys(old);
   return wanted === "" || target.lastState === null || getSynchronousRequirement(target.lastState) !== null
     ? []
     : [
