@@ -208,7 +208,7 @@ export function getReplicationSource(server: DataServer): string | null {
  * Returns whether any sentinel lists this server as a replica, or null if no sentinel could be queried. Sentinels learn
  * of replicas only from the master's INFO, so they never list a chained replica.
  */
-function isKnownToSentinels({ sentinels, places }: SentinelSnapshot, { member }: DataServer): boolean | null {
+export function isKnownToSentinels({ sentinels, places }: SentinelSnapshot, { member }: DataServer): boolean | null {
   const told = sentinels.flatMap(({ replicas }) => (replicas.kind === "value" ? [replicas.value] : []));
   return told.length === 0 ? null : told.flat().some(({ address }) => places.get(address) === member);
 }

@@ -12,6 +12,7 @@ import { getReplicaLagMetric } from "../members";
 import {
   findDataServerByAddress,
   hasFailoverQuorum,
+  isKnownToSentinels,
   isPromotableReplica,
   listMasters,
   findSentinelMember,
@@ -165,10 +166,12 @@ export function checkPreferredReplicaLag(now: SentinelSnapshot, allowedBytes: nu
   const eligible = now.data.filter((one) => isPromotableReplica(now, one));
   if (eligible.length === 0) return createMessage("redis-sentinel/no-good-replica");
   const lowest = Math.min(...eligible.map(getReplicaPriority));
-  const behind = eligible.filter(
+  const lagging = eligible.filter(
     (one) =>
       getReplicaPriority(one) === lowest && (getMetricNumber(getReplicaLagMetric(now, one)) ?? Infinity) > allowedBytes,
   );
+  // Sentinel also accepts a replica whose link is down, and prefers it if its priority is better.
+  const behind = [...lagging, ...listSentinelCandidates(now).filter((one) => getReplicaPriority(one) < lowest)];
   return behind.length === 0
     ? null
     : createMessage("redis-sentinel/preferred-behind", { members: joinMemberNames(behind) });
@@ -197,6 +200,20 @@ export function checkReplicaAcks(now: SentinelSnapshot): Message | null {
         member: getServerNameByAddress(now, formatAddress(unresponsive)),
         silentMs: unresponsive.lagSeconds * 1000,
       });
+}
+
+/** Lists the replicas that Sentinel might promote, whatever the state of their links, in its order of preference. */
+export function listSentinelCandidates(now: SentinelSnapshot): readonly DataServer[] {
+  return listReplicas(now)
+    .filter((one) => getReplicaPriority(one) !== 0 && isKnownToSentinels(now, one) !== false)
+    .toSorted(
+      (one, other) =>
+        getReplicaPriority(one) - getReplicaPriority(other) || getOffsetBytes(other) - getOffsetBytes(one),
+    );
+}
+
+export function getOffsetBytes(one: DataServer): number {
+  return getReplicationInfo(one)?.offsetBytes ?? 0;
 }
 
 export function getReplicaPriority(one: DataServer): number {

@@ -23,7 +23,9 @@ import {
   conditions,
   checkPreferredReplicaLag,
   checkSentinelsIdle,
+  getOffsetBytes,
   getReplicaPriority,
+  listSentinelCandidates,
   checkSentinelsLostMaster,
   checkCandidatesReachable,
   checkNoSentinelQuorum,
@@ -265,6 +267,8 @@ export const emergencyFailoverAction: RecoveryAction<SentinelSnapshot> = {
           member: coordinator.member,
           unseen: joinMemberNames(snapshot.members.filter(isServerStateUnknown)),
         }),
+        ...warnOfReplicasAhead(snapshot),
+        ...warnOfTooFewReplicas(snapshot),
         ...down.warnings,
       ],
       assumptions: listRoleAssumptions("redis-sentinel", [lost]),
@@ -273,6 +277,33 @@ export const emergencyFailoverAction: RecoveryAction<SentinelSnapshot> = {
     };
   },
 };
+
+/** Sentinel compares priorities before offsets, so it may pass over a replica that has more data. */
+function warnOfReplicasAhead(snapshot: SentinelSnapshot): readonly Message[] {
+  const candidates = listSentinelCandidates(snapshot);
+  // Sentinel skips its first choice if that replica's link has been down for too long.
+  const choices = new Set([candidates[0], candidates.find((one) => isPromotableReplica(snapshot, one))]);
+  return candidates
+    .filter((one) => choices.has(one))
+    .flatMap((chosen) =>
+      listReplicas(snapshot).flatMap((other) => {
+        const facts = { member: chosen.member, other: other.member, bytes: getOffsetBytes(other) - getOffsetBytes(chosen) };
+        return facts.bytes > 0 ? [createMessage("redis-sentinel/warning.passes-over", facts)] : [];
+      }),
+    );
+}
+
+/** Warns if `min-replicas-to-write` on a candidate is higher than the number of replicas that are left to follow it. */
+function warnOfTooFewReplicas(snapshot: SentinelSnapshot): readonly Message[] {
+  const replicas = listReplicas(snapshot);
+  const count = replicas.length - 1;
+  return replicas.flatMap((replica) => {
+    const { member, replicasNeeded } = replica;
+    return getReplicaPriority(replica) !== 0 && replicasNeeded?.kind === "value" && replicasNeeded.value > count
+      ? [createMessage("redis-sentinel/warning.writes-will-fail", { member, needed: replicasNeeded.value, count })]
+      : [];
+  });
+}
 
 /**
  * Requires two independent confirmations that the master is down: its host reports that, and no sentinel is in contact
