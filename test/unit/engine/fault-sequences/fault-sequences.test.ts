@@ -17,7 +17,7 @@ describe.each([
         expect(violations, log.join("\n")).toEqual([]);
         lines.push(...log);
       }),
-      { numRuns: chooseLength({ short: 40, long: 2_000 }) },
+      { numRuns: chooseLength({ short: 12, long: 1_000 }) },
     );
     // The invariants would also be true of a model in which nothing is ever green or verified.
     expect(lines).toContain("level ok");

@@ -154,6 +154,8 @@ function createWorld(configuration, clock, ledger) {
     const member = find(`${host.name}:${target.port}`);
     if (!isRunning(member)) return "could not connect";
     const [verb, first, second] = command;
+    // The model always restarts a server in the role that it had.
+    if (verb === "CONFIG" && first === "REWRITE") return null;
     if (verb === "REPLICAOF") setSource(member, servers.find(({ address }) => address === `${first}:${second}`));
     else if (first === "PAUSE") member.pausedUntil = Math.max(member.pausedUntil, clock.nowMs() + Number(second));
     else if (first === "UNPAUSE") member.pausedUntil = 0;

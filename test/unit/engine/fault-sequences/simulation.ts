@@ -146,7 +146,7 @@ function openEvenkeel(engine, world, clock, pass, ledger) {
   const reader = createReader(engine, world, clock);
   const runs = new Map();
   const outcomes = new Map();
-  let [previous, idCount, afterCommand] = [null, 0, null];
+  let [previous, idCount, exitCount, afterCommand] = [null, 0, 0, null];
 
   async function poll(purpose) {
     pass(100);
@@ -166,11 +166,12 @@ function openEvenkeel(engine, world, clock, pass, ledger) {
     }
     const problem = said === null ? null : createMessage("probe/service-refuses", { problem: said });
     outcomes.set(id, { kind: "answered", output: said ?? "", problem });
-    // A process that has exited never hears the answer.
-    return afterCommand?.(step) === "exit" ? new Promise(() => undefined) : Promise.resolve(outcomes.get(id));
+    if (afterCommand?.(step) !== "exit") return Promise.resolve(outcomes.get(id));
+    exitCount += 1;
+    return never();
   }
 
-  const start = () =>
+  const start = (exitCountAtStart = exitCount) =>
     createRunner({
       journal: { write: (run) => runs.set(run.runId, run), runs: () => [...runs.values()], problem: () => null },
       observer: {
@@ -189,7 +190,7 @@ function openEvenkeel(engine, world, clock, pass, ledger) {
       clock,
       // The simulated clock jumps, which the real tracker would take for a suspended computer.
       trust: { count: () => 0, doubt: () => null, wasAwaySince: () => false },
-      pause: (ms) => Promise.resolve(pass(ms)),
+      pause: (ms) => (exitCount === exitCountAtStart ? Promise.resolve(pass(ms)) : never()),
       operator: "operator",
       desktop: "desktop",
       leases: { ...fakeLeases, resume: () => Promise.resolve(fakeLease) },
@@ -275,5 +276,7 @@ function createReader(engine, world, clock) {
   };
 }
 
+/** A process that has exited hears no answer and no timer. */
+const never = () => new Promise(() => undefined);
 const skipped = { kind: "not-there", reason: createMessage("probe/asked-seldom") };
 const fail = (code) => ({ kind: "failed", reason: createMessage(code) });
