@@ -70,12 +70,16 @@ export async function simulate(model, configuration, rounds) {
   };
 
   /** Polls twice, as the monitor does before it reports a change, and checks the invariants. */
-  async function assess() {
+  async function assess(isSecondTry = false) {
     await evenkeel.poll("cycle");
     pass(4_000);
     const assessment = assessMembers(model.engine, "model", await evenkeel.poll("cycle"));
     log.push(`level ${assessment.level}`);
-    if (assessment.level === "ok" && !world.canWrite()) ledger.violations.push("green, but the client cannot write");
+    if (assessment.level === "ok" && !world.canWrite()) {
+      // A commit counts as hanging only if it has waited three seconds in two polls.
+      if (!isSecondTry) return assess(true);
+      ledger.violations.push("green, but the client cannot write");
+    }
     world.checkData();
     return assessment;
   }
