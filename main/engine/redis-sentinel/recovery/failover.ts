@@ -287,7 +287,11 @@ function warnOfReplicasAhead(snapshot: SentinelSnapshot): readonly Message[] {
     .filter((one) => choices.has(one))
     .flatMap((chosen) =>
       listReplicas(snapshot).flatMap((other) => {
-        const facts = { member: chosen.member, other: other.member, bytes: getOffsetBytes(other) - getOffsetBytes(chosen) };
+        const facts = {
+          member: chosen.member,
+          other: other.member,
+          bytes: getOffsetBytes(other) - getOffsetBytes(chosen),
+        };
         return facts.bytes > 0 ? [createMessage("redis-sentinel/warning.passes-over", facts)] : [];
       }),
     );

@@ -18,7 +18,13 @@ async function play(model, configuration, action, rounds) {
 const sentinel = { version: "7.0.15", downAfterMs: 30_000, priorities: [100, 100, 10], minReplicas: 0, persists: true };
 
 it("warns that a started primary cannot commit while its synchronous standby is down", async () => {
-  const configuration = { size: 2, version: 15, synchronous: "everywhere", lastStandby: "ordinary", control: "systemd" };
+  const configuration = {
+    size: 2,
+    version: 15,
+    synchronous: "everywhere",
+    lastStandby: "ordinary",
+    control: "systemd",
+  };
   const rounds = [{ fault: hit("kill", "replica") }, { fault: hit("kill", "leader") }];
   expect(await play(postgresqlModel, configuration, "start-primary", rounds)).toContain("commits-will-wait");
 });

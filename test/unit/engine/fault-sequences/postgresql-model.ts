@@ -64,7 +64,9 @@ function createServers({ size, synchronous, hasOwnNames, hasPassword, usesSlots,
     isPoweredOn: true,
     standbyMark: number === 1 ? null : "",
     connection:
-      number === 1 ? "" : `host=192.0.2.${getSource(number)} port=5432 user=replicator application_name=${getName(number)}`,
+      number === 1
+        ? ""
+        : `host=192.0.2.${getSource(number)} port=5432 user=replicator application_name=${getName(number)}`,
     hasPassword: hasPassword && number > 1,
     slotName: usesSlots && number > 1 ? `slot_p${number}` : "",
     slots: new Set(numbers.filter((n) => usesSlots && n > 1 && getSource(n) === number).map((n) => `slot_p${n}`)),
@@ -146,7 +148,8 @@ function createWorld(configuration, clock, ledger) {
   /** Ends the postmaster. Its peers notice at once, unless the host has lost power. */
   function end(server) {
     Object.assign(server, { process: "stopped", sender: null, isPaused: false, restartAt: undefined });
-    if (server.isPoweredOn) for (const other of servers) if (other.sender === server && !other.isCut) other.sender = null;
+    if (server.isPoweredOn)
+      for (const other of servers) if (other.sender === server && !other.isCut) other.sender = null;
   }
 
   function stop(server) {
@@ -171,7 +174,9 @@ function createWorld(configuration, clock, ledger) {
 
   function promote(server, { command }) {
     if (!isRunning(server)) return "no server is running";
-    const reserved = command.argv.filter((word) => /^[0-9A-F]{8}\.history$/.test(word)).map((name) => parseInt(name, 16));
+    const reserved = command.argv
+      .filter((word) => /^[0-9A-F]{8}\.history$/.test(word))
+      .map((name) => parseInt(name, 16));
     const timeline = Math.max(server.historyTimeline, ...reserved) + 1;
     Object.assign(server, { timeline, historyTimeline: timeline, standbyMark: null, sender: null, isPaused: false });
     server.wal.push({ row: null });
@@ -241,7 +246,8 @@ function createWorld(configuration, clock, ledger) {
     stop,
     "power off": (server) => end(Object.assign(server, { isPoweredOn: false })),
     freeze: (server) => (server.process = "frozen"),
-    "cut link": (server) => servers.filter((one) => one === server || one.sender === server).map((one) => (one.isCut = true)),
+    "cut link": (server) =>
+      servers.filter((one) => one === server || one.sender === server).map((one) => (one.isCut = true)),
     "lose SSH": (server) => (server.isSshLost = true),
     pause: (server) => (server.isPaused = server.standbyMark !== null),
     "hang disk": (server) => (server.isDiskHung = server.standbyMark === null),
@@ -300,7 +306,8 @@ function createWorld(configuration, clock, ledger) {
     checkData() {
       const primaries = servers.filter(isPrimary);
       // The operator accepted that the data diverges if such a server comes back.
-      for (const rival of primaries.filter(({ name }) => ledger.rivals.has(name))) ledger.excuseAllBut(listRows([rival]));
+      for (const rival of primaries.filter(({ name }) => ledger.rivals.has(name)))
+        ledger.excuseAllBut(listRows([rival]));
       if (primaries.length === 1 && canCommit(primaries[0])) ledger.checkLeader(primaries[0].name, listRows(primaries));
     },
   };

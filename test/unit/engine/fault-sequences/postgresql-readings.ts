@@ -23,7 +23,12 @@ export function readServer(server, servers, configuration, nowMs) {
     name,
     isActive: receivers.some(({ slotName }) => slotName === name),
   }));
-  const onDisk = { standbyMark, isDirectoryClosed: false, locks: server.isLocked ? ["own"] : [], isKeptByPatroni: false };
+  const onDisk = {
+    standbyMark,
+    isDirectoryClosed: false,
+    locks: server.isLocked ? ["own"] : [],
+    isKeptByPatroni: false,
+  };
   const values = {
     ...constantValues,
     state: readState(server, configuration, nowMs),

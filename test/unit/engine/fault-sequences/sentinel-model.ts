@@ -7,7 +7,12 @@ const linkTimeoutMs = 60_000;
 /** The sentinels reconfigure a server once it has reported the wrong role or source for this long. */
 const reconfigureAfterMs = 10_000;
 
-const lossWarnings = { "unsent-gone": "master", "copies-left-out": "members", "passes-over": "other", "writes-dropped": "member" };
+const lossWarnings = {
+  "unsent-gone": "master",
+  "copies-left-out": "members",
+  "passes-over": "other",
+  "writes-dropped": "member",
+};
 
 export const sentinelModel = {
   engine,
@@ -150,13 +155,19 @@ function createWorld(configuration, clock, ledger) {
   }
 
   function call(node, { login: { target }, command }) {
-    const host = hosts.find(({ name, address }) => (target.host === "127.0.0.1" ? name === node : address === target.host));
+    const host = hosts.find(({ name, address }) =>
+      target.host === "127.0.0.1" ? name === node : address === target.host,
+    );
     const member = find(`${host.name}:${target.port}`);
     if (!isRunning(member)) return "could not connect";
     const [verb, first, second] = command;
     // The model always restarts a server in the role that it had.
     if (verb === "CONFIG" && first === "REWRITE") return null;
-    if (verb === "REPLICAOF") setSource(member, servers.find(({ address }) => address === `${first}:${second}`));
+    if (verb === "REPLICAOF")
+      setSource(
+        member,
+        servers.find(({ address }) => address === `${first}:${second}`),
+      );
     else if (first === "PAUSE") member.pausedUntil = Math.max(member.pausedUntil, clock.nowMs() + Number(second));
     else if (first === "UNPAUSE") member.pausedUntil = 0;
     else if (first === "SET") member.downAfterMs = Number(command.at(-1));
@@ -176,7 +187,8 @@ function createWorld(configuration, clock, ledger) {
       listOnHost(server).forEach(end);
     },
     freeze: (server) => (server.process = "frozen"),
-    "cut link": (server) => ((server.source === null ? servers.findLast((one) => one !== server) : server).isCut = true),
+    "cut link": (server) =>
+      ((server.source === null ? servers.findLast((one) => one !== server) : server).isCut = true),
     "kill sentinels": ({ host }) => sentinels.filter((one) => one.host !== host).forEach(end),
     "lose SSH": ({ host }) => (host.isSshLost = true),
   };

@@ -16,7 +16,10 @@ export function readMember(member, deployment, configuration, nowMs) {
   const ageMs = nowMs - member.startedAt;
   const identity = { version: configuration.version, runId: getRunId(member), uptimeSeconds: Math.floor(ageMs / 1000) };
   const values = {
-    liveness: process === "stopped" ? { kind: "not-running" } : { kind: "running", pid, isStopped: process === "frozen", ageMs },
+    liveness:
+      process === "stopped"
+        ? { kind: "not-running" }
+        : { kind: "running", pid, isStopped: process === "frozen", ageMs },
     activity: { pid, ranMicroseconds: 1, clientCount: 1 },
     keeper: { restartsAfterMs: null, isStarting: false, startsAtBoot: true, isMasked: false, mayStop: "yes" },
     routers: [],
@@ -79,7 +82,9 @@ function readSentinel(sentinel, { servers, sentinels, master, epoch, failover },
       ...(one.process === "stopped" && one.host.isPoweredOn ? ["disconnected"] : []),
     ],
   });
-  const peers = sentinels.filter((one) => one !== sentinel).map((one) => ({ ...describe(one, "sentinel"), id: one.name }));
+  const peers = sentinels
+    .filter((one) => one !== sentinel)
+    .map((one) => ({ ...describe(one, "sentinel"), id: one.name }));
   const usableCount = 1 + peers.filter(({ flags }) => !flags.includes("s_down")).length;
   const seen = describe(master, "master");
   return {

@@ -247,7 +247,8 @@ function createReader(engine, world, clock) {
     probesByMember.get(config.member) ?? probesByMember.set(config.member, engine.probes(config)).get(config.member);
   const unreachableSince = new Map();
   const getLinkState = (node) => {
-    if (world.isReachable(node)) return (unreachableSince.delete(node), { state: "ready", roundTripMs: 1, certifiedUntil: null });
+    if (world.isReachable(node))
+      return (unreachableSince.delete(node), { state: "ready", roundTripMs: 1, certifiedUntil: null });
     if (!unreachableSince.has(node)) unreachableSince.set(node, clock.nowMs());
     return { state: "broken", error: new Error("no route"), since: unreachableSince.get(node) };
   };
@@ -261,7 +262,8 @@ function createReader(engine, world, clock) {
       if (!world.isReachable(node)) return fail("ssh/link-lost");
       if (probe.asked === "when-silent" && process !== "frozen") return skipped;
       const isServiceCall = probe.ask.kind !== "read" && probe.ask.kind !== "run";
-      if (isServiceCall && process !== "running") return fail(process === "frozen" ? "wire/silent" : "ssh/dial-refused");
+      if (isServiceCall && process !== "running")
+        return fail(process === "frozen" ? "wire/silent" : "ssh/dial-refused");
       return name in values ? { kind: "value", value: values[name] } : fail("probe/not-told");
     };
     const results = {};
