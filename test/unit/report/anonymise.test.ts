@@ -48,11 +48,11 @@ it.each(engines.map(({ id }) => id))(
       const [shared] = anonymiseReports([report]) as [typeof report];
       const hidden = ["orders-pg", "wanda", "example", "gone-7", ...report.cluster.nodes.map(({ node }) => node)];
       for (const text of [
-        renderHtmlReport(shared, catalogues.en).replaceAll(/<style>.*?<\/style>|<[^>]+>/gs, " "),
+        renderHtmlReport(shared, catalogues.en).replaceAll(/<style>.*?<\/style>|<[^>]+>|[Ff]or example/gs, " "),
         formatJsonReport(shared),
       ]) {
         const left = hidden.filter((one) =>
-          new RegExp(`(?<![\\w-])${one}(?![\\w-])`).test(text.replaceAll(/for example/gi, "")),
+          text.includes(one) && new RegExp(`(?<![\\w-])${one}(?![\\w-])`).test(text),
         );
         expect([name, left, text.match(/\b198\.18\.\d+\.\d+\b/)?.[0]]).toEqual([name, [], undefined]);
       }
