@@ -68,7 +68,7 @@ deb:
     - libxdamage1
     - libxrandr2
   # libsecret keeps secrets in the desktop's keyring; without it they are asked once a session.
-  recommends: [libsecret-1-0, libnotify4, xdg-utils]
+  recommends: [libsecret-1-0, libnotify4, xdg-utils, dbus-bin]
 rpm:
   afterInstall: packaging/linux/after-install.sh
   afterRemove: packaging/linux/after-remove.sh

@@ -72,7 +72,7 @@ function AppLayout(): ReactElement {
   );
 }
 
-export function LoadingIndicator(): ReactElement {
+function LoadingIndicator(): ReactElement {
   const { t } = useTranslator();
   return <Loader role="status" size="sm" m="auto" aria-label={t("ui/loading")} />;
 }

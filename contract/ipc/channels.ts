@@ -440,7 +440,7 @@ export type EventPayload<N extends EventName> = z.output<(typeof events)[N]>;
  * Electron IPC preserves only an error's message, so failures are returned as values. `sentence` is the message for the
  * user.
  */
-export const requestFailureSchema = z.object({
+const requestFailureSchema = z.object({
   ok: z.literal(false),
   kind: z.enum(["argument-refused", "not-found", "refused", "unavailable", "internal"]),
   sentence: messageSchema,

@@ -12,7 +12,7 @@ export const channelKinds = [
   "pagerduty",
   "alertmanager",
 ] as const;
-export const channelKindSchema = z.enum(channelKinds);
+const channelKindSchema = z.enum(channelKinds);
 export type ChannelKind = z.infer<typeof channelKindSchema>;
 
 /** The levels that a channel can use as its minimum, most severe first. */
@@ -83,7 +83,7 @@ export const channelDefaults = {
   heartbeatMinutes: 0,
 } as const satisfies Omit<Channel, "name" | "kind">;
 
-export const deliveryFailureSchema = z.object({ at: z.number(), reason: messageSchema });
+const deliveryFailureSchema = z.object({ at: z.number(), reason: messageSchema });
 
 export const channelStatusSchema = z.object({
   channel: channelSchema,

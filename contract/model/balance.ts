@@ -6,7 +6,7 @@ import { observedMetricSchema, metricUnitSchema } from "./metric";
  * A preview of the moves that would rebalance a measure. The moves are carried out only by the recovery named in
  * `action`.
  */
-export const balancePlanSchema = z.object({
+const balancePlanSchema = z.object({
   moves: z.array(
     z.object({
       from: z.string(),
@@ -67,7 +67,7 @@ export const balanceSchema = z.object({
 export type Balance = z.infer<typeof balanceSchema>;
 
 /** A data transfer that is running in the cluster, such as the HDFS balancer or a Kafka reassignment. */
-export const dataMoveSchema = z.object({
+const dataMoveSchema = z.object({
   /** Identifies the transfer from one poll to the next. */
   id: z.string(),
   title: messageSchema,

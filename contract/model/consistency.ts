@@ -4,7 +4,7 @@ import { healthLevelSchema } from "./health";
 import { messageSchema } from "../i18n/message";
 
 /** One value as reported by each member. The verdict is `broken` if members contradict each other. */
-export const memberAgreementSchema = z.object({
+const memberAgreementSchema = z.object({
   /** Message code of the compared value, for example `postgresql/claim.primary`. */
   claim: z.string(),
   verdict: z.enum(["holds", "broken", "unknown"]),
@@ -16,7 +16,7 @@ export type MemberAgreement = z.infer<typeof memberAgreementSchema>;
  * A table of similar items, such as replicas with their lag, slots or in-doubt transactions. An empty table means that
  * none exist.
  */
-export const detailTableSchema = z.object({
+const detailTableSchema = z.object({
   /** Message code of the heading. The message `<name>.empty` explains an empty table. */
   name: z.string(),
   columns: z.array(z.object({ name: z.string(), unit: metricUnitSchema })),
@@ -28,7 +28,7 @@ export const detailTableSchema = z.object({
 export type DetailTableData = z.infer<typeof detailTableSchema>;
 
 /** A fixed number of slots distributed among owners, as in a token ring or hash slot map. */
-export const slotMapSchema = z.object({
+const slotMapSchema = z.object({
   /** Message code of the heading. */
   name: z.string(),
   slotCount: z.number(),
@@ -53,7 +53,7 @@ export const slotMapSchema = z.object({
 export type SlotMap = z.infer<typeof slotMapSchema>;
 
 /** How many units of data are in each state. A level applies when its count is not zero. */
-export const dataStatesSchema = z.object({
+const dataStatesSchema = z.object({
   of: z.enum(["partitions", "blocks"]),
   counts: z.array(z.object({ state: z.string(), level: healthLevelSchema, count: observedMetricSchema })),
 });
@@ -62,7 +62,7 @@ export type DataStates = z.infer<typeof dataStatesSchema>;
 /** Worst first. Stored maps refer to these by position, so the order must not change. */
 export const partitionStates = ["offline", "below-min-isr", "under-replicated", "in-sync"] as const;
 
-export const partitionMapSchema = z.object({
+const partitionMapSchema = z.object({
   /** `states` has one character per partition: its position in `partitionStates`, or `-` if it was not listed. */
   topics: z.array(z.object({ topic: z.string(), states: z.string() })),
   /** Partition details. For a large cluster, only the worst partitions are included. */

@@ -4,7 +4,7 @@ const argvSchema = z.tuple([z.string()], z.string()).readonly();
 const stringListSchema = z.array(z.string()).readonly();
 const envVariableNameSchema = z.string().regex(/^[A-Za-z_]\w*$/);
 
-export const systemdUnitSchema = z.object({
+const systemdUnitSchema = z.object({
   unit: z.string(),
   /** The account whose systemd user manager runs the unit. Absent for a system unit. */
   user: z.object({ account: z.string(), uid: z.number().int() }).optional(),
@@ -43,7 +43,7 @@ const launchShape = {
 export const launchContextSchema = z.object(launchShape);
 export type LaunchContext = z.infer<typeof launchContextSchema>;
 
-export const containerSchema = z.object({
+const containerSchema = z.object({
   /** `other`: the runtime is neither Docker nor Podman, or it could not be queried. */
   runtime: z.enum(["docker", "podman", "other"]),
   id: z.string(),
@@ -72,7 +72,7 @@ export const containerSchema = z.object({
 });
 export type Container = z.infer<typeof containerSchema>;
 
-export const externalManagerSchema = z.enum(["Kubernetes", "Pacemaker", "Ambari", "Cloudera Manager", "Docker Swarm"]);
+const externalManagerSchema = z.enum(["Kubernetes", "Pacemaker", "Ambari", "Cloudera Manager", "Docker Swarm"]);
 export type ExternalManager = z.infer<typeof externalManagerSchema>;
 
 const directControlSchema = z.discriminatedUnion("kind", [

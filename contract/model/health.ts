@@ -15,7 +15,7 @@ export const findingCodeSchema = z.custom<`${string}/${string}`>(
 );
 export type FindingCode = z.infer<typeof findingCodeSchema>;
 
-export const findingSubjectSchema = z.discriminatedUnion("kind", [
+const findingSubjectSchema = z.discriminatedUnion("kind", [
   z.object({ kind: z.literal("cluster") }),
   z.object({ kind: z.literal("node"), node: z.string() }),
   z.object({ kind: z.literal("member"), member: z.string() }),
@@ -66,7 +66,7 @@ export type Reachability = z.infer<typeof reachabilitySchema>;
  * A named metric of a member or node. `name` is the message code of its label. Metrics are shown in the order in which
  * the engine lists them.
  */
-export const namedMetricSchema = z.object({
+const namedMetricSchema = z.object({
   name: z.string(),
   figure: observedMetricSchema,
   /** The metric's unit, set if the engine wants the metric charted over time. */

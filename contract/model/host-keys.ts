@@ -1,6 +1,6 @@
 import { z } from "zod";
 
-export const hostKeySchema = z.object({
+const hostKeySchema = z.object({
   keyType: z.string(),
   /** The fingerprint, as `ssh-keygen -l` prints it. */
   fingerprint: z.string(),

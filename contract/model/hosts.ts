@@ -44,7 +44,7 @@ const importColumnSchema = z.object({ heading: z.string(), meaning: columnMeanin
 export type ImportColumn = z.infer<typeof importColumnSchema>;
 
 /** An entry in the file that cannot be imported as written. `what` describes the problem and how to fix it. */
-export const importProblemSchema = z.object({
+const importProblemSchema = z.object({
   file: z.string(),
   /** The line number; null if the problem concerns the whole file. */
   line: z.number().nullable(),
@@ -52,7 +52,7 @@ export const importProblemSchema = z.object({
 });
 export type ImportProblem = z.infer<typeof importProblemSchema>;
 
-export const hostChangeSchema = z.object({
+const hostChangeSchema = z.object({
   field: z.enum(["host", "user", "port", "identityFile", "jump", "groups", "source"]),
   /** Null means that the value comes from ssh_config or its defaults. */
   before: z.string().nullable(),
@@ -60,7 +60,7 @@ export const hostChangeSchema = z.object({
 });
 export type HostChange = z.infer<typeof hostChangeSchema>;
 
-export const removedHostSchema = z.object({
+const removedHostSchema = z.object({
   host: importedHostSchema,
   /** Why the host is kept although the file no longer lists it; null if it will be removed. */
   kept: messageSchema.nullable(),

@@ -123,7 +123,7 @@ export const discoveredClusterSchema = z.object({
 export type DiscoveredCluster = z.infer<typeof discoveredClusterSchema>;
 
 /** An address that a member reports, but that belongs to no known host and could not be reached over SSH. */
-export const unresolvedAddressSchema = z.object({ address: z.string(), reportedBy: z.string() });
+const unresolvedAddressSchema = z.object({ address: z.string(), reportedBy: z.string() });
 
 /** Maps each reported address to the SSH host that the operator assigned to it. */
 export const addressHostsSchema = z.record(z.string().min(1).max(255), loginSchema.shape.host);
@@ -144,7 +144,7 @@ export const discoverySchema = z.object({
 export type Discovery = z.infer<typeof discoverySchema>;
 
 /** What discovering a saved cluster again would do to one member. A member that is `not-found` stays unless the operator removes it. */
-export const memberChangeSchema = z.object({
+const memberChangeSchema = z.object({
   member: z.string(),
   kind: z.enum(["added", "updated", "unchanged", "not-found"]),
   settings: z.array(z.object({ name: z.string(), before: z.string().nullable(), after: z.string().nullable() })),

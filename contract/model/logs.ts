@@ -10,7 +10,7 @@ export const logExplanationSchema = z.object({
 });
 
 /** One line of a member's log. */
-export const logLineSchema = z.object({
+const logLineSchema = z.object({
   member: z.string(),
   node: z.string(),
   /** The line's time, converted to this computer's clock using the node's offset; null if the line has no timestamp. */
@@ -24,7 +24,7 @@ export type LogLine = z.infer<typeof logLineSchema>;
 /**
  * The UTC offsets of a host's time zone and when each took effect, newest first. Empty if the time zone was not read.
  */
-export const hostTimeZoneSchema = z
+const hostTimeZoneSchema = z
   .array(z.object({ fromMs: z.number(), offsetMs: z.number(), name: z.string().max(40) }).strict())
   .max(50);
 export type HostTimeZone = z.infer<typeof hostTimeZoneSchema>;

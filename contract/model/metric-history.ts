@@ -34,7 +34,7 @@ export const levelsByRank: readonly HealthLevel[] = ["ok", "watch", "unknown", "
  * The values read during the time step that starts at `atMs`. A step without readings has no point, so it appears as a
  * gap and not as zero.
  */
-export const historyPointSchema = z.object({ atMs: z.number(), low: z.number(), mean: z.number(), high: z.number() });
+const historyPointSchema = z.object({ atMs: z.number(), low: z.number(), mean: z.number(), high: z.number() });
 export type HistoryPoint = z.infer<typeof historyPointSchema>;
 
 /** The mean of a metric over one 24-hour period, counted back from now. The latest period is 0 days ago. */

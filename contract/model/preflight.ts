@@ -2,7 +2,7 @@ import { z } from "zod";
 import { messageSchema } from "../i18n/message";
 
 /** The result of planning one recovery during the preflight check. The recovery would work if there are no blockers. */
-export const preflightCheckSchema = z.object({
+const preflightCheckSchema = z.object({
   target: z.string(),
   /** The simulated outage; null if the plan was made for the cluster as it is. */
   scenario: messageSchema.nullable(),
@@ -15,7 +15,7 @@ export type PreflightCheck = z.infer<typeof preflightCheckSchema>;
 export const preflightStatusSchema = z.enum(["blocked", "partly", "would-work", "not-checked"]);
 export type PreflightStatus = z.infer<typeof preflightStatusSchema>;
 
-export const preflightRecoverySchema = z.object({
+const preflightRecoverySchema = z.object({
   action: z.string(),
   status: preflightStatusSchema,
   checks: z.array(preflightCheckSchema),

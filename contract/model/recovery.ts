@@ -7,11 +7,11 @@ import { messageSchema } from "../i18n/message";
  * Risk levels: R0 is read-only, R1 makes a change without interrupting service, R2 briefly interrupts service, and R3
  * may lose data.
  */
-export const riskSchema = z.enum(["R0", "R1", "R2", "R3"]);
+const riskSchema = z.enum(["R0", "R1", "R2", "R3"]);
 export type Risk = z.infer<typeof riskSchema>;
 
 /** A whole number that the operator can choose for a recovery. Its label is the message `recovery/option.<name>`. */
-export const recoveryOptionSchema = z.object({
+const recoveryOptionSchema = z.object({
   name: z.string(),
   default: z.number(),
   min: z.number(),
@@ -83,7 +83,7 @@ const operationShape = {
   postconditions: z.array(messageSchema),
 };
 
-export const undoSchema = z.discriminatedUnion("kind", [
+const undoSchema = z.discriminatedUnion("kind", [
   /**
    * `effect` is the command or call that the core sends. It is stored so that a run can be rolled back after the app
    * restarts.
@@ -133,7 +133,7 @@ export type PlanStep = z.infer<typeof planStepSchema>;
 /**
  * How the operator confirms a plan: a click for R1, typing the cluster name for R2, and typing a full sentence for R3.
  */
-export const confirmationSchema = z.discriminatedUnion("kind", [
+const confirmationSchema = z.discriminatedUnion("kind", [
   z.object({ kind: z.literal("click") }),
   z.object({ kind: z.literal("type"), text: z.string() }),
 ]);
@@ -227,7 +227,7 @@ export const runStateSchema = z.enum([
 ]);
 export type RunState = z.infer<typeof runStateSchema>;
 
-export const runStepSchema = z.object({
+const runStepSchema = z.object({
   step: planStepSchema,
   /** The index of the step that this step rolls back; null for a regular step. */
   undoes: z.number().nullable(),
@@ -248,7 +248,7 @@ export const runStepSchema = z.object({
 export type RunStep = z.infer<typeof runStepSchema>;
 
 /** An action that an operator performed on a run. */
-export const operatorEventSchema = z.object({
+const operatorEventSchema = z.object({
   kind: z.enum(["approved", "stop-asked", "undo-approved", "settle-asked", "acknowledged"]),
   /** The operator's account name on this computer. */
   operator: z.string(),

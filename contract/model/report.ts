@@ -13,7 +13,7 @@ export const reportFormatSchema = z.enum(["html", "pdf", "md", "csv", "figures.c
 export type ReportFormat = z.infer<typeof reportFormatSchema>;
 
 /** The data of a report. Every output format is rendered from this alone. */
-export const reportSchema = z.object({
+const reportSchema = z.object({
   schema: z.literal("evenkeel-report/2"),
   generatedAt: z.number(),
   operator: z.string(),

@@ -22,7 +22,7 @@ export const secretNameSchema = z.discriminatedUnion("kind", [
 export type SecretName = z.infer<typeof secretNameSchema>;
 
 /** The operating system's key storage, or the reason why it is not used. `backend` is the system's name for it. */
-export const keyStorageStateSchema = z.discriminatedUnion("kind", [
+const keyStorageStateSchema = z.discriminatedUnion("kind", [
   z.object({ kind: z.literal("real"), backend: z.string() }),
   z.object({ kind: z.literal("none"), why: z.enum(["no-desktop", "unavailable", "plain-text"]) }),
 ]);

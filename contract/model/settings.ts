@@ -2,7 +2,7 @@ import { z } from "zod";
 import { settingValueSchema } from "./inventory";
 
 /** One setting of a member. Its label is the message `<engine>/setting.<name>`. */
-export const memberSettingSchema = z.object({
+const memberSettingSchema = z.object({
   name: z.string(),
   kind: z.enum(["text", "number", "flag"]),
   /** The effective value; null if it is unknown. */

@@ -14,7 +14,7 @@ export interface DispatcherDeps extends SecretReaders {
   readonly stored: { read(): AlertState; write(state: AlertState): Promise<void> };
   readChannels(): readonly Channel[];
   readClusters(): readonly Cluster[];
-  readWording(): AlertTranslator;
+  getAlertTranslator(): AlertTranslator;
   nowMs(): number;
   /** The name of this computer, shown in heartbeats and test messages. */
   readonly hostName: string;
@@ -74,7 +74,7 @@ export function createDispatcher(deps: DispatcherDeps): Dispatcher {
 
   function createSystemEvent(type: "heartbeat" | "test"): AlertEvent {
     const facts = { host: deps.hostName, count: deps.readClusters().length };
-    const title = deps.readWording().format(createMessage(`alerts/${type}`, facts));
+    const title = deps.getAlertTranslator().format(createMessage(`alerts/${type}`, facts));
     const nowMs = deps.nowMs();
     const blank = { clusterId: "", cluster: "", engine: "", environment: null, code: "", remedy: "" };
     return createEvent(
@@ -88,7 +88,7 @@ export function createDispatcher(deps: DispatcherDeps): Dispatcher {
     const resolved = await resolveSecrets(channel, deps);
     if ("problem" in resolved) return { outcome: "failed", reason: resolved.problem };
     const active = readState().active.filter(({ channels }) => channels.includes(channel.name));
-    const message = { channel, events, active, ...resolved, wording: deps.readWording(), nowMs: deps.nowMs() };
+    const message = { channel, events, active, ...resolved, wording: deps.getAlertTranslator(), nowMs: deps.nowMs() };
     return alertServices[channel.kind].send(message);
   }
 
@@ -133,7 +133,7 @@ export function createDispatcher(deps: DispatcherDeps): Dispatcher {
   return {
     notePoll: (poll) =>
       updateState((before) =>
-        trackPoll(before, { ...poll, channels: deps.readChannels(), wording: deps.readWording() }),
+        trackPoll(before, { ...poll, channels: deps.readChannels(), wording: deps.getAlertTranslator() }),
       ),
     noteRecovery: (cluster, { code, text, hasFailed }) => {
       const { clusterId, name, engine, environment = null } = cluster;

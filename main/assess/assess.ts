@@ -56,7 +56,7 @@ export interface AssessmentInput<
    */
   readonly staleAfter: (level: HealthLevel) => number;
   /** If true, a finding that was not critical in `previous` stays unconfirmed until a second poll shows it too. */
-  readonly looksTwice?: boolean;
+  readonly confirmsCriticalFindings?: boolean;
   /** True if neither this computer nor the members that replicate from a host could reach it in the last two polls. */
   readonly isUpstreamLost?: boolean;
 }
@@ -108,7 +108,7 @@ export function buildAssessment<
       firstSeenAt: findPreviousFinding(input.previous, finding)?.firstSeenAt ?? takenAt,
       ...(input.isUpstreamLost === true && finding.mayBeCritical && { isCorroborated: true as const }),
     }))
-    .map((finding) => (input.looksTwice === true ? requireSecondPoll(input.previous, finding) : finding));
+    .map((finding) => (input.confirmsCriticalFindings === true ? requireSecondPoll(input.previous, finding) : finding));
   const { findings, setAside } = suppressMaintenanceFindings(found, maintained, (member) => nodeByMember.get(member));
   const level = getMostSevereLevel(findings);
   return {

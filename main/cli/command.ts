@@ -120,7 +120,7 @@ async function openCore(
     core,
     output,
     options["accept-host-key"] ?? [],
-    command.asksForSecrets === true,
+    command.promptsForSecrets === true,
   );
   core.onEvent((name, payload) => {
     if (name === "question:raised") handlePrompt(payload as UserPrompt);

@@ -126,7 +126,7 @@ export interface CoreCommand extends CommandHelp {
    * Set if the command prompts for passwords on a terminal. Other commands never prompt, so that existing scripts do
    * not block.
    */
-  readonly asksForSecrets?: true;
+  readonly promptsForSecrets?: true;
   readonly run: CommandHandler<CommandContext & { readonly files: ChosenFiles }>;
 }
 

@@ -16,7 +16,7 @@ export const doctorCommand: CoreCommand = {
   options: [],
   examples: ["doctor orders"],
   access: "read",
-  asksForSecrets: true,
+  promptsForSecrets: true,
   run: (context, [name = ""]) => runDoctor(context, name),
 };
 

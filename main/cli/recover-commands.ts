@@ -79,7 +79,7 @@ function defineShortcutCommand(name: Shortcut, examples: readonly string[]): Cor
     options: approvalOptions,
     examples,
     access: "recover",
-    asksForSecrets: true,
+    promptsForSecrets: true,
     run: (context, args, options) => {
       const findOffer = ({ recoveries, name: cluster }: Assessment): RecoveryOffer =>
         findShortcutOffer(recoveries, name) ??
@@ -105,7 +105,7 @@ export const recoverCommand: CoreCommand = {
     "recover orders restart-server db-3 --fingerprint FINGERPRINT",
   ],
   access: "recover",
-  asksForSecrets: true,
+  promptsForSecrets: true,
   run: (context, [cluster, action = "", target], options) => {
     const findOffer = ({ recoveries, name }: Assessment): RecoveryOffer => {
       const offer = recoveries.find((one) => one.action === action || shortenAction(one.action) === action);
@@ -125,7 +125,7 @@ export const actionsCommand: CoreCommand = {
   options: [],
   examples: ["actions orders"],
   access: "plan",
-  asksForSecrets: true,
+  promptsForSecrets: true,
   run: async (context, [cluster = ""]) => {
     const { deps, translate } = context;
     const { clusterId, name, recoveries } = await fetchFreshAssessment(context, cluster);

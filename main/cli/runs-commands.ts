@@ -59,7 +59,7 @@ function defineFollowUpCommand(name: string, request: "recovery:plan-undo" | "re
     options: approvalOptions,
     examples: [`${name} 3f9c2a71`, `${name} 3f9c2a71 --dry-run`],
     access: "recover",
-    asksForSecrets: true,
+    promptsForSecrets: true,
     run: async (context, [id = ""], options) => {
       checkApprovalOptions(options);
       await requireJournal(context);
@@ -126,7 +126,7 @@ export const runsCommands: readonly CoreCommand[] = [
     options: [],
     examples: ["runs resolve 3f9c2a71"],
     access: "recover",
-    asksForSecrets: true,
+    promptsForSecrets: true,
     run: async (context, [id = ""]) => {
       const { runId } = await findRun(context, id);
       const run = await requestCore(context, "recovery:resolve", { runId });

@@ -13,7 +13,7 @@ import { readRuns } from "./read-runs";
 import { formatRunHeadline, needsAttention, shortenId, toRunSummary } from "./run-text";
 
 /** The monitoring-plugin exit code for each health level. `pluginStatusNames` lists the status name for each code. */
-export const pluginExitCodes: Readonly<Record<HealthLevel, number>> = {
+const pluginExitCodes: Readonly<Record<HealthLevel, number>> = {
   ok: 0,
   watch: 1,
   degraded: 1,
@@ -205,7 +205,7 @@ export const statusCommand: CoreCommand = {
   options: [],
   examples: ["status", "status orders --json"],
   access: "read",
-  asksForSecrets: true,
+  promptsForSecrets: true,
   run: async (context, [name]) => {
     const { deps, translate } = context;
     const all = await pollClusters(context, name);

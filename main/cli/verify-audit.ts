@@ -41,8 +41,8 @@ export const verifyAuditCommand: StandaloneCommand = {
       );
       return 2;
     }
-    const { lineCount, head, holdsKept } = verified;
-    const isTruncated = kept !== null && !holdsKept;
+    const { lineCount, head, containsGivenDigest } = verified;
+    const isTruncated = kept !== null && !containsGivenDigest;
     data({ result: isTruncated ? "cut" : "whole", path, lineCount, head });
     deps.out(
       translate(

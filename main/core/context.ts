@@ -26,7 +26,7 @@ export type CoreContext = ReturnType<typeof openStores> &
     /** Returns null if the cluster is not in the inventory. */
     readonly findCluster: (clusterId: string) => Cluster | null;
     readonly leaders: LeaderMemory;
-    readonly engineOf: (cluster: Cluster) => AnyEngine;
+    readonly getEngineForCluster: (cluster: Cluster) => AnyEngine;
   };
 
 /** Opens the data directory and its stores. Throws if the directory is unusable. */
@@ -51,7 +51,7 @@ export function openCoreContext(core: CoreDeps, announce: Announce): CoreContext
     announce,
     getDataPath,
     leaders,
-    engineOf: (cluster) => withLastLeader(findEngine(cluster), () => leaders.findLeader(cluster.clusterId)),
+    getEngineForCluster: (cluster) => withLastLeader(findEngine(cluster), () => leaders.findLeader(cluster.clusterId)),
     operator: userInfo().username,
     findDataBlocker: () => findDataBlocker(core.userDataDirectory, stores, damage),
     findCluster: (clusterId) => stores.inventory.read().find((cluster) => cluster.clusterId === clusterId) ?? null,

@@ -71,7 +71,7 @@ export function createCore(deps: CoreDeps): Core & { readonly resumed: Promise<v
   };
   for (const { clusterId } of inventory.read()) watchFences(clusterId);
   // Resolves once the runs that were interrupted between two steps have been rolled back.
-  const resumed = runner.takeUpLeft();
+  const resumed = runner.rollBackInterruptedRuns();
 
   const core: Core = {
     power: (state) => {
@@ -109,7 +109,7 @@ export function createCore(deps: CoreDeps): Core & { readonly resumed: Promise<v
       await context.history.close();
       await context.past.close();
       await context.knownThen.close();
-      await runner.givenBack();
+      await runner.waitForLeaseRelease();
       await connections.close();
       recovery.close();
     },

@@ -13,15 +13,15 @@ export function startMonitor(
   { access, wire }: Connections,
   { beginsAfter, announce, isRecovering }: Required<Pick<MonitorDeps, "beginsAfter" | "announce" | "isRecovering">>,
 ): Monitor {
-  const { core, clock, engineOf, maintenance, preferences, history, past, knownThen, debugLog } = context;
+  const { core, clock, getEngineForCluster, maintenance, preferences, history, past, knownThen, debugLog } = context;
   const monitor = createMonitor({
     clock,
     access,
     take: createProbeRunner({ clock, wire }),
-    engineOf,
+    getEngineForCluster,
     host: hostEngine,
     inMaintenance: () => getActiveMaintenance(maintenance.read(), clock.nowMs()),
-    pastFigures: createMetricHistoryCache(clock, history),
+    loadPastMetrics: createMetricHistoryCache(clock, history),
     pauseMs: () => preferences.read().cycleSeconds * 1000,
     usedMs: () => {
       const { user, system } = process.cpuUsage();

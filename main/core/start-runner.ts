@@ -19,7 +19,7 @@ interface RunnerParts extends Pick<Parameters<typeof createRunner>[0], "observer
   readonly onRunChanged: (run: RunRecord) => void;
 }
 
-const lookEveryMs = 500;
+const pollEveryMs = 500;
 
 /** Connects the recovery runner to the journal, the hosts and the inventory. */
 export function startRunner(
@@ -27,7 +27,7 @@ export function startRunner(
   { access, wire, resolve }: Connections,
   { recovery, observer, trust, onRunChanged }: RunnerParts,
 ): Runner {
-  const { core, clock, operator, announce, engineOf, inventory, preferences, debugLog } = context;
+  const { core, clock, operator, announce, getEngineForCluster, inventory, preferences, debugLog } = context;
   return createRunner({
     journal: recovery.journal,
     observer,
@@ -61,14 +61,14 @@ export function startRunner(
       },
     }),
     isReadOnly: () => preferences.read().readOnly || context.findDataBlocker() === "newer",
-    engineOf,
+    getEngineForCluster,
     announce: (run) => {
       const { runId, action, target, state, steps } = run;
       debugLog.note("run", { runId, action, target, state, steps: steps.map((one) => one.state) });
       announce("run:changed", run);
       onRunChanged(run);
     },
-    lookEveryMs,
+    pollEveryMs,
     barred: core.plansOnly === true ? null : recovery.barred,
     isAlone: recovery.isAlone,
   });

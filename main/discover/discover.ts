@@ -45,7 +45,7 @@ export async function discoverClusters(
   const walk = createDiscoveryWalk();
   const failures: UnreachableAddress[] = [];
   const checked: ConnectedHost[] = [];
-  const first = deps.aliasOf(seed.host) ?? seed.host;
+  const first = deps.findSshAlias(seed.host) ?? seed.host;
   const listUnresolved = (): readonly UnreachableAddress[] =>
     failures.filter(
       ({ names }) =>
@@ -117,13 +117,13 @@ async function visitHost(
   if (!("code" in result)) return searchHost(deps, walk, result);
   deps.progress(result);
   // A host from the operator's own list is known to be the right one, so its address needs no matching.
-  if (peer === undefined || deps.aliasOf(node) !== null) {
+  if (peer === undefined || deps.findSshAlias(node) !== null) {
     walk.problems.push(result);
     return [];
   }
   const reporter = walk.connections.get(peer.by)?.access;
   const resolved = await (reporter && resolveNames(reporter, peer.names))?.catch((error: unknown) => {
-    deps.progress(deps.reasonOf(error, peer.by));
+    deps.progress(deps.describeReason(error, peer.by));
     return [];
   });
   const address = peer.names.find((name) => deps.addressHosts?.[name] === node) ?? node;

@@ -10,7 +10,7 @@ export interface DiscoveryDeps {
   /** Opens SSH access to a node. The same node name always returns the same access object. */
   readonly reach: (node: Node) => Promise<{ readonly access: NodeAccess; readonly address: string }>;
   /** Returns the ssh_config alias for an alias or HostName; null if ssh_config does not list the host. */
-  readonly aliasOf: (name: string) => string | null;
+  readonly findSshAlias: (name: string) => string | null;
   /**
    * Hosts from ssh_config, imports and saved clusters. They are searched for reported addresses that have no SSH
    * server.
@@ -18,7 +18,7 @@ export interface DiscoveryDeps {
   readonly knownHosts?: readonly Pick<KnownHost, "alias" | "hostName">[];
   readonly addressHosts?: AddressHosts;
   readonly asks: (access: NodeAccess, address: string, host: HostIdentity) => DiscoveryContext;
-  readonly reasonOf: (error: unknown, node: string) => Message;
+  readonly describeReason: (error: unknown, node: string) => Message;
   readonly progress: (line: Message) => void;
 }
 
@@ -76,7 +76,7 @@ export async function connectToHost(
     walk.tried.set(node.node, true);
     return { node, access, address, host };
   } catch (error) {
-    const reason = deps.reasonOf(error, node.node);
+    const reason = deps.describeReason(error, node.node);
     if (fallback === undefined || !userRefusals.test(reason.code)) return reason;
     deps.progress(createMessage("discover/user-fallback", { node: node.node, user: node.login.user ?? "" }));
     return connectToHost(deps, walk, { node: { ...node, login: fallback } });
@@ -92,7 +92,7 @@ export async function searchHost(
   const { access, address } = connected;
   const { node } = connected.node;
   const assigned = Object.entries(deps.addressHosts ?? {})
-    .filter(([, host]) => (deps.aliasOf(host) ?? host) === node)
+    .filter(([, host]) => (deps.findSshAlias(host) ?? host) === node)
     .map(([reported]) => reported);
   const host = { ...connected.host, addresses: [...new Set([...connected.host.addresses, ...assigned])] };
   walk.nodes.set(node, { ...connected.node, ...(assigned.length > 0 && { addresses: assigned }) });
@@ -106,7 +106,7 @@ export async function searchHost(
       // A failure in one engine must not hide what the others find on this host.
       const seen = await discovery
         ?.look(access, ask)
-        .catch((error: unknown) => ({ ...nothing, problems: [deps.reasonOf(error, node)] }));
+        .catch((error: unknown) => ({ ...nothing, problems: [deps.describeReason(error, node)] }));
       return { engine, node, seen: seen ?? nothing };
     }),
   );
@@ -124,7 +124,7 @@ export async function searchHost(
 export function chooseDiscoveryTarget(deps: DiscoveryDeps, seed: Login, names: readonly string[]): DiscoveryTarget {
   const assigned = Object.entries(deps.addressHosts ?? {}).find(([address]) => names.includes(address))?.[1];
   const choices = assigned === undefined ? names : [assigned];
-  const alias = choices.map(deps.aliasOf).find((found) => found !== null);
+  const alias = choices.map(deps.findSshAlias).find((found) => found !== null);
   if (alias === undefined) {
     const host = choices.at(-1) ?? seed.host;
     return { node: { node: host, login: { ...seed, host } } };

@@ -1,4 +1,4 @@
-/* oxlint-disable typescript/no-deprecated -- the asynchronous calls came after the runtime that the tests can have (D8) */
+/* oxlint-disable typescript/no-deprecated -- the Electron version that the tests run has no asynchronous calls */
 import { safeStorage } from "electron";
 import type { KeyStorageState } from "../../contract/model/secrets";
 import type { ElectronHandlers } from "../core/ipc/process-protocol";

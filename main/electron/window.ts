@@ -68,7 +68,7 @@ export function lockSession(rendererDirectory: string): void {
 }
 
 /** Maps an app URL to a file path. Returns null if the path would be outside the directory. */
-export function resolveAssetPath(directory: string, address: string): string | null {
+function resolveAssetPath(directory: string, address: string): string | null {
   if (parseOrigin(address) !== appOrigin) return null;
   const { pathname } = new URL(address);
   let name: string;

@@ -32,7 +32,7 @@ export interface ChainReadResult extends ChainPosition {
   /** The `previous` digest of the first line that was read, or null if no line was read. */
   readonly follows: string | null;
   /** The 1-based number of the first corrupt or modified line, or null if all lines are intact. */
-  readonly damagedLine: number | null;
+  readonly corruptLine: number | null;
   /** The number of bytes after the last complete line, left by an interrupted write. */
   readonly tornBytes: number;
   /** True if the trailing bytes are a valid line that lacks only its newline, which some editors remove. */
@@ -65,14 +65,14 @@ export function readChain(
     let rest: Buffer = Buffer.alloc(0);
     const isValidLine = (line: Buffer): boolean =>
       linksToPrevious(line, head) && computeDigest(line.subarray(65)) === line.toString("latin1", 0, 64);
-    const buildResult = (damagedLine: number | null): ChainReadResult => ({
+    const buildResult = (corruptLine: number | null): ChainReadResult => ({
       head,
       lineCount,
       wholeBytes,
       follows,
-      damagedLine,
-      tornBytes: damagedLine === null ? rest.length : 0,
-      isUnended: damagedLine === null && isValidLine(rest),
+      corruptLine,
+      tornBytes: corruptLine === null ? rest.length : 0,
+      isUnended: corruptLine === null && isValidLine(rest),
     });
     for (;;) {
       const count = readSync(handle, chunk, 0, chunkBytes, wholeBytes + rest.length);

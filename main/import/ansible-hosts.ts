@@ -34,12 +34,12 @@ export function resolveAnsibleHosts(
   const notTaken = new ProblemCollector();
   const lookup = createInventoryLookup(inventory, folders);
   for (const name of inventory.hosts.keys()) {
-    const read = resolveLogin(name, lookup.variablesOf(name), defaults, file);
+    const read = resolveLogin(name, lookup.getHostVariables(name), defaults, file);
     for (const { at, code, facts } of read.notTaken) notTaken.add(name, at, code, facts);
     for (const { at, code, facts } of read.unread) unreadable.add(name, at, code, facts);
     if (read.unread.length > 0) unreadHosts.push(name);
     else if (read.login !== null)
-      hosts.push({ name, login: read.login, groups: [...lookup.groupsOf(name)], source: file });
+      hosts.push({ name, login: read.login, groups: [...lookup.listHostGroups(name)], source: file });
   }
   return {
     hosts,

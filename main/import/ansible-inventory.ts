@@ -145,13 +145,13 @@ function findReachable(
 /** Looks up the groups and variables of each host in a fully parsed inventory. */
 export interface InventoryLookup {
   /** Returns the sorted names of the host's direct and inherited groups, excluding `all` and `ungrouped`. */
-  groupsOf(host: string): readonly string[];
+  listHostGroups(host: string): readonly string[];
   /**
    * Returns the host's effective variables. From lowest to highest precedence: `all` and the host's groups in the
    * inventory file, the same in group_vars, the host in the inventory file, then host_vars. Groups are ordered by
    * depth, then by `ansible_group_priority`, then by name.
    */
-  variablesOf(host: string): AnsibleVariables;
+  getHostVariables(host: string): AnsibleVariables;
 }
 
 export function createInventoryLookup(inventory: AnsibleInventory, folders: FolderVariables): InventoryLookup {
@@ -182,8 +182,8 @@ export function createInventoryLookup(inventory: AnsibleInventory, folders: Fold
   const own = (name: string): AnsibleVariables =>
     inventory.groups.get(name)?.variables ?? new Map<string, AnsibleValue>();
   return {
-    groupsOf: (host) => listAllGroups(host).filter((name) => name !== "ungrouped"),
-    variablesOf: (host) => {
+    listHostGroups: (host) => listAllGroups(host).filter((name) => name !== "ungrouped"),
+    getHostVariables: (host) => {
       const ordered = [...listAllGroups(host)].sort(
         (one, other) =>
           (depths.get(one) ?? 1) - (depths.get(other) ?? 1) ||

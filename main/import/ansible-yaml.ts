@@ -37,7 +37,7 @@ export function readAnsibleYaml(text: string, file: string, inventory = createAn
     addProblem(inventory, { file, line: null }, "import/yaml-plugin");
   else
     for (const { key, keyNode, value } of groups)
-      if (key === null) addProblem(inventory, yaml.positionOf(keyNode), "import/yaml-key-no-text");
+      if (key === null) addProblem(inventory, yaml.getNodePosition(keyNode), "import/yaml-key-no-text");
       else readGroup(inventory, yaml, key, value, keyNode, 0);
   return inventory;
 }
@@ -54,7 +54,7 @@ function readGroup(
   depth: number,
 ): string | null {
   // Every visit counts against the budget, because YAML aliases can repeat the same group under many parents.
-  const at = yaml.positionOf(keyNode);
+  const at = yaml.getNodePosition(keyNode);
   inventory.budget.spend(budgetCostPerGroup, at);
   const sections = yaml.entries(body);
   const isEmpty = isNullNode(yaml, body);
@@ -67,10 +67,13 @@ function readGroup(
     if (isNullNode(yaml, value)) continue;
     const entries = yaml.entries(value) ?? readSingleName(yaml, value, key);
     if (entries === null || (key !== "vars" && key !== "children" && key !== "hosts"))
-      addProblem(inventory, yaml.positionOf(sectionKey), "import/yaml-section", { section: key ?? "?", group: name });
+      addProblem(inventory, yaml.getNodePosition(sectionKey), "import/yaml-section", {
+        section: key ?? "?",
+        group: name,
+      });
     else
       for (const entry of entries) {
-        if (entry.key === null) addProblem(inventory, yaml.positionOf(entry.keyNode), "import/yaml-key-no-text");
+        if (entry.key === null) addProblem(inventory, yaml.getNodePosition(entry.keyNode), "import/yaml-key-no-text");
         else if (key === "vars") setGroupVariable(inventory, name, entry.key, yaml.value(entry.value), at);
         else if (key === "hosts") readHost(inventory, yaml, name, entry.key, entry.value, entry.keyNode);
         else readChild(inventory, yaml, name, { ...entry, key: entry.key }, depth);
@@ -104,7 +107,7 @@ function readChild(
 ): void {
   const child = readGroup(inventory, yaml, key, value, keyNode, depth + 1);
   if (child !== null && !addChildGroup(inventory, group, child))
-    addProblem(inventory, yaml.positionOf(keyNode), "import/group-in-itself", { group, child });
+    addProblem(inventory, yaml.getNodePosition(keyNode), "import/group-in-itself", { group, child });
 }
 
 function readHost(
@@ -115,7 +118,7 @@ function readHost(
   body: unknown,
   keyNode: unknown,
 ): void {
-  const at = yaml.positionOf(keyNode);
+  const at = yaml.getNodePosition(keyNode);
   const found = expandHostPattern(written);
   const entries = isNullNode(yaml, body) ? [] : yaml.entries(body);
   if (found === null) addProblem(inventory, at, "import/host-pattern-broken", { pattern: written });

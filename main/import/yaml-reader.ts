@@ -17,7 +17,7 @@ import type { ImportBudget } from "./budget";
 /** A parsed Ansible YAML file, with the position and value of each node. Vault-encrypted values are not decrypted. */
 export interface YamlFile {
   readonly root: Node | null;
-  readonly positionOf: (node: unknown) => FilePosition;
+  readonly getNodePosition: (node: unknown) => FilePosition;
   /**
    * Returns the entries of a mapping, with `<<` merges applied. The last duplicate key wins. Returns null if the node
    * is not a mapping.
@@ -83,16 +83,16 @@ export function readYaml(text: string, file: string, budget: ImportBudget): Yaml
     return createImportProblem({ file, line: first.linePos?.[0].line ?? null }, "import/yaml-broken", {
       problem: yamlErrorMessageCodes[first.code],
     });
-  const positionOf = (node: unknown): FilePosition => {
+  const getNodePosition = (node: unknown): FilePosition => {
     const start = (node as Node | null)?.range?.[0];
     return { file, line: start === undefined ? null : lines.linePos(start).line };
   };
-  const nodes: YamlContext = { targets: mapAliasTargets(document), known: new Map(), positionOf, budget };
+  const nodes: YamlContext = { targets: mapAliasTargets(document), known: new Map(), getNodePosition, budget };
   return {
     root: document.contents as Node | null,
-    positionOf,
+    getNodePosition,
     entries: (node) => listMappingEntries(nodes, node),
-    value: (node) => toAnsibleValue(resolveAlias(nodes, node), positionOf(node)),
+    value: (node) => toAnsibleValue(resolveAlias(nodes, node), getNodePosition(node)),
   };
 }
 
@@ -103,7 +103,7 @@ interface YamlContext {
   readonly targets: ReadonlyMap<unknown, Node>;
   /** Caches the entries of each mapping, because aliases may refer to the same mapping thousands of times. */
   readonly known: Map<unknown, readonly YamlEntry[] | null>;
-  readonly positionOf: (node: unknown) => FilePosition;
+  readonly getNodePosition: (node: unknown) => FilePosition;
   readonly budget: ImportBudget;
 }
 
@@ -145,7 +145,7 @@ function listMappingEntries(nodes: YamlContext, written: unknown): readonly Yaml
     const name = getKeyText(key);
     if (name !== "<<") found.set(name ?? key, { key: name, keyNode: key, value });
   }
-  nodes.budget.spend(found.size, nodes.positionOf(node));
+  nodes.budget.spend(found.size, nodes.getNodePosition(node));
   const entries = [...found.values()];
   nodes.known.set(node, entries);
   return entries;
@@ -156,7 +156,7 @@ function listMergedEntries(nodes: YamlContext, value: unknown): readonly YamlEnt
   const merged = isMap(node)
     ? (listMappingEntries(nodes, node) ?? [])
     : (node?.items ?? []).flatMap((one) => listMappingEntries(nodes, one) ?? []);
-  nodes.budget.spend(merged.length, nodes.positionOf(value));
+  nodes.budget.spend(merged.length, nodes.getNodePosition(value));
   return merged;
 }
 

@@ -5,7 +5,7 @@ import { buildTimeRangeQuery, buildLogSliceQuery, type LogQuery, type LogSlice }
 export interface EarlierLinesDeps {
   /** Runs a log query. Resolves to null if the query fails. */
   readonly answerOf: <T>(ask: LogQuery<T>) => Promise<T | null>;
-  readonly linesOf: (text: string) => readonly LogLine[];
+  readonly parseLogText: (text: string) => readonly LogLine[];
   readonly lineCount: number;
   /** How far the host's clock is ahead of this computer's. */
   readonly clockOffsetMs: number;
@@ -29,7 +29,7 @@ export async function readEarlierLines(
       : await bisectLogFile(deps, atMs, (from, bytes) =>
           deps.answerOf(buildLogSliceQuery(source, hostMs, from, bytes)),
         );
-  const lines = deps.linesOf(text ?? "");
+  const lines = deps.parseLogText(text ?? "");
   const index = lines.findLastIndex(({ at }) => at !== null && at <= atMs);
   const from = Math.max(0, index - Math.floor(deps.lineCount / 2));
   return lines.slice(from, from + deps.lineCount);
@@ -40,7 +40,7 @@ export async function readEarlierLines(
  * timestamp format. A 1 GB file takes 16 short reads.
  */
 async function bisectLogFile(
-  { linesOf }: EarlierLinesDeps,
+  { parseLogText }: EarlierLinesDeps,
   atMs: number,
   read: (from: number, bytes: number) => Promise<LogSlice | null>,
 ): Promise<string | undefined> {
@@ -51,7 +51,7 @@ async function bisectLogFile(
     const middle = Math.floor((low + high) / 2);
     const sample = await read(middle, sampleBytes);
     if (sample === null) return undefined;
-    const at = linesOf(sample.text).find((line) => line.at !== null)?.at ?? Infinity;
+    const at = parseLogText(sample.text).find((line) => line.at !== null)?.at ?? Infinity;
     [low, high] = at <= atMs ? [middle, high] : [low, middle];
   }
   return (await read(Math.max(0, low - aroundBytes), 2 * aroundBytes))?.text;

@@ -20,7 +20,10 @@ import { readEarlierLines } from "./read-earlier";
 
 export interface ReadLogsDeps {
   readonly access: SshAccess;
-  readonly siteOf: (engine: { readonly settings: SettingFields }, member: Member) => MemberConfig<SettingFields>;
+  readonly resolveMemberConfig: (
+    engine: { readonly settings: SettingFields },
+    member: Member,
+  ) => MemberConfig<SettingFields>;
   /** Returns how far a host's clock is ahead of this computer's, or null if unknown. */
   readonly clockOffsetMs: (node: string) => number | null;
   readonly nowMs: () => number;
@@ -67,7 +70,7 @@ export async function readLogs(
   const reads = await engine.open((opened) =>
     Promise.all(
       members.map(async (member) => {
-        const memberConfig = context.siteOf(opened, member);
+        const memberConfig = context.resolveMemberConfig(opened, member);
         if (after === undefined) {
           const end = await readTail(context, opened.logs, memberConfig);
           return atMs === undefined ? end : addEarlierLines(context, opened.logs, memberConfig, end, atMs);
@@ -168,7 +171,7 @@ async function addEarlierLines(
         );
         return "failure" in answer ? null : answer.value;
       },
-      linesOf: (text) => parseLogLines(text, logs, origin),
+      parseLogText: (text) => parseLogLines(text, logs, origin),
       lineCount: context.lineCount,
       clockOffsetMs: origin.clockOffsetMs ?? 0,
     },

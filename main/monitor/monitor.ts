@@ -60,11 +60,11 @@ export interface MonitorDeps {
   readonly clock: Clock;
   readonly access: SshAccess;
   readonly take: ProbeRunner;
-  readonly engineOf: (cluster: Cluster) => AnyEngine;
+  readonly getEngineForCluster: (cluster: Cluster) => AnyEngine;
   /** The engine that monitors the hosts of every cluster. */
   readonly host: AnyEngine;
   /** Loads the stored history of a cluster's metrics. Never rejects. */
-  readonly pastFigures: (clusterId: string, shown: () => ClusterMetrics) => Promise<MetricBaselines>;
+  readonly loadPastMetrics: (clusterId: string, shown: () => ClusterMetrics) => Promise<MetricBaselines>;
   /** Returns the hosts that are currently in maintenance. */
   readonly inMaintenance: () => MaintenanceByHost;
   readonly pauseMs: () => number;
@@ -110,7 +110,7 @@ const maxPollSlotHoldMs = 5_000;
 export function createMonitor(options: MonitorDeps): Monitor {
   const limiter = createLimiter(maxConcurrentPolls);
   const runInSlot = (turn: () => Promise<void>): Promise<void> => limiter.run(turn, maxPollSlotHoldMs);
-  const inLine: typeof runInSlot = (turn) => options.beginsAfter?.then(() => runInSlot(turn)) ?? runInSlot(turn);
+  const runLimited: typeof runInSlot = (turn) => options.beginsAfter?.then(() => runInSlot(turn)) ?? runInSlot(turn);
   const watched = new Map<string, MonitoredCluster>();
   const deps = {
     ...options,
@@ -179,7 +179,7 @@ export function createMonitor(options: MonitorDeps): Monitor {
       if (!isWatched()) return;
       deps.announce(entry.assessment, begunAt);
       if (!deps.watch) return;
-      listChecks ??= prepareLivenessChecks(deps, deps.engineOf(cluster), cluster.members);
+      listChecks ??= prepareLivenessChecks(deps, deps.getEngineForCluster(cluster), cluster.members);
       liveness.arm(cluster.clusterId, listChecks(taken));
       for (const node of entry.uncheckedNodes) liveness.checkNow(cluster.clusterId, node);
     };
@@ -196,7 +196,7 @@ export function createMonitor(options: MonitorDeps): Monitor {
           // down for fleet size.
           return assessment === null || isConnecting(assessment) ? deps.pauseMs() : pauses()[getUrgency(entry)];
         },
-        inLine,
+        runLimited,
         // An error in one cluster must not crash the core. Errors from a removed cluster are expected, because its
         // connections were closed.
         failed: (error) => void (isWatched() && logMonitorError(cluster.name, error)),
@@ -311,7 +311,7 @@ function createPollCycle(
   onObserved: (seen: GatheredReadings<never, never>) => void,
 ): () => Promise<PollResult> {
   const hosts = cluster.nodes.map((node) => ({ member: "host", node: node.node, settings: {} }));
-  return deps.engineOf(cluster).open((engine) =>
+  return deps.getEngineForCluster(cluster).open((engine) =>
     deps.host.open((host) => {
       let previous: {
         engine: GatheredReadings<never, never>;
@@ -329,7 +329,7 @@ function createPollCycle(
         const [[seen, hostsSeen]] = await Promise.all([gathering, deps.peers.run(gathering)]);
         onObserved(seen as never);
         if (deps.watch) deps.peers.note(engine.peerLinks?.(engine.snapshot(seen.members)) ?? []);
-        const storedHistory = await deps.pastFigures(cluster.clusterId, () => ({
+        const storedHistory = await deps.loadPastMetrics(cluster.clusterId, () => ({
           members: engine.members(engine.snapshot(seen.members)),
           nodes: host.members(host.snapshot(hostsSeen.members)),
         }));
@@ -347,7 +347,7 @@ function createPollCycle(
           transports: new Map(cluster.nodes.map(({ node }) => [node, deps.access.node(node).transport()])),
           evidence: [...taken.values()].map((one) => one.reading.evidence),
           previous: previous?.assessment ?? null,
-          looksTwice: true,
+          confirmsCriticalFindings: true,
           isUpstreamLost: deps.peers.verdict() === "confirmed",
           cycle: count,
           takenAt: deps.clock.nowMs(),

@@ -19,9 +19,9 @@ export function createPollScheduler(deps: {
   readonly turn: () => Promise<void>;
   readonly failed: (error: unknown) => void;
   /** The concurrency limiter for scheduled polls. If omitted, there is no limit. */
-  readonly inLine?: (turn: () => Promise<void>) => Promise<void>;
+  readonly runLimited?: (turn: () => Promise<void>) => Promise<void>;
 }): PollScheduler {
-  const inLine = deps.inLine ?? ((turn) => turn());
+  const runLimited = deps.runLimited ?? ((turn) => turn());
   let timer: NodeJS.Timeout | null = null;
   /** Identifies the queued poll. A poll that is requested in the meantime replaces it. */
   let queuedToken: object | null = null;
@@ -39,7 +39,7 @@ export function createPollScheduler(deps: {
     // A poll is already queued, and queuing it again would lose its position.
     if (queuedToken !== null) return;
     const own = (queuedToken = {});
-    void inLine(async () => {
+    void runLimited(async () => {
       if (queuedToken === own) await now();
     }).catch(deps.failed);
   }

@@ -46,7 +46,7 @@ export interface ProbeRunnerDeps {
   readonly clock: Clock;
   readonly wire: ServiceClient;
   /** The maximum size of the raw response to keep. The test recorder keeps all of it. */
-  readonly keptRawBytes?: number;
+  readonly maxStoredRawBytes?: number;
 }
 
 export function createProbeRunner(deps: ProbeRunnerDeps): ProbeRunner {
@@ -171,7 +171,7 @@ async function runProbe(
     };
   }
   const reading = parseProbeResponse(probe, raw, (outcome) => evidence(outcome, raw));
-  return { reading, raw: raw.slice(0, deps.keptRawBytes ?? defaultMaxRawBytes) };
+  return { reading, raw: raw.slice(0, deps.maxStoredRawBytes ?? defaultMaxRawBytes) };
 }
 
 /** Parses a raw response with the probe's parser and returns the reading. */

@@ -61,7 +61,7 @@ export interface Runner {
    * Waits a few seconds at most for finished runs to release their leases. Otherwise other Evenkeel instances would be
    * blocked for a minute.
    */
-  givenBack(): Promise<void>;
+  waitForLeaseRelease(): Promise<void>;
   /** Requests that no further steps are sent. The step in progress is still verified as usual. */
   stop(runId: string): RunRecord;
   /** Resolves an in-doubt run, based only on fresh evidence from the cluster. */
@@ -90,7 +90,7 @@ export interface Runner {
    * Rolls back the runs that were interrupted between two steps when the app exited, if their plans approved a rollback
    * and their leases are still held.
    */
-  takeUpLeft(): Promise<void>;
+  rollBackInterruptedRuns(): Promise<void>;
   /** Discards all pending plans, because their assumptions may no longer be true. */
   dropPlans(): void;
 }
@@ -100,7 +100,7 @@ const maxPendingPlans = 50;
 export function createRunner(deps: RunnerDeps): Runner {
   const plans = new Map<string, PendingPlan>();
   const runStore = openRunStore(deps);
-  const { left, barred, rawRunsOf, runsOf, write, runNamed, openRun } = runStore;
+  const { left, barred, listRawRuns, listClusterRuns, write, getRunById, openRun } = runStore;
   const { resolve, told, hostIsBack } = createInDoubtResolver(deps, runStore);
   const executor = createRunExecutor(deps, runStore, told);
 
@@ -125,7 +125,7 @@ export function createRunner(deps: RunnerDeps): Runner {
     const [rival, answer] = await Promise.all([
       executor.findRival(cluster, planRequest.action),
       draftAndStore((restsOn) =>
-        draftPlan(deps, getCurrentCluster(cluster), planRequest, rawRunsOf(clusterId), restsOn),
+        draftPlan(deps, getCurrentCluster(cluster), planRequest, listRawRuns(clusterId), restsOn),
       ),
     ]);
     // Report another instance's run first, because it probably explains the cluster's current state.
@@ -145,7 +145,7 @@ export function createRunner(deps: RunnerDeps): Runner {
     assertCanRecover(clusterId);
     assertPlanConfirmed(pending.draft, confirmed, deps.clock.nowMs());
     if (executor.isBusy(clusterId)) throw new RecoveryError("refused", createMessage("recovery/another-run"));
-    const others = rawRunsOf(clusterId).filter(({ runId }) => runId !== plan.undoes);
+    const others = listRawRuns(clusterId).filter(({ runId }) => runId !== plan.undoes);
     const runBlocker =
       plan.fencesFor === undefined
         ? findRunBlocker(others, deps.clock.nowMs())
@@ -169,7 +169,7 @@ export function createRunner(deps: RunnerDeps): Runner {
       const run = write(
         plan.undoes === null
           ? { ...createRunRecord(deps, fresh, runId, by), lease: lease.reach, leaseId: lease.id }
-          : appendUndoSteps(deps, runNamed(runId), fresh, lease, by.reason),
+          : appendUndoSteps(deps, getRunById(runId), fresh, lease, by.reason),
       );
       executor.start(fresh, run, lease, plan.undoes !== null);
       return run;
@@ -185,7 +185,7 @@ export function createRunner(deps: RunnerDeps): Runner {
     mayPowerOff?: string,
   ): Message | null {
     if (fencesFor !== undefined) return null;
-    const recentRunCount = listRecentRuns(rawRunsOf(clusterId), action, target, deps.clock.nowMs()).length;
+    const recentRunCount = listRecentRuns(listRawRuns(clusterId), action, target, deps.clock.nowMs()).length;
     const isRiskAccepted = risk !== "R3" || (mayPowerOff !== undefined && powersOff === mayPowerOff);
     return !isRiskAccepted || recentRunCount >= dailyRunThreshold
       ? createMessage("recovery/for-a-person", { action, target })
@@ -207,22 +207,22 @@ export function createRunner(deps: RunnerDeps): Runner {
       plan(cluster, { action, target, command, options, leftOut: [] }),
     rehearse: (...request) => rehearse(deps, ...request),
     planRest: async (runId) => {
-      const run = runNamed(runId);
-      const rest = buildResumeRequest(run, rawRunsOf(run.clusterId));
+      const run = getRunById(runId);
+      const rest = buildResumeRequest(run, listRawRuns(run.clusterId));
       return "code" in rest ? { state: "refused", objections: [rest] } : plan(getRunCluster(deps, run), rest);
     },
     planDeferredFence: async (runId, member) => {
-      const run = runNamed(runId);
+      const run = getRunById(runId);
       const action = run.deferredFences?.find((fence) => fence.member === member)?.action;
       if (action === undefined)
         return { state: "refused", objections: [createMessage("recovery/target-unknown", { target: member })] };
       return plan(getRunCluster(deps, run), { action, target: member, command: "", leftOut: [], fencesFor: runId });
     },
     planUndo: async (runId) => {
-      const { clusterId } = getRunCluster(deps, runNamed(runId));
+      const { clusterId } = getRunCluster(deps, getRunById(runId));
       assertCanRecover(clusterId);
       return draftAndStore((restsOn) =>
-        draftUndo(deps, getRunCluster(deps, runNamed(runId)), runNamed(runId), rawRunsOf(clusterId), restsOn),
+        draftUndo(deps, getRunCluster(deps, getRunById(runId)), getRunById(runId), listRawRuns(clusterId), restsOn),
       );
     },
     approve: (planId, fingerprint, typed, reason) => approve(planId, { fingerprint, typed }, { reason }),
@@ -235,24 +235,24 @@ export function createRunner(deps: RunnerDeps): Runner {
       return approve(planId, { fingerprint, typed }, { reason, isAutomatic: true }, mayStillBegin);
     },
     ended: executor.ended,
-    givenBack: executor.givenBack,
+    waitForLeaseRelease: executor.waitForLeaseRelease,
     stop: executor.stop,
     resolve: (runId) => resolve(runId, [createOperatorEvent(deps, "settle-asked", "")]),
     hostIsBack,
     acknowledge: (runId, note) => {
-      const run = runNamed(runId);
+      const run = getRunById(runId);
       if (barred !== null) throw new RecoveryError("refused", barred);
       if (run.endedAt === null) throw new RecoveryError("refused", createMessage("recovery/not-ended"));
       const acts = [...run.acts, createOperatorEvent(deps, "acknowledged", note)];
       return write({ ...run, needsAcknowledgement: false, acknowledgement: note, acts });
     },
-    runs: runsOf,
+    runs: listClusterRuns,
     openRun,
     isUnderWay: (clusterId) => executor.isBusy(clusterId) || openRun(clusterId) !== null,
     barred: () => barred,
     journalHead: () => deps.journal.head(),
     journalProblem: () => deps.journal.problem(),
-    takeUpLeft: async () => {
+    rollBackInterruptedRuns: async () => {
       if (barred === null)
         await Promise.all(
           left.filter(({ steps }) => steps.some(({ step }) => step.takesBack)).map(executor.resumeInterruptedRun),

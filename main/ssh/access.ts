@@ -239,7 +239,7 @@ export interface NodeAccess {
    */
   cancel(id: string): Promise<DurableState>;
   /** Ensures that the node can store command records. Rejects with SshError if it cannot, or if it is unreachable. */
-  provideRoom(): Promise<void>;
+  ensureRecordSpace(): Promise<void>;
   /** Acquires, renews or releases the node's lease. Rejects with SshError if no response is received. */
   lease(ask: LeaseRequest): Promise<LeaseState>;
   /**

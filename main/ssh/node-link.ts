@@ -210,7 +210,7 @@ export function createNodeLink(deps: NodeLinkDeps): NodeLink {
       shown: (command) => buildCommandLine(command, requireSessionInfo()),
       run: (command, limits) => commands.run(getConnection, command, limits),
       runDurably: (id, command, limits, held) => commands.runDurably(getConnection, id, command, limits, held),
-      provideRoom: () => commands.ensureRecordDirectory(getConnection),
+      ensureRecordSpace: () => commands.ensureRecordDirectory(getConnection),
       lease: (result) => commands.sendLeaseRequest(getConnection, result),
       reattach: (id) => commands.queryDurableCommand(getConnection, "report", id),
       withdraw: (id) => commands.queryDurableCommand(getConnection, "withdraw", id),

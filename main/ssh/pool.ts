@@ -56,7 +56,7 @@ const maxConcurrentLogins = 32;
  */
 const maxLoginSlotMs = 400;
 
-type ConnectAttempt = (gateOf: (hop: ResolvedLogin) => Limiter) => Promise<SshConnection>;
+type ConnectAttempt = (getLoginLimiter: (hop: ResolvedLogin) => Limiter) => Promise<SshConnection>;
 
 /**
  * Creates the SSH connection pool. Each node has one connection, opened on first use. Logins are throttled so that
@@ -131,7 +131,8 @@ export function createSshAccess(deps: SshAccessDeps): SshAccess {
     switch (choice.kind) {
       case "built-in": {
         const isLeaving = canFallBackToSystemSsh(choice) && deps.systemSsh !== undefined;
-        return (gateOf) => connect(resolved, { ...deps, secrets, gateOf, unwanted, isLeaving, hostCount: links.size });
+        return (getLoginLimiter) =>
+          connect(resolved, { ...deps, secrets, getLoginLimiter, unwanted, isLeaving, hostCount: links.size });
       }
       case "system":
         return (gate) => {

@@ -40,7 +40,7 @@ export interface SessionSecrets {
    */
   passphraseTurn(identityFile: string): Promise<() => void>;
   /** Returns the cached passphrase of a key file. It is used for the system ssh client, which decrypts keys itself. */
-  passphraseOf(identityFile: string): string | null;
+  getCachedPassphrase(identityFile: string): string | null;
   keepPassphrase(identityFile: string, passphrase: string): void;
   /** Waits until no other login is trying a password for this account. The caller must call `done`. */
   turn(user: string, host: string): Promise<{ read(): PasswordAttemptState; done(): void }>;
@@ -120,7 +120,7 @@ export function createSessionSecrets(nowMs: () => number = () => performance.now
       await before;
       return done;
     },
-    passphraseOf: (identityFile) => passphrases.get(identityFile)?.toString("utf8") ?? null,
+    getCachedPassphrase: (identityFile) => passphrases.get(identityFile)?.toString("utf8") ?? null,
     keepPassphrase: (identityFile, passphrase) => {
       passphrases.set(identityFile, Buffer.from(passphrase, "utf8"));
     },

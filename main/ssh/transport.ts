@@ -125,7 +125,7 @@ export function selectTransport(login: Login, { host, needsSystemSsh: need }: Re
  * is missing, but not if the route, host key check or key exchange would differ from the config.
  */
 export function isOptionalNeed(need: SystemSshRequirement): boolean {
-  return need.kind === "setting" ? need.hasOtherWays : need.kind !== "certificates";
+  return need.kind === "setting" ? need.hasOtherAuthMethods : need.kind !== "certificates";
 }
 
 /** Returns the first need that rules out the built-in client. If there is none, returns the first need of any kind. */

@@ -38,8 +38,8 @@ export function openAuditLog<T>(path: string, schema: z.ZodType<T>): AuditLog<T>
       throw new StoreError("audit-unknown-record", { path, line });
     }
     const tail = bytes.subarray(completeLines.length);
-    const damagedLine = chain.damagedLine ?? (isTornWrite(tail, chain.head) ? null : chain.records.length + 1);
-    if (damagedLine !== null) throw new StoreError("audit-damaged", { path, line: damagedLine });
+    const corruptLine = chain.corruptLine ?? (isTornWrite(tail, chain.head) ? null : chain.records.length + 1);
+    if (corruptLine !== null) throw new StoreError("audit-damaged", { path, line: corruptLine });
     return { ...chain, wholeBytes: completeLines.length, tornBytes: tail.length };
   };
   return {
@@ -73,7 +73,7 @@ interface Chain<T> {
 }
 
 interface VerificationResult<T> extends Omit<Chain<T>, "wholeBytes" | "tornBytes"> {
-  readonly damagedLine: number | null;
+  readonly corruptLine: number | null;
   /** The first intact line that this version cannot read. */
   readonly unknown: { readonly line: number; readonly format: number } | null;
 }
@@ -84,14 +84,14 @@ export function verifyAuditLog<T>(text: string, schema: z.ZodType<T>): Verificat
   let head = chainStart;
   for (const [index, line] of text.split("\n").slice(0, -1).entries()) {
     const body = parseLine(line, head);
-    if (body === null) return { records, head, damagedLine: index + 1, unknown: null };
+    if (body === null) return { records, head, corruptLine: index + 1, unknown: null };
     const format = readFormatVersion(body);
     const record = format > currentFormatVersion ? null : parseKnownKeys(schema, body.record);
-    if (record === null) return { records, head, damagedLine: null, unknown: { line: index + 1, format } };
+    if (record === null) return { records, head, corruptLine: null, unknown: { line: index + 1, format } };
     head = line.slice(0, 64);
     records.push(record.value);
   }
-  return { records, head, damagedLine: null, unknown: null };
+  return { records, head, corruptLine: null, unknown: null };
 }
 
 /** Parses one line. Returns null if it is not a JSON object, or its digest or its link to the previous line is wrong. */

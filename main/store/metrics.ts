@@ -89,9 +89,9 @@ interface OpenDatabase {
   readonly addToStep: StatementSyncInstance;
   readonly readSteps: StatementSyncInstance;
   readonly readDays: StatementSyncInstance;
-  readonly hoursOf: ReturnType<typeof createHourlyReader>;
-  readonly makeRoom: ReturnType<typeof createMetricPruner>;
-  readonly longGone: ExpiredSeries;
+  readonly readHourlyMetrics: ReturnType<typeof createHourlyReader>;
+  readonly pruneMetrics: ReturnType<typeof createMetricPruner>;
+  readonly expiredSeries: ExpiredSeries;
 }
 
 /**
@@ -142,7 +142,7 @@ export function createMetricHistoryStore(deps: MetricHistoryDeps): MetricHistory
     const batch = buffered;
     buffered = new Map();
     await withDatabase((store) => {
-      store.makeRoom(Math.ceil(batch.size / pointsPerPrunedSeries), deps.nowMs());
+      store.pruneMetrics(Math.ceil(batch.size / pointsPerPrunedSeries), deps.nowMs());
       writeAll(store, [...batch.values()]);
       problem = null;
     });
@@ -185,7 +185,7 @@ export function createMetricHistoryStore(deps: MetricHistoryDeps): MetricHistory
           runInTransaction(store.database, () => {
             for (const name of series.slice(from, from + readBatchSize)) {
               const known = store.findSeries.get(clusterId, name) as { id: number } | undefined;
-              if (known !== undefined) found.set(name, store.hoursOf(known.id, nowMs));
+              if (known !== undefined) found.set(name, store.readHourlyMetrics(known.id, nowMs));
             }
           }),
         );
@@ -261,9 +261,9 @@ function prepare(database: DatabaseSyncInstance, { nowMs, maxBytes }: MetricHist
       `SELECT CAST((?1 - at) / ${dayMs} AS INTEGER) AS daysAgo, avg(total / count) AS mean, count(*) AS steps
        FROM step WHERE series = ?2 AND ring = 2 AND at <= ?1 GROUP BY daysAgo`,
     ),
-    hoursOf: createHourlyReader(database),
-    makeRoom: createMetricPruner(database, maxBytes),
-    longGone: findExpiredSeries(database, nowMs()),
+    readHourlyMetrics: createHourlyReader(database),
+    pruneMetrics: createMetricPruner(database, maxBytes),
+    expiredSeries: findExpiredSeries(database, nowMs()),
   };
 }
 
@@ -335,16 +335,16 @@ function writeSamples(store: OpenDatabase, points: readonly BufferedSample[]): v
 }
 
 /** Deletes a batch of expired series, whose members or metrics no longer exist, to free space. */
-function deleteExpiredSeries({ database, longGone }: OpenDatabase): void {
-  const ids = [...longGone.ids].slice(0, expiryBatchSize);
+function deleteExpiredSeries({ database, expiredSeries }: OpenDatabase): void {
+  const ids = [...expiredSeries.ids].slice(0, expiryBatchSize);
   if (ids.length === 0) return;
   runInTransaction(database, () => {
     // Check the timestamp again, because another process may have updated the series.
     const dropSeries = database.prepare("DELETE FROM series WHERE id = ? AND newest < ?");
     const dropSteps = database.prepare("DELETE FROM step WHERE series = ?");
-    for (const id of ids) if (dropSeries.run(id, longGone.beforeMs).changes > 0) dropSteps.run(id);
+    for (const id of ids) if (dropSeries.run(id, expiredSeries.beforeMs).changes > 0) dropSteps.run(id);
   });
-  for (const id of ids) longGone.ids.delete(id);
+  for (const id of ids) expiredSeries.ids.delete(id);
 }
 
 /** Returns the ID of a series, creating the series if necessary, and updates the time at which it was last seen. */
@@ -353,7 +353,7 @@ function touchSeries(store: OpenDatabase, { clusterId, series, atMs }: BufferedS
   const id = found?.id ?? Number(store.addSeries.run(clusterId, series).lastInsertRowid);
   const newest = floorToStep(atMs, rings[2].stepMs);
   if (newest > (found?.newest ?? -Infinity)) store.seeSeries.run(newest, id);
-  store.longGone.ids.delete(id);
+  store.expiredSeries.ids.delete(id);
   return id;
 }
 

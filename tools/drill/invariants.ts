@@ -14,7 +14,7 @@ export interface Announcements {
 const roundTripMs = 3_000;
 
 /** Lists the writes that one server acknowledged between two writes that another acknowledged in quick succession. */
-export function listInterleavedWrites(writes: readonly AcknowledgedWrite[]): readonly AcknowledgedWrite[] {
+function listInterleavedWrites(writes: readonly AcknowledgedWrite[]): readonly AcknowledgedWrite[] {
   return writes.filter((write, at) => {
     const before = writes.slice(0, at).findLast((one) => one.host !== write.host && one.acknowledgedAt < write.sentAt);
     const after = writes.slice(at + 1).find((one) => one.host === before?.host && one.sentAt > write.acknowledgedAt);
@@ -26,7 +26,7 @@ export function listInterleavedWrites(writes: readonly AcknowledgedWrite[]): rea
  * Lists the acknowledged writes that the leader does not have, without those whose loss was announced. A write counts
  * as unreplicated only if all that its server acknowledged after it, until another server took over, is lost too.
  */
-export function listUnannouncedLosses(
+function listUnannouncedLosses(
   writes: readonly AcknowledgedWrite[],
   storedIds: ReadonlySet<number>,
   { anyLossAtMs, unsentOn, twoLeaders }: Announcements,

@@ -225,9 +225,9 @@ async function buildRecordedPlan(
           takenAt: clock.nowMs(),
         }),
     },
-    engineOf: () => getCaseEngine(clusterId),
+    getEngineForCluster: () => getCaseEngine(clusterId),
     clock,
-    trust: { doubt: () => null, count: () => 0, wasAwaySince: () => false },
+    trust: { doubt: () => null, count: () => 0, wasSuspendedSince: () => false },
   };
   const drafted = await draftPlan(
     planningDeps,

@@ -15,7 +15,7 @@ import { buildMemberConfig } from "../../main/monitor/gather";
 import { caseExtension, casesRoot, readSections, writeSections, type Sections } from "./case-file";
 
 /** One recorded poll of a cluster. The recorder writes it from a real cluster; nobody edits it by hand. */
-export const caseSchema = z.object({
+const caseSchema = z.object({
   engine: z.string(),
   /** A one-sentence description of what was done to the cluster. */
   what: z.string(),

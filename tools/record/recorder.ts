@@ -87,7 +87,7 @@ function openProbeClient(sshConfigPath: string, databasePassword: string | null)
   );
   return {
     access,
-    take: createProbeRunner({ clock, wire, keptRawBytes: Number.MAX_SAFE_INTEGER }),
+    take: createProbeRunner({ clock, wire, maxStoredRawBytes: Number.MAX_SAFE_INTEGER }),
     close: async () => {
       wire.close();
       await access.close();

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 
 /** `npm run test:all` sets this. Property tests then run at full length, from a new seed each time. */
-export const isLongRun = process.env.EVENKEEL_LONG_RUNS === "true";
+const isLongRun = process.env.EVENKEEL_LONG_RUNS === "true";
 
 /** Chooses the length of a simulation or property test: `short` in `npm test`, `long` in `npm run test:all`. */
 export function chooseLength<T>(lengths: { readonly short: T; readonly long: T }): T {

@@ -3,7 +3,7 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 
 /** Returns the matching test files as paths relative to the repository root, with forward slashes. */
-export function findTestFiles(pattern: RegExp): readonly string[] {
+function findTestFiles(pattern: RegExp): readonly string[] {
   return readdirSync("test", { withFileTypes: true })
     .filter(({ name }) => name !== "recordings")
     .flatMap((entry) =>
@@ -32,7 +32,7 @@ export function readWithHelpers(file: string, seen = new Set<string>()): string 
   return [source, ...helpers.map((helper) => readWithHelpers(helper, seen))].join("\n");
 }
 
-export function startsLab(file: string): boolean {
+function startsLab(file: string): boolean {
   return /\bstartLab\(/.test(readWithHelpers(file));
 }
 

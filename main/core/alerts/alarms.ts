@@ -40,7 +40,7 @@ interface AlarmState {
   readonly notifiedCodes: readonly string[];
   /** The time of the first poll that no longer showed the problem, or null while the problem is present. */
   readonly goneAt: number | null;
-  readonly betterLooks: number;
+  readonly improvedPollCount: number;
 }
 
 /**
@@ -77,7 +77,7 @@ function computeNextAlarmState(
   const reached = nodes.filter(({ reachability }) => reachability.state === "reachable").length;
   const feared = findPossibleOutage(findings);
   const codes = findings.filter((one) => one.level === "critical" || one === feared).map(({ code }) => code);
-  const seen = { codes, reached, goneAt: null, betterLooks: 0 };
+  const seen = { codes, reached, goneAt: null, improvedPollCount: 0 };
   const trouble = getAlarmSeverity(assessment);
   const isNew = last === null || takenAt - (last.goneAt ?? takenAt) > newIncidentAfterMs;
   const earlierCodes = isNew ? [] : last.notifiedCodes;
@@ -90,12 +90,12 @@ function computeNextAlarmState(
   if (last === null) return { next: null, kind: null };
   if (trouble !== null) return { next: { ...last, ...seen }, kind: null };
   const isUnconfirmed = findings.some((one) => one === feared || (one.mayBeCritical && last.codes.includes(one.code)));
-  if (isUnconfirmed) return { next: { ...last, betterLooks: 0 }, kind: null };
+  if (isUnconfirmed) return { next: { ...last, improvedPollCount: 0 }, kind: null };
   // A problem does not count as resolved just because the host that reported it became unreachable.
   const isBetter = level !== "unknown" && reached >= last.reached;
-  const betterLooks = isBetter ? last.betterLooks + 1 : 0;
-  if (betterLooks >= pollsToClearAlarm) return { next: null, kind: `${last.trouble}-over` };
-  return { next: { ...last, goneAt: last.goneAt ?? takenAt, betterLooks }, kind: null };
+  const improvedPollCount = isBetter ? last.improvedPollCount + 1 : 0;
+  if (improvedPollCount >= pollsToClearAlarm) return { next: null, kind: `${last.trouble}-over` };
+  return { next: { ...last, goneAt: last.goneAt ?? takenAt, improvedPollCount }, kind: null };
 }
 
 function getAlarmSeverity({ level, findings, takenAt }: Assessment): AlarmSeverity | null {

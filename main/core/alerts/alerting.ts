@@ -49,7 +49,7 @@ export function startAlerting(deps: AlertingDeps): Alerting {
   const locate = (file: string): string => join(core.userDataDirectory, file);
   const channels = openDocument<Channel[]>(locate("alert-channels.json"), z.array(channelSchema), [], care);
   let lock: LockResult | null = null;
-  const readWording = (): AlertTranslator => {
+  const getAlertTranslator = (): AlertTranslator => {
     const { language } = preferences.read();
     const catalogue = catalogues[language];
     return {
@@ -62,7 +62,7 @@ export function startAlerting(deps: AlertingDeps): Alerting {
     stored: openDocument(locate("alert-queue.json"), alertStateSchema, emptyAlertState, care),
     readChannels: () => channels.read(),
     readClusters: () => inventory.read(),
-    readWording,
+    getAlertTranslator,
     nowMs: () => clock.nowMs(),
     hostName: hostname(),
     environment: process.env,
@@ -149,7 +149,7 @@ export function startAlerting(deps: AlertingDeps): Alerting {
       dispatcher.notePoll({ cluster, assessment, isQuiet, isMuted });
     },
     noteRecovery: (cluster, messages, hasFailed) => {
-      const wording = readWording();
+      const wording = getAlertTranslator();
       const text = messages.map((message) => wording.format(message)).join(" ");
       dispatcher.noteRecovery(cluster, { code: messages[0]?.code ?? "", text, hasFailed });
     },

@@ -26,7 +26,7 @@ export interface AutoRecoveryDeps {
   /** Converts any error into a user-facing message. */
   readonly spoken: (error: unknown) => Message;
   /** Returns the reason for starting the recovery, which is recorded in the journal. */
-  readonly reasonOf: (planRequest: AutoRecoveryRequest) => string;
+  readonly describeReason: (planRequest: AutoRecoveryRequest) => string;
   readonly upcoming: (clusterId: string, upcoming: ScheduledRecovery | null) => void;
   /**
    * Notifies the user that a recovery is about to start, has been postponed or has finished. An urgent notification is

@@ -54,7 +54,7 @@ export async function planAndStart(
     try {
       const { runId } = await runner.approveByItself(
         answer.plan,
-        deps.reasonOf(planRequest),
+        deps.describeReason(planRequest),
         canStillStart,
         planRequest.powersOff,
       );

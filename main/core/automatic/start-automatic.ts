@@ -50,7 +50,7 @@ export function startAutomaticRecovery(
       return nodes.some(({ node }) => maintained.has(node));
     },
     spoken: (error) => getUserFacingMessage(error) ?? describeProbeError(error, operator),
-    reasonOf: ({ finding }) => {
+    describeReason: ({ finding }) => {
       const { language } = preferences.read();
       const catalogue = catalogues[language];
       return formatMessage(

@@ -50,7 +50,7 @@ export interface CertificateStore extends KnownCertificates {
   since(atMs: number): readonly KnownCertificate[];
   read(
     services: readonly TlsService[],
-    reasonOf: (error: unknown, node: string) => Message,
+    describeReason: (error: unknown, node: string) => Message,
   ): Promise<ServiceCertificate[]>;
   /**
    * Replaces pinned certificates. Throws RequestError, and changes nothing, if any certificate differs from the one
@@ -101,7 +101,7 @@ export function createCertificateStore(deps: CertificateStoreDeps): CertificateS
       return null;
     },
     since: (atMs) => [...document.read(), ...unsaved.values()].filter(({ knownSince }) => knownSince >= atMs),
-    read: (services, reasonOf) =>
+    read: (services, describeReason) =>
       Promise.all(
         services.map(async ({ member, node, service, target, present }) => {
           const known = findPinned({ node, service, target })?.certificate ?? null;
@@ -109,7 +109,7 @@ export function createCertificateStore(deps: CertificateStoreDeps): CertificateS
           try {
             return { ...place, presented: await present(), problem: null };
           } catch (error) {
-            return { ...place, presented: null, problem: reasonOf(error, node) };
+            return { ...place, presented: null, problem: describeReason(error, node) };
           }
         }),
       ),

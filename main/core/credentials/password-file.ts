@@ -21,7 +21,7 @@ const credentialName = "evenkeel-passwords";
 const linePattern = /^((?:[^:\\]|\\.)+):([^:]+):((?:[^:\\]|\\.)*):(.+)$/;
 
 /** Parses lines of `CLUSTER:SERVICE:USER:PASSWORD`. The password is the rest of the line, taken literally. */
-export function parsePasswordFile(path: string, text: string): PasswordFile {
+function parsePasswordFile(path: string, text: string): PasswordFile {
   const unescape = (field: string): string => field.replace(/\\(.)/g, "$1");
   const entries: PasswordEntry[] = [];
   for (const [index, line] of text

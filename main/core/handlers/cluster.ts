@@ -23,7 +23,7 @@ export interface ClusterHandlerDeps {
   readonly byItself: AutoRecoveryScheduler;
   readonly access: SshAccess;
   readonly wire: ServiceClient;
-  readonly engineOf: (cluster: Cluster) => AnyEngine;
+  readonly getEngineForCluster: (cluster: Cluster) => AnyEngine;
   /** Throws RequestError if the cluster is not in the inventory. */
   readonly clusterOf: (clusterId: string) => Cluster;
   /** Throws RequestError if the cluster has a recovery that is running or unresolved. */
@@ -52,7 +52,7 @@ const certificateTimeoutMs = 10_000;
  */
 export function createClusterHandlers(deps: ClusterHandlerDeps): Pick<Handlers, ClusterRequestName> {
   const listTlsServices = (cluster: Cluster): readonly TlsService[] =>
-    deps.engineOf(cluster).open((engine) =>
+    deps.getEngineForCluster(cluster).open((engine) =>
       cluster.members.flatMap((member) =>
         buildCertificateCalls(engine.probes(buildMemberConfig(engine, member))).map((call): TlsService => {
           const { service, target } = getServiceAddress(call.of);
@@ -66,10 +66,10 @@ export function createClusterHandlers(deps: ClusterHandlerDeps): Pick<Handlers, 
   return {
     "settings:read": ({ clusterId }) => {
       const cluster = deps.clusterOf(clusterId);
-      return Promise.resolve(listMemberSettings(deps.engineOf(cluster).settings, cluster));
+      return Promise.resolve(listMemberSettings(deps.getEngineForCluster(cluster).settings, cluster));
     },
     "settings:change": async ({ clusterId, members, change }) => {
-      const { settings: fields } = deps.engineOf(deps.clusterOf(clusterId));
+      const { settings: fields } = deps.getEngineForCluster(deps.clusterOf(clusterId));
       const now = await deps.inventory.update((clusters) => {
         // Check while holding the inventory lock, because a recovery may have started during the wait for the lock.
         deps.refuseWhileOpen(deps.clusterOf(clusterId), "request/settings-recovering");

@@ -77,10 +77,10 @@ export async function runDiscovery(
     ...listKnownHosts(deps, config),
     ...[...getSavedLogins(deps.inventory.read())].map(([node, login]) => resolve(node, login)),
   ].filter((host, at, all) => all.findIndex(({ alias }) => alias === host.alias) === at);
-  const aliasOf = (name: string): string | null =>
+  const findSshAlias = (name: string): string | null =>
     (hosts.find(({ alias }) => alias === name) ?? hosts.find(({ hostName }) => hostName === name))?.alias ?? null;
   const added = request.added.map((login): Node => {
-    const alias = aliasOf(login.host);
+    const alias = findSshAlias(login.host);
     // A host listed in ssh_config uses its own connection settings. Any other host is reached in the same way as the
     // rest of the cluster.
     const { user, transport } = seed;
@@ -104,7 +104,7 @@ export async function runDiscovery(
           address: resolveLogin(config, login).hostName,
         });
       },
-      aliasOf,
+      findSshAlias,
       knownHosts: hosts.filter(({ problem }) => problem === undefined),
       addressHosts,
       asks: (access, address, { addresses }) => ({
@@ -117,9 +117,9 @@ export async function runDiscovery(
           return processes;
         }),
         call: (call) => deps.wire.call(access, call, discoveryCallMs),
-        reasonOf: (error) => describeProbeError(error, access.node),
+        describeReason: (error) => describeProbeError(error, access.node),
       }),
-      reasonOf: describeProbeError,
+      describeReason: describeProbeError,
       progress: (line) => deps.announce("discovery:progress", { discoveryId, line }),
     },
     discoveryId,

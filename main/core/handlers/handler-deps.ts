@@ -55,7 +55,7 @@ export interface HandlerDeps {
   /** The audit log of user changes to saved clusters. */
   readonly log: AuditLog<ClusterChange>;
   readonly operator: string;
-  readonly engineOf: (cluster: Cluster) => AnyEngine;
+  readonly getEngineForCluster: (cluster: Cluster) => AnyEngine;
   readonly hosts: JsonDocument<ImportedHost[]>;
   readonly maintenance: JsonDocument<Maintenance[]>;
   readonly reported: JsonDocument<ReportBaseline[]>;

@@ -37,7 +37,7 @@ export function chooseTrials<F extends SettingFields, P extends Probes, S>(
   const declared = engine.preflight?.outages?.(simulator) ?? [];
   const names = members.map(({ memberConfig }) => memberConfig.member);
   const outages = [...declared, ...listStartOutages(engine.recoveries, simulator, names.slice(0, maxTrials), declared)];
-  const roleObjections: readonly string[] = engine.preflight?.roleObjections ?? [];
+  const roleBlockers: readonly string[] = engine.preflight?.roleBlockers ?? [];
   // Whether an unknown version blocks a recovery depends on the target, so that case is left to planning.
   const { versions } = engine;
   const versionBlockers = versions?.reported(now).length ? listVersionBlockers(versions, now) : [];
@@ -50,7 +50,7 @@ export function chooseTrials<F extends SettingFields, P extends Probes, S>(
     const objections = recovery.objections(now);
     const targets = recovery.targets(now);
     const current = isRoutine
-      ? targets.filter((one) => !one.objections.some(({ code }) => roleObjections.includes(code)))
+      ? targets.filter((one) => !one.objections.some(({ code }) => roleBlockers.includes(code)))
       : targets.filter((one) => objections.length + one.objections.length === 0);
     const simulated = relevant.map(({ scenario, snapshot, targets: declaredTargets }) =>
       (declaredTargets ?? recovery.targets(snapshot).map(({ target }) => target)).map((target) => ({

@@ -56,7 +56,7 @@ function planRecoveries(
     const blockers = [...nodes].flatMap((node) => loginProblems.get(node) ?? []);
     return { target, scenario, blockers, warnings: answer.plan.warnings };
   };
-  return deps.engineOf(cluster).open(async (engine) => {
+  return deps.getEngineForCluster(cluster).open(async (engine) => {
     const reader = { access: deps.access, take: createProbeRunner(deps) };
     // Poll twice, because some conditions compare a reading with the previous one.
     const first = await gatherReadings(reader, engine, cluster.members, null);

@@ -53,7 +53,7 @@ export function createReadingHandlers(deps: HandlerDeps, { clusterOf }: RequestH
         throw new RequestError("not-found", createMessage("request/engine-unknown", { engine: cluster.engine }));
       const { access, clock } = deps;
       const clockOffsetMs = (node: string): number | null => getClockOffsetMs(deps.monitor.latest(clusterId), node);
-      const from = { access, siteOf: buildMemberConfig, clockOffsetMs, nowMs: () => clock.nowMs() };
+      const from = { access, resolveMemberConfig: buildMemberConfig, clockOffsetMs, nowMs: () => clock.nowMs() };
       const logs = redactAll(await readLogs(from, engine, cluster.members, logQuery));
       if (deps.core.watch) deps.past.noteLines(clusterId, logs.lines);
       return logs;

@@ -25,7 +25,7 @@ export function createRediscoveryHandlers(
     // Refuse during a recovery, because a server may be in the middle of a restart and a new login could replace a
     // connection that is in use.
     editing.refuseWhileOpen(saved, "request/settings-recovering");
-    const engine = deps.engineOf(saved);
+    const engine = deps.getEngineForCluster(saved);
     const template = saved.nodes[0]?.login ?? { host: saved.name };
     const assigned = saved.nodes.flatMap(({ node, addresses = [] }) => addresses.map((one) => [one, node] as const));
     const { clusters, added, ...found } = await runDiscovery(deps, {

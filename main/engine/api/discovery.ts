@@ -28,7 +28,7 @@ export interface DiscoveryContext {
   /** Makes a service call and returns the raw response, in the format documented on `ForwardedCall`. */
   call(call: ForwardedCall): Promise<string>;
   /** Converts the error of a failed call into a message for the user. */
-  reasonOf(error: unknown): Message;
+  describeReason(error: unknown): Message;
 }
 
 /** One process on a host. Fields that the login user cannot read are empty. */

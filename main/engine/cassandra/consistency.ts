@@ -64,9 +64,9 @@ function buildNodeTable(snapshot: CassandraSnapshot): DetailTableData {
       [
         "cassandra/column.notHeardBy",
         "text",
-        ({ missedBy, heardBy }) => {
+        ({ missedBy, seenAliveBy }) => {
           if (missedBy.length > 0) return missedBy.map(({ member }) => member).join(", ");
-          return heardBy.length > 0
+          return seenAliveBy.length > 0
             ? markNotApplicable(createMessage("cassandra/heard-by-all"))
             : createMessage("cassandra/needs-two-readings");
         },

@@ -148,7 +148,7 @@ async function discoverProcess(
         },
       ],
       peers: seeds.filter((seed) => seed !== settings.address).map((seed) => ({ names: listHostNames(seed) })),
-      problems: [...problems, ask.reasonOf(error)],
+      problems: [...problems, ask.describeReason(error)],
     };
   }
 }

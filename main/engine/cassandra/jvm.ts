@@ -14,7 +14,7 @@ export interface JvmStats {
    * The fraction of the old generation still in use after its last collection. Null before the first collection, or if
    * the collector has no old generation.
    */
-  readonly keptShare: number | null;
+  readonly retainedRatio: number | null;
   /** The total garbage collection pause time since the JVM started. */
   readonly pausedMs: number;
   /** The `pending tasks` value of `nodetool compactionstats`. */
@@ -75,7 +75,7 @@ function parseJvm(text: string, member: string): JvmStats {
   return {
     uptimeMs: runtime.count("Uptime"),
     heapShare,
-    keptShare: old === undefined ? null : computeRetainedShare(old),
+    retainedRatio: old === undefined ? null : computeRetainedShare(old),
     pausedMs: pauses.reduce((sum, one) => sum + one.count("CollectionTime"), 0),
     pendingCompactions: compaction.count("Value"),
   };

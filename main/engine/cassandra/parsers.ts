@@ -274,7 +274,7 @@ export function parseTables(text: string): readonly Table[] {
 /**
  * Returns the timestamp of a version 1 UUID in epoch milliseconds. The UUID counts 100 ns intervals since October 1582.
  */
-export function parseUuidTimestamp(uuid: string): number | null {
+function parseUuidTimestamp(uuid: string): number | null {
   const found = /^([0-9a-f]{8})-([0-9a-f]{4})-1([0-9a-f]{3})-/.exec(uuid);
   if (found === null) return null;
   const ticks = BigInt(`0x${found[3] ?? ""}${found[2] ?? ""}${found[1] ?? ""}`);

@@ -19,7 +19,7 @@ export const cassandraPreflight: PreflightSupport<CassandraSnapshot> = {
         // Simulate that gossip has marked the node down on every other node.
         const places = killed.places.map((place): RingMember =>
           place.node?.member === member
-            ? { ...place, state: "down", heardBy: [], missedBy: killed.nodes.filter(isServing) }
+            ? { ...place, state: "down", seenAliveBy: [], missedBy: killed.nodes.filter(isServing) }
             : place,
         );
         return {

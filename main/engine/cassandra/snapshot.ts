@@ -47,7 +47,7 @@ export interface RingMember {
   readonly name: string;
   /** The serving nodes that see this member as down. */
   readonly missedBy: readonly CassandraNode[];
-  readonly heardBy: readonly CassandraNode[];
+  readonly seenAliveBy: readonly CassandraNode[];
   /** The member's status, derived from its own host and from the serving nodes. */
   readonly state: PeerStatus;
 }
@@ -206,14 +206,14 @@ function buildRingMember(told: ReportedNode, nodes: readonly CassandraNode[]): R
     null;
   const servingPeers = nodes.filter((one) => one !== node && isServing(one));
   const missedBy = servingPeers.filter(({ views }) => views.get(told.address) === "down");
-  const heardBy = servingPeers.filter(({ views }) => views.get(told.address) === "up");
+  const seenAliveBy = servingPeers.filter(({ views }) => views.get(told.address) === "up");
   return {
     told,
     node,
     name: node?.member ?? told.address,
     missedBy,
-    heardBy,
-    state: computePeerStatus(node, missedBy.length, heardBy.length),
+    seenAliveBy,
+    state: computePeerStatus(node, missedBy.length, seenAliveBy.length),
   };
 }
 

@@ -28,7 +28,7 @@ export interface NodeStorage {
   readonly directories: readonly StorageDirectory[];
   readonly seeds: SeedList | null;
   /** The highest suffix number of directories that were moved aside earlier, or 0 if there are none. */
-  readonly lastKept: number;
+  readonly lastBackupNumber: number;
   /**
    * The time since the last write to the commit log, including writes by a failed start. Null if there is no commit
    * log.
@@ -129,7 +129,7 @@ export function parseStorage(text: string, ownAddress: string): NodeStorage {
   const idle = /^idle (\d+)$/m.exec(text)?.[1];
   return {
     directories,
-    lastKept: Math.max(0, ...backupNumbers),
+    lastBackupNumber: Math.max(0, ...backupNumbers),
     idleMs: idle === undefined ? null : Number(idle) * 1000,
     isBarred: /^barred$/m.test(text),
     seeds: line === undefined ? null : parseSeeds(line, own),

@@ -68,7 +68,7 @@ export interface EtcdProcessConfig {
  * file data-dir: /var/lib/etcd
  * ```
  */
-export function parseProcessConfig(argv: readonly string[], text: string): EtcdProcessConfig {
+function parseProcessConfig(argv: readonly string[], text: string): EtcdProcessConfig {
   const lines = text.split("\n");
   const pairs = (word: string): Map<string, string> =>
     new Map(
@@ -172,7 +172,7 @@ async function discoverMember(
       problems,
     };
   } catch (error) {
-    problems.push(ask.reasonOf(error));
+    problems.push(ask.describeReason(error));
     // The member does not respond, perhaps because certificates are missing or it is hung, but its settings still
     // identify its cluster.
     if (cluster === "") return { members: [], peers: [], problems };

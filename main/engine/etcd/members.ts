@@ -17,7 +17,7 @@ export function listEtcdMembers({ members }: EtcdSnapshot): readonly EngineMembe
   }));
 }
 
-export function getMemberRole({ memberState, status, liveness }: EtcdMember): ObservedMetric {
+function getMemberRole({ memberState, status, liveness }: EtcdMember): ObservedMetric {
   switch (memberState.kind) {
     case "leader":
     case "follower":

@@ -44,7 +44,7 @@ function parseGatewayBody(what: string, text: string): JsonObject {
  * Extracts the error from `{"error":"etcdserver: request timed out","message":"…","code":14}`. Other bodies, such as a
  * proxy's error page, are truncated.
  */
-export function extractErrorText(body: string): string {
+function extractErrorText(body: string): string {
   return /"(?:error|message)": ?"([^"]*)"/.exec(body)?.[1] ?? body.trim().slice(0, 200);
 }
 
@@ -130,7 +130,7 @@ export function parseMembers(text: string): readonly ListedMember[] {
  * {"header":{"cluster_id":"122…","member_id":"262…","revision":"1","raft_term":"2"}}
  * ```
  */
-export function parseQuorumRead(text: string): true {
+function parseQuorumRead(text: string): true {
   const what = "a read that a majority confirms";
   const { status, body } = parseHttpResponse(what, text);
   if (/etcdserver: (user name is empty|permission denied|invalid auth token)/.test(body)) return true;
@@ -148,7 +148,7 @@ export interface KeyHash {
 }
 
 /** `{"header":{…,"revision":"51"},"hash":2972205870,"compact_revision":"40"}` */
-export function parseHash(text: string): KeyHash {
+function parseHash(text: string): KeyHash {
   const body = parseGatewayBody("the hash of all keys", text);
   return {
     revision: body.has("hash_revision") ? body.count("hash_revision") : body.object("header").countOrZero("revision"),
@@ -204,7 +204,7 @@ function parsePeerLinks(metrics: PrometheusMetrics): ReadonlyMap<string, PeerLin
   );
 }
 
-export function parseMemberMetrics(text: string): MemberMetrics {
+function parseMemberMetrics(text: string): MemberMetrics {
   const what = "the member's metrics";
   const { status, body } = parseHttpResponse(what, text);
   if (status !== 200)

@@ -310,7 +310,7 @@ async function queryPeers(ask: DiscoveryContext, memberConfig: HdfsMemberConfig)
     );
     return { peers, problems: [] };
   } catch (error) {
-    return { peers: [], problems: [ask.reasonOf(error)] };
+    return { peers: [], problems: [ask.describeReason(error)] };
   }
 }
 

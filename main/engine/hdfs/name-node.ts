@@ -36,7 +36,7 @@ export interface NameNodeView extends DaemonLoad {
    * The number of `rollEdits` calls made by administrators. The standby rolls the log with a different RPC, which is
    * not counted.
    */
-  readonly rollsAsked: number;
+  readonly manualRollCount: number;
   /** The RPC ports. Each has its own handlers and call queue. */
   readonly ports: readonly RpcPort[];
   /** The fraction of the last minute spent in garbage collection; null if the NameNode does not measure it. */
@@ -146,7 +146,7 @@ export function parseNameNode(text: string): NameNodeView {
       (one) => one.textOrNull("tag.IsOutOfSync") === "false" && one.countOrZero("LagTimeMillis") < maxJournalLagMs,
     ).length,
     sinceFollowedMs: system.count("MillisSinceLastLoadedEdits"),
-    rollsAsked: beansLike("RpcDetailedActivityForPort").reduce(
+    manualRollCount: beansLike("RpcDetailedActivityForPort").reduce(
       (sum, one) => sum + one.countOrZero("RollEditsNumOps"),
       0,
     ),

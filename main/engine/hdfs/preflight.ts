@@ -8,7 +8,7 @@ const silentMs = 600_000;
 
 export const hdfsPreflight: PreflightSupport<HdfsSnapshot> = {
   routine: ["hdfs/restart-daemon", "hdfs/failover", "hdfs/rolling-restart"],
-  roleObjections: ["hdfs/is-active", "hdfs/controls-active"],
+  roleBlockers: ["hdfs/is-active", "hdfs/controls-active"],
   outages: (simulator) => {
     const { now } = simulator;
     const active = findActiveNameNode(now);

@@ -43,7 +43,7 @@ const haStates = ["initializing", "active", "standby", "observer", "stopping"];
  * {"1":2,"2":1}
  * ```
  */
-export function parseReadiness(text: string): FailoverReadiness {
+function parseReadiness(text: string): FailoverReadiness {
   const answer = parseJsonObject("the NameNode's status", text);
   const state = haStates[answer.count("1")];
   if (state === undefined) throw new ParseError("the NameNode's status", text);
@@ -67,7 +67,7 @@ export function getHealthCheckError(health: Reading<true> | null): string | null
  * It looks like you are making an HTTP request to a Hadoop IPC port. This is not the correct port for the web interface on this daemon.
  * ```
  */
-export function parseControllerResponse(text: string): true {
+function parseControllerResponse(text: string): true {
   const { status, body } = parseHttpResponse("what the failover controller answers", text);
   if (status === 404 && body.includes("Hadoop IPC port")) return true;
   throw new ParseError("what the failover controller answers", text);

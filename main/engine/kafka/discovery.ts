@@ -100,7 +100,7 @@ export interface Listener {
  * Parses listeners such as `PLAINTEXT://k1:9092,CONTROLLER://k1:9093` and maps each name to its security protocol.
  * Names are case-insensitive, as in Kafka.
  */
-export function parseListeners({ setting }: DiscoveredConfig): readonly Listener[] {
+function parseListeners({ setting }: DiscoveredConfig): readonly Listener[] {
   const protocols = new Map(
     (setting("listener.security.protocol.map") ?? "")
       .toUpperCase()
@@ -170,7 +170,7 @@ async function discoverProcess(
         .map((broker) => broker.text("host"));
     } catch (error) {
       // The broker is still a cluster member although it is not responding. The error is shown next to it.
-      problems.push(ask.reasonOf(error));
+      problems.push(ask.describeReason(error));
       return [];
     }
   };

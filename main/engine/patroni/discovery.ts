@@ -96,7 +96,7 @@ async function inspectPatroniProcess(
       problems,
     };
   } catch (error) {
-    problems.push(ask.reasonOf(error));
+    problems.push(ask.describeReason(error));
     // The API did not respond: it may be hung or require a client certificate. The configuration still identifies the
     // member's cluster.
     const { scope } = configured;
@@ -136,7 +136,7 @@ async function readConfiguration(
       problems: configuration.isReadable ? [] : [unreadableProblem],
     };
   } catch (error) {
-    const reason = ask.reasonOf(error);
+    const reason = ask.describeReason(error);
     if (!isAccountRefused(reason)) throw error;
     const configuration = parseConfiguration((await access.run({ argv }, limits)).stdout);
     return { configuration, fileAccount: "", problems: configuration.isReadable ? [] : [unreadableProblem, reason] };

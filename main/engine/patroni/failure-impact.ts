@@ -34,13 +34,13 @@ export function assessPatroniFailureImpact(
     listPossiblyWritableMembers(snapshot).length > 0 ||
     listPossibleCandidates(snapshot).length > 0;
   const paused = createMessage("patroni/gone.paused", { heir: heirs[0] ?? "" });
-  const lagBytesOf = (candidate: string): number | null => {
+  const getCandidateLagBytes = (candidate: string): number | null => {
     const one = findMember(snapshot, candidate);
     return one === null ? null : getLagBytes(snapshot, one);
   };
   const impacts = assessFailoverImpact(
     "patroni",
-    { leader: leader.member, copies, heirs, mayMiss, lagBytesOf, waitedMs: snapshot.settings?.ttlMs },
+    { leader: leader.member, copies, heirs, mayMiss, getCandidateLagBytes, waitedMs: snapshot.settings?.ttlMs },
     isPaused(snapshot) ? { level: "watch", outcome: paused } : null,
   );
   if (!isSynchronous && !isPaused(snapshot))

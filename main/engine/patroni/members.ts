@@ -126,7 +126,7 @@ function getReplayLagMetric(member: PatroniMember): ObservedMetric {
  * Reports whether the member accepts writes, using the most reliable source available: PostgreSQL, then Patroni, then
  * the process list.
  */
-export function getWritableMetric({ takesWrites, server, status, postmaster }: PatroniMember): ObservedMetric {
+function getWritableMetric({ takesWrites, server, status, postmaster }: PatroniMember): ObservedMetric {
   const source = [server, status, postmaster].find((reading) => reading.kind === "value") ?? status;
   if (takesWrites !== null) return createKnownMetric(takesWrites, "flag", source.evidence.id);
   return createMissingMetric(

@@ -12,7 +12,7 @@ export const patroniPreflight: PreflightSupport<PatroniSnapshot> = {
     "patroni/rolling-restart",
     "patroni/rolling-restart-patroni",
   ],
-  roleObjections: ["patroni/is-the-leader"],
+  roleBlockers: ["patroni/is-the-leader"],
   outages: (simulator) => {
     const { now } = simulator;
     const leader = findSoleLeader(now);

@@ -33,7 +33,7 @@ export type DcsHealth = "majority" | "no-majority";
  * Parses a DCS health response. etcd returns `{"health":"true"}`, or 503 with `{"health":"false"}`. Consul returns its
  * leader's address in quotes, or empty quotes if it has no leader.
  */
-export function parseDcsHealth(text: string): DcsHealth {
+function parseDcsHealth(text: string): DcsHealth {
   const what = "the health of the store";
   const { status, body } = parseHttpResponse(what, text);
   if (/^\s*"[^"]*"\s*$/.test(body)) return /^\s*""\s*$/.test(body) ? "no-majority" : "majority";

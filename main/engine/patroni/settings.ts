@@ -53,7 +53,7 @@ const tlsWithoutCertificates: TlsOptions = { serverName: "", caFile: "", certFil
 
 export type PatroniMemberConfig = MemberConfig<typeof patroniSettings>;
 
-export function buildRestLogin({ settings }: PatroniMemberConfig): HttpLogin {
+function buildRestLogin({ settings }: PatroniMemberConfig): HttpLogin {
   const { host, port } = settings;
   return { service: "Patroni", target: { kind: "tcp", host, port }, tls: getTlsOptions(settings) };
 }

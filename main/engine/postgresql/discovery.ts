@@ -229,7 +229,7 @@ async function identifyServer(
         problems: dataDirectory === null ? [grant] : [],
       };
     } catch (error) {
-      problems.push(ask.reasonOf(error));
+      problems.push(ask.describeReason(error));
     }
   return { members: [], peers: [], problems };
 }

@@ -71,7 +71,7 @@ interface HostScan {
  * socket postgres /var/run/postgresql/.s.PGSQL.5432
  * ```
  */
-export function parseScan(text: string): HostScan {
+function parseScan(text: string): HostScan {
   const lines = text.split("\n");
   const servers = text.split(/^(?=server \d+$)/m).flatMap((block): readonly FoundServer[] => {
     const own = block.split("\n");
@@ -138,7 +138,7 @@ export async function findServers(access: NodeAccess, ask: DiscoveryContext): Pr
       for (const server of scan.servers)
         if (!servers.has(server.pid)) servers.set(server.pid, { ...server, fileAccount: isRoot(access) ? "" : runAs });
     } catch (error) {
-      const reason = ask.reasonOf(error);
+      const reason = ask.describeReason(error);
       if (!isAccountRefused(reason)) throw error;
       refusals.push({ account: runAs, reason });
     }

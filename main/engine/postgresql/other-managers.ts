@@ -20,7 +20,7 @@ done 2>/dev/null
  * seen
  * ```
  */
-export function parseHaManagers(text: string): readonly string[] {
+function parseHaManagers(text: string): readonly string[] {
   const lines = text.trim().split("\n");
   const found = lines.flatMap((line) => /^manager (\S+)$/.exec(line)?.[1] ?? []);
   if (lines.at(-1) === "hidden" && found.length === 0)

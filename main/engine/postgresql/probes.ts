@@ -272,7 +272,7 @@ const replayStateSql = `SELECT CASE WHEN pg_is_in_recovery() THEN pg_is_wal_repl
 FROM (SELECT 1) one LEFT JOIN pg_stat_wal_receiver r ON true`;
 
 /** `[{"paused":"f","delay_ms":"0","lag_ms":"0","heard_at":"1795522030123"}]` */
-export function parseReplay(text: string): ReplayState {
+function parseReplay(text: string): ReplayState {
   const row = parseRows("how it replays", text)[0];
   if (row === undefined) throw new ParseError("how it replays has no row", text);
   const lagMs = row.numberOrNull("lag_ms");
@@ -325,7 +325,7 @@ const databaseSizeSql = "SELECT sum(pg_database_size(oid)) AS bytes FROM pg_data
 
 const sizesIntervalMs = 60_000;
 
-export function parseDatabaseSize(text: string): { readonly databaseBytes: number } {
+function parseDatabaseSize(text: string): { readonly databaseBytes: number } {
   const row = parseRows("the database sizes", text)[0];
   if (row === undefined) throw new ParseError("the database sizes have no row", text);
   return { databaseBytes: row.number("bytes") };

@@ -3,7 +3,7 @@ import { parseConnection } from "./conninfo";
 import type { Server } from "./snapshot";
 
 /** The `application_name` in a server's own `primary_conninfo`; null if it sets none. */
-export function findApplicationName({ state, storedSettings }: Server): string | null {
+function findApplicationName({ state, storedSettings }: Server): string | null {
   if (state.kind === "value") return parseConnection(state.value.primaryConnection).get("application_name") ?? null;
   return storedSettings.kind === "value" ? storedSettings.value.applicationName : null;
 }

@@ -5,7 +5,7 @@ import type { Server, ServersSnapshot } from "./snapshot";
  * Returns the major version from the server, or from PG_VERSION if it is stopped. Returns null if neither could be
  * read.
  */
-export function findMajorVersion({ state, liveness }: Server): number | null {
+function findMajorVersion({ state, liveness }: Server): number | null {
   if (state.kind === "value") return Math.floor(state.value.versionNumber / 10_000);
   return liveness.kind === "value" ? (liveness.value.majorVersion ?? null) : null;
 }

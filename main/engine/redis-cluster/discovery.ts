@@ -53,7 +53,7 @@ async function inspectClusterServer(
     };
   } catch (error) {
     // Errors from Redis servers that are not in cluster mode are reported by the Sentinel engine's discovery.
-    return isMarked ? { ...emptyDiscovery, problems: [ask.reasonOf(error)] } : emptyDiscovery;
+    return isMarked ? { ...emptyDiscovery, problems: [ask.describeReason(error)] } : emptyDiscovery;
   }
 }
 

@@ -45,7 +45,7 @@ function assessShardFailureImpact(
     copies: replicas.filter(({ failure }) => failure === "none").map((one) => getNodeName(snapshot, one)),
     heirs: left.filter((one) => canAutoFailOver(snapshot, one)).map((one) => getNodeName(snapshot, one)),
     mayMiss: left.some((one) => isReplicaStateUnknown(snapshot, one)),
-    lagBytesOf: (candidate: string) => {
+    getCandidateLagBytes: (candidate: string) => {
       const node = findClusterNode(snapshot, candidate);
       return node === null ? null : getMetricNumber(getClusterLagMetric(snapshot, node));
     },

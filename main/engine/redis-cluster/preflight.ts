@@ -5,7 +5,7 @@ import { findNodeById, type ClusterSnapshot, type Shard } from "./snapshot";
 
 export const redisClusterPreflight: PreflightSupport<ClusterSnapshot> = {
   routine: ["redis-cluster/failover", "redis-cluster/restart-node", "redis-cluster/rolling-restart"],
-  roleObjections: ["redis-cluster/fail-over-first"],
+  roleBlockers: ["redis-cluster/fail-over-first"],
   outages: (simulator) => {
     const { now } = simulator;
     const loseMasters = (shards: readonly Shard[], action: string) => {

@@ -36,7 +36,7 @@ export interface ClusterState {
  * cluster_slots_assigned:16384
  * ```
  */
-export function parseClusterState(text: string): ClusterState {
+function parseClusterState(text: string): ClusterState {
   const fields = parseInfoFields(parseStringReply("CLUSTER INFO", text));
   const state = fields.text("cluster_state");
   if (state !== "ok" && state !== "fail") throw new ParseError("the state in CLUSTER INFO", state);
@@ -67,7 +67,7 @@ export interface ClusterSettings {
 export const defaultValidityFactor = 10;
 
 /** Parses a reply such as `["cluster-node-timeout","15000","cluster-require-full-coverage","yes",…]`. */
-export function parseClusterSettings(text: string): ClusterSettings {
+function parseClusterSettings(text: string): ClusterSettings {
   const pairs = parseRedisMap("CONFIG GET cluster-*", text);
   const timeout = pairs.get("cluster-node-timeout");
   if (timeout === undefined) throw new ValueUnavailableError(createMessage("redis-cluster/settings-hidden"));

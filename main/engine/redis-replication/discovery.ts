@@ -83,7 +83,7 @@ async function inspectServer(
       problems,
     };
   } catch (error) {
-    return { ...emptyDiscovery, problems: [ask.reasonOf(error)] };
+    return { ...emptyDiscovery, problems: [ask.describeReason(error)] };
   }
 }
 

@@ -9,7 +9,7 @@ const startActionCode = "redis-replication/start-server";
 
 export const replicationPreflight: PreflightSupport<ReplicationSnapshot> = {
   routine: ["redis-replication/switchover", "redis-replication/restart-server", "redis-replication/rolling-restart"],
-  roleObjections: ["redis-replication/switch-over-first"],
+  roleBlockers: ["redis-replication/switch-over-first"],
   outages: (simulator) => {
     const { now } = simulator;
     const master = findSoleMaster(now);

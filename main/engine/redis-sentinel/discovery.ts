@@ -88,7 +88,7 @@ async function inspectSentinel(
       sighted: mergeDiscoveryResults([...sighted, { ...emptyDiscovery, problems: [...problems, ...idle] }]),
     };
   } catch (error) {
-    return { views: [], sighted: { ...emptyDiscovery, problems: [ask.reasonOf(error)] } };
+    return { views: [], sighted: { ...emptyDiscovery, problems: [ask.describeReason(error)] } };
   }
 }
 
@@ -120,7 +120,7 @@ async function inspectDataServer(
     // It is unknown which deployment the server belongs to. A Redis Cluster node is marked in its process title, and
     // that engine reports the error.
     const isOfCluster = server.process.argv.join(" ").includes("[cluster]");
-    return isOfCluster ? emptyDiscovery : { ...emptyDiscovery, problems: [ask.reasonOf(error)] };
+    return isOfCluster ? emptyDiscovery : { ...emptyDiscovery, problems: [ask.describeReason(error)] };
   }
 }
 

@@ -40,7 +40,7 @@ export function assessSentinelFailureImpact(
     copies: replicas.map(({ member }) => member),
     heirs,
     mayMiss: snapshot.data.some(isServerStateUnknown),
-    lagBytesOf: (heir: string) => lags.get(heir) ?? null,
+    getCandidateLagBytes: (heir: string) => lags.get(heir) ?? null,
     waitedMs: waits.length === 0 ? undefined : Math.max(...waits),
   };
   const noQuorumOutcome = createMessage("redis-sentinel/gone.no-votes", { heir: heirs[0] ?? "" });

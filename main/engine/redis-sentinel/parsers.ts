@@ -17,7 +17,7 @@ export interface SentinelMasterEntry {
   /** How long this sentinel has considered the master down, or 0 if it considers it up. */
   readonly downForMs: number;
   /** Time since the master's last valid PING reply. */
-  readonly heardAgoMs: number;
+  readonly lastPingAgeMs: number;
   readonly failoverTimeoutMs: number;
 }
 
@@ -34,7 +34,7 @@ export function parseSentinelMaster(text: string): SentinelMasterEntry {
     configEpoch: pairs.number("config-epoch"),
     downAfterMs: pairs.number("down-after-milliseconds"),
     downForMs: pairs.numberOr("s-down-time", 0),
-    heardAgoMs: pairs.number("last-ok-ping-reply"),
+    lastPingAgeMs: pairs.number("last-ok-ping-reply"),
     failoverTimeoutMs: pairs.number("failover-timeout"),
   };
 }
@@ -48,9 +48,9 @@ export interface SentinelReplicaEntry {
   /** A replica with priority 0 is never promoted. */
   readonly priority: number;
   /** Time since the replica's last valid PING reply. */
-  readonly heardAgoMs: number;
+  readonly lastPingAgeMs: number;
   /** Time since the replica's last INFO reply. Null before the first reply. */
-  readonly toldAgoMs: number | null;
+  readonly lastInfoAgeMs: number | null;
   /** Time since the replica first reported its current role to this sentinel. */
   readonly knownForMs: number;
 }
@@ -64,9 +64,9 @@ export function parseSentinelReplicas(text: string): readonly SentinelReplicaEnt
       flags: pairs.text("flags").split(","),
       isLinkUp: pairs.text("master-link-status") === "ok",
       priority: pairs.number("slave-priority"),
-      heardAgoMs: pairs.number("last-ok-ping-reply"),
+      lastPingAgeMs: pairs.number("last-ok-ping-reply"),
       // The run ID arrives with the first INFO reply. Until then, Sentinel reports `info-refresh` as 0.
-      toldAgoMs: pairs.text("runid") === "" ? null : pairs.number("info-refresh"),
+      lastInfoAgeMs: pairs.text("runid") === "" ? null : pairs.number("info-refresh"),
       knownForMs: pairs.number("role-reported-time"),
     };
   });
@@ -77,7 +77,7 @@ export interface SentinelPeerEntry {
   readonly id: string;
   readonly address: string;
   readonly flags: readonly string[];
-  readonly heardAgoMs: number;
+  readonly lastPingAgeMs: number;
 }
 
 export function parseSentinelPeers(text: string): readonly SentinelPeerEntry[] {
@@ -87,7 +87,7 @@ export function parseSentinelPeers(text: string): readonly SentinelPeerEntry[] {
       id: pairs.text("runid"),
       address: `${pairs.text("ip")}:${pairs.text("port")}`,
       flags: pairs.text("flags").split(","),
-      heardAgoMs: pairs.number("last-ok-ping-reply"),
+      lastPingAgeMs: pairs.number("last-ok-ping-reply"),
     };
   });
 }

@@ -4,7 +4,7 @@ import { findDataServerByAddress, type Sentinel, type SentinelSnapshot } from ".
 
 export const redisSentinelPreflight: PreflightSupport<SentinelSnapshot> = {
   routine: ["redis-sentinel/failover", "redis-sentinel/restart-member", "redis-sentinel/rolling-restart"],
-  roleObjections: ["redis-sentinel/fail-over-first"],
+  roleBlockers: ["redis-sentinel/fail-over-first"],
   outages: (simulator) => {
     const { now } = simulator;
     const master = now.told === null ? null : findDataServerByAddress(now, now.told.address);

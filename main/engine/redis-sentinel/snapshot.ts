@@ -75,7 +75,7 @@ function listPeersInContact(read: Readings, all: readonly Readings[]): readonly 
   const isThisMember = (one: { readonly address: string; readonly runId?: string }): boolean =>
     one.address === announced || (runId !== null && one.runId === runId);
   const hadRecentContact = (seen: Reading<unknown> | undefined, one: PeerContact): boolean =>
-    isThisMember(one) && (seen?.evidence.takenAt ?? 0) - one.heardAgoMs > sinceMs;
+    isThisMember(one) && (seen?.evidence.takenAt ?? 0) - one.lastPingAgeMs > sinceMs;
   return all
     .filter(({ readings: { info, master, replicas, sentinels } }) => {
       const replication = info.kind === "value" ? info.value.replication : null;
@@ -95,7 +95,7 @@ function listPeersInContact(read: Readings, all: readonly Readings[]): readonly 
 interface PeerContact {
   readonly address: string;
   readonly runId?: string;
-  readonly heardAgoMs: number;
+  readonly lastPingAgeMs: number;
 }
 
 function getRunId(info: Reading<RedisInfo> | undefined): string | null {
@@ -283,13 +283,13 @@ function passesSentinelSelection({ master, replicas }: Sentinel, server: DataSer
   const runId = getServerInfo(server)?.runId;
   const seen =
     replicas.value.find((one) => one.runId === runId) ?? replicas.value.find(({ address }) => address === announced);
-  if (seen === undefined || seen.toldAgoMs === null || replication.linkDownSeconds === null) return false;
+  if (seen === undefined || seen.lastInfoAgeMs === null || replication.linkDownSeconds === null) return false;
   const isMasterDown = master.value.flags.includes("s_down");
   return (
     !["s_down", "o_down", "disconnected"].some((flag) => seen.flags.includes(flag)) &&
     seen.priority !== 0 &&
-    seen.heardAgoMs <= maxPingAgeMs &&
-    seen.toldAgoMs <= (isMasterDown ? maxInfoAgeMs.masterDown : maxInfoAgeMs.masterUp) &&
+    seen.lastPingAgeMs <= maxPingAgeMs &&
+    seen.lastInfoAgeMs <= (isMasterDown ? maxInfoAgeMs.masterDown : maxInfoAgeMs.masterUp) &&
     replication.linkDownSeconds * 1000 <= master.value.downAfterMs * downAfterMultiplier + master.value.downForMs
   );
 }

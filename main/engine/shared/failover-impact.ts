@@ -11,7 +11,7 @@ export interface FailoverGroup {
   /** True if an unreadable replica might also be a candidate, so the absence of candidates cannot be confirmed. */
   readonly mayMiss: boolean;
   /** Returns a candidate's replication lag, or null if it is unknown. Omitted if a failover cannot lose data. */
-  readonly lagBytesOf?: (heir: string) => number | null;
+  readonly getCandidateLagBytes?: (heir: string) => number | null;
   /** How long the other members are configured to wait for an unresponsive leader. */
   readonly waitedMs?: number | undefined;
 }
@@ -22,7 +22,7 @@ export interface FailoverGroup {
  */
 export function assessFailoverImpact(
   engine: MemberEngine,
-  { leader, copies, heirs, mayMiss, lagBytesOf, waitedMs }: FailoverGroup,
+  { leader, copies, heirs, mayMiss, getCandidateLagBytes, waitedMs }: FailoverGroup,
   leaderImpact: Omit<FailureImpact, "member"> | null = null,
 ): readonly FailureImpact[] {
   const followers = copies.flatMap((member): readonly FailureImpact[] => {
@@ -41,9 +41,9 @@ export function assessFailoverImpact(
       : createMessage(`${engine}/gone.heir`, { heir });
   const notes = leaderImpact?.notes ?? [
     ...(leaderImpact === null && waitedMs !== undefined ? [createMessage(`${engine}/gone.after`, { waitedMs })] : []),
-    ...(lagBytesOf === undefined || leaderImpact?.level === "critical"
+    ...(getCandidateLagBytes === undefined || leaderImpact?.level === "critical"
       ? []
-      : [describePotentialLoss(engine, heirs.map(lagBytesOf))]),
+      : [describePotentialLoss(engine, heirs.map(getCandidateLagBytes))]),
   ];
   return [{ member: leader, ...(leaderImpact ?? { level: "ok", outcome: automaticOutcome }), notes }, ...followers];
 }

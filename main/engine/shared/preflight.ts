@@ -30,7 +30,7 @@ export interface PreflightSupport<S> {
   /**
    * Blockers that only require moving the leader role first. A target with such a blocker does not count as blocked.
    */
-  readonly roleObjections?: readonly MessageCode[];
+  readonly roleBlockers?: readonly MessageCode[];
   /**
    * Returns the simulated outages for the engine's other recoveries, including what the surviving members would report.
    * `T` allows wrappers to extend the snapshot.

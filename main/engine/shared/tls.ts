@@ -34,7 +34,7 @@ export async function tryPlaintextThenTls<T>(ask: DiscoveryContext, attempt: (tl
   try {
     return await attempt(false);
   } catch (error) {
-    if (ask.reasonOf(error).code !== "wire/takes-tls") throw error;
+    if (ask.describeReason(error).code !== "wire/takes-tls") throw error;
     return attempt(true);
   }
 }

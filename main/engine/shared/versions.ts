@@ -33,7 +33,7 @@ export interface VersionSupport<S> {
 }
 
 /** The leading numbers of a version; null if it starts with none. */
-export function parseVersion(version: string): readonly number[] | null {
+function parseVersion(version: string): readonly number[] | null {
   return /^v?(\d+(?:\.\d+)*)/.exec(version.trim())?.[1]?.split(".").map(Number) ?? null;
 }
 

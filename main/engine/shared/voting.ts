@@ -24,7 +24,7 @@ export interface QuorumModel<S> {
 }
 
 /** Returns how many voters can fail before the quorum is lost; null if the required readings are missing. */
-export function countToleratedFailures<S>({ quorum, inSync, mayMiss }: QuorumModel<S>, now: S): number | null {
+function countToleratedFailures<S>({ quorum, inSync, mayMiss }: QuorumModel<S>, now: S): number | null {
   const needs = quorum(now);
   if (needs === null) return null;
   const has = inSync(now).length;

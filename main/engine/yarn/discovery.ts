@@ -48,7 +48,7 @@ interface YarnLayout {
  * yarn.resourcemanager.cluster-id = lab, yarn.resourcemanager.ha.rm-ids = rm1,rm2, yarn.resourcemanager.hostname.rm1 = y1
  * ```
  */
-export function parseYarnLayout({ setting }: HadoopConfiguration): YarnLayout {
+function parseYarnLayout({ setting }: HadoopConfiguration): YarnLayout {
   const isSecured = equalsIgnoreCase(setting("yarn.http.policy"), "HTTPS_ONLY");
   const isHaEnabled = equalsIgnoreCase(setting("yarn.resourcemanager.ha.enabled"), "true");
   const ids = isHaEnabled ? splitCommaList(setting("yarn.resourcemanager.ha.rm-ids") ?? "") : [""];
@@ -161,7 +161,7 @@ async function queryPeers(ask: DiscoveryContext, memberConfig: YarnMemberConfig)
     const { nodeManagers } = parseResourceManager(await ask.call(buildJmxRequest(login)));
     return { peers: nodeManagers.map(({ name }) => [parseAddress(name, 0).host]), problems: [] };
   } catch (error) {
-    return { peers: [], problems: [ask.reasonOf(error)] };
+    return { peers: [], problems: [ask.describeReason(error)] };
   }
 }
 

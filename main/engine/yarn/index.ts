@@ -61,7 +61,7 @@ export const yarn = defineEngine({
   ].map(addKerberosCheck),
   preflight: {
     routine: ["yarn/restart-daemon", "yarn/failover", "yarn/rolling-restart"],
-    roleObjections: ["yarn/is-active"],
+    roleBlockers: ["yarn/is-active"],
   },
   judge: createConditionEvaluator(yarnEvaluators),
 });

@@ -69,7 +69,7 @@ export interface ZookeeperConfig {
  * myid 1
  * ```
  */
-export function parseZookeeperConfig(text: string): ZookeeperConfig {
+function parseZookeeperConfig(text: string): ZookeeperConfig {
   const settings = parseFilteredProperties("line", text);
   const lines = [...settings].map(([name, value]) => `${name}=${value}`);
   const serverId = Number(/^myid (\d+)$/m.exec(text)?.[1] ?? 0);
@@ -115,7 +115,7 @@ async function discoverServer(
     parseSrvr(await ask.call(buildFourLetterCall(memberConfig, "srvr")));
   } catch (error) {
     // A server that is not serving is still added to the cluster, and the error is shown with it.
-    problems.push(ask.reasonOf(error));
+    problems.push(ask.describeReason(error));
   }
   const servers = configured.servers.length > 0 ? configured.servers : await queryServerList(ask, memberConfig);
   const own = servers.find(({ id }) => id === settings.serverId);

@@ -45,7 +45,7 @@ export const zookeeper = defineEngine({
       "zookeeper/rolling-restart",
       "zookeeper/resync-server",
     ],
-    roleObjections: ["zookeeper/is-the-leader"],
+    roleBlockers: ["zookeeper/is-the-leader"],
   },
   judge: createConditionEvaluator(zookeeperEvaluators),
 });

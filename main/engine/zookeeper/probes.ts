@@ -37,7 +37,7 @@ export interface ServerMetrics {
  * zk_avg_latency	8.5
  * ```
  */
-export function parseMntr(text: string): ServerMetrics {
+function parseMntr(text: string): ServerMetrics {
   const what = "what the server measures";
   const values = new Map<string, string>();
   for (const line of checkResponse(what, text)
@@ -54,7 +54,7 @@ export function parseMntr(text: string): ServerMetrics {
  * Parses `/commands/monitor`, which returns the `mntr` metrics as JSON without the prefix. Without a quorum, ZooKeeper
  * 3.8 returns an error page instead.
  */
-export function parseMonitor(text: string): ServerMetrics {
+function parseMonitor(text: string): ServerMetrics {
   const what = "what the server measures";
   const body = parseAdminBody(what, text);
   return buildServerMetrics(what, text, (name) => {
@@ -142,7 +142,7 @@ export function parseSrvr(text: string): SrvrStatus {
 }
 
 /** A reply to `ruok` proves only that the process responds on its port, not that it serves clients. */
-export function parseRuok(text: string): true {
+function parseRuok(text: string): true {
   if (checkResponse("ruok", text).trim() !== "imok") throw new ParseError("ruok", text);
   return true;
 }
@@ -163,7 +163,7 @@ export function parseConf(text: string): ServerList {
  * Parses the server list from `/commands/voting_view`, which omits observers, groups and weights. This is the fallback
  * if `conf` is not whitelisted.
  */
-export function parseVotingView(text: string): ServerList {
+function parseVotingView(text: string): ServerList {
   const what = "the voting servers";
   const config = parseAdminBody(what, text).object("current_config");
   const servers = config
@@ -192,7 +192,7 @@ export function parseVotingView(text: string): ServerList {
  * Returns the leader's ID from a response such as
  * `{"is_leader":false,"leader_id":3,"leader_ip":"10.77.0.53","command":"leader","error":null}`.
  */
-export function parseLeader(text: string): number {
+function parseLeader(text: string): number {
   return parseAdminBody("the leader", text).count("leader_id");
 }
 
@@ -207,7 +207,7 @@ export interface LastSnapshot {
  * Parses a response such as `{"zxid":"10000a3f2","timestamp":1795473531,…}`. The zxid is hexadecimal and the timestamp
  * is in seconds (3.8).
  */
-export function parseLastSnapshot(text: string): LastSnapshot {
+function parseLastSnapshot(text: string): LastSnapshot {
   const what = "the last snapshot";
   const body = parseAdminBody(what, text);
   const seconds = body.count("timestamp");
@@ -244,7 +244,7 @@ export interface OnDiskState {
  * server.1=10.77.0.51:2888:3888;2181
  * ```
  */
-export function parseOnDiskState(text: string): OnDiskState {
+function parseOnDiskState(text: string): OnDiskState {
   const lines = text.split("\n");
   const number = (word: string): number | null => {
     const value = lines.find((line) => line.startsWith(`${word} `))?.slice(word.length + 1);

@@ -48,7 +48,7 @@ export function isOutdated(own: ServerList, running: ServerList): boolean {
  * server.3=[2001:db8::3]:2888:3888:observer
  * ```
  */
-export function parseServerLine(line: string): ListedServer | null {
+function parseServerLine(line: string): ListedServer | null {
   const found = /^server\.(\d+)\s*=\s*(\[[^\]]+\]|[^:\s|;]+):(\d+):(\d+)([^;]*)/.exec(line.trim());
   const [, id, host, quorumPort, electionPort, rest = ""] = found ?? [];
   if (id === undefined || host === undefined) return null;

@@ -20,7 +20,7 @@ function readClassPath({ argv }: HostProcess): readonly string[] {
  * Lists the likely installation directories. zkServer.sh builds its paths as `HOME/bin/../lib`, which is the most
  * reliable hint.
  */
-export function listInstallDirectories(process: HostProcess, configFile: string): readonly string[] {
+function listInstallDirectories(process: HostProcess, configFile: string): readonly string[] {
   const paths = [...readClassPath(process), ...process.argv.map((word) => word.replace(/^-D[\w.]+=/, ""))];
   const named = paths.flatMap((path) => /^(\/[^:]*?)\/bin\/\.\.\//.exec(path)?.[1] ?? []);
   const isDebian = paths.includes("/usr/share/java/zookeeper.jar");

@@ -95,7 +95,7 @@ export type RedisReplication = {
       readonly isLinkUp: boolean;
       /** Null if the link is up, or has never been up since the server started. */
       readonly linkDownSeconds: number | null;
-      readonly lastHeardSeconds: number | null;
+      readonly lastContactSeconds: number | null;
       readonly isSyncing: boolean;
       /** The replica priority. Sentinel never promotes a replica with priority 0. */
       readonly priority: number;
@@ -219,7 +219,7 @@ function parseReplicationSection(fields: Fields): RedisReplication {
     masterPort: fields.number("master_port"),
     isLinkUp: fields.text("master_link_status") === "up",
     linkDownSeconds: parseLinkDownSeconds(fields),
-    lastHeardSeconds: toNullIfNegative(fields.maybeNumber("master_last_io_seconds_ago")),
+    lastContactSeconds: toNullIfNegative(fields.maybeNumber("master_last_io_seconds_ago")),
     isSyncing: fields.number("master_sync_in_progress") === 1,
     priority: fields.number("slave_priority"),
   };

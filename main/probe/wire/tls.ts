@@ -27,7 +27,7 @@ interface TlsEndpoint {
   readonly target: DialTarget;
   readonly tls: TlsOptions;
   /** True for PostgreSQL, which requires an SSLRequest message before the TLS handshake. */
-  readonly isAskedFirst: boolean;
+  readonly needsSslRequest: boolean;
 }
 
 const emptyTlsOptions: TlsOptions = { serverName: "", caFile: "", certFile: "", keyFile: "" };
@@ -85,7 +85,7 @@ export async function supportsTls(access: NodeAccess, call: ServiceCall, deadlin
 
 function buildDefaultEndpoint(call: ServiceCall): TlsEndpoint {
   const { service, target } = getServiceAddress(call);
-  return { service, target, tls: emptyTlsOptions, isAskedFirst: call.kind === "postgres" };
+  return { service, target, tls: emptyTlsOptions, needsSslRequest: call.kind === "postgres" };
 }
 
 function getTlsEndpoint(call: ServiceCall): TlsEndpoint | null {
@@ -94,7 +94,7 @@ function getTlsEndpoint(call: ServiceCall): TlsEndpoint | null {
   // there.
   return tls == null || target.kind === "socket"
     ? null
-    : { service, target, tls, isAskedFirst: call.kind === "postgres" };
+    : { service, target, tls, needsSslRequest: call.kind === "postgres" };
 }
 
 /**
@@ -142,7 +142,7 @@ async function performHandshake(access: NodeAccess, endpoint: TlsEndpoint, deadl
   // Exceptions in the TLS layer's listeners must not reach the SSH connection.
   guardStream(stream, about);
   const negotiate = async (): Promise<Handshake> => {
-    if (endpoint.isAskedFirst) await sendSslRequest(stream, about);
+    if (endpoint.needsSslRequest) await sendSslRequest(stream, about);
     const secured = connect({
       socket: stream,
       // `verifyCertificate` verifies the certificate instead, because it also handles saved certificates that no CA has signed.

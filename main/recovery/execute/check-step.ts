@@ -9,7 +9,7 @@ import { RecoveryError } from "../recovery-error";
 
 export interface StepCheckDeps extends ObservationDeps, Pick<PlanningDeps, "reachedAs"> {
   /** The interval between polls while waiting for a step's effect. */
-  readonly lookEveryMs: number;
+  readonly pollEveryMs: number;
   readonly pause: (ms: number) => Promise<void>;
 }
 
@@ -45,7 +45,7 @@ const maxRollbackWaitMs = 30 * 60_000;
 
 export interface StepWaitOptions {
   /** True if the step is part of an immediate rollback. */
-  readonly isWayBack: boolean;
+  readonly isRollbackStep: boolean;
   /** Returns true if the step's conditions can no longer become true. */
   readonly isOver: (look: ClusterObservation) => boolean;
   readonly isStopAsked: () => boolean;
@@ -59,9 +59,9 @@ export async function observeUnderLease(
   deps: StepCheckDeps,
   { cluster, lease }: { readonly cluster: Cluster; readonly lease: Lease },
   step: PlanStep,
-  { isWayBack, isOver, isStopAsked }: StepWaitOptions,
+  { isRollbackStep, isOver, isStopAsked }: StepWaitOptions,
 ): Promise<PreStepCheck> {
-  const waits = isWayBack || step.awaited.length > 0;
+  const waits = isRollbackStep || step.awaited.length > 0;
   const begunMs = deps.clock.monotonicMs();
   let until = begunMs + (waits ? Math.max(conditionWaitMs, step.turnOf === undefined ? 0 : step.deadlineMs) : 0);
   let unsure = 0;
@@ -76,13 +76,13 @@ export async function observeUnderLease(
       continue;
     }
     unsure = 0;
-    if (isWayBack && before.kind === "read" && before.look.missing(step.awaited) !== null)
+    if (isRollbackStep && before.kind === "read" && before.look.missing(step.awaited) !== null)
       until = Math.min(deps.clock.monotonicMs() + conditionWaitMs, begunMs + maxRollbackWaitMs);
     const isWorthWaiting =
-      before.kind === "unread" || (before.kind === "read" && mayBecomeReady(step, before.look, isWayBack));
+      before.kind === "unread" || (before.kind === "read" && mayBecomeReady(step, before.look, isRollbackStep));
     if (lost !== null || !isWorthWaiting || isEnded || isStopAsked() || deps.clock.monotonicMs() >= until)
       return { before, lost };
-    await deps.pause(deps.lookEveryMs);
+    await deps.pause(deps.pollEveryMs);
   }
 }
 
@@ -90,10 +90,12 @@ export async function observeUnderLease(
  * Returns true if the step is neither ready nor already done, and waiting may help. During a rollback, unmet
  * preconditions are also waited for, because a host may become reachable again.
  */
-function mayBecomeReady(step: PlanStep, look: ClusterObservation, isWayBack: boolean): boolean {
+function mayBecomeReady(step: PlanStep, look: ClusterObservation, isRollbackStep: boolean): boolean {
   const isLacking = look.missing(step.preconditions) !== null;
   const isAwaited = look.missing(step.awaited) !== null;
-  return look.missing(step.postconditions) !== null && (isWayBack ? isLacking || isAwaited : isAwaited && !isLacking);
+  return (
+    look.missing(step.postconditions) !== null && (isRollbackStep ? isLacking || isAwaited : isAwaited && !isLacking)
+  );
 }
 
 /**

@@ -33,7 +33,7 @@ export async function executeRun(deps: ExecutionDeps, live: LiveRun, work: RunEx
     for (const [offset, effect] of work.effects.entries()) {
       const index = work.from + offset;
       if (shouldStopAt(live, index)) return stopRun(deps, live, createMessage("recovery/stopped"));
-      if (deps.trust.wasAwaySince(trustedAt)) {
+      if (deps.trust.wasSuspendedSince(trustedAt)) {
         const away = createMessage("recovery/stopped-away");
         const hasNothingToRollBack = listRollbackSteps(live.run(), index).length === 0;
         return hasNothingToRollBack
@@ -60,7 +60,7 @@ async function executeStep(
   const { step, undoes } = getRunStep(live.run(), index);
   updateStep(live, index, { state: "checking", startedAt: deps.clock.nowMs() });
   const { before, lost } = await observeUnderLease(deps, work, step, {
-    isWayBack: work.wayBack !== null,
+    isRollbackStep: work.wayBack !== null,
     isOver: (look) => checkRollbackUnsafe(live, look),
     isStopAsked: () => shouldStopAt(live, index),
   });
@@ -187,7 +187,7 @@ async function retryRollback(
 ): Promise<false> {
   if (pausedMs > rollbackRetryLimitMs) return haltRun(deps, live, work, index, "skipped", problem);
   updateStep(live, index, { state: "skipped", endedAt: deps.clock.nowMs(), reason: redactMessage(problem) });
-  const pauseMs = Math.max(deps.lookEveryMs, pausedMs);
+  const pauseMs = Math.max(deps.pollEveryMs, pausedMs);
   await deps.pause(pauseMs);
   await rollBackSteps(deps, live, work, live.run().steps, { from, pausedMs: pausedMs + pauseMs });
   return false;
@@ -317,7 +317,7 @@ async function verifyStep(
       return haltRun(deps, live, work, index, "skipped", createMessage("recovery/stopped"), "stopped", output);
     if (missing === null || !isDeepStrictEqual(reason, missing)) reportStepProgress(live, index, reason);
     missing = reason;
-    await deps.pause(deps.lookEveryMs);
+    await deps.pause(deps.pollEveryMs);
   } while (deps.clock.monotonicMs() < until);
   // The node reported that the command exited, so it cannot take effect later and rolling back is safe.
   if (output !== null && listRollbackSteps(live.run(), index).length > 0)

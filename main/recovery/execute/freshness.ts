@@ -19,7 +19,7 @@ export interface ReadingFreshness {
    * Returns true if, since the given count, there was an interruption so long that an operator should check the cluster
    * before a run continues.
    */
-  wasAwaySince(count: number): boolean;
+  wasSuspendedSince(count: number): boolean;
 }
 
 export interface FreshnessTracker extends ReadingFreshness {
@@ -100,6 +100,6 @@ export function createFreshnessTracker(deps: {
       return !isSuspended && (readAt.get(clusterId) ?? -1) > last.atMonotonicMs ? null : last.reason;
     },
     count: () => disruptions.length,
-    wasAwaySince: (count) => disruptions.slice(count).some(({ isAway }) => isAway),
+    wasSuspendedSince: (count) => disruptions.slice(count).some(({ isAway }) => isAway),
   };
 }

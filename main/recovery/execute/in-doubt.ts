@@ -24,16 +24,16 @@ const resolveRetryDelaysMs = [0, 5_000, 15_000, 60_000];
 
 export function createInDoubtResolver(
   deps: InDoubtResolverDeps,
-  { barred, openRun, presented, runNamed, write }: RunStore,
+  { barred, openRun, presented, getRunById, write }: RunStore,
 ): InDoubtResolver {
   const resolvingClusters = new Set<string>();
 
   async function resolve(runId: string, acts: readonly OperatorEvent[]): Promise<RunRecord> {
-    const run = runNamed(runId);
+    const run = getRunById(runId);
     if (run.state !== "in-doubt") return presented(run);
     if (barred !== null) throw new RecoveryError("refused", barred);
     const change = await resolveInDoubtRun(deps, getRunCluster(deps, run), run);
-    const now = runNamed(runId);
+    const now = getRunById(runId);
     // A concurrent call has already resolved the run.
     if (now.state !== "in-doubt") return presented(now);
     return write({ ...now, ...change, acts: [...now.acts, ...acts] });
@@ -44,12 +44,12 @@ export function createInDoubtResolver(
    * never arrived is withdrawn on its node.
    */
   async function told(runId: string): Promise<RunRecord> {
-    const inFlightSteps = runNamed(runId).steps.filter(isStepInFlight);
+    const inFlightSteps = getRunById(runId).steps.filter(isStepInFlight);
     const until = deps.clock.monotonicMs() + Math.max(0, ...inFlightSteps.map(({ step }) => step.deadlineMs));
     for (;;) {
-      const run = await resolve(runId, []).catch(() => runNamed(runId));
+      const run = await resolve(runId, []).catch(() => getRunById(runId));
       if (run.state !== "in-doubt" || deps.clock.monotonicMs() > until) return run;
-      await deps.pause(deps.lookEveryMs);
+      await deps.pause(deps.pollEveryMs);
     }
   }
 

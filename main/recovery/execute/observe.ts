@@ -11,7 +11,7 @@ import type { ReadingFreshness } from "./freshness";
 
 export interface ObservationDeps {
   readonly observer: ClusterObserver;
-  readonly engineOf: (cluster: Cluster) => AnyEngine;
+  readonly getEngineForCluster: (cluster: Cluster) => AnyEngine;
   readonly clock: Clock;
   readonly trust: ReadingFreshness;
 }
@@ -23,7 +23,7 @@ export interface ClusterObservation {
 }
 
 /** Readings older than this are not used for recovery decisions. A poll takes a few seconds at most. */
-export const maxReadingAgeMs = 30_000;
+const maxReadingAgeMs = 30_000;
 const maxPollAttempts = 3;
 
 /**
@@ -46,7 +46,7 @@ export async function observeFresh<F extends SettingFields, P extends Probes, S>
 
 export function observeCluster(deps: ObservationDeps, cluster: Cluster): Promise<ClusterObservation> {
   return deps
-    .engineOf(cluster)
+    .getEngineForCluster(cluster)
     .open(async (engine) => createObservation(engine, await observeFresh(deps, engine, cluster)));
 }
 

@@ -46,7 +46,7 @@ const maxFieldLengths = { runId: 40, operator: 40, desktop: 40, action: 80, clus
 const holderFields = ["runId", "operator", "desktop", "action", "cluster"] as const;
 
 /** Encodes the lease holder as a single ASCII token, regardless of the characters in its names. */
-export function encodeLeaseHolder(holder: LeaseHolder): string {
+function encodeLeaseHolder(holder: LeaseHolder): string {
   const values = holderFields.map((field) => Array.from(holder[field]).slice(0, maxFieldLengths[field]).join(""));
   return Buffer.from(values.join("\n")).toString("base64url");
 }
@@ -55,10 +55,7 @@ export function encodeLeaseHolder(holder: LeaseHolder): string {
  * Decodes the lease holder. Any account on the host can write a lease record, so this is for display only. If the
  * record names no operator, the writer's UID is shown.
  */
-export function decodeLeaseHolder({
-  who,
-  account,
-}: Pick<LeaseState & { kind: "other" }, "who" | "account">): LeaseHolder {
+function decodeLeaseHolder({ who, account }: Pick<LeaseState & { kind: "other" }, "who" | "account">): LeaseHolder {
   const values = Buffer.from(who, "base64url").toString("utf8").split("\n");
   const [runId = "", operator = "", desktop = "", action = "", cluster = ""] =
     values.length === holderFields.length ? values : [];

@@ -79,7 +79,7 @@ export function createPerformer(deps: {
       }),
     whyNoRecord: async ({ node, reachedAs }) => {
       try {
-        await deps.access.node(node).by(reachedAs).provideRoom();
+        await deps.access.node(node).by(reachedAs).ensureRecordSpace();
         return null;
       } catch (error) {
         return describeProbeError(error, node);

@@ -46,7 +46,7 @@ export async function resolveInDoubtRun(
 ): Promise<Partial<RunRecord>> {
   const steps = await Promise.all(run.steps.map((step, index) => fetchStepReport(deps, cluster, run, step, index)));
   const first = await observeCluster(deps, cluster);
-  await deps.pause(deps.lookEveryMs);
+  await deps.pause(deps.pollEveryMs);
   const second = await observeCluster(deps, cluster);
   const change = resolveFromEvidence(run, steps, evaluateRun(run, steps, first), evaluateRun(run, steps, second));
   const now = { ...run, ...change };
@@ -63,7 +63,7 @@ function resolveFromEvidence(
   second: RunEvaluation,
 ): Partial<RunRecord> {
   if (first.isGoalSeen !== second.isGoalSeen || first.isEffectSeen !== second.isEffectSeen)
-    return { steps: steps.map(({ asTold }) => asTold), verdict: second.missing };
+    return { steps: steps.map(({ reportedStep }) => reportedStep), verdict: second.missing };
   const ended = markStepsSucceeded(steps);
   if (second.isGoalSeen && areAllStepsComplete({ ...run, steps: ended })) {
     const [state, verdict] = isUndoing(run)
@@ -89,7 +89,7 @@ function areAllStepsComplete(run: RunRecord): boolean {
 
 /** A step with the outcome that its node just reported. `told` is null if the node was not queried. */
 interface StepReport {
-  readonly asTold: RunStep;
+  readonly reportedStep: RunStep;
   readonly told: StepOutcome | null;
 }
 
@@ -101,14 +101,14 @@ async function fetchStepReport(
   index: number,
 ): Promise<StepReport> {
   const { node, isRemembered, reachedAs } = step.step;
-  if (!isInDoubt(step) || !isRemembered) return { asTold: step, told: null };
+  if (!isInDoubt(step) || !isRemembered) return { reportedStep: step, told: null };
   // Command records are stored per account, so over a different SSH route the node would wrongly report that the
   // command never ran.
-  if ((await deps.reachedAs(cluster, node)).way !== reachedAs) return { asTold: step, told: null };
+  if ((await deps.reachedAs(cluster, node)).way !== reachedAs) return { reportedStep: step, told: null };
   const told = await deps.performer.recall(`${run.runId}.${index}`, step.step, outcomeQueryTimeoutMs);
   const output = told.kind === "answered" ? redact(told.output) : step.output;
   const reason = redactMessage(told.kind === "answered" ? (told.problem ?? step.reason) : told.reason);
-  return { asTold: { ...step, output, reason }, told };
+  return { reportedStep: { ...step, output, reason }, told };
 }
 
 /** Resolves a run from the nodes' command records, when no poll shows the goal or the step's effect. */
@@ -116,17 +116,21 @@ function resolveFromNodeRecords(run: RunRecord, steps: readonly StepReport[], mi
   const broken = steps.find(
     // A stop command can succeed while the server is still shutting down. The step counts as failed, and the rollback
     // waits for the server to stop.
-    ({ told, asTold: { step } }) =>
+    ({ told, reportedStep: { step } }) =>
       told?.kind === "answered" && (told.problem !== null || (step.takesBack && step.undo.kind === "by")),
   );
-  const isUnsent = steps.every((step) => !isInDoubt(step.asTold) || isProvenUnsent(step));
+  const isUnsent = steps.every((step) => !isInDoubt(step.reportedStep) || isProvenUnsent(step));
   const state =
     broken !== undefined ? "broken" : isUnsent && steps.some(({ told }) => told !== null) ? "skipped" : null;
   const markInDoubtSteps = (to: RunStep["state"]): RunStep[] =>
-    steps.map(({ asTold }) => (isInDoubt(asTold) ? { ...asTold, state: to } : asTold));
-  if (state === null) return { steps: steps.map(({ asTold }) => asTold), verdict: missing };
+    steps.map(({ reportedStep }) => (isInDoubt(reportedStep) ? { ...reportedStep, state: to } : reportedStep));
+  if (state === null) return { steps: steps.map(({ reportedStep }) => reportedStep), verdict: missing };
   return state === "broken"
-    ? { ...transitionRun(run, "failed"), steps: markInDoubtSteps("broken"), verdict: broken?.asTold.reason ?? missing }
+    ? {
+        ...transitionRun(run, "failed"),
+        steps: markInDoubtSteps("broken"),
+        verdict: broken?.reportedStep.reason ?? missing,
+      }
     : {
         ...transitionRun(run, "stopped"),
         steps: markInDoubtSteps("skipped"),
@@ -140,7 +144,9 @@ function resolveFromNodeRecords(run: RunRecord, steps: readonly StepReport[], mi
  */
 function markStepsSucceeded(steps: readonly StepReport[]): RunStep[] {
   return steps.map((step) =>
-    isInDoubt(step.asTold) ? { ...step.asTold, state: isProvenUnsent(step) ? "skipped" : "kept" } : step.asTold,
+    isInDoubt(step.reportedStep)
+      ? { ...step.reportedStep, state: isProvenUnsent(step) ? "skipped" : "kept" }
+      : step.reportedStep,
   );
 }
 
@@ -157,10 +163,10 @@ interface RunEvaluation {
 
 function evaluateRun(run: RunRecord, steps: readonly StepReport[], look: ClusterObservation): RunEvaluation {
   const missing = look.missing(isUndoing(run) ? run.origin : run.goal);
-  const open = steps.filter(({ asTold }) => isInDoubt(asTold));
+  const open = steps.filter(({ reportedStep }) => isInDoubt(reportedStep));
   const unmetCondition =
     open
-      .map(({ asTold: { step }, told }) => {
+      .map(({ reportedStep: { step }, told }) => {
         if (!isCustomCommand(step)) return look.missing(step.postconditions);
         // Polling cannot show what a custom command did, so only the node's report counts.
         return told?.kind === "answered" ? told.problem : createMessage("recovery/not-verified");

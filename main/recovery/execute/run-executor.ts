@@ -17,7 +17,7 @@ const leaseReleaseWaitMs = 4_000;
 /** Takes the lease for an approved run, executes it, and tracks which clusters have a run in progress. */
 export function createRunExecutor(
   deps: RunnerDeps,
-  { allRuns, presented, write, runNamed }: ReturnType<typeof openRunStore>,
+  { allRuns, presented, write, getRunById }: ReturnType<typeof openRunStore>,
   refreshRun: (runId: string) => Promise<RunRecord>,
 ) {
   const activeRuns = new Map<string, { stopAsked: boolean }>();
@@ -95,14 +95,14 @@ export function createRunExecutor(
     const control = { stopAsked: false };
     activeRuns.set(runId, control);
     await work({
-      run: () => runNamed(runId),
-      record: (change) => void write({ ...runNamed(runId), ...change }),
+      run: () => getRunById(runId),
+      record: (change) => void write({ ...getRunById(runId), ...change }),
       tell: (run) => deps.announce(presented(run)),
       isStopAsked: () => control.stopAsked,
     });
     activeRuns.delete(runId);
     unreserve(clusterId, runId);
-    const { steps } = runNamed(runId);
+    const { steps } = getRunById(runId);
     await lease.release(listBusyNodes(steps));
   }
 
@@ -130,14 +130,14 @@ export function createRunExecutor(
       deps.leases.rival(cluster, buildLeaseHolder(cluster, "", action), isRunInactive),
     ended: async (runId: string): Promise<RunRecord> => {
       await executions.get(runId);
-      return presented(runNamed(runId));
+      return presented(getRunById(runId));
     },
-    givenBack: async (): Promise<void> => {
-      const ending = [...executions].filter(([runId]) => runNamed(runId).endedAt !== null).map(([, one]) => one);
+    waitForLeaseRelease: async (): Promise<void> => {
+      const ending = [...executions].filter(([runId]) => getRunById(runId).endedAt !== null).map(([, one]) => one);
       if (ending.length > 0) await Promise.race([Promise.all(ending), deps.pause(leaseReleaseWaitMs)]);
     },
     stop: (runId: string): RunRecord => {
-      const run = runNamed(runId);
+      const run = getRunById(runId);
       const control = activeRuns.get(runId);
       if (control === undefined || run.state === "verifying")
         throw new RecoveryError("refused", createMessage("recovery/nothing-to-stop"));

@@ -28,7 +28,7 @@ export async function verifyRun(deps: ExecutionDeps, live: LiveRun, work: RunExe
     missing = reason ?? missing;
     if (consecutivePasses >= 2 && deps.clock.monotonicMs() - passingSince >= work.watchMs)
       return endRun(deps, live, work.isUndo ? getStateAfterRollback(live.run()) : "done", describeVerifiedRun(work));
-    await deps.pause(deps.lookEveryMs);
+    await deps.pause(deps.pollEveryMs);
   } while (deps.clock.monotonicMs() < until);
   endRun(deps, live, "in-doubt", missing);
 }

@@ -45,7 +45,7 @@ export interface JournalSegment extends ChainReadResult {
   readonly runs: ReadonlyMap<string, RunRecord>;
   /** The same runs in raw form, including keys that this version does not know. */
   readonly stored: ReadonlyMap<string, unknown>;
-  /** Reading stopped at `damagedLine`, but that line is intact: a newer version wrote it. */
+  /** Reading stopped at `corruptLine`, but that line is intact: a newer version wrote it. */
   readonly isNewer: boolean;
 }
 
@@ -67,7 +67,7 @@ export function readJournalSegment(path: string, from: ChainPosition = chainStar
     return {
       ...chainStartPosition,
       follows: null,
-      damagedLine: null,
+      corruptLine: null,
       tornBytes: 0,
       isUnended: false,
       runs,
@@ -88,15 +88,15 @@ export function readJournalSegment(path: string, from: ChainPosition = chainStar
     latest.set(run.runId, { run, line });
     return true;
   });
-  let { damagedLine } = chain;
+  let { corruptLine } = chain;
   for (const [runId, { run, line: at }] of latest) {
     const parsed = runRecordSchema.safeParse(run);
     if (parsed.success) {
       runs.set(runId, parsed.data);
       stored.set(runId, run);
-    } else if (at < (damagedLine ?? Infinity)) [damagedLine, isNewer] = [at, true];
+    } else if (at < (corruptLine ?? Infinity)) [corruptLine, isNewer] = [at, true];
   }
-  return { ...chain, damagedLine, runs, stored, isNewer };
+  return { ...chain, corruptLine, runs, stored, isNewer };
 }
 
 /** Maps the keys that earlier versions used for a step's conditions to the current keys. */
@@ -135,7 +135,7 @@ export type JournalVerification =
       /** The digest of the last line, which covers the whole journal. */
       readonly head: string;
       /** True if the digest that the caller supplied matches a line of the journal. */
-      readonly holdsKept: boolean;
+      readonly containsGivenDigest: boolean;
     }
   | { readonly kind: "damaged"; readonly path: string; readonly line: number }
   /** This file does not continue the hash chain of the previous file, so an earlier segment is missing. */
@@ -146,17 +146,17 @@ export type JournalVerification =
  * read.
  */
 export function verifyJournal(path: string, expectedDigest: string | null): JournalVerification {
-  let [head, lineCount, holdsKept] = [initialChainDigest, 0, expectedDigest === initialChainDigest];
+  let [head, lineCount, containsGivenDigest] = [initialChainDigest, 0, expectedDigest === initialChainDigest];
   for (const segment of [...listClosedSegments(path), path]) {
     if (!existsSync(segment)) continue;
     const chain = readChain(segment, chainStartPosition, (_body, digest) => {
-      holdsKept ||= digest === expectedDigest;
+      containsGivenDigest ||= digest === expectedDigest;
       return true;
     });
-    if (chain.damagedLine !== null) return { kind: "damaged", path: segment, line: chain.damagedLine };
+    if (chain.corruptLine !== null) return { kind: "damaged", path: segment, line: chain.corruptLine };
     if (chain.follows !== null && chain.follows !== head) return { kind: "gap", path: segment };
     head = chain.head ?? head;
     lineCount += chain.lineCount;
   }
-  return { kind: "whole", lineCount, head, holdsKept };
+  return { kind: "whole", lineCount, head, containsGivenDigest };
 }

@@ -148,10 +148,10 @@ function readPreviousSegment(path: string): PreviousSegment {
   const last = listClosedSegments(path).at(-1);
   if (last === undefined) return noPreviousSegment;
   try {
-    const { runs, stored, head, damagedLine, isNewer } = readJournalSegment(last);
-    if (damagedLine === null) return { runs, stored, head, problem: null };
+    const { runs, stored, head, corruptLine, isNewer } = readJournalSegment(last);
+    if (corruptLine === null) return { runs, stored, head, problem: null };
     const code = isNewer ? "store/journal-newer" : "recovery/journal-part-damaged";
-    return { runs, stored, head: null, problem: createMessage(code, { path: last, line: damagedLine }) };
+    return { runs, stored, head: null, problem: createMessage(code, { path: last, line: corruptLine }) };
   } catch (error) {
     return { ...noPreviousSegment, head: null, problem: describeReadError(last, error) };
   }
@@ -196,10 +196,10 @@ function openActiveSegment(path: string, follows: string | null): ActiveSegment 
 
 /** Returns the reason that the active journal file cannot be trusted, or null if it is intact. */
 function checkSegment(path: string, segment: JournalSegment, follows: string | null): Message | null {
-  if (segment.damagedLine !== null)
+  if (segment.corruptLine !== null)
     return createMessage(segment.isNewer ? "store/journal-newer" : "recovery/journal-damaged", {
       path,
-      line: segment.damagedLine,
+      line: segment.corruptLine,
     });
   const isNext = segment.follows === null || follows === null || segment.follows === follows;
   return isNext ? null : createMessage("recovery/journal-damaged", { path, line: 1 });

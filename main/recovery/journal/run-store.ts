@@ -28,14 +28,14 @@ export interface RunStore {
   readonly left: readonly RunRecord[];
   readonly barred: Message | null;
   readonly allRuns: () => readonly RunRecord[];
-  readonly rawRunsOf: (clusterId: string) => readonly RunRecord[];
+  readonly listRawRuns: (clusterId: string) => readonly RunRecord[];
   /** Adds the derived fields to a run: the current undo blocker and the manual rollback commands. */
   readonly presented: (run: RunRecord) => RunRecord;
-  readonly runsOf: (clusterId: string) => readonly RunRecord[];
+  readonly listClusterRuns: (clusterId: string) => readonly RunRecord[];
   /** Writes a run to the journal, then emits it. */
   readonly write: (run: RunRecord) => RunRecord;
   /** Returns the run with this ID. Throws RecoveryError if it does not exist. */
-  readonly runNamed: (runId: string) => RunRecord;
+  readonly getRunById: (runId: string) => RunRecord;
   readonly openRun: (clusterId: string) => RunRecord | null;
 }
 
@@ -50,13 +50,14 @@ export function openRunStore(deps: RunStoreDeps): RunStore {
   const unwritten = new Map(barred === null ? [] : left.map((run) => [run.runId, run]));
 
   const allRuns = (): readonly RunRecord[] => journal.runs().map((run) => unwritten.get(run.runId) ?? run);
-  const rawRunsOf = (clusterId: string): readonly RunRecord[] => allRuns().filter((run) => run.clusterId === clusterId);
+  const listRawRuns = (clusterId: string): readonly RunRecord[] =>
+    allRuns().filter((run) => run.clusterId === clusterId);
   const presented = (run: RunRecord): RunRecord => ({
     ...run,
-    undoObstacle: barred ?? findUndoBlocker(run, rawRunsOf(run.clusterId), deps.clock.nowMs()),
+    undoObstacle: barred ?? findUndoBlocker(run, listRawRuns(run.clusterId), deps.clock.nowMs()),
     byHand: getManualRollback(run),
   });
-  const runsOf = (clusterId: string): readonly RunRecord[] => rawRunsOf(clusterId).map(presented);
+  const listClusterRuns = (clusterId: string): readonly RunRecord[] => listRawRuns(clusterId).map(presented);
   const write = (run: RunRecord): RunRecord => {
     const record = presented(run);
     journal.write(record);
@@ -64,17 +65,17 @@ export function openRunStore(deps: RunStoreDeps): RunStore {
     return record;
   };
 
-  function runNamed(runId: string): RunRecord {
+  function getRunById(runId: string): RunRecord {
     const run = allRuns().find((one) => one.runId === runId);
     if (run === undefined) throw new RecoveryError("not-found", createMessage("recovery/run-unknown"));
     return run;
   }
 
   function openRun(clusterId: string): RunRecord | null {
-    return runsOf(clusterId).find(isRunUnresolved) ?? null;
+    return listClusterRuns(clusterId).find(isRunUnresolved) ?? null;
   }
 
-  return { left, barred, allRuns, rawRunsOf, presented, runsOf, write, runNamed, openRun };
+  return { left, barred, allRuns, listRawRuns, presented, listClusterRuns, write, getRunById, openRun };
 }
 
 /** Calls `write` and returns the reason that the journal write failed, or null on success. */

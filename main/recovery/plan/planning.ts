@@ -78,7 +78,7 @@ export function draftPlan(
   runs: readonly RunRecord[],
   restsOn: readonly Condition[],
 ): Promise<PlanDraftResult> {
-  return deps.engineOf(cluster).open(async (engine): Promise<PlanDraftResult> => {
+  return deps.getEngineForCluster(cluster).open(async (engine): Promise<PlanDraftResult> => {
     const recovery = engine.recoveries.find((one) => one.action === action);
     if (recovery === undefined) return { objections: [createMessage("recovery/action-unknown", { action })] };
     const invalid = listOptionProblems(recovery.options ?? [], options);
@@ -353,7 +353,7 @@ function buildConfirmation(
  * Hashes every byte that the plan would send, with the target nodes, accounts, postconditions, risk and goal.
  * Timestamps are excluded.
  */
-export function computePlanFingerprint(
+function computePlanFingerprint(
   cluster: Cluster,
   {
     action,

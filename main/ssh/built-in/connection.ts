@@ -38,7 +38,7 @@ export interface ConnectionDeps {
   readonly hostKeys: HostKeyCheck;
   readonly secrets: SessionSecrets;
   /** Returns the limiter that caps concurrent logins to a hop's sshd. */
-  readonly gateOf: (hop: ResolvedLogin) => Limiter;
+  readonly getLoginLimiter: (hop: ResolvedLogin) => Limiter;
   /** The number of hosts that Evenkeel stays connected to, which scales the keepalive interval. Defaults to 1. */
   readonly hostCount?: number;
   /** Cancels the connection attempt when aborted. */
@@ -74,7 +74,7 @@ export async function connect(login: ResolvedLogin, deps: ConnectionDeps): Promi
   try {
     for (const hop of [...login.jumps, login]) {
       const previousHop = clients[clients.length - 1];
-      await deps.gateOf(hop).run(async () => {
+      await deps.getLoginLimiter(hop).run(async () => {
         const stream = previousHop === undefined ? null : await dialThrough(previousHop, hop, loss);
         const client = new Client();
         clients.push(client);

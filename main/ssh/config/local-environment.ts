@@ -10,7 +10,7 @@ export interface LocalEnvironment {
   readonly platform?: NodeJS.Platform;
 }
 
-export function isWindows({ platform = process.platform }: LocalEnvironment): boolean {
+function isWindows({ platform = process.platform }: LocalEnvironment): boolean {
   return platform === "win32";
 }
 

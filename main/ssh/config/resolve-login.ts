@@ -167,12 +167,12 @@ function listSystemSshNeeds(found: CollectedSettings["found"]): readonly (System
   const isPostQuantum = exchanges !== "" && exchanges.split(",").every((name) => /^(?:sntrup|mlkem)\d+/.test(name));
   const methods = one("preferredauthentications").toLowerCase().split(",");
   const isKerberosFirst = methods[0]?.startsWith("gssapi-") === true && isOn(one("gssapiauthentication"));
-  const hasOtherWays = methods.some((method) => builtInMethods.includes(method));
+  const hasOtherAuthMethods = methods.some((method) => builtInMethods.includes(method));
   return [
     isGiven("pkcs11provider") ? buildSystemSshNeed("PKCS11Provider", found, true) : null,
     isGiven("knownhostscommand") ? buildSystemSshNeed("KnownHostsCommand", found) : null,
     isPostQuantum ? buildSystemSshNeed("KexAlgorithms", found) : null,
-    isKerberosFirst ? buildSystemSshNeed("PreferredAuthentications", found, hasOtherWays) : null,
+    isKerberosFirst ? buildSystemSshNeed("PreferredAuthentications", found, hasOtherAuthMethods) : null,
   ];
 }
 
@@ -182,10 +182,10 @@ const builtInMethods: readonly string[] = ["publickey", "keyboard-interactive", 
 function buildSystemSshNeed(
   keyword: SystemSshKeyword,
   found: CollectedSettings["found"],
-  hasOtherWays = false,
+  hasOtherAuthMethods = false,
 ): SystemSshRequirement | null {
   const at = found.get(keyword.toLowerCase())?.[0]?.at;
-  return at === undefined ? null : { kind: "setting", keyword, ...at, hasOtherWays };
+  return at === undefined ? null : { kind: "setting", keyword, ...at, hasOtherAuthMethods };
 }
 
 function isOn(value: string | null): boolean {
@@ -272,7 +272,7 @@ function collectSettings(config: SshConfig, login: Login): CollectedSettings {
       // A block's condition is evaluated once, at its start. Settings inside the block do not affect it.
       const candidate = { original: login.host, hostName, user, localUser: config.desktop.user, isFinal };
       const held = evaluateBlockCondition(condition, candidate);
-      if (typeof held === "string") undecided ??= { kind: "setting", keyword: held, ...at, hasOtherWays: false };
+      if (typeof held === "string") undecided ??= { kind: "setting", keyword: held, ...at, hasOtherAuthMethods: false };
       if (held !== true) continue;
       for (const entry of entries) {
         if (entry.kind === "include") {

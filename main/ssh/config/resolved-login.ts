@@ -23,7 +23,7 @@ export type SystemSshRequirement =
       /**
        * True if the setting concerns only one authentication method, so others may still work with the built-in client.
        */
-      readonly hasOtherWays: boolean;
+      readonly hasOtherAuthMethods: boolean;
     }
   /** The login needs a FIDO security key. `key` is its file path or its name in the agent. */
   | { readonly kind: "security-key"; readonly key: string }

@@ -28,7 +28,7 @@ export interface KnownHostLine {
  * @revoked * ssh-rsa AAAAB3Nz…
  * ```
  */
-export function parseKnownHosts(text: string, file: string): readonly KnownHostLine[] {
+function parseKnownHosts(text: string, file: string): readonly KnownHostLine[] {
   return text.split("\n").flatMap((raw, index) => {
     const line = parseKnownHostLine(raw);
     return line === null ? [] : [{ ...line, file, line: index + 1 }];

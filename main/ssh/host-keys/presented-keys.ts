@@ -27,7 +27,7 @@ export async function readPresentedKeys(
       },
     };
     try {
-      (await connect(login, { ...deps, hostKeys, gateOf: () => createLoginLimiter() })).close();
+      (await connect(login, { ...deps, hostKeys, getLoginLimiter: () => createLoginLimiter() })).close();
     } catch (error) {
       const isOtherType = error instanceof SshError && error.kind === "no-common-algorithm";
       if (seen.key === null && !isOtherType) throw error;

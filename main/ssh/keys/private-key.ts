@@ -29,7 +29,7 @@ interface Curve {
   readonly hash: string;
   readonly bytes: number;
 }
-export const ecdsaCurves: readonly Curve[] = [
+const ecdsaCurves: readonly Curve[] = [
   { jwk: "P-256", ssh: "nistp256", hash: "sha256", bytes: 32 },
   { jwk: "P-384", ssh: "nistp384", hash: "sha384", bytes: 48 },
   { jwk: "P-521", ssh: "nistp521", hash: "sha512", bytes: 66 },

@@ -32,7 +32,7 @@ while True:
  * The interpreters to try for the relay. Debian always has Perl, RHEL 7 has python, RHEL 8 has platform-python, and
  * later releases have python3.
  */
-export const relayPrograms = ["perl", "python3", "/usr/libexec/platform-python", "python"] as const;
+const relayPrograms = ["perl", "python3", "/usr/libexec/platform-python", "python"] as const;
 
 /**
  * Replaces a shell with a relay between its standard streams and a Unix socket. The script is one compound command, so the shell has read

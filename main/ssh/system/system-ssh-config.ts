@@ -137,7 +137,7 @@ export function buildMasterArgs(options: {
  * stricthostkeychecking false
  * ```
  */
-export function getResolvedSetting(printed: string, keyword: string): string | null {
+function getResolvedSetting(printed: string, keyword: string): string | null {
   const line = printed.split("\n").find((one) => one.startsWith(`${keyword} `));
   return line === undefined ? null : line.slice(keyword.length + 1).trim();
 }

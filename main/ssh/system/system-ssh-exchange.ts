@@ -104,7 +104,7 @@ export function createLoginPromptHandler(
       finish();
       throw new SshError("closed", login.host);
     }
-    const known = secrets.passphraseOf(file);
+    const known = secrets.getCachedPassphrase(file);
     if (known !== null) done();
     return known;
   }

@@ -88,8 +88,8 @@ function byEvenkeel(inventory: AnsibleInventory, folders: FolderVariables): Seen
   if (inventory.problems.some(({ what }) => what.code !== "import/yaml-section")) return { hosts: null };
   const lookup = createInventoryLookup(inventory, folders);
   const hosts = [...inventory.hosts.keys()].map((host) => {
-    const variables = [...lookup.variablesOf(host)].map(([name, value]) => [name, shown(value)]);
-    return [host, { variables: Object.fromEntries(variables) as object, groups: lookup.groupsOf(host) }];
+    const variables = [...lookup.getHostVariables(host)].map(([name, value]) => [name, shown(value)]);
+    return [host, { variables: Object.fromEntries(variables) as object, groups: lookup.listHostGroups(host) }];
   });
   return { hosts: Object.fromEntries(hosts) as NonNullable<Seen["hosts"]> };
 }

@@ -66,7 +66,7 @@ describe.skipIf(isSshdMissing)("databases that require TLS, behind a real sshd",
       processes: async () =>
         (await listProcesses(node, [name])).filter(({ pid }) => started.some((one) => one.pid === pid)),
       call,
-      reasonOf: (error) => describeProbeError(error, "node"),
+      describeReason: (error) => describeProbeError(error, "node"),
     });
   async function until(work: () => Promise<unknown>): Promise<void> {
     for (let attempt = 0; attempt < 100; attempt += 1) {
@@ -131,7 +131,7 @@ describe.skipIf(isSshdMissing)("databases that require TLS, behind a real sshd",
         asked.kind === "postgres" && asked.login.target.kind === "tcp" && asked.login.target.port === port
           ? call(asked)
           : Promise.reject(new Error("another's")),
-      reasonOf: (error) => describeProbeError(error, "node"),
+      describeReason: (error) => describeProbeError(error, "node"),
     });
     expect(found?.members.map(({ member }) => [member.settings.port, member.settings.tls])).toEqual([[port, true]]);
     expect(person.asked.length).toBe(1);

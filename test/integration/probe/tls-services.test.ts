@@ -155,7 +155,7 @@ describe.skipIf(isSshdMissing || lacksRedis)("servers that require TLS, behind a
       processes: async () =>
         (await listProcesses(node, ["redis-server"])).filter(({ pid }) => servers.some((one) => one.pid === pid)),
       call: (asked) => wire.call(node, asked, 10_000),
-      reasonOf: (error) => describeProbeError(error, "node"),
+      describeReason: (error) => describeProbeError(error, "node"),
     };
     const found = await redisClusterEngine.discovery?.look(node, ask);
     // These servers were started by hand with flags only, so they are monitored but could not be started again.

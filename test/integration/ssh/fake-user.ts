@@ -82,7 +82,7 @@ export function connectWithLogin(login: ResolvedLogin, parts: Partial<Connection
     clock: systemClock,
     prompter: createFakeUser(),
     hostKeys: hostKeyCheck,
-    gateOf: () => createLoginLimiter(),
+    getLoginLimiter: () => createLoginLimiter(),
   };
   return connect(login, { ...standard, secrets, ...parts });
 }

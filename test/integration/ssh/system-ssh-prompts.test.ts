@@ -36,7 +36,7 @@ describe("a password prompt from the system ssh", () => {
   });
 
   it("is attributed to the target if only ssh can determine the host name and user", () => {
-    const at = { file: "/etc/ssh/ssh_config", line: 1, hasOtherWays: false };
+    const at = { file: "/etc/ssh/ssh_config", line: 1, hasOtherAuthMethods: false };
     for (const keyword of ["CanonicalizeHostname", "Match exec"] as const) {
       const login = { ...db, needsSystemSsh: { kind: "setting", keyword, ...at } as const };
       expect(parsePrompt("dba@db-1.corp.example's password: ", login)).toEqual(passwordOf("DB-1", "dba"));

@@ -52,7 +52,7 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("the transp
       { kind: "ticket" },
       { kind: "certificates" },
       { kind: "security-key", key: "~/.ssh/id_sk" },
-      { kind: "setting", keyword: "PKCS11Provider", file: "~/.ssh/config", line: 2, hasOtherWays: true },
+      { kind: "setting", keyword: "PKCS11Provider", file: "~/.ssh/config", line: 2, hasOtherAuthMethods: true },
     ];
     const said = needs.map((need) => {
       const one = describeTransport({ kind: "built-in", isByHand: false, insteadOf: { need, problem } });

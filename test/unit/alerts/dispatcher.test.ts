@@ -31,7 +31,7 @@ function openWorld(given, clusters = [makeCluster("db")]) {
       },
       readChannels: () => channels,
       readClusters: () => clusters,
-      readWording: () => wording,
+      getAlertTranslator: () => wording,
       nowMs: () => world.nowMs,
       hostName: "watcher",
       environment: {},

@@ -90,7 +90,7 @@ function seasonal(random: () => number): (atMs: number) => Values {
 }
 
 /** Aggregates a series' minute values into hours, as the store does. */
-function hoursOf(valueAt: (atMs: number) => number, fromMs: number, untilMs: number): readonly HourRange[] {
+function readHourlyMetrics(valueAt: (atMs: number) => number, fromMs: number, untilMs: number): readonly HourRange[] {
   const hours: HourRange[] = [];
   for (let atMs = fromMs; atMs < untilMs; atMs += hourMs) {
     const means = Array.from({ length: 60 }, (_, minute) => {
@@ -108,7 +108,8 @@ const past = new Map(
   nodes.flatMap((node, at) => {
     const valuesAt = seasonal(randomFrom(100 + at));
     return [latency, waiting].map(
-      (name) => [`member/${name}/${node}`, hoursOf((atMs) => valuesAt(atMs)[name] ?? 0, start, judgedFrom)] as const,
+      (name) =>
+        [`member/${name}/${node}`, readHourlyMetrics((atMs) => valuesAt(atMs)[name] ?? 0, start, judgedFrom)] as const,
     );
   }),
 );

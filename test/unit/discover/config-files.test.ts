@@ -55,7 +55,7 @@ async function discover(discovery: EngineDiscovery, name: string, argv: string[]
     given: { user: "", certFile: "", keyFile: "" },
     processes: () => Promise.resolve([server]),
     call: () => Promise.reject(new Error("no answer")),
-    reasonOf: () => ({ code: "probe/not-told", facts: {} }),
+    describeReason: () => ({ code: "probe/not-told", facts: {} }),
   };
   const state = () => ({ state: "ready", account: "ops", isRoot: false });
   const found = await discovery.look({ node: "n1", run, state } as never, ask as never);

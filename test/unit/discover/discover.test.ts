@@ -46,9 +46,9 @@ function seen(
     {
       engines: [engine],
       reach,
-      aliasOf: () => null,
+      findSshAlias: () => null,
       asks: () => ({}) as ReturnType<DiscoveryDeps["asks"]>,
-      reasonOf: () => ({ code: "ssh/unreachable", facts: {} }),
+      describeReason: () => ({ code: "ssh/unreachable", facts: {} }),
       progress: () => undefined,
     },
     "test",

@@ -65,7 +65,7 @@ async function discovered(): Promise<{
     given: { user: "", certFile: "", keyFile: "" },
     processes: () => Promise.resolve([process]),
     call: () => Promise.resolve(readResponse("kafka", "healthy", "k1", "served")),
-    reasonOf: () => ({ code: "ssh/deadline", facts: {} }),
+    describeReason: () => ({ code: "ssh/deadline", facts: {} }),
   } as unknown as DiscoveryContext;
   const { members, problems } = await kafkaDiscovery.look(access, ask);
   expect(problems).toEqual([]);

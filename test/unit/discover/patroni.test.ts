@@ -130,14 +130,14 @@ function discovered(clusters: readonly RecordedCluster[], from: string): ReturnT
         ? Promise.reject(new ValueUnavailableError({ code: "probe/not-told", facts: {} }))
         : Promise.resolve(said);
     },
-    reasonOf: () => ({ code: "probe/not-told", facts: {} }),
+    describeReason: () => ({ code: "probe/not-told", facts: {} }),
   });
   const parts: DiscoveryDeps = {
     engines: [patroni, neighbours],
     reach: ({ node }) => Promise.resolve({ access: accessTo(node), address: addressOf(clusters, node) }),
-    aliasOf: (name) => hosts.find((host) => host === name || addressOf(clusters, host) === name) ?? null,
+    findSshAlias: (name) => hosts.find((host) => host === name || addressOf(clusters, host) === name) ?? null,
     asks: ({ node }) => asks(node),
-    reasonOf: (error) => ({ code: "probe/not-told", facts: { problem: String(error) } }),
+    describeReason: (error) => ({ code: "probe/not-told", facts: { problem: String(error) } }),
     progress: () => undefined,
   };
   return discoverClusters(parts, "test", { host: from });

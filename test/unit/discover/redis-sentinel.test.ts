@@ -82,7 +82,7 @@ function asksOf(sets: readonly RecordedSet[], node: string): DiscoveryContext {
       if (said === null) return Promise.reject(new ValueUnavailableError({ code: "probe/not-told", facts: {} }));
       return Promise.resolve(words === "SENTINEL MASTERS" ? `[${said}]` : said);
     },
-    reasonOf: () => ({ code: "probe/not-told", facts: {} }),
+    describeReason: () => ({ code: "probe/not-told", facts: {} }),
   };
 }
 
@@ -97,9 +97,9 @@ async function found(...sets: readonly RecordedSet[]): Promise<readonly (readonl
   const parts: DiscoveryDeps = {
     engines: [redisSentinelEngine],
     reach: ({ node }) => Promise.resolve({ access: accessTo(node), address: addresses.get(node) ?? "" }),
-    aliasOf: (name) => hosts.find((host) => host === name || addresses.get(host) === name) ?? null,
+    findSshAlias: (name) => hosts.find((host) => host === name || addresses.get(host) === name) ?? null,
     asks: ({ node }) => asksOf(sets, node),
-    reasonOf: (error) => ({ code: "probe/not-told", facts: { problem: String(error) } }),
+    describeReason: (error) => ({ code: "probe/not-told", facts: { problem: String(error) } }),
     progress: () => undefined,
   };
   const { clusters, problems } = await discoverClusters(parts, "test", { host: "s1" });

@@ -10,7 +10,7 @@ import { assessCase } from "../../../tools/record/evaluate-case";
 
 const all: readonly AnyEngine[] = [hostEngine, ...engines];
 
-function engineOf(finding: string): AnyEngine {
+function getEngineForCluster(finding: string): AnyEngine {
   const found = all.find(({ id }) => finding.startsWith(`${id}/`));
   if (found === undefined) throw new Error(`no engine has the finding ${finding}`);
   return found;
@@ -19,7 +19,7 @@ function engineOf(finding: string): AnyEngine {
 function findingsWith({ finding, recording, probe, figure, member }: ModifiedResponse): readonly string[] {
   const [there, instead] = figure;
   let count = 0;
-  const assessment = engineOf(finding).open((engine) =>
+  const assessment = getEngineForCluster(finding).open((engine) =>
     assessCase(engine, recording, (raw, asked, who) => {
       if (asked !== probe || (member !== undefined && who !== member) || !there.test(raw)) return raw;
       there.lastIndex = 0;

@@ -65,7 +65,12 @@ describe("reading member logs", () => {
     appendFileSync(path, Array.from({ length: until - from }, (_, at) => `line ${from + at}\n`).join(""));
   const members = ["z1", "z2"].map((member) => ({ member, node: member, settings: { logFile: path } }));
   let { host, access } = fakeHost(clock.nowMs);
-  const asking = () => ({ access, siteOf: buildMemberConfig, clockOffsetMs: () => null, nowMs: clock.nowMs });
+  const asking = () => ({
+    access,
+    resolveMemberConfig: buildMemberConfig,
+    clockOffsetMs: () => null,
+    nowMs: clock.nowMs,
+  });
   const readOf = (of: readonly Member[], mostLines: number, after?: readonly LogCursor[]): Promise<Logs> =>
     readLogs(asking(), zookeeper, of, { mostLines, after: after && [...after] });
   const read = (mostLines: number, after?: readonly LogCursor[]): Promise<Logs> => readOf(members, mostLines, after);

@@ -26,7 +26,7 @@ it("computes the current baseline from a cluster's stored history, and reloads i
     nodes: nodes.map((one) => ({ ...one, figures: one.figures.map((of) => ({ ...of, fillsUp: true as const })) })),
   };
   let reads = 0;
-  const pastFigures = createMetricHistoryCache(clock, {
+  const loadPastMetrics = createMetricHistoryCache(clock, {
     days: (...asked) => history.days(...asked),
     hours: (...asked) => {
       reads += 1;
@@ -41,15 +41,15 @@ it("computes the current baseline from a cluster's stored history, and reloads i
     }
     await history.hours("one", [lagSeriesId]);
   }
-  const { usual, days } = await pastFigures("one", () => shown);
+  const { usual, days } = await loadPastMetrics("one", () => shown);
   // The highest of the four days is excluded.
   expect(usual.get(lagSeriesId)).toEqual({ low: 10, high: 18 });
   expect(days.get(cpuSeriesId)?.filter(({ coverage }) => coverage === 1)).toHaveLength(4);
   clock.pass(hourMs - 1);
-  await pastFigures("one", () => shown);
+  await loadPastMetrics("one", () => shown);
   expect(reads).toBe(1);
   clock.pass(1);
-  await pastFigures("one", () => shown);
+  await loadPastMetrics("one", () => shown);
   expect(reads).toBe(2);
   expect(clock.nowMs() - began).toBe(4 * dayMs + hourMs);
   await history.close();

@@ -36,9 +36,9 @@ function createTestMonitor(options: {
         waiting.push({ resolve, reject });
       }),
     inMaintenance: () => new Map(),
-    engineOf: () => engineThatSees(options.isLost ?? (() => false)),
+    getEngineForCluster: () => engineThatSees(options.isLost ?? (() => false)),
     host: createFakeEngine([]),
-    pastFigures: () => Promise.resolve({ days: new Map(), usual: new Map() }),
+    loadPastMetrics: () => Promise.resolve({ days: new Map(), usual: new Map() }),
     pauseMs: options.pauseMs ?? (() => 3_600_000),
     usedMs: () => 0,
     watch: options.watch,

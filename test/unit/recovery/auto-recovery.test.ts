@@ -212,7 +212,7 @@ describe("an automatic recovery that the operator enabled", () => {
       isMaintained: () => isMaintained,
       howEnded: () => Promise.resolve(ended),
       spoken: (error) => (error as { readonly sentence?: Message }).sentence ?? createMessage("probe/fault"),
-      reasonOf: ({ finding }) => finding.code,
+      describeReason: ({ finding }) => finding.code,
       upcoming: () => {},
       call: (_cluster, said) => calls.push(...said.map(({ code }) => code)),
     });

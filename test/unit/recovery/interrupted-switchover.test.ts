@@ -246,7 +246,7 @@ async function race(seed: number, luck: FaultProfile, isLeased = true): Promise<
   void timeline.wait(random() * 20_000).then(() => recover("b", "fake/failover", "h3"));
   if (diesAt < Infinity)
     void timeline.wait(diesAt + random() * (isRough ? 90_000 : 20_000)).then(async () => {
-      await createRacingInstance(shared, "a", () => undefined, journal).takeUpLeft();
+      await createRacingInstance(shared, "a", () => undefined, journal).rollBackInterruptedRuns();
       over.add("a").add("a again");
     });
   await timeline.runUntil(() => over.size === (diesAt < Infinity ? 3 : 2));

@@ -134,7 +134,8 @@ describe("the journal", () => {
     expect(parts.map((part) => part.slice(directory.length + 1))).toEqual(
       parts.map((_part, at) => `journal-000${at + 1}.log`),
     );
-    for (const head of heads) expect(verifyJournal(path, head)).toMatchObject({ kind: "whole", holdsKept: true });
+    for (const head of heads)
+      expect(verifyJournal(path, head)).toMatchObject({ kind: "whole", containsGivenDigest: true });
     const runs = journal.runs();
     // The run "two" was approved and never finished.
     expect([runs.length < 150, runs.some(({ runId }) => runId === "two"), runs.at(-1)?.runId]).toEqual([

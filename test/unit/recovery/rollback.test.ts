@@ -320,7 +320,7 @@ describe("an app that crashes during a run with automatic rollback, and restarts
         if (!harness.service.sends.includes(step.shown)) harness.service.memories.set(`${run.runId}.${at}`, notSent);
     harness.options.isStillHeld = isStillHeld;
     harness.restart();
-    await harness.runner.takeUpLeft();
+    await harness.runner.rollBackInterruptedRuns();
     await harness.idle();
     return harness;
   }
@@ -383,7 +383,7 @@ describe("an app that crashes during a run with automatic rollback, and restarts
         if (looks > 2) harness.service.switches.replaced = false;
       };
       harness.restart();
-      await harness.runner.takeUpLeft();
+      await harness.runner.rollBackInterruptedRuns();
       await harness.idle();
       expect([harness.last().state, harness.service.sends]).toEqual(["stopped", ["turn on stopped", "turn on locked"]]);
       await expect(harness.planUndo(harness.last().runId)).rejects.toThrow("recovery/way-back-ended");
@@ -403,7 +403,7 @@ describe("an app that crashes during a run with automatic rollback, and restarts
       const from = harness.clock.monotonicMs();
       harness.service.onLook = () => (harness.service.switches.ended = harness.clock.monotonicMs() - from > 20_000);
       harness.restart();
-      await harness.runner.takeUpLeft();
+      await harness.runner.rollBackInterruptedRuns();
       await harness.idle();
       expect([harness.last().state, harness.service.sends.at(-1)]).toEqual(["undone", "turn off stopped"]);
     },
@@ -430,7 +430,7 @@ describe("an app that crashes during a run with automatic rollback, and restarts
     const { state, runId, acts } = harness.last();
     expect([state, acts.at(-1)?.kind]).toEqual(["stopped", "stop-asked"]);
     if (isAcknowledged) harness.runner.acknowledge(runId, "seen");
-    await harness.runner.takeUpLeft();
+    await harness.runner.rollBackInterruptedRuns();
     await harness.idle();
     expect(harness.service.sends).toEqual(["turn on stopped"]);
   });
@@ -441,7 +441,7 @@ describe("an app that crashes during a run with automatic rollback, and restarts
     await harness.run().catch(() => undefined);
     harness.options.isStillHeld = true;
     harness.restart();
-    const takenUp = harness.runner.takeUpLeft();
+    const takenUp = harness.runner.rollBackInterruptedRuns();
     harness.runner.acknowledge(harness.last().runId, "seen");
     await takenUp;
     await harness.idle();

@@ -51,9 +51,7 @@ it.each(engines.map(({ id }) => id))(
         renderHtmlReport(shared, catalogues.en).replaceAll(/<style>.*?<\/style>|<[^>]+>|[Ff]or example/gs, " "),
         formatJsonReport(shared),
       ]) {
-        const left = hidden.filter((one) =>
-          text.includes(one) && new RegExp(`(?<![\\w-])${one}(?![\\w-])`).test(text),
-        );
+        const left = hidden.filter((one) => text.includes(one) && new RegExp(`(?<![\\w-])${one}(?![\\w-])`).test(text));
         expect([name, left, text.match(/\b198\.18\.\d+\.\d+\b/)?.[0]]).toEqual([name, [], undefined]);
       }
       expect(shared.assessment.findings.map(({ code, level }) => [code, level])).toEqual(

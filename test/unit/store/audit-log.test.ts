@@ -5,5 +5,5 @@ import { verifyAuditLog } from "../../../main/store/audit-log";
 
 it.each(['{"previous":', "null", "[]", ""])("a line with the right digest and the body '%s' is damaged", (body) => {
   const line = `${createHash("sha256").update(body).digest("hex")} ${body}\n`;
-  expect(verifyAuditLog(line, z.string())).toMatchObject({ records: [], damagedLine: 1 });
+  expect(verifyAuditLog(line, z.string())).toMatchObject({ records: [], corruptLine: 1 });
 });

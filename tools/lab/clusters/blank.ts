@@ -12,7 +12,7 @@ const builds = [
 ];
 
 /** Returns a recipe for hosts that run no server yet: three for each letter, named a1, a2, a3, b1 and so on. */
-export function defineBlankHosts(name: string, letters: readonly string[]): ClusterRecipe {
+function defineBlankHosts(name: string, letters: readonly string[]): ClusterRecipe {
   return {
     name,
     hosts: letters

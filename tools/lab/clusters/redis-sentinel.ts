@@ -17,7 +17,7 @@ END
 }
 
 /** Returns a script that configures a sentinel to monitor the master as mymaster, with a quorum of two. */
-export function buildSentinelScript(host: HostWithAddress, master: HostWithAddress): string {
+function buildSentinelScript(host: HostWithAddress, master: HostWithAddress): string {
   return `
 cat > /etc/redis/sentinel.conf <<END
 port 26379

@@ -31,7 +31,7 @@ export interface EngineCoverage {
   readonly rows: readonly CoverageRow[];
 }
 
-export const capabilityNames: Readonly<Record<string, string>> = {
+const capabilityNames: Readonly<Record<string, string>> = {
   A: "discovery",
   B: "health",
   C: "balance",
@@ -42,7 +42,7 @@ export const capabilityNames: Readonly<Record<string, string>> = {
 };
 
 /** The faults that have a row in every engine's coverage table. Test titles may add more. */
-export const standardFaults = [
+const standardFaults = [
   "leader-killed",
   "leader-hung",
   "minority-partition",

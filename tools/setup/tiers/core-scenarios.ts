@@ -17,7 +17,7 @@ const leaderRows = ["leader-hung", "leader-slow", "leader-unseen", "leader-alone
  * that guard against two leaders or lost writes. A scenario can also be tagged: `it("…", { tags: ["core"] }, …)`. A
  * core scenario must pass when only the core scenarios of its file run.
  */
-export const coreScenarioRows: Readonly<Record<string, readonly string[]>> = {
+const coreScenarioRows: Readonly<Record<string, readonly string[]>> = {
   postgresql: [
     ...leaderRows,
     "switchover",

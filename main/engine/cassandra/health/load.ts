@@ -77,7 +77,7 @@ export const loadRules: readonly HealthRule<CassandraSnapshot>[] = [
       : null,
   ),
   defineNodeRule("cassandra/HeapFull", "watch", ({ jvm }) => {
-    const share = jvm.kind === "value" ? jvm.value.keptShare : null;
+    const share = jvm.kind === "value" ? jvm.value.retainedRatio : null;
     return share !== null && share > fullHeapShare ? { facts: { share } } : null;
   }),
   defineNodeRule("cassandra/PausesLong", "watch", (node) => {

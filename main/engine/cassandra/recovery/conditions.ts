@@ -47,7 +47,7 @@ export const {
     const [node, place] = [findNode(now, member), findRingMember(now, member)];
     if (node?.memberState.kind !== "normal" || place === null)
       return createMessage("cassandra/does-not-serve", { member });
-    const unawareNodes = now.nodes.filter((one) => one !== node && isServing(one) && !place.heardBy.includes(one));
+    const unawareNodes = now.nodes.filter((one) => one !== node && isServing(one) && !place.seenAliveBy.includes(one));
     return unawareNodes.length === 0
       ? null
       : createMessage("cassandra/not-heard-yet", { member, by: unawareNodes.map((one) => one.member).join(", ") });

@@ -71,7 +71,7 @@ export const ringChecks = {
    */
   isDown: (now: CassandraSnapshot, { member, hostId }: NodeIdentityParams): Message | null => {
     const place = now.places.find(({ told }) => told.hostId === hostId);
-    const isUnheard = place !== undefined && place.state === "down" && place.heardBy.length === 0;
+    const isUnheard = place !== undefined && place.state === "down" && place.seenAliveBy.length === 0;
     const isConnected = now.nodes.some(({ readings }) =>
       hasOpenConnection(place?.told.address ?? "", readings.outbound),
     );

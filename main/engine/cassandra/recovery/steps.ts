@@ -20,7 +20,7 @@ while [ "$1" != --then ]; do shift; done; shift; exec "$@"`;
  * Cassandra's shutdown hook drains the node instead. The nodetool path comes from a discovered process, so nodetool
  * never runs with more privileges than the node's own account.
  */
-export function buildDrainAndStopStep(node: CassandraNode, preconditions: readonly Condition[]): Step {
+function buildDrainAndStopStep(node: CassandraNode, preconditions: readonly Condition[]): Step {
   const stop = nodeSteps.stop(node, preconditions);
   if (node.memberConfig.settings.nodetool === "" || stop.effect.kind !== "run") return stop;
   const { command } = stop.effect;

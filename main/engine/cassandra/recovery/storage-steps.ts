@@ -46,7 +46,7 @@ export function isFreeSpaceKnown(node: CassandraNode): boolean {
  * leaves files behind.
  */
 export function getNextBackupSuffix(node: CassandraNode): string {
-  return `.kept-${(getStorage(node)?.lastKept ?? 0) + 1}`;
+  return `.kept-${(getStorage(node)?.lastBackupNumber ?? 0) + 1}`;
 }
 
 /**

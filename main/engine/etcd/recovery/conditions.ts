@@ -213,7 +213,7 @@ export function isDefragmented({
 const walSegmentBytes = 64 << 20;
 
 /** Defragmenting temporarily writes a copy of the data in use next to the old file. */
-export function estimateDefragmentBytes({ memberState }: RespondingMember): number {
+function estimateDefragmentBytes({ memberState }: RespondingMember): number {
   return memberState.status.dbInUseBytes + walSegmentBytes;
 }
 

@@ -212,7 +212,7 @@ export const {
   rolled: (now, { member, after }: MemberParams & { readonly after: number }): Message | null => {
     const answer = findNameNode(now, member)?.answer;
     if (answer?.kind !== "value") return createMessage("hdfs/not-read", { member });
-    return answer.value.rollsAsked > after ? null : createMessage("hdfs/not-rolled", { member });
+    return answer.value.manualRollCount > after ? null : createMessage("hdfs/not-rolled", { member });
   },
   /** Passes if the JournalNode has received transactions since it started. */
   takesWrites: (now, { member }: MemberParams): Message | null => {

@@ -99,7 +99,7 @@ export function listDataNodeWorkers(snapshot: HdfsSnapshot): readonly WorkerNode
     name: one.name,
     ways: listDataNodeAliases(one),
     isServing: !one.isDead && one.state === "In Service",
-    isKeptOut: !one.isDead && one.state.startsWith("Decommission"),
+    isOnlyExcluded: !one.isDead && one.state.startsWith("Decommission"),
   }));
 }
 

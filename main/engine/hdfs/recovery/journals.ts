@@ -61,7 +61,7 @@ export const rollEdits: RecoveryAction<HdfsSnapshot> = {
       ...buildRollEditsStep(active),
       title: createMessage("hdfs/roll-edits.on", { target }),
       preconditions: [conditions.active(target), conditions.safeModeOff(target), conditions.journalMajority()],
-      postconditions: [conditions.rolled({ member: target, after: active.answer.value.rollsAsked })],
+      postconditions: [conditions.rolled({ member: target, after: active.answer.value.manualRollCount })],
     };
     return {
       steps: [step],

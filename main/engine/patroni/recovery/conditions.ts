@@ -153,7 +153,7 @@ export function checkNoLeader(now: PatroniSnapshot): Message | null {
     : createMessage("patroni/leader-is-named", { leader: named.map((name) => toInventoryName(now, name)).join(", ") });
 }
 
-export function checkFollowsLeader(now: PatroniSnapshot, member: string): Message | null {
+function checkFollowsLeader(now: PatroniSnapshot, member: string): Message | null {
   const target = findMember(now, member);
   const leader = findSoleLeader(now);
   if (leader === null) return createMessage("patroni/no-sole-leader");

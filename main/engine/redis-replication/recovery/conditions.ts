@@ -142,7 +142,7 @@ function checkNoLiveSource(now: Snapshot): Message | null {
     const source = findReplicationSource(now, replica);
     if (source !== null && (isServerDown(source) || getReplicaState(source) !== null)) return false;
     return (
-      state?.isSyncing === true || (state?.isLinkUp === true && (state.lastHeardSeconds ?? 0) < maxLinkIdleSeconds)
+      state?.isSyncing === true || (state?.isLinkUp === true && (state.lastContactSeconds ?? 0) < maxLinkIdleSeconds)
     );
   });
   return receiver === undefined

@@ -174,7 +174,7 @@ function describeLoss(snapshot: ReplicationSnapshot, candidate: ReplicationServe
       : []),
   ];
   const state = getReplicaState(candidate);
-  const silentSeconds = state?.linkDownSeconds ?? state?.lastHeardSeconds ?? null;
+  const silentSeconds = state?.linkDownSeconds ?? state?.lastContactSeconds ?? null;
   return {
     warnings: [
       ...(silentSeconds === null

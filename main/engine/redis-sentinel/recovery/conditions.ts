@@ -152,7 +152,7 @@ function findSentinel(now: SentinelSnapshot, member: string): Sentinel | null {
   return now.sentinels.find((one) => one.member === member) ?? null;
 }
 
-export function checkIsSoleMaster(now: SentinelSnapshot, member: string): Message | null {
+function checkIsSoleMaster(now: SentinelSnapshot, member: string): Message | null {
   return findSoleMaster(now)?.member === member
     ? null
     : createMessage("redis-sentinel/masters-are", { members: joinMemberNames(listMasters(now)) });
@@ -314,7 +314,7 @@ function checkFailoverComplete(now: SentinelSnapshot, member: string, before: nu
   return replicaProblems.find((one) => one !== null) ?? null;
 }
 
-export function checkReplicatesFrom(now: SentinelSnapshot, member: string, master: string): Message | null {
+function checkReplicatesFrom(now: SentinelSnapshot, member: string, master: string): Message | null {
   const one = now.data.find((server) => server.member === member);
   const replication = one === undefined ? null : getReplicationInfo(one);
   if (one === undefined || replication?.role !== "replica")

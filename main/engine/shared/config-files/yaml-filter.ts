@@ -1,7 +1,7 @@
 import { quoteShellArgs } from "../../../ssh/quote";
 
 /** The placeholder for values that must not leave the host. */
-export const withheldPlaceholder = "withheld";
+const withheldPlaceholder = "withheld";
 
 /**
  * Copies the structure of a YAML file and replaces its content: a key is printed only if it is listed, and a scalar only if it is the

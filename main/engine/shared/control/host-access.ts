@@ -22,10 +22,7 @@ async function readLogin(access: NodeAccess): Promise<{ readonly account: string
 }
 
 /** Checks with sudo whether the login user may run these commands, without running them. Throws SshError. */
-export async function checkPermissions(
-  access: NodeAccess,
-  commands: readonly Command[],
-): Promise<readonly SudoPermission[]> {
+async function checkPermissions(access: NodeAccess, commands: readonly Command[]): Promise<readonly SudoPermission[]> {
   const { account, isRoot } = await readLogin(access);
   const needsSudo = ({ runAs }: Command): boolean => !isRoot && runAs !== undefined && runAs !== account;
   if (!commands.some(needsSudo)) return commands.map(() => "yes");
@@ -75,7 +72,7 @@ export function describeMissingRights(access: NodeAccess, commands: readonly Com
 }
 
 /** True if sudo declined to run the command. */
-export function wasRefusedBySudo({ ending, stderr }: CommandOutput): boolean {
+function wasRefusedBySudo({ ending, stderr }: CommandOutput): boolean {
   const refusal =
     /^sudo: .*(password|tty)|^Sorry, user |not in the sudoers|not allowed to run this command|no password was/m;
   return ending.kind === "exited" && ending.code === 1 && refusal.test(stderr);

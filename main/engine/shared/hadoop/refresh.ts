@@ -8,7 +8,7 @@ export interface WorkerNode {
   readonly ways: readonly string[];
   readonly isServing: boolean;
   /** True if the worker returns to service as soon as it is removed from the exclude file. */
-  readonly isKeptOut: boolean;
+  readonly isOnlyExcluded: boolean;
 }
 
 interface RefreshPreview {
@@ -30,7 +30,7 @@ export function previewNodeRefresh(
     .map(({ name }) => name)
     .toSorted();
   const returning = workers
-    .filter((one) => one.isKeptOut && !isNamed(one))
+    .filter((one) => one.isOnlyExcluded && !isNamed(one))
     .map(({ name }) => name)
     .toSorted();
   // Hadoop resolves host names, so an unrecognized entry may be an alias of any worker.

@@ -1,7 +1,7 @@
 import type { HealthRule } from "../../api/rules";
 
 /** The message parameter that selects the wording for a cluster without high availability. */
-export const singleMasterParams = { topology: "single" } as const;
+const singleMasterParams = { topology: "single" } as const;
 
 /** Wraps a rule so that its findings use the non-HA wording if the cluster has a single NameNode or ResourceManager. */
 export function addTopologyParam<S>(rule: HealthRule<S>, isSingle: (snapshot: S) => boolean): HealthRule<S> {

@@ -126,7 +126,7 @@ async function logIn(
     try {
       return await attempt({ ...given, tls });
     } catch (error) {
-      if (ask.reasonOf(error).code !== "wire/client-certificate-missing") throw error;
+      if (ask.describeReason(error).code !== "wire/client-certificate-missing") throw error;
       const own = await findServerCertificate(access, found);
       if (own === null) throw error;
       return attempt({ ...given, tls, ...own });
@@ -233,7 +233,8 @@ export async function readSetting(
     );
   } catch (error) {
     // If the server refuses the query, anything that depends on the setting is reported as unknown.
-    if (error instanceof ValueUnavailableError || ask.reasonOf(error).code === "wire/permission-denied") return null;
+    if (error instanceof ValueUnavailableError || ask.describeReason(error).code === "wire/permission-denied")
+      return null;
     throw error;
   }
 }

@@ -37,9 +37,9 @@ export function buildLinkDownParams(
  */
 export function buildLastContactParams(engine: string, replica: Replica): Readonly<Record<string, MessageParam>> {
   if (!replica.isLinkUp) return { heard: `${engine}/heard.link-down` };
-  return replica.lastHeardSeconds === null
+  return replica.lastContactSeconds === null
     ? { heard: `${engine}/heard.untold` }
-    : { heard: `${engine}/heard.ago`, silentMs: replica.lastHeardSeconds * 1000 };
+    : { heard: `${engine}/heard.ago`, silentMs: replica.lastContactSeconds * 1000 };
 }
 
 type ServerDetection<D = Detection> = Omit<D, "subject" | "evidence">;
@@ -99,7 +99,7 @@ export function createRedisServerRules<S>(
   ];
 }
 
-export function buildFindingCode(engine: string, name: string): FindingCode {
+function buildFindingCode(engine: string, name: string): FindingCode {
   return `${engine}/${name}`;
 }
 

@@ -52,9 +52,9 @@ export function getLagTimeMetric(engine: RedisEngine, { info }: RedisServer): Ob
       return replication.linkDownSeconds === null
         ? createMessage(`${engine}/link-never-up`)
         : replication.linkDownSeconds * 1000;
-    return replication.lastHeardSeconds === null
+    return replication.lastContactSeconds === null
       ? createMessage("probe/not-told")
-      : replication.lastHeardSeconds * 1000;
+      : replication.lastContactSeconds * 1000;
   });
 }
 

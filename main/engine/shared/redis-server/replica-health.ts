@@ -22,8 +22,8 @@ export function detectLinkDown(engine: RedisEngine, server: RedisServer, master:
 export function detectLag(engine: RedisEngine, server: RedisServer, lagBytes: number | null): Detected | null {
   const replication = getReplicationInfo(server);
   if (replication?.role !== "replica" || lagBytes === null) return null;
-  const { backlogBytes, isLinkUp, lastHeardSeconds } = replication;
-  const isUnresponsive = isLinkUp && (lastHeardSeconds ?? 0) > lagWatchSeconds;
+  const { backlogBytes, isLinkUp, lastContactSeconds } = replication;
+  const isUnresponsive = isLinkUp && (lastContactSeconds ?? 0) > lagWatchSeconds;
   if (lagBytes <= backlogBytes * lagWatchBacklogRatio && !isUnresponsive) return null;
   return {
     facts: { member: server.member, lagBytes, backlogBytes, ...buildLastContactParams(engine, replication) },

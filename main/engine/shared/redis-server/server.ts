@@ -166,8 +166,8 @@ export function getPreviousPollTime({ previous }: Pick<ServerReadings, "previous
 export function hasMasterContactSince(info: Reading<RedisInfo>, sinceMs: number | null): boolean {
   const replication = info.kind === "value" ? info.value.replication : null;
   if (sinceMs === null || replication?.role !== "replica" || !replication.isLinkUp) return false;
-  const { lastHeardSeconds } = replication;
-  return lastHeardSeconds !== null && info.evidence.takenAt - (lastHeardSeconds + 1) * 1000 > sinceMs;
+  const { lastContactSeconds } = replication;
+  return lastContactSeconds !== null && info.evidence.takenAt - (lastContactSeconds + 1) * 1000 > sinceMs;
 }
 
 export function getServerInfo(server: RedisServer): RedisInfo | null {

@@ -69,7 +69,7 @@ export function listNodeManagerWorkers(snapshot: YarnSnapshot): readonly WorkerN
     name: host,
     ways: [host],
     isServing: state === "RUNNING" || state === "UNHEALTHY",
-    isKeptOut: state === "DECOMMISSIONING",
+    isOnlyExcluded: state === "DECOMMISSIONING",
   }));
 }
 

@@ -17,7 +17,7 @@ export interface AuthenticatedSession {
   /** How long the server allows the session to be used, or 0 if there is no limit. */
   readonly lifetimeMs: number;
   /** True if the password itself was sent (SASL PLAIN). */
-  readonly wasTold: boolean;
+  readonly wasPasswordSent: boolean;
 }
 
 /**
@@ -41,7 +41,11 @@ export async function openAuthenticatedSession(
       const answer = await session.ask("SaslHandshake", { mechanism: name });
       known = answer["mechanisms"] as readonly string[];
       if (answer["errorCode"] !== unsupportedMechanism)
-        return { session, lifetimeMs: await authenticate(session, hash, about, password), wasTold: hash === null };
+        return {
+          session,
+          lifetimeMs: await authenticate(session, hash, about, password),
+          wasPasswordSent: hash === null,
+        };
     } catch (error) {
       session.drop();
       if (!(error instanceof WireError) || error.kind !== "login-refused") throw error;

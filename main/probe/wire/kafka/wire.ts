@@ -158,12 +158,12 @@ async function connectAndLogIn(
       tried.secret,
       !scrammed.has(endpointKey),
     );
-    const { session, lifetimeMs, wasTold } = await withDeadline(loggingIn, deadlineMs, about, () => {
+    const { session, lifetimeMs, wasPasswordSent } = await withDeadline(loggingIn, deadlineMs, about, () => {
       stage = "given up";
       current?.drop();
     });
     isRight = true;
-    if (!wasTold) scrammed.add(endpointKey);
+    if (!wasPasswordSent) scrammed.add(endpointKey);
     if (lifetimeMs > 0) setTimeout(() => retireSession(session, onClosed), lifetimeMs * sessionRenewalFraction).unref();
     return markOpen(session);
   } catch (error) {

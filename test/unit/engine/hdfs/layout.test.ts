@@ -8,7 +8,7 @@ import { readResponse, replayCase } from "../../../../tools/record/case";
 
 const recorded = (member: string, probe: string): string => readResponse("hdfs", "healthy", member, probe);
 
-function siteOf(member: string, settings: Partial<HdfsMemberConfig["settings"]>): HdfsMemberConfig {
+function resolveMemberConfig(member: string, settings: Partial<HdfsMemberConfig["settings"]>): HdfsMemberConfig {
   const found = hdfs.open(
     (opened) => replayCase(opened, "healthy").find(({ memberConfig }) => memberConfig.member === member)?.memberConfig,
   );
@@ -21,16 +21,18 @@ it("reads a journal whose name differs from its nameservice", () => {
   const { journal } = parseHdfsLayout(configuration);
   expect(journal).toBe("edits");
   const answer = recorded("h1:journalnode", "journal").replaceAll("Journal-lab", "Journal-edits");
-  expect(createHdfsProbes(siteOf("h1:journalnode", { journal })).journal?.parse(answer)).toMatchObject({ lag: 0 });
+  expect(createHdfsProbes(resolveMemberConfig("h1:journalnode", { journal })).journal?.parse(answer)).toMatchObject({
+    lag: 0,
+  });
 });
 
 it("does not send the failover readiness query to a cluster's only NameNode, which would always refuse it", () => {
-  expect(createHdfsProbes(siteOf("h1:namenode", {})).readiness).toBeDefined();
-  expect(createHdfsProbes(siteOf("h1:namenode", { nameNodeId: "" })).readiness).toBeUndefined();
+  expect(createHdfsProbes(resolveMemberConfig("h1:namenode", {})).readiness).toBeDefined();
+  expect(createHdfsProbes(resolveMemberConfig("h1:namenode", { nameNodeId: "" })).readiness).toBeUndefined();
 });
 
 it("reads a DataNode that reports a negative block count for a volume, as happens after the disk balancer", () => {
   const answer = recorded("h3:datanode", "dataNode").replace(/(numBlocks\\":)\d+/, "$1-2");
   expect(answer).toContain(":-2");
-  expect(createHdfsProbes(siteOf("h3:datanode", {})).dataNode?.parse(answer).volumes).toHaveLength(2);
+  expect(createHdfsProbes(resolveMemberConfig("h3:datanode", {})).dataNode?.parse(answer).volumes).toHaveLength(2);
 });

@@ -106,11 +106,11 @@ describe("a replica whose link is down", () => {
   it("is ineligible if the sentinels have no recent contact with it", () => {
     for (const flag of ["s_down", "o_down", "disconnected"])
       expect(eligible(masterUnseen({ replica: { flags: ["slave", flag] } }))).toEqual([]);
-    expect(eligible(masterUnseen({ replica: { heardAgoMs: 5_001 } }))).toEqual([]);
-    expect(eligible(masterUnseen({ replica: { toldAgoMs: 30_001 } }))).toEqual([]);
-    expect(eligible(masterUnseen({ replica: { toldAgoMs: null } }))).toEqual([]);
+    expect(eligible(masterUnseen({ replica: { lastPingAgeMs: 5_001 } }))).toEqual([]);
+    expect(eligible(masterUnseen({ replica: { lastInfoAgeMs: 30_001 } }))).toEqual([]);
+    expect(eligible(masterUnseen({ replica: { lastInfoAgeMs: null } }))).toEqual([]);
     const master = { flags: ["s_down", "master"], downForMs: 1_000 };
-    expect(eligible(masterUnseen({ master, replica: { toldAgoMs: 5_001 } }))).toEqual([]);
+    expect(eligible(masterUnseen({ master, replica: { lastInfoAgeMs: 5_001 } }))).toEqual([]);
   });
 
   it("has unknown eligibility while no sentinel is reachable", () => {
