@@ -44,12 +44,12 @@ function createDeployment({ downAfterMs, priorities }, nowMs) {
   });
   const servers = hosts.map((host, at) => ({
     ...createMember(host, "data", 6379),
-    ...{ source: null, rows: [], replicationId: "first", priority: priorities[at], pausedUntil: 0 },
-    ...{ isLinkUp: false, linkDownAt: null },
+    ...{ source: null as object | null, rows: [], replicationId: "first", priority: priorities[at], pausedUntil: 0 },
+    ...{ isLinkUp: false, linkDownAt: null as number | null },
   }));
   for (const replica of servers.slice(1)) replica.source = servers[0];
   const sentinels = hosts.map((host) => ({ ...createMember(host, "sentinel", 26379), downAfterMs }));
-  return { hosts, servers, sentinels, master: servers[0], epoch: 0, failover: null };
+  return { hosts, servers, sentinels, master: servers[0], epoch: 0, failover: null as object | null };
 }
 
 function createWorld(configuration, clock, ledger) {
