@@ -65,7 +65,7 @@ function readReplication(server, deployment, { minReplicas }, nowMs) {
     ...common,
     ...{ role: "replica", masterHost: source.host.address, masterPort: 6379, isLinkUp, isSyncing: false },
     linkDownSeconds: isLinkUp || linkDownAt === null ? null : countSeconds(linkDownAt),
-    lastHeardSeconds: isLinkUp ? countSeconds(server.heardAt) : null,
+    lastContactSeconds: isLinkUp ? countSeconds(server.heardAt) : null,
     priority: server.priority,
   };
 }
@@ -75,7 +75,7 @@ function readSentinel(sentinel, { servers, sentinels, master, epoch, failover },
   const describe = (one, role) => ({
     address: one.address,
     runId: getRunId(one),
-    heardAgoMs: nowMs - one.answeredAt,
+    lastPingAgeMs: nowMs - one.answeredAt,
     flags: [
       role,
       ...(nowMs - one.answeredAt > downAfterMs ? ["s_down"] : []),
@@ -92,13 +92,18 @@ function readSentinel(sentinel, { servers, sentinels, master, epoch, failover },
       ...seen,
       flags: [...seen.flags, ...(failover === null ? [] : ["failover_in_progress"])],
       ...{ quorum, otherSentinelCount: peers.length, replicaCount: servers.length - 1, configEpoch: epoch },
-      ...{ downAfterMs, downForMs: Math.max(0, seen.heardAgoMs - downAfterMs), failoverTimeoutMs: 10_000 },
+      ...{ downAfterMs, downForMs: Math.max(0, seen.lastPingAgeMs - downAfterMs), failoverTimeoutMs: 10_000 },
     },
     replicas: servers
       .filter((one) => one !== master)
       .map((one) => ({
         ...describe(one, "slave"),
-        ...{ isLinkUp: one.isLinkUp, priority: one.priority, toldAgoMs: nowMs - one.answeredAt, knownForMs: 60_000 },
+        ...{
+          isLinkUp: one.isLinkUp,
+          priority: one.priority,
+          lastInfoAgeMs: nowMs - one.answeredAt,
+          knownForMs: 60_000,
+        },
       })),
     sentinels: peers,
     quorum: { usableCount, lacksQuorum: usableCount < quorum, lacksMajority: usableCount < quorum },

@@ -193,18 +193,18 @@ function openEvenkeel(engine, world, clock, pass, ledger) {
       newId: () => `id-${(idCount += 1)}`,
       clock,
       // The simulated clock jumps, which the real tracker would take for a suspended computer.
-      trust: { count: () => 0, doubt: () => null, wasAwaySince: () => false },
+      trust: { count: () => 0, doubt: () => null, wasSuspendedSince: () => false },
       pause: (ms) => (exitCount === exitCountAtStart ? Promise.resolve(pass(ms)) : never()),
       operator: "operator",
       desktop: "desktop",
       leases: { ...fakeLeases, resume: () => Promise.resolve(fakeLease) },
       isReadOnly: () => false,
-      engineOf: () => ({ id: engine.id, open: (use) => use(engine) }),
+      getEngineForCluster: () => ({ id: engine.id, open: (use) => use(engine) }),
       serversOn: () => [],
       clusterOf: () => cluster,
       reachedAs: (_cluster, node) => Promise.resolve({ way: node, isOpen: true }),
       announce: () => undefined,
-      lookEveryMs: 2_000,
+      pollEveryMs: 2_000,
       barred: null,
       isAlone: true,
     });
@@ -212,7 +212,7 @@ function openEvenkeel(engine, world, clock, pass, ledger) {
 
   async function restart() {
     [previous, afterCommand, runner] = [null, null, start()];
-    await runner.takeUpLeft();
+    await runner.rollBackInterruptedRuns();
   }
 
   /** Approves a plan and returns its run once the operator has acknowledged it, or null if the approval was refused. */
