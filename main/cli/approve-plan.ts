@@ -35,7 +35,7 @@ export function reportRefusal(context: CommandContext, reasons: readonly Message
   const blockers = reasons.map((one) => toJsonMessage(context, one));
   context.data({ outcome: "refused", plan: plan && toPlanData(context, plan), run: null, blockers });
   deps.out(translate(createMessage("cli/refused")));
-  for (const { text } of blockers) deps.out(`  ${text}`);
+  for (const line of blockers.flatMap(({ text }) => text.split("\n"))) deps.out(`  ${line}`);
   return exitCodes.nothingSent;
 }
 

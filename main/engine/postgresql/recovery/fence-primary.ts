@@ -9,6 +9,7 @@ import { conditions, listTopologyConditions, findServer } from "./conditions";
 import { planDeferredFence } from "./deferred-fence";
 import { lockRunningPrimary } from "./start-lock";
 import { markIrreversible, buildStopStep } from "./steps";
+import { planCommitsOnPrimary } from "./synchronous";
 
 /** Ends a split brain: locks one of several primaries against starting, then stops it. Its data directory is otherwise untouched. */
 export const fencePrimary: RecoveryAction<ServersSnapshot> = {
@@ -56,14 +57,15 @@ export const fencePrimary: RecoveryAction<ServersSnapshot> = {
     ];
     const { title, node, effect, deadlineMs, postconditions } = buildStopStep(target, []);
     const undo = markIrreversible("postgresql/no-undo.fenced", member);
+    const commits = planCommitsOnPrimary(snapshot, survivor);
     return {
       steps: [
         lockRunningPrimary(target, survives),
         { title, node, effect, deadlineMs, postconditions, preconditions: survives, changes: true, undo },
       ],
-      warnings: [...risks, createMessage("postgresql/warning.fences", facts)],
+      warnings: [...risks, createMessage("postgresql/warning.fences", facts), ...commits.warnings],
       assumptions: listTopologyConditions(snapshot),
-      goal: [conditions.stopped(member), conditions.locked(member), ...survives],
+      goal: [conditions.stopped(member), conditions.locked(member), ...survives, ...commits.goal],
       ...(risks.length > 0 && { risk: "R3" }),
     };
   },

@@ -137,9 +137,11 @@ function listRewindTargetBlockers(snapshot: ServersSnapshot, server: Server): re
   const { configFile, dataDirectory } = memberConfig.settings;
   const primary = findSolePrimary(snapshot);
   const joinContext = buildJoinContext(snapshot, member);
-  const version = primary?.memberState.state.versionNumber ?? 0;
   const cannotFindConfig =
-    configFile !== "" && !configFile.startsWith(`${dataDirectory}/`) && version < configFileMinVersion;
+    primary !== null &&
+    configFile !== "" &&
+    !configFile.startsWith(`${dataDirectory}/`) &&
+    primary.memberState.state.versionNumber < configFileMinVersion;
   return [
     ...(primary === null ? [] : checkSameIdentifier(primary, server)),
     ...(cannotFindConfig ? [createMessage("postgresql/rewind-finds-no-configuration", { member, configFile })] : []),

@@ -1,8 +1,8 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { PlannedSteps, Step } from "../../api/recovery";
 import { isListedAsSynchronous, getSynchronousRequirement, parseSynchronousCount } from "../commits";
-import type { Server } from "../snapshot";
-import { conditions } from "./conditions";
+import type { Server, ServersSnapshot } from "../snapshot";
+import { checks, conditions } from "./conditions";
 import { quoteSqlLiteral, buildSqlCall } from "./steps";
 
 /**
@@ -39,6 +39,22 @@ export function planCommitsAfterStart(
   return has >= parseSynchronousCount(wanted)
     ? { warnings: [], goal: [conditions.commitsComplete(member)] }
     : { warnings: [createMessage("postgresql/warning.commits-will-wait", { member, wanted })], goal: [] };
+}
+
+/** For a recovery that keeps the primary: requires its commits to complete afterwards, or warns if they hang already. */
+export function planCommitsOnPrimary(
+  snapshot: ServersSnapshot,
+  primary: Server,
+): Pick<PlannedSteps, "warnings" | "goal"> {
+  const { member, memberState } = primary;
+  const awaited = memberState.kind === "primary" ? getSynchronousRequirement(memberState.state) : null;
+  if (awaited === null) return { warnings: [], goal: [] };
+  return checks.commitsComplete(snapshot, { member }) === null
+    ? { warnings: [], goal: [conditions.commitsComplete(member)] }
+    : {
+        warnings: [createMessage("postgresql/warning.commits-still-wait", { member, wanted: awaited.wanted })],
+        goal: [],
+      };
 }
 
 /**

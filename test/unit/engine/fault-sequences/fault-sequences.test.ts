@@ -17,9 +17,9 @@ describe.each([
         expect(violations, log.join("\n")).toEqual([]);
         lines.push(...log);
       }),
-      // The seed is fixed in long runs too, because other seeds reach two open faults: fence-primary, and restart-server
-      // beside a frozen synchronous standby, can end as verified while commits hang.
-      { numRuns: chooseLength({ short: 12, long: 30 }), seed: Number(process.env.EVENKEEL_SEED ?? 1) },
+      // The seed is fixed in long runs too, because other seeds reach the open faults that
+      // docs/development/testing.md lists.
+      { numRuns: chooseLength({ short: 12, long: 90 }), seed: Number(process.env.EVENKEEL_SEED ?? 1) },
     );
     // The invariants would also be true of a model in which nothing is ever green or verified.
     expect(lines).toContain("level ok");

@@ -293,7 +293,7 @@ function createWorld(configuration, clock, ledger) {
     },
 
     promisesWrites({ action, warnings }) {
-      if (warnings.some(({ code }) => code === "postgresql/warning.commits-will-wait")) return false;
+      if (warnings.some(({ code }) => /^postgresql\/warning\.commits-(will|still)-wait$/.test(code))) return false;
       return leaderActions.includes(action.split("/")[1]) || servers.some(canCommit);
     },
     accept(plan) {

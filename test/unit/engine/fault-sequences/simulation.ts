@@ -161,7 +161,7 @@ function openEvenkeel(engine, world, clock, pass, ledger) {
   const notSent = (node) => ({ kind: "not-sent", reason: createMessage("ssh/link-lost", { node, problem: "" }) });
   function perform(id, step, effect, _leaseId, latestAt) {
     if (!world.isReachable(step.node) || clock.nowMs() > latestAt) return Promise.resolve(notSent(step.node));
-    let said = null;
+    let said = null as string | null;
     try {
       said = world.perform(step, effect);
     } catch (error) {
@@ -224,10 +224,12 @@ function openEvenkeel(engine, world, clock, pass, ledger) {
         return next;
       };
     });
-    const started = await runner.approve(planId, fingerprint, confirmation.text ?? "", "model").catch((error) => {
-      if (error instanceof RecoveryError) return null;
-      throw error;
-    });
+    const started = await runner
+      .approve(planId, fingerprint, confirmation.text ?? "", "model")
+      .catch((error: unknown) => {
+        if (error instanceof RecoveryError) return null;
+        throw error;
+      });
     if (started === null) return null;
     if ((await Promise.race([runner.ended(started.runId), exited])) === "exit") {
       pass(5_000);

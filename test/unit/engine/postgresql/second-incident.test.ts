@@ -257,6 +257,27 @@ it("fences the primary on the older timeline at R2, and the newer one only at R3
   expect(["pg-1", "pg-2"].map((target) => plan(fencePrimary, split, target).risk)).toEqual([undefined, "R3"]);
 });
 
+it("warns that fencing leaves commits hanging if the surviving primary lacks its synchronous standby", () => {
+  const split = load("two-primaries").filter(({ memberConfig }) => memberConfig.member !== "pg-3");
+  const listWarnings = (members: Members) => plan(fencePrimary, members, "pg-1").warnings.map(({ code }) => code);
+  const state = { synchronousStandbyNames: "absent", commitsAlone: false };
+  expect(listWarnings(change(split, "pg-2", { state }))).toContain("postgresql/warning.commits-still-wait");
+  expect(listWarnings(split)).not.toContain("postgresql/warning.commits-still-wait");
+});
+
+it("does not blame the PostgreSQL version for a rewind when there is no primary to report one", () => {
+  const debian = killed.map((one) => ({
+    ...one,
+    memberConfig: {
+      ...one.memberConfig,
+      settings: { ...one.memberConfig.settings, configFile: "/etc/postgresql.conf" },
+    },
+  }));
+  const targets = rewindAction.targets(buildServersSnapshot(debian));
+  expect(targets.map(({ target }) => target)).toContain("pg-1");
+  expect(JSON.stringify(targets)).not.toContain("rewind-finds-no-configuration");
+});
+
 it("reports an unmonitored standby, but not a logical subscriber or a backup", () => {
   const partial = healthy.filter(({ memberConfig }) => memberConfig.member !== "pg-3");
   expect(detect("discover/MemberNotMonitored", partial)).toMatchObject([{ name: expect.stringMatching(/^pg-3@/) }]);
