@@ -117,5 +117,7 @@ function isExistingFile(path: string): Promise<boolean> {
 }
 
 function isWorldWritable(directory: string): Promise<boolean> {
+  // On Windows, Node reports this mode bit for every directory that is not read-only.
+  if (process.platform === "win32") return Promise.resolve(false);
   return runFileOperation(join(directory, "."), async () => ((await stat(directory)).mode & 0o002) !== 0);
 }

@@ -47,7 +47,7 @@ export function formatServiceCall(call: ForwardedCall): string {
     case "hadoop":
       return `${call.protocol}.${call.method}(${call.request === undefined ? "" : JSON.stringify(call.request)})`;
     case "certificate":
-      return "TLS: which certificate it shows";
+      return "TLS handshake, to read the certificate";
   }
 }
 

@@ -264,10 +264,10 @@ function createIncompleteOutputError(
     case "lost":
       return new SshError("link-lost", node, { problem: "the command's end was not seen" });
     case "no-frame":
-      return new SshError("shell-unusable", node, { problem: "the answer has no end" });
+      return new SshError("shell-unusable", node, { problem: "the response is incomplete" });
     case "killed":
-      return new SshError("garbled", node, { problem: `the command was ended by the signal ${ending.signal}` });
+      return new SshError("garbled", node, { problem: `the command was killed by signal ${ending.signal}` });
     case "truncated":
-      return new SshError("garbled", node, { problem: "the answer was without end" });
+      return new SshError("garbled", node, { problem: "the response exceeded the size limit" });
   }
 }

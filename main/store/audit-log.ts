@@ -54,7 +54,7 @@ export function openAuditLog<T>(path: string, schema: z.ZodType<T>): AuditLog<T>
         // Windows cannot truncate through a handle that appends.
         if (tornBytes > 0) truncateSync(path, wholeBytes);
         // On a full disk, only part of the line is written, and only the returned byte count shows it.
-        if (writeSync(handle, line) < line.length) throw new Error("the disk took only a part of the line");
+        if (writeSync(handle, line) < line.length) throw new Error("only part of the line was written");
         fsyncSync(handle);
       } catch (error) {
         throw new StoreError("unwritable", { path, problem: (error as Error).message });

@@ -114,7 +114,7 @@ function renderReports(
   { schemaVersion = 2, hasEvidence = false }: RequestInput<"report:export">,
 ): string | Promise<Uint8Array> {
   const [report] = reports;
-  if (report === undefined) throw new Error("a report is of something");
+  if (report === undefined) throw new Error("a report needs at least one cluster");
   const catalogue = catalogues[report.language];
   const renderHtml = (isOnPaper: boolean): string =>
     isFleetReport ? renderFleetHtml(reports, catalogue, unread) : renderHtmlReport(report, catalogue, isOnPaper);

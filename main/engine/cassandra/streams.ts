@@ -22,7 +22,7 @@ export const streamsStatement =
  * …}]`
  */
 export function parseStreams(text: string): readonly StreamSession[] {
-  return parseJsonRows("the data on its way", text).map((row) => ({
+  return parseJsonRows("the streaming sessions", text).map((row) => ({
     isOver: ["success", "failure"].includes(row.text("status")),
     sentBytes: row.countOrNull("bytes_sent") ?? 0,
     toSendBytes: row.countOrNull("bytes_to_send") ?? 0,

@@ -60,7 +60,7 @@ const unknownTransactionErrorCode = 105;
 
 /** `DescribeTransactions`: `{"transactionStates":[{"errorCode":0,"transactionalId":"billing-1","producerId":7,"topics":[{"topic":"payments","partitions":[1]}]}]}` */
 export function parseTransactions(text: string): readonly CoordinatorTransaction[] {
-  return parseKafkaResponse("the transactions that have not ended", text)
+  return parseKafkaResponse("the open transactions", text)
     .objects("transactionStates")
     .filter((one) => one.number("errorCode") !== unknownTransactionErrorCode)
     .map((one) => {

@@ -59,7 +59,7 @@ export function parseHostMetrics(text: string): HostMetrics {
     .map((word) => parseNonNegativeInt("cpu time", word));
   const online = lines.find((words) => words[0] === "online");
   const counted = lines.filter((words) => words[0] === "stat" && /^cpu\d+$/.test(words[1] ?? "")).length;
-  if (online === undefined && counted === 0) throw new ParseError("the answer names no processor", text);
+  if (online === undefined && counted === 0) throw new ParseError("the response lists no CPU", text);
   return {
     cpuTotal: jiffies.reduce((sum, part) => sum + part, 0),
     cpuIdle: (jiffies[3] ?? 0) + (jiffies[4] ?? 0),
@@ -80,7 +80,7 @@ export function parseHostMetrics(text: string): HostMetrics {
 function createLineLookup(lines: readonly (readonly string[])[], text: string) {
   return (source: string, key?: string): readonly string[] => {
     const words = lines.find((one) => one[0] === source && (key === undefined || one[1] === key));
-    if (words === undefined) throw new ParseError(`the answer has no ${source} ${key ?? ""}`, text);
+    if (words === undefined) throw new ParseError(`the response has no ${source} ${key ?? ""}`, text);
     return words.slice(key === undefined ? 1 : 2);
   };
 }

@@ -118,7 +118,7 @@ export function parseResultPage(body: Buffer): CqlResultPage {
   if (columns !== 1) throw new Error(`rows of ${columns} columns`);
   let at = 12;
   const read = (length: number): Buffer => {
-    if (length < 0 || at + length > body.length) throw new Error("a row beyond its frame");
+    if (length < 0 || at + length > body.length) throw new Error("a row extends beyond its frame");
     at += length;
     return body.subarray(at - length, at);
   };

@@ -72,7 +72,7 @@ export function createCqlClient(passwords: PasswordSource): CqlClient {
       const remainingMs = startCallTimer(deadlineMs, passwords, access.node);
       const about = buildErrorContext(access, login);
       const session = await getOrOpenSession(access, login, deadlineMs);
-      if (!session.isUsable()) throw new WireError("connection-lost", { ...about, problem: "it had just ended" });
+      if (!session.isUsable()) throw new WireError("connection-lost", { ...about, problem: "the connection had just closed" });
       const rows: string[] = [];
       let readBytes = 0;
       let page: Buffer | null = null;
@@ -149,7 +149,7 @@ async function logIn(
       isRight = false;
     unwrapResponse(response, about);
     if (response.opcode !== cqlOpcodes.authSuccess)
-      throw new WireError("login-refused", { ...about, problem: "it asks for more than a password" });
+      throw new WireError("login-refused", { ...about, problem: "the server requires more than a password" });
     isRight = true;
   } finally {
     tried.settle(isRight);
@@ -229,7 +229,7 @@ function createSession(stream: Duplex, about: ErrorContext, onClosed: () => void
       const id = last;
       const receivedBefore = receivedCount;
       const answer = new Promise<CqlFrame>((resolve, lost) => {
-        if (!usable) return lost(new WireError("connection-lost", { ...about, problem: "it had just ended" }));
+        if (!usable) return lost(new WireError("connection-lost", { ...about, problem: "the connection had just closed" }));
         waiting.set(id, { answer: resolve, lost });
         stream.write(buildRequestFrame(id, opcode, body));
       });

@@ -41,7 +41,7 @@ export async function sendAndReadUntilClose(
       );
     stream.on("error", lost);
     stream.once("end", () => resolve(Buffer.concat(chunks)));
-    stream.once("close", () => lost(new Error("it closed before the answer was whole")));
+    stream.once("close", () => lost(new Error("the connection closed before the response was complete")));
   });
   stream.write(request);
   try {
@@ -51,7 +51,7 @@ export async function sendAndReadUntilClose(
     // instead of a timeout.
     if (!(error instanceof WireError) || error.kind !== "silent" || bytes === 0) throw error;
     const received = Buffer.concat(chunks).toString("utf8").slice(0, 100).trim();
-    throw new WireError("garbled", { ...about, problem: `it said ${JSON.stringify(received)} and did not end` });
+    throw new WireError("garbled", { ...about, problem: `the server sent ${JSON.stringify(received)} and did not close the connection` });
   } finally {
     stream.destroy();
   }

@@ -84,7 +84,7 @@ function readResponsePacket(stream: Duplex, about: ErrorContext): Promise<Buffer
         error instanceof WireError ? error : new WireError("connection-lost", { ...about, problem: error.message }),
       );
     stream.on("error", lost);
-    stream.once("close", () => lost(new Error("it closed before the answer was whole")));
+    stream.once("close", () => lost(new Error("the connection closed before the response was complete")));
     stream.on("data", (chunk: Buffer) => {
       got = Buffer.concat([got, chunk]);
       if (got.length >= 4 && got.length - 4 >= got.readUInt32BE()) resolve(got.subarray(4, 4 + got.readUInt32BE()));

@@ -52,7 +52,7 @@ export class JavaReader {
   constructor(private readonly all: Buffer) {}
 
   bytes(count: number): Buffer {
-    if (this.at + count > this.all.length) throw new IncompleteInputError("it ends too soon");
+    if (this.at + count > this.all.length) throw new IncompleteInputError("the response is truncated");
     return this.all.subarray(this.at, (this.at += count));
   }
 
@@ -62,7 +62,7 @@ export class JavaReader {
    */
   expect(wanted: readonly number[]): void {
     if (wanted.some((byte) => this.bytes(1)[0] !== byte))
-      throw new Error(`it said ${JSON.stringify(this.all.toString("latin1", 0, 40))}`);
+      throw new Error(`the server sent ${JSON.stringify(this.all.toString("latin1", 0, 40))}`);
   }
 
   text(): string {
@@ -114,7 +114,7 @@ export class JavaReader {
     this.readWritten(made);
     const parent = this.value();
     if (parent instanceof JavaClass) made.ancestors = [...parent.ancestors, parent];
-    if (made.ancestors.length > maxSuperclasses) throw new Error("a class with ancestors without end");
+    if (made.ancestors.length > maxSuperclasses) throw new Error("a class hierarchy is too deep");
     return made;
   }
 

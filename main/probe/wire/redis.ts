@@ -69,7 +69,7 @@ export function createRedisClient(passwords: PasswordSource): RedisClient {
         : isDedicated
           ? openSession(access, login, deadlineMs, passwords, () => undefined)
           : getOrOpenSession(access, login, deadlineMs));
-      if (!session.isUsable()) throw new WireError("connection-lost", { ...about, problem: "it had just ended" });
+      if (!session.isUsable()) throw new WireError("connection-lost", { ...about, problem: "the connection had just closed" });
       const leftMs = remainingMs();
       beforeSend();
       const sent = withDeadline(session.send(command, maxBytes), leftMs, about, session.silence);

@@ -63,7 +63,7 @@ export function attachStreamListeners(
   stream.on("data", read);
   stream.on("error", (error: Error) => (error instanceof WireError ? end(error) : reportLost(error.message)));
   // Also handle "end", because an SSH channel stays half open after the server closes its side.
-  for (const event of ["end", "close"]) stream.on(event, () => reportLost("the server closed it"));
+  for (const event of ["end", "close"]) stream.on(event, () => reportLost("the server closed the connection"));
   return reportLost;
 }
 

@@ -161,7 +161,7 @@ async function performHandshake(access: NodeAccess, endpoint: TlsEndpoint, deadl
       secured.once("close", () => reject(new WireError("tls-refused", { ...about, problem: "it closed" })));
     });
     const shown = readPeerCertificate(secured);
-    if (shown === null) throw new WireError("tls-refused", { ...about, problem: "it shows no certificate" });
+    if (shown === null) throw new WireError("tls-refused", { ...about, problem: "the server presented no certificate" });
     return { stream: secured, shown, vouched: secured.authorized ? null : String(secured.authorizationError) };
   };
   try {
@@ -267,10 +267,10 @@ else file=${file}; [ ! -e "$file" ] && [ -x "\${file%/*}/" ] || echo closed; fi`
   const text =
     asLogin === "closed\n"
       ? await read("root").catch((error: unknown) => {
-          throw createUnreadableError("it is not there, or this login may not read it", error);
+          throw createUnreadableError("the file does not exist or this login may not read it", error);
         })
       : asLogin;
   const stdout = text === "closed\n" ? "" : text;
-  if (stdout === "") throw createUnreadableError("it is not there, or this login may not read it");
+  if (stdout === "") throw createUnreadableError("the file does not exist or this login may not read it");
   return Buffer.from(stdout);
 }

@@ -28,7 +28,7 @@ export async function readZnode(
   const response = await sendAndReadUntilClose(access, call, request, deadlineMs, maxBytes);
   const about = { service: call.service, node: access.node };
   if (response.length === 0)
-    throw new WireError("connection-lost", { ...about, problem: "it closed before the answer was whole" });
+    throw new WireError("connection-lost", { ...about, problem: "the connection closed before the response was complete" });
   try {
     return decodeReply(response.subarray(4 + response.readUInt32BE()));
   } catch (error) {
@@ -41,7 +41,7 @@ export async function readZnode(
 const replyOffsets = { id: 4, error: 16, length: 20, data: 24 } as const;
 
 function decodeReply(reply: Buffer): string {
-  if (reply.readInt32BE(replyOffsets.id) !== requestId) throw new RangeError("the answer to another question");
+  if (reply.readInt32BE(replyOffsets.id) !== requestId) throw new RangeError("the response belongs to another request");
   const error = reply.readInt32BE(replyOffsets.error);
   const length = error === 0 ? Math.max(0, reply.readInt32BE(replyOffsets.length)) : 0;
   const data = reply.subarray(replyOffsets.data, replyOffsets.data + length);

@@ -104,7 +104,7 @@ export function openJournal(path: string, clock: Clock, segmentBytes = defaultSe
   return {
     write: (run) => {
       // A poll can finish after shutdown, and by then the file descriptor may have been reused for another file.
-      if (isClosed) throw createWriteError(path, new Error("it is closed"));
+      if (isClosed) throw createWriteError(path, new Error("the journal is closed"));
       const { digest, line } = buildLine(head, run);
       try {
         if (broken) throw new Error("an earlier write failed");
@@ -247,7 +247,7 @@ export function readJournal(path: string): Journal {
   };
   return {
     write: () => {
-      throw createWriteError(path, new Error("it was opened for reading"));
+      throw createWriteError(path, new Error("the journal is open read-only"));
     },
     runs: () => {
       refresh();

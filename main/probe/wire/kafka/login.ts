@@ -54,7 +54,7 @@ export async function openAuthenticatedSession(
     session.drop();
   }
   const offered = known?.join(", ") ?? "none";
-  throw refusal ?? new WireError("login-refused", { ...about, offered, problem: `it takes ${offered} only` });
+  throw refusal ?? new WireError("login-refused", { ...about, offered, problem: `the server accepts only ${offered}` });
 }
 
 /** Runs the SASL exchange. Returns the session lifetime in milliseconds, or 0 if it is unlimited. */
@@ -85,6 +85,6 @@ async function authenticate(
     throw new WireError("garbled", { ...about, problem: (error as Error).message }, error);
   });
   if (!login.isProven(await sendSaslMessage(reply)))
-    throw new WireError("garbled", { ...about, problem: "it does not know the password itself" });
+    throw new WireError("garbled", { ...about, problem: "the server could not prove that it knows the password" });
   return lifetimeMs;
 }

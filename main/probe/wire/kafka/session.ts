@@ -126,7 +126,7 @@ function createConnection(stream: Duplex, about: ServiceIdentity, onClosed: () =
   return {
     send: (request, version, body, maxBytes, read) =>
       new Promise((answer, lost) => {
-        if (!usable) return lost(new WireError("connection-lost", { ...about, problem: "it had just ended" }));
+        if (!usable) return lost(new WireError("connection-lost", { ...about, problem: "the connection had just closed" }));
         const frame = encodeRequest(request, version, answered + waiting.length + 1, body);
         waiting.push({
           maxBytes,
