@@ -247,7 +247,7 @@ function writeAndRename(path: string, temporary: string, bytes: Buffer, keepBack
   try {
     rmSync(temporary, { force: true });
     createFileDurably(temporary, bytes);
-    if (!readFileSync(temporary).equals(bytes)) throw new Error("what was read back is not what was written");
+    if (!readFileSync(temporary).equals(bytes)) throw new Error("the data read back differs from the data written");
     if (keepBackup && existsSync(path))
       retryWhileInUseSync(() => {
         rmSync(`${path}.bak`, { force: true });

@@ -260,7 +260,7 @@ function encryptEntry(key: Buffer, name: SecretName, secret: Buffer, keptAt: num
 /** Decrypts an entry. Throws if the entry or its name has been modified. */
 function decryptEntry(key: Buffer, entry: Entry): Buffer {
   const [nonce, sealed, tag] = [entry.nonce, entry.sealed, entry.tag].map((text) => Buffer.from(text, "base64"));
-  if (nonce === undefined || sealed === undefined || tag === undefined) throw new TypeError("an entry is not whole");
+  if (nonce === undefined || sealed === undefined || tag === undefined) throw new TypeError("an entry is incomplete");
   const opening = createDecipheriv(cipher, key, nonce, { authTagLength: tagBytes })
     .setAAD(Buffer.from(serializeName(entry.name)))
     .setAuthTag(tag);

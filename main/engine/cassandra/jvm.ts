@@ -52,7 +52,7 @@ export function createJvmProbe({ member, settings: { jmxPort, control } }: Cassa
  * The old generation is called `Tenured Gen`, `G1 Old Gen` or the like.
  */
 function parseJvm(text: string, member: string): JvmStats {
-  const what = "what the JVM tells of itself";
+  const what = "the JVM's status";
   const response = parseJsonObject(what, text);
   if (response.has("error"))
     throw new ValueUnavailableError(

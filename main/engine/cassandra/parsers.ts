@@ -65,7 +65,7 @@ function parseNodeRow(row: JsonObject, address: string, port: string, client: st
  * ```
  */
 export function parseLocal(text: string): LocalNode {
-  const what = "what the node tells of itself";
+  const what = "the node's status";
   const [row] = parseJsonRows(what, text);
   if (row === undefined) throw new ParseError(what, text);
   return {
@@ -111,7 +111,7 @@ export interface GossipState {
 
 /** `[{"address": "10.0.0.31", "port": 7000, "generation": 1797525871, "heartbeat": 979, "status_with_port": "NORMAL,-230584…", "load": "187417.0", …}]` */
 export function parseGossip(text: string): readonly GossipState[] {
-  return parseJsonRows("what was heard of the nodes", text).map((row) => {
+  return parseJsonRows("the nodes' gossip state", text).map((row) => {
     const load = Number(row.textOrNull("load") ?? Number.NaN);
     return {
       address: readAddress(row),

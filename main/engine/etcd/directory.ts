@@ -94,7 +94,7 @@ export function parseRenamePermission(text: string): RenamePermission {
   const mode = numbers("folder", 8)[2] ?? Number.NaN;
   const [account = Number.NaN, ...groups] = numbers("account");
   const directoryOwner = numbers("directory")[0] ?? Number.NaN;
-  if ([owner, group, mode, account].some(Number.isNaN)) throw new ParseError("who may rename the data directory", text);
+  if ([owner, group, mode, account].some(Number.isNaN)) throw new ParseError("the data directory's permissions", text);
   const shift = account === owner ? 6 : groups.includes(group) ? 3 : 0;
   const mayWrite = ((mode >> shift) & 3) === 3;
   const isStickyProtected = (mode & 0o1000) !== 0 && account !== owner && account !== directoryOwner;

@@ -55,7 +55,7 @@ export interface DataNodeView {
 }
 
 export function parseDataNode(text: string): DataNodeView {
-  const what = "what the DataNode tells";
+  const what = "the DataNode's status";
   const { bean, beanLike } = parseJmxBeans(what, text);
   const [info, disks, activity] = [bean("DataNodeInfo"), beanLike("FSDatasetState-"), beanLike("DataNodeActivity-")];
   if (info === null || disks === null) throw new ValueUnavailableError(createMessage("hdfs/not-registered"));
@@ -98,7 +98,7 @@ export function parseDataNode(text: string): DataNodeView {
  */
 function parseDiskPlan(text: string): DiskPlan | null {
   if (text === "") return null;
-  const status = parseJsonObject("what the disk balancer tells", text);
+  const status = parseJsonObject("the disk balancer's status", text);
   const moves = status.objects("currentState").map((one) => one.object("workItem"));
   // The DataNode omits counters that are zero.
   const sum = (name: string): number => moves.reduce((total, one) => total + one.countOrZero(name), 0);

@@ -31,7 +31,7 @@ export interface JournalView {
   readonly syncMs: number | null;
 }
 
-const responseLabel = "what the JournalNode tells";
+const responseLabel = "the JournalNode's status";
 
 export function parseJournal(name: string): (text: string) => JournalView {
   return (text) => {

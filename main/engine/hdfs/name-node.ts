@@ -109,7 +109,7 @@ export interface ListedDataNode {
   readonly failedVolumes: number;
 }
 
-const responseLabel = "what the NameNode tells";
+const responseLabel = "the NameNode's status";
 
 /**
  * The NameNode reports a partitioned JournalNode as in sync until an RPC to it times out, a minute or two later. Its

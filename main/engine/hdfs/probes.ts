@@ -68,9 +68,9 @@ export function getHealthCheckError(health: Reading<true> | null): string | null
  * ```
  */
 function parseControllerResponse(text: string): true {
-  const { status, body } = parseHttpResponse("what the failover controller answers", text);
+  const { status, body } = parseHttpResponse("the failover controller's response", text);
   if (status === 404 && body.includes("Hadoop IPC port")) return true;
-  throw new ParseError("what the failover controller answers", text);
+  throw new ParseError("the failover controller's response", text);
 }
 
 /** Checks whether a NameNode has an fsimage to start from. This matters when the NameNode is stopped. */
@@ -88,7 +88,7 @@ export function parseImagePresence(text: string): boolean {
   if (lines.includes("image")) return true;
   if (lines.includes("closed")) throw new ValueUnavailableError(createMessage("hdfs/name-directory-closed"));
   if (lines.every((one) => one === "empty")) return false;
-  throw new ParseError("what the NameNode's directories hold", text);
+  throw new ParseError("the NameNode's directories", text);
 }
 
 export const dataNodeProtocol = "org.apache.hadoop.hdfs.protocol.ClientDatanodeProtocol";

@@ -75,7 +75,7 @@ export type GroupAssignments = ReadonlyMap<string, readonly string[] | null>;
 /** `DescribeGroups`: `{"groups":[{"groupId":"billing","protocolType":"consumer","members":[{"memberAssignment":"AAAAAAABAAZvcmRlcnM…"}]}]}` */
 export function parseAssignments(text: string): GroupAssignments {
   return new Map(
-    parseKafkaResponse("what the consumers read", text)
+    parseKafkaResponse("the consumer groups' assignments", text)
       .objects("groups")
       .filter((group) => group.text("protocolType") === "consumer")
       .map((group) => [
@@ -107,7 +107,7 @@ function decodeAssignment(base64: string): readonly string[] {
     }
     return partitions;
   } catch {
-    throw new ParseError("which partitions a consumer reads", base64);
+    throw new ParseError("a consumer's assigned partitions", base64);
   }
 }
 
@@ -117,7 +117,7 @@ function decodeAssignment(base64: string): readonly string[] {
  */
 export function parseServerSideAssignments(text: string): GroupAssignments {
   return new Map(
-    parseKafkaResponse("what the consumers read", text)
+    parseKafkaResponse("the consumer groups' assignments", text)
       .objects("groups")
       .map((group) => [
         group.text("groupId"),

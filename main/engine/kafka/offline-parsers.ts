@@ -10,7 +10,7 @@ export type EligibleLeaders = ReadonlyMap<string, readonly number[]>;
 /** `DescribeTopicPartitions`: `{"topics":[{"name":"drafts","partitions":[{"isrNodes":[],"eligibleLeaderReplicas":[1],"lastKnownElr":[1]}]}]}` */
 export function parseEligibleLeaders(text: string): EligibleLeaders {
   return new Map(
-    parseKafkaResponse("who may lead the offline partitions", text)
+    parseKafkaResponse("the leader candidates of offline partitions", text)
       .objects("topics")
       .flatMap((topic) =>
         topic.objects("partitions").map((partition) => {

@@ -265,7 +265,7 @@ const findConfigValue = (resource: JsonObject, name: string): string | null =>
 
 /** Parses the throttle rates from a broker's `DescribeConfigs` response, which includes a rate only if one is set. */
 export function parseThrottleRates(text: string): readonly Throttle[] {
-  const brokers = parseKafkaResponse("how fast the broker may copy", text).objects("results");
+  const brokers = parseKafkaResponse("the broker's replication throttle", text).objects("results");
   brokers.forEach(throwOnErrorCode);
   return brokers.flatMap((broker) => parseThrottles(broker, throttleRateSettings));
 }
@@ -343,7 +343,7 @@ export interface ClusterDescription {
 
 /** `DescribeCluster`: `{"errorCode":0,"endpointType":2,"clusterId":"ZXZlbmtlZWwta2Fma2EtMQ","controllerId":102,"brokers":[…]}` */
 export function parseClusterDescription(text: string, usesZooKeeper: boolean): ClusterDescription {
-  const response = parseKafkaResponse("what the server knows of its cluster", text);
+  const response = parseKafkaResponse("the server's cluster metadata", text);
   const isOfController = usesZooKeeper || (response.has("endpointType") && response.number("endpointType") === 2);
   return { leader: isOfController ? response.number("controllerId") : null, clusterId: response.text("clusterId") };
 }

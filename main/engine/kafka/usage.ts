@@ -31,7 +31,7 @@ export function createUsageProbe(process: ProcessMatcher): Probe<ProcessUsage> {
 function parseUsage(text: string): ProcessUsage {
   if (text.trim() === "") throw new ValueUnavailableError(createMessage("kafka/usage-closed"));
   const [, pid, openFiles, maxFiles, read] = /^usage (\d+) (\d+) (\d+) (\d+|-)$/.exec(text.trim()) ?? [];
-  if (pid === undefined) throw new ParseError("what the process takes of its host", text);
+  if (pid === undefined) throw new ParseError("the process's resource usage", text);
   const diskReadBytes = read === "-" ? null : Number(read);
   return { pid: Number(pid), openFiles: Number(openFiles), maxFiles: Number(maxFiles), diskReadBytes };
 }

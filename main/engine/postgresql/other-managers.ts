@@ -25,7 +25,7 @@ function parseHaManagers(text: string): readonly string[] {
   const found = lines.flatMap((line) => /^manager (\S+)$/.exec(line)?.[1] ?? []);
   if (lines.at(-1) === "hidden" && found.length === 0)
     throw new ValueUnavailableError(createMessage("probe/processes-hidden"));
-  if (!["seen", "hidden"].includes(lines.at(-1) ?? "")) throw new ParseError("who else manages the server", text);
+  if (!["seen", "hidden"].includes(lines.at(-1) ?? "")) throw new ParseError("the server's other HA managers", text);
   return [...new Set(found)];
 }
 

@@ -273,8 +273,8 @@ FROM (SELECT 1) one LEFT JOIN pg_stat_wal_receiver r ON true`;
 
 /** `[{"paused":"f","delay_ms":"0","lag_ms":"0","heard_at":"1795522030123"}]` */
 function parseReplay(text: string): ReplayState {
-  const row = parseRows("how it replays", text)[0];
-  if (row === undefined) throw new ParseError("how it replays has no row", text);
+  const row = parseRows("the replay state", text)[0];
+  if (row === undefined) throw new ParseError("the replay state has no row", text);
   const lagMs = row.numberOrNull("lag_ms");
   return {
     isPaused: row.textOrNull("paused") === null ? null : row.flag("paused"),

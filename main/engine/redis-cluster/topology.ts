@@ -57,7 +57,7 @@ export function parseClusterNodes(text: string): readonly KnownNode[] {
     .filter((line) => line !== "");
   const nodes = lines.map(parseNodeLine);
   if (nodes.filter(({ isMyself }) => isMyself).length !== 1)
-    throw new ParseError("CLUSTER NODES has not exactly one line of its own", text);
+    throw new ParseError("CLUSTER NODES does not have exactly one line marked myself", text);
   return nodes;
 }
 

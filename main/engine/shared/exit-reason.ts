@@ -36,7 +36,7 @@ export function parseExitReason(text: string): ExitReason {
   const [state, result, status, restart] = ["ActiveState", "Result", "ExecMainStatus", "Restart"].map((name) =>
     properties.get(name),
   );
-  if (state === undefined || result === undefined || status === undefined) throw new ParseError("how it ended", text);
+  if (state === undefined || result === undefined || status === undefined) throw new ParseError("the process's exit status", text);
   if (state !== "failed" && state !== "inactive") return "starting";
   if (result === "success" || result === "timeout" || cleanExitStatuses.has(status)) return "asked";
   return restart === "no" ? "crashed" : "kept-down";

@@ -46,7 +46,7 @@ export function parseActivity(text: string): ProcessActivityStats {
   const line = text.trim();
   if (line === "" || line === "hidden") throw new ValueUnavailableError(createMessage("probe/processes-hidden"));
   const found = /^activity (\d+) (\d+) (\d+)$/.exec(line);
-  if (found === null) throw new ParseError("what the processes do", text);
+  if (found === null) throw new ParseError("the process activity", text);
   return { pid: Number(found[1]), ranMicroseconds: Number(found[2]), clientCount: Number(found[3]) };
 }
 

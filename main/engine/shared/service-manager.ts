@@ -70,7 +70,7 @@ export function createServiceManagerProbe(control: string): Probe<ServiceManager
 export function parseServiceManagerState(kind: ServiceControl["kind"], text: string): ServiceManagerState {
   const properties = parseKeyValueLines(text);
   const mayStop = properties.get("may");
-  if (mayStop !== "yes" && mayStop !== "asks" && mayStop !== "no") throw new ParseError("who keeps the process", text);
+  if (mayStop !== "yes" && mayStop !== "asks" && mayStop !== "no") throw new ParseError("the process's service manager", text);
   const isUnmanaged = kind === "plain" || kind === "script";
   if (kind !== "systemd")
     return {
@@ -82,7 +82,7 @@ export function parseServiceManagerState(kind: ServiceControl["kind"], text: str
       mayStop: isUnmanaged ? "yes" : mayStop,
     };
   const restart = properties.get("Restart");
-  if (restart === undefined) throw new ParseError("whether the unit is started again", text);
+  if (restart === undefined) throw new ParseError("the unit's restart state", text);
   return {
     restartsAfterMs: restart === "no" ? null : parseTimeSpanMs(properties.get("RestartUSec") ?? ""),
     isStarting: properties.get("ActiveState") === "activating" || properties.get("SubState") === "auto-restart",

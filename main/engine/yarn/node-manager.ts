@@ -15,7 +15,7 @@ export interface NodeManagerView extends DaemonLoad {
 }
 
 export function parseNodeManager(text: string): NodeManagerView {
-  const beans = parseJmxBeans("what the NodeManager tells", text);
+  const beans = parseJmxBeans("the NodeManager's status", text);
   const [own, load] = [beans.bean("NodeManagerMetrics"), readDaemonLoad(beans)];
   if (own === null || load === null) throw new ValueUnavailableError(createMessage("yarn/starting"));
   return {
@@ -36,5 +36,5 @@ export function parseNodeManager(text: string): NodeManagerView {
  * ```
  */
 export function parseHostName(text: string): string {
-  return parseWebService("what the NodeManager tells of itself", text).object("nodeInfo").text("nodeHostName");
+  return parseWebService("the NodeManager's own report", text).object("nodeInfo").text("nodeHostName");
 }

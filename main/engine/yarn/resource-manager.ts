@@ -49,7 +49,7 @@ export interface SchedulerQueue {
   readonly mostMb: number | null;
 }
 
-const responseLabel = "what the ResourceManager tells";
+const responseLabel = "the ResourceManager's status";
 
 export function parseResourceManager(text: string): ResourceManagerView {
   // Before Hadoop 3.3 a standby also redirects the JMX request. Hadoop 2.7 returns a redirect page instead of a status
@@ -136,7 +136,7 @@ export interface YarnClusterInfo {
  * ```
  */
 export function parseClusterInfo(text: string): YarnClusterInfo {
-  const info = parseWebService("what the ResourceManager tells of itself", text).object("clusterInfo");
+  const info = parseWebService("the ResourceManager's own report", text).object("clusterInfo");
   const connection = info.textOrNull("haZooKeeperConnectionState") ?? "";
   return {
     haState: info.textOrNull("haState")?.toLowerCase() ?? null,
@@ -154,7 +154,7 @@ export function parseClusterInfo(text: string): YarnClusterInfo {
  * ```
  */
 export function parseInactiveNodeManagers(text: string): readonly ListedNodeManager[] {
-  const nodes = parseWebService("the NodeManagers that are gone", text).objectOrNull("nodes")?.objects("node") ?? [];
+  const nodes = parseWebService("the inactive NodeManagers", text).objectOrNull("nodes")?.objects("node") ?? [];
   return nodes.map((node) => ({
     name: node.text("id"),
     host: node.text("nodeHostName"),

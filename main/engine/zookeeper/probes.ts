@@ -38,7 +38,7 @@ export interface ServerMetrics {
  * ```
  */
 function parseMntr(text: string): ServerMetrics {
-  const what = "what the server measures";
+  const what = "the server's metrics";
   const values = new Map<string, string>();
   for (const line of checkResponse(what, text)
     .split("\n")
@@ -55,7 +55,7 @@ function parseMntr(text: string): ServerMetrics {
  * 3.8 returns an error page instead.
  */
 function parseMonitor(text: string): ServerMetrics {
-  const what = "what the server measures";
+  const what = "the server's metrics";
   const body = parseAdminBody(what, text);
   return buildServerMetrics(what, text, (name) => {
     if (!body.has(name)) return null;

@@ -113,7 +113,7 @@ export interface CqlResultPage {
 /** Parses the result of a `SELECT JSON`, which has a single text column. Throws for any other result. */
 export function parseResultPage(body: Buffer): CqlResultPage {
   const rows = 2;
-  if (body.readInt32BE() !== rows) throw new Error("an answer without rows");
+  if (body.readInt32BE() !== rows) throw new Error("a response without rows");
   const [flags, columns] = [body.readInt32BE(4), body.readInt32BE(8)];
   if (columns !== 1) throw new Error(`rows of ${columns} columns`);
   let at = 12;

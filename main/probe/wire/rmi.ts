@@ -93,7 +93,7 @@ function createExchange(
       const chunks: Buffer[] = [];
       const hear = (chunk: Buffer): void => {
         // Limit the number of chunks, because the whole response is parsed again after each one.
-        if (chunks.push(chunk) > maxChunks) throw new Error("an answer in too many pieces");
+        if (chunks.push(chunk) > maxChunks) throw new Error("a response with too many fragments");
         try {
           resolve(read(new JavaReader(Buffer.concat(chunks))));
           waiting = null;

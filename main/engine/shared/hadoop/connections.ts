@@ -29,7 +29,7 @@ export function createConnectionsProbe(engine: HadoopEngine, port: number): Prob
  */
 function parseConnections(engine: HadoopEngine, text: string): readonly string[] {
   const lines = /^read (\d+)$/m.exec(text)?.[1];
-  if (lines === undefined) throw new ParseError("what the host is connected to", text);
+  if (lines === undefined) throw new ParseError("the host's connections", text);
   const found = new Set([...text.matchAll(/^to ([0-9A-F]+)$/gm)].map(([, hex = ""]) => decodeHexAddress(hex)));
   // Every table has a header, so zero lines means that it was unreadable. A partial read can prove that a connection
   // exists, but not that none does.

@@ -114,8 +114,8 @@ function createConnection(stream: Duplex, about: ServiceIdentity, onClosed: () =
   const awaitNext = (): void => contained.await((waiting[0]?.maxBytes ?? maxHandshakeBytes) + 4);
   const take = createFrameSplitter((frame) => {
     const pending = waiting[0];
-    if (pending === undefined) throw new Error("an answer to nothing that was asked");
-    if (frame.readInt32BE() !== answered + 1) throw new Error("an answer to something else than was asked");
+    if (pending === undefined) throw new Error("an unsolicited response");
+    if (frame.readInt32BE() !== answered + 1) throw new Error("a response to a different request");
     const answer = pending.read(frame.subarray(4));
     answered += 1;
     waiting.shift();
