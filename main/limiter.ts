@@ -6,11 +6,11 @@ export interface Limiter {
    */
   acquire(signal?: AbortSignal): Promise<() => void>;
   /**
-   * Runs `work` in a slot. The slot is released when the work finishes, or after `maxHoldMs`, because by then the task
-   * is waiting for I/O and not using the CPU.
+   * Waits for a free slot, then runs `work`. The slot is released when `work` finishes or after `maxHoldMs`, because a
+   * task that runs that long is assumed to be waiting for I/O.
    */
   run<T>(work: () => Promise<T>, maxHoldMs?: number): Promise<T>;
-  /** Halves the limit, to a minimum of one. */
+  /** Halves the number of tasks that may run at once, to a minimum of one. */
   halve(): void;
   readonly limit: number;
   readonly activeCount: number;

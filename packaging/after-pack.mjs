@@ -2,10 +2,16 @@ import { readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 
 const notices = "THIRD-PARTY-NOTICES.md";
-/** The libraries that are packaged as they are, with their licence files. The build lists all others. */
+/**
+ * The npm packages that are shipped unbundled, each with the name of its licence file. Vite collects the licences of
+ * all bundled packages.
+ */
 const unbundled = { "@photostructure/sqlite": "LICENSE", "node-gyp-build": "LICENSE" };
 
-/** Removes Electron's default app, which the real app replaces, and writes the notices of all libraries. */
+/**
+ * The electron-builder hook that removes Electron's placeholder app and writes THIRD-PARTY-NOTICES.md with the licences
+ * of all libraries.
+ */
 export default async function afterPack({ appOutDir, packager }) {
   const resources = packager.getResourcesDir(appOutDir);
   await rm(join(resources, "default_app.asar"), { force: true });
@@ -17,8 +23,8 @@ export default async function afterPack({ appOutDir, packager }) {
   await writeFile(join(resources, notices), ["# Libraries and fonts in Evenkeel", ...sorted].join("\n\n") + "\n");
 }
 
-// Splits Vite's list before each library, whose heading looks like this:
-// ## @mantine/core - 9.7.3 (MIT)
+// Reads the licence file that Vite generated for a bundle, and splits it into one section per library. A section starts
+// with a heading such as `## @mantine/core - 9.7.3 (MIT)`.
 async function readBundleNotices(bundle) {
   const text = await readFile(join("out", bundle, notices), "utf8");
   return text

@@ -1,4 +1,5 @@
-// npm's lifecycle scripts, which make `npm pack` and `npm install -g GIT_URL` produce the command line. Needs only Node.
+// Implements the npm lifecycle scripts that build the CLI for `npm pack` and `npm install -g GIT_URL`. Requires only
+// Node.
 import { execFileSync } from "node:child_process";
 import {
   existsSync,
@@ -21,11 +22,12 @@ if (process.argv[2] === "postpack") restoreManifest();
 // npm sets this variable while it prepares a temporary clone of a Git URL.
 else if (env._PACOTE_NO_PREPARE_ !== undefined) prepareGitClone();
 else if (["pack", "publish"].includes(env.npm_command)) prepareTarball();
-// A global installation of the checkout links to it, so it needs a build. `npm ci` and `npm install` do not.
+// Build for `npm install -g .` and `npm link`, which run the CLI from this checkout. A plain `npm ci` or `npm install`
+// needs no build.
 else if (env.npm_config_global === "true" || env.npm_command === "link") build();
 
 function prepareTarball() {
-  // An interrupted `npm pack` leaves the trimmed manifest behind.
+  // Restore the original package.json first, in case an interrupted `npm pack` left the trimmed one in place.
   restoreManifest();
   build();
   const manifest = readManifest();
@@ -56,7 +58,10 @@ function build() {
   runNode("node_modules/electron-vite/bin/electron-vite.js", "build", "--logLevel=warn");
 }
 
-/** Sends the output to standard error, because scripts read the tarball's name from the output of `npm pack`. */
+/**
+ * Runs a Node script with its output redirected to stderr, because callers of `npm pack` read the tarball's name from
+ * stdout.
+ */
 function runNode(...args) {
   execFileSync(process.execPath, args, { stdio: ["ignore", 2, 2] });
 }
@@ -66,9 +71,9 @@ function readManifest() {
 }
 
 /**
- * Writes the manifest of the installed package. Its other dependencies are already inside out/main, and would add
- * hundreds of megabytes that nothing loads. For a Git URL npm reads the untrimmed manifest, where `bundleDependencies`
- * keeps it from downloading them.
+ * Writes a minimal package.json for distribution, with SQLite as the only dependency. The others are already bundled
+ * into out/main and would add hundreds of megabytes. For a Git URL, npm reads the original package.json, whose
+ * `bundleDependencies` prevents their download.
  */
 function writeTrimmedManifest(manifest) {
   const kept = [
@@ -97,9 +102,8 @@ function restoreManifest() {
 }
 
 /**
- * npm prepares the clone with a second `npm install`, which inherits --global. That replaces the package's directory
- * with a link to the clone, which npm then deletes (https://github.com/npm/cli/issues/6984). This puts the directory
- * back.
+ * Works around https://github.com/npm/cli/issues/6984. During a global install from Git, npm replaces the package's
+ * directory with a link to a temporary clone that it later deletes. This replaces the link with an empty directory.
  */
 function removeGlobalLink(name) {
   const installed = join(env.npm_config_global_prefix, process.platform === "win32" ? "" : "lib", "node_modules", name);

@@ -10,9 +10,11 @@ if (declaredProgram() === null) {
   );
   process.exit(1);
 }
-// A CI service sets a secret that does not exist to "", which electron-builder would take for a certificate's path.
+// Drop empty environment variables. CI sets a missing secret to "", which electron-builder would treat as the path of a
+// signing certificate.
 const env = Object.fromEntries(Object.entries(process.env).filter(([, value]) => value !== ""));
-// Without a certificate electron-builder would not sign the macOS app at all. "-" is the ad hoc identity.
+// If no certificate is configured, sign the macOS app ad hoc (identity "-"). Otherwise electron-builder would leave it
+// unsigned.
 const signing = env.CSC_LINK === undefined && env.CSC_NAME === undefined ? ["--config.mac.identity=-"] : [];
 const args = ["node_modules/electron-builder/cli.js", "--publish=never", ...signing, ...process.argv.slice(2)];
 const { status } = spawnSync(process.execPath, args, {

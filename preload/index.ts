@@ -2,7 +2,8 @@ import { contextBridge, ipcRenderer } from "electron";
 import { eventChannel, eventNames, requestChannel, requestNames } from "../contract/ipc/channel-names";
 
 /**
- * Exposes one function per request and one subscription per event, so that the renderer never gets an Electron object.
+ * The request functions exposed to the renderer, one per IPC request name. They wrap ipcRenderer so that the renderer
+ * never gets an Electron object.
  */
 const request = Object.fromEntries(
   requestNames.map((name) => [

@@ -113,8 +113,8 @@ export function SideBar(): ReactElement {
 }
 
 /**
- * Groups the clusters by environment. Recomputed only when a name, environment or health level changes, because each
- * link subscribes to its own cluster.
+ * Groups the sidebar's clusters by environment. The groups are recomputed only when a cluster's name, environment or
+ * health level changes, and not on every poll.
  */
 function useEnvironmentGroups(): readonly EnvironmentGroup<SidebarCluster>[] {
   const clustersKey = useStore(({ fleet }) =>

@@ -7,8 +7,8 @@ import type { Catalogue, MessageParam, Language, Message } from "./message";
 const maxNestingDepth = 1;
 
 /**
- * Parameters that only select more specific advice. If one is missing, as in an older stored message, the general text
- * is used.
+ * Optional parameters that choose between variants of a message's advice. If such a parameter is missing, as in a
+ * message stored by an older version, the general variant is shown.
  */
 const optionalSelectors = ["topology", "cause"];
 
@@ -36,8 +36,8 @@ export function formatMessage(catalogue: Catalogue, language: Language, sentence
 }
 
 /**
- * Replaces the SSH client's obscure error for a closed port. This is done while formatting because stored messages
- * contain that error too.
+ * Replaces the SSH client's obscure "Connection refused" error with a message that says that the port is closed. This
+ * is done at display time so that stored messages are also improved.
  */
 function replaceClosedPortError(catalogue: Catalogue, sentence: Message): Message {
   const { code, facts } = sentence;
@@ -88,7 +88,10 @@ export function getMessageTemplate(catalogue: Catalogue, code: string): string |
   return Object.hasOwn(catalogue, code) ? catalogue[code] : undefined;
 }
 
-/** The `unit` format takes the unit from the parameter named `unit`, for messages that can describe any metric. */
+/**
+ * Formats one message parameter. A placeholder such as `{{value, unit}}` is formatted in the unit given by the
+ * message's `unit` parameter, so one message can describe any metric.
+ */
 function formatMessageParam(
   language: Language,
   fact: MessageParam,

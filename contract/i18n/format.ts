@@ -2,8 +2,8 @@ import type { MetricUnit } from "../model/metric";
 import type { Language } from "./message";
 
 /**
- * Formats NaN and infinite values; returns null for any other value. A host can report any number, and that must not
- * break a view or report.
+ * Formats NaN and infinite values, and returns null for all other numbers. A host can report such values, and they must
+ * not break a view or report.
  */
 function formatNonFinite(value: number, language: Language): string | null {
   if (Number.isNaN(value)) return language === "en" ? "not a number" : "不是数字";
@@ -44,7 +44,7 @@ function formatByteSize(value: number, language: Language): string {
   const nonFiniteText = formatNonFinite(value, language);
   if (nonFiniteText !== null) return nonFiniteText;
   const size = Math.abs(value);
-  // A rate can be less than one byte per second.
+  // Values below 1, such as a very low byte rate, are shown in bytes.
   const power = size < 1 ? 0 : Math.min(byteUnits.length - 1, Math.floor(Math.log2(size) / 10));
   const scaled = value / 2 ** (10 * power);
   return `${formatDecimal(scaled, language, Number.isInteger(scaled) || scaled >= 100 ? 0 : 1)} ${byteUnits[power] ?? ""}`;
@@ -87,7 +87,7 @@ export function toValidDate(atMs: number): Date | null {
 function formatUtcTime(value: number, language: Language): string {
   const date = toValidDate(value);
   if (date === null) return language === "en" ? `no date (${value} ms)` : `不是日期（${value} 毫秒）`;
-  // This format is unambiguous in every language and matches the logs.
+  // Uses `YYYY-MM-DD hh:mm:ss UTC`, which is unambiguous in every language and matches the logs.
   return date
     .toISOString()
     .replace("T", " ")

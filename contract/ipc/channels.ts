@@ -78,11 +78,11 @@ export const requests = {
   "preferences:write": defineRequest(preferencesSchema.strict(), preferencesSchema),
   "desktop:read": defineRequest(voidSchema, desktopStateSchema),
   "desktop:start-at-login": defineRequest(z.object({ isOn: z.boolean() }).strict(), desktopStateSchema),
-  /** The result follows as `notification:settled`. */
+  /** Shows a test system notification. The `notification:settled` event reports whether it was shown. */
   "desktop:test-notification": defineRequest(voidSchema, voidSchema),
 
   "alerts:list": defineRequest(voidSchema, z.array(channelStatusSchema)),
-  /** Refused if a channel has this name already, unless `replace` is set. */
+  /** Saves an alert channel. Fails if a channel with the same name exists, unless `replace` is set. */
   "alerts:save": defineRequest(
     z.object({ channel: channelSchema.strict(), replace: z.boolean() }).strict(),
     z.array(channelStatusSchema),
@@ -102,7 +102,7 @@ export const requests = {
     voidSchema,
   ),
   "settings:read": defineRequest(clusterId, z.array(memberSettingsSchema)),
-  /** Applies the same change to each listed member. Refused while the cluster has an unresolved recovery. */
+  /** Applies one settings change to each listed member. Fails while the cluster has an unresolved recovery. */
   "settings:change": defineRequest(
     z
       .object({
@@ -115,8 +115,8 @@ export const requests = {
   ),
   "certificates:read": defineRequest(clusterId, z.array(serviceCertificateSchema)),
   /**
-   * Replaces the pinned certificates with those that the services present now. Refused unless the typed name and all
-   * fingerprints match.
+   * Replaces the pinned TLS certificates with those that the services currently present. Fails unless the name that the
+   * user typed as confirmation and all fingerprints match.
    */
   "certificates:accept": defineRequest(
     z
@@ -146,7 +146,8 @@ export const requests = {
     voidSchema,
   ),
   /**
-   * Returns evidence from the last poll or, with `atMs`, the response that first raised a finding active at that time.
+   * Returns the raw server response behind a metric or finding. By default it comes from the last poll. With `atMs`, it
+   * is the stored response for a finding that was active at that time.
    */
   "evidence:read": defineRequest(
     z.object({ clusterId: z.string().max(64), evidenceId: z.string().max(400), atMs: z.number().optional() }).strict(),
@@ -157,9 +158,12 @@ export const requests = {
       .object({
         clusterId: z.string().max(64),
         mostLines: z.number().int().min(1).max(5000),
-        /** Reads only these members, starting after each cursor. If omitted, the last lines of all members are read. */
+        /**
+         * Reads only the log lines after these cursors, one cursor per member. If omitted, the last log lines of all
+         * members are read.
+         */
         after: z.array(logCursorSchema).max(10_000).optional(),
-        /** Also reads the lines around this time, in addition to the last lines. */
+        /** Also reads the log lines written around this time, in addition to the most recent lines. */
         atMs: z.number().optional(),
       })
       .strict(),
@@ -181,21 +185,24 @@ export const requests = {
 
   "hosts:list": defineRequest(voidSchema, z.array(knownHostSchema)),
   /**
-   * The file is chosen in the system dialog so that the renderer cannot read arbitrary files. Returns null if the
-   * dialog was cancelled.
+   * Previews an import of hosts from a file. The user picks the file in the system dialog, so the renderer cannot read
+   * arbitrary files. Returns null if the dialog was cancelled.
    */
   "hosts:preview-import": defineRequest(
     z
       .object({
         format: importFormatSchema.nullable(),
         columns: z.array(columnChoiceSchema).max(200).optional(),
-        /** Reads the file of the last preview again instead of asking for one. */
+        /** If true, the previously previewed file is read again and no file dialog is shown. */
         isSameFile: z.boolean().optional(),
       })
       .strict(),
     importPreviewSchema.nullable(),
   ),
-  /** Refers to the preview by its ID, so the renderer never supplies host data. */
+  /**
+   * Imports the hosts of an earlier import preview. Only the preview's ID is sent, so the renderer cannot supply host
+   * data.
+   */
   "hosts:accept-import": defineRequest(z.object({ importId: z.string().max(64) }).strict(), importOutcomeSchema),
   "discovery:start": defineRequest(
     z
@@ -208,7 +215,9 @@ export const requests = {
       .strict(),
     discoverySchema,
   ),
-  /** Discovers a saved cluster again, from its hosts and from `logins`. Changes nothing. */
+  /**
+   * Runs discovery again for a saved cluster, starting from its hosts and any extra `logins`. The result is not saved.
+   */
   "discovery:again": defineRequest(
     z
       .object({
@@ -221,7 +230,10 @@ export const requests = {
       .strict(),
     rediscoverySchema,
   ),
-  /** Saves what `discovery:again` found. `remove` names members that it did not find. Refused during a recovery of the cluster. */
+  /**
+   * Saves the result of `discovery:again`. `remove` lists the members to delete among those that were not found. Fails
+   * while the cluster has a recovery in progress.
+   */
   "discovery:apply": defineRequest(
     z.object({ discoveryId: z.string().max(64), remove: z.array(z.string().max(255)).max(10_000) }).strict(),
     voidSchema,
@@ -232,8 +244,8 @@ export const requests = {
   ),
   "host-key:read": defineRequest(z.object({ login: loginSchema.strict() }).strict(), hostKeysSchema),
   /**
-   * Replaces the known host key with the key that the host presents now. Refused unless the typed name and both
-   * fingerprints match.
+   * Replaces the stored SSH host key with the key that the host currently presents. Fails unless the name that the user
+   * typed as confirmation and both fingerprints match.
    */
   "host-key:replace": defineRequest(
     z
@@ -271,7 +283,7 @@ export const requests = {
     voidSchema,
   ),
 
-  /** Plans every recovery, also for simulated outages, and runs none. */
+  /** Checks which recoveries would work by planning each one, including for simulated outages. No recovery is run. */
   "preflight:run": defineRequest(clusterId, preflightSchema),
   "recovery:plan": defineRequest(
     z
@@ -290,8 +302,8 @@ export const requests = {
   "recovery:plan-rest": defineRequest(runId, planResponseSchema),
   "recovery:plan-undo": defineRequest(runId, planResponseSchema),
   /**
-   * The plan is identified only by ID and fingerprint, so the core runs its own plan and never commands sent by the
-   * renderer.
+   * Approves and starts a recovery plan. The renderer sends only the plan's ID and fingerprint, so it cannot supply the
+   * commands to run.
    */
   "recovery:approve": defineRequest(
     z
@@ -312,28 +324,28 @@ export const requests = {
   ),
   "recovery:runs": defineRequest(clusterId, z.array(runRecordSchema)),
   /**
-   * `barred` is why recoveries cannot be started on this computer, and `problem` is why the journal may be incomplete.
-   * Each is null if it does not apply.
+   * Returns the state of the recovery journal. `barred` is the reason why this computer cannot start recoveries, and
+   * `problem` is the reason why the journal may be incomplete. Both are normally null.
    */
   "recovery:journal": defineRequest(
     voidSchema,
     z.object({ barred: messageSchema.nullable(), problem: messageSchema.nullable() }),
   ),
   "maintenance:list": defineRequest(voidSchema, z.array(maintenanceSchema)),
-  /** If the host is already in maintenance, updates the end time and the reason. */
+  /** Puts a host into maintenance. If it is already in maintenance, updates the end time and the reason. */
   "maintenance:begin": defineRequest(maintenanceRequestSchema, z.array(maintenanceSchema)),
   "maintenance:end": defineRequest(z.object({ node: z.string().max(255) }).strict(), z.array(maintenanceSchema)),
   /**
-   * `away` moves the leader roles off a host. `back` restores its servers to their previous roles, as far as currently
-   * possible.
+   * Plans the role changes for host maintenance. `away` moves the leader roles off the host. `back` restores its
+   * servers to their previous roles if possible.
    */
   "maintenance:plan": defineRequest(
     z.object({ node: z.string().max(255), way: z.enum(["away", "back"]) }).strict(),
     hostPlanSchema,
   ),
   /**
-   * Resolves when the plan has finished, with the reason for failure or null. After an `away` plan, maintenance starts
-   * and lasts `forMs`.
+   * Runs a host maintenance plan and, when it finishes, returns the failure reason or null. If the plan moved roles off
+   * the host, the host then enters maintenance for `forMs`.
    */
   "maintenance:approve": defineRequest(
     maintenanceRequestSchema.extend({ hostPlanId: z.string().max(64), typed: z.string().max(400) }),
@@ -343,25 +355,30 @@ export const requests = {
   "automatic:read": defineRequest(clusterId, autoRecoveryStatusSchema),
   /** Returns the scheduled automatic recoveries by cluster ID. */
   "automatic:upcoming": defineRequest(voidSchema, z.record(z.string(), scheduledRecoverySchema)),
-  /** A null `mode` disables this kind of automatic recovery. */
+  /** Sets the mode of one kind of automatic recovery for a cluster. A null `mode` disables that kind. */
   "automatic:allow": defineRequest(
     z
       .object({ clusterId: z.string().max(64), kind: autoRecoveryKindSchema, mode: autoRecoveryModeSchema.nullable() })
       .strict(),
     autoRecoveryStatusSchema,
   ),
-  /** Applies to recoveries that are announced from now on. */
+  /**
+   * Sets the delay between announcing an automatic recovery and starting it. Recoveries that are already announced are
+   * not affected.
+   */
   "automatic:set-notice": defineRequest(
     z.object({ clusterId: z.string().max(64), seconds: noticeSecondsSchema }).strict(),
     autoRecoveryStatusSchema,
   ),
-  /** Cancels the scheduled recovery until the problem that triggered it clears and recurs. */
+  /**
+   * Cancels a cluster's scheduled automatic recovery. It is not scheduled again until the problem clears and recurs.
+   */
   "automatic:stop": defineRequest(clusterId, autoRecoveryStatusSchema),
 
   "report:export": defineRequest(
     z
       .object({
-        /** Null exports every cluster, with only its summary page. */
+        /** The cluster to report on. If null, the report contains the summary page of every cluster. */
         clusterId: z.string().max(64).nullable(),
         format: reportFormatSchema,
         language: languageSchema,
@@ -402,7 +419,7 @@ export const events = {
   "automatic:changed": z.object({ clusterId: z.string(), upcoming: scheduledRecoverySchema.nullable() }),
   "question:raised": userPromptSchema,
   "question:settled": z.object({ questionId: z.string() }),
-  /** A secret that the user chose to save was correct but could not be saved. The payload is the reason. */
+  /** A password or passphrase was accepted but could not be saved as the user requested. The payload is the reason. */
   "secret:not-kept": messageSchema,
   "discovery:progress": discoveryProgressSchema,
   "preferences:changed": preferencesSchema,

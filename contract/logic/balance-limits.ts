@@ -3,7 +3,7 @@ import type { ObservedMetric } from "../model/metric";
 
 export interface BalanceLimits {
   readonly mean: number;
-  /** The lower and upper limit; null if that side has no limit. */
+  /** The lowest and highest amount that a member may have; null if that side has no limit. */
   readonly low: number | null;
   readonly high: number | null;
 }
@@ -15,8 +15,8 @@ export function readNumber(figure: ObservedMetric | undefined): number | null {
 }
 
 /**
- * Computes the mean and the allowed range of a measure. Returns null if a member's share is missing, because the mean
- * of the rest would be misleading.
+ * Computes the mean amount per member and the allowed range for a balance measure, such as disk usage. Returns null if
+ * any member's amount is missing, because the mean would be misleading.
  */
 export function computeLimits({ shares, tolerance, limits }: Balance): BalanceLimits | null {
   if (limits !== undefined) return limits;
@@ -27,8 +27,8 @@ export function computeLimits({ shares, tolerance, limits }: Balance): BalanceLi
 }
 
 /**
- * Returns the members outside the limits, farthest first. The lists are empty unless the engine reports the measure as
- * skewed.
+ * Returns the members whose amount is above or below the allowed range, farthest first. Both lists are empty unless the
+ * balance verdict is `skewed`.
  */
 export function findOutliers(balance: Balance): { readonly above: string[]; readonly below: string[] } {
   const limits = balance.verdict === "skewed" ? computeLimits(balance) : null;
@@ -47,7 +47,10 @@ export function findOutliers(balance: Balance): { readonly above: string[]; read
   };
 }
 
-/** Each member's share after the plan has run. Empty if there is no plan or its effect on this measure is unknown. */
+/**
+ * Predicts each member's amount after the rebalancing plan has run. Returns an empty map if there is no plan or its
+ * effect is unknown.
+ */
 export function predictShares({ shares, plan, unit }: Balance): ReadonlyMap<string, number> {
   if (plan === null) return new Map();
   if (unit !== "count" && unit !== "bytes")

@@ -15,7 +15,7 @@ export function isLeaderRole(role: string): boolean {
   return leaderRolePattern.test(role);
 }
 
-/** Returns true if a recovery gives the leader role to its target. */
+/** Returns true for recoveries that make their target the leader, such as a failover or switchover. */
 export function isHandoverAction(action: string): boolean {
   return /\/(?:failover|switchover|forced-failover|takeover|move-leader)$/.test(action);
 }
@@ -23,8 +23,8 @@ export function isHandoverAction(action: string): boolean {
 type TopologyInput = Pick<Assessment, "members" | "consistency" | "recoveries" | "drawing">;
 
 /**
- * Builds the replication topology. The engine's own groups come first. Other members are linked using a table that
- * lists each member's upstream or its lag behind the leader. Members without links each form their own group.
+ * Builds the data for the replication topology diagram. Groups defined by the engine come first. The remaining members
+ * are grouped by their replication links, which are read from the engine's upstream or lag table.
  */
 export function buildTopology(assessment: TopologyInput): Topology {
   const { parts = [], figures = [] } = assessment.drawing ?? {};

@@ -5,7 +5,7 @@ import type { NamedMetric } from "../model/health";
 import { buildSeriesId } from "../model/metric-history";
 
 export interface MetricLine {
-  /** A member, a host or a table row; empty for a value of the whole cluster. */
+  /** The name of the member, host or table row that this chart line represents; empty for a cluster-wide value. */
   readonly subject: string;
   readonly series: string;
   readonly figure: ObservedMetric;
@@ -14,12 +14,15 @@ export interface MetricLine {
 /** A quantity with stored history, such as replication lag, and its chart lines. */
 export interface ChartMetric {
   readonly id: string;
-  /** Message codes that make up its label. */
+  /** The message codes that together form the chart's title. */
   readonly labels: readonly string[];
   readonly group: "cluster" | "servers" | "hosts" | "balance";
   readonly unit: MetricUnit;
   readonly lines: readonly MetricLine[];
-  /** The lowest limit among the metric's lines, or null. */
+  /**
+   * The capacity limit to draw on the chart, such as the connection limit; the lowest is used if members differ. Null
+   * if there is no limit.
+   */
   readonly limit: number | null;
 }
 
@@ -35,10 +38,16 @@ const storedColumns = new Set([
   "yarn/table.queues yarn/column.used",
   "yarn/table.queues yarn/column.wanted",
 ]);
-/** Engines list the worst rows first. The history file has a fixed size, so the rest are not stored. */
+/**
+ * History is stored for at most this many rows per table, because the history file has a fixed size. Engines list the
+ * worst rows first.
+ */
 const maxStoredRows = 20;
 
-/** Metrics of the whole cluster: data states and selected table columns. The history store records these by their series. */
+/**
+ * Lists the cluster-wide metrics that can be charted: partition or block counts by state, and selected table columns
+ * such as consumer lag.
+ */
 export function listClusterMetrics({ consistency }: Pick<Assessment, "consistency">): readonly ChartMetric[] {
   const states = (consistency.states ?? []).flatMap(({ of, counts }) =>
     counts.map(({ state, count }): ChartMetric => {
@@ -79,7 +88,10 @@ export function listMetrics(assessment: Assessment): readonly ChartMetric[] {
   ];
 }
 
-/** Maps a metric's short name to the name of the metric that contains its limit. This applies to all engines. */
+/**
+ * Maps a usage metric to the metric that holds its limit. Names have no engine prefix, so the map applies to all
+ * engines.
+ */
 const limitNames: Readonly<Record<string, string>> = {
   connections: "connectionLimit",
   usedMemory: "memoryLimit",
@@ -87,7 +99,10 @@ const limitNames: Readonly<Record<string, string>> = {
   openFiles: "maxFiles",
 };
 
-/** A column heading such as "Behind" is clear beside its server, but not as the title of a chart. */
+/**
+ * Chart titles for the replication lag metrics, whose short column headings, such as "Behind", would be unclear on a
+ * chart.
+ */
 const lagLabels: Readonly<Record<string, string>> = {
   lag: "report/metric.lag",
   lagBytes: "report/metric.lag",
@@ -95,7 +110,8 @@ const lagLabels: Readonly<Record<string, string>> = {
 };
 
 /**
- * A missing value has no unit. These metrics matter most while their server is down, so their units are listed here.
+ * Fallback units for important metrics. A server that is down reports no value and therefore no unit, but its chart
+ * must still be shown.
  */
 const knownUnits: Readonly<Record<string, MetricUnit>> = {
   "kafka/figure.messages": "per-second",

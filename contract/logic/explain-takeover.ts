@@ -12,19 +12,24 @@ import { isLeaderRole } from "./build-topology";
 
 /** The reasons for a failover, as far as the event history records them. */
 export interface TakeoverExplanation {
-  /** The findings, log lines and runs leading up to the takeover, in time order, with only the first of each kind. */
+  /**
+   * The findings, log lines and recovery runs that led up to the leader change, in time order. Repeated findings and
+   * log lines appear once.
+   */
   readonly steps: readonly TimelineEvent[];
-  /** The first log line in which a member other than the old leader detects the loss; null if no log shows it. */
+  /** The first log line in which another member detects that the old leader is lost; null if there is no such line. */
   readonly noticed: LoggedEvent | null;
-  /** Whether a recovery started from this computer was running. */
+  /** True if a recovery started from this computer was running at the time of the leader change. */
   readonly isFromHere: boolean;
 }
 
-/** A cause precedes the poll that shows its effect, and polls of a large fleet can be minutes apart. */
+/** How far back to search for the cause of a leader change. In a large fleet, polls can be minutes apart. */
 const causeLookbackMs = 5 * 60_000;
-/** A run may finish before the next poll shows its effect. */
+/**
+ * The longest expected delay between an event, such as the end of a recovery run, and the poll that shows its effect.
+ */
 const maxPollDelayMs = 60_000;
-/** A server may log an action after a poll has already observed it. */
+/** The longest expected delay between a poll observing a change and the server writing that change to its log. */
 export const maxLogDelayMs = 5_000;
 
 /** Collects the events that explain a takeover, excluding those that belong to an earlier takeover. */
@@ -64,8 +69,8 @@ export function explainTakeover(
 }
 
 /**
- * Prefers a line close to the time at which the old leader stopped, because the restart of a follower minutes earlier
- * produces the same line.
+ * Finds the first log line in which a member detects the loss of the leader. Lines near the time when the leader
+ * stopped are preferred, because an earlier follower restart logs the same text.
  */
 function findFirstDetection(
   takeover: Takeover,

@@ -3,8 +3,8 @@ import { compareSeverity } from "./level";
 import type { Message } from "../i18n/message";
 
 /**
- * Returns the findings that no other finding explains, worst first. If findings explain each other in a cycle, the
- * first of them is returned.
+ * Returns the root-cause findings (those not caused by another finding), worst first. If findings cause each other in a
+ * cycle, the first one counts as the root.
  */
 export function listRootFindings(findings: readonly Finding[]): readonly Finding[] {
   const shown = findings.filter((one) => one.explainedBy === null);
@@ -20,16 +20,16 @@ export function listRootFindings(findings: readonly Finding[]): readonly Finding
 }
 
 /**
- * Returns an unconfirmed finding that may be an outage, but only if other hosts corroborate it or a confirmed degraded
- * finding also exists. A primary whose host lost power shows up only as standbys that cannot reach it. Without such a
- * sign, it is more likely that this computer has lost its connection.
+ * Finds an unconfirmed finding that may indicate an outage, such as an unreachable primary. It counts only if other
+ * hosts cannot reach that host either or the cluster is confirmed to be degraded. Otherwise it is more likely that this
+ * computer has lost its connection.
  */
 export function findPossibleOutage(findings: readonly Finding[]): Finding | undefined {
   const isDegraded = findings.some(({ level }) => level === "degraded");
   return findings.find((one) => one.mayBeCritical && (isDegraded || one.isCorroborated));
 }
 
-/** Returns all findings that a finding explains, directly or indirectly. */
+/** Returns all findings that are caused by the given finding, directly or indirectly. */
 export function listConsequences(finding: Finding, findings: readonly Finding[]): readonly Finding[] {
   const reached = new Set([finding]);
   // Iterating a Set also visits items added during the iteration, each only once.
@@ -53,8 +53,8 @@ export function listConsequenceChain(finding: Finding, findings: readonly Findin
 }
 
 /**
- * If several hosts are unreachable, a member's finding belongs under its own host. The reason names that host, even if
- * the errors differ.
+ * Returns true if the first finding is directly caused by the second. If several hosts are unreachable, each member's
+ * finding is matched to its own host by the host name in its `reason`.
  */
 function isDirectConsequence(one: Finding, { code, reason, subject }: Finding): boolean {
   if (one.explainedBy !== code) return false;
@@ -82,7 +82,10 @@ export function isSeenOnce({ reason }: Pick<Finding, "reason">): boolean {
   return reason?.code === `${seenOnceCode}.reason`;
 }
 
-/** Returns true if a running process has failed to respond once. The next poll may show whether it is hung. */
+/**
+ * Returns true if the finding reports the first timeout of a running process. The next poll may show whether the
+ * process is hung.
+ */
 function isFirstTimeout({ reason }: Finding): boolean {
   return reason?.code.endsWith("/silent.once") === true;
 }
@@ -99,8 +102,8 @@ export function shouldPollAgain(findings: readonly Finding[], before: readonly F
 }
 
 /**
- * Returns the title, meaning or remedy message of a finding. An unconfirmed finding uses its `.doubt` variant if there
- * is one; that text asserts nothing, and its remedy does not change the cluster.
+ * Returns the title, meaning or remedy message of a finding. For an unconfirmed finding, the `.doubt` message is used
+ * if it exists. That message is worded as a possibility and suggests no change to the cluster.
  */
 export function getFindingMessage(
   finding: Finding,

@@ -16,7 +16,7 @@ export function getHistoricalState(
   { episodes, watched }: Pick<EventHistory, "episodes" | "watched">,
   atMs: number,
 ): HistoricalState {
-  // While monitoring continues, the last reading remains valid until the next one.
+  // An episode that is still ongoing shows that the cluster is monitored, even if `atMs` is after the last poll.
   const isOngoing = episodes.some((one) => one.end === "lasts" && wasActiveAt(one, atMs));
   const wasWatched = isOngoing || watched.some(({ fromMs, untilMs }) => fromMs <= atMs && atMs <= untilMs);
   const events = wasWatched ? episodes.filter((one) => wasActiveAt(one, atMs)).map((one) => one.told) : [];
@@ -28,8 +28,8 @@ export function getHistoricalState(
 }
 
 /**
- * If the end was observed, `untilMs` is the first poll without the event and is excluded. Otherwise it is the last poll
- * with the event and is included. An ongoing episode has no end.
+ * Returns true if the episode was active at `atMs`. `untilMs` is exclusive if the episode was seen to end, inclusive if
+ * monitoring stopped first, and ignored if the episode is ongoing.
  */
 function wasActiveAt({ fromMs, untilMs, end }: EventEpisode, atMs: number): boolean {
   return fromMs <= atMs && (end === "lasts" || (end === "over" ? atMs < untilMs : atMs <= untilMs));

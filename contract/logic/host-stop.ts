@@ -17,17 +17,17 @@ export interface HostShutdownImpact {
   }[];
   /** The worst level among `members`. */
   readonly level: HealthLevel;
-  /** The recoveries that move leader roles off these servers before the stop, one per role. */
+  /** The recoveries to run before stopping the host, to move each leader role to another host. */
   readonly first: readonly { readonly action: string; readonly target: string; readonly risk: Risk }[];
 }
 
 /**
- * Whether a host can be stopped. `after`: only after its leader roles have been moved. `watch`: an operator would have
- * to intervene immediately.
+ * Whether a host can be stopped safely. `after` means that its leader roles must be moved first. `watch` means that
+ * stopping it would require immediate operator action.
  */
 export type HostStopVerdict = "ok" | "after" | "watch" | "unknown" | "critical";
 
-/** Returns the verdict for the cluster that would be affected most. */
+/** Decides whether a host can be stopped, based on the worst impact on any of its clusters. */
 export function getHostStopVerdict(stops: readonly HostShutdownImpact[]): HostStopVerdict {
   const level = getMostSevereLevel(stops);
   if (level === "critical" || level === "unknown") return level;

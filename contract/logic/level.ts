@@ -7,10 +7,7 @@ export function compareSeverity(one: HealthLevel, other: HealthLevel): number {
   return levelsWorstFirst.indexOf(one) - levelsWorstFirst.indexOf(other);
 }
 
-/**
- * Returns the worst level among the findings of a cluster, member or node. The number of unconfirmed findings is shown
- * separately.
- */
+/** Returns the most severe health level in a list, or `ok` if the list is empty. */
 export function getMostSevereLevel(found: readonly { readonly level: HealthLevel }[]): HealthLevel {
   return levelsWorstFirst.find((level) => found.some((one) => one.level === level)) ?? "ok";
 }
@@ -21,7 +18,10 @@ export interface PollFreshness {
   readonly staleAfterMs: number;
 }
 
-/** This computer's clock may be this far behind the last reading before it is considered to have been set back. */
+/**
+ * A reading's timestamp may be this far in the future before Evenkeel concludes that this computer's clock was set
+ * back.
+ */
 const clockToleranceMs = 2_000;
 
 /**

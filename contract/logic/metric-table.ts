@@ -7,8 +7,8 @@ export interface MetricTable<Row> {
 }
 
 /**
- * Builds one table per kind of row. For example, a Sentinel has different metrics from a data server, and a shared
- * table would show them as missing.
+ * Groups rows into tables so that all rows of a table have the same metrics. For example, Redis Sentinels and data
+ * servers get separate tables.
  */
 export function groupIntoMetricTables<Row extends { readonly figures: readonly NamedMetric[] }>(
   rows: readonly Row[],

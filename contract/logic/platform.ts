@@ -6,7 +6,10 @@ export type ClusterHosts = Pick<ClusterSummary, "clusterId" | "engine" | "nodes"
 export interface Dependency {
   readonly from: string;
   readonly on: string;
-  /** False if the dependency is inferred from the two engines and a shared host. */
+  /**
+   * True if the cluster's configuration names the other cluster's hosts. False if the dependency is only inferred from
+   * their engine types and a shared host.
+   */
   readonly isConfigured: boolean;
 }
 
@@ -16,7 +19,10 @@ export interface Platform<T> {
   readonly dependencies: readonly Dependency[];
 }
 
-/** A configuration often has `z1.example.org` where ssh_config has `z1`. Two qualified names must match in full. */
+/**
+ * Compares two host names, ignoring case. A short name such as `z1` matches `z1.example.org`, but two fully qualified
+ * names must be equal.
+ */
 function isSameHost(one: string, other: string): boolean {
   const [short = "", long = ""] = [one.toLowerCase(), other.toLowerCase()].sort((a, b) => a.length - b.length);
   return short === long || (/^[a-z][^.]*$/.test(short) && long.startsWith(`${short}.`));
@@ -32,7 +38,10 @@ function findDependency(from: ClusterHosts, on: ClusterHosts): Dependency | null
   return isMatch ? { from: from.clusterId, on: on.clusterId, isConfigured } : null;
 }
 
-/** Groups a fleet into platforms. Clusters that belong to none are left out. */
+/**
+ * Groups clusters of different engines that share hosts or depend on each other, such as Kafka and its ZooKeeper.
+ * Standalone clusters are omitted.
+ */
 export function findPlatforms<T extends ClusterHosts>(fleet: readonly T[]): readonly Platform<T>[] {
   const dependencies = fleet
     .filter((from) => (from.dependencies?.length ?? 0) > 0)
@@ -66,8 +75,8 @@ export type RootCause =
 type ClusterState = Pick<ClusterSummary, "clusterId" | "level" | "hosts" | "takenAt" | "staleAfterMs">;
 
 /**
- * Lists the failures that explain the problems of other clusters, deepest first: unreachable hosts that several clusters
- * share, then each critical cluster that does not itself rely on a critical one. Stale readings explain nothing.
+ * Lists the failures that cause problems in other clusters. Unreachable hosts shared by several clusters come first,
+ * then critical clusters whose own dependencies are not critical. Clusters with stale readings are ignored.
  */
 export function findRootCauses(
   { clusters, dependencies }: Platform<ClusterState>,

@@ -5,7 +5,7 @@ export function getOptionValue(option: RecoveryOption, values: OptionValues = {}
   return values[option.name] ?? option.default;
 }
 
-/** Lists the values that the recovery does not have or does not accept. */
+/** Validates the option values for a recovery, and returns a message for each unknown option or out-of-range value. */
 export function listOptionProblems(options: readonly RecoveryOption[], values: OptionValues): readonly Message[] {
   return Object.entries(values).flatMap(([name, value]) => {
     const option = options.find((one) => one.name === name);
@@ -18,7 +18,10 @@ export function listOptionProblems(options: readonly RecoveryOption[], values: O
   });
 }
 
-/** Lists an offer's blockers, except those that a changed option may lift. The planner decides about those. */
+/**
+ * Lists the reasons why a recovery cannot run. A reason that depends on an option the user has changed is omitted,
+ * because it is evaluated again during planning.
+ */
 export function listOfferBlockers(
   { objections, options = [] }: RecoveryOffer,
   values?: OptionValues,

@@ -5,20 +5,23 @@
 const secretNamePattern = String.raw`(?<![\w-])[\w-]{0,64}?(?:password|(?<!no)passwd|passphrase|(?<![a-z])pass|secret|token|(?:api|access|secret)[_-]?key|scram_(?:client|server)_key)`;
 
 /**
- * Matches a value as written in libpq connection strings, shells, JSON, YAML and redis.conf: `'it\'s'`, `''doubled
- * within a literal''`, `'it''s'`, `'it'\''s'`, `"a\"b"`, `\"in JSON within JSON\"`, or unquoted text up to the next
- * space. A quote directly before a letter does not end the value, because it may be escaped in some other way and
- * removing too much is safer than removing too little.
+ * Matches a secret's value in libpq connection strings, shell commands, JSON, YAML and redis.conf: `'it\'s'`,
+ * `''doubled within a literal''`, `'it''s'`, `'it'\''s'`, `"a\"b"`, `\"in JSON within JSON\"`, or unquoted text up to
+ * the next space. A quote directly before a letter does not end the value, because it may be escaped and redacting too
+ * much is the safer error.
  */
 const value = String.raw`(?:''(?:\\.|''(?=\w)|'(?!')|[^'\\])*(?:''|$)|'(?:\\.|''|'(?=\w)|[^'\\])*(?:'|$)(?:\\''(?:''|'(?=\w)|[^'])*(?:'|$))*|\\"(?:(?!\\").)*(?:\\"|$)|"(?:\\.|"(?=\w)|[^"\\])*(?:"|$)|(?:\\.|[^\s'"\\])(?:\\.|[^\s"\\])*)`;
 
-/** Patterns of secrets in host output. The text after the name is removed. */
+/**
+ * Patterns that match secrets in command output. The first capture group, such as `password=`, is kept and the rest of
+ * the match is redacted.
+ */
 const secretPatterns: readonly RegExp[] = [
   /-----BEGIN [A-Z ]*PRIVATE KEY-----[\s\S]*?(?:-----END [A-Z ]*PRIVATE KEY-----|$)/g,
   // A plain YAML scalar may contain spaces and ends at the end of the line or at a comment.
   new RegExp(String.raw`(^[ \t-]*${secretNamePattern}:[ \t]+)(?![ \t'"|>&*!{[])(?:(?! #)[^\n])+`, "gim"),
   new RegExp(String.raw`(${secretNamePattern}\\?["']?\s*[=:]\s*)${value}`, "gi"),
-  // `ALTER ROLE rep PASSWORD 'x'`, as a server logs it.
+  // Matches a password in a logged SQL statement, such as `ALTER ROLE rep PASSWORD 'x'`.
   new RegExp(String.raw`(\b(?:password|identified by)\s+)(?=['"])${value}`, "gi"),
   // `requirepass foobared` in redis.conf, and the name/value pair that CONFIG GET returns.
   new RegExp(String.raw`(\b(?:requirepass|masterauth|tls-(?:client-)?key-file-pass)["']?[\s,=:]+)${value}`, "gi"),
@@ -39,7 +42,8 @@ export function redact(text: string): string {
 }
 
 /**
- * Literals can be nested: a connection string inside a setting, inside a configuration file, inside a JSON response.
+ * The maximum depth of nested string literals to search for secrets, as in a connection string inside a configuration
+ * file inside a JSON response.
  */
 const maxLiteralDepth = 4;
 
@@ -77,7 +81,7 @@ function parseQuotedLiteral(literal: string): string | null {
   try {
     return String(JSON.parse(closed));
   } catch {
-    // This is not a JSON string, so its content is redacted in place with the surrounding text.
+    // The literal is not valid JSON, so the caller redacts it as ordinary text.
     return null;
   }
 }

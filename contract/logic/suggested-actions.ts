@@ -26,7 +26,8 @@ export function listSuggestedActions(
 ): readonly SuggestedAction[] {
   if (finding.level === "unknown") return [];
   const relatedFindings = [finding, ...listConsequences(finding, findings)].filter(({ level }) => level !== "unknown");
-  // Recoveries for the finding itself come before those for its consequences. Each recovery is offered once.
+  // Suggests each recovery once. Recoveries that fix the finding itself come before those that fix the findings it
+  // causes.
   const offered = new Map<string, SuggestedAction>();
   for (const one of relatedFindings)
     for (const offer of recoveries) {
@@ -44,9 +45,8 @@ const maxAvailableActions = 3;
 const maxBlockedActions = 2;
 
 /**
- * Picks the few suggestions to show next to a finding; the Recoveries page lists them all. An action that may lose data
- * is hidden if a safer one exists for the same server. If any action is available, blocked actions are shown only if
- * they resolve the finding itself.
+ * Selects the few recoveries to suggest next to a finding. A recovery that may lose data is omitted if a safer one
+ * exists for the same server. If any recovery can run, blocked ones are included only if they fix the finding itself.
  */
 export function selectTopActions(
   finding: Finding,
@@ -81,14 +81,14 @@ function hasApplicableTarget({ targets, objections }: RecoveryOffer): boolean {
 
 type OfferTarget = RecoveryOffer["targets"][number];
 
-/** Returns the target that matches the finding's subject, or undefined if the recovery has none. */
+/** Chooses the target of a recovery that would fix the finding. Returns undefined if there is no suitable target. */
 function chooseTarget(offer: RecoveryOffer, finding: Finding, findings: readonly Finding[]): OfferTarget | undefined {
   const { action, risk, targets } = offer;
   const pick = (some: readonly OfferTarget[]): OfferTarget | undefined =>
     some.find(({ objections }) => objections.length === 0) ?? some[0];
   if (finding.subject.kind === "cluster" || finding.subject.kind === "node") return pick(targets);
   const own = pick(findOwnTargets(offer, finding));
-  // Any other target would be a guess. Never guess if data may be lost or if another shard could be failed over.
+  // Do not fall back to an unrelated target if the recovery may lose data or could fail over the wrong shard.
   if (own !== undefined || risk === "R3" || (isHandoverAction(action) && finding.subject.kind === "object")) return own;
   const affectedTargets = new Set(
     findings.flatMap(({ code, subject }) =>
@@ -104,7 +104,7 @@ function findOwnTargets({ action, targets }: RecoveryOffer, { subject, facts }: 
   const object = "object" in subject ? subject.object : null;
   const replicas = String(facts["replicas"] ?? "").split(", ");
   const tests: readonly ((one: OfferTarget) => boolean)[] = [
-    // Two servers may each have a replication slot of the same name.
+    // Match `slot (server)` first, because two servers may each have a replication slot of the same name.
     ({ target }) => target === `${object} (${member})`,
     ({ target }) => target === object,
     // Recoveries target a whole keyspace, so the table `shop.orders` matches the target `shop`.
@@ -118,8 +118,8 @@ function findOwnTargets({ action, targets }: RecoveryOffer, { subject, facts }: 
 }
 
 /**
- * Returns the blockers that have appeared since a plan was made. Approval re-reads the cluster regardless of this
- * result.
+ * Returns the reasons why a recovery plan can no longer run, based on a poll taken after the plan was made. Approving
+ * the plan always checks the cluster again.
  */
 export function findNewPlanBlockers(
   { action, target, madeAt, undoes, options }: Pick<Plan, "action" | "target" | "madeAt" | "undoes" | "options">,

@@ -20,8 +20,8 @@ export interface Takeover {
   readonly member: string;
   readonly role: string;
   /**
-   * The previous leader and the time without a leader. Null if this cannot be determined, for example if several
-   * leaders stopped at once.
+   * The previous leader and how long the cluster had no leader. Null if unknown, for example if several leaders stopped
+   * at once.
    */
   readonly before: { readonly member: string; readonly gapMs: number } | null;
   /**
@@ -46,7 +46,7 @@ const spanMergeGapMs = 60_000;
 /** Unconfirmed findings shorter than this are left off the timeline, because a single slow response can cause one. */
 const minUnconfirmedMs = 60_000;
 
-/** Merges the episodes of each finding into spans, sorted by start time. */
+/** Merges repeated occurrences of each finding into continuous time spans, sorted by start time. */
 export function listFindingSpans({ episodes }: Pick<EventHistory, "episodes">): readonly FindingSpan[] {
   const spans = new Map<string, FindingSpan[]>();
   for (const { told, ...episode } of episodes) {
@@ -114,8 +114,8 @@ function listLoggedProblems(past: Pick<EventHistory, "episodes">): readonly Logg
 }
 
 /**
- * Returns the codes of findings that must be shown although another finding explains them, as in a cycle. Only one
- * finding per code is examined, because there may be thousands.
+ * Finds findings that cause each other in a cycle, and returns the code of one per cycle so that the timeline shows it.
+ * Only one finding per code is examined, because there may be thousands.
  */
 function findCyclicRootCodes(spans: readonly FindingSpan[]): ReadonlySet<string> {
   const kinds = new Map<string, Finding>();
@@ -126,7 +126,7 @@ function findCyclicRootCodes(spans: readonly FindingSpan[]): ReadonlySet<string>
 
 /** A leader that lost its role longer ago than this is not considered the direct predecessor. */
 const maxLeaderGapMs = 60 * 60_000;
-/** Allows for two members being read at slightly different times. */
+/** The tolerance for comparing two members' timestamps, because members are polled at slightly different times. */
 const pollSkewMs = 15_000;
 
 /** Finds the member whose leadership ended shortly before `atMs`. Returns null if there is none or more than one. */
@@ -144,8 +144,8 @@ function findPreviousLeader(
 }
 
 /**
- * Finds role episodes that ended only because the member could not be read for a while: its next observed role is the
- * same.
+ * Finds the periods in a role that ended only because the member was temporarily unreadable, meaning that it came back
+ * with the same role.
  */
 function findResumedRoles(episodes: readonly EventEpisode[]): ReadonlySet<EventEpisode> {
   const last = new Map<string, { readonly episode: EventEpisode; readonly role: string }>();
@@ -163,7 +163,7 @@ function findResumedRoles(episodes: readonly EventEpisode[]): ReadonlySet<EventE
 /** Lists the times at which a member changed from another role to a leader role. */
 export function listTakeovers({ episodes }: Pick<EventHistory, "episodes">): readonly Takeover[] {
   const roles = new Map<string, EventEpisode & { readonly role: string }>();
-  /** The last leadership episode of each member that has no successor yet. */
+  /** Each member's latest period as leader, kept until another member takes over from it. */
   const leads = new Map<string, EventEpisode>();
   const resumed = findResumedRoles(episodes);
   return episodes.flatMap((episode): readonly Takeover[] => {

@@ -12,10 +12,10 @@ import { applyStaleness, type ClusterStatus } from "../model/status";
 /** The summary shown at the top of the Balance or Consistency view. */
 export interface AspectVerdict {
   readonly level: HealthLevel;
-  /** If this is a finding, `getVerdictHeadline` turns it into a message, because the text depends on the catalogue. */
+  /** The main result: a message, or a finding that `getVerdictHeadline` converts to a message. */
   readonly headline: Message | Finding;
   readonly details: readonly Message[];
-  /** The findings of this aspect, worst first. */
+  /** The findings related to balance or to consistency, whichever this verdict covers, worst first. */
   readonly findings: readonly Finding[];
   /** A suggested recovery that can run now. */
   readonly action: { readonly action: string; readonly target: string } | null;
@@ -41,11 +41,11 @@ export function getVerdictHeadline({ headline }: AspectVerdict, has: (code: stri
   return "level" in headline ? getFindingMessage(headline, has) : headline;
 }
 
-/** Findings about where data and roles are placed, by their name within any engine. */
+/** Matches the codes of findings about the placement of data and roles, for all engines. */
 const placementFindings =
   /\/(?:BrokerEmpty|LeadersNotPreferred|PartitionsShareRack|DataNodeFull|BlocksMisplaced|VotesOnOneHost|ReplicaBesideMaster|QueueStarved)$/;
 
-/** Findings about the data itself or its replicas, by a part of their name within any engine. */
+/** Matches the codes of findings about data integrity or replication, for all engines. */
 const dataFindings = new RegExp(
   [
     // Data that is lost, damaged or unavailable.
@@ -61,7 +61,10 @@ const dataFindings = new RegExp(
   ].join("|"),
 );
 
-/** Whether a table describes replicas of the data. The others list work in progress, such as slow calls or consumer groups. */
+/**
+ * Returns true if a detail table describes the state of data replicas, as opposed to activity such as slow calls or
+ * consumer groups.
+ */
 export function describesReplicas({ name }: Pick<DetailTableData, "name">): boolean {
   return /\/table\.(?:replicas|roles|raft|partitions|lostFiles|shards|openSlots|hints|repairs)$|^(?:hdfs|zookeeper)\/table\.transactions$/.test(
     name,
@@ -96,7 +99,10 @@ export function evaluateBalance(assessment: VerdictInput): AspectVerdict {
   );
 }
 
-/** The level of one measure; null if it has no limit and was read completely. */
+/**
+ * Returns the health level of a balance measure, such as disk usage per server. Returns null if all values were read
+ * but there is no limit to compare them with.
+ */
 export function rateBalance(balance: Balance): HealthLevel | null {
   if (balance.verdict === "skewed") return balance.goal === "must" || balance.plan !== null ? "degraded" : "watch";
   if (findUnreadShares(balance).length > 0) return "unknown";
@@ -132,7 +138,8 @@ function findImbalance(balance: Balance, { recoveries }: VerdictInput): readonly
 }
 
 function findUnreadShares({ measure, shares, verdict }: Balance): readonly Concern[] {
-  // A rate has no value until the second poll. If the measure has no limit, that value cannot change the verdict.
+  // Lists the members whose value is missing. A rate that needs a second poll is ignored if the measure has no limit,
+  // because it cannot change the verdict.
   const unread = shares.flatMap(({ member, amount }) =>
     amount.state === "missing" && !(verdict === "no-goal" && amount.reason.code.endsWith("needs-two-readings"))
       ? [{ member, reason: amount.reason }]
@@ -155,7 +162,8 @@ function findUnreadShares({ measure, shares, verdict }: Balance): readonly Conce
 
 export function evaluateConsistency(assessment: VerdictInput): AspectVerdict {
   const { witnesses, tables, maps, states = [] } = assessment.consistency;
-  // Include the findings of servers that are known to be down, because they explain missing values and have a recovery.
+  // Collect the members that reported no value. If they are known to be down, their findings are included to explain
+  // the gaps and suggest a recovery.
   const unresponsive = new Set(
     witnesses.flatMap((table) => table.witnesses.flatMap(({ member, agrees }) => (agrees === null ? [member] : []))),
   );
@@ -170,7 +178,8 @@ export function evaluateConsistency(assessment: VerdictInput): AspectVerdict {
   const counts = states.flatMap((one) => one.counts.map((count) => ({ ...count, of: one.of })));
   const concerns: readonly Concern[] = [
     ...findings.map((finding) => describeFinding(finding, assessment)),
-    // The counts also cover problems that no rule reports, such as the replicas on a host in maintenance.
+    // Report partitions or blocks in an unhealthy state even if there is no finding for them, as with replicas on a
+    // host in maintenance.
     ...counts.flatMap(({ of, state, level, count }): readonly Concern[] => {
       const what = `report/data.${of}`;
       if (count.state === "missing") return [unknown(createMessage("report/verdict.partly-read", { what }))];
@@ -190,7 +199,7 @@ export function evaluateConsistency(assessment: VerdictInput): AspectVerdict {
     ...[...tables.filter(describesReplicas), ...maps]
       .filter(({ complete }) => !complete)
       .map(({ name }) => unknown(createMessage("report/verdict.partly-read", { what: name }))),
-    // A server whose role was not read may be a second leader.
+    // Consistency is unknown if a server's role could not be read, because that server may be a second leader.
     ...(unread.length > 0
       ? [unknown(createMessage("report/verdict.unread", { members: formatNameList(unread) }))]
       : []),
@@ -208,13 +217,16 @@ function selectFindings({ findings }: VerdictInput, names: RegExp): readonly Fin
     .toSorted((one, other) => compareSeverity(one.level, other.level));
 }
 
-/** If a finding has no recovery of its own, the recovery for its cause is suggested. */
+/**
+ * Converts a finding to a verdict entry with a suggested recovery. If no recovery fixes the finding itself, one that
+ * fixes its cause is suggested.
+ */
 function describeFinding(finding: Finding, { findings, recoveries }: VerdictInput): Concern {
   return {
     level: finding.level,
     headline: finding,
     details: finding.reason === undefined ? [] : [finding.reason],
-    // This is a getter so that it runs only for the top concern, which matters if there are thousands of findings.
+    // Computes the suggested recovery lazily, because only the top finding needs one and there may be thousands.
     get action() {
       if (finding.level === "unknown") return null;
       const causes = findings.filter(({ code }) => code === finding.explainedBy);
@@ -227,8 +239,8 @@ function describeFinding(finding: Finding, { findings, recoveries }: VerdictInpu
 }
 
 /**
- * The level is the worst of all concerns. A confirmed problem is the headline even if an unconfirmed one ranks higher;
- * the latter then goes into the details.
+ * Combines the detected problems into one verdict at the most severe level. A confirmed problem is preferred as the
+ * headline, and a more severe unconfirmed one goes into the details.
  */
 function combineConcerns(
   concerns: readonly Concern[],

@@ -19,7 +19,7 @@ export type ChannelKind = z.infer<typeof channelKindSchema>;
 export const alertLevels = ["critical", "degraded", "unknown", "watch"] as const;
 export const alertLevelSchema = z.enum(alertLevels);
 
-/** `key` is the signing secret, or PagerDuty's routing key. */
+/** The alert channel fields that may contain secrets. `key` is the signing secret, or PagerDuty's routing key. */
 export const secretFields = ["url", "key", "proxy"] as const;
 export const secretFieldSchema = z.enum(secretFields);
 export type SecretField = z.infer<typeof secretFieldSchema>;

@@ -33,7 +33,7 @@ export const assessmentSchema = z.object({
   /** Findings about hosts in maintenance and their servers. They do not affect the level or trigger alerts. */
   setAside: z.array(findingSchema).default([]),
   balances: z.array(balanceSchema),
-  /** The running data transfers; absent if the engine reports none of this kind. */
+  /** The data transfers in progress, such as a Kafka reassignment; absent if the engine does not report transfers. */
   moves: z.array(moveProgressSchema).optional(),
   consistency: consistencySchema,
   tolerances: z.array(faultToleranceSchema),
@@ -96,7 +96,7 @@ export const clusterSummarySchema = z.object({
   act: z.object({ action: z.string(), target: z.string() }).nullable(),
   /** How many more members can fail before service or data is lost; null if unknown. */
   tolerates: z.number().nullable(),
-  /** The first few members that have no failover candidate. */
+  /** The first few leaders for which no failover candidate is available. */
   withoutSuccessor: z.array(z.string()),
   takenAt: z.number().nullable(),
   staleAfterMs: z.number(),

@@ -16,8 +16,8 @@ export const autoRecoveryPolicySchema = z.partialRecord(autoRecoveryKindSchema, 
 export type AutoRecoveryPolicy = z.infer<typeof autoRecoveryPolicySchema>;
 
 /**
- * The time between announcing an automatic recovery and starting it, in which the operator can cancel. Even the
- * shortest notice adds a poll that must show the problem again.
+ * The allowed range of the delay between announcing an automatic recovery and starting it, during which the operator
+ * can cancel. Even with the shortest delay, one more poll must confirm the problem.
  */
 export const noticeBoundsSeconds = { least: 3, most: 600 } as const;
 export const defaultNoticeSeconds = 30;
@@ -49,8 +49,9 @@ export const autoRecoveryRecordSchema = z.object({
   action: z.string(),
   target: z.string(),
   /**
-   * `announced` is followed by `began`, or by `would` in a dry run. `held` and `refused`: the recovery could not start
-   * yet. `over`: it was no longer needed. `stopped`: the operator cancelled it.
+   * The logged event. `announced`: the recovery was scheduled. `began`: it started. `would`: it would have started, but
+   * for dry-run mode. `held` and `refused`: it could not start yet. `over`: it was no longer needed. `stopped`: the
+   * operator cancelled it.
    */
   what: z.enum(["announced", "began", "would", "held", "refused", "over", "stopped"]),
   reason: messageSchema.nullable(),

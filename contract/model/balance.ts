@@ -3,8 +3,8 @@ import { messageSchema } from "../i18n/message";
 import { observedMetricSchema, metricUnitSchema } from "./metric";
 
 /**
- * A preview of the moves that would rebalance a measure. The moves are carried out only by the recovery named in
- * `action`.
+ * A preview of the data moves that would rebalance the cluster. Nothing is moved until the recovery named in `action`
+ * runs.
  */
 const balancePlanSchema = z.object({
   moves: z.array(
@@ -17,7 +17,7 @@ const balancePlanSchema = z.object({
       bytes: observedMetricSchema,
     }),
   ),
-  /** The ratio of the largest share to the mean, before and after all moves. */
+  /** The ratio of the largest member's amount to the mean, before and after rebalancing. */
   skewBefore: z.number(),
   skewAfter: z.number(),
   /** The recovery that carries out the plan, and the target to pass to it. */
@@ -31,11 +31,11 @@ export const balanceSchema = z.object({
   measure: z.string(),
   unit: metricUnitSchema,
   /**
-   * `must`: exceeding the tolerance raises a finding. `better`: it only produces advice. `shown`: the measure is
-   * informational.
+   * How an imbalance is treated: `must` raises a finding, `better` only produces advice, and `shown` only displays the
+   * values.
    */
   goal: z.enum(["must", "better", "shown"]),
-  /** The largest allowed ratio of the largest share to the mean; null if the measure has no goal. */
+  /** The maximum allowed ratio of the largest member's amount to the mean; null if there is no limit. */
   tolerance: z.number().nullable(),
   shares: z.array(
     z.object({
@@ -43,11 +43,13 @@ export const balanceSchema = z.object({
       amount: observedMetricSchema,
       /** The rack or other failure domain of the member. */
       group: z.string().optional(),
-      /** The share after the plan has run; set only if it cannot be computed from the moves. */
+      /** The member's predicted amount after rebalancing; set only if it cannot be computed from the planned moves. */
       after: z.number().optional(),
     }),
   ),
-  /** Explicit limits, set if the engine's rule is not `tolerance` times the mean of the shares. */
+  /**
+   * The allowed range per member, for engines that define their own limits instead of using `tolerance` times the mean.
+   */
   limits: z.object({ mean: z.number(), low: z.number().nullable(), high: z.number().nullable() }).optional(),
   /** The used fraction of each disk, for the servers whose disks are least even. */
   disks: z
@@ -58,7 +60,10 @@ export const balanceSchema = z.object({
       }),
     )
     .optional(),
-  /** The ratio of the largest share to the mean; missing if a share is missing or there is nothing to distribute. */
+  /**
+   * The ratio of the largest member's amount to the mean; missing if an amount is unknown or there is nothing to
+   * distribute.
+   */
   skew: observedMetricSchema,
   verdict: z.enum(["balanced", "skewed", "unknown", "no-goal"]),
   /** The rebalancing plan; null if nothing needs to move or no plan can be computed. */

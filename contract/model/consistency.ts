@@ -3,7 +3,10 @@ import { evidenceIdSchema, observedMetricSchema, metricUnitSchema } from "./metr
 import { healthLevelSchema } from "./health";
 import { messageSchema } from "../i18n/message";
 
-/** One value as reported by each member. The verdict is `broken` if members contradict each other. */
+/**
+ * A comparison of one value, such as the current primary, as reported by each member. The verdict is `broken` if the
+ * members disagree.
+ */
 const memberAgreementSchema = z.object({
   /** Message code of the compared value, for example `postgresql/claim.primary`. */
   claim: z.string(),
@@ -32,7 +35,10 @@ const slotMapSchema = z.object({
   /** Message code of the heading. */
   name: z.string(),
   slotCount: z.number(),
-  /** Set if the slots are only segments of a token ring. They are then shown as shares of the whole ring. */
+  /**
+   * Set if the slots are arbitrary segments of a token ring. Ownership is then shown as a share of the ring instead of
+   * a slot count.
+   */
   isShare: z.literal(true).optional(),
   owners: z.array(z.object({ owner: z.string(), ranges: z.array(z.object({ from: z.number(), to: z.number() })) })),
   /** Slot ranges in a special state. Both ends of a range are inclusive. */
@@ -52,14 +58,14 @@ const slotMapSchema = z.object({
 });
 export type SlotMap = z.infer<typeof slotMapSchema>;
 
-/** How many units of data are in each state. A level applies when its count is not zero. */
+/** The number of partitions or blocks in each state. A state's health level applies only if its count is above zero. */
 const dataStatesSchema = z.object({
   of: z.enum(["partitions", "blocks"]),
   counts: z.array(z.object({ state: z.string(), level: healthLevelSchema, count: observedMetricSchema })),
 });
 export type DataStates = z.infer<typeof dataStatesSchema>;
 
-/** Worst first. Stored maps refer to these by position, so the order must not change. */
+/** Kafka partition states, worst first. Stored partition maps refer to them by index, so the order must not change. */
 export const partitionStates = ["offline", "below-min-isr", "under-replicated", "in-sync"] as const;
 
 const partitionMapSchema = z.object({
@@ -84,7 +90,10 @@ export const consistencySchema = z.object({
   witnesses: z.array(memberAgreementSchema),
   tables: z.array(detailTableSchema),
   maps: z.array(slotMapSchema),
-  /** Absent for engines that replicate whole servers, and in assessments stored by earlier versions. */
+  /**
+   * Partition or block counts by state. Absent for engines that replicate whole servers, and in assessments stored by
+   * earlier versions.
+   */
   states: z.array(dataStatesSchema).optional(),
   partitions: partitionMapSchema.optional(),
 });

@@ -17,18 +17,21 @@ export type SystemdUnit = z.infer<typeof systemdUnitSchema>;
 const launchShape = {
   /** Empty if the working directory could not be read. */
   workingDirectory: z.string(),
-  /** Server-related environment variables that contain no secret. Absent in settings stored by earlier releases. */
+  /** The server's environment variables, excluding secrets. Absent in settings stored by earlier releases. */
   environment: z.record(envVariableNameSchema, z.string()).optional(),
   /**
-   * Names of environment variables whose values are not stored. The stop command leaves their values on the host for
-   * the next start.
+   * Names of environment variables whose values Evenkeel does not store, such as secrets. When the server is stopped,
+   * their values are saved on its host for the next start.
    */
   withheld: z.array(envVariableNameSchema).readonly().optional(),
   /** The variables in `withheld` that the server needs in order to start. */
   required: z.array(envVariableNameSchema).readonly().optional(),
   /** Set if a secret was removed from the arguments, so they cannot be used to start the process. */
   isRedacted: z.literal(true).optional(),
-  /** Files that the account must be able to read before the process is stopped. */
+  /**
+   * Files that the server needs in order to restart. Evenkeel checks that they are readable before stopping the
+   * process.
+   */
   files: stringListSchema.optional(),
   /** Fragments of the command line that identify the process. */
   match: stringListSchema.optional(),
@@ -51,7 +54,7 @@ const containerSchema = z.object({
   image: z.string(),
   /** The account that runs the container runtime's commands; empty for the SSH login user. */
   runAs: z.string(),
-  /** The owner's uid under a rootless runtime. */
+  /** The UID of the user who owns the container, if the runtime is rootless. */
   ownerUid: z.number().int().optional(),
   /** `uid:gid` of the server inside the container. */
   user: z.string(),
@@ -81,7 +84,8 @@ const directControlSchema = z.discriminatedUnion("kind", [
   z.object({ kind: z.literal("runit"), directory: z.string() }),
   // No service manager: the process is started with its own arguments and stopped by a signal.
   z.object({ kind: z.literal("plain"), argv: argvSchema, ...launchShape }),
-  // The vendor's script. Without `stop` the process is stopped by a signal.
+  // The process is controlled by the vendor's start and stop scripts. If `stop` is null, the process is stopped by a
+  // signal.
   z.object({
     kind: z.literal("script"),
     start: argvSchema,
@@ -91,7 +95,10 @@ const directControlSchema = z.discriminatedUnion("kind", [
   }),
   z.object({ kind: z.literal("container"), container: containerSchema }),
 ]);
-/** A way to control a process that discovery can find and Evenkeel can use. */
+/**
+ * A method of starting and stopping a process that Evenkeel can detect and use itself: a service manager, a script, a
+ * container or a plain command.
+ */
 export type DirectControl = z.infer<typeof directControlSchema>;
 
 const managedControlSchema = z.object({
@@ -103,7 +110,8 @@ const managedControlSchema = z.object({
 export const serviceControlSchema = z.union([
   directControlSchema,
   managedControlSchema,
-  // Stop and start commands entered by the operator. `found` still identifies the process, its container and its logs.
+  // Stop and start commands entered by the operator. `found` is the automatically detected method, which is still used
+  // to locate the process, its container and its logs.
   z.object({
     kind: z.literal("commands"),
     stop: z.string(),

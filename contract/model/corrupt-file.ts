@@ -9,8 +9,8 @@ export const corruptFileSchema = z.object({
   /** Explains what is used instead of the file and where the corrupt copy was saved. */
   sentence: messageSchema,
   /**
-   * Set if the file is intact but a newer Evenkeel version wrote it while this version was running. This cannot be
-   * acknowledged.
+   * Set if the file is not corrupt but was written by a newer Evenkeel version while this version was running. The user
+   * cannot dismiss this warning.
    */
   isNewer: z.literal(true).optional(),
 });

@@ -1,6 +1,6 @@
 import { z } from "zod";
 
-/** What the desktop environment offers the app. */
+/** Whether the desktop environment has a system tray, and whether the app starts at login. */
 export const desktopStateSchema = z.object({
   hasTray: z.boolean(),
   /** `needs-approval`: macOS waits for the user's consent. `unavailable`: the app is not installed. */

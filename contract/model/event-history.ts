@@ -7,14 +7,13 @@ import { messageSchema } from "../i18n/message";
 export const historyEventSchema = z.discriminatedUnion("kind", [
   z.object({ kind: z.literal("level"), level: healthLevelSchema }),
   /**
-   * A finding with its initial parameters and evidence IDs. The raw responses are fetched separately, using a time at
-   * which the finding was active.
+   * A finding as it was first raised. It contains only evidence IDs; the raw server responses are fetched separately.
    */
   z.object({ kind: z.literal("finding"), finding: findingSchema }),
   z.object({ kind: z.literal("role"), member: z.string(), role: z.string() }),
   /**
-   * A recognized log line, stored when the logs were read. Only the first line of each kind per minute is stored, or
-   * per second for the loss of a leader.
+   * A log line that matches a known pattern. At most one line per pattern is stored per minute, or per second for lines
+   * about the loss of a leader.
    */
   logExplanationSchema.extend({
     kind: z.literal("log"),
@@ -28,9 +27,15 @@ export type HistoryEvent = z.infer<typeof historyEventSchema>;
 /** The interval during which an event was active, by this computer's clock. */
 export const eventEpisodeSchema = z.object({
   fromMs: z.number(),
-  /** The time of the first poll without the event or, if its end was not observed, of the last poll with it. */
+  /**
+   * When the event ended: the time of the first poll that no longer showed it. If the end was not observed, this is the
+   * time of the last poll that showed it.
+   */
   untilMs: z.number(),
-  /** `unwatched`: the event was still active when monitoring stopped. `lasts`: it was active in the latest poll. */
+  /**
+   * How the interval ended. `over`: the event cleared. `unwatched`: monitoring stopped while it was active. `lasts`: it
+   * is still active.
+   */
   end: z.enum(["over", "unwatched", "lasts"]),
   told: historyEventSchema,
 });
@@ -45,7 +50,7 @@ export const eventHistorySchema = z.object({
   fromMs: z.number(),
   untilMs: z.number(),
   watched: z.array(timeIntervalSchema),
-  /** Sorted by start time. */
+  /** The recorded events with their time intervals, sorted by start time. */
   episodes: z.array(eventEpisodeSchema),
   /** If the result was truncated, events before this time are missing. Null if the result is complete. */
   missingBeforeMs: z.number().nullable(),

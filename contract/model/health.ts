@@ -3,8 +3,8 @@ import { evidenceIdSchema, observedMetricSchema, metricUnitSchema } from "./metr
 import { messageParamSchema, messageSchema } from "../i18n/message";
 
 /**
- * `unknown` is not a level between good and bad; it means that required data could not be read. It is never shown in
- * green.
+ * The health level of a cluster, host or member. `unknown` means that required data could not be read, and is never
+ * shown in green.
  */
 export const healthLevelSchema = z.enum(["ok", "watch", "degraded", "critical", "unknown"]);
 export type HealthLevel = z.infer<typeof healthLevelSchema>;
@@ -33,7 +33,9 @@ export const findingSchema = z.object({
   reason: messageSchema.optional(),
   /** Set on an unconfirmed finding that would be critical if confirmed, such as no server accepting writes. */
   mayBeCritical: z.literal(true).optional(),
-  /** Set on such a finding if the cluster's other hosts cannot reach the unreachable host either. */
+  /**
+   * Set on an unconfirmed finding about an unreachable host if the cluster's other hosts cannot reach that host either.
+   */
   isCorroborated: z.literal(true).optional(),
   evidence: z.array(evidenceIdSchema),
   /** When the current, uninterrupted occurrence of this finding started, by this computer's clock. */
@@ -43,7 +45,7 @@ export const findingSchema = z.object({
 });
 export type Finding = z.infer<typeof findingSchema>;
 
-/** The maximum number of responses that are shown for a finding and stored in the event history. */
+/** The maximum number of raw server responses that are shown and stored as evidence for one finding. */
 export const maxEvidencePerFinding = 6;
 
 /** Whether a node can be reached from this computer. An unreachable node is not necessarily down. */

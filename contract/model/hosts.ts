@@ -54,7 +54,7 @@ export type ImportProblem = z.infer<typeof importProblemSchema>;
 
 const hostChangeSchema = z.object({
   field: z.enum(["host", "user", "port", "identityFile", "jump", "groups", "source"]),
-  /** Null means that the value comes from ssh_config or its defaults. */
+  /** The field's value before and after the import. Null means that the value comes from ssh_config or its defaults. */
   before: z.string().nullable(),
   after: z.string().nullable(),
 });
@@ -80,9 +80,9 @@ export const importPreviewSchema = z.object({
   changed: z.array(z.object({ host: importedHostSchema, changes: z.array(hostChangeSchema) })),
   gone: z.array(removedHostSchema),
   unchangedCount: z.number(),
-  /** Entries that could not be parsed. Their hosts are not added, changed or removed. */
+  /** Entries of the imported file that could not be parsed. Their hosts are not added, changed or removed. */
   unreadable: z.array(importProblemSchema),
-  /** Settings that were parsed but are ignored, although their hosts are imported. */
+  /** Host settings in the imported file that Evenkeel ignores. The hosts themselves are still imported. */
   notTaken: z.array(importProblemSchema),
 });
 export type ImportPreview = z.infer<typeof importPreviewSchema>;

@@ -69,7 +69,7 @@ export type Member = z.infer<typeof memberSchema>;
 export const nodeSchema = z.object({
   node: nameSchema,
   login: loginSchema,
-  /** Addresses that members report for this host and that the operator assigned to it. */
+  /** Extra addresses that the operator mapped to this host, because cluster members refer to it by those addresses. */
   addresses: z.array(z.string()).optional(),
 });
 export type Node = z.infer<typeof nodeSchema>;
@@ -90,7 +90,7 @@ export const clusterSchema = z.object({
   environment: environmentSchema.optional(),
   /** The recoveries that may start automatically; absent means none. */
   automatic: autoRecoveryPolicySchema.optional(),
-  /** The notice before an automatic recovery; absent means the default. */
+  /** The delay between announcing an automatic recovery and starting it; absent means the default. */
   noticeSeconds: noticeSecondsSchema.optional(),
 });
 export type Cluster = z.infer<typeof clusterSchema>;
@@ -101,7 +101,9 @@ export const knownHostSchema = z.object({
   hostName: z.string(),
   user: z.string().nullable(),
   port: z.number(),
-  /** Why the login could not be resolved from ssh_config. The other fields then contain the values as written. */
+  /**
+   * Why the host's login could not be resolved from ssh_config. If set, the other fields contain the unresolved values.
+   */
   problem: messageSchema.optional(),
 });
 export type KnownHost = z.infer<typeof knownHostSchema>;
@@ -125,7 +127,7 @@ export type DiscoveredCluster = z.infer<typeof discoveredClusterSchema>;
 /** An address that a member reports, but that belongs to no known host and could not be reached over SSH. */
 const unresolvedAddressSchema = z.object({ address: z.string(), reportedBy: z.string() });
 
-/** Maps each reported address to the SSH host that the operator assigned to it. */
+/** Maps an address reported by a cluster member to the SSH host that the operator assigned to it. */
 export const addressHostsSchema = z.record(z.string().min(1).max(255), loginSchema.shape.host);
 export type AddressHosts = z.infer<typeof addressHostsSchema>;
 
@@ -143,7 +145,10 @@ export const discoverySchema = z.object({
 });
 export type Discovery = z.infer<typeof discoverySchema>;
 
-/** What discovering a saved cluster again would do to one member. A member that is `not-found` stays unless the operator removes it. */
+/**
+ * How rediscovering a saved cluster would change one member. A `not-found` member is kept unless the operator removes
+ * it.
+ */
 const memberChangeSchema = z.object({
   member: z.string(),
   kind: z.enum(["added", "updated", "unchanged", "not-found"]),

@@ -13,7 +13,7 @@ export const logExplanationSchema = z.object({
 const logLineSchema = z.object({
   member: z.string(),
   node: z.string(),
-  /** The line's time, converted to this computer's clock using the node's offset; null if the line has no timestamp. */
+  /** The log line's timestamp, corrected for the host's clock offset from this computer; null if the line has none. */
   at: z.number().nullable(),
   text: z.string(),
   /** The known pattern that the line matches, whose message gives the meaning and the remedy; null if none matches. */
@@ -33,7 +33,7 @@ export type HostTimeZone = z.infer<typeof hostTimeZoneSchema>;
 export const logCursorSchema = z
   .object({
     member: z.string().max(400),
-    /** The index into the member's possible log sources. */
+    /** The index of the log source in use, within the member's list of possible log sources. */
     source: z.number().int().min(0).max(50),
     isRoot: z.boolean(),
     /**
@@ -44,12 +44,13 @@ export const logCursorSchema = z
       .string()
       .regex(/^[\w=;:.-]{1,400}$/)
       .nullable(),
-    /** The time of the last line, which is also used for following lines that have no timestamp. */
+    /** The timestamp of the last log line read. Subsequent lines without a timestamp inherit it. */
     lastAt: z.number().nullable(),
     zone: hostTimeZoneSchema,
     readAt: z.number(),
     /**
-     * The start time of the connection on which the read timed out. The log is not requested again on that connection.
+     * If reading the log timed out, the start time of the SSH connection that was used. The log is not requested again
+     * until there is a new connection.
      */
     hungSince: z.number().nullable(),
   })
@@ -71,7 +72,7 @@ export const logsSchema = z.object({
       ask: z.string(),
       /** Why the log could not be read; null if it was read. */
       reason: messageSchema.nullable(),
-      /** Null if the log cannot be followed. */
+      /** The position from which to read further lines; null if this log cannot be followed. */
       cursor: logCursorSchema.nullable(),
     }),
   ),

@@ -15,11 +15,14 @@ export const maintenanceSchema = z.object({
 });
 export type Maintenance = z.infer<typeof maintenanceSchema>;
 
-/** The plans to run on all clusters of a host before it is stopped or after it is back, in execution order. */
+/**
+ * The recovery plans that move roles off a host before maintenance, or restore them afterwards, in execution order.
+ * They cover all clusters on the host.
+ */
 export const hostPlanSchema = z.object({
   hostPlanId: z.string(),
   parts: z.array(z.object({ name: z.string(), plan: planSchema })),
-  /** Blockers. If there are any, none of the plans can be approved. */
+  /** The reasons why the host's maintenance plans cannot run. If there are any, none of the plans can be approved. */
   objections: z.array(z.object({ name: z.string(), reason: messageSchema })),
 });
 export type HostPlan = z.infer<typeof hostPlanSchema>;

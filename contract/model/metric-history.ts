@@ -3,8 +3,8 @@ import type { HealthLevel } from "./health";
 import { messageSchema } from "../i18n/message";
 
 /**
- * The source of a time series: a metric of a member or node, the skew of a balance measure, the cluster's level, or a
- * flag that is 1 while some member has no failover candidate.
+ * Identifies what a stored time series measures: a member or host metric, the skew of a balance measure, or the
+ * cluster's health level. The `no-successor` series is 1 while a leader has no failover candidate.
  */
 export type SeriesSource =
   | { readonly kind: "member" | "node"; readonly name: string; readonly figure: string }
@@ -31,8 +31,8 @@ export function buildSeriesId(of: SeriesSource): string {
 export const levelsByRank: readonly HealthLevel[] = ["ok", "watch", "unknown", "degraded", "critical"];
 
 /**
- * The values read during the time step that starts at `atMs`. A step without readings has no point, so it appears as a
- * gap and not as zero.
+ * The minimum, mean and maximum of a metric in the time bucket that starts at `atMs`. A bucket without readings has no
+ * point, so the chart shows a gap instead of zero.
  */
 const historyPointSchema = z.object({ atMs: z.number(), low: z.number(), mean: z.number(), high: z.number() });
 export type HistoryPoint = z.infer<typeof historyPointSchema>;

@@ -39,7 +39,8 @@ export const observedMetricSchema = z.discriminatedUnion("state", [
 export type ObservedMetric = z.infer<typeof observedMetricSchema>;
 
 /**
- * The query behind a metric or finding. The raw response is not included; it is fetched by ID when the user opens it.
+ * The command or query that produced a metric or finding. Its raw response is fetched separately by ID when the user
+ * opens it.
  */
 export const evidenceSchema = z.object({
   id: evidenceIdSchema,

@@ -6,7 +6,7 @@ export const muteSchema = z.object({
   fromMs: z.number(),
   untilMs: z.number(),
   operator: z.string(),
-  /** Empty if the user only snoozed the alert. */
+  /** Why the operator muted the cluster; empty if the alert was only snoozed. */
   reason: z.string(),
 });
 export type Mute = z.infer<typeof muteSchema>;

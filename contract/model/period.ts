@@ -19,7 +19,7 @@ export const incidentSchema = timeIntervalSchema.extend({
   end: endSchema,
   /** The time spent at the critical level, excluding brief improvements during the incident. */
   criticalMs: z.number(),
-  /** The root finding; null if no critical root finding was recorded. */
+  /** The finding that caused the incident; null if no critical root cause was recorded. */
   cause: findingSchema.nullable(),
   /** The findings that resulted from the cause. */
   consequences: z.array(findingSchema),
@@ -29,7 +29,7 @@ export const incidentSchema = timeIntervalSchema.extend({
       member: z.string(),
       role: z.string(),
       before: z.object({ member: z.string(), gapMs: z.number() }).nullable(),
-      /** The cluster was not monitored from this time until `fromMs`, so the takeover happened somewhere in between. */
+      /** Set if the leader change happened during a monitoring gap. The gap lasted from this time until `fromMs`. */
       unwatchedFromMs: z.number().optional(),
     }),
   ),
@@ -37,13 +37,11 @@ export const incidentSchema = timeIntervalSchema.extend({
 });
 export type Incident = z.infer<typeof incidentSchema>;
 
-/** A summary of a cluster's health over a period, as far as it was monitored. */
+/** A summary of a cluster's health over a reporting period, based on the times when it was monitored. */
 export const periodSummarySchema = timeIntervalSchema.extend({
   watchedMs: z.number(),
   levelMs: z.record(healthLevelSchema, z.number()),
-  /**
-   * The part of the degraded time in which the cluster may have been critical, although this could not be confirmed.
-   */
+  /** The time during which the cluster was rated degraded but may have had an outage that could not be confirmed. */
   fearedMs: z.number(),
   incidents: z.array(incidentSchema),
   /**
@@ -55,7 +53,10 @@ export const periodSummarySchema = timeIntervalSchema.extend({
   levels: z.array(timeIntervalSchema.extend({ level: healthLevelSchema })).optional(),
   /** Takeovers and recovery runs outside any incident, such as planned work. */
   between: incidentSchema.pick({ takeovers: true, runs: true }),
-  /** Other confirmed findings, and unconfirmed ones that may have been critical, sorted by start time. */
+  /**
+   * Findings that did not cause an incident, sorted by start time. Unconfirmed findings are included only if they may
+   * have been critical.
+   */
   others: z.array(timeIntervalSchema.extend({ finding: findingSchema, end: endSchema, times: z.number() })),
   /** Intervals in which the cluster was not monitored, ignoring short gaps. */
   unwatched: z.array(timeIntervalSchema),
@@ -67,7 +68,7 @@ export type PeriodSummary = z.infer<typeof periodSummarySchema>;
  */
 const incidentMergeGapMs = 60_000;
 const shortestGapMs = 5 * 60_000;
-/** An automatic failover may be detected shortly after the cluster is healthy again. */
+/** A failover detected within this time after an incident ended still counts as part of that incident. */
 const incidentGraceMs = 60_000;
 
 /** Returns the incidents in an event history in chronological order. */
@@ -146,10 +147,16 @@ export function summarizePeriod(past: EventHistory, runs: readonly RunRecord[]):
   };
 }
 
-/** Polls notice the start and the end of an interruption some seconds after the run caused them. */
+/**
+ * An outage may end this long after a recovery run and still be attributed to it, because polls detect changes with a
+ * delay.
+ */
 const pollDelayMs = 30_000;
 
-/** A run that is in doubt or was abandoned may end days later, and explains no outage in between. */
+/**
+ * Limits how long a recovery run counts as running. An abandoned or in-doubt run may be closed days later and must not
+ * be linked to outages in between.
+ */
 const maxRunMs = 6 * 3_600_000;
 
 export function wasRunningAt(
@@ -160,9 +167,9 @@ export function wasRunningAt(
 }
 
 /**
- * Finds the run that makes an outage a planned one: an operator approved it before the outage, it is known to interrupt
- * service, it succeeded, and the outage ended with it. A failover of a cluster that was already unhealthy does not
- * count.
+ * Finds the planned operation, such as a switchover, that caused an outage. An operator must have approved the run
+ * before the outage, the run must have succeeded, and the outage must have ended with it. A failover of an already
+ * unhealthy cluster does not count.
  */
 export function findPlannedRun({ episodes }: Pick<EventHistory, "episodes">, outage: Incident): RunRecord | undefined {
   return outage.runs.find(({ action, state, isAutomatic, approvedAt, endedAt }) => {
@@ -178,7 +185,9 @@ export function findPlannedRun({ episodes }: Pick<EventHistory, "episodes">, out
   });
 }
 
-/** Subtracts the critical time that lies before the period. The incident keeps its real start time. */
+/**
+ * Reduces an incident's critical time to the part inside the reporting period. The incident keeps its real start time.
+ */
 function clipIncident({ fromMs, episodes }: EventHistory, incident: Incident): Incident {
   const beforeMs = episodes
     .filter((one) => one.told.kind === "level" && one.told.level === "critical" && overlaps(one, incident))
@@ -200,8 +209,8 @@ function listPossibleOutages({ episodes }: EventHistory): readonly TimeInterval[
 }
 
 /**
- * Returns the worst level during a period, regardless of the current level. Without a confirmed problem, returns
- * unknown if the cluster was unmonitored or unreadable for most of the period.
+ * Returns the worst health level during a reporting period. If there was no confirmed problem but the cluster was
+ * unmonitored or unreadable most of the time, returns `unknown`.
  */
 export function getPeriodLevel(period: PeriodSummary): HealthLevel {
   const { incidents, levelMs, watchedMs } = period;

@@ -30,7 +30,7 @@ export const preflightSchema = z.object({
   takenAt: z.number(),
   /** Problems that affect all recoveries, such as read-only mode or a member that is not monitored. */
   problems: z.array(messageSchema),
-  /** Sorted by status, worst first. */
+  /** The preflight result for each recovery, worst status first. */
   recoveries: z.array(preflightRecoverySchema),
 });
 export type Preflight = z.infer<typeof preflightSchema>;
@@ -41,7 +41,7 @@ export function countByStatus({ recoveries }: Preflight): Record<"wouldWork" | "
   return { wouldWork: count("would-work"), blocked: count("blocked", "partly"), notChecked: count("not-checked") };
 }
 
-/** The blockers of a recovery, each once, with the targets that it blocks. */
+/** Groups the preflight results of a recovery by blocking reason, listing the targets that each reason blocks. */
 export function groupBlockers({ checks }: PreflightRecovery) {
   const groups = new Map<string, { blocker: PreflightCheck["blockers"][number]; targets: Set<string> }>();
   for (const { target, blockers } of checks)
@@ -52,7 +52,7 @@ export function groupBlockers({ checks }: PreflightRecovery) {
   return [...groups.values()].map(({ blocker, targets }) => ({ blocker, targets: [...targets] }));
 }
 
-/** The targets for which every plan succeeded. */
+/** Lists the targets for which the recovery passed every preflight check. */
 export function listWorkingTargets({ checks }: PreflightRecovery): readonly string[] {
   const blocked = new Set(checks.filter(({ blockers }) => blockers.length > 0).map(({ target }) => target));
   return [...new Set(checks.map(({ target }) => target))].filter((target) => !blocked.has(target));

@@ -16,7 +16,10 @@ const recoveryOptionSchema = z.object({
   default: z.number(),
   min: z.number(),
   max: z.number(),
-  /** The code of a blocker that depends on this value. An offer lists the blockers of the default value. */
+  /**
+   * The message code of a blocking reason that changing this option may remove. Availability is initially computed with
+   * the option's default value.
+   */
   decides: z.string().optional(),
 });
 export type RecoveryOption = z.infer<typeof recoveryOptionSchema>;
@@ -36,20 +39,17 @@ export const recoveryOfferSchema = z.object({
     z.object({
       target: z.string(),
       objections: z.array(messageSchema),
-      /** The member that gives up its leader role through this recovery and can then be stopped. */
+      /** The current leader that this recovery would move the leader role away from, so that it can be stopped. */
       relieves: z.string().optional(),
-      /** The transfer limit per server, if the target is a bandwidth. */
+      /** The transfer rate limit per server, for recoveries whose target is a choice of bandwidth. */
       bytesPerSecond: z.number().optional(),
     }),
   ),
-  /** Blockers that apply to every target. */
+  /** The reasons why this recovery cannot run on any target. */
   objections: z.array(messageSchema),
   /** Absent if the recovery can only be started manually. */
   byItself: autoRecoveryTriggerSchema.optional(),
-  /**
-   * Present on a failover if the cluster has a fencing command. Lists the unreachable hosts that a command would power
-   * off.
-   */
+  /** The unreachable hosts that this failover would power off. Present only if the cluster has a fencing command. */
   canPowerOff: z.array(z.string()).optional(),
   options: z.array(recoveryOptionSchema).optional(),
 });
@@ -61,8 +61,8 @@ const operationShape = {
   /** The SSH route to the node: `user@address:port`, or `ops@bastion:22 > user@address:port` with a jump host. */
   reachedAs: z.string(),
   /**
-   * True if the route was taken from a connection that was open during planning, false if it came from the
-   * configuration. Null in older runs.
+   * True if `reachedAs` describes an SSH connection that was open during planning, false if it comes from the
+   * configuration. Null in runs recorded by older versions.
    */
   isConnected: z.boolean().nullable().default(null),
   /** The account the command runs as on the node. */
@@ -70,8 +70,8 @@ const operationShape = {
   /** The exact text that is sent: a command's script or the SQL statements. */
   shown: z.string(),
   /**
-   * True if the node stores a record of the command, so that its outcome can be checked later. False for service calls
-   * and in older runs.
+   * True if the host records the command's execution, so that its outcome can be checked later. False for service calls
+   * and in runs recorded by older versions.
    */
   isRemembered: z.boolean().default(false),
   deadlineMs: z.number(),
@@ -85,16 +85,16 @@ const operationShape = {
 
 const undoSchema = z.discriminatedUnion("kind", [
   /**
-   * `effect` is the command or call that the core sends. It is stored so that a run can be rolled back after the app
-   * restarts.
+   * The step is rolled back by sending the command or service call in `effect`. It is stored so that a rollback is
+   * still possible after the app restarts.
    */
   z.object({
     kind: z.literal("by"),
     ...operationShape,
     effect: z.unknown(),
     /**
-     * Conditions that replace the preconditions in an immediate rollback, or when the operator takes responsibility for
-     * what cannot be read. Null if only the preconditions apply.
+     * Alternative preconditions for the rollback. They apply if it runs immediately after a failure, or if the operator
+     * accepts the risk of missing readings. Null if there are none.
      */
     atOnce: z.array(messageSchema).nullable().default(null),
     /** Conditions that permanently rule out a rollback once any of them is observed. */
@@ -106,7 +106,7 @@ const undoSchema = z.discriminatedUnion("kind", [
   z.object({
     kind: z.literal("none"),
     reason: messageSchema,
-    /** A response that contains this text proves that the step changed nothing. */
+    /** If the step's output contains this text, the step changed nothing and therefore does not prevent a rollback. */
     unlessSaid: z.string().nullable().default(null),
   }),
 ]);
@@ -119,8 +119,8 @@ export const planStepSchema = z.object({
   /** If this step definitely fails, it and the reversible steps before it are rolled back immediately. */
   takesBack: z.boolean().default(false),
   /**
-   * The step must be sent within this time after the previous step was sent, or not at all. Null means that there is no
-   * limit.
+   * The maximum time between sending the previous step and sending this one. If it is exceeded, this step is not sent.
+   * Null means no limit.
    */
   withinMs: z.number().nullable().default(null),
   /** In a rolling operation, the member that this step applies to. */
@@ -131,7 +131,8 @@ export const planStepSchema = z.object({
 export type PlanStep = z.infer<typeof planStepSchema>;
 
 /**
- * How the operator confirms a plan: a click for R1, typing the cluster name for R2, and typing a full sentence for R3.
+ * How the operator confirms a plan: by a click if there is no interruption, by typing the cluster name for a brief
+ * interruption, or by typing a full sentence if data may be lost.
  */
 const confirmationSchema = z.discriminatedUnion("kind", [
   z.object({ kind: z.literal("click") }),
@@ -147,14 +148,19 @@ const rollingStateSchema = z.object({
   command: z.string(),
 });
 
-/** A server that a failover could not reach. `action` fences it when its host answers again. */
+/**
+ * A server that was unreachable during a failover and must still be fenced. The recovery in `action` fences it once its
+ * host is reachable again.
+ */
 const deferredFenceSchema = z.object({ action: z.string(), member: z.string(), node: z.string() });
 export type DeferredFence = z.infer<typeof deferredFenceSchema>;
 
 const deferredFenceShape = {
-  /** The approval of this failover also covers these fences. */
+  /** Unreachable servers to fence once they are reachable again. Approving this failover also approves fencing them. */
   deferredFences: z.array(deferredFenceSchema).optional(),
-  /** On a deferred fence, the ID of the failover run whose approval covers it. */
+  /**
+   * If this recovery fences a server after an earlier failover, the run ID of that failover, whose approval is reused.
+   */
   fencesFor: z.string().optional(),
 };
 
@@ -176,8 +182,8 @@ export const planSchema = z.object({
   rolling: rollingStateSchema.optional(),
   ...deferredFenceShape,
   /**
-   * Set if the plan first powers off this host with the operator's fencing command, and only the unknown state of that
-   * host makes the plan R3.
+   * The host that the plan first powers off with the operator's fencing command. Set only if that host's unknown state
+   * is the plan's only risk of data loss.
    */
   powersOff: z.string().optional(),
   steps: z.array(planStepSchema),
@@ -185,7 +191,9 @@ export const planSchema = z.object({
   assumptions: z.array(messageSchema),
   /** Conditions that fresh readings must satisfy when the plan has finished. */
   goal: z.array(messageSchema),
-  /** How long the goal must hold before the run is done. 0 means two consecutive polls. */
+  /**
+   * How long the `goal` conditions must remain true before the run counts as successful. 0 means two consecutive polls.
+   */
   watchMs: z.number().default(0),
   /** What the operator should know before approving, such as possible data loss and expected downtime. */
   warnings: z.array(messageSchema),
@@ -207,10 +215,9 @@ export const planResponseSchema = z.discriminatedUnion("state", [
 export type PlanResponse = z.infer<typeof planResponseSchema>;
 
 /**
- * A run normally goes planned -> approved -> running -> verifying -> done. It is `refused` if nothing was sent,
- * `stopped` if it ended between steps with no unknown outcome, `failed` if fresh readings show that a step had no
- * effect, and `in-doubt` if the outcome is unknown. A rollback goes from done, failed or stopped to undoing -> undone.
- * A step with `takesBack` can also move a run from running to undoing.
+ * The state of a recovery run. The normal sequence is planned, approved, running, verifying, done. `refused`: nothing
+ * was sent. `stopped`: the run ended cleanly between steps. `failed`: a step is known to have had no effect.
+ * `in-doubt`: the outcome is unknown. `undoing` and `undone`: a rollback is running or has finished.
  */
 export const runStateSchema = z.enum([
   "planned",
@@ -232,7 +239,8 @@ const runStepSchema = z.object({
   /** The index of the step that this step rolls back; null for a regular step. */
   undoes: z.number().nullable(),
   /**
-   * `kept` means that the step succeeded. `already` means that its result was in place beforehand, so it was not sent.
+   * The state of a recovery step. `kept` means succeeded and `broken` means failed. `already` means that the step was
+   * not sent because its result was already in place.
    */
   state: z.enum(["waiting", "checking", "sent", "kept", "already", "broken", "unknown", "skipped"]),
   /** True if the step's result was in place before it was sent, so there is nothing to roll back. */
@@ -242,7 +250,10 @@ const runStepSchema = z.object({
   endedAt: z.number().nullable(),
   /** The node's output, truncated and with secrets redacted; null until the node has responded. */
   output: z.string().nullable(),
-  /** Why the step is broken, unknown or skipped. For a step in state `sent`, the condition that is still awaited. */
+  /**
+   * Why the step failed, was skipped or has an unknown outcome. While the step is in state `sent`, this is the
+   * condition that it is waiting for.
+   */
   reason: messageSchema.nullable(),
 });
 export type RunStep = z.infer<typeof runStepSchema>;
@@ -284,8 +295,8 @@ export const runRecordSchema = z.object({
   /** The ID of the run's lease on the hosts. Null if the run had no lease, as in older runs. */
   leaseId: z.string().nullable().default(null),
   /**
-   * The conditions before the run and those expected after it. They are enough to determine the outcome from fresh
-   * readings at any later time.
+   * The cluster conditions before the run (`origin`) and expected after it (`goal`). Comparing them with fresh readings
+   * determines the run's outcome at any later time.
    */
   origin: z.array(messageSchema),
   goal: z.array(messageSchema),
@@ -296,15 +307,15 @@ export const runRecordSchema = z.object({
   /** The result of verifying the run with fresh readings after the last step. */
   verdict: messageSchema.nullable(),
   /**
-   * The observation that rules out an immediate rollback, such as another server having replaced the stopped one. Null
-   * if there is none.
+   * Why an immediate rollback is no longer safe, for example because another server has replaced the stopped one. Null
+   * if nothing rules it out.
    */
   wayBackEndedBy: messageSchema.nullable().default(null),
   /** Why the run cannot be rolled back now; null if a rollback can be requested. */
   undoObstacle: messageSchema.nullable(),
   /**
-   * If the run ended after stopping a server but before replacing it, the commands that restart the old server, in
-   * order.
+   * The commands for manually restarting the old server, in order. Set if the run stopped that server but ended before
+   * replacing it.
    */
   byHand: z
     .object({

@@ -47,8 +47,8 @@ const reportSchema = z.object({
   mutes: z.array(muteSchema),
   runs: z.array(runRecordSchema),
   /**
-   * The digest of the journal's last line. If it is stored elsewhere, it can reveal that the journal was truncated or
-   * rewritten.
+   * The hash of the recovery journal's last line. A saved report can thus reveal that the journal was later truncated
+   * or rewritten.
    */
   journalHead: z.string(),
   /** Why the journal may be missing runs; null if it is complete. */

@@ -21,7 +21,10 @@ export const secretNameSchema = z.discriminatedUnion("kind", [
 ]);
 export type SecretName = z.infer<typeof secretNameSchema>;
 
-/** The operating system's key storage, or the reason why it is not used. `backend` is the system's name for it. */
+/**
+ * Whether the operating system's key storage is available. `backend` names the storage in use, and `why` gives the
+ * reason if there is none.
+ */
 const keyStorageStateSchema = z.discriminatedUnion("kind", [
   z.object({ kind: z.literal("real"), backend: z.string() }),
   z.object({ kind: z.literal("none"), why: z.enum(["no-desktop", "unavailable", "plain-text"]) }),

@@ -13,7 +13,10 @@ export type ClusterStatus = z.infer<typeof clusterStatusSchema>;
 
 export const unknownStatus: ClusterStatus = { health: "unknown", balance: "unknown", consistency: "unknown" };
 
-/** Applies the age of the readings: a stale "ok" becomes "unknown", and a known problem stays. */
+/**
+ * Changes each `ok` level of a cluster status to `unknown` if the last poll is stale. Degraded and critical levels are
+ * kept.
+ */
 export function applyStaleness(status: ClusterStatus, seen: PollFreshness, nowMs: number): ClusterStatus {
   const age = (aspect: StatusAspect): ClusterStatus[StatusAspect] =>
     getCurrentLevel({ takenAt: seen.takenAt, staleAfterMs: seen.staleAfterMs, level: status[aspect] }, nowMs);

@@ -4,22 +4,22 @@ import { healthLevelSchema } from "./health";
 import { messageSchema } from "../i18n/message";
 
 /**
- * How many more failures the cluster can tolerate. This is the minimum over all objects, based on observed state and
- * not on configuration.
+ * How many more failures the cluster can tolerate before it loses a capability, such as quorum. It is computed from the
+ * observed state, not the configuration, and the worst case counts.
  */
 export const faultToleranceSchema = z.object({
-  /** What would be lost, for example `postgresql/tolerance.failover-candidates`. */
+  /** The capability or data at risk, for example `postgresql/tolerance.failover-candidates`. */
   object: messageSchema,
   needs: z.number(),
   /** Null if the required readings are missing. */
   has: z.number().nullable(),
   tolerates: z.number().nullable(),
-  /** The failure domain that sets the minimum, or null. */
+  /** The failure domain, such as a rack or host, that limits the fault tolerance; null if there is none. */
   limitingDomain: z.string().nullable(),
   evidence: z.array(evidenceIdSchema),
   /**
-   * Set if this entry is only informational and does not count towards the cluster's fault tolerance, because another
-   * cluster reports it or it can never have redundancy.
+   * Set if this entry is excluded from the cluster's overall fault tolerance, either because another cluster reports it
+   * or because it can never be redundant.
    */
   isAside: z.literal(true).optional(),
 });
@@ -36,10 +36,11 @@ export const failureImpactSchema = z.object({
   outcome: messageSchema,
   /** For a leader: the expected failover time, the data that would be lost, and any blockers. */
   notes: z.array(messageSchema).optional(),
-  /** The recovery that would then be needed. */
+  /** The ID of the recovery that would be needed if this server failed. */
   action: z.string().optional(),
   /**
-   * The data that the recovery would lose now. Absent if it is unknown or if the recovery can only be started manually.
+   * The bytes that a failover would lose if this server failed now. Absent if unknown or if the failover can only be
+   * started manually.
    */
   lossBytes: z.number().optional(),
 });

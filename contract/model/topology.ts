@@ -18,8 +18,8 @@ export const topologyLayoutSchema = z.object({
   /** The names of the metrics shown under each member's name. */
   figures: z.array(z.string()),
   /**
-   * Groups of members, each titled with a name or a message code. Members outside any group are linked using the
-   * engine's tables.
+   * The groups of members to draw, each titled with a name or a message code. Links for ungrouped members are derived
+   * from the engine's replication tables.
    */
   parts: z.array(z.object({ title: z.string(), members: z.array(z.string()), links: z.array(replicationLinkSchema) })),
 });

@@ -1,4 +1,4 @@
-// Validates a channel, and decides which of its values may be written to the channel file.
+// Validates the settings of an alert channel, and identifies the secrets that must not be saved in plain text.
 import { z } from "zod";
 import {
   channelSecretRequirements,

@@ -68,7 +68,7 @@ export function createDispatcher(deps: DispatcherDeps): Dispatcher {
     const next = update(before);
     state = isDeepStrictEqual(before, next) ? before : next;
     if (state === before) return;
-    // Skip the write if a newer state has replaced this one in the meantime.
+    // Write the alert state to disk, unless a newer state has replaced it while this write was queued.
     saving = saving.then(() => (state === next ? deps.stored.write(next) : undefined)).catch(deps.storeFailed);
   }
 
@@ -97,7 +97,10 @@ export function createDispatcher(deps: DispatcherDeps): Dispatcher {
     return { channel, queuedCount: events.length, lastDeliveredAt, failure, dropped };
   }
 
-  /** Returns the firing alerts if the service's repeat interval has elapsed. */
+  /**
+   * Returns the still-firing alerts to resend, for services such as Alertmanager that expire an alert unless it is
+   * repeated. Returns none until the repeat interval has elapsed.
+   */
   function listRepeats(channel: Channel, nowMs: number): readonly AlertEvent[] {
     const { repeatEveryMs = Infinity } = alertServices[channel.kind];
     const isDue = Math.abs(nowMs - (repeatedAt.get(channel.name) ?? 0)) >= repeatEveryMs;

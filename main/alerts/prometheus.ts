@@ -8,7 +8,7 @@ import { assessStatusNow } from "../../contract/logic/verdicts";
 
 export interface ClusterSample {
   readonly summary: ClusterSummary;
-  /** Null before the first poll. */
+  /** The cluster's latest assessment, or null before the first poll. */
   readonly assessment: Assessment | null;
 }
 
@@ -54,7 +54,7 @@ export function formatMetrics(
   ];
   return Object.entries(helpTexts)
     .flatMap(([name, help]) => {
-      // Prometheus rejects a series that appears twice.
+      // Deduplicate the samples by their labels, because Prometheus rejects a series that appears twice.
       const series = new Map(
         samples.filter(([own]) => own === name).map(([, labels, value]) => [formatLabels(labels), value]),
       );

@@ -4,8 +4,8 @@ import type { DeliveryResult, AlertService } from "./services/service";
 import { updateQueue, type AlertEvent, type AlertState, type ChannelQueue } from "./state";
 
 /**
- * Events within this window are sent as one message, because a single failure appears in several clusters within about
- * one poll interval.
+ * Alerts raised within this many milliseconds are sent as one message. A single host failure can raise alerts in
+ * several clusters within about one poll interval.
  */
 const mergeWindowMs = 6_000;
 const firstRetryMs = 5_000;
@@ -29,7 +29,8 @@ export function enqueue(state: AlertState, channel: string, event: AlertEvent): 
 /** Returns the events for the next message, or an empty list if no message is due yet. */
 export function selectBatch(queue: ChannelQueue, service: AlertService, nowMs: number): readonly AlertEvent[] {
   const [first] = queue.events;
-  // A remaining wait longer than `maxWaitMs` means that the clock was set back, so the wait is ignored.
+  // Returns true if the time `untilMs` is still in the future. A time more than `maxWaitMs` ahead is ignored, because
+  // it means that the clock was set back.
   const isWaiting = (untilMs: number): boolean => nowMs < untilMs && untilMs - nowMs <= maxWaitMs;
   if (first === undefined || isWaiting(queue.notBefore)) return [];
   if (queue.retriedCount > 0) return queue.events.slice(0, queue.retriedCount);
@@ -47,7 +48,7 @@ export function recordDelivery(
   { minIntervalMs }: AlertService,
   nowMs: number,
 ): ChannelQueue {
-  // Count again, because the queue may have overflowed while the message was in flight.
+  // Count how many of the sent events are still queued. Some may have been dropped by a queue overflow during the send.
   const count = queue.events.filter((event) => batch.some(({ id }) => id === event.id)).length;
   const throttledQueue = { ...queue, notBefore: nowMs + minIntervalMs };
   if (delivery.outcome === "delivered") {

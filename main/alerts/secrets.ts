@@ -7,13 +7,19 @@ import { readErrorCode } from "./services/http";
 
 export interface SecretReaders {
   readonly environment: Readonly<Record<string, string | undefined>>;
-  /** Null if the key storage lacks the value or cannot be opened by this process. */
+  /**
+   * Reads a channel's secret from the system's key storage. Returns null if the secret is missing or this process
+   * cannot open the storage.
+   */
   readStored(channel: string, field: SecretField): Promise<string | null>;
 }
 
 type SecretResolution = { readonly secrets: Readonly<Record<SecretField, string>> } | { readonly problem: Message };
 
-/** Reads the secrets at every attempt, so that a corrected file takes effect without a restart. */
+/**
+ * Reads a channel's URL, key and proxy from their configured sources. They are read for every delivery attempt, so a
+ * corrected file takes effect without a restart.
+ */
 export async function resolveSecrets(channel: Channel, readers: SecretReaders): Promise<SecretResolution> {
   const secrets = { url: "", key: "", proxy: "" };
   for (const field of secretFields.filter((one) => channel[one] !== "")) {

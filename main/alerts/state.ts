@@ -46,8 +46,8 @@ const queueSchema = channelStatusSchema.pick({ lastDeliveredAt: true, failure: t
   channel: z.string(),
   events: z.array(eventSchema),
   /**
-   * The number of events in the message being retried, or 0 before the first attempt. A retry must repeat the same
-   * message.
+   * The number of events in the message that is being retried, so that the retry sends the same events. 0 if no retry
+   * is pending.
    */
   retriedCount: z.number(),
   failedAttempts: z.number(),
@@ -84,6 +84,6 @@ export function updateQueue(
 }
 
 export function createEvent(alert: Alert, type: AlertEvent["type"], at: number): AlertEvent {
-  // Parsing strips the fields that only an active alert has.
+  // Parse with `alertSchema` to strip the extra tracking fields of an `ActiveAlert`, such as its channel list.
   return { ...alertSchema.parse(alert), type, at, id: `${alert.key} ${type} ${at}` };
 }

@@ -21,7 +21,7 @@ export function formatHeadline(event: AlertEvent, wording: AlertTranslator): str
   return truncateBytes(line.replace(/[\s\p{Cc}]+/gu, " "), maxLineBytes);
 }
 
-/** Returns the events to notify about, in order. */
+/** Returns the events to show in chat and e-mail messages: all except withdrawn alerts. */
 export function listNotifiableEvents(events: readonly AlertEvent[]): readonly AlertEvent[] {
   return events.filter(({ type }) => type !== "withdrawn");
 }
@@ -35,7 +35,10 @@ export function rankEvents(events: readonly AlertEvent[]): readonly AlertEvent[]
   return events.toSorted((one, other) => rank(one) - rank(other));
 }
 
-/** Returns a message of at most `maxBytes` after `escape`. If not all events fit, the most severe are kept. */
+/**
+ * Formats events as one message of at most `maxBytes`, measured after escaping. If not all events fit, the most severe
+ * are included.
+ */
 export function formatAlertText(
   events: readonly AlertEvent[],
   wording: AlertTranslator,

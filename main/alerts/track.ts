@@ -18,8 +18,8 @@ export interface ClusterPoll {
 }
 
 /**
- * How long a finding must last before it raises an alert. A critical finding has already been confirmed by a second
- * poll. Less severe findings must outlast an election or a reconnect.
+ * How long a finding must last before it raises an alert, by severity. Critical findings alert at once, because a
+ * second poll has already confirmed them. The other delays let an election or a reconnect finish first.
  */
 const confirmAfterMs = { critical: 0, degraded: 15_000, unknown: 30_000, watch: 60_000 } as const;
 const clearPollsToResolve = 2;
@@ -45,8 +45,8 @@ export function trackPoll(state: AlertState, poll: ClusterPoll): AlertState {
   const lasting = known.flatMap((alert): readonly ActiveAlert[] => {
     if (confirmed.some(({ key }) => key === alert.key)) return [];
     const successor = confirmed.find(({ code, subject }) => code === alert.code && subject === alert.subject);
-    // Withdraw the alert if its level changed, except to unknown: a finding that can no longer be checked has not
-    // become less severe.
+    // If the same finding has a different severity, withdraw the old alert. A change to "unknown" does not count,
+    // because the problem may be as severe as before.
     if (successor !== undefined && successor.level !== "unknown") {
       emit(alert.channels, alert, "withdrawn");
       return [];
@@ -103,14 +103,15 @@ function isDue(channel: Channel, { level }: Alert, { cluster, isMuted, isQuiet }
 
 function listConfirmedAlerts({ cluster, assessment, wording }: ClusterPoll): readonly Alert[] {
   const roots = listRootFindings(assessment.findings);
-  // A critical finding with a less severe root cause must still reach channels that accept only critical alerts.
+  // Normally only root causes raise alerts. If no root cause is critical, the critical findings also raise alerts, so
+  // that critical-only channels are notified.
   const hasCriticalRoot = roots.some(({ level }) => level === "critical");
   const critical = hasCriticalRoot ? [] : assessment.findings.filter(({ level }) => level === "critical");
   const alerts = [...critical, ...roots].flatMap((finding): readonly Alert[] => {
     if (!finding.isCorroborated && assessment.takenAt - finding.firstSeenAt < confirmAfterMs[finding.level]) return [];
     const subject = formatAlertSubject(finding.subject);
-    // If a primary's host loses power, the only sign is an unconfirmed finding. It must page as critical, because it is
-    // probably an outage.
+    // Alert at the critical level if an unconfirmed finding may be critical. For example, such a finding is the only
+    // sign that a primary's host has lost power.
     const level = finding.mayBeCritical === true ? "critical" : finding.level;
     const remedy = getFindingMessage(finding, wording.has, "remedy");
     return [

@@ -25,7 +25,10 @@ export interface AnomalyHistory {
   readonly last: RecentSamples;
 }
 
-/** A metric's current value: the median of its recent readings, which a single spike does not affect. */
+/**
+ * A metric with its smoothed current value, which is the median of its recent readings so that a single spike is
+ * ignored.
+ */
 interface SmoothedMetric {
   readonly of: WatchedMetric;
   readonly value: number;
@@ -45,15 +48,15 @@ export interface AnomalyDetections {
 }
 
 /**
- * Peers are compared only in groups of at least this size. With three members, one is the leader and the other two may
- * differ by chance.
+ * The minimum number of servers with the same role needed to compare them with each other. In a smaller group,
+ * differences may be due to chance.
  */
 const minPeerCount = 4;
 
 /**
- * Detects metric anomalies that may precede a failure. For each host, and for rises on many hosts at once, only the
- * worst metric is reported, with a mention of the second worst. Hosts in `ailing` already have a more serious finding
- * and are skipped.
+ * Detects unusually high metrics that may precede a failure, on single hosts and on many hosts at once. Each finding
+ * reports the worst metric and names the second worst. Hosts in `unhealthyHosts` are skipped because they already have
+ * a more serious finding.
  */
 export function detectAnomalies(
   now: PolledMetrics,
@@ -74,7 +77,8 @@ export function detectAnomalies(
   }
   return {
     alone: [...alone.values()].flatMap((all) => reportWorstAnomaly(all)),
-    // A rise on many hosts is expected if they are taking over the work of a host that is down.
+    // Do not report a cluster-wide rise while a host is unhealthy, because the other hosts are expected to take over
+    // its load.
     together: unhealthyHosts.size > 0 ? [] : reportWorstAnomaly(together, { kind: "cluster" }),
   };
 }
@@ -101,8 +105,8 @@ function isAnomalous({ of, value }: Pick<SmoothedMetric, "of" | "value">, range:
 }
 
 /**
- * Finds values far above both most peers and their own baseline. If there are too few peers, the value must exceed
- * every server's baseline for this time of day.
+ * Finds servers whose metric is far above both their peers and their own baseline. With too few peers to compare, the
+ * value must exceed the baseline of every server.
  */
 function findIndividualAnomalies(group: readonly SmoothedMetric[]): readonly MetricAnomaly[] {
   const baselines = group.flatMap(({ own }) => own ?? []);
@@ -139,7 +143,10 @@ function getRatioToBaseline({ of, value }: SmoothedMetric, { high }: ValueRange)
   return value / Math.max(high, of.notableRise);
 }
 
-/** Server metrics take priority over host metrics, because clients notice them. */
+/**
+ * Converts the worst anomaly in a list to a finding. Server metrics rank above host metrics, because they affect
+ * clients directly.
+ */
 function reportWorstAnomaly(anomaly: readonly MetricAnomaly[], subject?: FindingSubject): readonly Detection[] {
   const isOfHost = ({ one }: MetricAnomaly): number => Number(one.of.subject.kind === "node");
   const [worst, next] = anomaly.toSorted((a, b) => isOfHost(a) - isOfHost(b) || b.times - a.times);
@@ -154,7 +161,7 @@ function reportWorstAnomaly(anomaly: readonly MetricAnomaly[], subject?: Finding
   ];
 }
 
-/** Anomalies are only hints, so their level never exceeds `watch`. */
+/** Health rules that report metric anomalies. Their level is only `watch`, because an anomaly is not a failure. */
 export const anomalyRules: readonly HealthRule<AnomalyDetections>[] = [
   { code: "assess/OddTogether", level: "watch", explains: ["assess/OddFigure"], find: ({ together }) => together },
   { code: "assess/OddFigure", level: "watch", find: ({ alone }) => alone },

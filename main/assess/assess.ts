@@ -57,7 +57,10 @@ export interface AssessmentInput<
   readonly staleAfter: (level: HealthLevel) => number;
   /** If true, a finding that was not critical in `previous` stays unconfirmed until a second poll shows it too. */
   readonly confirmsCriticalFindings?: boolean;
-  /** True if neither this computer nor the members that replicate from a host could reach it in the last two polls. */
+  /**
+   * True if a replication source's host was unreachable in the last two polls, both from this computer and from its
+   * replicas.
+   */
   readonly isUpstreamLost?: boolean;
 }
 
@@ -88,7 +91,7 @@ export function buildAssessment<
   const unhealthyHosts = findUnhealthyHosts(ruleFindings, nodeByMember);
   const anomalyFindings =
     past === undefined ? [] : evaluateRules(anomalyRules, detectAnomalies(figures, past, unhealthyHosts));
-  // A known problem explains a drop in traffic.
+  // Check for throughput drops only if all hosts are healthy, because a known problem already explains lower traffic.
   const drops =
     past === undefined || unhealthyHosts.size > 0
       ? []
@@ -194,8 +197,8 @@ function evaluateRules<S>(rules: readonly HealthRule<S>[], snapshot: S): readonl
 }
 
 /**
- * A finding is nested under another only if that other finding is confirmed. The exception is a member that cannot be
- * read because its host is unreachable, which is one problem and not two.
+ * Sets `explainedBy` on each finding to the code of its cause. A cause must be a confirmed finding, except that an
+ * unreachable host always explains why its members cannot be read.
  */
 function linkFindingCauses(rules: readonly HealthRule<unknown>[], findings: readonly Finding[]): readonly Finding[] {
   const certain = new Set(findings.filter((finding) => finding.level !== "unknown").map((finding) => finding.code));
@@ -207,7 +210,8 @@ function linkFindingCauses(rules: readonly HealthRule<unknown>[], findings: read
         : [],
     ),
   );
-  // Queries made during a login attempt may fail with a different SSH error than the host's, but the cause is the same.
+  // Finds the unreachable-host finding that explains a member's finding. It also matches by host name, because the two
+  // may report different SSH errors.
   const findHostCause = ({ subject, reason }: Finding): FindingCode | undefined => {
     if (subject.kind !== "member" || reason === undefined) return undefined;
     const routeNode = reason.code.startsWith("ssh/") ? reason.facts["node"] : undefined;

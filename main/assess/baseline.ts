@@ -6,17 +6,16 @@ export interface ValueRange {
 }
 
 const hourMs = 3_600_000;
-/** Fewer days are not enough to establish a daily pattern. */
+/** The minimum number of days of history needed to compute a baseline. */
 const minBaselineDays = 3;
-/** With this many samples of the same weekday, other weekdays are ignored. */
+/** Once history covers the same weekday this many times, the baseline uses only that weekday. */
 const minSameWeekdays = 2;
-/** A value 25% above the baseline is just a busy day, so an anomaly starts at 50%. */
+/** A value must be at least 1.5 times the baseline to count as an anomaly. Smaller rises are normal on a busy day. */
 const anomalyFactor = 1.5;
 
 /**
- * Returns a metric's normal range for this time of day. Once the same weekday has two samples, only those are used;
- * until then, most days and that weekday are combined. Outlier days are excluded. Returns null if there is too little
- * history.
+ * Computes a metric's normal range for this time of day, excluding outlier days. It uses only the same weekday if
+ * history covers that weekday twice, and all days otherwise. Returns null if there is too little history.
  */
 export function computeBaseline(hours: readonly HourRange[], nowMs: number): ValueRange | null {
   const byDaysAgo = new Map<number, ValueRange>();

@@ -3,11 +3,14 @@ import type { Detection, HealthRule } from "../engine/api/rules";
 import { selectMetrics, type WatchedMetric, type ClusterMetrics } from "./watched-metrics";
 
 const dayMs = 86_400_000;
-/** With fewer days, daily or weekly cycles of growth and cleanup could be mistaken for a trend. */
+/**
+ * The minimum number of days needed for a forecast. With fewer, a cycle of growth and cleanup could be mistaken for a
+ * trend.
+ */
 const minTrendDays = 4;
 const horizonMs = 30 * dayMs;
 const urgentWithinMs = 2 * dayMs;
-/** Readings must cover this fraction of a day, or the day's mean would represent only a few hours. */
+/** A day is used for the forecast only if readings cover at least this fraction of it. */
 const minDayCoverage = 0.5;
 
 /** The daily means of each series over the last few days. */
@@ -46,7 +49,10 @@ export function forecastCapacity(days: readonly DayMean[], usedRatio: number): C
     : { perDay, inMs, earliestMs: (left / highSlope) * dayMs, latestMs: (left / lowSlope) * dayMs };
 }
 
-/** If at least half of the growth was freed again, assume that the cleanup will recur. */
+/**
+ * Returns true if at least half of the recent growth was freed again, which suggests regular cleanup and not steady
+ * growth.
+ */
 function isCleanedUp(means: readonly DayMean[]): boolean {
   const steps = means.slice(1).map(({ mean }, at) => mean - (means[at]?.mean ?? mean));
   const total = (sign: 1 | -1): number => steps.reduce((sum, one) => sum + Math.max(0, sign * one), 0);
@@ -94,7 +100,8 @@ export const capacityRules: readonly HealthRule<CapacityInput>[] = [
   {
     code: "assess/FillingUp",
     level: "watch",
-    // Replicas of the same data fill up at the same rate, so only the one that will be full first is reported.
+    // Reports only the member that will be full first for each metric, because replicas of the same data fill up at the
+    // same rate.
     find: ({ shown, days }) => {
       const first = new Map<string, CapacityWarning>();
       for (const one of listCapacityWarnings({ ...shown, nodes: [] }, days))

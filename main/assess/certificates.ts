@@ -5,8 +5,8 @@ import type { Probes } from "../probe/probe";
 const dayMs = 86_400_000;
 
 /**
- * The warning starts 30 days before expiry, or in the last quarter of a shorter lifetime, because automatic renewal
- * normally happens when a third is left. In the last week or last tenth, renewal is assumed to have failed.
+ * Returns true if a certificate's remaining validity is below both `maxMs` and the fraction `share` of its lifetime.
+ * The fraction avoids warnings for short-lived certificates, which are normally renewed when a third is left.
  */
 function isNearExpiry(leftMs: number, lifeMs: number, maxMs: number, share: number): boolean {
   return leftMs < Math.min(maxMs, lifeMs * share);

@@ -1,9 +1,15 @@
 import type { DataMove, MoveProgress } from "../../contract/model/balance";
 
-/** If the remaining bytes rise by more than this share of the first measurement, a new batch has started. */
+/**
+ * If a transfer's remaining bytes grow by more than this fraction of the initial amount, it counts as a new transfer
+ * and measurement restarts.
+ */
 const newBatchShare = 0.1;
 
-/** Adds the measured progress to each running transfer. The rate is measured, because a throttle is only its upper bound. */
+/**
+ * Estimates the remaining time of each running data transfer from its measured rate. The configured throttle is not
+ * used, because it is only an upper bound.
+ */
 export function trackMoves(
   moves: readonly DataMove[],
   previous: readonly MoveProgress[],

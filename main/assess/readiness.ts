@@ -2,13 +2,19 @@ import type { DayMean } from "../../contract/model/metric-history";
 import { listIrreplaceableMembers, type FailureImpact } from "../../contract/model/tolerance";
 import type { HealthRule } from "../engine/api/rules";
 
-/** Having no failover candidate for up to this fraction of a day is attributed to restarts. */
+/**
+ * The cluster still counts as having been redundant on a day if it lacked a failover candidate for at most this
+ * fraction of the day, as happens during restarts.
+ */
 const maxRestartFraction = 0.1;
 const minDayCoverage = 0.5;
 
 export interface ReadinessInput {
   readonly now: readonly FailureImpact[];
-  /** The impacts at the previous poll. A condition seen in only one poll is not reported. */
+  /**
+   * The predicted failure impacts from the previous poll. A missing failover candidate is reported only if both polls
+   * show it.
+   */
   readonly before: readonly FailureImpact[];
   /** The fraction of each day during which some member had no failover candidate. */
   readonly days: readonly DayMean[];

@@ -2,14 +2,16 @@ import type { Detection, HealthRule } from "../engine/api/rules";
 import type { AnomalyHistory } from "./anomalies";
 import { listThroughput, throughputWindowMinutes, appendMetricSamples, type PolledMetrics } from "./watched-metrics";
 
-/** Below this rate, monitoring and housekeeping make up much of the traffic. */
+/**
+ * Throughput drops are not reported if the normal rate is below this, because such traffic is mostly monitoring and
+ * housekeeping.
+ */
 const minBaselinePerSecond = 20;
 const maxBaselineFraction = 0.25;
 
 /**
- * Detects cluster throughput that stays far below the lowest baseline minute for this time of day. The servers' rates
- * are summed, because a failover only moves traffic between them. Nothing is reported unless every server has both a
- * recent rate and a baseline.
+ * Detects cluster throughput that stays far below normal for this time of day. The rates of all servers are summed,
+ * because a failover only moves traffic between them. Every server must have both a recent rate and a baseline.
  */
 export function findThroughputDrops(now: PolledMetrics, { usual, last }: AnomalyHistory): readonly Detection[] {
   const all = listThroughput(now).filter(({ figure }) => figure.state !== "none");

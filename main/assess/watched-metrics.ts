@@ -83,7 +83,7 @@ interface MetricSample {
 export type RecentSamples = ReadonlyMap<string, readonly MetricSample[]>;
 
 export const smoothingSampleCount = 5;
-/** The current minute and the five before it. */
+/** A throughput drop must last for this many one-minute samples: the current minute and the five before it. */
 export const throughputWindowMinutes = 6;
 /**
  * Readings further apart than this indicate a monitoring gap, for example while the computer was asleep. Polls of a
@@ -92,8 +92,8 @@ export const throughputWindowMinutes = 6;
 const maxSampleGapMs = 600_000;
 
 /**
- * Appends the current reading to each series. A series that could not be read starts over, and a cached reading is
- * counted only once.
+ * Adds the current poll's values to the recent samples of each metric. If a metric could not be read, its samples are
+ * discarded. A cached reading is added only once.
  */
 export function appendMetricSamples(before: RecentSamples, now: PolledMetrics): RecentSamples {
   const takenAt = new Map(now.evidence.map((one) => [one.id, one.takenAt]));

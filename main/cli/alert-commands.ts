@@ -26,8 +26,8 @@ const channelOptions: readonly OptionName[] = [
 ];
 
 /**
- * Returns the channel fields set by the command-line options. The value `all` clears a filter, and an empty string
- * clears a secret.
+ * Converts the options of `alerts add` and `alerts change` into alert channel fields. The value `all` clears a filter,
+ * and an empty string clears a secret.
  */
 async function readChannelOptions(context: CommandContext, options: Options): Promise<Partial<Channel>> {
   const { url, key, proxy, from, to, level, cluster, environment, heartbeat, "quiet-hours": quietHours } = options;

@@ -98,9 +98,9 @@ export function chooseExitCode({ state }: RunRecord, goal: "done" | "undone"): n
 }
 
 /**
- * Derives the plan's confirmation text from the options. Returns an error message if the options do not approve the
- * plan, or null if the operator must be prompted. A frequently repeated recovery also requires `--confirm` with text
- * that includes the run count, because the fingerprint alone would not stop a looping script.
+ * Checks whether --yes, --confirm or --fingerprint approves a recovery plan. Returns the confirmation text if so, an
+ * error message if not, or null if none was given and the operator must be prompted. A recovery that has run often also
+ * needs --confirm with the run count, which stops a looping script.
  */
 export function getConfirmationFromOptions(
   plan: Plan,
@@ -162,7 +162,8 @@ function followRuns(context: CommandContext, { clusterId }: Plan, show: (line: s
     let shown = started;
     let isStopRequested = false;
     for (;;) {
-      // A rollback appends to the original run's record, so skip stale updates, which have fewer operator events.
+      // Skip updates that are older than this approval; they have fewer operator events. Such updates can arrive
+      // because a rollback reuses the ID of the original run.
       for (const run of changes
         .splice(0)
         .filter((one) => one.runId === runId && one.acts.length >= started.acts.length)) {

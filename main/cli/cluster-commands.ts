@@ -39,8 +39,8 @@ function splitAssignment(word: string): readonly [name: string, value: string] {
 }
 
 /**
- * Converts text to the setting's type. Invalid text is returned unchanged, so that the core rejects it with a specific
- * error.
+ * Converts a command-line value to a number or boolean if the setting has that type. Invalid text is returned unchanged
+ * and is rejected later, when the setting is saved.
  */
 function parseSetting(field: MemberSetting | undefined, text: string): SettingValue {
   if (field?.kind === "number" && /^\d+$/.test(text)) return Number(text);
@@ -119,8 +119,8 @@ export const automaticCommand: CoreCommand = {
 };
 
 /**
- * Shows or changes preferences. A corrupt preferences file turns on read-only mode, and a server has no Settings page
- * for turning it off.
+ * The `preferences` command, which shows or changes read-only mode and automatic recovery. It lets an operator turn off
+ * read-only mode on a server without a GUI, for example after a corrupt preferences file turned it on.
  */
 export const preferencesCommand: CoreCommand = {
   name: "preferences",

@@ -93,8 +93,8 @@ async function openCore(
     failCommand(output, createMessage("cli/no-data-directory", { directory }));
   const access = command.access === "recover" && options["dry-run"] ? "plan" : command.access;
   if (access === "recover" || access === "plan") {
-    // Reject data from a newer version first, because the process that holds the journal may be that version and would
-    // write on this process's behalf.
+    // Refuse a data directory written by a newer Evenkeel version before connecting to a running instance. That
+    // instance may be the newer version, and it would carry out this command's writes.
     const newer = findNewerFormatFile(directory, { skipDatabases: true });
     if (newer !== null) throw newer;
     const running = await connectToRunningCore(directory);
@@ -130,8 +130,8 @@ async function openCore(
 }
 
 /**
- * Waits for the rollback of an interrupted run, which starts when this process locks the journal. Prints progress and
- * keeps the command from exiting mid-rollback.
+ * Waits until the automatic rollback of an interrupted recovery has finished, and prints its progress. The rollback
+ * starts as soon as this process locks the journal, and the command must not exit halfway through it.
  */
 async function waitForRollback({ deps, translate }: CommandOutput, core: ReturnType<typeof createCore>): Promise<void> {
   let lastLine = "";

@@ -34,7 +34,7 @@ const globalFlags = [
 ];
 const isOption = (one: string): boolean => globalFlags.includes(one.split("=")[0] ?? "");
 
-/** Chromium's switches that a script may have put before a command. */
+/** Matches the Chromium command-line switches that a script may put before an Evenkeel command. */
 const chromiumSwitch = /^--(no-sandbox|disable-gpu|headless|ozone-platform=.*|log-level=.*)$/;
 
 /**

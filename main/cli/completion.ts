@@ -103,7 +103,10 @@ function buildFishCompletion(all: readonly CommandDefinition[]): string {
   return `${["-f", top, ...globalOptions.map(describeOption), ...commandRules].map(complete).join("\n")}\n`;
 }
 
-/** Defines the `completion` command. `listCommands` is called lazily because the registry contains this command. */
+/**
+ * Defines the `completion` command, which prints a shell completion script. The command list is passed as a function
+ * because it includes this command.
+ */
 export function defineCompletionCommand(listCommands: () => readonly CommandDefinition[]): StandaloneCommand {
   return {
     name: "completion",

@@ -21,7 +21,10 @@ export interface CommandDeps {
   readonly hasColour?: boolean;
   /** Prompts the operator for input. Omitted if prompting is not possible. */
   readonly input?: PromptInput;
-  /** Calls `interrupted` instead of exiting on Ctrl-C or SIGTERM, and survives a hangup, until the returned function is called. */
+  /**
+   * Installs signal handlers: Ctrl-C and SIGTERM call `interrupted` instead of exiting, and SIGHUP is ignored. Returns
+   * a function that removes the handlers.
+   */
   readonly trapSignals?: (interrupted: () => void) => () => void;
 }
 
@@ -111,7 +114,8 @@ export async function resolveClusterId(context: CommandContext, name: string): P
   const fleet = await requestCore(context, "fleet:read", undefined);
   const cluster = fleet.find((one) => one.name === name || one.clusterId === name);
   if (cluster !== undefined) return cluster.clusterId;
-  // If the inventory file was corrupt and has not been rewritten yet, the unknown cluster may have been lost with it.
+  // The cluster may be unknown because inventory.json was corrupt and has not been rewritten yet. If so, mention the
+  // corruption in the error.
   const corruption = (await requestCore(context, "damage:read", undefined)).find(
     ({ file }) => file === "inventory.json" && !existsSync(join(context.directory, file)),
   );

@@ -108,11 +108,11 @@ interface CommandHelp {
 type CommandHandler<C> = (context: C, args: readonly string[], options: Options) => Promise<number> | number;
 
 /**
- * The access that a command needs to the data directory:
+ * How a command uses the data directory and the core (Evenkeel's backend):
  * - `read`: starts its own core, which cannot change a cluster.
  * - `watch`: starts a core that locks the journal, polls and runs automatic recoveries.
- * - `recover`: uses the running core of the app or `watch`, or else starts one that locks the journal.
- * - `plan`: like `recover`, but its own core takes no lock and cannot run a step.
+ * - `recover`: connects to the running app or `watch`, or else starts a core that locks the journal.
+ * - `plan`: like `recover`, but a core that it starts takes no lock and can only build plans.
  */
 export type DataAccess = "read" | "watch" | "recover" | "plan";
 
@@ -130,7 +130,7 @@ export interface CoreCommand extends CommandHelp {
   readonly run: CommandHandler<CommandContext & { readonly files: ChosenFiles }>;
 }
 
-/** The paths given to the core in place of the result of a file dialog. */
+/** File paths from the command line, used wherever the desktop app would show an Open or Save dialog. */
 export interface ChosenFiles {
   savePath: string | null;
   openPath: string | null;

@@ -64,7 +64,10 @@ function printChange(
   for (const { name, before, after } of settings) deps.out(`  ${name}: ${before ?? ""} -> ${after ?? ""}`);
 }
 
-/** Parses the values of `--host-for`. Throws Stop for one that is malformed. */
+/**
+ * Parses `--host-for ADDRESS=HOST` values into a map from address to SSH host. Fails the command if a value is
+ * malformed.
+ */
 export function parseHostFor(context: CommandContext, values: readonly string[]): AddressHosts {
   const pairs = values.map((value) => {
     const [, address, host] = /^([^=\s]+)=([^=\s]+)$/.exec(value) ?? [];

@@ -28,7 +28,8 @@ async function runDoctor(context: CommandContext, name: string): Promise<number>
   const { deps, translate } = context;
   const preflight = await requestCore(context, "preflight:run", { clusterId: await resolveClusterId(context, name) });
   const counts = countByStatus(preflight);
-  // Checked even if no password was needed just now, because `watch` refuses to start with such a file.
+  // Validate the password file even if this run needed no password, because `evenkeel watch` refuses to start if the
+  // file is unusable.
   const passwords = await readPasswordFile(process.env);
   const problems = [...("problem" in passwords ? [passwords.problem] : []), ...preflight.problems];
   const code = counts.blocked + problems.length > 0 ? 1 : counts.wouldWork === 0 ? 3 : 0;
@@ -57,8 +58,8 @@ async function runDoctor(context: CommandContext, name: string): Promise<number>
 }
 
 /**
- * Prints the preflight summary after `add`. Writes only to standard error and never fails the command, because scripts
- * rely on the output and exit code of `add`.
+ * Prints which recoveries would work on a newly added cluster. Writes only to standard error and never fails, because
+ * scripts rely on the output and exit code of `evenkeel add`.
  */
 export async function printPreflightSummary(context: CommandContext, clusterId: string): Promise<void> {
   const { core, deps, translate } = context;

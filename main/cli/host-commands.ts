@@ -45,7 +45,8 @@ export const addCommand: CoreCommand = {
     const service = toServiceAccess(options);
     const found = await requestCore(context, "discovery:start", { discoveryId, login, service, addressHosts });
     printProblems(context, found);
-    // If a service was detected but could not be queried, report that problem as the reason.
+    // Fail if no cluster was found. If a service was detected but could not be queried, report that error instead of
+    // "nothing found".
     if (found.clusters.length === 0)
       return failCommand(context, found.problems[0] ?? createMessage("discover/nothing", { node: host }));
     const added: { clusterId: string; name: string; engine: string; members: string[] }[] = [];
@@ -154,7 +155,8 @@ export const importCommand: CoreCommand = {
         ),
       );
     else if (changeCount > 0) deps.out(translate(createMessage("cli/import-waits")));
-    // Print the format details last and to standard error, because scripts parse the lines above.
+    // Print the detected file format last and to standard error, because scripts parse the import diff on standard
+    // output.
     for (const line of describeImportFormat(preview, translate)) deps.err(line);
     const describe = ({ file, line, what }: ImportProblem): object => ({ file, line, ...toJsonMessage(context, what) });
     context.data({

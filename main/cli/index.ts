@@ -29,7 +29,8 @@ port?.on("message", ({ data }: { data: MessageToCore }) => {
   if (data.kind === "shell-answer") shell?.heard(data.id, data.answer);
 });
 
-// Electron reports only an exit code, so exit with 3 on a signal to distinguish it from success.
+// When running under Electron, exit with code 3 on an unhandled signal. Electron reports only the exit code, so the
+// signal would otherwise look like success.
 for (const signal of port === undefined ? [] : ["SIGINT", "SIGTERM", "SIGHUP"])
   process.on(signal, () => {
     if (process.listenerCount(signal) === 1) process.exit(3);

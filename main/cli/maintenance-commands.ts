@@ -8,8 +8,8 @@ import { pluginStatusNames } from "./status-commands";
 import { suggestCorrections } from "./suggest";
 
 /**
- * The monitoring-plugin exit code for each verdict. Code 1 means that action is needed before or right after stopping
- * the host.
+ * Maps each result of `may-stop` to a Nagios-style exit code. Code 1 means that action is needed before or right after
+ * stopping the host.
  */
 const verdictExitCodes: Readonly<Record<HostStopVerdict, number>> = {
   ok: 0,

@@ -1,6 +1,6 @@
 import { Writable } from "node:stream";
 
-/** What a command sends to Electron's main process, which writes the output on its behalf. */
+/** A message from the CLI process that asks Electron's main process to write or flush its standard output and error. */
 export type RelayRequest =
   | { readonly kind: "output"; readonly stream: "stdout" | "stderr"; readonly bytes: Uint8Array }
   | { readonly kind: "flush" };
@@ -18,7 +18,9 @@ export interface OutputStreams {
   readonly flush: () => Promise<boolean>;
 }
 
-/** Watches the two streams of this process for write errors. */
+/**
+ * Attaches write-error handlers to standard output and standard error, and returns the streams with a `flush` function.
+ */
 export function watchStreams(stdout: Writable, stderr: Writable): OutputStreams {
   let isOutputLost = false;
   // Ignore a closed pipe or terminal (such as `| head`), which must not abort a recovery. Any other write error, such

@@ -6,8 +6,8 @@ import { catalogues } from "../core/catalogue";
 import type { CommandDeps, CommandOutput } from "./context";
 
 /**
- * Creates a command's output functions. The caller must call `finish` with the exit code: with `--json`, it prints the
- * buffered text as JSON if the command printed no data.
+ * Creates the output functions for a CLI command. The caller must call `finish` at the end. With `--json`, `finish`
+ * prints the buffered text lines as JSON if the command produced no JSON result.
  */
 export function createOutput(
   deps: CommandDeps,

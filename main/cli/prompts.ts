@@ -6,8 +6,8 @@ import type { PromptInput, CommandOutput } from "./context";
 import { toOneLine } from "./output";
 
 /**
- * Creates a handler that responds to the core's prompts one at a time. A host key is accepted only if its fingerprint
- * was passed as an option. The operator is prompted for a secret if `mayAsk` is set and there is a terminal. Any other
+ * Creates the CLI's handler for host key and password prompts, which are handled one at a time. A host key is accepted
+ * only if it was passed with --accept-host-key. A secret is read from the terminal if `canPrompt` is set. Any other
  * prompt is declined with an explanation.
  */
 export function createPromptHandler(

@@ -1,4 +1,4 @@
-// Prometheus metrics of `evenkeel watch`, over HTTP or as a file for node_exporter's textfile collector.
+// How often `evenkeel watch` rewrites the Prometheus metrics file for node_exporter's textfile collector.
 import { once } from "node:events";
 import { rename, writeFile } from "node:fs/promises";
 import { createServer } from "node:http";

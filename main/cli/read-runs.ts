@@ -18,7 +18,8 @@ export async function readRuns(context: CommandContext, clusterId: string): Prom
   const nowMs = Date.now();
   const interruptedRuns = wasInUse || isJournalInUse(context.directory) ? [] : closeInterruptedRuns(stored, nowMs);
   const runs = stored.map((run) => interruptedRuns.find(({ runId }) => runId === run.runId) ?? run);
-  // Recompute the rollback blocker, because a read-only core reports its own lack of write access as the blocker.
+  // Recompute whether each run can be rolled back. A read-only CLI process would otherwise report its own lack of write
+  // access as the reason why not.
   return runs.map((run) => ({
     ...run,
     undoObstacle: findUndoBlocker(run, runs, nowMs),
@@ -42,8 +43,8 @@ export async function findRun(context: CommandContext, id: string): Promise<RunR
 }
 
 /**
- * Returns the reasons why no plan can be approved on this cluster now, each with the command to run next. The run being
- * rolled back (`undoes`) is ignored.
+ * Returns the reasons why no recovery can start on this cluster (read-only mode, or an earlier run that blocks it),
+ * with the CLI command to run next. The run being rolled back (`undoes`) is ignored.
  */
 export async function findClusterBlockers(
   context: CommandContext,

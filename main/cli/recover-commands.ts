@@ -26,9 +26,9 @@ export function findShortcutOffer(offers: readonly RecoveryOffer[], shortcut: Sh
 }
 
 /**
- * Returns the default target, or the reasons why no target is available. Engines list the best target first; if
- * `mayTakeBest` is set, it is chosen when all targets would replace the same leader. Throws UsageError if the operator
- * must choose.
+ * Picks the target of a recovery if the operator named none, or returns the reasons why no target is available. Among
+ * several targets, it picks the first (the best) only if `canChooseBest` is set and all would replace the same leader.
+ * Otherwise it throws UsageError.
  */
 export function chooseTarget(offer: RecoveryOffer, canChooseBest: boolean): string | readonly Message[] {
   if (offer.objections.length > 0) return offer.objections;

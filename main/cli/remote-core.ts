@@ -16,7 +16,10 @@ import {
 import type { Core, CoreListener } from "../core/ipc/port";
 import { isLockHeld } from "../store/lock";
 
-/** Connecting is retried because a process acquires the journal lock shortly before its socket is ready. */
+/**
+ * How many times to try connecting to a running Evenkeel process. Retries are needed because that process locks the
+ * journal shortly before its socket is ready.
+ */
 const connectAttempts = 20;
 const connectPauseMs = 150;
 const responseTimeoutMs = 15_000;
@@ -27,8 +30,8 @@ export function isJournalInUse(directory: string): boolean {
 }
 
 /**
- * Connects to the core of the process that holds the journal lock. Returns null if there is no such process or it has
- * no local socket, for example because it runs on another machine.
+ * Connects to the running Evenkeel process (the app or `watch`) that holds the journal lock. Returns null if there is
+ * none or it has no local socket, for example because it runs on another machine.
  */
 export async function connectToRunningCore(directory: string): Promise<Core | null> {
   for (let attempt = 0; attempt < connectAttempts && isJournalInUse(directory); attempt += 1) {

@@ -6,7 +6,7 @@ import { isRunUnresolved } from "../recovery/journal/run-state";
 import { joinSentences, type CommandOutput } from "./context";
 import { hasMessage, toJsonMessage } from "./output";
 
-/** Formats plans and runs as terminal text and as `--json` data. */
+/** A function that turns a message into text in the CLI's output language. */
 
 type MessageFormatter = CommandOutput["translate"];
 
@@ -112,7 +112,8 @@ export function formatRunHeadline(translate: MessageFormatter, run: RunRecord): 
 }
 
 /**
- * Lists the operator's possible next commands, and the manual repair commands for a run that stopped between two steps.
+ * Returns the hints printed after a recovery run: the `evenkeel runs` commands that apply next, and any shell commands
+ * needed to restore a stopped or fenced server manually.
  */
 export function formatNextSteps(translate: MessageFormatter, run: RunRecord): readonly string[] {
   const id = shortenId(run.runId);

@@ -64,8 +64,8 @@ function defineFollowUpCommand(name: string, request: "recovery:plan-undo" | "re
       checkApprovalOptions(options);
       await requireJournal(context);
       const { runId, clusterId, clusterName } = await findRun(context, id);
-      // Poll the cluster first, because the runner refuses to plan on readings taken before this process was last
-      // suspended.
+      // Poll the cluster before planning, because planning is refused if the latest readings predate this computer's
+      // last sleep.
       await requestCore(context, "cluster:refresh", { clusterId });
       return approvePlan(context, clusterName, await context.core.handle(request, { runId }), options);
     },

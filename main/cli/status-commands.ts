@@ -51,7 +51,8 @@ async function pollClusters(context: CommandContext, name: string | undefined): 
 }
 
 /**
- * Describes a finding, followed by its remedy or, if it is unconfirmed, by the reason why it could not be confirmed.
+ * Returns a finding's text followed by its remedy. For an unconfirmed finding, the reason why it is unconfirmed
+ * replaces the remedy.
  */
 function describeFinding({ translate }: CommandContext, finding: Finding): string {
   return joinSentences(
@@ -70,8 +71,8 @@ function summariseAssessment(context: CommandContext, { name, findings, members,
 }
 
 /**
- * Lists open runs. They are shown with the findings because an interrupted run may have stopped or fenced a server,
- * which a finding's remedy does not account for.
+ * Returns one status line per recovery run that is in progress or needs attention. The operator must see these before
+ * following a finding's remedy, because an interrupted run may have stopped or fenced a server.
  */
 function formatOpenRuns({ translate }: CommandContext, { openRuns }: PolledCluster): readonly string[] {
   return openRuns.map((run) => {

@@ -26,9 +26,9 @@ export function trapSignals(interrupted: () => void): () => void {
 }
 
 /**
- * Opens standard error. Under Electron, a terminal on standard error is not inherited (libuv reopens TTY streams
- * close-on-exec), so the command's utility process gets /dev/null. In that case the main process sets EVENKEEL_STDERR,
- * and the terminal is opened directly.
+ * Returns the stream for standard error. Under Electron, the CLI process gets /dev/null instead of the terminal,
+ * because libuv reopens TTY streams close-on-exec. Electron's main process then sets EVENKEEL_STDERR, and this function
+ * opens the terminal directly.
  */
 export function openErrorOutput(): NodeJS.WriteStream {
   const handle = process.env.EVENKEEL_STDERR === "terminal" && !isatty(2) ? openTerminal("w") : null;
@@ -53,7 +53,8 @@ export function openInput(hasStandardInput: boolean, errors: Writable): PromptIn
     read: (prompt, { isSecret, signal }) => {
       const input = open();
       if (input === null || input.readableEnded || signal.aborted) return Promise.resolve(null);
-      // Use raw mode only for secrets. readline then echoes the input to a stream that discards it.
+      // When reading a secret, readline runs in terminal mode and echoes to this stream, which discards the typed
+      // characters.
       const discard = new Writable({ write: (_chunk, _encoding, done) => done() });
       const lines = createInterface({ input, output: discard, terminal: isSecret, signal });
       errors.write(prompt);

@@ -8,8 +8,8 @@ import { failCommand } from "./context";
 import type { StandaloneCommand } from "./definition";
 
 /**
- * Verifies a log's hash chain. The chain alone cannot reveal truncation, so `--head` accepts a digest saved elsewhere,
- * such as in a report.
+ * The `verify-audit` command, which verifies a log file's hash chain. A truncated log still has a valid chain, so
+ * `--head` also checks that the log contains a digest saved earlier.
  */
 export const verifyAuditCommand: StandaloneCommand = {
   name: "verify-audit",

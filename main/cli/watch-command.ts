@@ -24,8 +24,8 @@ import {
 } from "./run-text";
 
 /**
- * How often to reread the inventory while it is empty. Once there is a cluster, regular polling detects clusters added
- * by other processes.
+ * How often `evenkeel watch` checks for newly added clusters while it has none. Once it has a cluster, regular polling
+ * detects new ones.
  */
 const inventoryIntervalMs = 2_000;
 
@@ -81,8 +81,8 @@ function printNotices(context: CommandContext, notices: readonly CorruptFile[]):
 }
 
 /**
- * Prints an unfinished run with its steps, because a completed step may have fenced a server and a skipped step may
- * have left a replica behind.
+ * Prints an unfinished recovery run and the state of each step. The operator needs the steps to see whether a server is
+ * still fenced or a replica was not repointed.
  */
 function printUnfinishedRun(context: CommandContext, run: RunRecord): void {
   const { deps, translate } = context;

@@ -39,7 +39,7 @@ function mergeCatalogues(language: Language, own: readonly Catalogue[]): Catalog
 /** All core messages, in both languages. Each message is defined in the folder of the code that uses it. */
 export const catalogues: Readonly<Record<Language, Catalogue>> = {
   en: mergeCatalogues("en", [
-    // No code raises these any more, but journals of released versions store them.
+    // Retired messages are no longer produced, but are needed to display journals written by earlier releases.
     retiredEn,
     alertsEn,
     sshEn,

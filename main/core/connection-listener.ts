@@ -27,7 +27,8 @@ export function createConnectionListener({
       pollHostClustersSoon(fleet(), monitor, node);
     }
     if (state === "ready" && lost.delete(node))
-      // If this fails, the run stays in doubt and the user can resolve it manually.
+      // Try to resolve the runs that the disconnect left in doubt. If that fails, the user can still resolve them
+      // manually.
       for (const clusterId of listClusterIdsOnHost(fleet(), node)) runner.hostIsBack(clusterId).catch(console.error);
   };
 }

@@ -58,7 +58,10 @@ export interface Connections extends Pick<
 /** How long a password or host key prompt waits for the user's response. */
 const promptTimeoutMs = 60_000;
 
-/** `onServiceDisconnect` is called with the host on which a service closed a connection that was being kept open. */
+/**
+ * Creates the SSH and database connection pools and their credential stores. `onServiceDisconnect` is called with the
+ * host name when a database closes a persistent connection.
+ */
 export function createConnections(context: CoreContext, onServiceDisconnect: (node: string) => void): Connections {
   const { core, clock, care, operator, announce, getDataPath, inventory, hosts } = context;
   const questions = createPromptQueue({
@@ -100,8 +103,7 @@ export function createConnections(context: CoreContext, onServiceDisconnect: (no
     newNonce: randomUUID,
     prompter: savedSecretPrompter,
     hostKeys: hostKeyCheck,
-    // The login passed here already includes its imported settings. The system ssh client is started with the same
-    // login.
+    // Resolve the login against ssh_config only. Settings from imported hosts have already been applied by the caller.
     resolve: async (login) => detectSecurityKeyNeed(resolveLogin(await config(), login)),
     hasTicket: () => hasKerberosTicket(process.env),
     systemSsh: createSystemSsh({
@@ -111,7 +113,8 @@ export function createConnections(context: CoreContext, onServiceDisconnect: (no
       platform: process.platform,
     }),
   });
-  // Until a cluster is saved, the ID of the discovery that reached its hosts groups its servers.
+  // Maps each host name to the ID of the discovery that found it, so that the servers of a cluster that is not saved
+  // yet can share a password.
   const walks = new Map<string, string>();
   const passwords = createPasswordCache(
     savedSecretPrompter,

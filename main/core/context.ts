@@ -13,7 +13,10 @@ import type { Clock } from "../clock";
 
 export type Announce = <N extends EventName>(name: N, payload: EventPayload<N>) => void;
 
-/** What every part of the core shares: its options, the clock, the stores and the way to publish an event. */
+/**
+ * The state shared by all core modules: startup options, the clock, the data stores and the function that publishes
+ * events.
+ */
 export type CoreContext = ReturnType<typeof openStores> &
   ReturnType<typeof openDataDirectory> & {
     readonly core: CoreDeps;
@@ -23,7 +26,7 @@ export type CoreContext = ReturnType<typeof openStores> &
     readonly announce: Announce;
     readonly getDataPath: (file: string) => string;
     readonly findDataBlocker: () => ReturnType<typeof findDataBlocker>;
-    /** Returns null if the cluster is not in the inventory. */
+    /** Looks up a saved cluster by ID. Returns null if there is none. */
     readonly findCluster: (clusterId: string) => Cluster | null;
     readonly leaders: LeaderMemory;
     readonly getEngineForCluster: (cluster: Cluster) => AnyEngine;

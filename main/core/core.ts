@@ -76,8 +76,8 @@ export function createCore(deps: CoreDeps): Core & { readonly resumed: Promise<v
   const core: Core = {
     power: (state) => {
       if (state === "suspended") return trust.suspended();
-      // After a suspend, a connection can look open but be dead, and a probe that used it would wait for its full
-      // timeout.
+      // Check every SSH connection after the computer wakes up. A connection can look open but be dead, which would
+      // make probes wait for their full timeout.
       revalidation = access.revalidate().finally(() => (revalidation = undefined));
       trust.resumed();
     },
@@ -85,7 +85,7 @@ export function createCore(deps: CoreDeps): Core & { readonly resumed: Promise<v
       const requestedAt = clock.nowMs();
       const reply = await dispatchRequest(handlers, name, argument);
       if (name === "fleet:read") start.told();
-      // Never log the argument, because it may contain a password.
+      // Log the request's name, duration and outcome, but never its argument, which may contain a password.
       debugLog.note("request", {
         name,
         tookMs: clock.nowMs() - requestedAt,

@@ -2,7 +2,10 @@ import type { ClusterSummary } from "../../contract/model/assessment";
 import type { Cluster, Member } from "../../contract/model/inventory";
 import { isLoopback } from "../engine/shared/loopback";
 
-/** Each service that a member relies on, with its configured address list or an empty string. */
+/**
+ * Maps each service that a member depends on, such as ZooKeeper or etcd, to its configured addresses. The value is an
+ * empty string if the addresses are unknown.
+ */
 function listMemberDependencies(engine: string, { settings }: Member): Readonly<Record<string, string>> {
   const read = (name: string): string => String(settings[name] ?? "");
   switch (engine) {
@@ -20,7 +23,10 @@ function listMemberDependencies(engine: string, { settings }: Member): Readonly<
   }
 }
 
-/** Parses `z1:2181,[::1]:2181/kafka` or a bare host. A loopback address means the member's own host. */
+/**
+ * Extracts the host names from an address list such as `z1:2181,[::1]:2181/kafka`. A loopback address is replaced by
+ * the name of the member's own host.
+ */
 function parseHosts(addresses: string, node: string): readonly string[] {
   return (addresses.split("/")[0] ?? "")
     .split(",")
@@ -41,7 +47,10 @@ export function listDependencies({ engine, members }: Cluster): NonNullable<Clus
   return [...hostsByEngine].map(([service, hosts]) => ({ engine: service, hosts: [...hosts] }));
 }
 
-/** Lists the other names under which a configuration may know a cluster's hosts. A tunnel's loopback address is not one. */
+/**
+ * Lists the alternative host names and IP addresses of a cluster's hosts. Loopback addresses, such as those of SSH
+ * tunnels, are excluded.
+ */
 export function listHostAliases({ nodes }: Cluster): string[] {
   return nodes.flatMap(({ node, login, addresses = [] }) =>
     [login.host, ...addresses].filter((name) => name !== node && !isLoopback(name)),

@@ -13,7 +13,10 @@ import type { Runner } from "../recovery/runner";
 import type { SshAccess } from "../ssh/access";
 import type { JsonDocument } from "../store/durable-file";
 
-/** The one owner of the fleet: it decides which clusters are polled, and builds the row that describes each. */
+/**
+ * Manages the set of monitored clusters. It starts and stops polling, and builds the summary row that the UI shows for
+ * each cluster.
+ */
 export interface Fleet {
   /** Registers a cluster's hosts and starts polling the cluster. */
   readonly startPolling: (cluster: Cluster) => void;
@@ -27,16 +30,16 @@ export interface Fleet {
    */
   readonly syncLogins: () => void;
   /**
-   * Applies the changes that another process, such as the CLI, made to the inventory. A cluster with a recovery in
-   * progress is left as it is.
+   * Applies inventory changes made by another process, such as the CLI. Changes to a cluster with a recovery in
+   * progress are deferred.
    */
   readonly syncInventory: () => void;
-  /** Builds the rows from the inventory and the latest assessments. It changes nothing and publishes nothing. */
+  /** Returns a summary row for each saved cluster, based on its latest assessment. Has no side effects. */
   readonly listRows: () => ClusterSummary[];
   readonly listHosts: () => Pick<ClusterSummary, "clusterId" | "nodes">[];
-  /** Sends every row to the UI. */
+  /** Sends the summary rows of all clusters to the UI. */
   readonly publish: () => void;
-  /** Sends the row of a cluster that has been polled to the UI. */
+  /** Sends one cluster's summary row to the UI after a poll. */
   readonly publishCluster: (clusterId: string) => void;
 }
 
@@ -49,7 +52,7 @@ interface FleetDeps {
   readonly monitor: Pick<Monitor, "add" | "remove" | "latest">;
   readonly runner: Pick<Runner, "isUnderWay" | "openRun">;
   readonly announce: <N extends EventName>(name: N, payload: EventPayload<N>) => void;
-  /** Receives all rows as the UI now shows them. */
+  /** Called with the summary rows of all clusters whenever an update is sent to the UI. */
   readonly onPublished: (rows: readonly ClusterSummary[]) => void;
 }
 
@@ -96,7 +99,7 @@ export function createFleet(deps: FleetDeps): Fleet {
     const mutes = deps.mutes.read();
     return deps.inventory.read().map((cluster) => buildRow(cluster, mutes));
   };
-  /** The inventory that polling currently matches, or null while a change to it has not been applied yet. */
+  /** The list of clusters that is being polled, or null while an inventory change is waiting to be applied. */
   let appliedInventory: readonly Cluster[] | null = null;
   /** The inventory that was last sent to the UI. */
   let emittedInventory: readonly Cluster[] | null = null;

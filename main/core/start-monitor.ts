@@ -7,7 +7,10 @@ import type { CoreContext } from "./context";
 import type { Connections } from "./connections";
 import type { Monitor, MonitorDeps } from "../monitor/monitor";
 
-/** Starts the monitor. Each assessment is written to the history stores before `announce` receives it. */
+/**
+ * Starts the monitor that polls the clusters. Each health assessment is saved to the history stores and then passed to
+ * the `announce` callback.
+ */
 export function startMonitor(
   context: CoreContext,
   { access, wire }: Connections,

@@ -1,4 +1,7 @@
-/** With fewer hosts than this, the SSH logins finish too quickly to slow down the window. */
+/**
+ * The number of hosts from which polling is delayed at startup. With fewer hosts, the SSH logins do not noticeably slow
+ * down the window.
+ */
 const minHostsForDelay = 100;
 const paintMs = 500;
 /** Monitoring starts after this long even if the window never loads. */

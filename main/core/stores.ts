@@ -17,13 +17,16 @@ import type { Clock } from "../clock";
 import type { DocumentOptions } from "../store/durable-file";
 import type { HandlerDeps } from "./handlers/handler-deps";
 
-/** Enough for about 3,000 metric series at full retention. With more series, retention is shorter. */
+/**
+ * The size limit of the metric history database. It holds about 3,000 series at full retention; more series shorten the
+ * retention.
+ */
 const metricHistoryMaxBytes = 512 * 2 ** 20;
-/** Enough for about a million resolved findings. */
+/** The size limit of the event history database, enough for about a million resolved findings. */
 const eventHistoryMaxBytes = 256 * 2 ** 20;
 /**
- * Enough for eight days of assessments and state changes for about 50 clusters. With more clusters, retention is
- * shorter.
+ * The size limit of the assessment history database. It holds eight days of data for about 50 clusters; more clusters
+ * shorten the retention.
  */
 const assessmentHistoryMaxBytes = 512 * 2 ** 20;
 
@@ -70,11 +73,12 @@ export function openDataDirectory(
 }
 
 /**
- * Returns the reason that recoveries are blocked, if any. `newer` (data written by a newer version) blocks all
- * recoveries. `fallback` (a corrupt file that the user has not acknowledged) blocks the automatic ones.
+ * Checks whether the state of the data directory blocks recoveries. "newer" means that a newer Evenkeel version wrote
+ * the data, which blocks all recoveries. "fallback" means that a corrupt file has not been acknowledged, which blocks
+ * automatic recoveries.
  */
 export function findDataBlocker(directory: string, stores: Stores, damage: CorruptionLog): "newer" | "fallback" | null {
-  // Read each document, because that is the only way to detect that its file has changed.
+  // Read each settings file, because corruption or a newer format is detected only when a file is read.
   for (const document of [stores.inventory, stores.preferences, stores.hosts, stores.maintenance]) document.read();
   const newer = checkFileFormat(directory, formatMarkerFileName);
   if (newer !== null) damage.noteNewer(newer);
@@ -87,14 +91,14 @@ export function findDataBlocker(directory: string, stores: Stores, damage: Corru
 export function openStores(at: (file: string) => string, clock: Clock, care: CorruptionHandling): Stores {
   const inventory = openDocument<Cluster[]>(at("inventory.json"), z.array(clusterSchema), [], {
     ...care,
-    // When restoring from a backup, disable automatic recovery, because the lost change may have disabled it for any
-    // cluster.
+    // If the inventory is restored from its backup, turn off automatic recovery for every cluster. The user may have
+    // turned it off after the backup was made.
     standIn: (clusters) => clusters.map(({ automatic: _withdrawn, ...cluster }) => cluster),
   });
   const preferences = openDocument(at("preferences.json"), preferencesSchema, defaultPreferences, {
     ...care,
-    // When restoring from a backup, turn on read-only mode and disable automatic recovery, because the lost change may
-    // have done either.
+    // If the preferences are restored from their backup, turn on read-only mode and turn off automatic recovery. The
+    // user may have done either after the backup was made.
     standIn: (one) => ({ ...one, readOnly: true, automaticOff: true }),
   });
   const debugLog = createDebugLog({

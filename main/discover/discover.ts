@@ -18,14 +18,17 @@ import {
 
 export type { DiscoveryDeps };
 
-/** Following more hosts than this more likely indicates a loop of host names than a real cluster. */
+/**
+ * Discovery stops after this many hosts, because a larger number more likely indicates a loop of host names than a real
+ * cluster.
+ */
 const maxReportedHosts = 200;
 
-/** A reported address at which SSH failed. */
+/** An address that a cluster member reported but that could not be reached over SSH. */
 interface UnreachableAddress {
   readonly address: string;
   readonly peer: ReportedPeer;
-  /** The reported names, and what they resolve to on the host that reported them. */
+  /** The host names that the member reported, plus the addresses that they resolve to on that member's host. */
   readonly names: readonly string[];
   readonly reason: Message;
 }
@@ -33,8 +36,8 @@ interface UnreachableAddress {
 export type DiscoveryOutcome = Omit<Discovery, "notes" | "survey">;
 
 /**
- * Finds the clusters on one host and follows the hosts that their members report. `others` are also searched, with
- * their own logins.
+ * Discovers the clusters on the seed host, then connects to every other host that their members report. The hosts in
+ * `others` are also searched, using their own logins.
  */
 export async function discoverClusters(
   deps: DiscoveryDeps,
@@ -70,7 +73,7 @@ export async function discoverClusters(
       .filter(({ names }) => names.length > 0 && findSearchedHost(walk, names) === undefined)
       .map((peer) => ({ ...chooseDiscoveryTarget(deps, seed, peer.names), peer }))
       .filter(({ node }) => !walk.nodes.has(node.node) && walk.tried.get(node.node) !== false);
-    // Several engines and members may report the same host.
+    // Remove duplicates, because several engines and members may report the same host.
     round = [...new Map(targets.map((target) => [target.node.node, target])).values()];
   }
   const open = listUnresolved();
@@ -116,7 +119,8 @@ async function visitHost(
   const result = await connectToHost(deps, walk, target);
   if (!("code" in result)) return searchHost(deps, walk, result);
   deps.progress(result);
-  // A host from the operator's own list is known to be the right one, so its address needs no matching.
+  // For a host that the operator specified or listed, report the login failure directly instead of searching other
+  // hosts for its address.
   if (peer === undefined || deps.findSshAlias(node) !== null) {
     walk.problems.push(result);
     return [];

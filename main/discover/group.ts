@@ -35,8 +35,8 @@ function groupDiscoveredMembers(walk: DiscoveryWalk): readonly (readonly Discove
 }
 
 /**
- * A cluster name is ambiguous if a running cluster with that name does not list this member, or if two groups with that
- * name are configured with different addresses.
+ * Returns true if a member's configured cluster name cannot be used to group it. That is the case if a running cluster
+ * has the same name but does not list the member, or if unrelated groups share the name.
  */
 function isNameAmbiguous(
   { engine, clusterName, configured }: DiscoveredMember,
@@ -82,7 +82,8 @@ function buildDiscoveredCluster(
   const nodes = new Map<string, Node>();
   const members: DiscoveredCluster["members"][number][] = [];
   for (const { member, part } of discoveredMembers) {
-    // A host may have been reached at two addresses. Containers on one host share port and directory, and differ in their control.
+    // Skip a member that was found twice because its host has two addresses. `control` is also compared, because
+    // separate containers on one host can have the same port and data directory.
     const isTwin = members.some(
       (other) =>
         isSameHost(walk, other.node, member.node) &&

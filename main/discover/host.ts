@@ -3,7 +3,7 @@ import type { NodeAccess } from "../ssh/access";
 
 /** Identifies a host independently of the address at which it was reached. */
 export interface HostIdentity {
-  /** Equal for two logins that see the same processes; null if the host does not provide it. */
+  /** An ID that is the same for all logins to one host or container; null if it could not be read. */
   readonly identity: string | null;
   readonly addresses: readonly string[];
   /** The host's own name; empty if it reports none. */
@@ -11,8 +11,8 @@ export interface HostIdentity {
 }
 
 /**
- * The identity combines the boot ID, which differs between cloned disks, and the PID namespace, which differs between
- * containers.
+ * Prints a host's identity, name and addresses. The identity combines the boot ID, which distinguishes cloned machines,
+ * and the PID namespace, which distinguishes containers.
  */
 const hostScript = `boot=; read -r boot </proc/sys/kernel/random/boot_id; room=$(readlink /proc/self/ns/pid)
 [ -z "$boot" ] || [ -z "$room" ] || echo "host $boot $room"

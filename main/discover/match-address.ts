@@ -11,7 +11,8 @@ import {
 type NamedHost = Pick<KnownHost, "alias" | "hostName">;
 
 /**
- * Limits the hosts to try, because an ssh_config may list a whole company's hosts and each login can raise a prompt.
+ * The maximum number of known hosts to log in to when searching for an address. An ssh_config may list a whole
+ * company's hosts, and each login can prompt the user.
  */
 const maxCandidates = 12;
 const maxConcurrentLogins = 3;
@@ -41,8 +42,8 @@ export function hasAddress({ host }: ConnectedHost, addresses: readonly string[]
 }
 
 /**
- * Logs in to similar known hosts until every address list in `wanted` is matched, and returns the matching hosts. Only
- * their addresses are read. `checked` contains the hosts from earlier calls.
+ * Finds the hosts that own the addresses in `wanted`, by logging in to similarly named known hosts and reading their
+ * addresses. `checked` caches the hosts that earlier calls logged in to.
  */
 export async function matchKnownHosts(
   deps: DiscoveryDeps,

@@ -56,8 +56,8 @@ export function mergeDiscovery(saved: Cluster, discovered: readonly DiscoveredCl
 }
 
 /**
- * Maps each saved member to the discovered member that is the same server. Names are unreliable, because they depend on
- * which servers were running.
+ * Maps each saved member to the newly discovered member that is the same server, based on host, port and settings.
+ * Generated names are unreliable, because they depend on which servers were running.
  */
 function pairMembers(saved: readonly Member[], discovered: readonly Member[]): ReadonlyMap<Member, Member> {
   const candidates = saved
@@ -80,7 +80,8 @@ function scoreMatch(before: Member, found: Member): number {
   const isSame = (name: string): boolean =>
     (found.settings[name] ?? "") !== "" &&
     (found.settings[name] === before.settings[name] || found.settings[name] === before.found?.[name]);
-  // Several servers may share a data directory, so a changed port also needs the same unit or command.
+  // Servers match if their port is the same. If the port changed, both the data directory and the start method must
+  // match, because several servers may share a directory.
   const isSameServer =
     isSame("port") ||
     (isSame("dataDirectory") && isSame("control")) ||

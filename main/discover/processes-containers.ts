@@ -54,7 +54,10 @@ function findManager({ cgroups, all }: ListedProcess, inspection?: ContainerInsp
   return /-bundle-(docker|podman)-\d+$/.test(inspection?.name ?? "") ? "Pacemaker" : null;
 }
 
-/** Returns a message about missing privileges if sudo refuses, or null if no runtime knows the container. */
+/**
+ * Inspects the container that a process runs in. Returns a message about missing privileges if sudo is denied, or null
+ * if Docker or Podman does not know the container.
+ */
 async function inspectProcessContainer(
   access: NodeAccess,
   process: ListedProcess,
@@ -67,7 +70,7 @@ async function inspectProcessContainer(
   if (groups.includes("kubepods") && !groups.includes("docker")) return null;
   const name = conmon !== undefined || groups.includes("libpod") ? "podman" : "docker";
   const owner = await findOwner(access, ancestors.find(({ name }) => /^(conmon|containerd-shim)/.test(name))?.pid);
-  // A member of the group `docker` needs no sudo.
+  // For Docker, try the login user before root, because members of the `docker` group need no sudo.
   const candidates: readonly Runtime[] =
     owner === null
       ? [...(name === "docker" && !isRootLogin(access) ? [""] : []), "root"].map((runAs) => ({ runtime: name, runAs }))
@@ -109,8 +112,8 @@ async function findOwner(
 }
 
 /**
- * Prints those of the client PIDs `$2…` that run or start the container `$1`. Their arguments are not printed, because
- * they may contain secrets.
+ * Prints the PIDs, among the Docker or Podman client processes `$2…`, that run or start the container `$1`. Their
+ * arguments are not printed, because they may contain secrets.
  */
 const clientScript = `name=$1; shift
 for pid; do words=$(tr '\\0' '\\n' <"/proc/$pid/cmdline") || continue
@@ -140,7 +143,8 @@ async function findUnit(
 }
 
 function listMountMarks({ all }: ListedProcess): readonly string[] {
-  // The runtime mounts these files from a directory that is named after the container or its pod.
+  // Matches mounts that change when a container is recreated, such as /etc/hosts, whose source path contains the
+  // container or pod ID.
   const isPerContainer = /[0-9a-f]{64}|\/pods\/[\w-]+\/| \/etc\/(hosts|hostname|resolv\.conf)$| \/run\//;
   return all("mount").flatMap((line) => (line.startsWith("rw ") && !isPerContainer.test(line) ? [line.slice(3)] : []));
 }
@@ -182,8 +186,7 @@ function describeContainer(
       canUpdatePolicy: false,
       isRemovedOnStop: false,
       composeProject: "",
-      // Without a runtime to query, a mount is included if the host has the same file at the mount's root or at the
-      // same path.
+      // The container runtime could not be queried, so use the mounts whose source path could be located on the host.
       mounts: process.all("volume").map((line) => {
         const [mode, source = "", destination = ""] = line.split(" ");
         return { source, destination, isWritable: mode === "rw" };

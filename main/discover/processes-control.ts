@@ -27,9 +27,7 @@ function listUnits({ cgroups, account }: ListedProcess): readonly SystemdUnit[] 
   return tracked.flatMap((line) => findCgroupUnit(line, account) ?? []);
 }
 
-/**
- * Returns the systemd unit that may belong to the process. `isOwnUnit` decides that from the unit's other processes.
- */
+/** Returns the systemd unit in the process's cgroup. The unit may also run other programs; `isOwnUnit` checks that. */
 export function findUnit(process: ListedProcess): SystemdUnit | null {
   return process.isInContainer ? null : (listUnits(process).find(({ unit }) => !isGeneralPurposeUnit(unit)) ?? null);
 }
@@ -65,7 +63,10 @@ export function describeProcess(
   };
 }
 
-/** A pipe, a socket or a deleted file cannot be read later. */
+/**
+ * Returns the file that receives a process's standard output, or an empty string if the output goes to a pipe, socket,
+ * device or deleted file.
+ */
 function findOutputFile(process: ListedProcess): string {
   const output = process.one("output");
   return output.startsWith("/") && !output.startsWith("/dev/") && !output.endsWith(" (deleted)") ? output : "";
@@ -92,7 +93,8 @@ function findHostControl(process: ListedProcess, listing: ProcessListing, servic
     const group = supervised("GROUP");
     return { kind: "supervisor", program: group === null || group === program ? program : `${group}:${program}` };
   }
-  // If the program name is unknown, it stays empty. Never fall back to supervisord's own unit.
+  // Treat a child of supervisord as a supervisor program even if its name is unknown. Using supervisord's systemd unit
+  // would stop all of its programs.
   if (process.one("keeper") === "supervisord") return { kind: "supervisor", program: process.one("supervised") };
   if (process.one("keeper") === "runsv") return { kind: "runit", directory: process.one("directory") };
   const unit = findUnit(process);
@@ -101,7 +103,7 @@ function findHostControl(process: ListedProcess, listing: ProcessListing, servic
     : describeLaunch(process, listing);
 }
 
-/** A unit belongs to a process if stopping the unit stops no other program. */
+/** Returns true if the systemd unit runs only this server, so that stopping the unit would stop no other program. */
 function isOwnUnit(
   unit: SystemdUnit,
   { pid }: ListedProcess,
@@ -164,7 +166,8 @@ function findManager(
     own.some((unit) => hasPacemakerDropIn(units.get(getUnitKey(unit))?.get("DropInPaths") ?? "")) ||
     listAncestors(table, process.pid).some(({ name }) => name.startsWith("pacemaker"));
   if (isResource) return "Pacemaker";
-  // Ambari starts daemons through `su`, which moves them out of its unit; its stacks have fixed directories.
+  // Detect Ambari by its fixed installation directories, because it starts daemons through `su`, which moves them out
+  // of its systemd unit.
   const isFromStack = process.argv.some((word) => /\/usr\/(hdp|hdf|odp|bigtop|iop)\//.test(word));
   return isFromStack && process.one("agent") === "ambari" ? "Ambari" : null;
 }

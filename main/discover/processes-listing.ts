@@ -1,12 +1,12 @@
 import { redact } from "../../contract/logic/redact";
 import { parseProcessTable, processTableScript, type ProcessRow } from "../engine/shared/control/process-table";
 
-/** Variables that describe a login session or a service manager, not the server. */
+/** Environment variables to ignore, because they describe a login session or a service manager and not the server. */
 const sessionNames =
   "_|PWD|OLDPWD|SHLVL|TERM|MAIL|LS_COLORS|PS1|STY|WINDOW|TMUX*|DISPLAY|MOTD_SHOWN|SSH_*|SUDO_*|XDG_*|DBUS_*|LESS*|HIST*|SYSTEMD_*|INVOCATION_ID|JOURNAL_STREAM|NOTIFY_SOCKET";
 /**
- * Only variables that servers are known to read are returned with their values. For all others, only the name is
- * listed.
+ * Environment variables that servers are known to read. The listing script prints values only for these; for all
+ * others, it prints only the name.
  */
 const serverNames =
   "PATH|HOME|USER|LOGNAME|SHELL|LANG|LANGUAGE|LC_*|TZ|TMPDIR|LD_*|MALLOC_*|GOMAXPROCS|GOGC|GOMEMLIMIT|PYTHON*|VIRTUAL_ENV|KRB5*|CLASSPATH|JAVA_*|JDK_*|JRE_*|JVM*|JMX*|SERVER_JVMFLAGS|LOG_DIR|MAX_HEAP_SIZE|HEAP_NEWSIZE|LOCAL_JMX|HADOOP_*|HDFS_*|YARN_*|KAFKA_*|CASSANDRA_*|ZOO*|ZK_*|ETCD_*|PATRONI_*|PG*|POSTGRES_USER";
@@ -14,10 +14,10 @@ const secretNames = "*PASSWORD|*PASSWD|*PASSPHRASE|*_PASS|*_PW|*SECRET*|*TOKEN|*
 const secretValues = "*[Pp]assword=*|*PASSWORD=*|*[Pp]asswd=*|*[Ss]ecret=*|*[Tt]oken=*";
 
 /**
- * Describes only the processes with the given names, because each one costs several commands and a host may have
- * thousands. Newlines inside arguments become spaces, so that each line is one argument. supervisord is asked for the
- * program name because Redis and PostgreSQL overwrite their environment with a process title, and another account's
- * environment cannot be read.
+ * A shell script that prints the details of the processes whose names match its arguments. Other processes are skipped,
+ * because each costs several commands. Each process argument is printed on one line. The supervisor program name comes
+ * from `supervisorctl`, because the process environment may be unreadable or overwritten by a process title (Redis,
+ * PostgreSQL).
  */
 export const listProcessesScript = `
 ${processTableScript}
@@ -82,7 +82,7 @@ export interface ListedProcess {
   readonly isInContainer: boolean;
   /** Empty if neither the process's cgroup nor its mounts contain a container ID. */
   readonly containerId: string;
-  /** Returns the rest of each line that starts with `word`. */
+  /** Returns the values of all lines in this process's listing that start with the keyword `word`. */
   all(word: string): readonly string[];
   one(word: string): string;
   readonly lines: readonly string[];
@@ -97,6 +97,8 @@ export interface ProcessListing {
 }
 
 /**
+ * Parses the output of the process listing script. Processes that exited while being read have no arguments and are
+ * omitted.
  * ```
  * process 214 1 redis-server
  * keeper systemd
@@ -107,7 +109,6 @@ export interface ProcessListing {
  * variable LANG=C.UTF-8
  * arg /usr/bin/redis-server 0.0.0.0:6379 [cluster]
  * ```
- * A process that exited while it was read has no arguments and is left out.
  */
 export function parseProcessListing(text: string): ProcessListing {
   const blocks = text.split(/^(?=process \d+ \d+ )/m);
@@ -132,8 +133,8 @@ function parseProcess(lines: readonly string[], ownCgroups: string): ListedProce
   const isSecret = ({ line }: { readonly line: string }): boolean => redact(line) !== line;
   const required = [...all("required"), ...variables.filter(isSecret).map(({ name }) => name)];
   const pids = one("NSpid:").trim().split(/\s+/);
-  // The host may itself be a container, in which case every process has its ID. conmon runs outside the container that
-  // it monitors.
+  // Extract the container ID from the process's cgroup. Ignore the host's own ID, in case the host is itself a
+  // container, and conmon's, because conmon runs outside its container.
   const [byCgroup] = (
     all("cgroup")
       .join("\n")

@@ -2,8 +2,8 @@ import { createMessage, type Message } from "../../contract/i18n/message";
 import type { NodeAccess } from "../ssh/access";
 
 /**
- * Lists only program names, because arguments may contain secrets. Kernel threads have no command line. TCP state 0A is
- * LISTEN.
+ * A shell script that lists a host's running programs and listening TCP ports (state 0A). It omits kernel threads, and
+ * omits arguments because they may contain secrets.
  */
 const surveyScript = `echo "account $(id -un)"
 for p in /proc/[0-9]*; do

@@ -12,8 +12,8 @@ export interface DiscoveryDeps {
   /** Returns the ssh_config alias for an alias or HostName; null if ssh_config does not list the host. */
   readonly findSshAlias: (name: string) => string | null;
   /**
-   * Hosts from ssh_config, imports and saved clusters. They are searched for reported addresses that have no SSH
-   * server.
+   * Hosts from ssh_config, imports and saved clusters. If SSH to a member's reported address fails, discovery checks
+   * whether one of these hosts owns that address.
    */
   readonly knownHosts?: readonly Pick<KnownHost, "alias" | "hostName">[];
   readonly addressHosts?: AddressHosts;
@@ -83,7 +83,9 @@ export async function connectToHost(
   }
 }
 
-/** Lets every engine search one host, and returns the hosts that its members report. */
+/**
+ * Runs every engine's discovery on one host, and returns the other hosts that the discovered members report as peers.
+ */
 export async function searchHost(
   deps: DiscoveryDeps,
   walk: DiscoveryWalk,
@@ -118,8 +120,8 @@ export async function searchHost(
 }
 
 /**
- * Chooses the login for another host of the cluster. If the host has its own entry, that entry supplies the route, and
- * a user name typed for the seed host is tried first. Any other host inherits the seed host's login settings.
+ * Chooses the SSH login for a newly reported host. A host listed in ssh_config uses that entry, although a user name
+ * typed for the first host is tried first. Any other host reuses the first host's login settings.
  */
 export function chooseDiscoveryTarget(deps: DiscoveryDeps, seed: Login, names: readonly string[]): DiscoveryTarget {
   const assigned = Object.entries(deps.addressHosts ?? {}).find(([address]) => names.includes(address))?.[1];

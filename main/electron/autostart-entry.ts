@@ -1,4 +1,5 @@
-// Linux desktops start the programs that have a desktop entry in the user's autostart directory.
+// Returns the path of Evenkeel's .desktop file in the user's autostart directory. Linux desktops start the programs
+// listed there at login.
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 
@@ -6,12 +7,15 @@ export function getAutostartPath(configDirectory: string): string {
   return join(configDirectory, "autostart", "evenkeel.desktop");
 }
 
-/** A desktop's own settings turn an entry off with one of these keys, and leave the file in place. */
+/**
+ * Returns true if the autostart file exists and is not disabled. Linux desktop settings disable an entry by adding one
+ * of these keys instead of deleting the file.
+ */
 export function isAutostartEnabled(path: string): boolean {
   return existsSync(path) && !/^(?:Hidden=true|X-GNOME-Autostart-enabled=false)\s*$/m.test(readFileSync(path, "utf8"));
 }
 
-/** A null command removes the entry. */
+/** Writes the Linux autostart file that runs `command` at login, or deletes the file if `command` is null. */
 export function writeAutostartEntry(path: string, command: readonly string[] | null): void {
   if (command === null) return rmSync(path, { force: true });
   mkdirSync(dirname(path), { recursive: true });
@@ -19,7 +23,10 @@ export function writeAutostartEntry(path: string, command: readonly string[] | n
   writeFileSync(path, ["[Desktop Entry]", ...keys, ""].join("\n"));
 }
 
-/** The Desktop Entry Specification escapes twice: inside the quotes, and then the whole value as a string. */
+/**
+ * Quotes an argument for the Exec line of a .desktop file. The Desktop Entry Specification requires two rounds of
+ * escaping: one inside the quotes, and one for the whole value.
+ */
 function quoteArgument(argument: string): string {
   if (/^[\w./-]+$/.test(argument)) return argument;
   return `"${argument.replace(/["`$\\]/g, "\\$&")}"`.replaceAll("\\", "\\\\").replaceAll("%", "%%");

@@ -9,8 +9,8 @@ import type { MessageToCore, MessageToElectron } from "../core/ipc/process-proto
 import { printPdf } from "./print";
 
 /**
- * Without these switches Chromium exits if there is no display, as under cron. Chromium reads them before any
- * application code runs, so packaging/launcher/evenkeel passes them too.
+ * The Chromium switches needed to run without a display, for example under cron. Chromium reads them before any
+ * application code runs, so packaging/launcher/evenkeel also passes them.
  */
 const headlessSwitches = ["--ozone-platform=headless", "--disable-gpu", "--log-level=3"];
 
@@ -56,8 +56,9 @@ export function runWithoutWindow(cliPath: string, command: readonly string[], da
 }
 
 /**
- * Starts the program again with the headless switches, for an AppImage or a program that was started without the
- * launcher. The wait must block, because Chromium would look for a display as soon as this script returns.
+ * Restarts Evenkeel with Chromium's headless switches and exits with the new process's exit code. Needed if it was
+ * started without the launcher script, for example as an AppImage. The call blocks, because Chromium would look for a
+ * display as soon as this script returned.
  */
 function restartHeadless(command: readonly string[]): never {
   for (const signal of terminalSignals) process.on(signal, ignore);
@@ -71,7 +72,10 @@ function restartHeadless(command: readonly string[]): never {
   process.exit(spawnSync(process.execPath, args, { stdio: "inherit" }).status ?? 3);
 }
 
-/** Stops the command when the process that called `restartHeadless` is killed, because that one cannot forward a signal. */
+/**
+ * Terminates the CLI command if the parent process that ran `restartHeadless` exits. That parent is blocked in
+ * spawnSync and cannot forward signals.
+ */
 function stopWithParent(child: UtilityProcess): void {
   const parent = app.commandLine.getSwitchValue("evenkeel-parent");
   if (parent === "") return;
@@ -83,8 +87,8 @@ function stopWithParent(child: UtilityProcess): void {
 }
 
 /**
- * Leaves signal handling to the command, because Electron would exit with 0 and abort a running recovery. Removing the
- * listeners first makes Node reinstall its handler over Chromium's.
+ * Forwards SIGTERM to the CLI process and ignores SIGINT and SIGHUP. By default Electron would exit with code 0 and
+ * abort a running recovery. Removing the listeners first makes Node reinstall its handler over Chromium's.
  */
 function forwardSignals(child: UtilityProcess): void {
   for (const signal of terminalSignals) process.removeAllListeners(signal).on(signal, ignore);

@@ -9,13 +9,16 @@ import { createFailure, validateIpcRequest, type IpcSender } from "./validate-re
 export interface CoreHostDeps {
   readonly corePath: string;
   readonly core: Omit<CoreDeps, "shell">;
-  /** The only origin from which requests are accepted. */
+  /** The URL origin of the app's own page. IPC requests from any other origin are rejected. */
   readonly origin: string;
   readonly window: BrowserWindow;
   readonly desktop: Desktop;
 }
 
-/** A crashed core is restarted with exponential backoff, to avoid a tight restart loop. */
+/**
+ * The delay before the first restart of a crashed core process. It doubles with each consecutive failure, to avoid a
+ * tight restart loop.
+ */
 const firstRestartMs = 500;
 const maxRestartMs = 30_000;
 /** The maximum time to wait for the core to shut down when the user quits. */

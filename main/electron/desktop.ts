@@ -1,4 +1,4 @@
-// Presents the core's state outside the page: in the menus, the tray, notifications and native dialogs.
+// The app's integration with the operating system: menus, tray icon, notifications and native dialogs.
 import { app, dialog, Menu, type BrowserWindow } from "electron";
 import { eventChannel } from "../../contract/ipc/channel-names";
 import type { EventName, EventPayload } from "../../contract/ipc/channels";
@@ -22,12 +22,15 @@ export interface Desktop {
   readonly handlers: ElectronHandlers;
   /** Shows the window and gives it the focus. */
   readonly open: () => void;
-  /** Reacts to an event of the core and passes it on to the page. */
+  /**
+   * Updates the menus, tray icon or notifications for an event from the core process, then forwards the event to the
+   * renderer.
+   */
   readonly handleEvent: (name: EventName, payload: unknown) => void;
   readonly applyPreferences: (preferences: EventPayload<"preferences:changed">) => void;
 }
 
-/** The states in which the core is still sending or verifying steps. */
+/** The states of a recovery run that is still executing. Quitting in these states requires confirmation. */
 const executingStates: readonly RunState[] = ["approved", "running", "verifying", "undoing"];
 
 export function createDesktop(window: BrowserWindow, store: WindowStore): Desktop {
@@ -46,7 +49,9 @@ export function createDesktop(window: BrowserWindow, store: WindowStore): Deskto
     window.show();
     window.focus();
   }
-  /** Does not take the focus, because the user may be typing elsewhere. */
+  /**
+   * Shows the window and flashes its taskbar entry. Does not take the focus, because the user may be typing elsewhere.
+   */
   function callAttention(): void {
     if (window.isDestroyed() || window.isFocused()) return;
     if (!window.isVisible()) window.showInactive();
@@ -59,7 +64,7 @@ export function createDesktop(window: BrowserWindow, store: WindowStore): Deskto
     t,
     open,
     hasTray: () => tray.isVisible(),
-    // The demo passes this switch, because it ends with its window.
+    // Demo mode passes --quit-on-close so that the demo exits when its window closes.
     quitsOnClose: () => preferences.quitsOnClose === true || app.commandLine.hasSwitch("quit-on-close"),
     hasClusters: () => hasClusters,
     listRecoveringClusters: () => [...new Set(clusterNameByRun.values())],
@@ -103,7 +108,8 @@ export function createDesktop(window: BrowserWindow, store: WindowStore): Deskto
     "preferences:changed": applyPreferences,
     "fleet:changed": (fleet) => (hasClusters = fleet.length > 0),
     "cluster:changed": () => (hasClusters = true),
-    // A prompt for a passphrase or a host key would expire unseen in a hidden window.
+    // Show the window when a passphrase or host key prompt opens. Otherwise the prompt could time out while the window
+    // is hidden.
     "question:raised": callAttention,
     "attention:changed": (status) => {
       hasTrayStatus = true;

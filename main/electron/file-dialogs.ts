@@ -2,7 +2,10 @@ import { dirname, join } from "node:path";
 import { app, dialog, type BrowserWindow } from "electron";
 import type { ElectronHandlers } from "../core/ipc/process-protocol";
 
-/** Since Electron 43 a dialog always starts in Downloads, so each of these returns to the directory it was last used in. */
+/**
+ * Creates the Save and Open file dialogs. Each remembers its last directory, because Electron 43 and later always start
+ * in Downloads.
+ */
 export function createFileDialogs(
   window: BrowserWindow,
 ): Pick<ElectronHandlers, "choose-save-path" | "choose-open-path"> {

@@ -74,7 +74,10 @@ function startApp(): void {
   });
 }
 
-/** A terminal sets `TERM`, and an app that was started from one has the shell's environment already. */
+/**
+ * On macOS, copies PATH and SSH_AUTH_SOCK from the user's login shell. Skipped if `TERM` is set, because an app started
+ * from a terminal already has them.
+ */
 async function importLoginShellEnvironment(): Promise<void> {
   if (process.platform !== "darwin" || process.env.TERM !== undefined) return;
   try {

@@ -6,7 +6,10 @@ import zhCN from "./labels.zh-CN.json";
 export type LabelCode = keyof typeof en;
 export type Translate = (code: LabelCode, facts?: Readonly<Record<string, string>>) => string;
 
-/** These texts are kept outside the core's catalogue, so that menus and dialogs work even if the core cannot start. */
+/**
+ * The translated texts of menus and native dialogs. They are separate from the core's messages so that they work even
+ * if the core process cannot start.
+ */
 const labels: Readonly<Record<Language, typeof en>> = { en, "zh-CN": zhCN };
 
 export function createTranslate(getLanguage: () => Language): Translate {

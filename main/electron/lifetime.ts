@@ -1,4 +1,4 @@
-// What closing the window and quitting do.
+// The dependencies needed to handle closing the window and quitting the app.
 import { app, dialog, type BrowserWindow, type MessageBoxOptions } from "electron";
 import type { Translate } from "./labels";
 import type { WindowStore } from "./window-store";
@@ -16,8 +16,8 @@ export interface LifetimeDeps {
 }
 
 /**
- * Keeps the app running when its window is closed. Returns the function for a user's request to quit, which asks first
- * during a recovery. `app.quit()` itself does not ask, because it also serves SIGTERM and the end of the session.
+ * Decides whether closing the window quits the app or keeps it running in the background. Returns a quit function that
+ * asks for confirmation during a recovery. `app.quit()` itself does not ask, because SIGTERM and logout also call it.
  */
 export function manageLifetime(deps: LifetimeDeps): () => void {
   const { window, store, t } = deps;
@@ -57,13 +57,16 @@ export function manageLifetime(deps: LifetimeDeps): () => void {
       if (choice !== 0) return confirmAndQuit();
       store.noteTrayNoticeSeen();
     }
-    // Hiding a full-screen window leaves a black screen on macOS.
+    // On macOS, leave full-screen mode before hiding the window. Otherwise the screen stays black.
     if (process.platform === "darwin" && window.isFullScreen())
       window.once("leave-full-screen", () => window.hide()).setFullScreen(false);
     else window.hide();
   }
 
-  /** Without a tray, a hidden app could go on recovering clusters unnoticed, so the window stays in the task bar. */
+  /**
+   * Handles closing the window if there is no system tray: asks whether to minimise or quit. The window is never
+   * hidden, because automatic recoveries could then run unnoticed.
+   */
   async function closeWithoutTray(): Promise<void> {
     if (!deps.hasClusters()) return confirmAndQuit();
     const choice = await ask({
@@ -80,11 +83,13 @@ export function manageLifetime(deps: LifetimeDeps): () => void {
     return (await deps.hasTray()) ? closeToTray() : closeWithoutTray();
   }
 
-  /** Ignores a second click while a dialog is open. */
+  /**
+   * Runs a close or quit handler unless one is already running, so that a second click does not open a second dialog.
+   */
   function decideOnce(decide: () => Promise<void>): void {
     if (isDeciding) return;
     isDeciding = true;
-    // Electron ignores app.quit() inside the event that was just cancelled.
+    // Defer the handler, because Electron ignores app.quit() during a close or quit event that was just cancelled.
     setImmediate(
       () =>
         void decide()
@@ -94,7 +99,8 @@ export function manageLifetime(deps: LifetimeDeps): () => void {
   }
 
   app.on("before-quit", (event) => {
-    // The Dock's Quit item arrives only as this event.
+    // On macOS, ask for confirmation here if a recovery is running, because the Dock's Quit item bypasses the app menu
+    // and only emits `before-quit`.
     if (process.platform === "darwin" && !isQuitting && deps.listRecoveringClusters().length > 0) {
       event.preventDefault();
       decideOnce(confirmAndQuit);

@@ -1,5 +1,5 @@
-// An app that Finder or the Dock starts has launchd's environment. It lacks what the user's shell files set up, such as
-// Homebrew's programs for a ProxyCommand, or another SSH agent.
+// The environment variables to copy from the login shell on macOS. An app started from Finder or the Dock lacks the
+// user's values, and would not find a Homebrew ProxyCommand or a custom SSH agent.
 import { spawn } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { basename } from "node:path";
@@ -12,12 +12,13 @@ export function readLoginShellEnvironment(
   environment: NodeJS.ProcessEnv,
   timeoutMs: number,
 ): Promise<Record<string, string>> {
-  // Shell files may print anything, so markers surround the values. This syntax is valid in sh, fish and csh.
+  // Print a random marker around each value, because shell startup files may print other text. The script is valid in
+  // sh, fish and csh.
   const marker = randomUUID();
   const script = [...importedNames.map((name) => `echo ${marker}; /usr/bin/printenv ${name}`), `echo ${marker}`].join(
     "; ",
   );
-  // csh accepts -l only as its sole option.
+  // Omit -l for csh and tcsh, which accept it only if it is the only option.
   const options = basename(shell).endsWith("csh") ? ["-i", "-c"] : ["-i", "-l", "-c"];
   return new Promise((resolve, reject) => {
     const child = spawn(shell, [...options, script], {
@@ -35,7 +36,8 @@ export function readLoginShellEnvironment(
     }
     child.once("error", fail).once("close", () => fail(new Error(`${shell} exited without printing its environment`)));
     let output = "";
-    // The end of the output is not awaited, because an agent that a shell file starts keeps the pipe open.
+    // Resolve as soon as all values have arrived. The pipe may never close if a shell startup file launches an SSH
+    // agent.
     child.stdout.setEncoding("utf8").on("data", (text: string) => {
       output += text;
       const values = output.split(marker).slice(1, -1);

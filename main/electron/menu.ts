@@ -25,7 +25,7 @@ export function buildMenu(platform: NodeJS.Platform, t: Translate, actions: Menu
   });
   const about: Item = { label: t("about"), click: actions.showAbout };
   const settings = createAppItem("settings", "CmdOrCtrl+,");
-  // Not the `quit` role, which would not ask during a recovery.
+  // Use a custom Quit item, because Electron's `quit` role would not ask for confirmation during a recovery.
   const quit: Item = { label: t("quit"), accelerator: "CmdOrCtrl+Q", click: actions.quit };
   const edit: Item = {
     label: t("edit"),

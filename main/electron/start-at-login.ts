@@ -1,4 +1,5 @@
-// The operating system keeps this setting, because users also change it there.
+// The command-line switch that starts the app with its window hidden. The operating system passes it when it starts
+// Evenkeel at login.
 import { app } from "electron";
 import type { DesktopState } from "../../contract/model/desktop";
 import { getAutostartPath, isAutostartEnabled, writeAutostartEntry } from "./autostart-entry";
@@ -11,19 +12,23 @@ export function readStartAtLogin(): DesktopState["startAtLogin"] {
   if (process.platform === "linux") return isAutostartEnabled(getAutostartPath(app.getPath("appData"))) ? "on" : "off";
   const { openAtLogin, executableWillLaunchAtLogin, status } = app.getLoginItemSettings({ args });
   if (status === "requires-approval") return "needs-approval";
-  // Task Manager disables an entry without removing it.
+  // On Windows, check that the app will actually launch, because Task Manager can disable a startup entry without
+  // removing it.
   return (process.platform === "win32" ? executableWillLaunchAtLogin : openAtLogin) ? "on" : "off";
 }
 
 export function setStartAtLogin(isOn: boolean): void {
   if (!app.isPackaged) return;
   if (process.platform !== "linux") return app.setLoginItemSettings({ openAtLogin: isOn, args });
-  // An AppImage runs from a temporary mount, so the entry must name the image itself.
+  // For an AppImage, use the path of the image file, because the running executable is on a temporary mount.
   const program = process.env.APPIMAGE ?? process.execPath;
   writeAutostartEntry(getAutostartPath(app.getPath("appData")), isOn ? [program, ...args] : null);
 }
 
-/** macOS passes no arguments to a login item. */
+/**
+ * Returns true if the operating system started the app at login. macOS passes no arguments to login items, so its API
+ * is queried instead.
+ */
 export function wasStartedAtLogin(): boolean {
   return (
     app.commandLine.hasSwitch(hiddenSwitch) ||

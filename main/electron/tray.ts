@@ -16,7 +16,8 @@ export function createTray(open: () => void, quit: () => void): AppTray {
   let tray: Tray | null = null;
   return {
     show: ({ level, count, title, ...labels }) => {
-      // The menu bar of macOS shows an image at its own size, and is too low for 32 points.
+      // On macOS, show the 32-pixel icon at half size, because the menu bar does not scale images and is less than 32
+      // points high.
       const scaleFactor = process.platform === "darwin" ? 2 : 1;
       const image = nativeImage.createFromBitmap(drawTrayIcon(level, count), {
         width: iconSize,
@@ -26,7 +27,7 @@ export function createTray(open: () => void, quit: () => void): AppTray {
       try {
         if (tray === null) {
           tray = new Tray(image);
-          // On macOS a click opens the icon's menu.
+          // Open the window on a click, except on macOS, where a click opens the tray menu.
           if (process.platform !== "darwin") tray.on("click", open);
         } else tray.setImage(image);
       } catch (error) {
@@ -49,8 +50,9 @@ export function createTray(open: () => void, quit: () => void): AppTray {
 }
 
 /**
- * On Linux, creating the icon succeeds even where nothing displays it, as on plain GNOME. A panel that displays icons
- * owns this name on the session bus. If the bus cannot be asked, no tray is assumed, so the window is never lost.
+ * Returns true if the Linux desktop can display tray icons, by looking for a StatusNotifierWatcher on D-Bus. Creating
+ * an icon succeeds even without a tray, as on plain GNOME. Returns false if D-Bus cannot be queried, so that the window
+ * is never hidden with no way to reopen it.
  */
 function hasStatusNotifierWatcher(): Promise<boolean> {
   const bus = ["--session", "--print-reply", "--dest=org.freedesktop.DBus", "/org/freedesktop/DBus"];

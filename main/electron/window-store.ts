@@ -16,8 +16,8 @@ export interface WindowStore {
 type StoredWindow = Partial<Record<"format" | "place" | "hasSeenTrayNotice", unknown>>;
 
 /**
- * Opens the store for the window bounds. electron-store 11.0.2 throws on an unreadable file and ignores a full disk, so
- * it is used only for this expendable data. Important data must use a `Document`.
+ * Opens window.json, which stores the window's size and position. electron-store 11.0.2 throws on an unreadable file
+ * and ignores a full disk, so do not use it for important data; use a `Document` instead.
  */
 export function openWindowStore(directory: string): WindowStore {
   const open = (): Store<StoredWindow> => new Store({ cwd: directory, name: "window", clearInvalidConfig: true });

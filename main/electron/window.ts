@@ -8,14 +8,14 @@ import type { WindowStore } from "./window-store";
 export const appScheme = "app";
 export const appOrigin = "app://evenkeel";
 
-/** Must be called before the app is ready. */
+/** Registers the app:// URL scheme that serves the renderer's files. Must be called before Electron's `ready` event. */
 export function registerScheme(): void {
   protocol.registerSchemesAsPrivileged([{ scheme: appScheme, privileges: { standard: true, secure: true } }]);
 }
 
 /**
- * Styles need `unsafe-inline` because the UI libraries set style attributes. Scripts may load only from the app's own
- * files.
+ * The renderer's Content Security Policy. Scripts may load only from the app's own files. Styles need `unsafe-inline`
+ * because the UI libraries set style attributes.
  */
 const contentSecurityPolicy = [
   "default-src 'none'",
@@ -133,7 +133,8 @@ export function createWindow(preloadPath: string, store: WindowStore, origin: st
     event.preventDefault();
     webContents.setZoomLevel(next);
   });
-  // Maximising shows a window, so it waits until the window is meant to be seen.
+  // Delay maximising until the window is first shown, because maximize() would also show a window that should start
+  // hidden.
   let isMaximizeDue = isMaximized;
   window.once("show", () => {
     if (isMaximizeDue) window.maximize();
@@ -145,7 +146,8 @@ export function createWindow(preloadPath: string, store: WindowStore, origin: st
   const load = (): void => void window.loadURL(`${origin}/index.html`);
   // Reload the page if the renderer process exits. The core keeps running and supplies the state again.
   webContents.on("render-process-gone", () => setTimeout(() => !window.isDestroyed() && load(), reloadDelayMs));
-  // Chromium opens about:blank without a will-navigate event. That page cannot send requests, so just reload the app.
+  // Reload the app if the window navigated away from it. Chromium can open about:blank without the will-navigate event
+  // that blocks other navigation.
   webContents.on("did-navigate", (_event, url) => !url.startsWith(`${origin}/`) && load());
   load();
   return window;

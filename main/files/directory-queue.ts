@@ -45,8 +45,8 @@ class DirectoryQueue {
         this.#isSilent = true;
         for (const one of [{ giveUp }, ...this.#waiting.splice(0)]) one.giveUp();
       };
-      // If the event loop was blocked, the result may have arrived without being handled yet. Deferring the timeout
-      // with `setImmediate` lets the result be handled first.
+      // Defer the timeout with `setImmediate`. If the event loop was blocked, the file operation may already have
+      // finished, and its result must be handled first.
       const late = { look: null as NodeJS.Immediate | null };
       const timer = setTimeout(() => (late.look = setImmediate(markUnresponsive)), fileTimeoutMs);
       await begin();
@@ -61,9 +61,9 @@ class DirectoryQueue {
 const queuesByDirectory = new Map<string, DirectoryQueue>();
 
 /**
- * Runs an operation on a user-supplied path, and rejects with `SilentFile` on timeout. Node has four threads for all
- * file and DNS calls, and a hung mount blocks every thread that touches it. Each directory therefore gets one operation
- * at a time, and none while it is unresponsive.
+ * Runs a file operation on a user-supplied path, and rejects with `FileTimeoutError` if it hangs. Operations in the
+ * same directory run one at a time. Otherwise a hung mount could block all four threads that Node uses for file and DNS
+ * calls.
  */
 export async function runFileOperation<T>(path: string, work: () => Promise<T>): Promise<T> {
   const directory = dirname(path);

@@ -1,5 +1,5 @@
-// Windows refuses to replace or remove a file while another process has it open, such as a second Evenkeel, a backup
-// or a virus scanner. Those readers soon close it.
+// Retries file operations on Windows, which refuses to replace or remove a file that another process has open. Such
+// processes (a backup, a virus scanner, a second Evenkeel) usually close the file soon.
 import { renameSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
 

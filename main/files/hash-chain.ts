@@ -136,7 +136,7 @@ export function isTornWrite(bytes: Buffer, head: string | null): boolean {
 
 const maxZeroBytes = 2 ** 22;
 
-/** The one-shot `crypto.hash` takes half the time, but the app's bundled runtime may be too old to have it. */
+/** Node's `crypto.hash`, or undefined if the runtime is too old to have it. It is twice as fast as `createHash`. */
 const oneShotHash = Reflect.get(crypto, "hash") as ((algorithm: string, data: Buffer) => string) | undefined;
 
 function computeDigest(body: Buffer): string {

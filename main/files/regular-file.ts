@@ -14,10 +14,9 @@ export type FileReadResult =
 const pendingReads = new Map<string, Promise<FileReadResult>>();
 
 /**
- * Reads a user-supplied path with a size limit and a timeout of a few seconds. Only regular files are read, and the
- * null device counts as an empty file. The limit applies even if the reported size is wrong. Rejects if the read fails,
- * with `SilentFile` if the file system does not respond. Queued reads of the same file share one result, because a
- * thousand concurrent logins all read the same config.
+ * Reads a regular file of at most `maxBytes`. The null device counts as an empty file. Rejects if the read fails, with
+ * `FileTimeoutError` if the file system hangs. Queued reads of the same file share one result, because many SSH logins
+ * read the same config at once.
  */
 export function readRegularFile(path: string, maxBytes: number): Promise<FileReadResult> {
   const key = `${maxBytes} ${path}`;
@@ -31,7 +30,7 @@ export function readRegularFile(path: string, maxBytes: number): Promise<FileRea
   });
   if (!turn.hasBegun) {
     pendingReads.set(key, read);
-    // A read that times out in the queue never starts, so its entry is removed here.
+    // Remove the read from `pendingReads` if it timed out before it could start.
     read.catch(() => void (turn.hasBegun || pendingReads.delete(key)));
   }
   return read;

@@ -38,8 +38,9 @@ function removeKey(value: unknown, [key, ...rest]: readonly PropertyKey[]): unkn
 }
 
 /**
- * Copies into `next` every key, at any depth, that is in `stored` but not in its parsed form `known`. Known keys that
- * were deleted from `next` are not restored, and neither are the unknown keys of a removed list entry.
+ * Preserves keys that this release does not recognize when a file is rewritten. Returns `next` (the new data) plus
+ * every key, at any depth, that is in `stored` (the raw data) but not in `known` (the parsed data). Deleted keys and
+ * list entries are not restored.
  */
 export function restoreUnknownKeys(stored: unknown, known: unknown, next: unknown): unknown {
   if (Array.isArray(stored) && Array.isArray(known) && Array.isArray(next))
@@ -54,8 +55,8 @@ export function restoreUnknownKeys(stored: unknown, known: unknown, next: unknow
 }
 
 /**
- * These keys together identify a list entry across an update. `name` is used only if none of them is present, because a
- * cluster can be renamed.
+ * The keys whose values identify the same list entry before and after an update. An entry with none of these keys is
+ * identified by `name`, which is less reliable because clusters can be renamed.
  */
 const identityKeys = ["clusterId", "member", "node", "service", "target", "fromMs", "code"];
 
@@ -66,8 +67,8 @@ function getEntryIdentity(entry: unknown): string {
 }
 
 /**
- * Returns, for each entry of `next`, the index of its source entry in `known`. An equal entry is preferred; otherwise
- * the first unmatched entry with the same identity is used.
+ * Matches the entries of an updated list (`next`) to the original list (`known`), and returns their original indexes.
+ * Equal entries are matched first, then entries with the same identity keys.
  */
 function matchEntries(known: readonly unknown[], next: readonly unknown[]): readonly (number | undefined)[] {
   const sources: (number | undefined)[] = next.map(() => undefined);

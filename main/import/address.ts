@@ -34,7 +34,7 @@ export function isHostAddress(text: string): boolean {
   );
 }
 
-/** Returns true for a line of words or of Chinese text, which is a title if it stands above a list of IP addresses. */
+/** Returns true if a line looks like a heading and not a host name: several words, or Chinese text. */
 export function isTitle(text: string): boolean {
   return /^[\p{L}\p{N} ]+[:：]?$/u.test(text) && /\p{sc=Han}| /u.test(text);
 }
@@ -46,7 +46,7 @@ export function parseAddress(cell: string): SshAddress | null {
   const at = text.lastIndexOf("@");
   const user = at < 0 ? null : text.slice(0, at);
   const rest = text.slice(at + 1);
-  // Reject a colon in the user part, because it would introduce a password.
+  // Reject `user:password@host`, so that a password is never imported as part of a user name.
   if (user !== null && !/^[^\s:,;]+$/.test(user)) return null;
   if (isIP(rest) === 6) return { host: rest, user, port: null };
   const [, bracketed, plain, port = null] = /^(?:\[([^\]]+)\]|([^:]+))(?::(\d+))?$/.exec(rest) ?? [];

@@ -33,8 +33,8 @@ export function readAnsibleList(text: string, file: string, inventory: AnsibleIn
   try {
     json = JSON.parse(text);
   } catch (error) {
-    // YAML's flow style also starts with a brace, so leave the text to the YAML reader, which reports the line of an
-    // error.
+    // The text is not JSON, but may be flow-style YAML. Return false so that the YAML parser tries it and reports any
+    // error with a line number.
     if (error instanceof SyntaxError) return false;
     throw error;
   }

@@ -7,8 +7,8 @@ import { formatHostNames, createImportProblem, type ParsedHosts, type FilePositi
 import { readSshArguments, type SshArguments } from "./ssh-arguments";
 
 /**
- * The variables that define the SSH login. If several aliases of a variable are set, Ansible uses the last one in its
- * list.
+ * The Ansible variables that define an SSH login, each with its aliases. If several aliases are set, the last one in
+ * the array takes precedence.
  */
 const hostVariableNames = ["ansible_host", "ansible_ssh_host"];
 const userVariableNames = ["ansible_user", "ansible_ssh_user"];
@@ -95,8 +95,8 @@ function resolveLogin(
     const at = variables.get(variable)?.at;
     if (at !== undefined) notTaken.push({ at, code: "import/password", facts: { variable } });
   }
-  // On the ssh command line, ansible_ssh_args comes before the login variables and the other arguments come after them.
-  // The first value wins.
+  // Options in ansible_ssh_args override variables such as ansible_user, which override the common and extra arguments.
+  // Ansible passes them to ssh in that order, and ssh uses the first value.
   const before = read[0];
   const keys = [...(before?.identityFiles ?? []), ...(key === null ? [] : [key.text]), ...listExtraKeyFiles(read)];
   const about = [key, host, port, user, ...given.map(({ text }) => text)].find((one) => one !== null);
@@ -113,7 +113,7 @@ function resolveLogin(
         code: "import/jump-key",
         facts: { key: one.jumpKeys.join(", "), jump: jump ?? "" },
       });
-  // `%r` expands to the target host's user. If that user is left to ssh_config, the jump host cannot be resolved here.
+  // A jump host that contains `%r` (the target's user name) cannot be resolved if the inventory sets no user.
   const isJumpUnclear = jump?.includes("%r") === true && loginUser === null;
   if (isJumpUnclear) unread.push({ at, code: "import/argument-unread", facts: { variable: "ssh", option: jump } });
   const draft = {

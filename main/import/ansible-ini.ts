@@ -14,7 +14,10 @@ import { splitShellWords } from "./shell-words";
 
 type SectionType = "hosts" | "children" | "vars";
 
-/** A reference to a group that may not have been declared yet, with the position and section type of the reference. */
+/**
+ * A use of a group name in a `:children` or `:vars` section. After parsing, it is reported as an error if the group was
+ * never declared.
+ */
 interface GroupReference {
   readonly name: string;
   readonly state: "children" | "vars";
@@ -46,7 +49,7 @@ export function readAnsibleIni(text: string, file: string, inventory = createAns
     if (section !== null) {
       group = section[1] ?? "";
       const found = parseSectionType(section[2]);
-      // Lines in a section of unknown type are not treated as hosts.
+      // Report an unknown section type, such as `[db:foo]`. The lines of that section are not imported as hosts.
       if (found === null) addProblem(inventory, at, "import/section-unknown", { section: section[2] ?? "" });
       state = found ?? "vars";
       getOrCreateGroup(inventory, group);

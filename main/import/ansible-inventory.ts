@@ -23,7 +23,7 @@ export interface AnsibleGroup {
 /** An Ansible inventory as written, before host and group variables are merged. */
 export interface AnsibleInventory {
   readonly groups: Map<string, AnsibleGroup>;
-  /** Each host's own variables. */
+  /** Maps each host name to the variables that are set directly on that host. */
   readonly hosts: Map<string, Map<string, AnsibleValue>>;
   readonly problems: ImportProblem[];
   readonly budget: ImportBudget;
@@ -42,8 +42,8 @@ export function createAnsibleInventory(): AnsibleInventory {
 }
 
 /**
- * Records a problem. Problems count against the budget, because they use memory and YAML aliases can repeat them any
- * number of times.
+ * Records a parse problem in the inventory. Each problem counts toward the import size limit, because YAML aliases can
+ * repeat a problem until memory runs out.
  */
 export function addProblem(
   inventory: AnsibleInventory,
@@ -126,7 +126,10 @@ export function addChildGroup(inventory: AnsibleInventory, parent: string, child
   return true;
 }
 
-/** Returns the given names and all names reachable from them through `next`. */
+/**
+ * Returns the starting names and every name that is reachable from them in a graph. `next` returns the neighbors of a
+ * name.
+ */
 function findReachable(
   names: Iterable<string>,
   next: (name: string) => Iterable<string>,
@@ -171,7 +174,8 @@ export function createInventoryLookup(inventory: AnsibleInventory, folders: Fold
     const grouped = named.filter((name) => name !== "ungrouped");
     const from = grouped.length === 0 ? ["ungrouped"] : grouped;
     const found = new Set(findReachable(from, (name) => parents.get(name) ?? [], budget));
-    // Ansible removes such a host from `ungrouped` even if one of its groups is a child of `ungrouped`.
+    // A host that is listed in both `ungrouped` and another group is removed from `ungrouped`. Ansible does this even
+    // if the other group is a child of `ungrouped`.
     if (grouped.length > 0 && grouped.length < named.length) found.delete("ungrouped");
     found.delete("all");
     budget.spend(found.size);

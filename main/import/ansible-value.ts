@@ -1,8 +1,8 @@
 import type { FilePosition } from "./parse-result";
 
 /**
- * The value of an inventory variable. Vault-encrypted and structured values are only marked as such; their content is
- * never guessed.
+ * The value of an Ansible inventory variable. Only scalars hold a value. For vault-encrypted values, lists and
+ * mappings, only the kind is recorded.
  */
 export type AnsibleValue =
   | { readonly kind: "plain"; readonly value: string | number | boolean | null; readonly at: FilePosition }
@@ -33,7 +33,7 @@ const escapes: Readonly<Record<string, string>> = {
  */
 export function parseIniValue(text: string, at: FilePosition): AnsibleValue {
   const plain = (value: string | number | boolean | null): AnsibleValue => ({ kind: "plain", value, at });
-  // Python's ast.literal_eval strips leading spaces and tabs, and allows a comment after the literal.
+  // Strip surrounding whitespace, as Python's ast.literal_eval does when Ansible parses the value.
   const literal = text.replace(/^[ \t]+/, "").trimEnd();
   if (literal === "True") return plain(true);
   if (literal === "False") return plain(false);
@@ -42,8 +42,8 @@ export function parseIniValue(text: string, at: FilePosition): AnsibleValue {
   if (number !== null) return plain(number);
   const quoted = parsePythonString(literal);
   if (quoted !== null) return plain(quoted);
-  // Text that looks like a list, dictionary or bytes is not validated further, because such values cannot be login
-  // settings. A template counts as text.
+  // Classify text that looks like a Python list, dictionary or bytes literal as a structure. It is not parsed, because
+  // it cannot be a login setting. A Jinja template remains plain text.
   const isBracketed = /^(?:\[.*\]|\(.*\)|\{(?!\{).*\})$/s.test(literal);
   if (isBracketed || /^[rRuUbB]{1,2}["']/.test(literal)) return { kind: "structure", at };
   return plain(text);

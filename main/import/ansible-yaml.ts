@@ -53,7 +53,8 @@ function readGroup(
   keyNode: unknown,
   depth: number,
 ): string | null {
-  // Every visit counts against the budget, because YAML aliases can repeat the same group under many parents.
+  // Each visit to a group counts toward the import size limit, because YAML aliases can repeat one group under many
+  // parents.
   const at = yaml.getNodePosition(keyNode);
   inventory.budget.spend(budgetCostPerGroup, at);
   const sections = yaml.entries(body);
@@ -124,7 +125,7 @@ function readHost(
   if (found === null) addProblem(inventory, at, "import/host-pattern-broken", { pattern: written });
   else if (entries === null) addProblem(inventory, at, "import/yaml-host", { host: written });
   else {
-    // Charge the budget even if the range expands to no hosts.
+    // Count the variables toward the import size limit, even if the host range expands to no hosts.
     inventory.budget.spend(entries.length, at);
     const variables = new Map<string, AnsibleValue>(entries.map(({ key, value }) => [key ?? "", yaml.value(value)]));
     addHosts(inventory, group, { ...found, variables, at });

@@ -5,31 +5,36 @@ import type { FilePosition } from "./parse-result";
  * than fit in memory or can be processed in reasonable time.
  */
 export class ImportLimitError extends Error {
-  /** `at` is null if the limit applies to the whole file and not to one position. */
+  /** `at` is the file position at which the limit was exceeded, or null if no single position applies. */
   constructor(readonly at: FilePosition | null = null) {
     super("import/too-much");
     this.name = "TooMuch";
   }
 }
 
-/** Limits the cost of importing one file. Lookups and memory use are both measured in steps. */
+/**
+ * Limits the time and memory that importing one file may use. Each host, group, variable and lookup costs a number of
+ * abstract steps.
+ */
 export interface ImportBudget {
-  /** Deducts steps from the budget. Throws `TooMuch` with the given position if the budget is exhausted. */
+  /**
+   * Deducts steps from the import budget. Throws `ImportLimitError` with the given position if the budget is exhausted.
+   */
   spend(steps: number, at?: FilePosition): void;
 }
 
 const maxSteps = 50_000_000;
-/** These costs limit an import to 100,000 host entries and 50,000 group entries. */
+/** The import budget used by each host and each group. These costs allow at most 100,000 hosts or 50,000 groups. */
 export const budgetCostPerHost = 500;
 export const budgetCostPerGroup = 1_000;
 /**
- * Limits an import to 2,500,000 host or group variables. A YAML alias copies all variables of a mapping each time it is
- * used.
+ * The import budget used by each variable, which allows at most 2,500,000. The limit is needed because each use of a
+ * YAML alias copies all variables of a mapping.
  */
 export const budgetCostPerVariable = 20;
-/** Limits an import to 500,000 problems. Only the first ones are shown to the user. */
+/** The import budget used by each recorded parse problem, which allows at most 500,000. */
 export const budgetCostPerProblem = 100;
-/** The cost of following one link between a parent group and a child group. */
+/** The import budget used by following one link between a parent group and a child group. */
 export const budgetCostPerGroupLink = 10;
 
 export function createImportBudget(): ImportBudget {

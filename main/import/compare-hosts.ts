@@ -35,7 +35,7 @@ export function compareHosts(
   return { added, changed, gone, unchangedCount };
 }
 
-/** Returns the host list with the difference applied. */
+/** Returns the saved hosts after applying an import's additions, changes and removals. */
 export function applyHostDifference(
   savedHosts: readonly ImportedHost[],
   { added, changed, gone }: HostDifference,

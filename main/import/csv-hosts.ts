@@ -6,7 +6,10 @@ import { maxHostRows, readHostTable, type TableRow } from "./table-hosts";
 import { ImportLimitError } from "./budget";
 
 const maxRows = maxHostRows + maxRowsBeforeHeadings + 1;
-/** In a table with aligned columns, one space stands for any run of blanks. Two allow single blanks inside a cell. */
+/**
+ * The patterns that split a table with space-aligned columns. The one-space key splits at any run of blanks. The
+ * two-space key splits only at a tab or at two or more blanks, so a cell may contain single spaces.
+ */
 const blankRuns: Readonly<Partial<Record<string, RegExp>>> = { " ": /[ \t]+/g, "  ": /[ \t]{2,}|\t/g };
 const separators = [",", ";", "\t", "|", "，", " ", "  "];
 
@@ -23,12 +26,13 @@ export function readCsvHosts(text: string, file: string, choices: readonly Colum
 }
 
 /**
- * Returns the separator that yields the most recognized headings in one of the first lines, and the number of those
- * headings.
+ * Detects a table's column separator: the candidate that yields the most recognized headings in one of the first lines.
+ * Also returns the number of those headings.
  */
 export function detectSeparator(text: string): { readonly separator: string; readonly headingCount: number } {
   const lines = text.slice(0, 64 << 10).split(/[\r\n]+/, maxRowsBeforeHeadings + 1);
-  // In `Name<tab>IP Address` every word is a heading too, but the wider gaps are the separators.
+  // Detect headings that contain a space, as in `Name<tab>IP Address`. If there are any, a single space cannot be the
+  // column separator.
   const hasWideHeadings = lines.some((line) => {
     const cells = line.trim().split(/[ \t]{2,}|\t/);
     return cells.length > 1 && countHeadings(cells) === cells.length && cells.some((cell) => cell.includes(" "));
@@ -42,9 +46,9 @@ export function detectSeparator(text: string): { readonly separator: string; rea
           .trim()
           .split(blankRuns[separator] ?? separator),
       );
-      // Ordinary text also contains spaces, so a space-separated line counts only if every word is a heading.
-      // Nor does an aligned comment, such as the one that many /etc/hosts files begin with.
-      // "IP Address" above single words is one heading.
+      // Returns true if a line that was split at spaces is not a header row. With single spaces, that is the case if
+      // any word is not a known heading, or if the next row has only one cell. With wider gaps, it is the case if the
+      // line is a `#` comment.
       const isText = (cells: readonly string[], below: readonly string[] | undefined): boolean =>
         separator === " "
           ? countHeadings(cells) < cells.length || below?.length === 1
@@ -57,7 +61,8 @@ export function detectSeparator(text: string): { readonly separator: string; rea
           ? 0
           : countHeadings(cells),
       );
-      // Without headings, blanks separate only if nothing else does and every line has as many words.
+      // Check whether every line has the same number of words. In a table without headings, spaces count as the
+      // separator only in that case, and only if no other separator occurs.
       const isAligned =
         separator === " " && new Set(rows.filter(([first]) => first !== "").map(({ length }) => length)).size === 1;
       const cellCount =
@@ -93,20 +98,20 @@ function splitRows(written: string, file: string, brokenRows: ImportProblem[]): 
   const parsed: unknown = parse(text, {
     to: maxRows + 1,
     delimiter: blanks === undefined ? separator : "\t",
-    // A file edited by several programs may mix all three line endings.
+    // Accept CRLF, LF and CR, because a file edited by several programs may mix them.
     record_delimiter: ["\r\n", "\n", "\r"],
     info: true,
     relax_column_count: true,
     trim: separator !== "\t" && blanks === undefined,
     skip_empty_lines: true,
-    // Spreadsheets export empty rows that contain only spaces and separators.
+    // Skip rows that contain only spaces and separators, which spreadsheets often produce.
     skip_records_with_empty_values: true,
     skip_records_with_error: true,
     on_skip: (error) => {
       skipped += 1;
       if (skipped > maxRows) throw new ImportLimitError();
       const line = typeof error?.lines === "number" ? error.lines : null;
-      // Only the first error of a row is informative.
+      // Report only the first quoting error on each line.
       if (brokenRows.at(-1)?.line !== line || line === null)
         brokenRows.push(
           createImportProblem({ file, line }, "import/csv-broken", { problem: getQuoteErrorCode(error?.code) }),
@@ -119,8 +124,8 @@ function splitRows(written: string, file: string, brokenRows: ImportProblem[]): 
     readonly info: { readonly lines: number };
   }[];
   if (records.length > maxRows) throw new ImportLimitError();
-  // Matches a comment or the separator row of a Markdown table. Comments that contain headings are kept, because some
-  // tools write the header row as a comment.
+  // Returns true for a row to skip: a `#` comment, or a ruler line as in a Markdown table. A comment with two or more
+  // headings is not skipped, because some tools write the header row as a comment.
   const isDecoration = (cells: readonly string[]): boolean =>
     (/^#(?:\D|$)/.test(cells[0] ?? "") && countHeadings(cells) < 2) || cells.every((cell) => /^[-=+:\s]*$/.test(cell));
   return records

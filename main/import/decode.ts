@@ -23,8 +23,8 @@ function detectEncoding(bytes: Buffer): DecodedText["encoding"] {
 }
 
 /**
- * Distinguishes GBK from Windows-1252. An umlaut followed by a letter is also valid GBK, but only as a rare character.
- * Common Chinese characters consist of two bytes of 0xA1 or above, which is rare in Western text.
+ * Guesses whether non-UTF-8 text is GBK rather than Windows-1252. Common Chinese characters in GBK are pairs of bytes
+ * of 0xA1 or above, and such pairs are rare in Western text.
  */
 function looksLikeGbk(bytes: Buffer): boolean {
   let common = 0;

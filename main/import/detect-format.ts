@@ -27,7 +27,8 @@ export function detectFormat(path: string, text: string): Exclude<ImportFormat, 
   if (lines.some((line) => /^(?:Host|Match|Include)\s+\S/i.test(line)) && !isSheet) return "ssh-config";
   if (isSheet || (headingCount === 1 && (extension === ".txt" || (separator !== " " && first.includes(separator)))))
     return "csv";
-  // ClusterShell's groups.yaml begins with the name of a source, and has ranges or references to other groups.
+  // Detect ClusterShell's groups.yaml. It starts with a line such as `name:` and contains host ranges or `@group`
+  // references.
   if (first.endsWith(":") && isClushGroups(lines) && lines.some((line) => /\[\d|[ "',]@/.test(line)))
     return "clush-groups";
   if ([".yml", ".yaml", ".json"].includes(extension)) return "ansible-yaml";
@@ -39,8 +40,8 @@ export function detectFormat(path: string, text: string): Exclude<ImportFormat, 
   if (isClushGroups(lines)) return "clush-groups";
   if (lines.some((line) => psshLinePattern.test(line))) return "host-list";
   if (lines.some((line) => line.includes(separator)) && lines.some(mixesColumns)) return "csv";
-  // A plain list of names is also a valid Ansible inventory. Reading it as one picks up the group_vars and host_vars
-  // next to it.
+  // If no other format matched, read a plain list of names as an Ansible INI inventory, so that any group_vars and
+  // host_vars next to it apply.
   return lines.some((line) => /[@,;，；]|\[\d+-\d/.test(line)) ? "host-list" : "ansible-ini";
 }
 
@@ -61,7 +62,10 @@ function isEtcHostsLine(line: string): boolean {
   );
 }
 
-/** `192.0.2.11 root` looks like a line of /etc/hosts, but there the second word differs from host to host. */
+/**
+ * Returns true if the second word of the lines often repeats, as in `192.0.2.11 root`. The file is then a table of
+ * addresses and users, not /etc/hosts.
+ */
 function repeatsNames(lines: readonly string[]): boolean {
   const names = lines.map((line) => line.split(/\s+/)[1]);
   return lines.every((line) => /^(?!127\.|0\.)\d+\./.test(line)) && new Set(names).size <= names.length / 2;

@@ -25,7 +25,7 @@ function splitPort(written: string): { readonly address: string; readonly port: 
   const bracketed = /^\[(.+)\]:(\d+)$/.exec(written);
   const plain = /^((?:[^:[\]]|\[[^\]]*\])*):(\d+)$/.exec(bracketed?.[1] ?? written);
   const found = plain ?? bracketed;
-  // Text that is not a valid host name or address is returned unchanged, including any port.
+  // Split off the port only if the text before it is a valid host name or address. Otherwise return the text unchanged.
   if (found === null || !isAddress(found[1] ?? "")) return { address: written, port: null };
   return { address: found[1] ?? "", port: Number(found[2]) };
 }

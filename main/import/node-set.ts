@@ -1,4 +1,4 @@
-// The range notation of pdsh, ClusterShell and Slurm: `db[01-03,07]`, `node[0-10/2]`.
+// Expands host ranges in the notation of pdsh, ClusterShell and Slurm, such as `db[01-03,07]` and `node[0-10/2]`.
 
 const maxNames = 10_000;
 const maxSetLength = 1_000;

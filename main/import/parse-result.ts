@@ -16,7 +16,7 @@ export interface ParsedHosts {
   readonly isPartial: boolean;
   readonly unreadable: readonly ImportProblem[];
   readonly notTaken: readonly ImportProblem[];
-  /** Set only if the file is a table. */
+  /** The detected columns and their meanings. Set only if the imported file is a table. */
   readonly columns?: readonly ImportColumn[];
 }
 

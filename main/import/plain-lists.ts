@@ -57,7 +57,7 @@ export const psshLinePattern = /^([^\s@,;]+:\d+)\s+([A-Za-z_][\w-]*)$/;
 export function readHostList(text: string, file: string): ParsedHosts {
   const expand = createExpander();
   const lines = listContentLines(text);
-  // Once one line names a user after its port, the second word of every line is a user.
+  // If any line has the form `host:port user`, read every two-word line in the file as a host and a user.
   const pattern = lines.some((line) => psshLinePattern.test(line.text))
     ? /^([^\s@,;]+)\s+([A-Za-z_][\w-]*)$/
     : psshLinePattern;
@@ -97,7 +97,8 @@ export function readClushGroups(text: string, file: string): ParsedHosts {
     const [, group, sets = ""] = /^([\w.-]+):(.*)$/.exec(line.text) ?? [];
     if (group === undefined || /[!&^]/.test(sets)) unreadable.push(createImportProblem(at, "import/clush-line"));
     else {
-      // In groups.yaml the nodes may be quoted, and several sources may define one group.
+      // Merge repeated definitions of a group and strip the quotes around its node list. Both occur in ClusterShell's
+      // groups.yaml.
       const known = definitions.get(group) ?? { sets: [], at };
       for (const set of splitNodeSets(sets.trim().replace(/^(["'])(.*)\1$/, "$2"))) known.sets.push(set);
       definitions.set(group, known);
@@ -105,7 +106,8 @@ export function readClushGroups(text: string, file: string): ParsedHosts {
   }
   const hosts = new Map<string, ImportedHost>();
   for (const group of definitions.keys()) {
-    // Iterating over a Set visits each added item exactly once, so the loop ends even if groups form a cycle.
+    // Collect this group and every group that it references with `@`. The Set visits each group once, so circular
+    // references cannot cause an endless loop.
     const included = new Set([group]);
     for (const name of included) {
       const { sets = [], at = { file, line: null } } = definitions.get(name) ?? {};

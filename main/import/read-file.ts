@@ -30,7 +30,7 @@ export async function readImportFile(path: string): Promise<ImportFileContent> {
     const { bytes, about } = file;
     const signature = bytes.toString("hex", 0, 4);
     if (signature === "504b0304") return { kind: "workbook", bytes };
-    // This signature identifies the container format of .xls files and password-protected workbooks.
+    // Reject legacy .xls files and password-protected workbooks, which both start with these bytes.
     if (signature === "d0cf11e0") return refuse(createImportProblem(filePosition, "import/workbook-old"));
     if ((about.mode & 0o111) !== 0 && signature.startsWith("2321"))
       return refuse(createImportProblem(filePosition, "import/is-program"));

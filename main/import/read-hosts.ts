@@ -13,7 +13,7 @@ import { readWorkbookHosts } from "./workbook-hosts";
 
 export interface HostFileResult {
   readonly format: ImportFormat;
-  /** Set only for text files. */
+  /** The detected character encoding. Set only for text files. */
   readonly encoding?: string;
   readonly found: ParsedHosts;
 }
@@ -47,7 +47,8 @@ export async function readHosts(
       };
     case "text": {
       const { text, encoding } = content;
-      // Some systems export delimited text with a workbook extension.
+      // Read a text file as CSV even if xlsx was requested, because some systems give delimited text a workbook
+      // extension.
       const format =
         requestedFormat === "xlsx"
           ? "csv"

@@ -14,7 +14,7 @@ export function splitShellWords(line: string, withComments: boolean): readonly s
       at += 1;
       word = (word ?? "") + (line[at] ?? "");
     } else if (withComments && letter === "#") {
-      // Python's shlex, which Ansible uses, also starts a comment in the middle of a word.
+      // An unquoted `#` starts a comment even in the middle of a word, as in Python's shlex, which Ansible uses.
       break;
     } else if (/\s/.test(letter)) {
       if (word !== null) words.push(word);

@@ -23,7 +23,9 @@ const irrelevantOptions = new Set(
     "forwardx11trusted ipqos exitonforwardfailure"
   ).split(" "),
 );
-/** Options that Evenkeel overrides with its own policy. */
+/**
+ * The ssh options that the import ignores because Evenkeel applies its own host key, agent and authentication settings.
+ */
 const overriddenOptions = new Set(
   (
     "stricthostkeychecking userknownhostsfile globalknownhostsfile checkhostip forwardagent identitiesonly " +
@@ -131,7 +133,8 @@ export function readSshArguments(text: string): SshArguments | null {
   const { options, host, command } = parseCommandLine(words);
   const collector = new SshOptionCollector();
   for (const option of options) collector.take(option);
-  // Ansible supplies the host, so a host or command in the arguments is unsupported.
+  // Report a host name or remote command among the ssh arguments as unsupported, because Ansible supplies the host
+  // itself.
   collector.unread.push(...(host === null ? [] : [host]), ...command);
   return collector;
 }

@@ -3,11 +3,15 @@ import { isIP } from "node:net";
 import type { ColumnChoice, ColumnMeaning } from "../../contract/model/hosts";
 import { normalizeCell, parseAddress } from "./address";
 
-/** A `host` column supplies the name or the address, whichever no other column supplies. */
+/**
+ * The kind of data that a column heading indicates. `host` can mean the name or the address, and is used for whichever
+ * of the two has no column of its own.
+ */
 type ColumnKind = Exclude<ColumnMeaning, "ignore"> | "host";
 
 /**
- * If two columns have the same meaning, the higher rank wins, so `SSH Port` beats `Port`. Equal ranks are ambiguous.
+ * The recognized column headings, each with its kind and a rank. If two columns are of the same kind, the higher rank
+ * wins, so `SSH Port` beats `Port`. Equal ranks are reported as ambiguous.
  */
 const headingPatterns: readonly (readonly [ColumnKind, rank: number, RegExp])[] = [
   ["name", 2, /^(?:name|alias|inventoryhostname|名称|名字|别名)$/],
@@ -50,12 +54,15 @@ function normalizeHeading(heading: string): string {
     .replace(/\([^)]*\)|[\s_.*:#-]/g, "");
 }
 
-/** The traditional forms of the characters in the patterns, each followed by its simplified form. */
+/** Maps the traditional Chinese characters that occur in column headings to their simplified forms. */
 const simplifiedForms = new Map(
   "機机 稱称 別别 務务 節节 點点 內内 網网 戶户 帳帐 號号 連连 組组 鑰钥".split(" ").map((pair) => [pair[0], pair[1]]),
 );
 
-/** A heading may have alternatives, as in `主机名/Hostname` or `Host or IP`. They must all mean the same, or a host. */
+/**
+ * Returns the kind and rank of a column heading, or null if it is not recognized. A compound heading such as
+ * `主机名/Hostname` or `Host or IP` matches if its parts are of the same kind or all refer to the host.
+ */
 function matchHeading(heading: string): { readonly kind: ColumnKind; readonly rank: number } | null {
   const parts = normalizeCell(heading.slice(0, 100)).replace(/\([^)]*\)/g, "");
   const whole = findPattern(parts);
@@ -73,11 +80,11 @@ function findPattern(heading: string): (typeof headingPatterns)[number] | undefi
 }
 
 /**
- * Returns the columns that hold IP addresses under a heading that only suggests it, such as `Service IP` or
- * `IP-Adresse`. The heading of a single column may be anything.
+ * Returns the indexes of columns that contain mostly IP addresses and have an address-like heading, such as `Service
+ * IP` or `IP-Adresse`. In a one-column table, the heading is not checked.
  */
 export function findIpColumns(headings: readonly string[], rows: readonly (readonly string[])[]): readonly number[] {
-  // These addresses belong to something other than the host's operating system.
+  // Matches the headings of IP columns that are not the host's SSH address, such as a BMC, virtual IP or gateway.
   const isOfOtherDevice = /ipmi|bmc|ilo|drac|oob|vip|virtual|floating|gateway|dns|mask|带外|网关|虚拟?ip|浮动|掩码/i;
   return headings.flatMap((heading, index) => {
     const isCandidate =
@@ -137,7 +144,10 @@ export interface ColumnAssignment {
   readonly rivals: readonly number[];
 }
 
-/** Assigns a meaning to each column. The user's choices take precedence over the headings, and those over `ipColumns`. */
+/**
+ * Assigns a meaning (name, address, user and so on) to each table column. The user's choices have the highest priority,
+ * then recognized headings, then columns that contain IP addresses.
+ */
 export function assignColumns(
   names: readonly string[],
   choices: readonly ColumnChoice[],
@@ -166,7 +176,8 @@ export function assignColumns(
     claims.filter(({ kind, index }) => kind === "host" && meanings[index] === "ignore");
   for (const meaning of ["name", "address"] as const)
     if (!meanings.includes(meaning)) assignMeaning(meaning, listFreeHosts());
-  // If not even the name was understood, the user and port were not either, and the user should assign the columns.
+  // If no heading indicates the address, use a column that contains IP addresses. Do so only if a name column was
+  // recognized or the table has one column; otherwise the user must assign the columns.
   if (!meanings.includes("address") && (meanings.includes("name") || names.length === 1)) {
     const isFree = (index: number): boolean =>
       meanings[index] === "ignore" && findChoice(choices, names[index] ?? "", index) === undefined;
@@ -191,7 +202,8 @@ export function guessColumnChoices(rows: readonly (readonly string[])[], width: 
   const holdsIps = [0, 1].map((column) => rows.every((cells) => isIP(normalizeCell(cells[column] ?? "")) !== 0));
   if (width !== 2 || holdsIps[0] === holdsIps[1]) return [];
   const names = rows.map((cells) => cells[holdsIps.indexOf(false)] ?? "");
-  // If the other column has duplicates or numbers, it holds users or ports, not host names.
+  // Do not guess if the column next to the IP addresses has duplicates or invalid host names, because it probably holds
+  // users or ports.
   if (new Set(names).size < names.length || !names.every((name) => parseAddress(name) !== null)) return [];
   return holdsIps.map((isAddress, index) => ({ column: String(index + 1), meaning: isAddress ? "address" : "name" }));
 }

@@ -65,14 +65,14 @@ export function readHostTable(
       ? [createImportProblem(at, "import/csv-column", { column: nameColumn(index) })]
       : [];
   });
-  // Printed lists repeat their headings on each page.
+  // Skip rows that repeat the header row, as paginated lists do on each page.
   const hostRows = body.filter(
     ({ cells }) => !headings.every((heading, index) => heading === (cells[index] ?? "").trim()),
   );
   const found = collectHosts(hostRows.map((row) => readRow(row, meanings, headings, file)));
   const unreadable = [...brokenRows, ...found.unreadable];
-  // A row with only a name is a valid host, but among rows with addresses it is often a section title, so it is
-  // reported.
+  // Warn about rows that contain only a name in a table that has an address column. They are imported as hosts, but are
+  // often section titles.
   const [nameAt, addressAt] = [meanings.indexOf("name"), meanings.indexOf("address")];
   const isNameAlone = ({ cells }: TableRow): boolean =>
     cells.every((cell, index) => (cell.trim() !== "") === (index === nameAt));
@@ -153,7 +153,7 @@ function readRow(
     name,
     problem: createImportProblem(at, ...why),
   });
-  // If a row has too many or too few cells, its values may have shifted into the wrong columns.
+  // Reject a row with too many or too few cells, because its values may have shifted into the wrong columns.
   const expected = headings.length;
   const isShort = row.cells.length <= meanings.findLastIndex((meaning) => meaning !== "ignore");
   if (
@@ -165,7 +165,7 @@ function readRow(
     return refuse("import/csv-row", { name, found: row.cells.length, expected });
   if (written === "") return refuse("import/row-no-host");
   if (address === null) return refuse("import/address-invalid", { address: hidePassword(written) });
-  // Spreadsheets may export integers as 22.0.
+  // Strip a trailing ".0" from the port, because spreadsheets may write 22 as 22.0.
   const port = normalizeCell(read("port")).replace(/[.,]0+$/, "") || address.port;
   if (port !== null && !(/^\d+$/.test(port) && Number(port) >= 1 && Number(port) <= 65_535))
     return refuse("import/port-invalid", { port });

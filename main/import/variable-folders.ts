@@ -18,8 +18,8 @@ const maxDirectoryEntries = 10_000;
 export interface VariableFoldersResult {
   readonly variables: FolderVariables;
   /**
-   * Returns true if some variables of this host or its groups could not be read. `groups` excludes `all` and
-   * `ungrouped`.
+   * Returns true if a variables file of the host or of one of its groups could not be read. The caller need not list
+   * `all` or `ungrouped` in `groups`.
    */
   readonly isUnsure: (host: string, groups: readonly string[]) => boolean;
   /** Files that could not be read, so their variables are unknown. */
@@ -70,7 +70,10 @@ interface Reader {
 function createReader(budget: ImportBudget): Reader {
   const unreadable: ImportProblem[] = [];
   const sealed: ImportProblem[] = [];
-  /** The limits apply to all files combined, so that many small files take no longer than one large file. */
+  /**
+   * The remaining size and entry allowances. All variables files share them, so many small files cannot take longer to
+   * read than one large file.
+   */
   let leftBytes = maxYamlBytes;
   let leftNames = maxDirectoryEntries;
 
@@ -81,7 +84,8 @@ function createReader(budget: ImportBudget): Reader {
     if (!(await isDirectory(path))) return [path];
     const files: string[] = [];
     const names = [...(await runFileOperation(join(path, "."), () => readdir(path)))].sort();
-    // Count the entries, because symbolic links between a few directories can make the traversal arbitrarily long.
+    // Limit the total number of directory entries visited, because symbolic links can make the traversal arbitrarily
+    // long.
     leftNames -= 1 + names.length;
     if (leftNames < 0) throw new ImportLimitError({ file: path, line: null });
     for (const name of names) {
@@ -95,7 +99,8 @@ function createReader(budget: ImportBudget): Reader {
   }
 
   /**
-   * Runs a read. If it fails, records a problem and returns `otherwise`, so that the remaining files are still read.
+   * Runs a file read. If it fails, records an import problem and returns the fallback `otherwise`, so that the
+   * remaining files are still read.
    */
   async function tryRead<T>(file: string, work: () => Promise<T>, otherwise: T): Promise<T> {
     try {
@@ -151,7 +156,8 @@ function createReader(budget: ImportBudget): Reader {
       if (unreadable.length > countBefore) return { found, unsure: new Set(names) };
       for (const name of names) {
         const end = variableFileExtensions.find((one) => present.has(`${name}${one}`));
-        // In Ansible, a name with a slash is a chroot path and has no variables folder.
+        // Skip a group or host that has no variables file. Also skip names with a slash, which Ansible treats as chroot
+        // paths.
         if (end === undefined || name.includes("/")) continue;
         const joined = new Map<string, AnsibleValue>();
         const knownCount = unreadable.length;
@@ -197,7 +203,7 @@ function decodeUtf8(bytes: Buffer): string | null {
   try {
     return new TextDecoder("utf-8", { fatal: true }).decode(bytes);
   } catch {
-    // A fatal decoder throws only for invalid input.
+    // The decoder threw because the bytes are not valid UTF-8.
     return null;
   }
 }

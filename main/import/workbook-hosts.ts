@@ -4,7 +4,7 @@ import { countHeadings, findHeadingRow, maxRowsBeforeHeadings } from "./table-co
 import { readHostTable, type TableRow } from "./table-hosts";
 import { ImportLimitError } from "./budget";
 
-/** 50,000 rows of ten columns take about 25 MiB of XML. */
+/** The limit on a workbook's uncompressed size. For comparison, 50,000 rows of ten columns take about 25 MiB of XML. */
 const maxUnpackedBytes = 64 * 2 ** 20;
 
 interface Sheet {
@@ -40,7 +40,8 @@ export async function readWorkbookHosts(
         choices,
       ) >= 0,
   );
-  // A cover sheet often has a cell such as "Name", but no second heading beside it.
+  // Prefer a sheet with at least two recognized headings in one row, because a cover sheet often has a single cell such
+  // as "Name".
   const hasSeveralHeadings = ({ rows }: Sheet): boolean =>
     rows.slice(0, maxRowsBeforeHeadings + 1).some(({ cells }) => countHeadings(cells, choices) > 1);
   const chosen = tables.find(hasSeveralHeadings) ?? tables[0] ?? sheets[0];

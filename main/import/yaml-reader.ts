@@ -64,8 +64,8 @@ const yamlErrorMessageCodes: Readonly<Record<ErrorCode, string>> = {
 };
 
 /**
- * Parses the text as YAML 1.1, as Ansible does: `yes` is true and `022` is 18. Alias expansion counts against the
- * budget.
+ * Parses text as YAML 1.1, as Ansible does: `yes` is true and `022` is octal. Alias expansion counts toward the import
+ * size limit.
  */
 export function readYaml(text: string, file: string, budget: ImportBudget): YamlFile | ImportProblem {
   const lines = new LineCounter();

@@ -9,9 +9,9 @@ export interface LogOrigin {
   readonly kind: LogSource["kind"];
   /** How far the host's clock is ahead of this computer's. If null (unknown), timestamps are not corrected. */
   readonly clockOffsetMs: number | null;
-  /** The host's time zone. Not needed for the systemd journal. */
+  /** The host's time zone, used to convert local timestamps in log files. Not needed for the systemd journal. */
   readonly zone: HostTimeZone;
-  /** The timestamp of the preceding line, if an earlier read returned one. */
+  /** The timestamp of the last line of the previous read. Leading lines that have no timestamp inherit it. */
   readonly lastAt?: number | null;
 }
 
@@ -50,9 +50,7 @@ export function parseLogLines(
     });
 }
 
-/**
- * Merges several logs by timestamp and returns the last `mostLines` lines. Lines from the same log keep their order.
- */
+/** Merges several logs by timestamp and returns the last `maxLines` lines. Lines from the same log keep their order. */
 export function mergeLogLines(logs: readonly (readonly LogLine[])[], maxLines: number): readonly LogLine[] {
   const all = logs.flat();
   // The sort is stable, so a log without any timestamps stays together at the beginning.

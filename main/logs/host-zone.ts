@@ -4,10 +4,10 @@ import type { Command } from "../ssh/access";
 const hourMs = 3_600_000;
 
 /**
- * Builds the command that reads a host's UTC offset over time, because daylight saving changes it: hourly from a week
- * ago to two days ahead, and daily before that. This needs GNU `date -f`; other versions report only the current
- * offset. `TZ` is unset because Evenkeel runs commands in UTC. A service started with a different time zone from its
- * host is not detected.
+ * Builds the command that prints a host's UTC offset at many points in time, so that daylight saving changes are found.
+ * It samples hourly from a week ago to two days ahead, and daily before that. Without GNU `date -f`, only the current
+ * offset is printed. `TZ` is unset because Evenkeel runs commands in UTC. A service that uses a different time zone
+ * from its host is not detected.
  */
 export function buildTimeZoneCommand(nowMs: number): Command {
   const dailyOffsets = Array.from({ length: 400 }, (_, at) => (at - 407) * 24);
@@ -20,7 +20,7 @@ export function buildTimeZoneCommand(nowMs: number): Command {
 }
 
 /**
- * Parses the time zone command's output into periods, newest first. These lines yield two periods:
+ * Parses `date` output into periods with a constant UTC offset, newest first. These lines yield two periods:
  * ```
  * 1792890000 -0400 EDT
  * 1793512800 -0500 EST

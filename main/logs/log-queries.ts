@@ -4,7 +4,9 @@ import type { Command } from "../ssh/access";
 /** The text read from a log source, and the position at which the next read continues. */
 export interface LogResponse {
   readonly text: string;
-  /** Null if the output contains no position. */
+  /**
+   * The cursor, file offset or timestamp at which the next read of the log continues. Null if the output contains none.
+   */
   readonly position: string | null;
   /** True if the read reached its size limit, so lines may be missing between the requested position and this text. */
   readonly isFull: boolean;
@@ -21,8 +23,8 @@ export interface LogQuery<T = LogResponse> {
 const maxTailBytes = 1 << 20;
 
 /**
- * Shell snippet that sets `file` to the path `$1` or, if `$6` is set, to the path that follows the keyword `$6` in the
- * list file `$1`.
+ * Shell snippet that sets `file` to the log's path. Normally that is `$1`. If `$6` is set, `$1` is an index file such
+ * as PostgreSQL's current_logfiles, and the path is taken from its line that starts with `$6`.
  */
 const resolvePathScript = `file=$1
 if [ -n "$6" ]; then
@@ -31,8 +33,8 @@ if [ -n "$6" ]; then
 fi`;
 
 /**
- * Shell snippet that opens the log. A log named in a list file must have the same owner as the list; otherwise anyone
- * who can write the list could make root read any file.
+ * Shell snippet that opens the log file. If its path came from an index file, both files must have the same owner.
+ * Otherwise anyone who can write the index file could make root read any file.
  */
 const openLogScript = `[ -f "$file" ] || { echo "$file: no such file" >&2; exit 1; }
 exec 3<"$file" || exit
@@ -59,9 +61,9 @@ echo "$at:$from"
 } | tail -n "$5"`;
 
 /**
- * Returns the queries to try, in order, for the end of a log or the lines after `position`. The login user is tried
- * first, then root, because logs are often readable only by root and the service account. If sudo allows only `tail`,
- * the end of the log can be read but not followed.
+ * Builds the alternative commands that read the end of a log, or the lines after `position`, in the order to try them.
+ * The SSH user comes first, then root, because many logs have restricted permissions. The last resort is a plain `sudo
+ * tail`, which cannot follow the log.
  */
 export function buildLogQueries(source: LogSource, lineCount: number, position: string | null): readonly LogQuery[] {
   const count = String(lineCount);
@@ -125,7 +127,8 @@ function buildContainerQuery(
   const after = position !== null && /^\d[\d:.TZ+-]+$/.test(position) ? position : null;
   const which = range.length > 0 ? range : ["--tail", String(lineCount), ...(after === null ? [] : ["--since", after])];
   const read = (stdout: string, stderr = ""): LogResponse => {
-    // The runtime keeps the container's stdout and stderr separate, and repeats the line at the `--since` timestamp.
+    // Merge the container's stdout and stderr by timestamp. Drop the line at the `--since` timestamp, which the
+    // previous read already returned.
     const lines = `${stdout}\n${stderr}`
       .split("\n")
       .map((line) => ({ time: line.split(" ", 1)[0] ?? "", text: line.slice(line.indexOf(" ") + 1) }))
@@ -146,8 +149,8 @@ function buildContainerQuery(
 const aroundSeconds = 120;
 
 /**
- * Builds the query for the journal or container lines around a point in time. Both bounds are given, because versions
- * differ in whether they count lines from the start or the end.
+ * Builds the command that reads journal or container log lines around a point in time. It passes both `--since` and
+ * `--until`, because versions differ in whether a line limit counts from the start or the end.
  */
 export function buildTimeRangeQuery(
   source: JournalLogSource | ContainerLog,
@@ -166,8 +169,8 @@ export function buildTimeRangeQuery(
 }
 
 /**
- * Prints the size and a byte range of the log file that was current at Unix time `$2`. Among rotated files whose names
- * end in a number or date, that is the oldest one modified after that time. Compressed files are not read.
+ * Shell script that prints the size and a byte range of the log file that was being written at Unix time `$2`. It picks
+ * the oldest rotated file modified after that time, or else the current file. Compressed files are not read.
  */
 const sliceScript = `${resolvePathScript}
 old=$(find "\${file%/*}" -maxdepth 1 -type f -name "\${file##*/}[.-]*[0-9]" ! -name '*.bz2' ! -name '*.lz4' \\
@@ -184,7 +187,10 @@ export interface LogSlice {
   readonly text: string;
 }
 
-/** Builds the query for a byte range of the log file that was current at `hostMs`. */
+/**
+ * Builds the command that reads a byte range of the log file that was being written at `hostMs`, a time on the host's
+ * clock.
+ */
 export function buildLogSliceQuery(
   source: FileLogSource,
   hostMs: number,
@@ -207,7 +213,8 @@ function createJournalParser(lineCount: number): LogQuery["read"] {
   return (stdout) => {
     const found = cursorLine.exec(stdout);
     const text = found === null ? stdout : stdout.slice(0, found.index + 1);
-    // journalctl's limit counts messages, and a message may span several lines.
+    // Check whether journalctl's `-n` limit was reached. Count messages and not lines, because a message may span
+    // several lines.
     const isFull = (text.match(/^\d+\.\d+ /gm)?.length ?? 0) >= lineCount;
     return { text, position: found?.[1] ?? null, isFull };
   };
@@ -225,7 +232,7 @@ function createTailParser(offset: number, lineCount: number): LogQuery["read"] {
     const completeLines = body.slice(0, body.lastIndexOf("\n") + 1);
     const position = `${inode}:${Number(size) - Buffer.byteLength(body.slice(completeLines.length))}`;
     const isCut = Number(from) !== 0 && Number(from) !== offset;
-    // The count includes the unfinished last line.
+    // Count the lines received, including a last line that has no newline yet.
     const given = body.match(/\n|[^\n]$/g)?.length ?? 0;
     const isFull = isCut || given >= lineCount;
     return { text: isCut ? completeLines.slice(completeLines.indexOf("\n") + 1) : completeLines, position, isFull };

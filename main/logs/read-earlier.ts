@@ -11,12 +11,18 @@ export interface EarlierLinesDeps {
   readonly clockOffsetMs: number;
 }
 
-/** Large enough to contain a timestamped line, even after a stack trace. */
+/**
+ * The number of bytes read at each step of the binary search in a log file. It is large enough to include a timestamped
+ * line, even after a stack trace.
+ */
 const sampleBytes = 32 << 10;
-/** The number of bytes read on each side of the offset that the search finds. */
+/** The number of bytes of the log file to read before and after the offset of the requested time. */
 const aroundBytes = 128 << 10;
 
-/** Reads the lines around a time that is older than the log's tail. Returns an empty list if they cannot be read. */
+/**
+ * Reads the log lines around the time `atMs`, for times older than the last lines of the log. Returns an empty list if
+ * they cannot be read.
+ */
 export async function readEarlierLines(
   deps: EarlierLinesDeps,
   source: LogSource,
@@ -36,8 +42,8 @@ export async function readEarlierLines(
 }
 
 /**
- * Finds the offset of a timestamp by binary search from this computer, because only the engine's parser understands the
- * timestamp format. A 1 GB file takes 16 short reads.
+ * Returns the text around a timestamp in a remote log file, found by binary search. The search runs on this computer,
+ * because only the engine's parser understands the timestamp format. A 1 GB file takes 16 short reads.
  */
 async function bisectLogFile(
   { parseLogText }: EarlierLinesDeps,

@@ -63,7 +63,8 @@ export async function readLogs(
   const context: LogReadContext = {
     ...deps,
     zoneOf: createTimeZoneCache(deps),
-    // When following, each member gets the full limit, so that no lines are lost in a large cluster.
+    // The first read divides the line limit among the members. When following the logs, each member gets the full
+    // limit, so that no lines are lost in a large cluster.
     lineCount: after === undefined ? Math.ceil(mostLines / Math.max(1, members.length)) : mostLines,
     deadlineMs: after === undefined ? deadlineMs : followDeadlineMs,
   };
@@ -132,7 +133,8 @@ async function readTail(
       const read = await readLogSource(context, logs, memberConfig, source, ask, from);
       if (read.lines.length > 0) return read;
       if (read.source.reason === null) empty ??= read;
-      // If the host did not respond, stop here, because another command would also hang.
+      // Do not try further log sources if the host timed out or is unreachable, because those commands would fail in
+      // the same way.
       else if (read.source.cursor !== null) return empty ?? read;
       else last = read;
     }
@@ -140,7 +142,8 @@ async function readTail(
 }
 
 /**
- * Adds the lines around `atMs` if that time is older than the tail. Uses the same log source and account as the tail.
+ * Prepends the log lines around `atMs` to the lines already read, if that time is older than they are. Uses the same
+ * log source and account as the first read.
  */
 async function addEarlierLines(
   context: LogReadContext,
@@ -188,9 +191,8 @@ const sudoIntervalMs = 15_000;
 const retryIntervalMs = 30_000;
 
 /**
- * Reads the lines after the cursor, using the same source and account. A failed read is retried from the same position
- * unless it hung, because each hung command occupies an SSH session that a recovery may need. Returns null if the log
- * is skipped this time.
+ * Reads a member's new log lines since the cursor. Returns null if the log is skipped this time. A read that hung is
+ * not retried until the host reconnects, because each hung command occupies an SSH session that a recovery may need.
  */
 async function readAfterCursor(
   context: LogReadContext,
@@ -211,8 +213,8 @@ async function readAfterCursor(
     return ask === undefined ? null : readLogSource(context, logs, memberConfig, source, ask, cursor);
   };
   const next = await read(cursor.position);
-  // journalctl returns the oldest messages after a cursor, so following a busy journal would fall further and further
-  // behind. Skip to the end instead.
+  // If the journal had more new messages than the limit, read its newest messages instead. journalctl returns the
+  // oldest ones after a cursor, so a busy journal would never be caught up.
   return source.kind === "journal" && next?.isFull === true ? read(null) : next;
 }
 
@@ -261,7 +263,8 @@ async function readLogSource(
 }
 
 /**
- * Container log lines are converted to the journal's format, because the runtime timestamps them as the journal does.
+ * Returns the line format of a log source. Container logs use the journal format, because their lines are converted to
+ * it when read.
  */
 function findLineFormat({ kind }: LogSource): Exclude<LogSource["kind"], "container"> {
   return kind === "container" ? "journal" : kind;
@@ -275,9 +278,15 @@ function prependGapMarker(lines: readonly LogLine[]): readonly LogLine[] {
 }
 
 interface Failure {
-  /** `refused` means that the host responded with an error. A command that `hangs` may still be running on the host. */
+  /**
+   * Why a log read failed. `refused`: the command returned an error. `hangs`: it timed out and may still be running.
+   * `unreachable`: the SSH connection failed.
+   */
   readonly failure: "refused" | "hangs" | "unreachable";
-  /** Message parameters. `failure` is the host's error text, or a message code that uses the other parameters. */
+  /**
+   * The parameters of the error message. Its `failure` parameter is either the host's error text or the code of a
+   * nested message.
+   */
   readonly why: Message["facts"];
 }
 

@@ -24,7 +24,9 @@ export async function gatherReadings<F extends SettingFields, P extends Probes>(
   deps: { readonly access: SshAccess; readonly take: ProbeRunner },
   engine: Pick<Engine<F, P, unknown>, "settings" | "probes">,
   members: readonly Member[],
-  /** The previous poll, for comparison. Polls for a recovery reuse none of its cached readings. */
+  /**
+   * The previous poll's results, used for computing changes and as a cache. A poll for a recovery ignores the cache.
+   */
   previous: GatheredReadings<F, P> | null,
   purpose: ProbePurpose = "cycle",
 ): Promise<GatheredReadings<F, P>> {
@@ -40,11 +42,12 @@ export async function gatherReadings<F extends SettingFields, P extends Probes>(
     const tlsProbes = buildCertificateProbes(probes);
     const results = await deps.take(access, member.member, { ...probes, ...tlsProbes }, cached, purpose);
     for (const result of Object.values(results)) taken.set(result.reading.evidence.id, result);
-    // The host engine gives all its members the same name, so the node is part of a member's identity.
+    // Find the member in the previous poll by both node and name, because all members of the host engine have the same
+    // name.
     const before = previous?.members.find(
       ({ memberConfig: { node, member: name } }) => node === member.node && name === member.member,
     );
-    // The keys come from `engine.probes` itself; TypeScript cannot follow that through Object.entries.
+    // The cast is safe because the keys come from `engine.probes`, but `Object.entries` loses their types.
     const readings = Object.fromEntries(
       Object.entries(results).flatMap(([name, result]) => (name in tlsProbes ? [] : [[name, result.reading]])),
     ) as Readings<P>;
@@ -64,8 +67,8 @@ export async function gatherReadings<F extends SettingFields, P extends Probes>(
 }
 
 /**
- * Selects the reading to compare each new one with. Cached readings are skipped because they would show no change, and
- * failed ones because they would hide changes.
+ * Selects the earlier reading of each probe for computing changes. If the last reading failed or is the same cached
+ * reading as the current one, the one before it is used.
  */
 function selectPreviousReadings<P extends Probes>(
   readings: Readings<P>,

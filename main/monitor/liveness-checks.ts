@@ -13,14 +13,16 @@ type TakenReadings = ReadonlyMap<EvidenceId, ReadingWithResponse>;
 const noReadings: TakenReadings = new Map();
 const refusalCodes: readonly string[] = ["wire/statement-failed", "wire/permission-denied"];
 
-/** A server that rejects the request has answered it. */
+/**
+ * Returns true if the server responded to the request, even if it responded with an error such as permission denied.
+ */
 function isAnswered(reading: Reading<unknown>): boolean {
   return reading.kind !== "failed" || refusalCodes.includes(reading.reason.code);
 }
 
 /**
- * Returns a function that lists the checks for the services that answered a poll. The others are already shown as
- * failing, and their cluster is polled often for that reason.
+ * Prepares a cluster's liveness checks, and returns a function that selects those for the services that responded in
+ * the last poll. Services that did not respond need no check, because their cluster is already polled frequently.
  */
 export function prepareLivenessChecks(
   deps: { readonly access: SshAccess; readonly take: ProbeRunner },

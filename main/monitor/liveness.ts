@@ -1,19 +1,22 @@
-/** Sends one cheap request to a member, and resolves to whether it was answered. */
+/** A lightweight request that tests between polls whether a member still responds. */
 export interface LivenessCheck {
   readonly node: string;
   readonly send: () => Promise<boolean>;
 }
 
 /**
- * Checks between polls that members still answer. A failed check proves nothing and is never shown. It only moves the
- * cluster's next poll forward, and that poll decides.
+ * Checks between polls that members still respond. A failed check is never shown to the user; it only triggers an early
+ * poll of the cluster.
  */
 export interface LivenessWatch {
-  /** Replaces a cluster's checks after a poll. They should cover only the members that answered that poll. */
+  /**
+   * Starts or replaces a cluster's liveness checks after a poll. Pass checks only for the members that responded in
+   * that poll.
+   */
   arm(clusterId: string, checks: readonly LivenessCheck[]): void;
   /** Suspends a cluster's checks until `arm` is called again, and ignores those in progress. */
   disarm(clusterId: string): void;
-  /** Checks a cluster's members on one host without waiting for their turn. Returns false if it has no such check. */
+  /** Immediately runs a cluster's liveness checks for one host. Returns false if there are none. */
   checkNow(clusterId: string, node: string): boolean;
   close(): void;
 }
@@ -21,20 +24,28 @@ export interface LivenessWatch {
 export interface LivenessDeps {
   /** Polls the cluster immediately. */
   readonly pollNow: (clusterId: string) => void;
-  /** Polls the cluster early, but within the polling budget. */
+  /** Schedules an earlier poll of the cluster without exceeding the CPU limit for polling. */
   readonly pollSoon: (clusterId: string) => void;
 }
 
 /**
- * Checks are sent in batches, because waking the process costs more than a check does. All times are counted in these
- * ticks, so a stall of this process does not make every answer look late.
+ * The interval of the timer that sends liveness checks in batches, which saves CPU time. Timeouts are counted in timer
+ * ticks, so a pause of this process does not make responses appear late.
  */
 const tickMs = 500;
-/** With the 8 seconds that a poll of a hung PostgreSQL server takes, a hang is shown within 15 seconds. */
+/**
+ * Each member is checked every 13 ticks (6.5 seconds). Polling a hung PostgreSQL server takes 8 more seconds, so a hang
+ * is detected within 15 seconds.
+ */
 const intervalTicks = 13;
-/** Beyond 2,080 members the interval grows instead of the CPU time. */
+/**
+ * The maximum number of liveness checks sent per tick, which limits CPU use. With more than 2,080 members, each is
+ * checked less often.
+ */
 const maxChecksPerTick = 160;
-/** The poll starts before the check has timed out, so that the two timeouts overlap. */
+/**
+ * A liveness check that is unanswered for this many ticks triggers a poll, without waiting for the check's own timeout.
+ */
 const lateAfterTicks = 3;
 /**
  * Limits immediate polls. If many members are late at once, the cause is usually this computer or its network, and
@@ -46,7 +57,7 @@ const immediatePollsPerTick = 0.25;
 interface ArmedCluster {
   readonly checks: readonly LivenessCheck[];
   dueTick: number;
-  /** The unanswered checks, with the tick at which each was sent. */
+  /** The liveness checks that await a response, each with the tick at which it was sent. */
   readonly pending: Map<LivenessCheck, number>;
 }
 
@@ -70,7 +81,7 @@ export function startLivenessWatch(deps: LivenessDeps): LivenessWatch {
       cluster.pending.delete(check);
       if (!isAnswered) suspect(clusterId, cluster);
     };
-    // The poll meets the same error and reports it.
+    // Treat an error as a failed check. The poll that this triggers will report the error.
     check.send().then(settle, () => settle(false));
   }
 

@@ -27,22 +27,27 @@ import {
 } from "./poll-scheduler";
 import type { MetricBaselines } from "./metric-history-cache";
 
-/** Keeps the assessment of each monitored cluster up to date, and takes observations for the recovery runner. */
+/**
+ * Polls each monitored cluster and keeps its assessment up to date. It also provides fresh readings to running
+ * recoveries.
+ */
 export interface Monitor extends ClusterObserver {
   /** Starts polling a cluster. If `watch` is false, the cluster is polled only on request. */
   add(cluster: Cluster): void;
   remove(clusterId: string): void;
   /** Polls the cluster now. Resolves when a poll that started after this call has finished. */
   refresh(clusterId: string): Promise<void>;
-  /** Like `refresh`, but without waiting. The result is announced as usual, and errors are only logged. */
+  /**
+   * Polls the cluster now without waiting for the result. The new assessment is published as usual, and errors are only
+   * logged.
+   */
   refreshSoon(clusterId: string): void;
   /**
-   * Schedules the cluster's next poll as if it were unhealthy. In a large fleet, healthy clusters are polled minutes
-   * apart. If a lost connection to `node` is the reason, the members there are checked instead, and the cluster is
-   * polled at once if one of them does not answer.
+   * Moves the cluster's next poll forward to the shorter interval used for unhealthy clusters. If `node` is given
+   * because its connection was lost, its members get a liveness check instead, and a failed check triggers a poll.
    */
   hasten(clusterId: string, node?: string): void;
-  /** Adds one poll at this wall-clock time, replacing any that was added before. Null only removes that one. */
+  /** Schedules one extra poll of the cluster at the time `atMs`, replacing any earlier extra poll. Null cancels it. */
   pollAt(clusterId: string, atMs: number | null): void;
   latest(clusterId: string): Assessment | null;
   evidence(clusterId: string, evidenceId: EvidenceId): EvidenceDetail | null;
@@ -87,7 +92,10 @@ interface MonitoredCluster {
   readonly pace: PollScheduler;
   assessment: Assessment | null;
   isHastened: boolean;
-  /** The nodes that lost a connection during the current poll, which may have read them just before. */
+  /**
+   * The hosts that lost a connection during the current poll. They get a liveness check afterwards, because the poll
+   * may have read them before the loss.
+   */
   readonly uncheckedNodes: Set<string>;
   addedPoll?: NodeJS.Timeout;
   taken: ReadonlyMap<EvidenceId, ReadingWithResponse>;
@@ -97,7 +105,9 @@ interface MonitoredCluster {
 const initialPauseMs = 5_000;
 /** The delay before polling again to confirm a new critical finding or a timeout. */
 const confirmPollDelayMs = 1_000;
-/** Three polls are enough to see a timeout, diagnose it and confirm the diagnosis. */
+/**
+ * The maximum number of back-to-back polls: one to see a timeout, one to diagnose it and one to confirm the diagnosis.
+ */
 const maxConsecutivePolls = 3;
 
 /**
@@ -120,26 +130,32 @@ export function createMonitor(options: MonitorDeps): Monitor {
   const pauses = (): ValuesByUrgency =>
     computePollPausesMs(deps.pauseMs(), countMembersByUrgency(watched.values()), cost.costMs());
   const pauseAfter = (level: HealthLevel): number => pauses()[isHealthyLevel(level) ? "calm" : "close"];
-  /** An assessment tolerates two missed polls, or fewer if polls are minutes apart. */
+  /**
+   * Returns the age at which an assessment becomes stale: after two missed polls, or fewer if polls are minutes apart.
+   */
   const staleAfter = (level: HealthLevel): number => {
     const pauseMs = pauseAfter(level);
     return pauseMs + Math.min(2 * pauseMs, Math.max(60_000, pauseMs / 2)) + 10_000;
   };
   /**
-   * Pending while connections are being checked after a resume. Polling before that would report reachable hosts as
-   * unreachable.
+   * A promise that is pending while SSH connections are checked after this computer wakes up. Polls wait for it, or
+   * they would report reachable hosts as unreachable.
    */
   let connectionCheck: Promise<void> | null = null;
-  /** A monotonic time. Polls that started before it are stale, even if they finish later. */
+  /**
+   * The monotonic time at which all assessments were last marked stale. A poll that started earlier is stale even if it
+   * finishes later.
+   */
   let invalidatedAt = -Infinity;
   /**
-   * The last observation of each cluster, from polling or from a recovery. A single timeout is inconclusive, so the
-   * next observation is compared with it.
+   * The latest readings of each cluster, from polling or from a recovery. A recovery compares new readings with them,
+   * because confirming a hung server takes two readings.
    */
   const lastObservations = new Map<string, GatheredReadings<never, never>>();
 
   const liveness = startLivenessWatch({
-    // A recovery stops servers on purpose. Polling at that very moment would raise an alarm for every switchover.
+    // During a recovery, schedule an earlier poll instead of polling immediately. A recovery stops servers on purpose,
+    // which would otherwise raise an alarm.
     pollNow: (clusterId) => (deps.isRecovering?.(clusterId) === true ? hasten(clusterId) : refreshSoon(clusterId)),
     pollSoon: hasten,
   });

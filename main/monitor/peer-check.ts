@@ -3,34 +3,42 @@ import type { NodeAccess, SshAccess } from "../ssh/access";
 import { SshError, type SshErrorKind } from "../ssh/ssh-error";
 
 /**
- * Tells a host that is lost from one that is only slow or cut off from this computer, by asking its peers to connect to
- * it. The result shortens waits and raises the alarm early. It never proves that a server is down, because a host that
- * is cut off from its peers may still serve clients.
+ * Detects an unreachable host quickly by testing whether other cluster hosts can connect to it. This shortens timeouts
+ * and raises the alarm early. It never proves that a server is down, because an isolated host may still serve clients.
  */
 export interface PeerCheck {
-  /** Records the connections between members that a poll showed. */
+  /** Records the replication connections seen in a poll, which determine the hosts that can test each other. */
   note(links: readonly PeerLink[]): void;
-  /** Checks the hosts that do not answer while a poll is in progress. `polled` settles when its readings are in. */
+  /**
+   * Tests unresponsive hosts from their peers while a poll is running. `polled` settles when that poll has all its
+   * readings.
+   */
   run(polled: Promise<unknown>): Promise<void>;
-  /** `suspected` after one check in which no peer reached a host, and `confirmed` after two in a row. */
+  /** Returns `suspected` if a host's peers failed to reach it once, and `confirmed` if they failed twice in a row. */
   verdict(): "none" | "suspected" | "confirmed";
 }
 
 export interface PeerCheckDeps {
   readonly access: Pick<SshAccess, "node" | "abandon" | "retryNow">;
-  /** An open connection is not abandoned during a recovery, because that would leave a command in doubt. */
+  /**
+   * Returns true during a recovery. Open SSH connections are then never dropped, because the outcome of a running
+   * command would become unknown.
+   */
   readonly isRecovering: () => boolean;
 }
 
-/** Most polls finish sooner than this, and then nothing is sent. */
+/** Peer checks start only if a poll takes longer than this, which most do not. */
 const slowPollMs = 500;
 const silentHostMs = 1_000;
-/** A kernel answers a connection attempt however busy its host is. This covers the first retransmission too. */
+/**
+ * A TCP connection attempt that is unanswered for this long counts as failed. It allows for one retransmission, and
+ * even a busy host's kernel responds sooner.
+ */
 const unansweredDialMs = 2_000;
 const limits = { deadlineMs: 10_000, maxBytes: 4_096 };
 const maxWitnesses = 2;
 const checksToConfirm = 2;
-/** After any other error the host has answered, so there is nothing to ask its peers. */
+/** The SSH errors that trigger a peer check. Any other error means that the host responded. */
 const networkErrorKinds: readonly SshErrorKind[] = [
   "silent",
   "unreachable",
@@ -69,14 +77,16 @@ export function createPeerCheck({ access, isRecovering }: PeerCheckDeps): PeerCh
       access.abandon(node, new SshError("lost-to-peers", node, { peers: peers.join(", ") }));
     } else if (failures.has(node)) {
       failures.set(node, 0);
-      // The host may be booting. If it was the leader, it must be seen before clients find it.
+      // The host may be back, so reconnect immediately. If it was the old leader, Evenkeel must detect it before
+      // clients use it.
       access.retryNow([node]);
     }
   }
 
   return {
     note: (links) => {
-      // A lost host's links are kept, because its peers stop reporting them.
+      // Discard the recorded connections only for reachable hosts. Those of an unreachable host are kept, because its
+      // peers no longer report them.
       for (const node of linksByHost.keys()) if (isReady(node)) linksByHost.delete(node);
       for (const { to } of links)
         linksByHost.set(
@@ -90,7 +100,8 @@ export function createPeerCheck({ access, isRecovering }: PeerCheckDeps): PeerCh
         checking.add(node);
         const isConfirmed = (failures.get(node) ?? 0) >= checksToConfirm;
         const checked = checkHost(node, links, polled).finally(() => checking.delete(node));
-        // A host that stays lost must not slow down every poll.
+        // Do not wait for the check of a host that is already confirmed unreachable, so that it does not slow down
+        // every poll.
         if (isConfirmed) checked.catch(console.error);
         return isConfirmed ? [] : [checked];
       });
@@ -108,8 +119,8 @@ function isNetworkError(error: Error): boolean {
 }
 
 /**
- * Connects from a peer through its SSH server. The attempt is timed between two round trips to that peer, so a slow
- * link or a stall of this computer cannot make it look unanswered.
+ * Tests whether a peer host can open a TCP connection to the target, using SSH port forwarding. A timeout counts only
+ * if the peer itself responds before and after it, which rules out a slow link from this computer.
  */
 async function dialFromPeer(peer: NodeAccess, target: PeerLink["target"]): Promise<Testimony> {
   const dial: { result: Testimony | null } = { result: null };
@@ -125,7 +136,10 @@ async function dialFromPeer(peer: NodeAccess, target: PeerLink["target"]): Promi
   return dial.result ?? (isUnanswered ? "not-reached" : "unknown");
 }
 
-/** sshd passes on the C library's text for the error. A refusal comes from the host itself, which is therefore up. */
+/**
+ * Classifies a failed forwarded connection by sshd's error text. "Connection refused" counts as reached, because the
+ * target host itself sent the refusal.
+ */
 function classifyDialError(error: unknown): Testimony {
   const problem = error instanceof SshError && error.kind === "dial-refused" ? String(error.facts["problem"]) : "";
   if (/connection refused/i.test(problem)) return "reached";

@@ -3,9 +3,9 @@ export interface PollScheduler {
   now(): Promise<void>;
   /** Like `now`, but without waiting. Errors are passed to `failed`. */
   soon(): void;
-  /** Polls as soon as a slot is free, then keeps polling automatically. */
+  /** Polls as soon as the concurrency limit allows, then keeps polling automatically. */
   start(): void;
-  /** Shortens the current pause if `pauseMs` now returns a smaller value. */
+  /** Moves the next poll forward if `pauseMs` now returns a shorter interval. */
   shorten(): void;
   stop(): void;
 }
@@ -23,7 +23,10 @@ export function createPollScheduler(deps: {
 }): PollScheduler {
   const runLimited = deps.runLimited ?? ((turn) => turn());
   let timer: NodeJS.Timeout | null = null;
-  /** Identifies the queued poll. A poll that is requested in the meantime replaces it. */
+  /**
+   * A token for the poll that is waiting in the concurrency limiter. Another poll clears it, which cancels the waiting
+   * one.
+   */
   let queuedToken: object | null = null;
   let running: Promise<void> | null = null;
   let stopped = false;
@@ -94,25 +97,25 @@ export function withLastKnownFallback<T>(read: () => T, first: T, failed: (error
 /** The assumed CPU time to poll and assess one member, used until it has been measured. See docs/benchmarks.md. */
 const initialCostMs = 3;
 /**
- * The measurement includes logins and all other work of the core, so it is clamped to keep polling from becoming too
- * slow or too frequent.
+ * The limits for the measured CPU time per member. The measurement includes unrelated work such as logins, so it is
+ * clamped to keep poll intervals reasonable.
  */
 const costBoundsMs = { least: 1, most: 15 };
-/** The number of member readings that make up one measurement. */
+/** The CPU time per member is measured again after this many members have been polled. */
 const readingsPerMeasurement = 500;
 const costSmoothingFactor = 0.3;
 /** The fraction of one CPU that polling may use: 10%, minus headroom for confirmation polls and user requests. */
 const maxCpuFraction = 0.085;
 
 /**
- * Member counts or polling pauses by urgency. `close` covers clusters that are unhealthy or that the user is viewing.
+ * One number, such as a member count or poll interval, for each polling priority. `close` is for clusters that are
+ * unhealthy or being viewed, and `calm` is for all others.
  */
 export type ValuesByUrgency = Readonly<Record<"close" | "calm", number>>;
 
 /**
- * Computes the pauses between polls. They equal the configured interval unless that would overload the core and cause
- * false timeouts. Urgent clusters may use half of the polling budget, or their share of the fleet if that is larger;
- * the others get the rest.
+ * Computes the poll intervals for urgent and other clusters. They equal the configured interval unless polling would
+ * exceed its CPU limit. In that case, urgent clusters get half of the limit, or more if they make up most of the fleet.
  */
 export function computePollPausesMs(
   configuredMs: number,
@@ -124,7 +127,10 @@ export function computePollPausesMs(
   return { close: closeMs, calm: calm === 0 ? closeMs : Math.max(closeMs, calm / (perMs - close / closeMs)) };
 }
 
-/** Measures the CPU time needed to poll one member, using `usedMs`. It varies by a factor of three between machines. */
+/**
+ * Creates a meter for the average CPU time needed to poll one member, which varies by a factor of three between
+ * machines.
+ */
 export function createPollCostMeter(usedMs: () => number): {
   readonly read: (memberCount: number) => void;
   readonly costMs: () => number;

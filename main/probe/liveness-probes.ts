@@ -1,9 +1,9 @@
 import type { Probe, Probes, ServiceCall } from "./probe";
 
 /**
- * Builds the probes that only check whether a member answers. Each is the cheapest request on the connection of one of
- * the member's routine probes, and has that probe's name and timeout. The member's first service is checked, and so is
- * a PostgreSQL server behind it, because Patroni and its server hang independently.
+ * Builds lightweight probes that only check whether a member responds, such as `PING` or `select 1`. Each reuses the
+ * name, connection and timeout of a regular probe. The member's first service is checked, plus its PostgreSQL server if
+ * any, because Patroni and PostgreSQL can hang independently.
  */
 export function buildLivenessProbes(probes: Probes): Probes {
   const routine = Object.entries(probes).flatMap(([name, probe]) => {
@@ -28,10 +28,11 @@ function toCheapestCall({ ask }: Probe<unknown>): ServiceCall | null {
     case "cql":
       return { ...ask, statement: "SELECT JSON key FROM system.local" };
     case "words":
-      // A server that does not allow this word says so, which is also an answer.
+      // Send ZooKeeper's `ruok`. Even if the command is not whitelisted, the error reply shows that the server is
+      // responding.
       return { ...ask, word: "ruok" };
     case "http":
-      // Hadoop's JMX servlet returns up to megabytes unless it is asked for one attribute.
+      // Request a single attribute from Hadoop's JMX servlet, because the full response can be megabytes.
       return ask.path.startsWith("/jmx") ? { ...ask, path: "/jmx?get=java.lang:type=Runtime::Uptime" } : ask;
     case "kafka":
       return ask.request === "DescribeCluster" ? ask : null;

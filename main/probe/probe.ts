@@ -29,8 +29,8 @@ export type ServiceCall =
   | HadoopCall;
 
 /**
- * Fetches the TLS certificate of the service that `of` addresses. The response is the certificate as JSON
- * (`Certificate`), whether or not it is trusted.
+ * A request for the TLS certificate of a service. `of` is any call to that service and supplies its address. The
+ * response is the certificate as JSON, whether or not it is trusted.
  */
 export interface CertificateCall {
   readonly kind: "certificate";
@@ -84,14 +84,17 @@ export interface RedisCall {
   readonly kind: "redis";
   readonly login: RedisLogin;
   readonly command: readonly [string, ...string[]];
-  /** Uses a dedicated connection and closes it after the reply. */
+  /** If set, the Redis command runs on its own connection, which is closed after the reply. */
   readonly endsSession?: true;
-  /** Uses a dedicated connection that does not log in. A refusal is returned like any other error reply. */
+  /**
+   * If set, the Redis command runs on its own connection without AUTH. An authentication error is returned as a normal
+   * error reply.
+   */
   readonly isAnonymous?: true;
 }
 
 export interface RedisLogin {
-  /** Set for a sentinel, whose password may differ from that of the data servers. */
+  /** Marks a login to a sentinel, whose password may differ from that of the Redis data servers. */
   readonly service?: "Redis Sentinel";
   readonly target: DialTarget;
   /** The ACL user name, or empty for the default user. */
@@ -129,9 +132,12 @@ export interface KafkaCall {
   readonly request: KafkaRequest;
   /** The request fields, named as in Kafka's message definitions. Omitted fields take their default values. */
   readonly body: Readonly<Record<string, unknown>>;
-  /** Selects the parts of a large response to keep. */
+  /** The fields of the Kafka response to keep. The rest is discarded, because responses can be large. */
   readonly wanted?: FieldSelection;
-  /** Replaces `body` with one built from a list of items that is first fetched over the same connection. */
+  /**
+   * If set, the client first lists the selected topics, groups, partitions or transactions, then builds the request
+   * body for all of them. `body` is ignored.
+   */
   readonly ofEvery?: KafkaItemSelector;
 }
 
@@ -146,8 +152,8 @@ export type KafkaItemSelector =
   /** For `ListOffsets`: the end offset of every partition that this broker leads. */
   | { readonly partitionLedBy: number }
   /**
-   * For `DescribeProducers`: the partitions led by this broker in which read_committed consumers cannot read to the
-   * end.
+   * For `DescribeProducers`: the partitions led by this broker whose last stable offset is behind the end offset, which
+   * blocks read_committed consumers.
    */
   | { readonly partitionHeldBackOn: number }
   /**
@@ -160,7 +166,7 @@ export type KafkaItemSelector =
 
 export interface KafkaLogin {
   readonly target: DialTarget;
-  /** Omitted if the listener requires no authentication. */
+  /** The SASL user name. Omitted if the Kafka listener requires no authentication. */
   readonly user?: string;
   readonly tls?: TlsOptions | null;
 }
@@ -247,25 +253,24 @@ export interface Probe<T> {
   readonly deadlineMs?: number;
   readonly maxBytes?: number;
   /**
-   * The minimum interval between runs. In between, the last reading is reused with its original timestamp; a reading
-   * without a value is reused for at most a minute. If 0 or omitted, the probe runs on every poll.
+   * The minimum interval between runs of the probe. Polls in between reuse its last result, or for at most a minute if
+   * that result had no value. If 0 or omitted, the probe runs on every poll.
    */
   readonly everyMs?: number;
   /**
-   * Restricts when the probe runs; by default it always runs. `in-cycles`: only during regular polling, because it is
-   * expensive and no recovery needs it. `for-recoveries`: only during recoveries, because it is slow or starts a
-   * process. `when-silent`: only if another probe of the same member timed out in this poll, so it costs nothing on a
-   * healthy cluster.
+   * Restricts when the probe runs. `in-cycles`: only during regular polling, for expensive probes that no recovery
+   * needs. `for-recoveries`: only during recoveries, for probes that are slow or start a process. `when-silent`: only
+   * after another probe of the same member timed out in this poll. If omitted, the probe always runs.
    */
   readonly asked?: "in-cycles" | "for-recoveries" | "when-silent";
   /**
-   * If defined, the probe runs after the member's other probes, and only if this returns true for their readings. Must
-   * have no side effects.
+   * Decides from the results of the member's other probes whether this probe should run. If defined, the probe runs
+   * after the others. Must have no side effects.
    */
   isNeeded?(others: Readings<Probes>): boolean;
   /**
-   * Parses the response without side effects. Throws `NotThere` if the engine reports that the value is not available,
-   * and ParseError if the text is not recognized.
+   * Parses the response without side effects. Throws `ValueUnavailableError` if the service reports that the value is
+   * not available, and ParseError if the text is not recognized.
    */
   parse(text: string): T;
 }
@@ -305,7 +310,7 @@ export type Probes = Readonly<Record<string, Probe<unknown>>>;
 export type ProbeValue<P> = P extends Probe<infer T> ? T : never;
 export type Readings<P extends Probes> = { readonly [N in keyof P]: Reading<ProbeValue<P[N]>> };
 
-/** A reading together with the raw response, which is kept for the evidence view and for test recordings. */
+/** A probe's parsed result together with the raw response text, which is stored for display and for test recordings. */
 export interface ReadingWithResponse {
   readonly reading: Reading<unknown>;
   readonly raw: string;

@@ -56,7 +56,7 @@ export function createProbeRunner(deps: ProbeRunnerDeps): ProbeRunner {
     > => {
       const id = buildEvidenceId(access.node, member, name);
       const earlier = previous.get(id);
-      // If this computer's clock was set back, a reading may be dated in the future. Its age is then unknown, so the
+      // Compute the age of the cached result. A negative age means that this computer's clock was set back, so the
       // probe runs again.
       const ageMs = deps.clock.nowMs() - (earlier?.reading.evidence.takenAt ?? 0);
       const isFresh = earlier !== undefined && ageMs >= 0 && ageMs < getCacheTtlMs(earlier.reading, probe.everyMs ?? 0);
@@ -89,9 +89,9 @@ function findSkipReason(probe: Probe<unknown>, others: Readings<Probes>): Messag
 }
 
 /**
- * Returns how long a reading may be reused. A response without a value is as expensive to fetch as any other, so it is
- * also cached, but only briefly, because the cause may be temporary, such as a leader change. A probe that got no
- * response is retried at the next poll.
+ * Returns how long a probe result may be cached. A value is cached for the probe's interval. An "unavailable" or
+ * unparsable response is cached for at most a minute, because its cause may be temporary. A probe that got no response
+ * is not cached.
  */
 function getCacheTtlMs(reading: Reading<unknown>, everyMs: number): number {
   if (reading.kind === "value") return everyMs;
@@ -126,8 +126,8 @@ const hidepidProbe: Probe<boolean> = {
 };
 
 /**
- * Runs a probe, and repeats it in root's persistent shell if `hidepid` hid the process. If sudo refuses, the login
- * user's reading is returned.
+ * Runs a probe as the SSH user, and repeats it as root if the `hidepid` mount option of /proc hid the process. If the
+ * run as root fails, the first result is returned.
  */
 async function runWithHidepidFallback(
   deps: ProbeRunnerDeps,
@@ -229,8 +229,8 @@ async function sendProbeQuery(deps: ProbeRunnerDeps, access: NodeAccess, probe: 
 }
 
 /**
- * Sends a call, and retries if another probe's response interrupted the shared connection. Retrying is safe because
- * probes only read, and the offending call is no longer pending.
+ * Sends a probe's request, and retries it if the shared connection was closed because of another probe's response.
+ * Retrying is safe because probes are read-only.
  */
 async function callWithRetry(
   wire: ServiceClient,

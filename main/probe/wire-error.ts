@@ -1,6 +1,8 @@
 import { createMessage, type MessageParam, type Message } from "../../contract/i18n/message";
 
-/** Each kind has one message `wire/<kind>`. */
+/**
+ * The kinds of protocol error in calls to a service. Each kind has a user-facing message with the code `wire/<kind>`.
+ */
 export const wireErrorKinds = [
   "login-refused",
   "password-missing",

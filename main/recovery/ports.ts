@@ -38,31 +38,33 @@ export type StepOutcome =
   | { readonly kind: "unknown"; readonly reason: Message };
 
 export interface StepPerformer {
-  /** Returns the exact text that `perform` would send, for display and for the plan fingerprint. */
+  /** Returns the exact text of a step's command or API call, as shown in the plan and included in its fingerprint. */
   show(node: string, effect: StepEffect): string;
-  /** Returns the account that the effect runs as. */
+  /** Returns the account that a step's command or API call runs as. */
   account(node: string, effect: StepEffect): string;
   /**
-   * Checks on the node, without changing anything, that these effects are permitted and that each stop and start can
-   * work. Returns the blockers.
+   * Checks on the host, without changing anything, that these commands are permitted and that each server stop and
+   * start can work. Returns the problems found.
    */
   verify(node: string, effects: readonly StepEffect[]): Promise<readonly Message[]>;
   /**
-   * If the server that the effect started `elapsedMs` ago has exited, returns its initial output. Otherwise returns
-   * null.
+   * Returns the startup output of a server that a step started `elapsedMs` ago, if that server has already exited.
+   * Otherwise returns null.
    */
   readStartFailure(
     step: Pick<SentStep, "node" | "reachedAs">,
     effect: StepEffect,
     elapsedMs: number,
   ): Promise<string | null>;
-  /** Returns the reason that a node cannot record commands and would therefore refuse them, or null if it can. */
+  /**
+   * Checks that a host can write the records that track recovery commands. Returns the reason if it cannot, or null if
+   * it can.
+   */
   whyNoRecord(step: Pick<SentStep, "node" | "reachedAs">): Promise<Message | null>;
   /**
-   * Sends a step at most once. `id` permanently identifies the step, and the node records it for shell commands. Only
-   * the SSH route `reachedAs` is used, even after a reconnect. Returns `not-sent` if the text to send differs from
-   * `shown`, if the node no longer holds the run's lease, or if `latestAt` (local wall-clock time) has passed. The node
-   * checks the lease for a shell command; for an API call it is checked just before sending.
+   * Sends a recovery step to its host at most once, under the unique `id`, and only over the SSH route that was
+   * approved. Returns `not-sent` if the command differs from the one shown in the plan, if the host no longer holds the
+   * run's lease, or if the local time is past `latestAt`.
    */
   perform(id: string, step: SentStep, effect: StepEffect, leaseId: string, latestAt: number): Promise<StepOutcome>;
   /**
@@ -89,9 +91,8 @@ export interface LeaseHolder {
 /** Prevents other Evenkeel instances from changing a cluster's hosts during a run. */
 export interface LeaseManager {
   /**
-   * Acquires the lease on the cluster's hosts, or reports the current holder. `needed` lists the hosts that the run
-   * sends commands to. `isOver` returns true for a run of this instance that is no longer executing; its lease is taken
-   * over immediately.
+   * Acquires the lease on the cluster's hosts, or reports who holds it. `needed` lists the hosts that will receive
+   * commands. If `isOver` returns true for the current holder's run ID, that lease is stale and is taken over.
    */
   take(
     cluster: Cluster,
@@ -115,16 +116,12 @@ export interface Lease {
   /** Describes which hosts the lease covers and which it does not. */
   readonly reach: Message;
   /**
-   * Returns null if the run holds the lease on every host that was reachable since `lookBegunAt` (local wall-clock
-   * time). Returns `again` if a host connected or disconnected meanwhile, so the poll must be repeated. Otherwise
-   * returns the reason that nothing more may be sent. With `isAskedAnew`, every host is queried now instead of relying
-   * on the last renewal.
+   * Confirms that the run holds the lease on every host that has been reachable since `pollStartedAt`. Returns null if
+   * it does, "again" if a host connected or disconnected and the poll must be repeated, or else the reason that the run
+   * must stop. `forceRenew` renews the lease on every host first.
    */
   confirm(pollStartedAt: number, forceRenew?: boolean): Promise<Message | "again" | null>;
-  /**
-   * Call this after the run reboots a host, which ends the lease there. The lease is then acquired again as on a new
-   * host.
-   */
+  /** Discards the lease state for a host that the run has rebooted, so that the lease is acquired there again. */
   forget(node: string): void;
   /**
    * Releases the lease, except on hosts where a command of the run may still be running. There the lease expires on its

@@ -38,7 +38,10 @@ export interface Runner {
   rehearse(cluster: Cluster, action: string, target: string, snapshot: unknown): Promise<PlanResponse>;
   /** Plans the rest of a rolling operation, for the members that a run did not reach. */
   planRest(runId: string): Promise<PlanResponse>;
-  /** Plans a fence that the failover `runId` deferred. `approveByItself` starts it under that failover's approval. */
+  /**
+   * Plans the fencing of a member that was unreachable during the failover `runId`. The failover's approval also covers
+   * this plan.
+   */
   planDeferredFence(runId: string, member: string): Promise<PlanResponse>;
   /** Plans the undo of a run's changes. */
   planUndo(runId: string): Promise<PlanResponse>;
@@ -48,9 +51,9 @@ export interface Runner {
    */
   approve(planId: string, fingerprint: string, typed: string, reason: string): Promise<RunRecord>;
   /**
-   * Like `approve`, for an automatic recovery. A plan that may lose data (R3) or has run too often recently is refused,
-   * because only an operator may approve it. The exception is a plan that is R3 only because the host `mayPowerOff` is
-   * unreachable, and that powers this host off first.
+   * Approves and starts a plan for an automatic recovery. Refuses a plan that has run too often recently or that may
+   * lose data, because those need an operator. The exception is a failover that first powers off the unreachable host
+   * `mayPowerOff`.
    */
   approveByItself(plan: Plan, reason: string, mayStillBegin: () => boolean, mayPowerOff?: string): Promise<RunRecord>;
   /** Returns the reason that a plan needs an operator's approval, or null if it may start automatically. */
@@ -64,20 +67,17 @@ export interface Runner {
   waitForLeaseRelease(): Promise<void>;
   /** Requests that no further steps are sent. The step in progress is still verified as usual. */
   stop(runId: string): RunRecord;
-  /** Resolves an in-doubt run, based only on fresh evidence from the cluster. */
+  /** Tries to determine the outcome of an in-doubt run by polling the cluster and querying its hosts. */
   resolve(runId: string): Promise<RunRecord>;
-  /**
-   * Like `resolve`, but triggered when a host of the cluster reconnects. Does nothing if the cluster has no in-doubt
-   * run.
-   */
+  /** Called when one of the cluster's hosts reconnects. Tries to resolve the cluster's in-doubt run, if it has one. */
   hostIsBack(clusterId: string): Promise<void>;
   acknowledge(runId: string, note: string): RunRecord;
   /** Returns the latest record of each run of a cluster, oldest first. */
   runs(clusterId: string): readonly RunRecord[];
   openRun(clusterId: string): RunRecord | null;
   /**
-   * Returns true from the approval of a plan, even before its run is in the journal, until the run is resolved. Logins
-   * must not be changed during that time.
+   * Returns true if the cluster has a recovery that is approved, running or unresolved. SSH logins must not be changed
+   * during that time.
    */
   isUnderWay(clusterId: string): boolean;
   /** Returns the reason that this process cannot start, resolve or acknowledge runs, or null if it can. */
@@ -128,7 +128,8 @@ export function createRunner(deps: RunnerDeps): Runner {
         draftPlan(deps, getCurrentCluster(cluster), planRequest, listRawRuns(clusterId), restsOn),
       ),
     ]);
-    // Report another instance's run first, because it probably explains the cluster's current state.
+    // If another Evenkeel instance is running a recovery on this cluster, report that instead of the plan, because it
+    // probably explains the cluster's state.
     return rival === null ? answer : { state: "refused", objections: [rival] };
   }
 
@@ -164,7 +165,8 @@ export function createRunner(deps: RunnerDeps): Runner {
         assertCommandsRecordable(deps.performer, pending.draft),
       ]);
       assertCanRecover(clusterId);
-      // Check this last, because the preceding checks took several seconds.
+      // Check at the last moment that the recovery has not been cancelled, because the checks above take several
+      // seconds.
       if (!mayStillBegin()) throw new RecoveryError("refused", createMessage("recovery/no-longer-wanted"));
       const run = write(
         plan.undoes === null

@@ -77,7 +77,7 @@ function buildAliasMap(reports: readonly Report[]): ReadonlyMap<string, string> 
   };
   add("host", ({ cluster }) => cluster.nodes.map(({ node }) => node));
   add("member", ({ cluster, changes }) => [...cluster.members.map(({ member }) => member), ...(changes?.left ?? [])]);
-  // A former leader may no longer be a member of the cluster.
+  // Also anonymise the members named in past leader changes, because they may have left the cluster since.
   add("former-member", ({ period }) =>
     [...period.incidents, ...(period.planned ?? []), period.between]
       .flatMap(({ takeovers }) => takeovers)

@@ -63,8 +63,8 @@ export function buildReport(input: ReportInput): Report {
 }
 
 /**
- * Removes evidence references from past findings. The report contains only current evidence, which has the same IDs and
- * would be mistaken for theirs.
+ * Removes the evidence IDs from historical findings. The report includes only current evidence, so those IDs would
+ * point to the wrong readings.
  */
 function removePastEvidence(past: EventHistory): EventHistory {
   const episodes = past.episodes.map((one) =>

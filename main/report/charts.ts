@@ -86,8 +86,8 @@ export function drawTopology(page: HtmlContext): string {
 }
 
 /**
- * Draws horizontal bars with the mean and the allowed range. If there are too many servers, only those farthest from
- * the mean are shown.
+ * Draws a bar chart of one balance metric per server, with the mean and the allowed range. If there are too many
+ * servers, only those farthest from the mean are shown.
  */
 export function drawBalance(page: HtmlContext, balance: Balance): string {
   const { language } = page.report;

@@ -86,7 +86,8 @@ export function formatCsv(rows: readonly CsvRow[]): string {
 }
 
 /**
- * Builds a report's rows. Unmonitored periods are included, because omitting them would suggest that nothing happened.
+ * Builds the CSV rows for a report's incidents, findings and recoveries. Unmonitored periods also get a row, so that
+ * they are not mistaken for periods without problems.
  */
 function buildEventRows(report: Report, catalogue: Catalogue): readonly (readonly string[])[] {
   const { incidents, between, others } = buildReportSummary(report, catalogue);

@@ -61,8 +61,8 @@ function buildFleetSummary(
 }
 
 /**
- * Renders the multi-cluster summary, followed by each cluster's summary page without details or evidence. `unread`
- * lists the clusters that have no data yet.
+ * Renders the HTML report for several clusters: an overview, then each cluster's summary page. `unreadClusters` names
+ * the clusters that have no data yet.
  */
 export function renderFleetHtml(
   reports: readonly Report[],

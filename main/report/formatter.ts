@@ -50,7 +50,7 @@ export function formatEventDuration(lengthMs: number, language: Language): strin
   return formatUnit(Math.max(1_000, lengthMs), "duration", language);
 }
 
-/** Returns a dash if no reason was given. */
+/** Formats the reason that an operator entered for a recovery or a mute. Returns a dash if it is empty. */
 export function formatReason(reason: string): string {
   return reason === "" ? "—" : reason;
 }

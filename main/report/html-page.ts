@@ -32,7 +32,7 @@ export interface HtmlContext {
   readonly buildMessage: (code: string) => string;
   readonly said: (sentence: Message) => string;
   readonly figure: (figure: ObservedMetric) => string;
-  /** Returns the requested part of a finding's text, or an empty string if the finding has no such part. */
+  /** Returns a finding's title, explanation or remedy as HTML, or an empty string if that text does not exist. */
   readonly finding: (finding: Finding, part?: "title" | "meaning" | "remedy") => string;
 }
 

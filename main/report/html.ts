@@ -16,7 +16,7 @@ import { renderHtmlDocument, escapeHtml, levelSymbols, createHtmlContext, type H
 import { drawBalance, drawStates, drawTopology } from "./charts";
 
 /**
- * Renders the full report as one printable HTML file without scripts or external resources. If `isOnPaper` is set, the
+ * Renders the full report as one printable HTML file without scripts or external resources. If `isForPrint` is set, the
  * collapsible evidence sections are expanded.
  */
 export function renderHtmlReport(report: Report, catalogue: Catalogue, isForPrint = false): string {
@@ -229,7 +229,10 @@ function renderDetailTable(page: HtmlContext, table: DetailTableData): string {
   return `<h3>${page.buildMessage(table.name)}</h3>${incomplete}<table><thead><tr><th></th>${headers}</tr></thead><tbody>${rows.join("")}</tbody></table>${notes()}`;
 }
 
-/** Renders the balance charts. The summary shows only two, with skewed measures first. */
+/**
+ * Renders a bar chart for each balance metric. The summary report shows only two charts, and prefers metrics that are
+ * out of balance.
+ */
 function renderBalances(page: HtmlContext, isSummary: boolean): string {
   const all = page.report.assessment.balances;
   const uneven = all.filter(({ verdict }) => verdict === "skewed");

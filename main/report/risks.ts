@@ -36,7 +36,8 @@ export function listRisks(formatter: ReportFormatter, { assessment, isStale, lev
 }
 
 /**
- * Lists the pending decisions: unfinished or in-doubt recoveries, and current findings with their suggested actions.
+ * Lists the items in the report's "Decisions needed" section: recoveries that are still running or have an unknown
+ * outcome, and current findings with their suggested actions.
  */
 export function listPendingDecisions(
   formatter: ReportFormatter,
@@ -63,7 +64,7 @@ export function listPendingDecisions(
         : translate("report/decide-act", { act: act({ action: possible.action, target: possible.target }) });
     return { what: finding(one), toDo };
   });
-  // An imbalance can have a suggested recovery even if it did not raise a finding.
+  // Also suggest rebalancing if the cluster is out of balance but no finding reports it.
   const { headline, action } = evaluateBalance(assessment);
   const uneven =
     isStale || open.length > 0 || action === null || "level" in headline

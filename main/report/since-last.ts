@@ -22,13 +22,19 @@ export function findPreviousReport(
   );
 }
 
-/** Adds a report to the saved list. Only this report and the previous one are retained per cluster. */
+/**
+ * Adds a report's baseline (the values that the next report is compared with) to the saved list. Only the latest two
+ * are retained per cluster.
+ */
 export function addReportRecord(saved: readonly ReportBaseline[], now: ReportBaseline): ReportBaseline[] {
   const last = findPreviousReport(saved, now.clusterId, now.untilMs);
   return [...saved.filter(({ clusterId }) => clusterId !== now.clusterId), ...(last === null ? [] : [last]), now];
 }
 
-/** Extracts the values that the next report compares to detect changes. */
+/**
+ * Extracts the members, roles, text metrics and failure tolerances from an assessment, so that the next report can list
+ * what changed.
+ */
 export function toReportRecord({ clusterId, members, tolerances }: Assessment, untilMs: number): ReportBaseline {
   return {
     clusterId,

@@ -23,10 +23,13 @@ export interface ReportSummary {
   readonly now: string;
   readonly balance: Conclusion;
   readonly consistency: Conclusion;
-  /** The impact of possible further failures. */
+  /** One line per risk, describing what would happen if another server failed. */
   readonly risks: readonly string[];
   readonly decisions: readonly PendingDecision[];
-  /** States when and by whom the report was generated, and when the cluster was polled. */
+  /**
+   * The line at the bottom of the summary page, such as "Generated 10:05 by alice. The cluster was polled 10:04; 3 of 3
+   * hosts responded."
+   */
   readonly made: string;
   /** Warnings that the current state may be stale or incomplete. */
   readonly caveats: readonly string[];
@@ -43,7 +46,7 @@ export interface EventRow {
   readonly lengthMs: number;
   readonly length: string;
   readonly what: string;
-  /** Detail lines: consequences, leader changes and recoveries. */
+  /** Extra lines shown under the event, listing the problems it caused, leader changes and recoveries. */
   readonly more: readonly string[];
 }
 
@@ -51,7 +54,6 @@ const maxConsequences = 3;
 const maxMutes = 3;
 const maxGaps = 5;
 
-/** Builds the summary page of a report. */
 export function buildReportSummary(report: Report, catalogue: Catalogue): ReportSummary {
   const { period } = report;
   const formatter = createReportFormatter(report, catalogue);
@@ -122,7 +124,7 @@ export function sumCriticalMs(outages: readonly Incident[]): number {
   return outages.reduce((sum, one) => sum + one.criticalMs, 0);
 }
 
-/** Describes the availability and the time to recovery. */
+/** Returns the report lines that state monitoring coverage, availability as a percentage, and time to recovery. */
 function describeAvailability(formatter: ReportFormatter, period: PeriodSummary): readonly string[] {
   const { incidents, levelMs, fearedMs, watchedMs, fromMs, untilMs } = period;
   if (watchedMs === 0) return [];
@@ -248,8 +250,8 @@ function listOperations(
 }
 
 /**
- * Returns an outage's start and duration. The duration is the time spent critical, as in the summary and the run
- * receipt, or the full length if the outage started before the period.
+ * Returns an outage's start time and duration. The duration counts only the time at the critical health level, unless
+ * the outage began before the report period; then it is the full length.
  */
 function measureOutage(
   formatter: ReportFormatter,
@@ -261,7 +263,10 @@ function measureOutage(
   return { since: formatter.at(outage.fromMs), lengthMs, length };
 }
 
-/** Builds the row for a planned outage. Its run and leader change are listed separately with the other operations. */
+/**
+ * Builds the report row for an outage caused by planned work, such as a switchover. The recovery run and leader change
+ * are listed in a separate section.
+ */
 function buildPlannedRow(formatter: ReportFormatter, period: PeriodSummary, outage: Incident): EventRow {
   const run = outage.runs.findLast(({ approvedAt, state }) => approvedAt <= outage.fromMs && state === "done");
   const what = formatter.translate("report/planned-row", { act: run === undefined ? "" : formatter.act(run) });
@@ -294,7 +299,7 @@ function buildFindingRow(formatter: ReportFormatter, one: PeriodSummary["others"
   };
 }
 
-/** Formats an event's duration. The event is described as finished only if its end was observed. */
+/** Formats an event's duration as "for 5 min". Uses "ongoing" or "at least" if the event's end was not observed. */
 function formatEventLength(
   { translate, length }: ReportFormatter,
   one: Pick<Incident, "fromMs" | "untilMs" | "end">,

@@ -28,17 +28,17 @@ export interface CommandLimits {
 }
 
 /**
- * How a command ended according to the node's shell (`exited`, `killed`, `start-failed`), or the reason that no exit
- * status was received. In the latter case the outcome is unknown and must not be treated as success or failure.
+ * How a remote command ended. `exited`, `killed` and `start-failed` come from the host's shell. The other kinds mean
+ * that no exit status was received, so the outcome is unknown.
  */
 export type CommandEnding =
   | { readonly kind: "exited"; readonly code: number }
   /**
-   * The signal name, without the SIG prefix. This cannot be distinguished from a program that exits with 128 plus a
-   * signal number.
+   * The command was killed by a signal, named without the SIG prefix. An exit code of 128 plus a signal number is
+   * reported the same way.
    */
   | { readonly kind: "killed"; readonly signal: string }
-  /** Exit code 126 means not executable, and 127 means not found. */
+  /** The program could not be started: exit code 126 means not executable, and 127 means not found. */
   | { readonly kind: "start-failed"; readonly code: 126 | 127 }
   /** The timeout expired. The command may still be running on the node. */
   | { readonly kind: "timed-out" }
@@ -46,7 +46,9 @@ export type CommandEnding =
   | { readonly kind: "truncated" }
   /** The connection was lost. */
   | { readonly kind: "lost" }
-  /** The node closed the channel without the end marker, so the shell was interrupted, regardless of its exit code. */
+  /**
+   * The SSH channel closed before the end-of-output marker arrived, which means that the remote shell was interrupted.
+   */
   | { readonly kind: "no-frame" };
 
 export interface CommandOutput {
@@ -60,11 +62,14 @@ export interface CommandOutput {
   readonly tookMs: number;
 }
 
-/** The state of a run-once command, as reported by its node. Every state except `unseen` is evidence from the node. */
+/**
+ * The state of a durable command: one that runs at most once and survives a lost connection. Every state except
+ * `unseen` is reported by the host.
+ */
 export type DurableState =
   /** The node has no record of the command. */
   | { readonly kind: "none" }
-  /** The node has claimed the command's ID, but the command has not started yet. */
+  /** The host has registered the command's ID, but the command has not started yet. */
   | { readonly kind: "claimed" }
   /** The command did not run and never will. */
   | { readonly kind: "refused"; readonly error: Error }
@@ -102,7 +107,10 @@ export type DurableState =
  */
 export interface LeaseRequest {
   readonly act: "take" | "keep" | "end";
-  /** Unique for each acquisition, so that a run that lost the lease cannot be mistaken for the next holder. */
+  /**
+   * The lease ID. Each acquisition uses a new one, so that a run that lost the lease cannot be mistaken for the next
+   * holder.
+   */
   readonly id: string;
   readonly livesMs: number;
   /**
@@ -130,7 +138,7 @@ export type LeaseState =
       readonly ageMs: number;
       readonly who: string;
       /**
-       * A process of the run that keeps the lease alive. It was killed but cannot exit, because its disk is
+       * Set if the lease is kept alive by a process that was killed but cannot exit, typically because its disk is
        * unresponsive.
        */
       readonly stuck: StuckProcess | null;
@@ -151,8 +159,8 @@ export type DialTarget =
 export interface SocketRelay {
   readonly runAs: string;
   /**
-   * A script of builtins that prints the server's root directory: `/`, or `/proc/PID/root` for a container. It prints nothing while the
-   * server is down, and no relay is started then.
+   * A shell script, using only builtins, that prints the server's root directory: `/`, or `/proc/PID/root` for a
+   * container. If the server is down, it prints nothing and no relay is started.
    */
   readonly locate: string;
 }
@@ -184,7 +192,7 @@ export type LinkState =
 
 export interface SshClientInfo {
   readonly how: Message;
-  /** True if this client has an open connection. Otherwise it is the client that was tried last. */
+  /** True if a connection through this SSH client is open. False if this is only the client that was tried last. */
   readonly isOpen: boolean;
 }
 
@@ -203,8 +211,8 @@ export interface NodeAccess {
   /** Returns the login of the open connection, or null if there is none. */
   login(): ResolvedLogin | null;
   /**
-   * Returns access to the same node, restricted to the given SSH route. If the SSH config changes, a reconnect may lead
-   * to a different host. Nothing is sent over such a connection, and calls reject with `way-changed`.
+   * Returns a handle to the same host that only works over the given SSH route. If a config change makes a reconnect
+   * use another route, calls reject with `way-changed` instead of reaching a different host.
    */
   by(way: string): NodeAccess;
   /** Connects if necessary. Rejects with SshError on failure. */
@@ -238,7 +246,10 @@ export interface NodeAccess {
    * that it stopped.
    */
   cancel(id: string): Promise<DurableState>;
-  /** Ensures that the node can store command records. Rejects with SshError if it cannot, or if it is unreachable. */
+  /**
+   * Ensures that the host has a writable directory for recording durable commands. Rejects with SshError if it does
+   * not, or if it is unreachable.
+   */
   ensureRecordSpace(): Promise<void>;
   /** Acquires, renews or releases the node's lease. Rejects with SshError if no response is received. */
   lease(ask: LeaseRequest): Promise<LeaseState>;

@@ -12,7 +12,7 @@ export interface ActiveConnection {
   readonly accounts: AccountShells;
   /** The open forwarded streams. They may be carrying calls that change the cluster. */
   readonly streams: Set<Duplex>;
-  /** A callback to run when the last stream has closed. */
+  /** Called when the last forwarded stream on this connection has closed. */
   whenQuiet: (() => void) | null;
 }
 
@@ -26,7 +26,10 @@ export interface SessionInfo {
   readonly certifiedUntil: number | null;
 }
 
-/** Opens a forwarded stream and records it, so that the connection is not renewed while a call is in progress. */
+/**
+ * Opens a forwarded stream and adds it to the connection's open streams, so that the SSH connection is not replaced
+ * while the stream is in use.
+ */
 export function dialTracked(
   node: string,
   getConnection: ConnectionOpener,

@@ -1,8 +1,8 @@
 import { SshError } from "./ssh-error";
 
 /**
- * Runs `work` and rejects with a `deadline` SshError if it takes too long. `signal` is then aborted, and a late result
- * is passed to `discard`. `leftMs` is the time remaining until the deadline.
+ * Runs `work` with a timeout of `leftMs`, which defaults to `deadlineMs`. On timeout, it aborts the signal given to
+ * `work` and rejects with a `deadline` SshError. A result that arrives later is passed to `discard`.
  */
 export function runWithDeadline<T>(
   node: string,

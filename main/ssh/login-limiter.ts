@@ -1,8 +1,8 @@
 import { createLimiter, type Limiter } from "../limiter";
 
 /**
- * By default sshd randomly drops connections beyond ten unauthenticated ones (MaxStartups 10:30:100). The limit here is
- * lower, because sshd counts a login slightly longer than the client does.
+ * The maximum number of simultaneous logins to one sshd. By default, sshd starts dropping connections at ten
+ * unauthenticated ones (MaxStartups 10:30:100), so this leaves a margin.
  */
 const maxConcurrentLogins = 5;
 

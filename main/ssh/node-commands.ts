@@ -21,7 +21,10 @@ import {
 import { runWithDeadline } from "./deadline";
 import type { ConnectionOpener, SessionInfo } from "./active-connection";
 
-/** Extra time beyond a durable command's timeout, for SIGTERM, a five-second wait, SIGKILL and the response. */
+/**
+ * The extra time to wait after a remote command's timeout, so that the host can send SIGTERM, wait five seconds, send
+ * SIGKILL and report the result.
+ */
 const terminationGraceMs = 15_000;
 const statusQueryLimits: CommandLimits = { deadlineMs: 20_000, maxBytes: 1 << 20 };
 /** A host that takes longer than this to answer a lease request is treated as unresponsive. */
@@ -34,7 +37,10 @@ interface NodeCommandDeps {
   readonly sudo: SudoPasswords;
 }
 
-/** Sends commands to one node, each in a session of its own on the connection that the caller supplies. */
+/**
+ * Creates the functions that run commands on one host. Each command gets its own SSH session on the connection that the
+ * caller supplies.
+ */
 export function createNodeCommands(deps: NodeCommandDeps, requireSessionInfo: () => SessionInfo) {
   let sudoNeedsPassword = false;
 
@@ -61,8 +67,8 @@ export function createNodeCommands(deps: NodeCommandDeps, requireSessionInfo: ()
   }
 
   /**
-   * Runs `work`, prompting the user if sudo needs a password. The command's outcome shows whether the password was
-   * correct.
+   * Calls `work` with a function that supplies the sudo password, prompting the user if needed. `wasRight` then checks
+   * the result to record whether sudo accepted the password.
    */
   async function runWithSudoPassword<T>(
     work: (password: (attempt: number) => Promise<string | null>) => Promise<T>,

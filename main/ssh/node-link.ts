@@ -24,7 +24,7 @@ export interface NodeLinkDeps {
   readonly connect: (unwanted: AbortSignal) => Promise<SshConnection>;
   readonly transport: () => Message | null;
   /**
-   * Limits the concurrency of the setup after a login, so that hundreds of initial shells do not start on one host at
+   * Runs the post-login setup through a concurrency limiter, so that hundreds of shells do not start on one host at
    * once.
    */
   readonly settle: <T>(work: () => Promise<T>) => Promise<T>;
@@ -36,14 +36,20 @@ export interface NodeLink extends NodeAccess {
   revalidate(): Promise<void>;
   /** Skips the remaining backoff before the next connection attempt. */
   retryNow(): void;
-  /** See `SshAccess.abandon`. */
+  /**
+   * Closes the connection to a host that is known to be off the network. Requests then fail immediately with `error`
+   * until the host responds or `retryNow` is called.
+   */
   abandon(error: SshError): void;
   close(): void;
 }
 
 const firstBackoffMs = 1_000;
 const maxBackoffMs = 60_000;
-/** Attempts to kill an abandoned shell are backed off, because each one runs a command on the node. */
+/**
+ * The initial delay before retrying a failed attempt to kill a hung remote shell. Retries back off because each one
+ * runs a command on the host.
+ */
 const firstKillBackoffMs = 10_000;
 const maxKillBackoffMs = 600_000;
 const revalidateTimeoutMs = 5_000;
@@ -67,7 +73,7 @@ export function createNodeLink(deps: NodeLinkDeps): NodeLink {
   let failures = 0;
   let retryAtMs = 0;
   let closed = false;
-  /** Set while the host is known to be off the network. */
+  /** The error that requests fail with while the host is known to be off the network, or null otherwise. */
   let lostError: SshError | null = null;
   const abandoned = new Set<ShellProcess>();
   const endings = createBackoff(deps.clock, { firstMs: firstKillBackoffMs, longestMs: maxKillBackoffMs });
@@ -94,7 +100,10 @@ export function createNodeLink(deps: NodeLinkDeps): NodeLink {
     return opening;
   }
 
-  /** Callers do not wait for an attempt that will probably time out. Its outcome is reported through the state. */
+  /**
+   * Starts a reconnect attempt in the background and rejects immediately, so that callers do not wait for an attempt
+   * that will probably time out.
+   */
   function reconnectInBackground(error: SshError): Promise<never> {
     if (opening === null && deps.clock.monotonicMs() >= retryAtMs) {
       opening = establish().finally(() => (opening = null));
@@ -111,12 +120,13 @@ export function createNodeLink(deps: NodeLinkDeps): NodeLink {
       const onExhausted = (error: SshError): void => {
         const renew = (): void => {
           handleConnectionLoss(opened, error);
-          // Forget the learned session limit, because hung shells made it look lower than it is.
+          // Reset the estimate of the server's session limit for the next connection, because hung shells made the
+          // limit appear lower than it is.
           places = undefined;
           connection.close();
         };
-        // Do not interrupt a call in progress just because sessions ran out. Reconnect as soon as the open streams have
-        // closed.
+        // The connection has run out of SSH sessions and must be replaced. Wait for its open streams to close first, so
+        // that no database call is interrupted.
         if (opened.streams.size > 0) opened.whenQuiet = renew;
         else renew();
       };
@@ -179,7 +189,10 @@ export function createNodeLink(deps: NodeLinkDeps): NodeLink {
     return made;
   }
 
-  /** The timeout covers only the connection, because it must not run while sudo waits for a password. */
+  /**
+   * Connects if necessary and returns the manager of the shells that run as other accounts. The timeout covers only
+   * connecting, so that it cannot expire while sudo waits for a password.
+   */
   async function openAccounts(getConnection: ConnectionOpener, deadlineMs: number): Promise<AccountShells> {
     const { accounts } = await runWithDeadline(deps.node, deadlineMs, async () => {
       if (lostError === null) await opening;
@@ -250,7 +263,8 @@ export function createNodeLink(deps: NodeLinkDeps): NodeLink {
     },
     abandon: (error) => {
       const last = current;
-      // A login that is being completed shows that the host is back.
+      // Keep the connection if it has just been established and is still being set up, because that shows that the host
+      // is reachable again.
       if (last !== null && opening !== null) return;
       lostError = error;
       if (last !== null) handleConnectionLoss(last, error);

@@ -40,7 +40,10 @@ export interface SshAccessDeps {
   readonly hasTicket?: () => Promise<boolean>;
 }
 
-/** How long to retry a server that drops logins. Retrying is safe, because no command has been sent. */
+/**
+ * How long to keep retrying when sshd drops the connection before the handshake. Retrying is safe, because no command
+ * has been sent.
+ */
 const dropRetryLimitMs = 10_000;
 const firstDropPauseMs = 300;
 const maxDropPauseMs = 3_000;
@@ -147,12 +150,13 @@ export function createSshAccess(deps: SshAccessDeps): SshAccess {
   }
 
   function makeLink(node: string, login: Login): NodeLink {
-    // Each server has its own limiter, so that a host with a hung shell does not delay the rest of the fleet.
+    // Limits how many initial shells start at once. Each SSH server gets its own limiter, so that a hung shell on one
+    // host does not delay the others.
     let firstShells = createLoginLimiter();
     let choice: TransportChoice | null = null;
     /**
-     * A need for the system ssh client that was detected during a login. It is cached so that later logins do not fail
-     * the same way first.
+     * The reason that this host requires the system ssh client, if an earlier login discovered one. Later logins then
+     * skip the built-in client.
      */
     let learned: SystemSshRequirement | null = null;
 
@@ -231,8 +235,8 @@ export function createSshAccess(deps: SshAccessDeps): SshAccess {
 }
 
 /**
- * Returns true if the built-in client was only the default: the user did not choose it, and it is not a fallback for an
- * unavailable system ssh.
+ * Returns true if a failed login with the built-in client may be retried with the system ssh client. That is not
+ * allowed if the user chose the built-in client or the system client is already known to be unavailable.
  */
 function canFallBackToSystemSsh(choice: TransportChoice): boolean {
   return choice.kind === "built-in" && !choice.isByHand && choice.insteadOf === null;

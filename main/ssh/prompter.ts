@@ -8,7 +8,10 @@ type WithoutId<Q> = Q extends UserPrompt ? Omit<Q, "questionId"> : never;
  */
 export type SecretResultCallback = (isRight: boolean) => void;
 
-/** The response to a prompt, with an optional callback that learns whether its secret was correct. */
+/**
+ * The user's response to a prompt. The optional `judged` callback is called once it is known whether the secret was
+ * correct.
+ */
 export type PrompterResult = PromptResponse & { readonly judged?: SecretResultCallback };
 
 /** Prompts the user. If no user is present, as under cron, it returns `refuse` immediately. */

@@ -5,17 +5,20 @@ import type { PrivateKey } from "./keys/private-key";
 /** An account whose password logins have been suspended, for display to the user. */
 export interface SuspendedPasswordLogin {
   readonly user: string;
-  /** The number of wrong passwords before logins were suspended. It is below two if the user dismissed a prompt. */
+  /**
+   * The number of wrong passwords that were entered before logins were suspended. It can be below the limit of two,
+   * because dismissing a prompt also suspends them.
+   */
   readonly refusals: number;
 }
 
-/** A password that the user entered, with a callback that learns whether it was correct. */
+/** A password that the user entered. `judged` is called once it is known whether the password was correct. */
 export interface KnownPassword {
   readonly bytes: Buffer;
   readonly judged: SecretResultCallback | undefined;
 }
 
-/** The password state that a login sees while it holds the account's password lock. */
+/** The cached SSH password for an account on one host, and the number of login attempts that remain. */
 export interface PasswordAttemptState {
   /**
    * The password to try without prompting: the one entered for this host, or the one entered for all hosts of this
@@ -27,9 +30,9 @@ export interface PasswordAttemptState {
 }
 
 /**
- * Holds the secrets that the user entered, in memory only, until the app exits. An account's password is tried on one
- * host at a time until it is accepted. After two wrong passwords or a dismissed prompt, attempts stop until the user
- * re-enables them, because a fleet usually shares one directory service that locks accounts and bans addresses.
+ * Caches SSH passwords and unlocked keys in memory until the app exits. An unverified password is tried on one host at
+ * a time. After two wrong passwords or a dismissed prompt, password logins stop until the user re-enables them, to
+ * avoid an account lockout.
  */
 export interface SessionSecrets {
   /** Returns the unlocked key for a key file's content. `open` runs only once, however many hosts need the key. */
@@ -110,7 +113,8 @@ export function createSessionSecrets(nowMs: () => number = () => performance.now
       const name = createHash("sha256").update(text).digest("hex");
       const known = keys.get(name) ?? open();
       keys.set(name, known);
-      // Failures are cached too, so a key stays locked until the user re-enables prompts.
+      // Return the cached result even if unlocking failed, so that the user is not prompted for this key again until
+      // they re-enable prompts.
       return known;
     },
     passphraseTurn: async (identityFile) => {

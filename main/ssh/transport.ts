@@ -43,14 +43,11 @@ export interface SshConnection {
   close(): void;
 }
 
-/**
- * The SSH client used for a login, and the reason: the user's choice, a feature that the login needs, or neither for
- * the default.
- */
+/** Which SSH client (built-in or system) a login uses and why. `isByHand` is true if the user selected it. */
 export type TransportChoice =
   /**
-   * The user chose the built-in client. `need` is a feature that would require the system client and is therefore not
-   * used.
+   * The user selected the built-in client. `need` is a configured feature that will not be used because only the system
+   * client supports it.
    */
   | { readonly kind: "built-in"; readonly isByHand: true; readonly need: SystemSshRequirement | null }
   | {
@@ -61,7 +58,10 @@ export type TransportChoice =
     }
   | { readonly kind: "system"; readonly isByHand: boolean; readonly need: SystemSshRequirement | null };
 
-/** Message parameters. `problem` and `why` are themselves message codes, formatted with the other parameters. */
+/**
+ * The parameters of an SSH error or status message. The `problem` and `why` values are themselves message codes, which
+ * are formatted with the other parameters.
+ */
 export type SshMessageParams = Readonly<Record<string, MessageParam>>;
 
 export function getSystemSshReasonParams(need: SystemSshRequirement | null): SshMessageParams {
@@ -101,8 +101,8 @@ export function describeTransport(choice: TransportChoice): Message {
 }
 
 /**
- * Chooses the SSH client from the login's needs, unless the login specifies one. Throws SshError if the specified
- * client lacks a required feature.
+ * Chooses the built-in or the system SSH client, based on the features that the login requires, unless the user
+ * selected one. Throws SshError if the selected client lacks a required feature.
  */
 export function selectTransport(login: Login, { host, needsSystemSsh: need }: ResolvedLogin): TransportChoice {
   switch (login.transport ?? "auto") {
@@ -121,14 +121,18 @@ export function selectTransport(login: Login, { host, needsSystemSsh: need }: Re
 }
 
 /**
- * Returns true if the built-in client may be used despite this need. That is allowed if only one authentication method
- * is missing, but not if the route, host key check or key exchange would differ from the config.
+ * Returns true if the built-in client can be tried even though a feature requires the system ssh client. That is
+ * allowed if the feature is just one authentication method, but not if it affects the route, host key check or key
+ * exchange.
  */
 export function isOptionalNeed(need: SystemSshRequirement): boolean {
   return need.kind === "setting" ? need.hasOtherAuthMethods : need.kind !== "certificates";
 }
 
-/** Returns the first need that rules out the built-in client. If there is none, returns the first need of any kind. */
+/**
+ * Picks the most important reason that a login requires the system ssh client: the first one that rules out the
+ * built-in client, or else the first of any kind.
+ */
 export function pickDecisiveNeed(needs: readonly (SystemSshRequirement | null)[]): SystemSshRequirement | null {
   const given = needs.filter((need) => need !== null);
   return given.find((need) => !isOptionalNeed(need)) ?? given[0] ?? null;
@@ -146,7 +150,10 @@ export function explainUntriedMethod(error: SshError, choice: TransportChoice, t
   return new SshError("setting-needs-system-ssh", target, facts, error);
 }
 
-/** Returns the need for the system ssh client that an error from the built-in client reveals, or null. */
+/**
+ * If an error from the built-in client shows that the login requires the system ssh client, returns that requirement.
+ * Otherwise returns null.
+ */
 export function inferSystemSshNeed(error: SshError): SystemSshRequirement | null {
   if (error.kind === "host-certificate-needed") return { kind: "certificates" };
   if (error.kind === "ticket-needs-system-ssh") return { kind: "ticket" };
@@ -184,8 +191,8 @@ export function awaitWhileConnected<T>(
 }
 
 /**
- * Notifies all listeners once when a connection is lost. ssh2 does not do this for a client that is tunnelled through
- * another.
+ * A one-time event that signals the loss of an SSH connection. `lose` fires the event and `listen` subscribes to it. It
+ * is needed because ssh2 does not notify a tunnelled client when its jump host disconnects.
  */
 export interface ConnectionLossNotifier {
   lose(error: SshError): void;

@@ -5,14 +5,11 @@ import { assessmentSchema, type Assessment } from "../../contract/model/assessme
 import { createMessage, type Message } from "../../contract/i18n/message";
 import { openSqlite, throwIfNewerFormat, getUsedBytes } from "./sqlite-file";
 
-/**
- * Stores complete historical assessments of every cluster, so that the pages that show the present can also show an
- * earlier time.
- */
+/** Stores past assessments of every cluster, so that the UI can show a cluster as it was at an earlier time. */
 export interface AssessmentHistoryStore {
   /**
-   * Saves the assessment in the background. If something changed, it is saved as of `changedAtMs`; otherwise at most
-   * one is saved every ten minutes.
+   * Saves an assessment in the background. If the cluster's state changed, pass the time of the change as
+   * `changedAtMs`. Unchanged assessments are saved at most once every ten minutes.
    */
   note(assessment: Assessment, changedAtMs: number | null): void;
   /**
@@ -34,8 +31,8 @@ export interface AssessmentHistoryDeps {
 
 const saveIntervalMs = 10 * 60_000;
 /**
- * Retention per cluster is by count, not by age, so a clock jump deletes nothing. This covers eight days of periodic
- * assessments and about a year of changes.
+ * The number of assessments kept per cluster: eight days of periodic ones, and about a year of those that record a
+ * change. The limit is a count and not an age, so a clock jump deletes nothing.
  */
 const maxRowsByKind = { regular: 1_152, change: 3_000 };
 const pruneThreshold = 0.9;
@@ -78,7 +75,8 @@ export function createAssessmentHistoryStore(deps: AssessmentHistoryDeps): Asses
   const saveAssessment = async (assessment: Assessment, changedAtMs: number | null): Promise<void> => {
     const { clusterId, takenAt } = assessment;
     const kind = changedAtMs === null ? "regular" : "change";
-    // Raw responses are omitted here. The event history stores those that support a finding.
+    // Compress the assessment without its evidence and recoveries. The event history already stores the evidence for
+    // findings.
     const told = await pack(JSON.stringify({ ...assessment, evidence: [], recoveries: [] }));
     const database = await getDatabase();
     throwIfNewerFormat(database);
@@ -104,7 +102,7 @@ export function createAssessmentHistoryStore(deps: AssessmentHistoryDeps): Asses
         .then(() => saveAssessment(assessment, changedAtMs))
         .catch((error: unknown) => {
           problem = describeError(error);
-          // Retry at the next poll.
+          // Clear the last save time, so that the next poll tries to save again.
           lastSavedAt.delete(clusterId);
         });
     },

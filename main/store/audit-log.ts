@@ -51,9 +51,11 @@ export function openAuditLog<T>(path: string, schema: z.ZodType<T>): AuditLog<T>
       const line = Buffer.from(`${computeDigest(body)} ${body}\n`);
       const handle = openSync(path, "a", 0o600);
       try {
-        // Windows cannot truncate through a handle that appends.
+        // Remove an incomplete last line left by a crash. Truncate by path, because Windows cannot truncate through a
+        // handle opened for appending.
         if (tornBytes > 0) truncateSync(path, wholeBytes);
-        // On a full disk, only part of the line is written, and only the returned byte count shows it.
+        // Check the number of bytes written, because on a full disk `writeSync` may write only part of the line without
+        // throwing.
         if (writeSync(handle, line) < line.length) throw new Error("only part of the line was written");
         fsyncSync(handle);
       } catch (error) {
@@ -74,7 +76,10 @@ interface Chain<T> {
 
 interface VerificationResult<T> extends Omit<Chain<T>, "wholeBytes" | "tornBytes"> {
   readonly corruptLine: number | null;
-  /** The first intact line that this version cannot read. */
+  /**
+   * The first line that passes the integrity check but has a format that this version cannot read, or null if there is
+   * none.
+   */
   readonly unknown: { readonly line: number; readonly format: number } | null;
 }
 

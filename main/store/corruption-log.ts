@@ -6,8 +6,8 @@ import { createMessage, type MessageCode } from "../../contract/i18n/message";
 import type { NewerFormatError } from "./store-error";
 
 /**
- * What replaces an unusable file: its backup (`copy-before`) or the defaults (`nothing`). `missing` means that the file
- * did not exist and its backup is used.
+ * How Evenkeel recovered from an unusable data file. `copy-before`: the file was corrupt and its backup is used.
+ * `nothing`: it was corrupt and the defaults are used. `missing`: it did not exist and its backup is used.
  */
 const fallbackKinds = ["copy-before", "nothing", "missing"] as const;
 type FallbackKind = (typeof fallbackKinds)[number];
@@ -58,7 +58,7 @@ export function createCorruptionLog(directory: string, onChange: () => void): Co
         mkdirSync(folder, { recursive: true, mode: 0o700 });
         writeFileSync(join(folder, name), "", { mode: 0o600 });
       } catch {
-        // Report the notice from memory. The disk error itself is reported by any other write that fails.
+        // The marker file could not be written, so keep the corruption notice in memory.
         unsavedMarkers.add(name);
       }
       onChange();
@@ -119,8 +119,8 @@ function parseMarkerTime(name: string): number {
 }
 
 /**
- * Builds the notice for a marker file. If the preferences were corrupt, recoveries stay disabled until the user enables
- * them again, whatever the earlier setting was.
+ * Builds the user-facing notice about a corrupt file from the name of its marker file. Corrupt preferences get a
+ * separate message, because they also put Evenkeel in read-only mode.
  */
 function buildCorruptionNotice(directory: string, folder: string, name: string): CorruptFile {
   const standIn = parseFallbackKind(name) ?? "nothing";

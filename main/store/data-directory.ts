@@ -8,13 +8,15 @@ export interface UserAccount {
   readonly environment: Readonly<Record<string, string | undefined>>;
 }
 
-/** A directory is in use once a cluster or a host was saved there. Merely opening the app creates none of these. */
+/**
+ * The files that show that a data directory is in use. They are created when a cluster or host is saved, not when the
+ * app is merely opened.
+ */
 const savedHostFiles = ["inventory.json", "inventory.json.bak", "hosts.json"];
 
 /**
- * Returns the default data directory of both the app and the command line: the system's place for application data.
- * On Windows and macOS the command line used to keep its data in `~/.config`. That directory stays in use, by both, as
- * long as only it has saved hosts.
+ * Returns the default data directory for the app and the CLI: the operating system's application data folder. On
+ * Windows and macOS, the legacy location under `~/.config` is returned if it is the only one that contains saved hosts.
  */
 export function findDataDirectory(
   account: UserAccount = { platform: process.platform, homeDirectory: homedir(), environment: process.env },

@@ -18,7 +18,10 @@ export function writeDirectoryFormat(directory: string): void {
     writeFileAtomically(path, `${JSON.stringify(addFormatVersion(marker, currentFormatVersion))}\n`);
 }
 
-/** A corrupt marker is simply rewritten, because it holds no user data and every file also records its own format. */
+/**
+ * Parses the data directory's format.json. Returns an empty object if it is corrupt, so that it is rewritten; the file
+ * holds no user data.
+ */
 function parseMarker(text: string): object {
   try {
     const marker: unknown = JSON.parse(text);

@@ -40,11 +40,14 @@ export interface JsonDocument<T> {
 export interface DocumentOptions<T> {
   readonly nowMs: () => number;
   readonly noted: (found: CorruptFileReport) => void;
-  /** Adjusts the backup or default value that replaces a corrupt file. Applies until a new value is written. */
+  /**
+   * Transforms the backup or default value that is used in place of a corrupt file, for example to turn on read-only
+   * mode.
+   */
   readonly standIn?: (value: T) => T;
   /**
-   * Called if a newer version replaces the file while this process is running. Reads still return the last value, and
-   * writes are refused.
+   * Called if a newer version of Evenkeel rewrites the file while this process is running. Reads then return the last
+   * known value, and writes fail.
    */
   readonly notedNewer?: (newer: NewerFormatError) => void;
   /** Called before anything is written; throws StoreError to refuse the write. */
@@ -54,9 +57,9 @@ export interface DocumentOptions<T> {
 }
 
 /**
- * Opens a JSON document. Each write goes to a temporary file, is read back and compared, and then replaces the old
- * file, which is kept as `.bak`. Common settings libraries instead save a truncated file on a full disk and report
- * success. Throws NewerFormatError if a newer version wrote the file.
+ * Opens a JSON file for validated reads and atomic writes. Each write goes to a temporary file and is verified before
+ * it replaces the old file, so a full disk cannot truncate the data. The old file is kept as `.bak`. Throws
+ * NewerFormatError if a newer version of Evenkeel wrote the file.
  */
 export function openDocument<T>(
   path: string,
@@ -126,8 +129,8 @@ const lockTries = 40;
 const lockPauseMs = 25;
 
 /**
- * Acquires the document's lock. A write takes only a few milliseconds, so this waits asynchronously if another process
- * holds the lock.
+ * Acquires the JSON file's lock and returns a function that releases it. If another process holds the lock, retries for
+ * about a second and then throws.
  */
 async function acquireLock(path: string): Promise<() => void> {
   for (let left = lockTries; ; left -= 1) {
@@ -191,7 +194,8 @@ function markBackupInUse(path: string): void {
   try {
     writeFileSync(getBackupMarkerPath(path), "", { mode: 0o600 });
   } catch (error) {
-    // On a full or read-only disk the fallback is reported again at the next start, which is safe.
+    // Ignore file system errors. Without the marker file, the user is merely notified again at the next start that the
+    // backup is in use.
     if (!(error instanceof Error && "syscall" in error)) throw error;
   }
 }

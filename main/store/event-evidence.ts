@@ -22,14 +22,17 @@ export const evidenceTableSql = `
   ) STRICT;`;
 
 const maxBytes = { raw: 8_192, ask: 3_072, row: 12_288 };
-/** The maximum number of responses saved per poll, because a network outage raises a finding for every host at once. */
+/**
+ * The maximum number of raw probe responses saved per poll. The limit is needed because a network outage raises a
+ * finding for every host at once.
+ */
 const maxEvidencePerPoll = 36;
 /** The maximum fraction of the database used for evidence, so that evidence never displaces months of event history. */
 const maxDatabaseFraction = 1 / 3;
 
 /**
- * Selects the evidence to save for new findings: all evidence of the most severe finding first, then one item from each
- * other finding in turn. Secrets are redacted and long text is truncated.
+ * Selects the raw probe responses to save as evidence for new findings. The most severe finding's responses come first,
+ * then one from each other finding in turn, up to the limit. Secrets are redacted and long text is truncated.
  */
 export function selectEvidenceRows(
   changed: readonly EpisodeRow[],
@@ -46,7 +49,8 @@ export function selectEvidenceRows(
     .flatMap(({ clusterId, fromMs, id, level }) => {
       const original = lookupEvidence(id);
       if (original === null) return [];
-      // Redact more text than is saved, because a secret may be recognized by the text that follows it.
+      // Redact secrets before the final truncation, in twice as much text as is saved. A secret that is cut off at the
+      // limit might otherwise not be recognized.
       const clean = redactAll({ ...original, raw: truncateToBytes(original.raw, 2 * maxBytes.raw) });
       const detail = {
         ...clean,
@@ -63,8 +67,8 @@ function truncateToBytes(text: string, bytes: number): string {
 }
 
 /**
- * Saves evidence rows. When the limit is reached, the oldest rows of the cluster with the most evidence are deleted,
- * those of critical findings last.
+ * Saves evidence rows. At the row limit, it first deletes old rows from the cluster that has the most evidence,
+ * starting with those of non-critical findings.
  */
 export function saveEvidence(database: DatabaseSyncInstance, rows: readonly EvidenceRow[], fileBytes: number): void {
   if (rows.length === 0) return;

@@ -25,11 +25,14 @@ import {
 } from "./monitoring-period";
 import { runInTransaction, openSqlite, getUsedBytes } from "./sqlite-file";
 
-/** Stores thirteen months of event history for every cluster: when each level, finding and role started and ended. */
+/**
+ * Stores thirteen months of event history for every cluster: the start and end times of health levels, findings and
+ * member roles.
+ */
 export interface EventHistoryStore {
   /**
-   * Records the states in an assessment. Returns the time of the earliest change, or null if nothing changed. Changes
-   * are written about a second later, without blocking polling.
+   * Records changes in a cluster's health level, findings and member roles. Returns the time of the earliest change, or
+   * null if nothing changed. The changes are written to disk about a second later.
    */
   note(assessment: Assessment, lookupEvidence?: EvidenceLookup): number | null;
   /** Records the log lines that match a known pattern. The caller must already have redacted passwords. */
@@ -54,17 +57,23 @@ export interface EventHistoryDeps {
 
 const dayMs = 86_400_000;
 /**
- * Thirteen months, counted in days that have data, so a clock that jumps years ahead deletes one day and not the whole
- * history.
+ * How many days of event history are kept (thirteen months). Only days that have data count, so a clock that jumps
+ * years ahead does not delete the whole history.
  */
 const retentionDays = 396;
 const changeFlushDelayMs = 1_000;
-/** The flush delay if nothing changed. After a crash, the last poll may appear this much older than it was. */
+/**
+ * How long to wait before saving the time of the latest poll if no event occurred. After a crash, the recorded
+ * monitoring period may end this much too early.
+ */
 const idleFlushDelayMs = 30_000;
 const maxPendingEpisodes = 20_000;
 const maxPendingEvidence = 500;
 const maxEpisodesPerRead = 5_000;
-/** Above this fraction of the size limit, the oldest episodes of the cluster with the most episodes are deleted. */
+/**
+ * When the database exceeds this fraction of its size limit, the oldest events of the cluster with the most events are
+ * deleted.
+ */
 const pruneThreshold = 0.9;
 
 const layout = `
@@ -140,7 +149,7 @@ export function createEventHistoryStore(deps: EventHistoryDeps): EventHistorySto
       watches.set(assessment.clusterId, watch);
       waiting.watches.set(`${watch.clusterId} ${watch.fromMs}`, watch);
       for (const row of changed) waiting.episodes.set(`${row.clusterId} ${row.fromMs} ${row.key}`, row);
-      // Drop the oldest pending episodes, because the disk may stay full for days and the newest matter most.
+      // If too many events are waiting to be written, for example because the disk is full, drop the oldest ones.
       for (const key of waiting.episodes.keys()) {
         if (waiting.episodes.size <= maxPendingEpisodes) break;
         waiting.episodes.delete(key);
@@ -166,7 +175,8 @@ export function createEventHistoryStore(deps: EventHistoryDeps): EventHistorySto
         for (const one of readMonitoringPeriods(database, clusterId)) known.set(one.fromMs, one);
         const found = readEpisodes(database, clusterId, { fromMs, untilMs }, "states");
         if (found.length > maxEpisodesPerRead) missingBeforeMs = found.pop()?.fromMs ?? null;
-        // Log lines are queried separately, so that they never displace the episodes that reports count.
+        // Read stored log lines in a separate query with its own row limit, so that they cannot crowd out health,
+        // finding and role events.
         const lines = readEpisodes(database, clusterId, { fromMs, untilMs }, "lines");
         for (const row of [...found, ...lines]) rows.set(`${row.fromMs} ${row.key}`, row);
       });
@@ -178,7 +188,7 @@ export function createEventHistoryStore(deps: EventHistoryDeps): EventHistorySto
       const nowMs = deps.nowMs();
       const lasting = findOngoingPeriodStart([...known.values()], current ?? null, nowMs);
       const overlaps = (one: TimeInterval): boolean => one.untilMs >= fromMs && one.fromMs <= untilMs;
-      /** An ongoing episode is assumed to last until now, because nothing is known beyond the latest poll. */
+      /** Extends an event that is still ongoing from the latest poll to the current time. */
       const extendToNow = (one: EventEpisode): TimeInterval => (one.end === "lasts" ? { ...one, untilMs: nowMs } : one);
       return {
         fromMs,
@@ -263,8 +273,8 @@ function deleteExpiredRows(database: DatabaseSyncInstance): void {
 }
 
 /**
- * Frees space by pruning the cluster with the most episodes, so that one flapping cluster cannot displace the history
- * of the others.
+ * If the database is nearly full, deletes the oldest quarter of the events of the cluster that has the most. One
+ * flapping cluster therefore cannot displace the history of the others.
  */
 function pruneIfFull(database: DatabaseSyncInstance, maxBytes: number): void {
   if (getUsedBytes(database) <= pruneThreshold * maxBytes) return;
@@ -294,7 +304,10 @@ function readMonitoringPeriods(
   return rows.map(({ began, seen, gap }) => ({ clusterId, fromMs: began, seenMs: seen, gapMs: gap }));
 }
 
-/** Reads episodes, newest first. Returns one row more than the limit, so that the caller can detect truncation. */
+/**
+ * Reads a cluster's stored events in a time range, newest first. Returns up to one row more than the limit, so that the
+ * caller can detect truncation.
+ */
 function readEpisodes(
   database: DatabaseSyncInstance,
   clusterId: string,

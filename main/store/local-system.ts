@@ -1,18 +1,28 @@
-// What each operating system can tell about this computer and its processes, so that a stale lock can be recognised.
+// Reads the machine ID, boot ID, uptime and process start times on each operating system. They are used to detect stale
+// lock files.
 import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { uptime } from "node:os";
 import { win32 } from "node:path";
 
-/** Each reader returns null if the system does not tell. */
+/**
+ * Platform-specific information about this computer and its processes. A method returns null if the operating system
+ * does not provide the value.
+ */
 export interface LocalSystem {
   readonly platform: NodeJS.Platform;
   readMachineId(): string | null;
   readBootId(): string | null;
   readUptimeSeconds(): number;
-  /** Linux only: the process's start in clock ticks since boot. Also null if it has exited or is a zombie. */
+  /**
+   * Returns a process's start time in clock ticks since boot. Returns null if the process has exited or is a zombie, or
+   * the system is not Linux.
+   */
   readStartTicks(pid: number): string | null;
-  /** The time at which the process was created. Starts a program, which takes up to a second on Windows. */
+  /**
+   * Returns a process's start time in Unix milliseconds. This runs an external program, which takes up to a second on
+   * Windows.
+   */
   queryStartMs(pid: number): number | null;
 }
 
@@ -39,12 +49,16 @@ export function readFileOrNull(path: string): string | null {
   }
 }
 
-/** An image that has never booted contains `uninitialized` instead of an ID. */
+/**
+ * Returns the ID in /etc/machine-id, or null if it is missing or invalid. An image that has never booted contains
+ * `uninitialized`.
+ */
 function readSystemdId(): string | null {
   return /^[0-9a-f]{32}$/.exec(readFileOrNull("/etc/machine-id")?.trim() ?? "")?.[0] ?? null;
 }
 
 /**
+ * Returns a process's start time from field 22 of /proc/PID/stat:
  * ```
  * 4711 (node) S 1 4711 4711 0 -1 4194304 … 8835217 …
  * ```
@@ -57,8 +71,9 @@ function readStartTicks(pid: number): string | null {
 }
 
 /**
+ * Returns the Mac's hardware UUID from this line of `ioreg` output:
  * ```
- *       "IOPlatformUUID" = "564D1E2A-77C1-4B0E-9F3A-0C5D8E7B6A41"
+ * "IOPlatformUUID" = "564D1E2A-77C1-4B0E-9F3A-0C5D8E7B6A41"
  * ```
  */
 function queryMacHardwareId(): string | null {
@@ -67,6 +82,7 @@ function queryMacHardwareId(): string | null {
 }
 
 /**
+ * Returns a process's start time from `ps -o lstart=`, which prints:
  * ```
  * Sat Dec  5 08:41:07 2026
  * ```
@@ -77,7 +93,8 @@ function queryUnixStartMs(pid: number): number | null {
 }
 
 /**
- * `Get-Process` may not read the start of a system process, which often has the PID after a reboot. CIM may.
+ * Returns a Windows process's start time through PowerShell. Falls back to CIM, because `Get-Process` cannot read the
+ * start time of system processes. The script prints:
  * ```
  * 2026-12-05T08:41:07.1234567Z
  * ```
@@ -93,7 +110,7 @@ function queryWindowsStartMs(pid: number): number | null {
   return /^\d{4}-\d\d-\d\dT[\d:.]+Z$/.test(output) ? Date.parse(output) : null;
 }
 
-/** Returns an empty string if the program is missing or fails. The caller then leaves the lock alone. */
+/** Runs a program and returns its trimmed output, or an empty string if the program is missing or fails. */
 function readOutput(program: string, args: readonly string[], env = process.env): string {
   const { status, stdout } = spawnSync(program, args, { env, encoding: "utf8", timeout: 10_000, windowsHide: true });
   return status === 0 ? stdout.trim() : "";

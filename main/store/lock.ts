@@ -23,17 +23,23 @@ export interface LockHolder {
   readonly boot: string | null;
   readonly pid: number;
   readonly startedAt: string | null;
-  /** When the process started, by the clock. It stands in for `startedAt`, and is null if an older version wrote the lock. */
+  /**
+   * The process's start time in Unix milliseconds, used to detect PID reuse on systems other than Linux. Null if an
+   * older version of Evenkeel wrote the lock.
+   */
   readonly startedAtMs: number | null;
   /** The system's uptime when the lock was taken, or null if an older version wrote the lock. */
   readonly uptimeSeconds: number | null;
-  /** Distinguishes two holders within one process. */
+  /** A unique value for each acquisition of the lock, so that two holders in the same process can be distinguished. */
   readonly token: string;
 }
 
 export type LockResult =
   | { readonly kind: "held"; readonly release: () => void }
-  /** `by` is null if a newer version wrote the lock in an unrecognized format. */
+  /**
+   * The lock is held by someone else. `by` identifies the holder, or is null if the lock file has an unrecognized
+   * format.
+   */
   | { readonly kind: "busy"; readonly by: LockHolder | null };
 
 const localSystem = createLocalSystem(process.platform);
@@ -83,7 +89,8 @@ export function isLockHeld(path: string): boolean {
 
 function tryLink(own: string, path: string): boolean {
   try {
-    // Unlike a rename, a hard link fails if the target exists, and the lock file appears with its complete content.
+    // Create the lock file as a hard link to a fully written file. This is atomic and, unlike a rename, fails if the
+    // lock already exists.
     linkSync(own, path);
     return true;
   } catch (error) {
@@ -150,9 +157,12 @@ function isCorruptLock(text: string): boolean {
   }
 }
 
-/** Allows for `ps`, which reports whole seconds. */
+/** The tolerance when comparing process start times, because `ps` reports only whole seconds. */
 const startToleranceMs = 2_000;
-/** A lock on a document lasts milliseconds, so no program is started to examine the holder of so young a lock. */
+/**
+ * A lock younger than this is assumed to be held by a running process. This avoids a slow process lookup for file locks
+ * that normally last milliseconds.
+ */
 const youngLockSeconds = 5;
 
 function isHolderAlive(holder: LockHolder, system: LocalSystem): boolean {
@@ -170,8 +180,9 @@ function isHolderAlive(holder: LockHolder, system: LocalSystem): boolean {
 }
 
 /**
- * Returns true if the process with the holder's PID is provably another one. The time of the last boot proves nothing,
- * because setting the clock moves it, and a running holder would lose its lock.
+ * Returns true if the lock holder's PID certainly belongs to a different process, because the system has rebooted or
+ * the process started later than the holder. Reboots are detected from uptime and not from the boot time, which shifts
+ * when the clock is set.
  */
 function isPidReused({ pid, startedAtMs, uptimeSeconds }: LockHolder, system: LocalSystem): boolean {
   if (startedAtMs === null || uptimeSeconds === null) return false;
@@ -186,9 +197,9 @@ function isPidReused({ pid, startedAtMs, uptimeSeconds }: LockHolder, system: Lo
 }
 
 /**
- * Returns true if the holder is on another machine. A machine keeps its ID when it is renamed, for example by DHCP, but
- * clones of one Linux image share an ID and may share a home directory. If the host name differs, the boot ID must
- * therefore match too. A Mac's ID belongs to its hardware.
+ * Returns true if the lock was taken on another machine that shares this directory. With the same host name, only a
+ * different machine ID shows that. With a different host name, this machine may merely have been renamed, so the
+ * machine ID is compared. On Linux the boot ID is compared too, because cloned images share a machine ID.
  */
 function isOnOtherMachine({ host, machine, boot }: LockHolder, system: LocalSystem): boolean {
   const here = system.readMachineId();

@@ -2,11 +2,14 @@ import type { DatabaseSyncInstance } from "@photostructure/sqlite";
 import type { HourRange } from "../../contract/model/metric-history";
 
 const [minuteMs, hourMs] = [60_000, 3_600_000];
-/** The ring number for hourly data, which shares a table with the three rings in metrics.ts. */
+/**
+ * The value of the `ring` column for hourly aggregates in the metrics table. Rings 0 to 2 hold the finer resolutions
+ * defined in metrics.ts.
+ */
 const ring = 3;
 /**
- * Five weeks of hourly slots, so that a weekday can be compared with earlier ones. A whole number of days keeps each
- * time of day in the same slots.
+ * The number of slots in the hourly ring buffer. It covers five weeks, so that a day can be compared with the same
+ * weekday in earlier weeks. It must be a multiple of 24, so that each slot keeps its time of day.
  */
 const slots = 5 * 7 * 24;
 /** Per-minute data is kept for one day. */
@@ -26,8 +29,8 @@ const aggregateHourSql = `
     at = excluded.at, low = excluded.low, high = excluded.high, total = excluded.total, count = excluded.count`;
 
 /**
- * Creates a reader that returns a series' hourly ranges around the current time of day. Hours are aggregated from
- * minutes on demand, so polling writes nothing for them.
+ * Creates a function that returns a metric's hourly low and high values for this time of day on previous days. The
+ * hourly values are computed from per-minute data when they are read.
  */
 export function createHourlyReader(
   database: DatabaseSyncInstance,

@@ -5,10 +5,9 @@ const pruneThreshold = 0.8;
 const minRetentionMs = 3_600_000;
 
 /**
- * Creates a function that frees space when the database is nearly full, because a large fleet's rings do not all fit
- * and a full file rejects new samples. Each call deletes a quarter of the rows of the next `count` member and host
- * series. The finest resolution goes first, oldest first, because forecasts need the coarse data. The last hour and
- * cluster-wide series, such as the health level, are always kept.
+ * Creates a function that frees space when the metrics database is nearly full. Each call deletes a quarter of the rows
+ * of the next `count` member and host series. The oldest high-resolution rows go first, because forecasts need the
+ * coarse data. The last hour and cluster-wide series are always kept.
  */
 export function createMetricPruner(
   database: DatabaseSyncInstance,

@@ -18,7 +18,7 @@ export interface MetricHistoryStore {
   read(clusterId: string, series: readonly string[], fromMs: number, paceMs: number): Promise<MetricHistory>;
   /** Returns each series' daily means, counted back from now. The most recent day is day 0. */
   days(clusterId: string, series: readonly string[]): Promise<ReadonlyMap<string, readonly DayMean[]>>;
-  /** Returns each series' hourly ranges around the current time of day over the last few weeks. */
+  /** Returns each series' hourly low and high values for this time of day on each day of the last five weeks. */
   hours(clusterId: string, series: readonly string[]): Promise<ReadonlyMap<string, readonly HourRange[]>>;
   forget(clusterId: string): Promise<void>;
   close(): Promise<void>;
@@ -41,7 +41,10 @@ const flushEveryMs = rings[0].stepMs;
 const maxRetentionMs = Math.max(...rings.map(({ stepMs, slots }) => stepMs * slots));
 /** The maximum number of expired series deleted per flush, because the deletion blocks the core process. */
 const expiryBatchSize = 8;
-/** Pruning one series frees more space than this many new points need. */
+/**
+ * When the database is nearly full, one series is pruned for every this many new samples. That frees more space than
+ * the samples need.
+ */
 const pointsPerPrunedSeries = 8;
 /** The number of series whose hourly data is read before yielding to the event loop. */
 const readBatchSize = 50;
@@ -61,7 +64,10 @@ const addNewestColumnSql = `
   ALTER TABLE series ADD COLUMN newest INTEGER;
   UPDATE series SET newest = (SELECT max(at) FROM step WHERE step.series = series.id AND ring = ${rings.length - 1});`;
 
-/** Merges a sample into its ring slot if the slot holds the same time step, and overwrites the slot otherwise. */
+/**
+ * SQL that writes a sample to its ring buffer slot. If the slot holds the same time interval, the values are merged;
+ * otherwise the old values are overwritten.
+ */
 const addToStep = `
   INSERT INTO step (series, ring, slot, at, low, high, total, count) VALUES (?, ?, ?, ?, ?, ?, ?, ?)
   ON CONFLICT DO UPDATE SET
@@ -95,13 +101,13 @@ interface OpenDatabase {
 }
 
 /**
- * The expired series: those last updated more than the longest retention period before the newest sample that existed
- * at startup. The current time is not used, because a wrong clock or a long shutdown would make every series look
- * expired.
+ * The metric series that are due for deletion, because they received no sample for a full retention period. Age is
+ * measured from the newest sample in the database at startup, so that a wrong clock or a long shutdown does not expire
+ * everything.
  */
 interface ExpiredSeries {
   readonly beforeMs: number;
-  /** A series is removed from this set when it receives a new sample. */
+  /** The IDs of the metric series to delete. An ID is removed if its series receives a new sample. */
   readonly ids: Set<number>;
 }
 
@@ -127,7 +133,10 @@ export function createMetricHistoryStore(deps: MetricHistoryDeps): MetricHistory
     });
     return opening;
   };
-  /** Storage errors are reported only where history is displayed, and must not affect anything else. */
+  /**
+   * Runs `work` on the metrics database. An error is saved for display with the history instead of being thrown, so
+   * that monitoring continues.
+   */
   const withDatabase = async (work: (store: OpenDatabase) => void): Promise<void> => {
     try {
       work(await getDatabase());
@@ -213,7 +222,10 @@ function floorToStep(atMs: number, stepMs: number): number {
   return Math.floor(atMs / stepMs) * stepMs;
 }
 
-/** A tolerance for request latency, so that a request for the last hour still fits the one-hour ring. */
+/**
+ * Slack for choosing a ring buffer. A request for the last hour spans slightly more than an hour by the time it
+ * arrives, but should still use the one-hour buffer.
+ */
 const requestLatencyMs = 30_000;
 
 /** Returns the finest ring that covers the requested time span. */
@@ -277,9 +289,9 @@ function findExpiredSeries(database: DatabaseSyncInstance, nowMs: number): Expir
 }
 
 /**
- * Writes existing series before new ones, in one transaction per cluster and, if that fails, one per series. On a full
- * database, one cluster's new series thus cannot displace other clusters' points. Savepoints would not work, because a
- * full database aborts the whole transaction. Throws the last error after everything has been tried.
+ * Writes buffered samples, existing series first, so that new series cannot use up the last free space. Each cluster is
+ * written in one transaction; if that fails, each series is tried separately. Savepoints would not work, because a full
+ * database aborts the whole transaction. Throws the last error after all attempts.
  */
 function writeAll(store: OpenDatabase, batch: readonly BufferedSample[]): void {
   const problems: unknown[] = [];
@@ -370,7 +382,10 @@ function readPoints(
   return rows.map(({ at, low, mean, high }) => ({ atMs: at, low, mean, high }));
 }
 
-/** Returns true if the series' per-minute data was pruned, so that the coarser ring reaches further back. */
+/**
+ * Returns true if the series' per-minute data starts later than its ten-minute data, which means that the per-minute
+ * data was pruned.
+ */
 function lacksMinutes(store: OpenDatabase, clusterId: string, series: string, fromMs: number): boolean {
   const getFirstTimestamp = (ring: number): number =>
     readPoints(store, clusterId, series, ring, fromMs)[0]?.atMs ?? Infinity;

@@ -4,7 +4,10 @@ import { maxEvidencePerFinding, type Finding } from "../../contract/model/health
 import type { LogLine } from "../../contract/model/logs";
 import type { HistoryEvent } from "../../contract/model/event-history";
 
-/** A period during which a cluster was polled continuously, with the episodes that are still open. */
+/**
+ * A period during which a cluster was polled without a gap, with the events (health level, findings and roles) that are
+ * still ongoing.
+ */
 export interface MonitoringPeriod {
   readonly clusterId: string;
   readonly fromMs: number;
@@ -16,8 +19,8 @@ export interface MonitoringPeriod {
 }
 
 /**
- * A stored episode: an interval during which a level, finding or role held. An episode without an end lasts as long as
- * its monitoring period.
+ * A database row for one event: an interval during which a cluster had a health level or finding, or a member had a
+ * role. If it has no end time, it lasts until the end of its monitoring period.
  */
 export interface EpisodeRow {
   readonly clusterId: string;
@@ -28,7 +31,10 @@ export interface EpisodeRow {
   readonly told: HistoryEvent;
 }
 
-/** An app restart or a slow poll shorter than this does not count as a gap. */
+/**
+ * The shortest pause between polls that counts as a gap in monitoring. A quick app restart or a slow poll stays below
+ * it.
+ */
 const minGapMs = 60_000;
 /** This computer's clock may be set back by this much without starting a new monitoring period. */
 const clockToleranceMs = 2_000;
@@ -40,8 +46,8 @@ interface ObservedState {
 }
 
 /**
- * Updates the monitoring period with one assessment, and returns the episodes that started or ended. An assessment with
- * an unconfirmed critical finding is ignored, because the confirming poll follows a second later.
+ * Updates a cluster's monitoring period with a new assessment, and returns the events that started or ended. An
+ * assessment with an unconfirmed critical finding is ignored, because a confirming poll follows a second later.
  */
 export function updateMonitoringPeriod(
   before: MonitoringPeriod | null,
@@ -56,8 +62,8 @@ export function updateMonitoringPeriod(
   const fromMs = ongoingPeriod?.fromMs ?? takenAt;
   const shown = listObservedStates(assessment);
   /**
-   * A state that is new in this poll started when it was first seen, if that was after the previous poll, and otherwise
-   * now.
+   * Returns the start time of a new event: the time at which its state was first seen, if that lies between the
+   * previous poll and this one, and otherwise the time of this poll.
    */
   const getStartTime = ({ sinceMs }: ObservedState): number =>
     ongoingPeriod !== null && sinceMs > ongoingPeriod.seenMs && sinceMs < takenAt ? sinceMs : takenAt;
@@ -71,8 +77,8 @@ export function updateMonitoringPeriod(
   }
   const levelFromMs = changed.find(({ told }) => told.kind === "level")?.fromMs ?? takenAt;
   for (const [key, row] of ongoingPeriod?.open ?? [])
-    // A level ends when the next level starts, and roles end at the same time: a failed server was no longer the
-    // primary while its failure was being confirmed.
+    // End the events that are no longer observed. A finding ends at this poll. A health level or role ends when the new
+    // health level began, so that a failed primary is not recorded as primary while its failure was being confirmed.
     if (!shown.has(key)) changed.push({ ...row, overMs: row.told.kind === "finding" ? takenAt : levelFromMs });
   // Round up, because a large fleet's poll interval can be fractional and the database column is an integer.
   const gapMs = Math.ceil(Math.max(minGapMs, staleAfterMs));
@@ -106,8 +112,8 @@ const minuteMs = 60_000;
 const maxLineLength = 500;
 
 /**
- * Converts recognized log lines to episode rows, which belong to no monitoring period. Rows are keyed by minute, so
- * rereading a line or repeating a message adds no rows.
+ * Converts log lines that match a known pattern to event history rows. Rows are keyed by minute, so rereading a line or
+ * a repeated message adds no rows.
  */
 export function convertLogLinesToEpisodes(clusterId: string, lines: readonly LogLine[]): readonly EpisodeRow[] {
   return lines

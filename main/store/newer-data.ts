@@ -4,8 +4,8 @@ import { currentFormatVersion, readFormatVersion } from "../files/format-version
 import { NewerFormatError } from "./store-error";
 
 /**
- * The file that records the format version of the whole data directory. It covers empty lists and files that only a
- * later version knows about.
+ * The name of the file that records the format version of the whole data directory. It is needed because some files,
+ * such as an empty list, cannot record their own version.
  */
 export const formatMarkerFileName = "format.json";
 /** The format version of secrets.json, which was versioned before the other files and is numbered separately. */
@@ -17,9 +17,9 @@ const logNamePattern = /^(?:journal(?:-\d+)?|by-itself|changes|certificates|host
 const databaseNamePattern = /^(?:history|past|known)\.sqlite$/;
 
 /**
- * Finds a file in the data directory that a newer version wrote, or returns null. It only reads, takes no lock and
- * opens no database, so the directory stays byte-identical. A process with an open database must set `skipDatabases`,
- * because on POSIX closing any descriptor of a file releases SQLite's locks on it.
+ * Returns an error for the first file in the data directory that a newer version of Evenkeel wrote, or null. It
+ * modifies nothing. A process with an open database must set `skipDatabases`, because on POSIX closing any descriptor
+ * of a file releases SQLite's locks on it.
  */
 export function findNewerFormatFile(directory: string, { skipDatabases = false } = {}): NewerFormatError | null {
   for (const name of (tryRead(() => readdirSync(directory)) ?? []).sort()) {
@@ -51,8 +51,8 @@ function tryRead<T>(read: () => T): T | null {
 }
 
 /**
- * Returns the format version of a JSON text, or 0 if it cannot exceed `supported`. The regular expression search avoids
- * parsing a long host list twice at every start.
+ * Returns the format version of a JSON text if it may be newer than `supported`, and otherwise 0. A regular expression
+ * is tried first, so that large files are not parsed needlessly.
  */
 function readJsonFormat(text: string, supported: number): number {
   const numbers = [...text.matchAll(/"format"\s*:\s*(\d+)/g)];
@@ -66,8 +66,8 @@ function readJsonFormat(text: string, supported: number): number {
 }
 
 /**
- * Only the end of a log is checked, because no version appends after a newer version's lines. The longest line, a
- * recovery run, is far shorter than this.
+ * How many bytes at the end of a log are checked for a newer format version. The end is enough, because an older
+ * Evenkeel never appends to a newer log. This is far longer than any line.
  */
 const logTailBytes = 2 ** 21;
 

@@ -16,17 +16,23 @@ import { secretsFormatVersion } from "./newer-data";
 /** The operating system's key storage, such as a keyring or keychain. */
 export interface KeyStorage {
   /**
-   * Returns the current state. It is not cached, because the user may unlock or switch the key storage while the app
-   * runs.
+   * Returns whether secure key storage is available. The result is not cached, because the user may unlock or switch
+   * the keyring while the app runs.
    */
   state(): Promise<KeyStorageState>;
-  /** Encrypts bytes so that only this user on this machine can decrypt them. Rejects unless `state` is `real`. */
+  /**
+   * Encrypts bytes so that only this user on this machine can decrypt them. Rejects if no secure key storage is
+   * available.
+   */
   protect(plain: Buffer): Promise<Buffer>;
   /** Decrypts bytes. Rejects if a different key storage encrypted them. */
   unprotect(sealed: Buffer): Promise<Buffer>;
 }
 
-/** The key storage used outside the desktop app, where none is available. */
+/**
+ * A stub key storage for the CLI, which cannot use the system keyring. It reports itself as unavailable and rejects
+ * every operation.
+ */
 export const noKeyStorage: KeyStorage = {
   state: () => Promise.resolve({ kind: "none", why: "no-desktop" }),
   protect: () => Promise.reject(new Error("there is no key storage")),
@@ -112,7 +118,8 @@ export function createSecretVault(deps: {
     try {
       key = await storage.unprotect(Buffer.from(sealed, "base64"));
     } catch {
-      // The key storage gives no useful reason, so report that the key belongs to a different key storage.
+      // Decryption errors carry no useful detail, so assume that a different machine, account or keyring encrypted the
+      // vault key.
       throw new StoreError("secrets-foreign", { path });
     }
     if (key.length !== keyBytes) throw new StoreError("secrets-foreign", { path });
@@ -127,8 +134,8 @@ export function createSecretVault(deps: {
   }
 
   /**
-   * Returns the key for encrypting a new entry, creating one if necessary. A file encrypted by a different key storage
-   * is first moved aside intact, so that its own storage can still decrypt it.
+   * Returns the vault's encryption key, creating one if necessary. If the existing vault file cannot be decrypted with
+   * this keyring, it is moved aside unchanged and a new key is created.
    */
   async function getOrCreateKey(): Promise<{ readonly key: Buffer; readonly sealed: string }> {
     await requireKeyStorage();
@@ -201,7 +208,8 @@ export function createSecretVault(deps: {
         const key = await decryptVaultKey(now);
         return key === null ? null : decryptEntry(key, entry);
       } catch {
-        // Return null so that the user is prompted for the secret. `read` reports the cause.
+        // The secret could not be read or decrypted. Return null so that the user is prompted for it; the vault's
+        // `read` method reports the cause.
         return null;
       }
     },

@@ -21,8 +21,9 @@ const connectionPragmas = `
   PRAGMA synchronous = NORMAL;`;
 
 /**
- * Opens the database and returns the result of `prepare`. A corrupt file is moved aside, reported to `movedAside` and
- * replaced by a new database. Throws NewerFormatError if a newer version wrote the file.
+ * Opens a SQLite database and returns the result of `prepare`. A corrupt file is moved aside and replaced by a new
+ * database, and `onQuarantined` receives its new path. Throws NewerFormatError if a newer version of Evenkeel wrote the
+ * file.
  */
 export async function openSqlite<T>(
   file: SqliteFile,
@@ -79,7 +80,7 @@ export function runInTransaction(database: DatabaseSyncInstance, work: () => voi
     work();
     database.exec("COMMIT");
   } catch (error) {
-    // A full disk may already have aborted the transaction.
+    // Roll back only if the transaction is still open, because SQLite may already have aborted it on a full disk.
     if (database.isTransaction) database.exec("ROLLBACK");
     throw error;
   }

@@ -3,7 +3,7 @@ import { chmodSync, copyFileSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 const maintainerScripts = { "after-install": "postinst", "before-remove": "prerm", "after-remove": "postrm" };
-/** gz is used only for test builds, so it uses the fastest compression level. */
+/** The dpkg-deb arguments for each compression type. gz is used only for test builds, so it uses the fastest level. */
 const compressions = { xz: ["-Zxz"], gz: ["-Zgzip", "-z1"] };
 
 /** Builds a .deb from the files under `root`. `options` holds fpm's options, each as a list of values. */

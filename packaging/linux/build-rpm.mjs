@@ -3,7 +3,10 @@ import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
 
 const scriptSections = { "after-install": "%post", "before-remove": "%preun", "after-remove": "%postun" };
-/** gzip is used only for test builds, so it uses the fastest compression level. */
+/**
+ * The rpmbuild payload setting for each compression type. gzip is used only for test builds, so it uses the fastest
+ * level.
+ */
 const payloads = { xzmt: "w6T0.xzdio", gzip: "w1.gzdio" };
 const ownDirectories = ["/opt/Evenkeel", "/usr/share/doc/evenkeel"];
 
@@ -20,7 +23,8 @@ export function buildRpm(root, options) {
     `License: ${one("license")}`,
     `URL: ${one("url")}`,
     `Packager: ${one("maintainer")}`,
-    // Otherwise the package would offer Electron's private libraries to the whole system.
+    // Turn off automatic dependency detection, so that the RPM does not list Electron's private libraries under
+    // Provides.
     "AutoReqProv: no",
     ...(options.d ?? []).map((name) => `Requires: ${name}`),
     ...["%description", one("description")],
@@ -35,11 +39,12 @@ export function buildRpm(root, options) {
     _rpmdir: dirname(one("package")),
     _rpmfilename: basename(one("package")),
     _binary_payload: payload,
-    // Every Electron app of one version has the same build IDs, so their links would conflict.
+    // Do not create /usr/lib/.build-id links. They would conflict with those of any other app built on the same
+    // Electron version.
     _build_id_links: "none",
   };
   const defines = Object.entries(macros).flatMap(([name, value]) => ["--define", `${name} ${value}`]);
-  // electron-builder uses Debian's name for this architecture.
+  // Convert the Debian architecture name that electron-builder passes (amd64) to the RPM name (x86_64).
   const target = `${one("architecture").replace("amd64", "x86_64")}-linux`;
   execFileSync("rpmbuild", ["-bb", "--quiet", "--target", target, "--buildroot", root, ...defines, "evenkeel.spec"], {
     cwd: work,
@@ -47,7 +52,10 @@ export function buildRpm(root, options) {
   });
 }
 
-/** Lists the files in directories that belong to other packages. */
+/**
+ * Lists the package's files in shared system directories such as /usr/bin. They are listed one by one, so that the RPM
+ * does not own those directories.
+ */
 function listSharedFiles(root) {
   return readdirSync(join(root, "usr"), { recursive: true, withFileTypes: true })
     .filter((entry) => !entry.isDirectory())

@@ -38,7 +38,10 @@ export function buildManPage(
   ].join("\n");
 }
 
-/** A line that starts with a dot or an apostrophe is a roff request, and a plain hyphen is not printed as a minus. */
+/**
+ * Escapes text for a man page. Without escaping, roff would treat a leading dot or apostrophe as a command and would
+ * not print "-" as an ASCII minus.
+ */
 function escapeRoff(text: string): string {
   return text
     .replaceAll("\\", "\\e")

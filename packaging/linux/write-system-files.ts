@@ -1,4 +1,5 @@
-// Adds what a .deb or .rpm installs outside /opt to a staged package. Usage: `tsx write-system-files.ts ROOT deb|rpm`.
+// Adds the files that a .deb or .rpm installs under /usr (systemd unit, man page, shell completions and links) to the
+// staging directory. Usage: `tsx write-system-files.ts ROOT deb|rpm`.
 import { execFileSync } from "node:child_process";
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -11,7 +12,8 @@ import { buildManPage } from "./man-page";
 const [root = "", format] = process.argv.slice(2);
 const app = "/opt/Evenkeel";
 
-// zsh loads this file as the body of _evenkeel. The script registers the real function, which must then run once.
+// The zsh completion file. zsh runs it on the first completion, when it only defines the completion function, so the
+// last line also calls that function.
 const zshCompletion = `#compdef evenkeel\n${readCompletion("zsh")}_bash_complete -F _evenkeel\n`;
 const files = {
   "lib/systemd/system/evenkeel-watch.service": readFileSync("packaging/evenkeel-watch.service"),

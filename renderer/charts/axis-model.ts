@@ -23,7 +23,7 @@ function chooseStep(minStep: number, unit: MetricUnit): number {
   const power = 10 ** Math.floor(Math.log10(minStep));
   const factors = unit === "ratio" ? [1, 2, 2.5, 5] : [1, 2, 5];
   const step = power * (factors.find((factor) => factor * power >= minStep) ?? 10);
-  // Durations are shown in whole milliseconds.
+  // Use a step of at least 1 ms on a duration axis, because durations are shown in whole milliseconds.
   return unit === "duration" ? Math.max(1, step) : step;
 }
 
@@ -36,8 +36,8 @@ export function formatCompactValue(value: number, unit: MetricUnit, language: La
 }
 
 /**
- * The axis includes the limit only if it is within this factor of the highest value, because a much higher limit would
- * flatten every line.
+ * A chart's Y axis extends to the metric's threshold only if the threshold is at most this many times the highest
+ * value. A higher threshold would flatten every line.
  */
 const maxLimitFactor = 20;
 

@@ -21,8 +21,8 @@ export interface ChartSpec {
 }
 
 /**
- * Sorts a metric's subjects by current value, highest first. A subject whose value is missing comes first, because it
- * may be the failed server.
+ * Returns the servers or other objects that a metric has lines for, sorted by current value, highest first. Those with
+ * a missing value come first, because they may have failed.
  */
 export function rankSubjects({ lines }: ChartMetric): readonly string[] {
   const rank = ({ figure }: ChartMetric["lines"][number]): number =>
@@ -31,8 +31,8 @@ export function rankSubjects({ lines }: ChartMetric): readonly string[] {
 }
 
 /**
- * Builds a chart definition. A server's position in `servers` gives it the same colour in every chart, unless that
- * colour is already used in the chart.
+ * Builds a chart definition for a metric and assigns the line colours. Each server has the same colour in every chart,
+ * unless another line in the chart already uses that colour.
  */
 export function buildChartSpec(
   metric: ChartMetric,
@@ -64,8 +64,8 @@ export interface ChartRow {
 }
 
 /**
- * Builds one row per time bucket that has a poll, and an empty row for each gap. All charts of a time window get the
- * same timestamps, so their tooltips stay aligned.
+ * Converts metric history into chart rows by averaging the points in each time bucket. A row of nulls marks each
+ * monitoring gap. Charts with the same time range get the same timestamps, so their tooltips line up.
  */
 export function buildChartRows(
   history: MetricHistory,
@@ -107,9 +107,9 @@ const hourMs = 3_600_000;
 const minBaselineDays = 3;
 
 /**
- * Builds a lookup of a series' baseline range: its minimum and maximum in the same hour on earlier days. With five or
- * more days, the most extreme day on each side is dropped so that one incident does not skew the range. The lookup
- * returns null with fewer than three days.
+ * Returns a function that gives a metric's normal range at a given time: its minimum and maximum in the same hour of
+ * the previous seven days. With five or more days of data, the highest and lowest day are ignored as outliers. With
+ * fewer than three, the function returns null.
  */
 export function createBaselineLookup(
   week: readonly HistoryPoint[],

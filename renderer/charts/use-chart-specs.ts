@@ -5,8 +5,8 @@ import { useStableValue } from "../state/use-stable-value";
 import { rankSubjects, buildChartSpec, type ChartSpec } from "./series-model";
 
 /**
- * Returns chart definitions that keep their identity across polls. `servers` selects the server and host lines; null
- * selects those with the highest values.
+ * Returns one chart definition per metric, and reuses the same objects across polls to avoid re-rendering. `servers`
+ * names the servers to plot; if it is null, those with the highest values are plotted.
  */
 export function useChartSpecs(
   { members }: Assessment,
@@ -14,7 +14,8 @@ export function useChartSpecs(
   servers: readonly string[] | null = null,
 ): readonly ChartSpec[] {
   const subjects = JSON.stringify(metrics.map(({ id, lines }) => [id, lines.map(({ subject }) => subject).sort()]));
-  // Recompute the ranking only when the subjects change. Otherwise lines would appear and disappear with every poll.
+  // Choose the plotted lines again only when the set of available lines changes. Otherwise lines would appear and
+  // disappear as their values change with each poll.
   // oxlint-disable-next-line react-hooks/exhaustive-deps
   const rankings = useMemo(() => metrics.map(rankSubjects), [subjects]);
   const chosen = members.filter(({ member }) => servers?.includes(member));

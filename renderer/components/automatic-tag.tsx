@@ -16,7 +16,10 @@ export function AutomaticTag(props: { readonly clusterId: string; readonly isSho
   );
 }
 
-/** Returns the message code for what may start automatically on a cluster, or null if nothing may. */
+/**
+ * Returns the message code of the "Automatic failover on" or "Automatic recovery on" tag for a cluster, or null if
+ * automatic recovery is off.
+ */
 export function useAutomaticLabel(clusterId: string): string | null {
   return useStore(({ fleet, preferences }) => {
     const allowed = fleet?.get(clusterId)?.automatic ?? {};

@@ -54,7 +54,7 @@ export function LevelStrip({ whole, spans, width, height }: LevelStripProps): Re
   );
 }
 
-/** Returns a span's minimum width, so that brief problems stay visible. */
+/** Returns the minimum width in pixels of a segment of the health strip, so that brief problems stay visible. */
 function getMinSpanWidth({ level }: LevelSpan): number {
   return level === "ok" ? 0 : 2;
 }

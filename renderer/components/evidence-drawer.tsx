@@ -20,7 +20,7 @@ export function EvidenceDrawer({
   children,
 }: {
   readonly clusterId: string;
-  /** The viewed timestamp, or null for the live view. */
+  /** The past time that the user is viewing, or null for live data. */
   readonly atMs: number | null;
   readonly children: ReactNode;
 }): ReactElement {

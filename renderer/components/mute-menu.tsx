@@ -66,7 +66,7 @@ export function MuteMenu({ clusterId }: { readonly clusterId: string }): ReactEl
   );
 }
 
-/** Returns the mute while it is active, or null after it expires. */
+/** Returns a cluster's notification mute while it is active, or null once it has expired. */
 function useActiveMute(mute: Mute | null): Mute | null {
   const isActive = useClock((now) => mute !== null && mute.untilMs > now);
   return isActive ? mute : null;
@@ -91,7 +91,7 @@ export function MuteNotice({ mute: kept }: { readonly mute: Mute | null }): Reac
   );
 }
 
-/** An icon-only version of the mute notice. */
+/** A crossed-out bell icon shown while a cluster's notifications are muted. Its tooltip gives the end time. */
 export function MuteIcon({ mute: kept }: { readonly mute: Mute | null }): ReactElement | null {
   const { t, language } = useTranslator();
   const mute = useActiveMute(kept);

@@ -10,7 +10,9 @@ interface OptionFieldsProps {
   readonly change: (values: OptionValues) => void;
 }
 
-/** One number field for each option of a recovery. An empty field has the value NaN, which no option accepts. */
+/**
+ * Renders a number input for each option of a recovery action. An empty input is stored as NaN, which fails validation.
+ */
 export function OptionFields({ options, values, change }: OptionFieldsProps): ReactElement {
   const { t, said } = useTranslator();
   return (

@@ -12,13 +12,13 @@ import { TargetPicker } from "./target-picker";
 interface PlanButtonProps {
   readonly wanted: RecoveryChoice;
   readonly assessment: Assessment;
-  /** Renders a note about the selected target and options. */
+  /** Renders extra text for the selected recovery target and options, such as the estimated duration. */
   readonly describe?: (offer: RecoveryOffer, target: string, values: OptionValues) => ReactNode;
 }
 
 /**
- * Opens a recovery's plan for a selected target (such as a balancer's bandwidth), or shows why the recovery is blocked.
- * Hidden for historical or stale data.
+ * A button that opens the plan for a recovery action, with inputs for its target and options. If the action is blocked,
+ * the reason is shown instead. Hidden if the data is historical or stale.
  */
 export function PlanButton({ wanted: { action, target }, assessment, describe }: PlanButtonProps): ReactElement | null {
   const [values, setValues] = useState<OptionValues>({});

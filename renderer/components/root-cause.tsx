@@ -7,7 +7,10 @@ import { useTranslator } from "../i18n/translator";
 import type { Route } from "../state/route";
 import { navigate, useStore } from "../state/store";
 
-/** Names a failure that explains the problems of other clusters, with a button that opens it. */
+/**
+ * An alert that names the failed cluster or unreachable hosts that probably cause other clusters' problems, with a
+ * button to open that cluster or host.
+ */
 export function RootCauseAlert({ cause }: { readonly cause: RootCause }): ReactElement {
   const { t, said, has } = useTranslator();
   const fleet = useStore((state) => state.fleet);

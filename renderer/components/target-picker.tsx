@@ -12,12 +12,12 @@ interface TargetPickerProps {
   readonly suggested: string;
   readonly isBlocked?: boolean;
   readonly values?: OptionValues;
-  /** Renders a note about the selected target before the list. */
+  /** Renders extra text about the selected recovery target, shown before the target drop-down. */
   readonly describe?: (target: string) => ReactNode;
   readonly plan: (wanted: RecoveryChoice) => void;
 }
 
-/** The maximum number of options listed. The user finds other targets by typing. */
+/** The maximum number of recovery targets listed in the drop-down. The user finds the others by typing. */
 const maxOptions = 100;
 
 /** A button that plans a recovery, with a searchable list of targets. Blocked targets are listed with the reason. */
@@ -27,7 +27,8 @@ export function TargetPicker(props: TargetPickerProps): ReactElement {
   const { title, targetName } = useActionLabels();
   const [picked, pick] = useState<string | null>(null);
   const { action, targets } = offer;
-  // If the picked target becomes blocked, disable the button. Never switch to another target automatically.
+  // Keep the user's selected target even if it becomes blocked; the button is then disabled. Switching automatically
+  // could run the recovery on the wrong server.
   const target = picked ?? suggested;
   const blockers = new Map(targets.map((one) => [one.target, one.objections]));
   const isAvailable =

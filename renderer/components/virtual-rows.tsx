@@ -3,7 +3,7 @@ import { useRef, type ReactElement } from "react";
 
 interface VirtualRowsProps<Row> {
   readonly rows: readonly Row[];
-  /** Renders an element with the role `row` and a key. */
+  /** Renders one table row. The returned element must have role="row" and a React key. */
   readonly renderRow: (row: Row) => ReactElement;
 }
 
@@ -11,7 +11,10 @@ interface VirtualRowsProps<Row> {
 const minVirtualRows = 50;
 const viewport = { width: 0, height: 456 };
 
-/** The rows of a `.rows` table. A long list scrolls within the table and renders only the rows in sight. */
+/**
+ * Renders the rows of a table with the CSS class `rows`. A long list is virtualised: it scrolls inside the table, and
+ * only the visible rows are rendered.
+ */
 export function VirtualRows<Row>({ rows, renderRow }: VirtualRowsProps<Row>): ReactElement {
   const scroller = useRef<HTMLDivElement>(null);
   const isVirtual = rows.length >= minVirtualRows;

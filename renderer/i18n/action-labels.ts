@@ -7,7 +7,8 @@ export interface ActionLabels {
   /** Describes the action's effect and cost. Returns an empty string if the engine has no description. */
   readonly effect: (act: RecoveryChoice) => string;
   /**
-   * Returns a target's display name. Engines use an English phrase for "the whole cluster", which is translated here.
+   * Returns the display name of a recovery target. Targets that mean the whole cluster, such as "all masters", are
+   * shown as the translated word "All".
    */
   readonly targetName: (target: string) => string;
 }

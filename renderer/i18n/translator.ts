@@ -20,8 +20,8 @@ export interface Translator {
 }
 
 /**
- * Returns the translator. It comes from a context because hundreds of store subscriptions would each be re-evaluated on
- * every poll.
+ * Returns the translation functions for the current language. They come from a React context instead of the store,
+ * because hundreds of store subscriptions would be re-evaluated on every poll.
  */
 export function useTranslator(): Translator {
   return useContext(TranslatorContext);

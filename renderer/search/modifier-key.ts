@@ -1,4 +1,4 @@
 export const isMac = navigator.userAgent.includes("Macintosh");
 
-/** The label of the key that starts a shortcut on this system. */
+/** The name of the keyboard shortcut modifier to display: ⌘ on macOS, and Ctrl elsewhere. */
 export const modifierKey = isMac ? "⌘" : "Ctrl";

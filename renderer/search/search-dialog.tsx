@@ -104,7 +104,10 @@ function useCurrentFleet(): readonly ClusterSummary[] {
   );
 }
 
-/** Returns search results for all findings except each cluster's worst, which is already shown with the cluster. */
+/**
+ * Returns a search result for each finding. A cluster's most severe finding is skipped, because the cluster's own
+ * search result already shows it.
+ */
 function useFindingResults(): readonly SearchResult[] {
   const { said, has } = useTranslator();
   return useCurrentFleet().flatMap(({ clusterId, name, consequences, otherFindings }) =>
@@ -162,7 +165,8 @@ function useNavigationResults(): readonly SearchResult[] {
       };
     }),
   );
-  // The tabs of the open cluster come first.
+  // Returns true if a search result is a tab of the currently open cluster. These results are listed before other
+  // clusters' tabs.
   const isOpen = ({ id }: SearchResult): boolean => place.kind === "cluster" && id.endsWith(` ${place.clusterId}`);
   const reports = fleet.map(({ clusterId, name }): SearchResult => ({
     id: `report ${clusterId}`,

@@ -79,7 +79,7 @@ export function KeyboardShortcuts(): ReactElement {
 }
 
 function findShortcutAction(event: KeyboardEvent): (() => void) | null {
-  // On macOS, Ctrl+K and Alt with an arrow key edit text.
+  // Use Cmd instead of Ctrl on macOS, where Ctrl+K and Alt+arrow are text-editing shortcuts.
   const hasModifier = isMac ? event.metaKey : event.ctrlKey;
   if (hasModifier && event.key.toLowerCase() === "k") return openSearch;
   if (hasModifier && event.key === ",") return shortcutActions.settings;

@@ -31,7 +31,10 @@ function subscribe(listener: () => void): () => void {
  */
 export const ViewedTimeContext = createContext<number | null>(null);
 
-/** Returns the viewed timestamp as route fields, so that a link from a historical view stays at the same time. */
+/**
+ * Returns `{ atMs }` inside a historical view, or `{}` in the live view. Spread the result into a route so that a link
+ * opens at the same past time.
+ */
 export function useViewedTime(): { readonly atMs?: number } {
   const atMs = useContext(ViewedTimeContext);
   return atMs === null ? {} : { atMs };
@@ -40,9 +43,8 @@ export function useViewedTime(): { readonly atMs?: number } {
 const subscribeToNothing = (): (() => void) => () => undefined;
 
 /**
- * Returns a value derived from the current time, recomputed every second so that ages advance even without new data.
- * All components share one timer. `make` must return a primitive, because the component re-renders only when the result
- * changes.
+ * Returns `compute(now)` and re-evaluates it every second, for text such as "5 min ago". `compute` must return a
+ * primitive, so that the component re-renders only when the result changes. All components share one timer.
  */
 export function useClock<T extends string | number | boolean | null>(compute: (nowMs: number) => T): T {
   const viewedMs = useContext(ViewedTimeContext);

@@ -2,13 +2,16 @@ import { create } from "zustand";
 
 const storageKey = "looked-at";
 const saveIntervalMs = 30_000;
-/** The minimum time without window focus that counts as a new visit. */
+/**
+ * If the window has been unfocused for longer than this, the user's return counts as a new visit for the "Since your
+ * last visit" list.
+ */
 const minAbsenceMs = 15 * 60_000;
 
 /** The time at which the user's previous visit ended. Null on first use. */
 export const useLastVisit = create<{ readonly atMs: number | null }>(() => ({ atMs: readLastVisitMs() }));
 
-/** Periodically saves the current time while the window has focus. */
+/** Starts recording in localStorage when the user last had the window focused, for the "Since your last visit" list. */
 export function startVisitTracking(): void {
   const recordVisit = (): void => {
     if (!document.hasFocus()) return;

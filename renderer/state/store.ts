@@ -17,7 +17,7 @@ import { reuseUnchangedParts, reuseUnchangedRows, type Fleet } from "./structura
 
 interface AppState {
   readonly place: Route;
-  /** Null until the core's first response. */
+  /** The summaries of all clusters, or null until they have loaded. */
   readonly fleet: Fleet | null;
   /** The assessments of the clusters that the user has opened, by cluster ID. */
   readonly assessments: Readonly<Record<string, Assessment>>;
@@ -91,7 +91,8 @@ export async function unwrapReply<T>(
 ): Promise<T | null> {
   const result = await reply;
   if (result.ok) return result.value;
-  // A stopped core has its own banner, which disappears when the core restarts.
+  // Do not show an error if the core process has stopped, because a separate banner already reports that until it
+  // restarts.
   if (result.sentence.code !== "request/core-stopped") useStore.setState({ trouble: result.sentence });
   return null;
 }
@@ -135,7 +136,7 @@ export async function initializeStore(): Promise<void> {
     useStore.setState({ preferences });
     void loadCatalogue();
   });
-  // Reload everything, because the data that replaces a corrupt file may differ from what is shown.
+  // Reload all state when the list of corrupt data files changes, because a replacement file may hold different data.
   subscribeToEvent("damage:changed", () => void loadState());
   subscribeToEvent("cluster:wanted", ({ clusterId }) => navigate({ kind: "cluster", clusterId, page: "overview" }));
   subscribeToEvent("alarm:raised", ({ kind }) => {
@@ -148,7 +149,8 @@ export async function initializeStore(): Promise<void> {
     if (state === "running") void loadState();
   });
   await loadState();
-  // If a run needs the operator's attention, open it first.
+  // At startup, open the Recoveries tab of a cluster whose recovery run needs the operator's attention, if there is
+  // one.
   const clusterWithOpenRun = [...(useStore.getState().fleet?.values() ?? [])].find(
     ({ openRunId }) => openRunId !== null,
   );
@@ -208,7 +210,10 @@ function updateFleet(summaries: readonly ClusterSummary[]): void {
   useStore.setState(({ fleet }) => ({ fleet: reuseUnchangedRows(fleet, rows) }));
 }
 
-/** Periodically saves the cluster states for the next launch, because connecting to a large fleet takes a while. */
+/**
+ * Saves the cluster states to localStorage every minute and on exit. The next launch shows them while it is still
+ * connecting to the clusters.
+ */
 export function startSavingFleet(): void {
   const saveFleet = (): void => {
     const { fleet } = useStore.getState();
@@ -218,8 +223,10 @@ export function startSavingFleet(): void {
   addEventListener("pagehide", saveFleet);
 }
 
-/** Opens the plan of a follow-up recovery. The runner requires the previous run to be acknowledged, so that is done first.
- * A run that failed or is in doubt is left for the operator to acknowledge. */
+/**
+ * Acknowledges the previous recovery run and opens the plan for the next recovery, which cannot start before that
+ * acknowledgement. A run that failed or has an unknown outcome is not acknowledged; the operator must do that.
+ */
 export async function planAfterAcknowledging(run: RunRecord, wanted: RecoveryChoice, note: string): Promise<void> {
   if (run.needsAcknowledgement && ["done", "undone", "stopped"].includes(run.state)) {
     const acknowledged = await unwrapReply(request("recovery:acknowledge", { runId: run.runId, note }));
@@ -230,8 +237,8 @@ export async function planAfterAcknowledging(run: RunRecord, wanted: RecoveryCho
 }
 
 /**
- * Updates one cluster's row. Does nothing before the fleet has loaded, because a partial list could be misreported as
- * all healthy.
+ * Replaces one cluster's summary in the cluster list. Returns null if the list has not loaded yet, because a partial
+ * list could be shown as "all clusters are healthy".
  */
 function updateFleetRow(fleet: Fleet | null, row: ClusterSummary): Fleet | null {
   return fleet && new Map(fleet).set(row.clusterId, row);
@@ -251,7 +258,8 @@ export async function loadCluster(clusterId: string, row?: ClusterSummary): Prom
       assessments: { ...assessments, [clusterId]: reuseUnchangedParts(assessments[clusterId], assessment) },
     }),
   }));
-  // After startup or system sleep, poll the open cluster ahead of the rest of the fleet.
+  // If the cluster's data is missing or stale, as after startup or system sleep, poll it now instead of waiting for its
+  // turn.
   if (assessment === null || assessment.staleAfterMs <= 0) void request("cluster:refresh", { clusterId });
 }
 

@@ -18,7 +18,10 @@ export function reuseUnchangedRows(before: Fleet | null, summaries: readonly Clu
     : new Map(rows.map((one) => [one.clusterId, one]));
 }
 
-/** Compares two summaries. `takenAt` covers all polled data; the other fields can change without a poll. */
+/**
+ * Returns true if two cluster summaries are equivalent. An equal `takenAt` implies equal polled data, so only the
+ * fields that can change between polls are also compared.
+ */
 function isSame(one: ClusterSummary, other: ClusterSummary): boolean {
   return (
     one.takenAt === other.takenAt &&

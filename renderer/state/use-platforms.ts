@@ -15,7 +15,10 @@ let cache: { fleet: Fleet | null; layout: readonly ClusterHosts[]; platforms: re
   platforms: [],
 };
 
-/** Regroups the fleet only if a host or dependency changed, which an ordinary poll never does. */
+/**
+ * Groups the clusters into platforms (sets of clusters related by shared hosts or dependencies). The result is cached
+ * until a cluster's hosts or dependencies change.
+ */
 function selectPlatforms(fleet: Fleet | null): readonly Platform<ClusterHosts>[] {
   if (fleet === cache.fleet) return cache.platforms;
   const layout = reuseUnchangedParts(

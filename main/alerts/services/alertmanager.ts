@@ -30,7 +30,8 @@ function describeEvent(event: AlertEvent, { channel, nowMs }: OutgoingAlertMessa
   return {
     labels: Object.fromEntries(Object.entries(labels).filter(([, value]) => Boolean(value))),
     annotations: { summary: title, ...(remedy !== "" && { description: remedy }) },
-    // Alertmanager rejects an alert that ends before it starts, which could happen after the clock was set back.
+    // Clamp the start time, because Alertmanager rejects an alert that ends before it starts. That could happen after
+    // the clock was set back.
     startsAt: new Date(Math.min(event.startedAt, event.at, nowMs)).toISOString(),
     endsAt: new Date(hasEnded ? event.at : nowMs + livesMs).toISOString(),
   };

@@ -40,8 +40,8 @@ const invalidReplyResult: DeliveryResult = { outcome: "failed", reason: createMe
 const replySchema = z.object({ errcode: z.number().optional(), code: z.number().optional() });
 
 /**
- * Creates a check for the error code in a response body. `rejecting` lists the codes that reject a message permanently.
- * `throttling` maps rate-limit codes to a retry delay in milliseconds.
+ * Creates a function that converts the error code in a chat service's response to a delivery result. `rejectionCodes`
+ * lists the permanent errors. `retryDelaysMs` maps each rate-limit code to its retry delay.
  */
 function createErrorCodeCheck(
   rejectionCodes: readonly number[],
@@ -72,7 +72,10 @@ export const slackService = defineChatBot({
   checkBody: (body) => (body.trim() === "ok" ? deliveredResult : invalidReplyResult),
 });
 
-/** DingTalk blocks a bot for ten minutes once it exceeds 20 messages a minute. */
+/**
+ * Sends alerts to a DingTalk bot. Messages are spaced out, because DingTalk blocks a bot for ten minutes once it
+ * exceeds 20 messages a minute.
+ */
 export const dingtalkService = defineChatBot({
   minIntervalMs: 3_500,
   maxTextBytes: 18_000,
@@ -100,8 +103,8 @@ export const wecomService = defineChatBot({
 });
 
 /**
- * Feishu's signature differs from DingTalk's: the timestamp is in seconds, and the timestamp and secret form the HMAC
- * key instead of the signed data.
+ * Sends alerts to a Feishu bot. Feishu signs requests with an HMAC of empty data, whose key is the timestamp in seconds
+ * plus the secret.
  */
 export const feishuService = defineChatBot({
   minIntervalMs: 1_000,

@@ -40,8 +40,8 @@ export async function postJson(
   const reason = createMessage(status >= 500 || status === 429 ? "alerts/http-unavailable" : "alerts/http-status", {
     status: String(status),
   });
-  // Only these statuses are permanent. A wrong URL or token (401, 403, 404) can be corrected, and the queued alerts
-  // should then still be delivered.
+  // Drop the message only for these HTTP statuses. Any other error is retried, because a wrong URL or token (401, 403,
+  // 404) can be corrected.
   if ([400, 410, 413, 422].includes(status)) return { outcome: "rejected", reason };
   return { outcome: "failed", reason, retryAfterMs: /^\d+$/.test(retryAfter ?? "") ? Number(retryAfter) * 1_000 : 0 };
 }
@@ -62,8 +62,8 @@ function send({ url: text, proxy, body, headers }: JsonPost): Promise<Reply> {
   return new Promise((resolve, reject) => {
     const url = new URL(text);
     const signal = AbortSignal.timeout(timeoutMs);
-    // Reject explicitly, because a request that is still waiting for its proxy has no socket and would not report the
-    // abort.
+    // Reject the promise on timeout. A request that is still waiting for its proxy has no socket, so it would not
+    // report the abort itself.
     signal.addEventListener("abort", () => reject(new DOMException("timeout", "AbortError")));
     const options = {
       method: "POST",

@@ -4,7 +4,7 @@ import type { AlertEvent } from "../state";
 import type { AlertTranslator } from "../text";
 
 export type DeliveryResult =
-  /** `warning` is set if some recipients did not receive the message. */
+  /** The message was delivered. `warning` is set if some recipients did not receive it. */
   | { readonly outcome: "delivered"; readonly warning?: Message }
   /** A temporary failure: the same message may succeed later. */
   | { readonly outcome: "failed"; readonly reason: Message; readonly retryAfterMs?: number }
@@ -15,7 +15,7 @@ export const deliveredResult: DeliveryResult = { outcome: "delivered" };
 
 export interface OutgoingAlertMessage {
   readonly channel: Channel;
-  /** Empty for a secret that is not set. */
+  /** The channel's resolved URL, key and proxy. A value that is not set is an empty string. */
   readonly secrets: Readonly<Record<SecretField, string>>;
   readonly events: readonly AlertEvent[];
   /** The alerts that are still firing on this channel. */

@@ -15,24 +15,27 @@ export interface Alarm {
   readonly newCodes: readonly string[];
 }
 
-/** The number of consecutive improved polls needed to clear an alarm, because a partly recovered cluster flaps. */
+/**
+ * The number of consecutive improved polls needed to clear an alarm. One is not enough, because a partly recovered
+ * cluster can switch back and forth between states.
+ */
 const pollsToClearAlarm = 2;
 /**
- * How long an unconfirmed critical finding must last to raise an alarm. An election or a slow host recovers sooner than
- * this.
+ * How long an unconfirmed critical finding must last before it raises an alarm. The delay avoids false alarms for a
+ * normal leader election or a briefly slow host.
  */
 const unconfirmedAlarmDelayMs = 30_000;
 /**
- * A problem that returns after this long is a new incident, even if an unconfirmed finding prevented the previous alarm
- * from clearing.
+ * If a problem has been absent for longer than this, its return raises a new alarm, even if the previous alarm has not
+ * cleared yet.
  */
 const newIncidentAfterMs = 60_000;
 
 interface AlarmState {
   readonly trouble: AlarmSeverity;
   /**
-   * The codes of the findings that last showed the problem. `reached` is the number of hosts that were reachable at
-   * that time.
+   * `codes` lists the critical or possibly critical findings from the last poll that showed the problem. `reached` is
+   * the number of hosts that were reachable in that poll.
    */
   readonly codes: readonly string[];
   readonly reached: number;
@@ -44,9 +47,9 @@ interface AlarmState {
 }
 
 /**
- * Creates a function that returns the alarm to raise for an assessment: the cluster became critical, may be critical,
- * or has recovered. An ordinary unconfirmed finding neither raises nor clears an alarm. An alarm suppressed by quiet
- * hours or a mute is raised afterwards if the problem is still present.
+ * Creates a function that decides, for each health assessment, whether to raise or clear the cluster's alarm. An alarm
+ * is raised when the cluster is critical or may be critical. During quiet hours or a mute, the alarm is held back and
+ * raised later if the problem is still present.
  */
 export function createAlarms(
   isQuiet: () => boolean,
@@ -56,7 +59,7 @@ export function createAlarms(
   return (assessment) => {
     const { clusterId, staleAfterMs, findings } = assessment;
     if (staleAfterMs <= 0 || findings.some(isSeenOnce)) return null;
-    // Reset the alarm state, so that the user is notified again when the mute expires.
+    // Discard a muted cluster's alarm state, so that a continuing problem raises a new alarm when the mute expires.
     if (isMuted(clusterId)) {
       alarmStates.delete(clusterId);
       return null;
@@ -81,7 +84,8 @@ function computeNextAlarmState(
   const trouble = getAlarmSeverity(assessment);
   const isNew = last === null || takenAt - (last.goneAt ?? takenAt) > newIncidentAfterMs;
   const earlierCodes = isNew ? [] : last.notifiedCodes;
-  // A second fault, such as two primaries after a failover, must not hide behind the notification for the first.
+  // Collect the critical findings that the user has not been notified of. A second fault in the same incident, such as
+  // two primaries after a failover, needs its own notification.
   const newCodes = findings
     .filter((one) => one.level === "critical" && one.explainedBy === null && !earlierCodes.includes(one.code))
     .map(({ code }) => code);

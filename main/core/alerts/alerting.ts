@@ -1,5 +1,5 @@
-// Dependencies that connect the alert dispatcher to the data directory, the key storage, and requests from the window
-// and the CLI.
+// The stores and services that alerting needs to load its channels, read their secrets and report their status to the
+// UI.
 import { randomUUID } from "node:crypto";
 import { hostname } from "node:os";
 import { join } from "node:path";
@@ -74,7 +74,8 @@ export function startAlerting(deps: AlertingDeps): Alerting {
         if (lock?.kind !== "held") lock = tryAcquireLock(locate("alert-queue.lock"), randomUUID());
         return lock.kind === "held";
       } catch (error) {
-        // A full disk must not silence alerts; the risk is a duplicate from a second process.
+        // If the lock file cannot be written (for example, the disk is full), send alerts anyway. At worst, a second
+        // Evenkeel process sends a duplicate.
         reportFault(error);
         return true;
       }

@@ -10,11 +10,17 @@ import type { Assessment } from "../../../contract/model/assessment";
 import type { Message } from "../../../contract/i18n/message";
 import type { Alerting } from "./alerting";
 
-/** Tells the user what happens: by desktop notification, on the tray icon and through the alert channels. */
+/**
+ * Notifies the user of cluster problems and automatic recoveries through desktop notifications, the tray icon and the
+ * alert channels.
+ */
 export interface Notifier {
   readonly notePoll: (assessment: Assessment) => void;
   readonly noteFleet: (rows: readonly ClusterSummary[]) => void;
-  /** Reports on an automatic recovery. An urgent report is also sent during quiet hours and for a muted cluster. */
+  /**
+   * Sends a notification about an automatic recovery. Urgent notifications are also sent during quiet hours and for
+   * muted clusters.
+   */
   readonly noteRecovery: (cluster: Cluster, messages: readonly Message[], isUrgent: boolean) => void;
 }
 

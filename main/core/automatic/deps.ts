@@ -13,11 +13,11 @@ export interface AutoRecoveryDeps {
   readonly clock: Clock;
   readonly runner: Pick<Runner, "plan" | "approveByItself" | "whyNotByItself" | "runs" | "stop">;
   readonly log: AuditLog<AutoRecoveryRecord>;
-  /** Returns null if the cluster has been removed from the inventory. */
+  /** Looks up a saved cluster by ID. Returns null if the cluster has been removed. */
   readonly clusterOf: (clusterId: string) => Cluster | null;
   readonly fleet: () => readonly ClusterSummary[];
   readonly findReadiness: (clusterId: string) => FailoverReadiness | null;
-  /** While this returns true, no automatic recovery starts, regardless of the cluster's settings. */
+  /** Returns true if automatic recovery is disabled globally, which overrides each cluster's settings. */
   readonly isOff: () => boolean;
   /** Returns true if any host of the cluster is in maintenance. */
   readonly isMaintained: (cluster: Cluster) => boolean;

@@ -13,10 +13,16 @@ import type { AutoRecoveryDeps } from "./deps";
 import type { RecoveryTracker, TrackedRecovery } from "./tracker";
 import { planAndStart } from "./plan-and-start";
 
-/** An announcement expires if the recovery has not been able to start this long after its scheduled time. */
+/**
+ * If an automatic recovery has not started this long after its countdown ended, it is postponed and needs a new
+ * countdown.
+ */
 const countdownExpiryMs = 30_000;
 
-/** Decides from a new assessment whether a recovery is announced, postponed, dropped or started. */
+/**
+ * Decides, from a cluster's latest health assessment, whether to schedule, postpone, drop or start an automatic
+ * recovery.
+ */
 export async function evaluateCluster(
   deps: AutoRecoveryDeps,
   tracker: RecoveryTracker,
@@ -26,7 +32,8 @@ export async function evaluateCluster(
 ): Promise<void> {
   const { clock, runner } = deps;
   const { clusterId, automatic } = cluster;
-  // A run can fail after its recovery is no longer tracked, so the list of skipped recoveries is also cleared here.
+  // Clear the cluster's list of skipped recoveries once their problems are resolved. `stopTracking` also clears the
+  // list, but a run that fails later can add to it again.
   if (
     !tracker.trackedByCluster.has(clusterId) &&
     tracker.skippedByCluster.get(clusterId)?.every((one) => isProblemCleared(assessment, one))
@@ -59,8 +66,8 @@ export async function evaluateCluster(
 }
 
 /**
- * Updates a tracked recovery from a new assessment, and drops it once the problem has cleared. A failed poll clears
- * neither the recovery nor the user's cancellation.
+ * Updates a pending automatic recovery from the latest health assessment, and drops the recovery once its problem has
+ * cleared. A failed poll does not count as the problem clearing.
  */
 function updateTracked(
   deps: AutoRecoveryDeps,
@@ -72,7 +79,8 @@ function updateTracked(
 ): void {
   if (planRequest !== null && isSameRecovery(tracked.planRequest, planRequest)) {
     tracked.isMissed = false;
-    // The recovery succeeded, but the problem has occurred again.
+    // If the problem has returned after the recovery ran, stop tracking that recovery so that a new one can be
+    // scheduled.
     if (tracked.end === "acted" && planRequest.finding.firstSeenAt > tracked.planRequest.finding.firstSeenAt)
       tracker.stopTracking(cluster, tracked);
     return;

@@ -16,19 +16,31 @@ export interface FenceWatcherDeps extends Pick<
   readonly translate: (message: Message) => string;
 }
 
-/** Waits for the hosts that a failover could not reach, and fences their servers as soon as they answer. */
+/**
+ * Waits for hosts that were unreachable during a failover. As soon as such a host responds, its database server is
+ * fenced so that it cannot accept writes as a second primary.
+ */
 export interface FenceWatcher {
-  /** Starts waiting for the cluster's pending fences. Resolves when those are settled, and never rejects. */
+  /**
+   * Starts watching the cluster's servers that still need fencing after a failover. Resolves when no fencing is left to
+   * wait for, and never rejects.
+   */
   watch(clusterId: string): Promise<void>;
   close(): void;
 }
 
 const retryMs = 1_000;
-/** A host that has just booted needs some time before its servers can be read. After that an operator is needed. */
+/**
+ * How long to allow a host that has just come back to finish booting. If fencing is still blocked after this time, the
+ * operator is notified.
+ */
 const bootGraceMs = 20_000;
 const blockedRetryMs = 10_000;
 const maxLoginRetryMs = 60_000;
-/** A server that starts during a run can make that run fail, so one attempt is not enough. */
+/**
+ * The maximum number of attempts to fence one server. An attempt can fail if the server starts up while it is being
+ * fenced.
+ */
 const maxAttempts = 5;
 
 const settledCode = "request/fence-settled";
@@ -76,11 +88,12 @@ async function waitAndFence(deps: FenceWatcherDeps, fence: PendingFence, isClose
             logDecision(deps, cluster, fence, "refused", outcome);
           }
         }
-        // A refused login every second would get this computer banned by the host.
+        // Back off exponentially after a failed SSH login, because the host may ban a client that fails every second.
         if (answer.kind === "refused") delayMs = Math.min(maxLoginRetryMs, retryMs * 2 ** refusedLogins++);
       }
     } catch (error) {
-      // An unreadable or unwritable file of Evenkeel's own must not end the wait.
+      // Log the error and keep watching the host. A failure to read or write Evenkeel's own data files must not cancel
+      // the fencing.
       console.error(deps.translate(deps.spoken(error)));
       delayMs = blockedRetryMs;
     }
@@ -88,7 +101,10 @@ async function waitAndFence(deps: FenceWatcherDeps, fence: PendingFence, isClose
   }
 }
 
-/** Plans the fence from fresh readings and runs it. Returns the reason if that is not possible now. */
+/**
+ * Plans and runs the fencing of a server, using fresh readings. Returns "ran" after an attempt, "settled" if no fencing
+ * is needed, or a message that explains why fencing is blocked.
+ */
 async function tryFence(
   deps: FenceWatcherDeps,
   cluster: Cluster,
@@ -135,7 +151,10 @@ function isStillPending({ runner }: FenceWatcherDeps, cluster: Cluster, { member
   );
 }
 
-/** A server that was once seen fenced or replicating is left alone from then on, whatever role it is given later. */
+/**
+ * Returns true if the audit log shows that this server was already found fenced or replicating after the failover. Such
+ * a server is not fenced again, even if it later becomes the primary.
+ */
 function wasSettled(deps: FenceWatcherDeps, { member, failover }: PendingFence): boolean {
   try {
     return deps.log
@@ -145,7 +164,8 @@ function wasSettled(deps: FenceWatcherDeps, { member, failover }: PendingFence):
           target === member && reason?.code === settledCode && reason.facts["runId"] === failover.runId,
       );
   } catch (error) {
-    // Waiting again is safe, because the plan fences only a server that fresh readings show to be stale.
+    // If the audit log is unreadable, assume that fencing is still pending. This is safe, because a server is fenced
+    // only if fresh readings show that it is stale.
     console.error(deps.translate(deps.spoken(error)));
     return false;
   }

@@ -2,7 +2,10 @@ import type { Message } from "../../../contract/i18n/message";
 import type { SshAccess } from "../../ssh/access";
 import { SshError } from "../../ssh/ssh-error";
 
-/** `refused` means that something answered, but the login failed. */
+/**
+ * The result of an SSH connection attempt: `ready` if connected, `silent` if the host is unreachable, and `refused` if
+ * it responded but the login failed.
+ */
 export type HostAnswer = { readonly kind: "ready" | "silent" } | { readonly kind: "refused"; readonly reason: Message };
 
 const networkErrors: readonly SshError["kind"][] = [
@@ -16,7 +19,7 @@ const networkErrors: readonly SshError["kind"][] = [
   "closed",
 ];
 
-/** Tries to connect to a host now, however long the backoff after its earlier failures has grown. */
+/** Tries to connect to a host over SSH immediately, ignoring the reconnect backoff. */
 export async function knockOnHost(access: SshAccess, node: string): Promise<HostAnswer> {
   const host = access.node(node);
   if (host.state().state === "broken") access.retryNow([node]);

@@ -14,7 +14,10 @@ const entrySchema = z.object({
 });
 type Entry = z.infer<typeof entrySchema>;
 
-/** Keeps what a dead leader can no longer report across restarts: that it led, and how far its replicas were behind. */
+/**
+ * Stores each cluster's last known leader and whether a replica was ready for failover. The data is saved to disk,
+ * because a failed leader cannot be queried for it after Evenkeel restarts.
+ */
 export interface LeaderMemory {
   note(assessment: Assessment): void;
   findLeader(clusterId: string): LastLeader | null;
@@ -28,13 +31,17 @@ interface LeaderMemoryDeps {
   readonly listClusterIds: () => readonly string[];
 }
 
-/** The time of the last sighting changes with every poll, and is saved at most this often. */
+/** The minimum interval between saves if only the last-seen timestamp has changed, which happens on every poll. */
 const refreshMs = 60_000;
-/** Changes are collected for this long, because a whole fleet reports its leaders at startup. */
+/**
+ * How long to batch leader changes before saving them. At startup, every cluster reports its leader at about the same
+ * time.
+ */
 const batchMs = 500;
 
 export function openLeaderMemory({ path, care, listClusterIds }: LeaderMemoryDeps): LeaderMemory {
-  // A backup may name an earlier leader or a readiness that was since withdrawn, so it is not used.
+  // If the file is corrupt, start with an empty list instead of restoring the backup, which may hold an outdated leader
+  // or failover readiness.
   const document = openDocument<Entry[]>(path, z.array(entrySchema), [], { ...care, standIn: () => [] });
   const entries = new Map(document.read().map((entry) => [entry.clusterId, entry]));
   let savedAtMs = care.nowMs();
@@ -47,7 +54,7 @@ export function openLeaderMemory({ path, care, listClusterIds }: LeaderMemoryDep
     [timer, isDirty, savedAtMs] = [undefined, false, care.nowMs()];
     saving = saving
       .then(() => document.write(listClusterIds().flatMap((clusterId) => entries.get(clusterId) ?? [])))
-      // The entries stay in memory, and the next refresh tries again.
+      // Only log a failed save. The entries stay in memory and are written by the next save.
       .catch((error: unknown) => console.error(`${path}: ${String(error)}`));
     return saving;
   };
@@ -76,7 +83,10 @@ function describeEntry({ leader, readiness }: Entry): string {
   return JSON.stringify([leader?.member, leader?.timeline, readiness?.member, readiness?.isDoubted]);
 }
 
-/** Returns the engine with the remembered leader marked among the readings of every snapshot. */
+/**
+ * Wraps an engine so that each snapshot knows which member was the last known leader. That member's readings get a
+ * `ledTimeline` field with the timeline it led.
+ */
 export function withLastLeader(engine: AnyEngine, findLeader: () => LastLeader | null): AnyEngine {
   return {
     ...engine,

@@ -10,7 +10,10 @@ import type { RecoveryTracker, TrackedRecovery } from "./tracker";
 const baseRetryDelayMs = 60_000;
 const maxBackoffDoublings = 5;
 
-/** Plans the recovery in the same way as a manual one, then starts it. A dry run stops after planning. */
+/**
+ * Plans an automatic recovery with the same checks as a manual one, then starts it. In dry-run mode, the recovery is
+ * planned and logged but not started.
+ */
 export async function planAndStart(
   deps: AutoRecoveryDeps,
   tracker: RecoveryTracker,
@@ -28,7 +31,8 @@ export async function planAndStart(
   if (deliberateStop !== null) return refuse(deliberateStop);
   const answer = await runner.plan(cluster, planRequest.action, planRequest.target);
   if (answer.state === "refused") return refuse(answer.objections[0] ?? createMessage("recovery/nothing-to-do"));
-  // A host that answers again calls for the checks of an ordinary failover.
+  // Postpone a failover that would power off the primary's host if the plan is no longer a forced one (risk R3). The
+  // host may be reachable again, in which case the checks for an ordinary failover apply.
   if (planRequest.powersOff !== undefined && answer.plan.risk !== "R3")
     return refuse(createMessage("recovery/held.in-doubt"));
   const manualOnlyReason = runner.whyNotByItself(answer.plan, planRequest.powersOff);
@@ -38,8 +42,8 @@ export async function planAndStart(
   }
   if (tracked.noticeAfter === "plan") return tracker.startCountdown(cluster, tracked);
   /**
-   * The cluster's setting, the global switch and a cancellation by the user all apply until the first command is
-   * sent.
+   * Returns true if the recovery is still enabled, has not been cancelled, and no host is in maintenance. This is
+   * checked again until the first command is sent.
    */
   const canStillStart = (): boolean => {
     const savedCluster = deps.clusterOf(clusterId);
@@ -70,8 +74,8 @@ export async function planAndStart(
 }
 
 /**
- * Returns a blocker unless every stopped member crashed. A member may have been stopped for maintenance, so it is
- * neither restarted nor replaced automatically.
+ * Returns a reason to block the automatic recovery unless every stopped member is known to have crashed. A member that
+ * was stopped on purpose must not be restarted or replaced.
  */
 async function checkDeliberateStop(
   deps: AutoRecoveryDeps,

@@ -18,9 +18,15 @@ export interface AutoRecoveryScheduler {
    * log.
    */
   seen(assessment: Assessment): Promise<void>;
-  /** Processes a progress update of a run. Runs that were started manually are ignored. */
+  /**
+   * Notifies the user when an automatic recovery finishes. Updates from unfinished or manually started runs are
+   * ignored.
+   */
   told(run: RunRecord): void;
-  /** Called after a suspend or a clock jump. Every pending recovery is announced again before it starts. */
+  /**
+   * Discards all pending countdowns after a system suspend or clock jump, so that the user gets a new warning before
+   * any recovery starts.
+   */
   distrust(): void;
   stop(clusterId: string): void;
   read(cluster: Cluster): AutoRecoveryStatus;
@@ -65,7 +71,7 @@ export function createAutoRecoveryScheduler(deps: AutoRecoveryDeps): AutoRecover
       const cluster = deps.clusterOf(clusterId);
       const tracked = tracker.trackedByCluster.get(clusterId);
       if (cluster === null || tracked === undefined || tracked.end === "refused") return;
-      // The run started just before the user cancelled it.
+      // If the recovery started just before the user cancelled it, stop the run.
       if (tracked.runId !== null && tracker.activeRuns.has(tracked.runId)) runner.stop(tracked.runId);
       tracked.end = "refused";
       tracker.emitUpcoming(clusterId);

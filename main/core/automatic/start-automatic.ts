@@ -60,7 +60,7 @@ export function startAutomaticRecovery(
       );
     },
     upcoming: (clusterId, upcoming) => {
-      // A recovery starts only from a poll, so one is due when its notice ends.
+      // Schedule a poll for the moment the countdown ends, because an automatic recovery can start only after a poll.
       monitor.pollAt(clusterId, upcoming?.heldBy === null ? upcoming.startsAt : null);
       announce("automatic:changed", { clusterId, upcoming });
     },

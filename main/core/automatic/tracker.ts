@@ -8,25 +8,28 @@ import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { AutoRecoveryRequest } from "../../recovery/automatic/policy";
 import type { AutoRecoveryDeps } from "./deps";
 
-/** An automatic recovery from the poll that first called for it until its problem clears. */
+/** The state of one automatic recovery, tracked from the poll that detects the problem until the problem clears. */
 export interface TrackedRecovery {
   readonly planRequest: AutoRecoveryRequest;
   startsAt: number;
   heldBy: Message | null;
   /**
-   * The stage that must succeed before the recovery is announced: the checks after a poll, or planning. It is set again
-   * after each refusal, and is null while an announcement is active.
+   * The stage that must succeed before the countdown starts: "look" for the safety checks after a poll, or "plan" for
+   * planning. Null while the countdown is running.
    */
   noticeAfter: "look" | "plan" | null;
   refusals: number;
   isBusy: boolean;
-  /** Set when no further action is needed, because the recovery was carried out or the user cancelled it. */
+  /**
+   * How the recovery ended: "acted" if it was started (or logged as a dry run), "refused" if the user cancelled it, or
+   * null while it is pending.
+   */
   end: "acted" | "refused" | null;
   /** The ID of the run that was started for this recovery. */
   runId: string | null;
   /**
-   * True if the last poll no longer showed the problem. One poll is not enough to clear it, because a poll can miss the
-   * problem.
+   * True if the problem was absent from the last poll. The recovery is dropped only after a second such poll, because a
+   * single poll can miss the problem.
    */
   isMissed: boolean;
 }
@@ -59,7 +62,10 @@ export interface RecoveryTracker {
   markSkipped(clusterId: string, planRequest: AutoRecoveryRequest): void;
 }
 
-/** Fencing has a shorter delay, because the data can diverge further every second that two primaries exist. */
+/**
+ * The maximum countdown before automatic fencing. It is short because the data diverges further for as long as two
+ * primaries exist.
+ */
 const fenceCountdownMs = 5_000;
 /** A recovery that the user cancelled stays suppressed for this long, or until the problem clears. */
 const suppressAfterCancelMs = 24 * 3_600_000;
@@ -143,8 +149,7 @@ export function createRecoveryTracker(deps: AutoRecoveryDeps): RecoveryTracker {
   ): void {
     // A cancellation by the user takes precedence over any later reason to postpone.
     if (tracked.end !== null) return;
-    // Notify the user of the delay, because they were told that the recovery was about to start and may have stopped
-    // watching.
+    // If the user was warned that the recovery was about to start, notify them that it has been postponed.
     if (tracked.noticeAfter === null && tracked.planRequest.mode === "on")
       deps.call(
         cluster,

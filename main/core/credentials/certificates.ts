@@ -19,8 +19,8 @@ export interface CertificateStoreDeps {
   readonly log: AuditLog<CertificateRecord>;
   readonly operator: string;
   /**
-   * Returns the saved cluster that a service belongs to. Certificates of other services, such as those seen in an
-   * abandoned discovery, are not enforced.
+   * Returns the saved cluster that a service belongs to, or null. Certificate pinning is enforced only for services of
+   * saved clusters.
    */
   readonly clusterAt: (place: ServiceEndpoint) => Cluster | null;
 }

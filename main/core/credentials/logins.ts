@@ -15,8 +15,8 @@ export function getSavedLogins(clusters: readonly Cluster[]): ReadonlyMap<string
 }
 
 /**
- * Throws RequestError if the user enters a different login for a saved host, because a recovery may be using the
- * existing connection.
+ * Throws RequestError if the entered SSH user, port or transport differs from the host's saved login. Changing the
+ * login would replace a connection that a recovery may be using.
  */
 export function rejectConflictingLogin(saved: Login | undefined, typed: Login): void {
   const differs = (["user", "port", "transport"] as const).some(
@@ -27,9 +27,8 @@ export function rejectConflictingLogin(saved: Login | undefined, typed: Login): 
 }
 
 /**
- * Changes the logins of some hosts of a cluster. Each host name has a single connection, so the change applies to every
- * cluster that uses the host. Returns those clusters. Throws RequestError if a host is not in the cluster or any
- * recovery is in progress.
+ * Changes the SSH login of the given hosts in every cluster that uses them, and returns those clusters. Throws
+ * RequestError if a host is not in `cluster` or if any recovery is in progress.
  */
 export async function changeLogins(
   inventory: JsonDocument<Cluster[]>,
@@ -41,7 +40,8 @@ export async function changeLogins(
   if (unknown !== undefined)
     throw new RequestError("not-found", createMessage("request/node-unknown", { node: unknown }));
   const now = await inventory.update((clusters) => {
-    // Check while holding the inventory lock, because a recovery may have started during the wait for the lock.
+    // Check for a running recovery while holding the inventory lock, because one may have started during the wait for
+    // the lock.
     refuseWhileRecovering();
     return clusters.map((one) => ({
       ...one,

@@ -47,7 +47,8 @@ export async function readPasswordFile(environment: Environment): Promise<Passwo
     const file = await readRegularFile(path, 1 << 20);
     if (file.kind !== "read")
       return { problem: createMessage("alerts/password-file-unreadable", { path, code: file.kind }) };
-    // systemd protects credentials with an ACL, which shows in the group bits. Windows has no such bits.
+    // Reject a password file that the group or other users can access. Skip this check on Windows, which has no mode
+    // bits, and for systemd credentials, whose ACL appears in the group bits.
     const isExposed = named !== undefined && process.platform !== "win32" && (file.about.mode & 0o077) !== 0;
     if (isExposed) return { problem: createMessage("alerts/password-file-exposed", { path }) };
     return parsePasswordFile(path, file.bytes.toString("utf8"));
@@ -92,7 +93,8 @@ export function createPasswordFilePrompter(
       const entry = file.entries.find(
         (one) =>
           (one.cluster === "*" || clusters.includes(one.cluster)) &&
-          // A wildcard never sends a database password to sudo.
+          // The service wildcard `*` matches only database services, so a database password is never sent to sudo by
+          // accident.
           (one.service === service || (one.service === "*" && isService)) &&
           (one.user === "*" || (one.user || "default") === (question.user || "default")),
       );

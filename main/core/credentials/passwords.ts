@@ -7,7 +7,8 @@ import {
 import type { SecretResultCallback, Prompter } from "../../ssh/prompter";
 
 /**
- * Two wrong passwords can lock an account. After that many, no more prompts are shown until the user re-enables them.
+ * The number of rejected passwords after which prompting stops until the user re-enables it. Further failed logins
+ * could lock the account.
  */
 const maxRejections = 2;
 
@@ -20,13 +21,14 @@ interface CachedPassword {
   readonly text: string;
   readonly judged: SecretResultCallback | undefined;
   /**
-   * The servers that accepted this password. `wrongAt` lists the servers that rejected it although others accept it.
+   * `rightAt` holds the servers that accepted this password. `wrongAt` holds the servers that rejected it although
+   * other servers accept it.
    */
   readonly rightAt: Set<string>;
   readonly wrongAt: Set<string>;
 }
 
-/** A user account of one service in one cluster. */
+/** The cached passwords and failed-login count of one database user in one cluster. */
 interface ServiceAccount {
   /** The account's passwords, newest first. There is more than one only if the servers use different passwords. */
   secrets: readonly CachedPassword[];
@@ -83,7 +85,8 @@ export function createPasswordCache(
     for (let attempt = account.refusals + 1; attempt <= maxRejections; attempt += 1) {
       const answer = await prompter.ask({ kind: "engine-password", node, engine, user, target, attempt });
       if (answer.kind !== "secret") break;
-      // This server has already rejected the password that is saved for the other servers.
+      // Prompt again if this server has already rejected the supplied password, which can happen with a password saved
+      // for another server.
       if (isRefused(answer.secret)) continue;
       const given = {
         text: answer.secret,
@@ -106,7 +109,8 @@ export function createPasswordCache(
       secret.judged?.(true);
       return;
     }
-    // Other servers accept this password and this server never has, so this server must use a different one.
+    // If other servers accept this password and this server never has, mark it as wrong for this server only and keep
+    // it for the others.
     if (secret.rightAt.size > 0 && !secret.rightAt.has(serverKey)) return void secret.wrongAt.add(serverKey);
     if (secret.rightAt.size === 0) account.refusals += 1;
     for (const one of accounts.values()) one.secrets = one.secrets.filter((other) => other !== secret);

@@ -10,9 +10,9 @@ export interface SavedSecretPrompter extends Prompter {
 }
 
 /**
- * Wraps a prompter so that a saved secret is tried before the user is prompted. A secret that the user chose to save is
- * stored only after it has been accepted. A rejected secret is deleted, because retrying it at every startup would
- * eventually lock the account. `notKept` receives the reason if a valid secret cannot be saved.
+ * Wraps a prompter so that a saved secret is tried before the user is prompted. A new secret is saved only after a
+ * successful login. A rejected secret is deleted, because retrying it at every startup could lock the account.
+ * `onSaveFailed` receives the reason if a secret cannot be saved.
  */
 export function createSavedSecretPrompter(
   userPrompter: Prompter,
@@ -25,7 +25,7 @@ export function createSavedSecretPrompter(
 ): SavedSecretPrompter {
   /** Secrets that the user chose to save and that have not been verified yet. */
   const unverified = new Set<Buffer>();
-  /** Vault writes are serialized, so that the most recent verification result wins. */
+  /** The end of the queue of vault writes. Saves and deletions run one at a time, so they take effect in order. */
   let last: Promise<void> = Promise.resolve();
   const enqueue = (work: () => Promise<void>): void => void (last = last.then(work));
 
@@ -115,8 +115,8 @@ export function createSavedSecretPrompter(
 }
 
 /**
- * Returns the vault names that could answer a prompt, most specific first. Returns an empty list for prompts whose
- * responses are never saved.
+ * Lists the vault entries that could hold the secret for a prompt, most specific first. The list is empty for prompts
+ * whose responses are never saved.
  */
 export function listSecretNames(question: Parameters<Prompter["ask"]>[0]): readonly SecretName[] {
   switch (question.kind) {

@@ -24,7 +24,7 @@ export interface ClusterHandlerDeps {
   readonly access: SshAccess;
   readonly wire: ServiceClient;
   readonly getEngineForCluster: (cluster: Cluster) => AnyEngine;
-  /** Throws RequestError if the cluster is not in the inventory. */
+  /** Looks up a saved cluster by ID. Throws RequestError if there is none. */
   readonly clusterOf: (clusterId: string) => Cluster;
   /** Throws RequestError if the cluster has a recovery that is running or unresolved. */
   readonly refuseWhileOpen: (cluster: Cluster, code: MessageCode) => void;
@@ -71,7 +71,8 @@ export function createClusterHandlers(deps: ClusterHandlerDeps): Pick<Handlers, 
     "settings:change": async ({ clusterId, members, change }) => {
       const { settings: fields } = deps.getEngineForCluster(deps.clusterOf(clusterId));
       const now = await deps.inventory.update((clusters) => {
-        // Check while holding the inventory lock, because a recovery may have started during the wait for the lock.
+        // Check for a running recovery while holding the inventory lock, because one may have started during the wait
+        // for the lock.
         deps.refuseWhileOpen(deps.clusterOf(clusterId), "request/settings-recovering");
         return clusters.map((one) => {
           if (one.clusterId !== clusterId) return one;
@@ -88,7 +89,8 @@ export function createClusterHandlers(deps: ClusterHandlerDeps): Pick<Handlers, 
       const { name: before } = deps.clusterOf(clusterId);
       if (before === name) return;
       await deps.inventory.update((clusters) => {
-        // A cluster cannot be renamed during a recovery, because the journal and the typed approval both use its name.
+        // Refuse to rename a cluster during a recovery, because the journal and the operator's confirmation refer to
+        // the cluster by name.
         deps.refuseWhileOpen(deps.clusterOf(clusterId), "request/settings-recovering");
         if (clusters.some((one) => one.name === name))
           throw new RequestError("refused", createMessage("request/cluster-name-taken", { name }));
@@ -138,9 +140,8 @@ export function createClusterHandlers(deps: ClusterHandlerDeps): Pick<Handlers, 
 }
 
 /**
- * Finds the saved cluster whose service listens at the given address. Servers on the same host are distinguished by
- * port. The port is taken from the end of the address or socket name and compared with every member setting, because
- * each engine names that setting differently.
+ * Finds the saved cluster that has a member on the given host and port. The port is the number at the end of `target`.
+ * It is compared with all member settings, because each engine has its own name for the port setting.
  */
 export function findClusterByAddress(
   clusters: readonly Cluster[],

@@ -33,7 +33,7 @@ export function createCredentialHandlers(
           note(cluster.name, node, listLoginChanges(login, loginRequest.change));
       });
       deps.fleet.syncLogins();
-      // Reply without waiting for the poll. The result of polling with the new logins is sent later as an event.
+      // Start a poll with the new logins, but do not wait for it. Its result reaches the UI later as an event.
       if (deps.core.watch) for (const one of changed) deps.monitor.refreshSoon(one.clusterId);
       return Promise.resolve(clusterOf(clusterId).nodes);
     },

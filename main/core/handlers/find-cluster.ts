@@ -31,7 +31,10 @@ export function listKnownHosts(deps: HandlerDeps, config: SshConfig): readonly K
 interface DiscoveryRequest {
   readonly discoveryId: string;
   readonly engines: readonly AnyEngine[];
-  /** The first host. Its login is the template for hosts that have none of their own. */
+  /**
+   * The SSH login of the host where discovery starts. It is also the default for other hosts that have no login
+   * settings of their own.
+   */
   readonly login: Login;
   readonly saved: readonly Node[];
   readonly added: readonly Login[];
@@ -60,7 +63,10 @@ export async function findCluster(
   return { ...found, survey: [lookedFor, seen] };
 }
 
-/** Runs a discovery. In the result, `added` holds the node names of the logins that the request added. */
+/**
+ * Connects to the requested hosts over SSH and finds the clusters that run on them. The result also lists, in `added`,
+ * the names of the extra hosts that the user supplied.
+ */
 export async function runDiscovery(
   deps: HandlerDeps,
   { discoveryId, login: seed, saved, service, addressHosts, ...request }: DiscoveryRequest,
@@ -71,7 +77,8 @@ export async function runDiscovery(
   const findSavedLogin = (node: string): Login | undefined => getSavedLogins(deps.inventory.read()).get(node);
   const resolve = (node: string, login: Login): KnownHost =>
     resolveKnownHost(config, node, applyImportedLogin(deps.hosts.read(), login));
-  // The cluster's own names come first, so that a saved host is not found again under another alias.
+  // Build the list of known hosts with the cluster's saved hosts first, so that a saved host keeps its name instead of
+  // being discovered again under another alias.
   const hosts = [
     ...saved.map(({ node, login }) => resolve(node, login)),
     ...listKnownHosts(deps, config),
@@ -97,7 +104,8 @@ export async function runDiscovery(
         releases.push(deps.questions.hold(node.node));
         deps.walks.set(node.node, discoveryId);
         deps.access.know(node.node, login);
-        // The operator may have fixed what made the last attempt fail.
+        // Reconnect immediately, without backoff, because the operator may have fixed the cause of the last connection
+        // failure.
         deps.access.retryNow([node.node]);
         return Promise.resolve({
           access: deps.access.node(node.node),
@@ -127,16 +135,16 @@ export async function runDiscovery(
     [...saved, ...added.filter(({ node }) => !saved.some((one) => one.node === node))],
   ).finally(() => releases.forEach((release) => release()));
   const withMembers = new Set(found.clusters.flatMap(({ nodes }) => nodes.map(({ node }) => node)));
-  // Close the connections to hosts that run no cluster member or were only checked for an address. The first host stays
-  // connected, because it may still be surveyed.
+  // Close the connections to unsaved hosts on which no cluster member was found. The first host stays connected,
+  // because it is inspected further if discovery finds no cluster.
   const unused = found.tried
     .slice(1)
     .filter(({ node }) => !withMembers.has(node) && findSavedLogin(node) === undefined);
   for (const { node } of unused) if (deps.walks.get(node) === discoveryId) await deps.access.forget(node);
   const listRights = (hasMembers: boolean): readonly Message[] =>
     [...rightsProblems].flatMap(([node, problems]) => (withMembers.has(node) === hasMembers ? problems : []));
-  // Missing privileges are a problem on a host where nothing was found, because they may be the cause. On other hosts
-  // they are only a note.
+  // Report missing privileges as a problem for hosts where no member was found, because they may be the cause. For the
+  // other hosts, report them as a note.
   const problems = [...listRights(false), ...found.problems];
   const notes = [...listRights(true), ...deps.certificates.since(startedAt).map(describeNewCertificate)];
   return { ...found, problems, notes, survey: [], added: added.map(({ node }) => node) };

@@ -17,8 +17,8 @@ interface HistoricalStateDeps {
 }
 
 /**
- * The maximum age of the metrics in a stored assessment. While no finding or role changes, an assessment is stored only
- * this often.
+ * The maximum interval between stored assessments while no finding or role changes. The metrics in a historical
+ * assessment can be this old.
  */
 const maxMetricAgeMs = 15 * 60_000;
 
@@ -37,8 +37,8 @@ export async function readHistoricalAssessment(
   if (assessment === null) return { assessment, problem: problem ?? was.problem };
   const { takenAt, staleAfterMs } = assessment;
   return {
-    // A change to critical is dated from the first poll that showed it, but the stored assessment comes from the next
-    // poll, which confirmed it.
+    // Cap `takenAt` at the requested time. A critical state is dated from the first poll that showed it, but its stored
+    // assessment comes from the later poll that confirmed it.
     assessment: {
       ...assessment,
       takenAt: Math.min(takenAt, atMs),
@@ -48,7 +48,10 @@ export async function readHistoricalAssessment(
   };
 }
 
-/** Returns the fleet summary as of a past time, without open runs. Clusters that were added later are left out. */
+/**
+ * Returns the summary row of each cluster as it was at a past time. Recoveries in progress, and clusters added after
+ * that time, are left out.
+ */
 export async function readHistoricalFleet(deps: HistoricalStateDeps, atMs: number): Promise<ClusterSummary[]> {
   const clusters = deps.inventory.read().filter(({ addedAt }) => addedAt <= atMs);
   const rows: ClusterSummary[] = [];

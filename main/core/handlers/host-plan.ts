@@ -29,7 +29,10 @@ interface HostAction {
 }
 
 const pollIntervalMs = 1_000;
-/** A cluster that has just changed its leader needs several polls to stabilize. */
+/**
+ * The maximum number of polls to wait for a host to be drained. A cluster needs several polls to stabilize after a
+ * leader change.
+ */
 const maxStabilizePolls = 30;
 
 /**
@@ -47,8 +50,8 @@ export function listDrainActions(
 }
 
 /**
- * Lists the clusters that cannot do without the host. They block the plan, so that no role is moved for a maintenance
- * that could not start.
+ * Lists the clusters that depend on a host and cannot move its roles elsewhere. Any such cluster blocks the whole
+ * drain, because the host could not be stopped anyway.
  */
 export function listDrainBlockers(
   assessments: readonly Assessment[],
@@ -80,8 +83,8 @@ export function listRestoreActions(
 }
 
 /**
- * Plans each action in the same way as if it were requested individually. An action that needs more confirmation than
- * the cluster name is blocked, because it cannot be approved in a batch.
+ * Plans each action needed to drain or restore a host, and combines the plans into one. An action that needs stronger
+ * confirmation than typing the cluster name is reported as a blocker, because it cannot be approved in a batch.
  */
 export async function planHostActions(
   { runner, clock, newId }: HostPlanDeps,
@@ -108,8 +111,8 @@ export async function planHostActions(
 }
 
 /**
- * Runs the plans in sequence, each with the runner's usual checks. Returns the reason for stopping early, or null.
- * Throws RecoveryError if a plan is refused.
+ * Runs the approved recoveries that drain or restore a host, one at a time. Returns null if all succeed, or the reason
+ * for stopping early. Throws RecoveryError if a recovery is refused.
  */
 export async function runHostPlan(
   parts: HostPlanDeps,
@@ -121,8 +124,8 @@ export async function runHostPlan(
     const isStopRequested = run.acts.some(({ kind }) => kind === "stop-asked");
     if (run.state !== "done" || isStopRequested)
       return createMessage("recovery/host-plan-ended", { name, action: plan.action });
-    // Acknowledge the run, because the user has already approved the next one and moving the role back must not wait
-    // for the one-hour cooldown.
+    // Acknowledge the finished run to skip the one-hour cooldown, which would block the next approved run and the
+    // restore after maintenance.
     parts.runner.acknowledge(run.runId, reason);
   }
   return null;
@@ -135,8 +138,8 @@ async function runToEnd({ runner }: HostPlanDeps, plan: Plan, reason: string): P
 }
 
 /**
- * Polls until no cluster needs the host, then returns null. Returns a reason if the host is still needed after the last
- * poll.
+ * Polls the clusters until the host can be stopped safely, then returns null. Returns a message if a cluster still
+ * depends on the host after the last poll.
  */
 export async function waitForHostDrained(
   parts: HostPlanDeps,

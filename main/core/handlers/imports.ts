@@ -21,8 +21,8 @@ export interface HostImportService {
    */
   preview(request: RequestInput<"hosts:preview-import">): Promise<ImportPreview | null>;
   /**
-   * Applies exactly the changes shown in the preview with this ID. Throws RequestError if a recovery is in progress or
-   * the saved hosts have changed since the preview.
+   * Saves the host changes that were shown in the import preview with this ID. Throws RequestError if a recovery is in
+   * progress or the saved hosts have changed since the preview.
    */
   accept(importId: string): Promise<ImportOutcome>;
 }
@@ -77,7 +77,8 @@ export function createHostImportService(deps: HostImportDeps): HostImportService
       const { preview, found } = shown;
       const { added, changed, gone, unchangedCount } = preview;
       await deps.hosts.update((now) => {
-        // Check while holding the file lock, because a recovery may have started during the wait for the lock.
+        // Check for a running recovery while holding the file lock, because one may have started during the wait for
+        // the lock.
         deps.refuseWhileRecovering();
         const difference = diffHosts(now, found, preview.path);
         if (JSON.stringify(difference) !== JSON.stringify({ added, changed, gone, unchangedCount }))

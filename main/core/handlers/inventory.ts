@@ -19,7 +19,8 @@ export function createInventoryHandlers(
     "cluster:forget": async ({ clusterId }) => {
       const cluster = clusterOf(clusterId);
       await deps.inventory.update((now) => {
-        // Check while holding the inventory lock, because a recovery may have started during the wait for the lock.
+        // Check for a running recovery while holding the inventory lock, because one may have started during the wait
+        // for the lock.
         refuseWhileOpen(cluster, "request/run-open");
         note(cluster.name, cluster.name, [{ name: "name", before: cluster.name, after: null }]);
         return now.filter((one) => one.clusterId !== clusterId);

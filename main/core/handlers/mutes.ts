@@ -1,6 +1,6 @@
 import type { Mute } from "../../../contract/model/mutes";
 
-/** Mutes are retained for as long as the other data that a report can include. */
+/** How long expired mutes are kept for reports. It matches the retention of the other report data. */
 const muteRetentionMs = 400 * 86_400_000;
 const maxStoredMutes = 2_000;
 

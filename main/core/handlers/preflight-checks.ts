@@ -6,7 +6,7 @@ import type { SimulatedOutage, OutageSimulator } from "../../engine/shared/prefl
 import { listVersionBlockers } from "../../engine/shared/versions";
 import type { Probes, Reading, Readings } from "../../probe/probe";
 
-/** A target and a cluster state for which the preflight check plans a recovery. */
+/** One test case of the preflight check: a recovery target and the real or simulated cluster state to plan against. */
 export interface PreflightTrial<S> {
   readonly target: string;
   readonly scenario: Message | null;
@@ -16,18 +16,21 @@ export interface PreflightTrial<S> {
 export interface RecoveryTrials<S> {
   readonly action: string;
   readonly trials: readonly PreflightTrial<S>[];
-  /** Problems that block the recovery even though it has no target to plan for. */
+  /** Problems that block this recovery before any target can be planned, such as having no eligible target. */
   readonly blockers: readonly Message[];
   readonly notes: readonly Message[];
 }
 
 /**
- * Limits the plans per recovery, because each plan checks its hosts over SSH and a cluster may have hundreds of
- * members.
+ * The maximum number of test plans per recovery action. Each plan checks its hosts over SSH, and a cluster may have
+ * hundreds of members.
  */
 const maxTrials = 40;
 
-/** Chooses the targets and the real or simulated cluster states for which each recovery of an engine is planned. */
+/**
+ * Chooses the preflight test cases for each of an engine's recovery actions. A test case is a target with a real or
+ * simulated cluster state.
+ */
 export function chooseTrials<F extends SettingFields, P extends Probes, S>(
   engine: Engine<F, P, S>,
   members: readonly MemberReadings<F, P>[],
@@ -38,7 +41,8 @@ export function chooseTrials<F extends SettingFields, P extends Probes, S>(
   const names = members.map(({ memberConfig }) => memberConfig.member);
   const outages = [...declared, ...listStartOutages(engine.recoveries, simulator, names.slice(0, maxTrials), declared)];
   const roleBlockers: readonly string[] = engine.preflight?.roleBlockers ?? [];
-  // Whether an unknown version blocks a recovery depends on the target, so that case is left to planning.
+  // Check the server versions only if a member reported one. An unknown version is checked later, during planning,
+  // because its effect depends on the target.
   const { versions } = engine;
   const versionBlockers = versions?.reported(now).length ? listVersionBlockers(versions, now) : [];
   return engine.recoveries.map((recovery): RecoveryTrials<S> => {
@@ -84,8 +88,8 @@ export function chooseTrials<F extends SettingFields, P extends Probes, S>(
 }
 
 /**
- * Simulates killing each member in turn, to test the recoveries that start a member and that the engine's declared
- * outages do not cover.
+ * Simulates a crash of each member in turn, to test the recovery actions that start a stopped server. Actions that the
+ * engine's own outage scenarios already cover are skipped.
  */
 function listStartOutages<S>(
   recoveries: readonly RecoveryAction<S>[],
@@ -124,8 +128,8 @@ function createSimulator<F extends SettingFields, P extends Probes, S>(
           problem: "Connection refused",
         });
         return mapReadings(member, (name, reading) => {
-          // A liveness reading without a value is left unchanged, because a host that hides its processes would also
-          // hide that one has exited.
+          // Mark the process as not running only if its status could be read. If the host hides its processes, a real
+          // crash would not be visible either.
           if (name === "liveness" && reading.kind === "value")
             return { ...reading, value: Object.assign({}, reading.value, liveness, { kind: "not-running" }) };
           const kind = probes[name]?.ask.kind;
@@ -146,7 +150,7 @@ function mapReadings<F extends SettingFields, P extends Probes>(
   change: (name: string, reading: Reading<unknown>) => Reading<unknown>,
 ): MemberReadings<F, P> {
   const entries = Object.entries<Reading<unknown>>(member.readings);
-  // The keys are unchanged, which TypeScript cannot follow through Object.entries.
+  // The cast is safe because the keys are unchanged. TypeScript loses the key types in `Object.entries`.
   const readings = Object.fromEntries(entries.map(([name, reading]) => [name, change(name, reading)])) as Readings<P>;
   return { ...member, readings };
 }

@@ -84,8 +84,8 @@ function decideStatus(checks: readonly PreflightCheck[], blockers: readonly Mess
 }
 
 /**
- * Checks that the login works and can write to the directory where a recovery records its commands. Only the nearest
- * existing parent directory is tested, so that the check creates nothing.
+ * Checks that the SSH login to a host works and can write to the directory where recovery commands are recorded. If the
+ * directory does not exist, its nearest existing parent is tested, so nothing is created.
  */
 async function checkLogin(deps: HandlerDeps, node: string): Promise<readonly [string, Message | null]> {
   try {

@@ -24,7 +24,9 @@ type RequestName =
   | "report:export"
   | "metrics:export";
 
-/** Creates the handlers that read or export what is known of the clusters, now and in the past. */
+/**
+ * Creates the handlers that read or export current and historical cluster data: assessments, metrics, logs and reports.
+ */
 export function createReadingHandlers(deps: HandlerDeps, { clusterOf }: RequestHelpers): Pick<Handlers, RequestName> {
   return {
     "fleet:read": () => {
@@ -32,8 +34,8 @@ export function createReadingHandlers(deps: HandlerDeps, { clusterOf }: RequestH
       return Promise.resolve(deps.fleet.listRows());
     },
     "cluster:read": ({ clusterId }) => {
-      // The window sends this request after each poll of the cluster it is showing, and for no other cluster, so poll
-      // that cluster sooner.
+      // Poll this cluster sooner, because the user is viewing it. The window sends `cluster:read` only for the cluster
+      // on screen.
       deps.monitor.hasten(clusterOf(clusterId).clusterId);
       return Promise.resolve(deps.monitor.latest(clusterId));
     },
@@ -78,7 +80,7 @@ export function createReadingHandlers(deps: HandlerDeps, { clusterOf }: RequestH
 function getClockOffsetMs(assessment: Assessment | null, node: string): number | null {
   const figures = assessment?.nodes.find((one) => one.node === node)?.figures ?? [];
   const offset = figures.find(({ name }) => name === "linux/figure.clockOffset")?.figure;
-  // The clock offset was too small to measure.
+  // The state "none" means that the clock offset was too small to measure, so treat it as zero.
   if (offset?.state === "none") return 0;
   return offset?.state === "known" && typeof offset.value === "number" ? offset.value : null;
 }

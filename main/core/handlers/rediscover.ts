@@ -17,13 +17,13 @@ export function createRediscoveryHandlers(
   deps: HandlerDeps,
   editing: ClusterHandlerDeps,
 ): Pick<Handlers, "discovery:again" | "discovery:apply"> {
-  /** The latest preview of each cluster. */
+  /** The result of each cluster's latest rediscovery, keyed by cluster ID. It is kept until the user applies it. */
   const previews = new Map<string, { readonly discoveryId: string; readonly clusters: readonly DiscoveredCluster[] }>();
 
   async function preview({ clusterId, logins = [], ...given }: RequestInput<"discovery:again">): Promise<Rediscovery> {
     const saved = editing.clusterOf(clusterId);
-    // Refuse during a recovery, because a server may be in the middle of a restart and a new login could replace a
-    // connection that is in use.
+    // Refuse to rediscover a cluster during a recovery, because a server may be restarting and a new login could
+    // replace a connection that is in use.
     editing.refuseWhileOpen(saved, "request/settings-recovering");
     const engine = deps.getEngineForCluster(saved);
     const template = saved.nodes[0]?.login ?? { host: saved.name };
@@ -39,7 +39,8 @@ export function createRediscoveryHandlers(
     });
     previews.set(clusterId, { discoveryId: given.discoveryId, clusters });
     const merged = mergeDiscovery(saved, clusters);
-    // The list of changes already says that a saved member was not found.
+    // Filters out "nothing found on this host" problems for saved hosts, because their members are already listed as
+    // not found.
     const isStoppedMember = ({ code, facts }: Message): boolean =>
       code === "discover/none-there" && saved.nodes.some(({ node }) => node === facts["node"]);
     const reached = added.filter((node) => found.tried.some((one) => one.node === node && one.isReached));
@@ -56,7 +57,8 @@ export function createRediscoveryHandlers(
     if (clusterId === undefined || found === undefined)
       throw new RequestError("not-found", createMessage("discover/result-expired"));
     await deps.inventory.update((all) => {
-      // Merge again under the lock, so that a setting changed since the preview is preserved.
+      // Merge the discovery result into the saved cluster again while holding the inventory lock, so that settings
+      // edited since the discovery ran are preserved.
       const saved = editing.clusterOf(clusterId);
       editing.refuseWhileOpen(saved, "request/settings-recovering");
       const merged = mergeDiscovery(saved, found.clusters);
@@ -91,7 +93,10 @@ function explainNotAdded(
     : [createMessage("discover/other-cluster", { members: names, name: merged.cluster.name })];
 }
 
-/** Throws RequestError for a member that is running or unknown, and if none would remain. */
+/**
+ * Returns the cluster without the named members. Throws RequestError if a named member is unknown or was found by the
+ * rediscovery, or if no member would remain.
+ */
 function removeMembers({ cluster, changes }: DiscoveryMergeResult, names: readonly string[]): Cluster {
   const members = cluster.members.filter(({ member }) => !names.includes(member));
   const refused = names.find(
@@ -110,9 +115,10 @@ function inferServiceAccess(engine: AnyEngine, { members }: Cluster): ServiceAcc
         .map(({ settings }) => settings[name])
         .find((value) => value !== undefined && value !== "" && value !== engine.settings[name]?.default) ?? "",
     );
-  // Discovery chooses the user of a Unix socket itself; passing that user would make it connect over TCP.
+  // Take the database user only from members that are reached over TCP. Passing the user of a Unix socket connection
+  // would make discovery switch to TCP.
   const overTcp = members.filter(({ settings }) => !settings.socketDirectory);
-  // If the members use different certificates, each belongs to its own server and discovery will find it again.
+  // Reuse the client certificate only if all members share it. Discovery finds per-server certificates on its own.
   const isShared = new Set(members.map(({ settings }) => settings.certFile)).size === 1;
   return {
     user: pick("user", overTcp),

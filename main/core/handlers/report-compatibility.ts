@@ -6,8 +6,8 @@ export type ReportSchemaVersion = 1 | 2;
 type Operation = Pick<PlanStep, "preconditions" | "postconditions">;
 
 /**
- * Schema 1 of the JSON report called the conditions of a step `stillSafe` and `achieved`. Schema 2 carries them under both names.
- * Schema 1 has only the old names, and the identifier that scripts written for it check.
+ * Converts a JSON report to the requested schema version. Version 1 names a step's conditions `stillSafe` and
+ * `achieved`. Version 2 has those keys as well as `preconditions` and `postconditions`.
  */
 export function convertReport(report: Report, version: ReportSchemaVersion): object {
   const addOldKeys = ({ preconditions, postconditions, ...rest }: Operation): object => ({

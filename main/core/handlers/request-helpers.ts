@@ -5,7 +5,10 @@ import { RequestError } from "../ipc/dispatch";
 import type { ClusterHandlerDeps } from "./cluster";
 import type { HandlerDeps } from "./handler-deps";
 
-/** The lookups and refusals that several request handlers share. */
+/**
+ * Helper functions shared by the request handlers: cluster lookup, audit logging, and checks that reject changes during
+ * a recovery.
+ */
 export interface RequestHelpers extends Pick<ClusterHandlerDeps, "clusterOf" | "note" | "refuseWhileOpen" | "changed"> {
   /** Throws RequestError if any cluster has a recovery that is running or unresolved. */
   readonly refuseWhileRecovering: (code: MessageCode) => void;
@@ -19,8 +22,8 @@ export function createRequestHelpers(deps: HandlerDeps): RequestHelpers {
     return cluster;
   };
   /**
-   * If the journal is unusable, report that instead, because the user could not resolve the open run anyway. This does
-   * not apply to a process that is not allowed to run recoveries.
+   * Builds the error for a request that is blocked by an unfinished recovery. If this process should run recoveries but
+   * cannot use the journal, the error reports the journal problem instead, because it must be fixed first.
    */
   const createOpenRunError = (open: Cluster, code: MessageCode): RequestError => {
     const barred = deps.core.mayRecover ? deps.runner.barred() : null;

@@ -3,9 +3,9 @@ import { createInterface } from "node:readline";
 import { z } from "zod";
 
 /**
- * The file in the data directory that holds the control socket's address and token. Only its owner can read it. Only
- * the process that holds the journal lock may run recoveries, so it serves this socket to let the CLI use its runner.
- * Each message is one line of JSON.
+ * The name of the file that holds the control socket's address and access token, readable only by its owner. The CLI
+ * uses the socket to run recoveries through the process that holds the journal lock. Each socket message is one line of
+ * JSON.
  */
 export const controlFile = "control.json";
 export const controlFileSchema = z.object({ address: z.string(), token: z.string() });
@@ -26,7 +26,10 @@ export function sendLine(socket: Socket, message: object): void {
   if (socket.writable) socket.write(`${JSON.stringify(message)}\n`);
 }
 
-/** Calls `receive` for each message. An invalid message or a socket error closes the connection. */
+/**
+ * Reads newline-delimited JSON from a socket and calls `receive` for each message. An invalid message or a socket error
+ * closes the connection.
+ */
 export function receiveLines<T>(socket: Socket, schema: z.ZodType<T>, receive: (message: T) => void): void {
   const lines = createInterface({ input: socket });
   lines.on("error", () => socket.destroy());

@@ -16,8 +16,8 @@ const alwaysServed: readonly RequestName[] = [
   ...(["recovery:runs", "recovery:journal", "recovery:stop", "recovery:acknowledge"] as const),
 ];
 /**
- * A one-shot CLI command does not serve these requests. It exits when its own run ends, which would interrupt a run
- * that it started for another process.
+ * The requests that only a long-running process (the app or `evenkeel watch`) accepts on the control socket. A one-shot
+ * CLI command could exit in the middle of a recovery that it started for another process.
  */
 const servedWhileWatching: readonly RequestName[] = [
   "recovery:plan",
@@ -27,7 +27,10 @@ const servedWhileWatching: readonly RequestName[] = [
   "recovery:resolve",
 ];
 
-/** `sun_path` holds 104 bytes on macOS and 108 on Linux, and libuv may cut a longer path without an error. */
+/**
+ * The maximum length of a Unix socket path. The OS limit is 104 bytes on macOS and 108 on Linux, and libuv may silently
+ * truncate a longer path.
+ */
 const maxSocketPathBytes = 100;
 
 export interface ControlServerDeps {

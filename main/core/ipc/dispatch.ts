@@ -30,9 +30,8 @@ interface UserFacingError {
 }
 
 /**
- * Validates the argument, calls the handler and converts any thrown error into a reply. No other code converts errors
- * into replies. The argument is validated here as well as in the Electron main process, because CLI requests do not
- * pass through that process.
+ * Validates a request's argument, calls its handler and converts any thrown error into an error reply. The Electron
+ * main process also validates arguments, but CLI requests do not pass through it.
  */
 export async function dispatchRequest<N extends RequestName>(
   handlers: Handlers,

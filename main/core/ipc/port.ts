@@ -32,7 +32,7 @@ export interface DesktopServices {
   chooseOpenPath(): Promise<string | null>;
   /** Renders HTML as a PDF. Null if no renderer is available, as in plain Node. */
   readonly printPdf: ((html: string) => Promise<Uint8Array>) | null;
-  /** Absent on the command line. */
+  /** Desktop features such as start at login and test notifications. Undefined in the CLI. */
   readonly desktop?: DesktopIntegration;
 }
 
@@ -57,7 +57,7 @@ export interface CoreDeps {
    * be writing to it.
    */
   readonly mayRecover: boolean;
-  /** Set for a dry run, with `mayRecover` false. Plans can be created but not run, because the journal is read-only. */
+  /** True for a dry run, in which recoveries can be planned but not executed. `mayRecover` must then be false. */
   readonly plansOnly?: boolean;
   /** False for a one-shot command, which polls clusters on request instead of continuously. */
   readonly watch: boolean;

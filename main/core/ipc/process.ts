@@ -10,7 +10,7 @@ import type { Core } from "./port";
 const port = process.parentPort;
 const sendToElectron = (message: MessageToElectron): void => port.postMessage(message);
 
-// An unhandled rejection must not stop the monitoring of all clusters.
+// Log unhandled promise rejections instead of crashing, which would stop the monitoring of all clusters.
 process.on("unhandledRejection", (error) => console.error(error));
 
 let core: Core | null = null;

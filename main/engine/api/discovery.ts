@@ -56,8 +56,8 @@ export interface HostProcess {
 
 export interface HostDiscoveryResult {
   /**
-   * The members found on this host. Members that share one of their `clusterKeys`, directly or through other members,
-   * form one cluster.
+   * The members found on this host. Members with a common value in `clusterKeys`, such as a cluster ID, are grouped
+   * into one cluster.
    */
   readonly members: readonly {
     readonly clusterKeys: readonly string[];
@@ -68,16 +68,15 @@ export interface HostDiscoveryResult {
      */
     readonly part?: string;
     /**
-     * The cluster configuration of a member that does not respond, used only if no cluster lists the member. Such
-     * members are grouped if they share an address in `places`. They are also grouped by `name`, unless their addresses
-     * conflict or a cluster with this `clusterName` responds.
+     * The cluster name and peer addresses (`places`) from an unresponsive member's configuration. They are used to
+     * group the member into a cluster if no running cluster lists it.
      */
     readonly configured?: { readonly name: string; readonly places: readonly string[] };
     readonly member: Omit<Member, "member">;
   }[];
   /**
-   * Other hosts that this host reports. Each has a list of names to try; the first name that the user's ssh_config
-   * knows is preferred.
+   * The other hosts that members on this host report as peers. Each has alternative names, of which the first one found
+   * in ssh_config is preferred.
    */
   readonly peers: readonly { readonly names: readonly string[] }[];
   readonly problems: readonly Message[];

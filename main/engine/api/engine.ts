@@ -30,7 +30,8 @@ export interface Engine<F extends SettingFields, P extends Probes, S> {
   readonly versions?: VersionSupport<S>;
   probes(memberConfig: MemberConfig<F>): P;
   /**
-   * Builds the snapshot without side effects. A failed reading stays missing with its reason and never becomes zero.
+   * Combines the readings of all members into a cluster snapshot, without side effects. A failed reading must stay
+   * missing and never become zero.
    */
   snapshot(members: readonly MemberReadings<F, P>[]): S;
   /** Returns one entry per member, in inventory order. */
@@ -40,19 +41,19 @@ export interface Engine<F extends SettingFields, P extends Probes, S> {
    */
   drawing?(snapshot: S): TopologyLayout;
   /**
-   * Lists the working replication connections. An engine whose members take long to report a lost leader should define
-   * it, so that the monitor can ask them whether they reach the leader's host.
+   * Lists the active replication connections between hosts. Define this if members are slow to report a lost leader;
+   * the monitor then tests from their hosts whether the leader's host is reachable.
    */
   peerLinks?(snapshot: S): readonly PeerLink[];
   readonly health: readonly HealthRule<S>[];
   balance(snapshot: S): readonly Balance[];
-  /** Lists the data transfers that are running, whoever started them. */
+  /** Lists the running data transfers, including those that Evenkeel did not start. */
   moves?(snapshot: S): readonly DataMove[];
   consistency(snapshot: S): Consistency;
   tolerance(snapshot: S): readonly FaultTolerance[];
   /**
-   * Predicts the impact of each member failing together with the `ended` members, such as those on the same host.
-   * Members that are already down, or whose impact is unknown, are omitted.
+   * Predicts the impact of each member failing, assuming that the members in `ended` fail at the same time. Members
+   * that are already down, or whose impact is unknown, are omitted.
    */
   ifGone(snapshot: S, ended: ReadonlySet<string>): readonly FailureImpact[];
   /** Null if the engine has no useful logs. */

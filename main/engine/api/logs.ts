@@ -21,13 +21,13 @@ export interface EngineLogs<F extends SettingFields> {
 export type LogSource =
   | { readonly kind: "file"; readonly path: string }
   /**
-   * A rotated log file. Its current path follows `word` in the file `list`; a relative path is resolved against the
-   * directory of `list`.
+   * A log file whose name changes with rotation. The file `list`, such as PostgreSQL's `current_logfiles`, gives the
+   * current path after the keyword `word`. A relative path is resolved against the directory of `list`.
    */
   | { readonly kind: "listed"; readonly list: string; readonly word: string }
-  /** `uid` is the owner of a user unit. */
+  /** The journald log of a systemd unit. For a user unit, `uid` identifies its owner. */
   | { readonly kind: "journal"; readonly unit: string; readonly uid?: number }
-  /** `command` is the runtime's `logs` command without options. */
+  /** A container's log. `command` is the Docker or Podman `logs` command without options. */
   | { readonly kind: "container"; readonly command: Command; readonly name: string };
 
 export interface LogPattern {
@@ -36,9 +36,9 @@ export interface LogPattern {
   readonly level: HealthLevel;
   readonly pattern: RegExp;
   /**
-   * Set if the line shows that the member has detected the loss of the leader. If a lock simply expires, mark the line
-   * of the member that reacts to it. Do not set it on lines that repeat while a member is down. Use a RegExp if only
-   * some matching lines concern the leader.
+   * Set if this log line means that the member has just detected the loss of the leader or reacted to an expired leader
+   * lock. Do not set it on lines that repeat during an outage. Use a RegExp if only some matching lines concern the
+   * leader.
    */
   readonly noticesLoss?: true | RegExp;
 }

@@ -33,7 +33,10 @@ export interface MemberReadings<F extends SettingFields, P extends Probes> {
    * reading was cached.
    */
   readonly previous?: Readings<P>;
-  /** Set if Evenkeel last saw this member as the leader, possibly before a restart: the timeline that it was on. */
+  /**
+   * The timeline that this member was on when Evenkeel last saw it as the leader, possibly before a restart. Absent if
+   * it was not last seen as the leader.
+   */
   readonly ledTimeline?: number;
   /** The certificates of the services that are queried over TLS. */
   readonly certificates?: readonly Reading<ServiceCertificate>[];
@@ -46,7 +49,9 @@ export interface EngineMember {
   readonly figures: readonly NamedMetric[];
 }
 
-/** A connection from the node `from` to the node `to`, at the address that `from` is known to reach it by. */
+/**
+ * A replication connection between two hosts. `target` is the address that the host `from` uses to reach the host `to`.
+ */
 export interface PeerLink {
   readonly from: string;
   readonly to: string;

@@ -30,8 +30,8 @@ export type StepEffect =
   /** Calls that are sent in order, each only after the previous one has succeeded. */
   | { readonly kind: "calls"; readonly calls: readonly [StepServiceCall, ...StepServiceCall[]] };
 /**
- * A secret that a command needs but that must not appear in a plan or the journal. The query runs just before the
- * command is sent and returns one row with the column `secret`, which is prepended to the command's standard input.
+ * A query that fetches a secret just before a command is sent, so that the secret never appears in a plan or the
+ * journal. The query returns one row with the column `secret`, which is prepended to the command's standard input.
  */
 export interface SecretInput {
   readonly node: string;
@@ -40,8 +40,8 @@ export interface SecretInput {
 export type StepServiceCall = PostgresCall | RedisCall | HttpCall | KafkaCall | HadoopCall;
 
 /**
- * A condition on a snapshot. Its code selects both the engine's check and the message for the user. Because its
- * parameters are plain data, it can be shown before a run, stored in the journal and evaluated again later.
+ * A condition that a recovery checks against the cluster's state. Its code identifies both the check function and the
+ * text shown to the user. It is plain data, so it can be stored in the journal and evaluated again later.
  */
 export type Condition = Message;
 
@@ -86,13 +86,13 @@ export interface Step extends Operation {
   readonly changes: boolean;
   readonly undo: Undo;
   /**
-   * The run must not end right after this step. If any step from here to the next irreversible step definitely fails,
-   * the steps already sent are rolled back immediately. Approving the plan also approves this rollback.
+   * Marks a step that would leave the cluster in an unsafe state on its own. If it or a later step fails, up to the
+   * next irreversible one, the steps already sent are rolled back immediately without further approval.
    */
   readonly takesBack?: true;
   /**
-   * The step must be sent within this time after the previous step, whose effect (such as a write pause) expires by
-   * then.
+   * The maximum time between sending the previous step and sending this one. Use it if the previous step's effect
+   * expires, as a write pause does.
    */
   readonly withinMs?: number;
   /**
@@ -107,13 +107,13 @@ export interface Step extends Operation {
 /** The conditions that govern the immediate rollback of a step. */
 export interface RollbackConditions {
   /**
-   * Replaces the preconditions in an immediate rollback, because they may need readings that are unavailable. Also
-   * applies to a later rollback if the operator takes responsibility for what cannot be read.
+   * Alternative preconditions for a rollback that runs immediately after a failure, when some readings may be
+   * unavailable. They also apply to a later rollback if the operator accepts the risk of missing readings.
    */
   readonly atOnce?: readonly Condition[];
   /**
-   * If any of these is observed once after the run has started, rollback is ruled out permanently, even if later
-   * readings no longer show it.
+   * Conditions that make a rollback unsafe. Once any of them is observed during the run, rollback stays disabled even
+   * if the condition clears.
    */
   readonly endedBy?: readonly Condition[];
 }
@@ -140,9 +140,9 @@ export interface RecoveryAction<S> {
   targets(snapshot: S): readonly {
     readonly target: string;
     readonly objections: readonly Message[];
-    /** The member that gives up its leader role through this recovery, as is needed before stopping it. */
+    /** The current leader that this recovery would move the leader role away from, so that it can be stopped. */
     readonly relieves?: string | undefined;
-    /** The transfer limit per server, if the target is a bandwidth. */
+    /** The transfer rate limit per server, for recoveries whose target is a choice of bandwidth. */
     readonly bytesPerSecond?: number;
   }[];
   /** The values that the operator can choose. The planner validates them before it passes them on. */
@@ -151,8 +151,8 @@ export interface RecoveryAction<S> {
   /** Builds the steps; the same snapshot must always give the same steps. Called only if there are no blockers. */
   plan(snapshot: S, target: string, options?: OptionValues): PlannedSteps;
   /**
-   * Plans the fence of a server that a failover replaced without reaching it. No steps and no blockers mean that the
-   * server needs no fence. The plan runs unattended, so it must keep the server's data.
+   * Plans how to fence an old leader that was unreachable during a failover. An empty plan without blockers means that
+   * no fencing is needed. The plan runs unattended, so it must not delete data.
    */
   planDeferredFence?(snapshot: S, member: string): PlannedSteps;
   /** Lists the unreachable hosts that the plan would power off. Returns null if no fencing command is set. */
@@ -177,12 +177,17 @@ export interface PlannedSteps {
   readonly objections?: readonly Message[];
   /** The unreachable servers that may return as a second leader. */
   readonly deferredFences?: readonly DeferredFence[];
-  /** The old leader's host, if its unknown state is the only reason that the plan is R3. */
+  /** The old leader's host, set if its unknown state is the plan's only risk of data loss. */
   readonly attestedNode?: string;
-  /** Set to `attestedNode` if the plan first powers that host off, and no other. */
+  /**
+   * The host that the plan powers off first. Set only if that host is `attestedNode` and no other host is powered off.
+   */
   readonly powersOff?: string;
   /** Set if this target makes the recovery riskier than usual. */
   readonly risk?: Risk;
-  /** How long the goal must hold before the run is done. The default is two consecutive polls. */
+  /**
+   * How long the `goal` conditions must remain true before the run counts as successful. The default is two consecutive
+   * polls.
+   */
   readonly watchMs?: number;
 }

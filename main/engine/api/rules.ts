@@ -7,7 +7,7 @@ type ConfirmedLevel = Exclude<HealthLevel, "ok" | "unknown">;
 interface BaseRule<S, D> {
   /** The codes of findings that this finding causes. The UI nests them under it. */
   readonly explains?: readonly FindingCode[];
-  /** Set by `shared/unmonitored.ts`. */
+  /** Marks a rule that reports cluster members that Evenkeel does not monitor. Set it with `markUnmonitoredRule`. */
   readonly findsUnmonitored?: true;
   /**
    * Returns the occurrences of the problem, without side effects. An empty list means that the problem was checked for
@@ -23,8 +23,8 @@ interface ConfirmedRule<S> extends BaseRule<S, Detection> {
 }
 
 /**
- * A rule that may lack the readings to confirm its finding. Its `.doubt` messages then explain this and give a
- * read-only remedy.
+ * A health rule that may report an unconfirmed finding if readings are missing. The finding's `.doubt` messages are
+ * then shown, with a remedy that changes nothing.
  */
 interface PossiblyUnconfirmedRule<S> extends BaseRule<S, TentativeDetection> {
   readonly code: UnconfirmedFindingCode;
@@ -38,8 +38,8 @@ interface MissingReadingRule<S> extends BaseRule<S, UnconfirmedDetection> {
 }
 
 /**
- * A rule that detects one kind of problem. A rule that can be unconfirmed does not compile without its `.doubt`
- * messages.
+ * A health rule that detects one kind of problem. If it can report unconfirmed findings, the type requires
+ * `<code>.doubt` messages for that case.
  */
 export type HealthRule<S> = ConfirmedRule<S> | PossiblyUnconfirmedRule<S> | MissingReadingRule<S>;
 

@@ -15,20 +15,20 @@ import {
 } from "./snapshot";
 
 /**
- * A group of serving nodes that can all reach the same peers. A healthy cluster has one side. A network partition
- * creates several, and one side may serve requests that another must reject.
+ * One side of a network partition: a group of serving nodes that all reach the same peers. A healthy cluster has
+ * exactly one such group.
  */
 export interface NetworkSide {
   readonly nodes: readonly CassandraNode[];
-  /** For each ring member, by index: whether this side is confirmed to reach it. */
+  /** Element i is true if the nodes in this group are confirmed to reach ring member i. */
   readonly reaches: readonly boolean[];
-  /** For each ring member, by index: true unless this side is confirmed to have lost contact with it. */
+  /** Element i is false only if the nodes in this group are confirmed to have lost contact with ring member i. */
   readonly mayReach: readonly boolean[];
 }
 
 /**
- * Caches the sides per snapshot, because they are needed for every keyspace and consistency level, and each is as large
- * as the ring.
+ * Caches the network partition sides of each snapshot. Computing them is expensive, and they are needed for every
+ * keyspace and consistency level.
  */
 const sidesCache = new WeakMap<CassandraSnapshot, readonly NetworkSide[]>();
 
@@ -145,8 +145,8 @@ export function computeLevelTolerance(
 }
 
 /**
- * Returns the fraction of the ring (0 to 1) that no reachable node can serve at this consistency level. Only replicas
- * confirmed to be down count as lost.
+ * Returns the fraction of the token ring (0 to 1) for which too many replicas are confirmed down to satisfy this
+ * consistency level.
  */
 export function computeUnavailableShare(
   snapshot: CassandraSnapshot,
@@ -157,8 +157,8 @@ export function computeUnavailableShare(
 }
 
 /**
- * Returns the fraction of the ring that is certainly unavailable to every client. Nodes that are unreachable and absent
- * from gossip, but not confirmed to be stopped, may still serve requests on the other side of a network partition.
+ * Returns the fraction of the token ring that is certainly unavailable to every client. Unreachable nodes count as
+ * available unless they are confirmed stopped, because they may be serving behind a network partition.
  */
 export function computeConfirmedUnavailableShare(
   snapshot: CassandraSnapshot,

@@ -8,10 +8,16 @@ import { getLoadMetric, computeRequestRate } from "./members";
 import { computeEffectiveOwnership } from "./ring";
 import { ringUnknownMessage, findRingMember, type CassandraSnapshot, type CassandraNode } from "./snapshot";
 
-/** With 16 automatically chosen tokens per node, ownership normally varies by about this factor. */
+/**
+ * Ring ownership counts as balanced up to this ratio. With 16 automatically chosen tokens per node, that much variation
+ * is normal.
+ */
 const shareTolerance = 1.25;
 const loadTolerance = 1.5;
-/** Below this size, Cassandra's system tables dominate a node's load, so imbalance is not reported. */
+/**
+ * Data size imbalance is not reported if every node stores less than this, because system tables then make up most of
+ * the data.
+ */
 const minComparableLoadBytes = 1 << 30;
 
 export function assessCassandraBalance(snapshot: CassandraSnapshot): readonly Balance[] {
@@ -50,7 +56,8 @@ function assessPerDataCentre(
   const [worst = all] = [...new Set(nodes.map((node) => centres.get(node)))]
     .map((centre) => assessNodes(nodes.filter((node) => centres.get(node) === centre)))
     .sort((one, other) => (getMetricNumber(other.skew) ?? 0) - (getMetricNumber(one.skew) ?? 0));
-  // A mean across several data centres gives no valid limits for any single one.
+  // With several data centres, report only the mean and no low or high limit, because each data centre has its own
+  // normal range.
   const mean = computeLimits(all)?.mean;
   const hasSeveral = worst.shares.length < shares.length && mean !== undefined;
   return { ...worst, shares, ...(hasSeveral && { limits: { mean, low: null, high: null } }) };

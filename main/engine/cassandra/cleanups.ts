@@ -9,8 +9,9 @@ import type { CassandraMemberConfig } from "./settings";
 export type CleanupTimes = ReadonlyMap<string, string>;
 
 /**
- * Reads `system.log` and the logs rotated within the last day, because a cleanup can take that long. Rotated logs are
- * read last so that a rotation in between cannot hide a line. gzip can also decompress logback's zip files.
+ * Shell script that prints the "cleanup finished" lines of `system.log` and of the logs rotated within the last day. It
+ * reads the rotated logs last, so that a concurrent rotation cannot hide a line. gzip also decompresses logback's zip
+ * files.
  */
 const cleanupLogScript = `[ -r "$1/system.log" ] || { echo closed; exit; }
 { cat "$1/system.log"; find "$1" -maxdepth 1 -name 'system.log?*' -mtime -1 -exec gzip -cdf {} +; } |
@@ -39,9 +40,10 @@ export function createCleanupsProbe({
 }
 
 /**
+ * Parses the time of each table's latest cleanup from log lines such as:
  * ```
- * INFO  [RMI TCP Connection(4)-127.0.0.1] 2026-12-17T16:58:25,123 CompactionManager.java:512 - Finished Cleanup for shop.orders successfully
- * INFO  [RMI TCP Connection(4)-127.0.0.1] 2026-12-17T16:58:25,130 CompactionManager.java:480 - No sstables to CLEANUP for shop.carts
+ * INFO [RMI TCP Connection(4)-127.0.0.1] 2026-12-17T16:58:25,123 CompactionManager.java:512 - Finished Cleanup for shop.orders successfully
+ * INFO [RMI TCP Connection(4)-127.0.0.1] 2026-12-17T16:58:25,130 CompactionManager.java:480 - No sstables to CLEANUP for shop.carts
  * ```
  */
 function parseCleanups(text: string): CleanupTimes {

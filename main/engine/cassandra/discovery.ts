@@ -31,8 +31,8 @@ const requiredYamlKeys = {
 };
 
 /**
- * Finds the first configuration file and the first nodetool that exist among the candidate paths. Only the required
- * settings leave the host, because the file contains keystore passwords.
+ * Shell script that finds cassandra.yaml and nodetool among the given paths. It prints only the settings that discovery
+ * needs, because the file also contains keystore passwords.
  */
 const readConfigScript = `
 for file; do
@@ -56,12 +56,13 @@ export interface DiscoveredConfig {
 }
 
 /**
+ * Parses the nodetool path, the path of cassandra.yaml and its settings from the discovery script's output:
  * ```
  * nodetool /usr/bin/nodetool
  * configuration /etc/cassandra/cassandra.yaml
  * file cluster_name: 'Test Cluster'
  * file data_file_directories:
- * file     - /var/lib/cassandra/data
+ * file - /var/lib/cassandra/data
  * file seed_provider: [{key7: withheld, parameters: [{seeds: "10.0.0.31,10.0.0.32"}]}]
  * ```
  */
@@ -136,7 +137,8 @@ async function discoverProcess(
       };
     });
   } catch (error) {
-    // The node is not responding but is still a member. Its seed addresses identify its cluster.
+    // The CQL query failed. Report the node as a member anyway, and use its configured seed addresses to identify its
+    // cluster.
     const port = configured.setting("storage_port") ?? "7000";
     const seeds = configured.seeds.map((seed) => (/:\d+$/.test(seed) ? seed : `${seed}:${port}`));
     return {

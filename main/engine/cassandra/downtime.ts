@@ -6,8 +6,8 @@ import { isServing, findRingMember, type CassandraSnapshot, type CassandraNode }
  * was down.
  */
 export function isRemoved({ nodes }: CassandraSnapshot, node: CassandraNode): boolean {
-  // A node that did not respond during discovery may be known only by its configured host name, which cannot be
-  // compared with peer addresses.
+  // Only a node with an IP address can be looked up in the peer lists. A node that was down during discovery may have
+  // only a host name.
   if (isServing(node) || !/^(?:[\d.]+|[\da-f]*:[\da-f:]+):\d+$/.test(node.address)) return false;
   const peerLists = nodes.flatMap(({ memberState, readings: { peers } }) =>
     isServing({ memberState }) && peers.kind === "value" ? [peers.value] : [],
@@ -35,9 +35,9 @@ export function getOldestHintAgeMs(snapshot: CassandraSnapshot, node: CassandraN
 }
 
 /**
- * Returns a lower bound for the node's downtime, from the age of its hints and the last write to its disk (read only
- * during a recovery). The disk is needed because no hints exist if there were no writes during the hint window. A
- * failed start attempt makes the downtime appear shorter.
+ * Returns a lower bound for the node's downtime: the age of its oldest hint or the time since its last disk write,
+ * whichever is greater. Hints alone are not enough, because none exist if nothing was written during the hint window.
+ * The disk is read only during a recovery, and a failed start resets its write time.
  */
 function estimateMinDowntimeMs(snapshot: CassandraSnapshot, node: CassandraNode): number {
   const { storage } = node.readings;
@@ -54,8 +54,8 @@ interface ExcessiveDowntime {
 }
 
 /**
- * Returns details if the node has been down longer than `gc_grace_seconds` of a replicated table, so it may have missed
- * deletions whose tombstones are purged. Otherwise returns null.
+ * Checks whether the node has been down longer than a replicated table's `gc_grace_seconds`, in which case starting it
+ * could resurrect deleted rows. Returns the table and the downtime, or null.
  */
 export function findExcessiveDowntime(snapshot: CassandraSnapshot, node: CassandraNode): ExcessiveDowntime | null {
   const [first] = listRepairableTables(snapshot).toSorted((one, other) => one.graceMs - other.graceMs);

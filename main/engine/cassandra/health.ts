@@ -87,8 +87,8 @@ export const cassandraHealthRules: readonly Rule[] = [
             listQuorumLevels(keyspace.replication).flatMap((level): readonly TentativeDetection[] => {
               const seen = keyspace.replicas.length === 0 ? 0 : computeUnavailableShare(snapshot, keyspace, level);
               const unknown = listUnknownDataCentres(snapshot, keyspace);
-              // Starting a node does not help if a data centre is unknown. The DataCentreUnknown finding gives the
-              // right advice for that case.
+              // Skip keyspaces that name a nonexistent data centre. Starting a node would not help them, and the
+              // DataCentreUnknown finding reports them.
               if (seen === 0 || (level.dataCentre === null ? unknown.length > 0 : unknown.includes(level.dataCentre)))
                 return [];
               const proven = computeConfirmedUnavailableShare(snapshot, keyspace, level);
@@ -135,8 +135,8 @@ export const cassandraHealthRules: readonly Rule[] = [
       return [{ subject: cluster, facts: { sides }, evidence: listStateEvidence(snapshot) }];
     },
   },
-  // A node that has formed its own ring accepts reads and writes separately, while every node reports itself as
-  // healthy.
+  // Detects a node that has formed a separate ring. Such a node accepts reads and writes independently, yet every node
+  // reports itself as healthy.
   defineNodeRule("cassandra/RingOfItsOwn", "critical", (node, { nodes }) => {
     const others = nodes.filter((one) => one.member !== node.member && isServing(one));
     if (!isServing(node) || others.length === 0 || node.readings.peers.kind !== "value") return null;
@@ -198,8 +198,8 @@ export const cassandraHealthRules: readonly Rule[] = [
         readings.repairs,
         readings.options,
         readings.liveness,
-        // Inaccessible JMX is already shown with the JMX metrics. A JMX timeout is reported here, because it may hide a
-        // full heap.
+        // Report a JMX timeout, because a full heap can cause it. Other JMX errors are already shown next to the JMX
+        // metrics.
         ...(readings.jvm.kind === "failed" && isTimeoutReason(readings.jvm.reason) ? [readings.jvm] : []),
       ],
     })),

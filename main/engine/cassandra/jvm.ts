@@ -45,11 +45,12 @@ export function createJvmProbe({ member, settings: { jmxPort, control } }: Cassa
 }
 
 /**
+ * Parses heap, garbage collection and compaction statistics from a JMX response:
  * ```
  * {"beans":[{"name":"java.lang:name=Copy,type=GarbageCollector","CollectionTime":412},
- *   {"name":"java.lang:type=Memory","HeapMemoryUsage":{"committed":98762752,"init":67108864,"max":259522560,"used":71203312}}, …]}
+ *  {"name":"java.lang:type=Memory","HeapMemoryUsage":{"committed":98762752,"init":67108864,"max":259522560,"used":71203312}}, …]}
  * ```
- * The old generation is called `Tenured Gen`, `G1 Old Gen` or the like.
+ * The old generation's pool has a name such as `Tenured Gen` or `G1 Old Gen`.
  */
 function parseJvm(text: string, member: string): JvmStats {
   const what = "the JVM's status";
@@ -66,8 +67,8 @@ function parseJvm(text: string, member: string): JvmStats {
     findBeansWith("Value"),
     findBeansWith("Usage"),
   ];
-  // Exclude the cycle beans of ZGC and Shenandoah, because those cycles run concurrently. Their pauses are reported by
-  // a separate bean.
+  // Count only stop-the-world pauses. The "Cycles" MBeans of ZGC and Shenandoah measure concurrent work, so they are
+  // excluded.
   const pauses = findBeansWith("CollectionTime").filter((one) => !one.text("name").includes("Cycles"));
   const heapShare = memory === undefined ? null : computeUsedShare(memory, "HeapMemoryUsage");
   if (runtime === undefined || compaction === undefined || heapShare === null || pauses.length === 0)

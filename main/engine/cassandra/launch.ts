@@ -4,22 +4,22 @@ import { findSystemProperty, omitVariables } from "../shared/java-process";
 import type { ServiceControl } from "../shared/service-control";
 
 /**
- * Properties that are not passed on restart: those that bin/cassandra sets itself, and `replace_address`, which
- * prevents an already joined node from starting.
+ * Matches the JVM system properties to omit when restarting a node. bin/cassandra sets some of them itself, and
+ * `replace_address` prevents a node that has already joined from starting.
  */
 const excludedProperties = /^-Dcassandra(?:-|\.(?:logdir|replace_address)=)/;
 
 /**
- * Determines how to restart the node. A node started by bin/cassandra is restarted with that script. If JVM_OPTS was
- * exported, the script's options cannot be distinguished from the operator's, so the exact process arguments are reused
- * instead.
+ * Determines how to restart the node. A node started by bin/cassandra is restarted with that script. The exception is a
+ * node started with JVM_OPTS exported: its exact command line is reused, because the operator's options cannot be
+ * separated from the script's.
  */
 export function findCassandraControl(process: HostProcess, script: string): ServiceControl {
   const isByScript = findSystemProperty(process, "logback.configurationFile") === "logback.xml";
   if (script === "" || !isByScript || process.environment?.["JVM_OPTS"] !== undefined) return process.service;
   const pidFile = findSystemProperty(process, "cassandra-pidfile");
-  // Keep the options from the script's command line. They follow those of cassandra-env.sh and select the instance's
-  // files and ports.
+  // Pass the process's `-Dcassandra…` options to the start script again, because they override cassandra-env.sh and
+  // select this instance's files and ports.
   const properties = process.argv.filter((word) => word.startsWith("-Dcassandra") && !excludedProperties.test(word));
   const configuration = findSystemProperty(process, "cassandra.config");
   return createScriptControl(process, {

@@ -2,7 +2,7 @@ import { listConsistencyLevels, formatConsistencyLevel, computeLevelTolerance } 
 import { computeReplicas, buildRing } from "./ring";
 import { listClientKeyspaces, type CassandraSnapshot, type RingMember } from "./snapshot";
 
-/** Returns a snapshot of the ring without the given node. All ring calculations can be run on the result. */
+/** Returns a copy of the cluster snapshot as it would be after the given node left the token ring. */
 export function simulateNodeRemoval(snapshot: CassandraSnapshot, place: RingMember): CassandraSnapshot {
   const ring = snapshot.ring === null ? null : buildRing(snapshot.ring.nodes.filter((node) => node !== place.told));
   return {
@@ -21,7 +21,10 @@ export function simulateNodeRemoval(snapshot: CassandraSnapshot, place: RingMemb
 export interface StreamingEstimate {
   /** The number of token ranges that get a new replica, counted once per keyspace. */
   readonly rangeCount: number;
-  /** The bytes that each node receives, largest first. `bytes` is null if the load of the leaving node is unknown. */
+  /**
+   * The bytes that each remaining node receives, largest first. `bytes` is null if the data size of the leaving node is
+   * unknown.
+   */
   readonly receivers: readonly { readonly name: string; readonly bytes: number | null }[];
   /** The total bytes streamed to all receivers. */
   readonly bytes: number | null;
@@ -43,7 +46,8 @@ export function estimateStreaming(
     const later = after.keyspaces[index]?.replicas ?? [];
     let next = 0;
     snapshot.ring?.ranges.forEach(({ token, share }, at) => {
-      // The leaving node's own ranges go to the owner of the next token, wrapping around after the last token.
+      // Find the token range that covers this token once the node has left. After the last token, the search wraps
+      // around to the first range.
       while (next < later.length && (after.ring?.ranges[next]?.token ?? token) < token) next += 1;
       const before = replicas[at] ?? [];
       if (!before.includes(leaving)) return;

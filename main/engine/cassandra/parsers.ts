@@ -42,8 +42,8 @@ function parseNodeRow(row: JsonObject, address: string, port: string, client: st
   const invalidToken = tokens.find((token) => !/^-?\d{1,39}$/.test(token));
   if (invalidToken !== undefined) throw new ParseError("a token", invalidToken);
   const hostId = row.text("host_id");
-  // Validate the host ID, because it may be passed to `nodetool removenode`, which also accepts `force` in that
-  // position.
+  // Accept only a UUID as host ID. The ID is passed to `nodetool removenode`, where a value such as `force` would run a
+  // different command.
   if (!/^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/.test(hostId))
     throw new ParseError("the identity of a node", hostId);
   return {
@@ -59,9 +59,10 @@ function parseNodeRow(row: JsonObject, address: string, port: string, client: st
 }
 
 /**
+ * Parses a node's identity and tokens from its `system.local` row:
  * ```
  * [{"cluster_name": "lab", "partitioner": "org.apache.cassandra.dht.Murmur3Partitioner", "broadcast_address": "10.0.0.31",
- *   "broadcast_port": 7000, "host_id": "0daee56d-…", "data_center": "dc1", "rack": "rack1", "tokens": ["-2305843009213693958"], …}]
+ *  "broadcast_port": 7000, "host_id": "0daee56d-…", "data_center": "dc1", "rack": "rack1", "tokens": ["-2305843009213693958"], …}]
  * ```
  */
 export function parseLocal(text: string): LocalNode {
@@ -95,9 +96,9 @@ export function parsePeers(text: string): readonly ReportedNode[] {
 /** The gossip state that a node holds for a peer or for itself. */
 export interface GossipState {
   readonly address: string;
-  /** Increases each time the node starts. */
+  /** The gossip generation number, which increases each time the node starts. */
   readonly generation: number;
-  /** Increases every second while the node is alive and its gossip messages arrive. */
+  /** The gossip heartbeat counter, which increases every second while the node is alive and reachable. */
   readonly heartbeat: number;
   /**
    * The gossip status, such as `NORMAL`, `BOOT`, `LEAVING` or `shutdown`; empty if not reported. Remains `NORMAL` for a
@@ -109,7 +110,11 @@ export interface GossipState {
   readonly loadBytes: number | null;
 }
 
-/** `[{"address": "10.0.0.31", "port": 7000, "generation": 1797525871, "heartbeat": 979, "status_with_port": "NORMAL,-230584…", "load": "187417.0", …}]` */
+/**
+ * Parses the rows of `system_views.gossip_info`:
+ * `[{"address": "10.0.0.31", "port": 7000, "generation": 1797525871, "heartbeat": 979, "status_with_port":
+ * "NORMAL,-230584…", "load": "187417.0", …}]`
+ */
 export function parseGossip(text: string): readonly GossipState[] {
   return parseJsonRows("the nodes' gossip state", text).map((row) => {
     const load = Number(row.textOrNull("load") ?? Number.NaN);
@@ -218,7 +223,11 @@ export interface Keyspace {
   readonly replication: Replication;
 }
 
-/** `{"keyspace_name": "shop", "replication": {"class": "org.apache.cassandra.locator.NetworkTopologyStrategy", "dc1": "3"}}` */
+/**
+ * Parses each keyspace's name and replication settings from rows such as:
+ * `{"keyspace_name": "shop", "replication": {"class": "org.apache.cassandra.locator.NetworkTopologyStrategy", "dc1":
+ * "3"}}`
+ */
 export function parseKeyspaces(text: string): readonly Keyspace[] {
   return parseJsonRows("the keyspaces", text).map((row) => {
     const name = row.text("keyspace_name");
@@ -322,8 +331,8 @@ export function parseRepairs(text: string): readonly Repair[] {
 
 export interface NodeOptions {
   /**
-   * Hints are no longer stored for a node that is down longer than this. Null if this Cassandra version does not report
-   * the setting.
+   * The `max_hint_window` setting: how long hints are stored for a node that is down. Null if this Cassandra version
+   * does not report it.
    */
   readonly hintWindowMs: number | null;
   readonly hasLogins: boolean;

@@ -3,8 +3,8 @@ import type { PreflightSupport } from "../shared/preflight";
 import { isServing, type CassandraSnapshot, type RingMember } from "./snapshot";
 
 /**
- * Limits the simulations, because each builds a snapshot of the whole ring. The limit is one above the preflight
- * check's own, so that the check reports the truncation.
+ * The maximum number of node failures to simulate, because each simulation rebuilds the whole ring. It is one more than
+ * the preflight report shows, so that the report can say that the list was truncated.
  */
 const maxSimulatedOutages = 41;
 

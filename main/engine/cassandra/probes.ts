@@ -70,8 +70,8 @@ const verySlowPollIntervalMs = 300_000;
 const historyReadersPerDataCentre = 3;
 
 /**
- * Returns true for the first few live nodes of each data centre, ordered by address. The repair history is a
- * distributed table, so every query loads all nodes and returns the same result.
+ * Returns true if this node is among the first three live nodes of its data centre, by address. Only those nodes are
+ * queried for the repair history, because the query is expensive and every node returns the same result.
  */
 function shouldReadRepairHistory({ local, peers, outbound }: Readings<CassandraProbes>): boolean {
   if (local.kind !== "value") return false;
@@ -141,7 +141,8 @@ export function createCassandraProbes(memberConfig: CassandraMemberConfig): Cass
         parseRepairHistory,
         verySlowPollIntervalMs,
       ),
-      // The history holds about 500 bytes for each subrange repaired in the last 30 days.
+      // Allow a large response, because the repair history has about 500 bytes for each subrange repaired in the last
+      // 30 days.
       maxBytes: 32 << 20,
       deadlineMs: 15_000,
       asked: "in-cycles",

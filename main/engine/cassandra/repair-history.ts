@@ -2,8 +2,8 @@ import { parseJsonObject } from "../../probe/parse/json";
 import { parseTokenSpan, type TokenSpan } from "./subranges";
 
 /**
- * For each `keyspace.table`, the time since which every row has been repaired, or null if part of the ring was never
- * repaired. The key `keyspace.table DC` also counts repairs limited to that data centre (`nodetool repair -local`).
+ * Maps `keyspace.table` to the time of its last complete repair, or to null if part of the ring was never repaired.
+ * Keys of the form `keyspace.table DC` also count repairs limited to that data centre (`nodetool repair -local`).
  */
 export type RepairHistory = ReadonlyMap<string, number | null>;
 
@@ -16,9 +16,10 @@ interface RepairRecord {
 }
 
 /**
+ * Computes each table's last complete repair from the rows of `system_distributed.parent_repair_history`:
  * ```
  * [{"keyspace_name": "shop", "columnfamily_names": ["orders"], "started_at": "2026-12-17 17:01:02.936Z",
- *   "successful_ranges": ["(-1537228672809129308,-768614336404564658]"], "options": {"previewKind": "NONE", "hosts": "", …}}]
+ *  "successful_ranges": ["(-1537228672809129308,-768614336404564658]"], "options": {"previewKind": "NONE", "hosts": "", …}}]
  * ```
  */
 export function parseRepairHistory(text: string): RepairHistory {
@@ -52,16 +53,16 @@ export function parseRepairHistory(text: string): RepairHistory {
 }
 
 /**
- * Returns the time since which the whole ring has been repaired, or null. Applies the repairs newest first and returns
- * the start time of the repair that closes the last gap.
+ * Returns the latest time T such that the repairs started at or after T cover the whole token ring. Returns null if
+ * part of the ring was never repaired.
  */
 export function findFullCoverageTime(repairs: readonly RepairRecord[]): number | null {
   const bounds = [...new Set(repairs.flatMap(({ ranges }) => ranges.flatMap(({ from, to }) => [from, to])))].sort(
     (one, other) => (one < other ? -1 : 1),
   );
   const indexByBound = new Map(bounds.map((bound, place) => [bound, place]));
-  // Segment `n` lies between bound `n` and the following bound. `next` points to the first uncovered segment at or
-  // after each index.
+  // The sorted token bounds divide the ring into segments. `next[i]` leads to the first unrepaired segment at or after
+  // segment i.
   const next = bounds.map((_, place) => place);
   next.push(bounds.length);
   const findNextUncovered = (place: number): number => {

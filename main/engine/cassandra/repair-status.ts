@@ -17,8 +17,8 @@ export function listRepairableTables({ tables, keyspaces }: CassandraSnapshot): 
 }
 
 /**
- * Returns the time since which every row of the table has been repaired, null if it was never repaired, or a message if
- * the time is unknown.
+ * Returns the time of the table's last complete repair. Returns null if it was never completely repaired, or a message
+ * that explains why the time is unknown.
  */
 export function getLastRepairTime(snapshot: CassandraSnapshot, table: Table): number | null | Message {
   const [history] = snapshot.nodes.flatMap(({ readings: { repairHistory } }) =>
@@ -45,7 +45,10 @@ export function listSuccessfulRepairs({ readings: { repairs } }: CassandraNode, 
     : [];
 }
 
-/** Caches the ring coverage per set of repairs, because the tables of a keyspace usually share the same repairs. */
+/**
+ * Caches the last complete repair time for each set of repairs, because the tables of a keyspace usually share the same
+ * repairs.
+ */
 const coverageCache = new WeakMap<CassandraSnapshot, Map<string, number | null>>();
 
 /**

@@ -6,7 +6,10 @@ import { listClientKeyspaces, type CassandraSnapshot, type RingMember, type Dist
 
 /** The number of slots into which the ring is divided for drawing. */
 const ringSlotCount = 10_000;
-/** Above this count the ranges are too thin to draw, so each node's ranges are merged into one segment. */
+/**
+ * The maximum number of token ranges drawn individually. In a larger ring, each node's ranges are merged into one
+ * segment.
+ */
 const maxDrawnRanges = 360;
 
 /**
@@ -82,7 +85,8 @@ function listReplicaGroups(
 type Preview = SlotMap["whatIf"][number];
 
 /**
- * Previews adding a node. Assumes that the node gets an even share, because its tokens are chosen only when it joins.
+ * Estimates how many token ranges and bytes a new node would receive. Assumes an even share, because its tokens are
+ * chosen only when it joins.
  */
 function previewJoin(snapshot: CassandraSnapshot, ring: Ring, { keyspace, places, copies }: ReplicaGroup): Preview {
   const nodes = places.length + 1;
@@ -97,9 +101,8 @@ function previewJoin(snapshot: CassandraSnapshot, ring: Ring, { keyspace, places
 }
 
 /**
- * Previews topology changes for the keyspace with the most replicas. All of a departing node's replicas are streamed
- * again, to the other nodes or to its replacement. If every node already holds all rows, only a replacement is
- * previewed.
+ * Estimates the data streamed if a node joins, leaves or is replaced, using the keyspace with the most replicas. If
+ * there are no more nodes than replicas, a node can only be replaced, so leaving is not estimated.
  */
 function previewTopologyChanges(snapshot: CassandraSnapshot, ring: Ring): SlotMap["whatIf"] {
   const [widest] = listClientKeyspaces(snapshot)

@@ -77,7 +77,7 @@ function findNextNodes({ nodes, ranges }: Ring, from: number, copies: number): r
 
 /**
  * Implements NetworkTopologyStrategy (4.1, 5.0): walks the ring and picks the first node of each rack in each data
- * centre. Racks are reused only as far as there are more replicas than racks.
+ * centre. A rack gets a second replica only if there are more replicas than racks.
  */
 function placeByRacks({ nodes, ranges }: Ring, copies: ReadonlyMap<string, number>): ReplicasByRange {
   const centres = [...copies].map(([name, wanted]) => {
@@ -111,15 +111,18 @@ function placeByRacks({ nodes, ranges }: Ring, copies: ReadonlyMap<string, numbe
 
 /** How many failures the ring tolerates before some reads or writes become unavailable. */
 export interface FailureMargin {
-  /** The smallest number of live replicas of any range. */
+  /** The number of live replicas of the token range that has the fewest. */
   readonly has: number;
-  /** The number of failure domains that can fail in the worst case, or -1 if too few replicas are already live. */
+  /**
+   * How many more nodes, hosts or racks can fail in the worst case. It is -1 if some range already has too few live
+   * replicas.
+   */
   readonly tolerates: number;
 }
 
 /**
- * Computes the worst-case failure margin. For each range, removes the domains with the most live replicas until too few
- * remain. Returns the minimum over all ranges, because the failures may hit exactly the weakest range.
+ * Computes how many failure domains (nodes, hosts or racks) can fail before some token range has fewer than `needs`
+ * live replicas. Assumes the worst case: the domains with the most replicas fail first.
  */
 export function computeFailureMargin(
   replicas: ReplicasByRange,
@@ -150,8 +153,8 @@ export function computeFailureMargin(
 }
 
 /**
- * Finds the nodes whose loss, together with the `ended` nodes, would leave a range with fewer live replicas than
- * required. Ranges that already have too few are ignored.
+ * Finds the nodes whose failure, in addition to `downNodes`, would leave a token range with fewer than `needs` live
+ * replicas. Ranges that already have too few are ignored.
  */
 export function findCriticalNodes(
   replicas: ReplicasByRange,

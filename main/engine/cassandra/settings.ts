@@ -15,7 +15,7 @@ export const cassandraSettings = {
   jmxPort: { kind: "number", default: 7199 },
   configFile: { kind: "text", default: "" },
   dataDirectory: { kind: "text", default: "" },
-  /** The base directory for anything that has no directory of its own in the configuration, such as the commit log. */
+  /** The value of `cassandra.storagedir`: the default parent of the data, commit log, hints and cache directories. */
   storageDirectory: { kind: "text", default: "" },
   hintsDirectory: { kind: "text", default: "/var/lib/cassandra/hints" },
   logDirectory: { kind: "text", default: "/var/log/cassandra" },

@@ -48,7 +48,7 @@ export interface RingMember {
   /** The serving nodes that see this member as down. */
   readonly missedBy: readonly CassandraNode[];
   readonly seenAliveBy: readonly CassandraNode[];
-  /** The member's status, derived from its own host and from the serving nodes. */
+  /** Whether the member is up or down, according to its own host or else to the majority of serving nodes. */
   readonly state: PeerStatus;
 }
 
@@ -117,8 +117,8 @@ function findFirstValue<T>(
 }
 
 /**
- * Merges the options of all nodes, which are configured separately. If any node requires authentication, the replicas
- * of `system_auth` matter.
+ * Returns the cluster's options, taken from the first node that reports them. Authentication counts as enabled if any
+ * node requires it.
  */
 function mergeNodeOptions(nodes: readonly CassandraNode[]): NodeOptions | null {
   const told = nodes.flatMap(({ readings: { options } }) => (options.kind === "value" ? [options.value] : []));
@@ -130,7 +130,8 @@ function buildNode(
   { memberConfig, reachability, readings: told, previous }: NodeReadings,
   members: readonly NodeReadings[],
 ): CassandraNode {
-  // Prefer the hint files if this login can read them, because they are more complete than the virtual table.
+  // Take the pending hints from the hint files if the SSH user can read them, because `system_views.pending_hints`
+  // omits the newest file.
   const readings = { ...told, hints: told.hintFiles.kind === "value" ? told.hintFiles : told.hints };
   const address = readings.local.kind === "value" ? readings.local.value.address : memberConfig.settings.address;
   return {
@@ -158,7 +159,10 @@ const stateByGossipStatus: ReadonlyMap<string, RespondingState> = new Map([
   ["MOVING", "moving"],
 ]);
 
-/** Maps a gossip status to a topology change, or returns null if the status is not one. */
+/**
+ * Converts a gossip status such as `BOOT` to `joining`, `leaving`, `left` or `moving`. Returns null for any other
+ * status.
+ */
 export const parseRingChange = (status: string): RespondingState | null => stateByGossipStatus.get(status) ?? null;
 
 function computeNodeState(
@@ -250,5 +254,5 @@ export function listClientKeyspaces({ keyspaces, options }: CassandraSnapshot): 
   return keyspaces.filter(({ name, isOwn }) => !isOwn || (name === "system_auth" && options?.hasLogins === true));
 }
 
-/** The reason shown for a ring metric if the ring is unknown. */
+/** The message shown in place of a metric when token ownership is unknown. */
 export const ringUnknownMessage: Message = createMessage("cassandra/no-ring");

@@ -5,11 +5,14 @@ import type { CassandraMemberConfig } from "./settings";
 /** A data directory that must be empty before the node can bootstrap again. */
 export interface StorageDirectory {
   readonly path: string;
-  /** The directory's contents. `closed` means that this login cannot read it or that it is a broken symlink. */
+  /**
+   * Whether the directory is empty or has files. `closed` means that the SSH user cannot read it or that it is a broken
+   * symlink.
+   */
   readonly holds: "nothing" | "files" | "closed";
   /**
-   * True for a mount point, which cannot be renamed, or a symlink. If a symlink were renamed, Cassandra would fill the
-   * disk that holds the link.
+   * True if the directory is a mount point or a symlink, so it cannot be backed up by renaming. Renaming a symlink
+   * would make Cassandra write to the wrong disk.
    */
   readonly isDiskOrLink: boolean;
   /** The free space, or null if `df` does not report it. */
@@ -27,7 +30,7 @@ export interface NodeStorage {
   /** The node's directories. The first is the data directory that holds the SSTables. */
   readonly directories: readonly StorageDirectory[];
   readonly seeds: SeedList | null;
-  /** The highest suffix number of directories that were moved aside earlier, or 0 if there are none. */
+  /** The highest N among existing backup directories named `*.kept-N`, or 0 if there are none. */
   readonly lastBackupNumber: number;
   /**
    * The time since the last write to the commit log, including writes by a failed start. Null if there is no commit
@@ -41,15 +44,15 @@ export interface NodeStorage {
 export interface SeedList {
   /** The `seeds` line exactly as it appears in the file. */
   readonly line: string;
-  /** The same line without this node. Null if the node is not in the list or is the only seed. */
+  /** The `seeds` line with this node removed. Null if the node is not a seed or is the only seed. */
   readonly lineWithout: string | null;
   readonly namesItself: boolean;
 }
 
 /**
- * Inspects the node's directories. Paths come from the configuration or default to subdirectories of
- * `cassandra.storagedir`; a path found in neither is reported by its setting name. A missing directory counts as empty
- * only if its parent is accessible. The script starts several processes, so it runs only for recoveries.
+ * Shell script that reports the contents and free space of the node's data directories, and its seed list. Paths come
+ * from cassandra.yaml or default to subdirectories of `cassandra.storagedir`. A missing directory counts as empty only
+ * if its parent is accessible. The script starts several processes, so it runs only for recoveries.
  */
 const storageScript = `
 file=$1 storage=$2 data=$3
@@ -109,11 +112,12 @@ export function createStorageProbe({ settings }: CassandraMemberConfig): Probe<N
 }
 
 /**
+ * Parses the node's data directories, backups, idle time and seed list from the output of `storageScript`:
  * ```
  * kept 1
  * directory files no 471852 /var/lib/cassandra/data
  * idle 42
- * seeds       - seeds: "10.0.0.31,10.0.0.32"
+ * seeds - seeds: "10.0.0.31,10.0.0.32"
  * seed 10.0.0.31 10.0.0.31
  * ```
  */
@@ -137,8 +141,8 @@ export function parseStorage(text: string, ownAddress: string): NodeStorage {
 }
 
 /**
- * Parses one directory line. Throws instead of skipping a bad line, because a directory that is not moved aside would
- * make the node start with its old data.
+ * Parses one `directory` line of the storage script's output. Throws on a malformed line, because an overlooked
+ * directory would leave old data on a replacement node.
  */
 function parseDirectory(line: string): StorageDirectory {
   const found = /^directory (nothing|files|closed) (yes|no) (\d+|-) (.+)$/.exec(line);

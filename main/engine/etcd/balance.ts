@@ -6,7 +6,8 @@ import { getRateMetric } from "./members";
 import type { EtcdSnapshot } from "./snapshot";
 
 /**
- * Every member stores all keys, so only the client load can be unevenly distributed. These measures are informational.
+ * Shows how client load is distributed across etcd members, without raising findings. Data is never unbalanced, because
+ * every member stores all keys.
  */
 export function computeEtcdBalance({ members }: EtcdSnapshot): readonly Balance[] {
   return [

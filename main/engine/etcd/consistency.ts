@@ -54,8 +54,8 @@ interface MemberHash {
 }
 
 /**
- * Returns hashes taken at the same revision, because hashes of different revisions cannot be compared. If several
- * revisions have more than one hash, prefers one at which the hashes differ, then the one with the most members.
+ * Returns the members' key hashes that were taken at the same revision, because only those can be compared. If there
+ * are several such sets, a set with mismatching hashes is preferred, then the largest.
  */
 export function findComparableHashes(snapshot: EtcdSnapshot): readonly MemberHash[] | null {
   const reported = listRespondingMembers(snapshot).flatMap((member): readonly MemberHash[] =>
@@ -73,13 +73,16 @@ export function findComparableHashes(snapshot: EtcdSnapshot): readonly MemberHas
   return first ?? null;
 }
 
-/** The revision and the applied index in one status response may be a few writes apart. */
+/**
+ * The tolerance when comparing revisions, because the revision and the applied index in one status response may be a
+ * few writes apart.
+ */
 const revisionTolerance = 100;
 
 /**
- * Each write takes one log entry and raises the revision by one, so two members cannot differ more in revision than in
- * applied index. A corrupted member (3.5.0 to 3.5.2 after a crash) keeps applying entries at a permanently different
- * revision, so a hash comparison never detects it. Returns null if all members are consistent.
+ * Detects members whose revisions differ by more than their applied indexes do, which indicates corruption (etcd 3.5.0
+ * to 3.5.2 after a crash). Comparing hashes cannot detect this, because it requires equal revisions. Returns null if
+ * all members are consistent.
  */
 export function findRevisionMismatch(snapshot: EtcdSnapshot): { readonly odd: readonly string[] } | null {
   const reported = listRespondingMembers(snapshot);

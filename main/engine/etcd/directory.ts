@@ -10,11 +10,14 @@ import { getEtcdDataDirectory, type EtcdMemberConfig } from "./settings";
  */
 export interface DataDirectory {
   readonly isThere: boolean;
-  /** The names, without path, of sibling directories to which old data was moved. */
+  /** The names of earlier data directories that were renamed to `<directory>.kept-*` as backups. */
   readonly kept: readonly string[];
 }
 
-/** Uses only shell builtins. A dangling symlink counts as existing, because it would block creating the directory. */
+/**
+ * Builds a script that reports whether the data directory exists and lists its backups, using only shell builtins. A
+ * dangling symlink counts as existing, because it would block creating the directory.
+ */
 function buildDirectoryScript(directory: string): string {
   return `directory=${quoteShellArgs([directory])}
 if [ -r "\${directory%/*}/" ] && [ -x "\${directory%/*}/" ]; then
@@ -25,6 +28,7 @@ else echo closed; fi`;
 }
 
 /**
+ * Parses the output of `buildDirectoryScript`, for example:
  * ```
  * open
  * there
@@ -50,7 +54,7 @@ export interface DataDirectorySpace {
   readonly isMountPoint: boolean;
 }
 
-/** No shell builtin reports free space or ownership, so these probes start processes and run only once a minute. */
+/** The free space and permission probes run only once a minute, because they start external processes. */
 const processEveryMs = 60_000;
 
 /** Parses `df` output. The parent directory comes first, followed by the data directory if it exists. */
@@ -69,15 +73,18 @@ export interface RenamePermission {
   readonly mayRename: boolean;
 }
 
-/** Starts processes, like the free space probe. If the parent directory is a symlink, its target is examined. */
+/**
+ * Prints the owner and mode of the parent directory `$1`, the owner of the data directory `$2`, and the user and group
+ * IDs of the account `$3`.
+ */
 const permissionsScript = `stat -c 'folder %u %g %a' "$1"
 [ ! -e "$2" ] || stat -c 'directory %u' "$2"
 echo "account $(id -u "$3") $(id -G "$3")"`;
 
 /**
- * Decides from the parent directory's mode, because a real test would require switching to the account, which is too
- * invasive for polling. If the sticky bit is set, as on /tmp, only the owner of the parent or of the entry can rename
- * it.
+ * Determines from ownership and mode whether etcd's account can rename the data directory. A real test would require
+ * switching to that account on every poll. If the parent has the sticky bit, the account must own the parent or the
+ * data directory.
  * ```
  * folder 107 112 755
  * directory 107

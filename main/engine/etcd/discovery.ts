@@ -61,7 +61,8 @@ export interface EtcdProcessConfig {
 }
 
 /**
- * A configuration file overrides arguments and environment entirely; an argument overrides the environment (etcd 3.4).
+ * Parses an etcd process's configuration. As in etcd 3.4, a configuration file replaces all other sources, and an
+ * argument overrides the environment.
  * ```
  * environment ETCD_NAME=e1
  * environment ETCD_LISTEN_CLIENT_URLS=http://10.0.0.61:2379,http://127.0.0.1:2379
@@ -92,7 +93,7 @@ function parseProcessConfig(argv: readonly string[], text: string): EtcdProcessC
   };
 }
 
-/** `--name e1`, `--name=e1` and `-name e1` are the same. */
+/** Parses etcd's command-line flags. The forms `--name e1`, `--name=e1` and `-name e1` are equivalent. */
 function parseEtcdFlags(argv: readonly string[]): ReadonlyMap<string, string> {
   const given = new Map<string, string>();
   argv.forEach((word, at) => {
@@ -132,7 +133,10 @@ async function readProcessConfig(
   return { configured, problems: configured.isWhole ? [] : closed };
 }
 
-/** The cluster token is a name, not a secret, but `--initial-cluster-token=NAME` would be redacted as one. */
+/**
+ * Returns how to start and stop the etcd process. `--initial-cluster-token=NAME` is split into two arguments, because
+ * it would otherwise be redacted although it is not a secret.
+ */
 function findControl(process: HostProcess): ServiceControl {
   const isToken = (word: string): boolean => /^--?(initial-cluster|auth)-token=/.test(word);
   const [program = "etcd", ...words] = process.argv;
@@ -173,8 +177,8 @@ async function discoverMember(
     };
   } catch (error) {
     problems.push(ask.describeReason(error));
-    // The member does not respond, perhaps because certificates are missing or it is hung, but its settings still
-    // identify its cluster.
+    // The member did not respond, perhaps because certificates are missing or it is hung. Identify its cluster from the
+    // `initial-cluster` setting instead.
     if (cluster === "") return { members: [], peers: [], problems };
     const clusterKey = [...cluster.split(",")].sort().join(",");
     const peers = cluster.split(",").map((entry) => ({ names: listPeerNames(...parseInitialPeer(entry)) }));
@@ -200,8 +204,8 @@ function chooseClientCertificate(
   const isWanted = configured.setting("client-cert-auth") === "true" || configured.setting("trusted-ca-file") !== null;
   const [certFile, keyFile] = ["cert-file", "key-file"].map((name) => configured.setting(name) ?? "");
   if (given.certFile !== "" || !isWanted || !certFile || !keyFile) return given;
-  // A file that is not on a volume can be read only through /proc, and that path is valid only until the container
-  // restarts.
+  // Maps a certificate path in a container to the host. A volume path is preferred, because a /proc path is valid only
+  // until the container restarts.
   const locate = (file: string): string =>
     `host:${mapPathToHost(process.service, resolveAbsolutePath(file, process)) ?? toProcessFilePath(process, file)}`;
   return { ...given, certFile: locate(certFile), keyFile: locate(keyFile) };
@@ -214,7 +218,8 @@ function buildMemberSettings(
   node: string,
 ): EtcdMemberConfig["settings"] {
   const listens = parseUrlList(configured.setting("listen-client-urls") ?? "http://localhost:2379");
-  // The host cannot reach the loopback of a container that has its own network.
+  // Prefer a non-loopback listen address if the container has its own network, because the host cannot reach the
+  // container's loopback.
   const hasOwnNetwork = (process.container?.address ?? "") !== "";
   const chosen = listens.find(({ hostname }) => isLoopback(hostname) !== hasOwnNetwork) ?? listens[0];
   const client = toDialAddress(

@@ -95,7 +95,10 @@ function getQuotaUsage(member: EtcdMember): ObservedMetric {
   );
 }
 
-/** Returns the 99th percentile latency. The last histogram bucket has no upper bound. */
+/**
+ * Returns a member's 99th percentile fsync or commit latency since the previous poll. The value is missing if it
+ * exceeds the histogram's highest bound.
+ */
 function getP99Latency(
   member: EtcdMember,
   of: "fsync" | "commit",

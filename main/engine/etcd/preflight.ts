@@ -4,7 +4,8 @@ import { listRespondingMembers, findEtcdLeader, type EtcdSnapshot } from "./snap
 
 export const etcdPreflight: PreflightSupport<EtcdSnapshot> = {
   routine: ["etcd/move-leader", "etcd/restart-member", "etcd/rolling-restart"],
-  // The leader is skipped: once killed, it would be replaced under a new leader, whose readings cannot be simulated.
+  // Simulates the failure of each non-leader member. The leader is skipped, because the result of the election that
+  // would follow cannot be simulated.
   outages: (simulator) =>
     listRespondingMembers(simulator.now)
       .filter(({ member }) => member !== findEtcdLeader(simulator.now)?.member)

@@ -32,7 +32,10 @@ export interface MemberStatus {
   readonly alarms: readonly EtcdAlarm[];
 }
 
-/** Parses the gateway's JSON response. Any status other than 200 throws NotThere with etcd's error text. */
+/**
+ * Parses a response from etcd's JSON gateway. Throws `ValueUnavailableError` with etcd's error text if the HTTP status
+ * is not 200.
+ */
 function parseGatewayBody(what: string, text: string): JsonObject {
   const { status, body } = parseHttpResponse(what, text);
   if (status !== 200)
@@ -48,7 +51,10 @@ function extractErrorText(body: string): string {
   return /"(?:error|message)": ?"([^"]*)"/.exec(body)?.[1] ?? body.trim().slice(0, 200);
 }
 
-/** IDs are 64-bit decimal strings, which would lose precision as JavaScript numbers. */
+/**
+ * Converts a decimal member ID to hexadecimal. It uses BigInt, because a 64-bit ID would lose precision as a JavaScript
+ * number.
+ */
 function toHexMemberId(what: string, decimal: string): string {
   if (!/^\d{1,20}$/.test(decimal)) throw new ParseError(what, decimal);
   return BigInt(decimal).toString(16);
@@ -60,8 +66,8 @@ export function toDecimalMemberId(hex: string): string {
 }
 
 /**
- * Without a leader, `leader` is omitted and `errors` contains `etcdserver: no leader`. Alarms are read from `errors`,
- * because the alarm API is a write (3.4) that every poll would repeat.
+ * Parses a member's status response. Without a leader, `leader` is omitted and `errors` contains `etcdserver: no
+ * leader`. Alarms are read from `errors`, because calling the alarm API causes a write in etcd 3.4.
  * ```
  * {"header":{"cluster_id":"122…","member_id":"262…","revision":"1","raft_term":"2"},"version":"3.4.23","dbSize":"20480",
  *  "leader":"102…","raftIndex":"8","raftTerm":"2","raftAppliedIndex":"8","errors":["memberID:1 alarm:CORRUPT "],"dbSizeInUse":"16384"}
@@ -85,10 +91,11 @@ export function parseStatus(text: string): MemberStatus {
     dbInUseBytes: body.countOrZero("dbSizeInUse"),
     isLearner: body.flag("isLearner"),
     alarms: body.texts("errors").flatMap((error): readonly EtcdAlarm[] => {
-      // From 3.7 on, protobuf prints one or two spaces, depending on the build. It omits a member ID of 0.
+      // Matches `memberID:1 alarm:CORRUPT`. The spacing varies between builds since etcd 3.7, and a member ID of 0 is
+      // omitted.
       const [, id = "0", kind] = /^\s*(?:memberID:\s*(\d+)\s+)?alarm:\s*(\w+)/.exec(error) ?? [];
       if (kind !== undefined) return [{ memberId: toHexMemberId(what, id), kind }];
-      // An error that is not understood may be an alarm, so the member must not count as healthy.
+      // Fail on an unrecognized error, because it may be an alarm and the member must not appear healthy.
       if (!error.includes("no leader")) throw new ParseError("an error in the member's status", error);
       return [];
     }),
@@ -147,12 +154,12 @@ export interface KeyHash {
   readonly hash: number;
 }
 
-/** `{"header":{…,"revision":"51"},"hash":2972205870,"compact_revision":"40"}` */
+/** Parses a hash response such as `{"header":{…,"revision":"51"},"hash":2972205870,"compact_revision":"40"}`. */
 function parseHash(text: string): KeyHash {
   const body = parseGatewayBody("the hash of all keys", text);
   return {
     revision: body.has("hash_revision") ? body.count("hash_revision") : body.object("header").countOrZero("revision"),
-    // This is -1 before the first compaction. The backend hash has no compact revision.
+    // etcd reports a compact revision of -1 before the first compaction, and omits it from the backend hash response.
     compactRevision: body.textOrNull("compact_revision") === "-1" ? -1 : body.countOrZero("compact_revision"),
     hash: body.countOrZero("hash"),
   };
@@ -244,23 +251,23 @@ export interface EtcdProbes extends DirectoryProbes, Readonly<Record<string, Pro
   readonly members: Probe<readonly ListedMember[]>;
   readonly quorumRead: Probe<true>;
   readonly metrics: Probe<MemberMetrics>;
-  /**
-   * Read infrequently, so that this reading and the previous one provide a baseline for counting leader changes over
-   * several minutes.
-   */
+  /** An infrequent sample of the leader change counter, used to count leader changes over several minutes. */
   readonly electionCount: Probe<ElectionCount>;
   /** The hash of the keys. This endpoint exists in etcd 3.5.10 and later. */
   readonly keyHash: Probe<KeyHash>;
-  /** The hash of the whole backend, for older versions. A lease or a running compaction changes it without a new revision. */
+  /**
+   * The hash of the whole backend database, used if etcd is too old for `keyHash`. It is less reliable, because leases
+   * and compaction change it without a new revision.
+   */
   readonly hash: Probe<KeyHash>;
   readonly liveness: Probe<Liveness>;
   readonly activity: Probe<ProcessActivityStats>;
 }
 
-/** Half of the 15-minute window in which leader changes are counted. */
+/** How often the leader change counter is sampled: half of the 15-minute window in which changes are counted. */
 export const electionsEveryMs = 450_000;
 
-/** Hashing scans all keys, which takes seconds on a database of several gigabytes. */
+/** Key hashes are computed only every 30 minutes, because scanning all keys takes seconds on a large database. */
 const hashEveryMs = 30 * 60_000;
 
 export function createEtcdProbes(memberConfig: EtcdMemberConfig): EtcdProbes {

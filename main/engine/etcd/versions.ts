@@ -1,7 +1,7 @@
 import type { VersionSupport } from "../shared/versions";
 import { findEtcdMember, type EtcdSnapshot } from "./snapshot";
 
-/** The `/v3/` gateway paths and learners exist since 3.4. */
+/** The supported etcd versions. The minimum is 3.4, which introduced learners and the `/v3/` gateway paths. */
 export const etcdVersions: VersionSupport<EtcdSnapshot> = {
   products: { etcd: { reads: ["3.4", "3.6"], recovers: ["3.4", "3.6"] } },
   reported: ({ members }) =>

@@ -68,8 +68,8 @@ function assessDataNodeBalance(snapshot: HdfsSnapshot): readonly Balance[] {
   );
   return [
     assessStoreBalance("hdfs/balance.used", stores, id, { action: startBalancer.action, target: lowestBandwidth }),
-    // Racks have no balance target: a small rack is expected to be fuller, because every block needs a replica in a
-    // second rack.
+    // Rack utilization is shown but never reported as unbalanced. A small rack is expected to be fuller, because every
+    // block needs a replica in a second rack.
     ...(racks.length > 1
       ? [
           computeBalance("hdfs/balance.racks", "ratio", racks, (one) =>
@@ -98,7 +98,8 @@ function assessVolumeBalance({ dataNodes }: HdfsSnapshot): readonly Balance[] {
     action: startDiskBalancer.action,
     target: member,
   });
-  // A DataNode that could not be read may be more unbalanced than this one.
+  // The verdict is "unknown" instead of "balanced" if any DataNode could not be read, because its volumes may be
+  // unbalanced.
   const isUnconfirmed = balance.verdict === "balanced" && dataNodes.some((one) => one.answer.kind !== "value");
   const disks = uneven.slice(0, maxDiskRows).map(({ dataNode, volumes }) => {
     const mean = getUtilization(combineStores("", volumes));
@@ -124,7 +125,8 @@ function assessStoreBalance(
 ): Balance {
   const moves = planBlockMoves(stores, balanceThresholdPercent);
   const maxSkew = 1 + balanceThresholdPercent / 100 / getUtilization(combineStores("", stores));
-  // With very little data, even a store that holds all of it stays within the threshold, so no tolerance applies.
+  // The tolerance is the highest allowed ratio of one DataNode's or volume's utilization to the mean. It is null if
+  // there is too little data for any distribution to exceed the threshold.
   const tolerance = moves.length > 0 || maxSkew < stores.length ? maxSkew : null;
   const shared = computeBalance(
     measure,
@@ -146,7 +148,8 @@ function assessStoreBalance(
     })),
     ...(stores.length > 0 && { limits: { mean, low: Math.max(0, mean - margin), high: Math.min(1, mean + margin) } }),
   };
-  // Uses the rule of Hadoop's balancer, which also flags under-utilized stores such as a newly added DataNode.
+  // Reports an imbalance whenever Hadoop's balancer would move blocks. That includes under-utilized storage, such as a
+  // newly added DataNode.
   if (moves.length > 0)
     return { ...balance, verdict: "skewed", plan: { ...buildPlanPreview(stores, moves, id), ...balanceAction } };
   return tolerance === null ? balance : { ...balance, verdict: "balanced" };

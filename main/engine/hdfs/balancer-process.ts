@@ -9,14 +9,14 @@ import {
 } from "../shared/process-liveness";
 
 /**
- * Two arguments that identify the wrapper shell. The probe sees a process's arguments concatenated, so it matches the
- * wrapper but not a shell that only quotes them.
+ * Marker arguments passed to the shell that runs the HDFS balancer, so that its process can be found later. The process
+ * search joins arguments without spaces, so it does not match a command line that merely quotes these two words.
  */
 const processMarker = ["hdfs-balancer", "rounds"];
 
 /**
- * Limits the rounds, because client writes could unbalance the cluster as fast as the balancer fixes it. By default a
- * round moves up to 10 GB per DataNode.
+ * The maximum number of balancer iterations. Without a limit, client writes could keep the balancer running forever. By
+ * default an iteration moves up to 10 GB per DataNode.
  */
 export const mostRounds = 200;
 
@@ -36,7 +36,7 @@ export const balancerLoopScript = [
   'grep -Eq " 0 +[0-9.,]+ [KMGTP]B .*hdfs://" "$log" || exit $code',
   `[ $((left -= 1)) -gt 0 ] || { echo "Not started again after ${mostRounds} rounds." >>"$log"; exit $code; }`,
   "done",
-  // The script must fit on one line, because the probe reads only the first line of a process's arguments.
+  // Joins the script into one line, because the process search reads only the first line of a command line.
 ].join("; ");
 
 /**
@@ -51,19 +51,22 @@ for second in 1 2 3 4 5 6 7 8 9 10; do
  kill -0 $! 2>/dev/null || { tail -n 20 "$log"; wait $!; exit; }
 done`;
 
-/** `thresholdPercent` is absent if the balancer was started without `-threshold`. */
+/** Whether the HDFS balancer process is running, and its `-threshold` argument if it was started with one. */
 export type BalancerProcess = Liveness & { readonly thresholdPercent?: number };
 
 const wrapperProcess = { name: "sh", words: [processMarker.join("")], control: "" };
 const javaProcess = { name: "java", words: ["org.apache.hadoop.hdfs.server.balancer.Balancer"], control: "" };
 
-/** `$line` holds the arguments without separators. Only the number after `-threshold` leaves the host. */
+/**
+ * A shell fragment that prints the balancer's `-threshold` value. `$line` holds the process's arguments without
+ * separators. No other argument is sent back from the host.
+ */
 const thresholdScript =
   'case $line in *-threshold[0-9]*) line=${line##*-threshold}; echo "threshold ${line%%[!0-9.]*}";; esac';
 
 /**
- * Finds the process to kill in order to stop the balancer: Evenkeel's wrapper shell, or else a balancer started outside
- * Evenkeel.
+ * Finds the running HDFS balancer process: the wrapper shell if Evenkeel started the balancer, otherwise the Java
+ * process. Killing that process stops the balancer.
  */
 export const balancerProbe: Probe<BalancerProcess> = {
   ask: {

@@ -27,7 +27,8 @@ export function assessHdfsConsistency(snapshot: HdfsSnapshot): Consistency {
   const all = [...nameNodes, ...journalNodes, ...dataNodes];
   return {
     witnesses: [
-      // A standby reports only its own state. Each DataNode learns from both NameNodes which one is active.
+      // Compares which NameNode each daemon considers active. Only active NameNodes and DataNodes are included, because
+      // a standby reports only its own state.
       compareMemberValues(
         "hdfs/claim.active",
         [
@@ -50,7 +51,10 @@ export function assessHdfsConsistency(snapshot: HdfsSnapshot): Consistency {
   };
 }
 
-/** The NameNode's counters overlap: a missing block is usually also counted as corrupt and under-replicated. */
+/**
+ * Returns the active NameNode's counts of missing, corrupt, under-replicated and total blocks. The counts overlap: a
+ * missing block is usually also corrupt and under-replicated.
+ */
 function countBlocks(snapshot: HdfsSnapshot): DataStates {
   const answer = findActiveNameNode(snapshot)?.answer;
   const count = (
@@ -65,7 +69,8 @@ function countBlocks(snapshot: HdfsSnapshot): DataStates {
         ? createMissingMetric(createMessage("hdfs/no-one-active"), null)
         : extractMetric(answer, "count", pick),
   });
-  // In the safe mode after its start a NameNode counts no block as missing, so its zero proves nothing.
+  // Treats a block count of zero as unknown while the NameNode is still waiting for block reports, because it counts no
+  // blocks as missing during startup safe mode.
   const afterReports =
     (name: "missing" | "corrupt" | "lowRedundancy") =>
     ({ blocks }: NameNodeView): number | Message =>
@@ -108,7 +113,7 @@ function listSelfReportedActive(
   }));
 }
 
-/** Lists the files with missing blocks. The finding names only the first few. */
+/** Builds the table of HDFS files that have missing blocks. */
 function buildLostFilesTables(snapshot: HdfsSnapshot): readonly DetailTableData[] {
   const answer = findActiveNameNode(snapshot)?.answer;
   if (answer?.kind !== "value" || answer.value.corruptFiles.length === 0) return [];
@@ -126,7 +131,7 @@ function buildLostFilesTables(snapshot: HdfsSnapshot): readonly DetailTableData[
 
 function getReportedActive({ nameNodes }: HdfsSnapshot, { answer }: DataNode): ReturnType<typeof extractMetric> {
   return extractMetric(answer, "text", (view) => {
-    // A DataNode keeps reporting the last known state of a NameNode that has stopped responding.
+    // Ignores NameNodes that have not responded recently, because a DataNode keeps reporting their last known state.
     const active = view.nameNodes.filter(({ state, silentMs }) => state === "active" && silentMs < heartbeatWarningMs);
     if (active.length === 0) return createMessage("hdfs/knows-no-active");
     return active

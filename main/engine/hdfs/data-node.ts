@@ -10,13 +10,16 @@ export interface Volume {
   readonly kind: string;
   readonly usedBytes: number;
   readonly freeBytes: number;
-  /** An estimate only: after the disk balancer has run, the count drifts and can even go negative (Hadoop 3.4.3). */
+  /**
+   * The approximate number of blocks on the volume. After the disk balancer has run, the DataNode's count drifts and
+   * can even go negative (Hadoop 3.4.3).
+   */
   readonly blocks: number;
 }
 
 /** The last plan submitted to a DataNode's disk balancer. */
 export interface DiskPlan {
-  /** Empty if no plan has been submitted. */
+  /** The ID of the disk balancer plan; empty if no plan has been submitted. */
   readonly id: string;
   readonly isRunning: boolean;
   readonly movedBytes: number;
@@ -31,13 +34,13 @@ export interface DataNodeView {
   readonly name: string;
   readonly transfers: number | null;
   /**
-   * Full block reports that NameNodes have accepted since this DataNode started. A NameNode does not use its replicas
-   * until it has received a report.
+   * The number of full block reports that NameNodes have accepted from this DataNode since it started. A NameNode does
+   * not use a DataNode's replicas before its first report.
    */
   readonly blockReports: number;
   readonly failedVolumes: readonly string[];
   readonly volumes: readonly Volume[];
-  /** Null if the disk balancer is disabled. */
+  /** The last plan submitted to the DataNode's disk balancer; null if the disk balancer is disabled. */
   readonly diskPlan: DiskPlan | null;
   /** The NameNodes that this DataNode reports to, such as `n1:8020`. */
   readonly nameNodeAddresses: readonly string[];
@@ -100,7 +103,8 @@ function parseDiskPlan(text: string): DiskPlan | null {
   if (text === "") return null;
   const status = parseJsonObject("the disk balancer's status", text);
   const moves = status.objects("currentState").map((one) => one.object("workItem"));
-  // The DataNode omits counters that are zero.
+  // Sums a counter over all disk balancer moves. A missing counter counts as zero, because the DataNode omits zero
+  // values.
   const sum = (name: string): number => moves.reduce((total, one) => total + one.countOrZero(name), 0);
   return {
     id: status.text("planID"),
@@ -110,7 +114,10 @@ function parseDiskPlan(text: string): DiskPlan | null {
   };
 }
 
-/** Hadoop 2 exposes the DataNode's name only in a JMX bean name, such as `DataNodeActivity-n1-50010`. */
+/**
+ * Returns the DataNode's `host:port` name. On Hadoop 2 it is taken from a JMX bean name such as
+ * `DataNodeActivity-n1-50010`, because no attribute reports it.
+ */
 function readName(info: JsonObject, activity: JsonObject | null): string {
   const [, host, port] = /DataNodeActivity-(.+)-(\d+)$/.exec(activity?.text("name") ?? "") ?? [];
   return `${info.textOrNull("DatanodeHostname") ?? host ?? info.text("DatanodeHostname")}:${info.textOrNull("DataPort") ?? port ?? info.text("DataPort")}`;

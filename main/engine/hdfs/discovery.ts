@@ -55,7 +55,7 @@ interface HdfsLayout {
   readonly ports: typeof hadoop3Ports;
 }
 
-/** Hadoop 3 moved the default ports out of the ephemeral range (HDFS-9427). */
+/** The default ports of the HDFS daemons in Hadoop 3. They differ from those in Hadoop 2 (HDFS-9427). */
 const hadoop3Ports = {
   nameNode: { http: 9870, https: 9871 },
   secondary: { http: 9868, https: 9869 },
@@ -132,7 +132,10 @@ export const hdfsDiscovery: EngineDiscovery = {
   },
 };
 
-/** With federation each nameservice is a cluster of its own, and the DataNodes belong to all of them. */
+/**
+ * Discovers the cluster membership of one HDFS daemon for every configured nameservice. With federation, each
+ * nameservice is treated as a separate cluster, and DataNodes belong to all of them.
+ */
 async function discoverNameservices(
   access: NodeAccess,
   ask: DiscoveryContext,
@@ -155,7 +158,10 @@ async function discoverNameservices(
   );
 }
 
-/** Whether a daemon of this kind on this host serves one particular nameservice of several. */
+/**
+ * Returns true if the daemon belongs to the given nameservice of a federated cluster. A DataNode always does. Any other
+ * daemon does if the nameservice's configuration lists its host.
+ */
 function servesNameservice(
   kind: DaemonKind,
   { nameNodes, journalNodes, secondary }: HdfsLayout,
@@ -322,7 +328,8 @@ function detectDaemonKind(argv: readonly string[]): DaemonKind {
 type ListenSettings = Pick<HdfsMemberConfig["settings"], "host" | "port" | "httpPort" | "name" | "nameNodeId">;
 
 /**
- * By default, DataNodes and JournalNodes listen on all interfaces. A NameNode listens only on its configured address.
+ * Returns the host, ports and name of an HDFS daemon from its Hadoop configuration. By default, DataNodes and
+ * JournalNodes listen on all interfaces. A NameNode listens only on its configured address.
  */
 function readListenSettings(
   kind: DaemonKind,

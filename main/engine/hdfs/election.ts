@@ -24,7 +24,8 @@ export interface ElectionServer {
 }
 
 /**
- * These probes run from the failover controller's own host, so they have the same view of ZooKeeper as the controller.
+ * Creates the probes that read each ZooKeeper server's status and the NameNode election znodes. They run from the
+ * failover controller's host, so they see ZooKeeper as the controller does.
  */
 export function createElectionProbes({ settings }: HdfsMemberConfig): Probes {
   const parent = `${settings.electionPath}/${settings.nameservice}`;

@@ -28,7 +28,8 @@ export function assessHdfsFailureImpact(
   const heirs = snapshot.nameNodes.filter(
     (one) => canTakeOverAutomatically(snapshot, one) && !failedMembers.has(one.member),
   );
-  // The active NameNode is among the failed members only when the loss of its entire host is being assessed.
+  // Checks whether anything would prevent each standby from taking over if the active NameNode's entire host were lost.
+  // That is the case being assessed if `failedMembers` includes the active NameNode.
   const blockers = heirs.map((heir) =>
     failedMembers.has(active.member) ? findTakeoverBlocker(snapshot, heir, active) : null,
   );
@@ -69,7 +70,10 @@ function findTakeoverBlocker(snapshot: HdfsSnapshot, heir: NameNode, active: Nam
   return reliesOnSshFence(heir) ? createMessage("hdfs/gone.no-fencing", facts) : null;
 }
 
-/** A failed DataNode's blocks are re-replicated only if enough DataNodes with enough free space remain. */
+/**
+ * Predicts the effect of losing each running DataNode. Its blocks can be re-replicated only if enough DataNodes with
+ * enough free space remain.
+ */
 function assessDataNodeLoss(
   snapshot: HdfsSnapshot,
   view: NameNodeView,
@@ -84,7 +88,8 @@ function assessDataNodeLoss(
   const stores = new Map(
     listDataNodeStores(snapshot).flatMap((one) => (offline.has(one.member) ? [] : [[one.member, one]])),
   );
-  // DataNodes that fail at the same time offer no free space, and their own blocks need space too.
+  // Returns the space that a DataNode contributes to re-replication: its free bytes, or minus its used bytes if it is
+  // assumed to have failed too.
   const getSpareBytes = (one: ReturnType<typeof listDataNodeStores>[number]): number =>
     failedMembers.has(one.member) ? -one.usedBytes : one.remainingBytes;
   const spareBytes = [...stores.values()].reduce((sum, one) => sum + getSpareBytes(one), 0);
@@ -118,7 +123,10 @@ function assessControllerLoss(
   });
 }
 
-/** The active NameNode shuts down if it loses the JournalNode quorum. */
+/**
+ * Predicts the effect of losing each in-sync JournalNode. The loss is critical if it breaks the quorum, because the
+ * active NameNode then shuts down.
+ */
 function assessJournalNodeLoss(snapshot: HdfsSnapshot, failedMembers: ReadonlySet<string>): readonly FailureImpact[] {
   const journals = listInSyncJournalNodes(snapshot).map(({ member }) => member);
   const needs = getJournalQuorumSize(snapshot);

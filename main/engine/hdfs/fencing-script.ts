@@ -7,7 +7,10 @@ import type { HdfsMemberConfig } from "./settings";
 
 const settingPatterns = ["dfs.ha.fencing.*", "dfs.ha.automatic-failover.enabled*", "dfs.namenode.handler.count"];
 
-/** Prints the sources of authorized keys that sshd is configured with, which may go beyond the account's own files. */
+/**
+ * A script that prints sshd's `AuthorizedKeysFile` settings and whether `AuthorizedKeysCommand` is set. Either can
+ * authorize keys that are not in the account's own files.
+ */
 const keySourcesScript = `for file in /etc/ssh/sshd_config /etc/ssh/sshd_config.d/*.conf; do
  if [ -r "$file" ]; then while read -r word rest || [ "$word" ]; do
   case $word in [Aa]uthorized[Kk]eys[Ff]ile) echo "source $rest" ;; [Aa]uthorized[Kk]eys[Cc]ommand) [ "$rest" = none ] || echo "source command" ;; esac

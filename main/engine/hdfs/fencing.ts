@@ -20,13 +20,13 @@ export interface FencingConfig {
   readonly publicKeys: readonly (string | null)[];
   /** The keys authorized for the HDFS account on this host. `areAll` is true if sshd has no other source of keys. */
   readonly authorized: { readonly keys: readonly string[]; readonly areAll: boolean };
-  /** The number of client RPC handlers, read from the same files; null if the setting is not a number. */
+  /** The value of `dfs.namenode.handler.count` (the NameNode's client RPC threads); null if it is not a number. */
   readonly handlers: number | null;
 }
 
 export const keyFilesSetting = "dfs.ha.fencing.ssh.private-key-files";
 
-/** The files change only when an administrator edits them, so a long interval is enough. */
+/** The fencing configuration is read once a minute, because it changes only when an administrator edits it. */
 const everyMs = 60_000;
 const defaultHandlers = 10;
 
@@ -60,7 +60,8 @@ function parseFencing(
     readSetting("dfs.ha.fencing.methods") !== "" && readSetting("dfs.ha.automatic-failover.enabled") !== "";
   const mayLackKeys = keys.length === 0 && readSetting("dfs.ha.fencing.methods").includes("sshfence");
   const automatic = readSetting("dfs.ha.automatic-failover.enabled");
-  // A setting may be in a file that was not read, or refer to a variable of the daemon's own process.
+  // True if a Hadoop configuration file could not be read. A fencing setting that appears to be missing may then be in
+  // that file.
   const isPartial = lines.includes("core closed") || unread.length > 0;
   if (
     (isPartial && (!isConfigured || mayLackKeys)) ||
@@ -105,7 +106,10 @@ export function findSshFault({ lacksKey }: FencingConfig, other: Reading<Fencing
   return hostKeys.length > 0 && hostKeys.every((kind) => kind === "ed25519") ? "host-key" : null;
 }
 
-/** If `sshfence` is the only method and it fails, the standby never takes over. */
+/**
+ * Returns false if `sshfence` is the only configured fencing method. In that case an SSH failure prevents the standby
+ * NameNode from taking over.
+ */
 export function canFenceWithoutSsh({ methods }: FencingConfig): boolean {
   return methods.length === 0 || !methods.every(isSsh);
 }

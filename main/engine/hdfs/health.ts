@@ -41,10 +41,13 @@ import { isAutoFailoverEnabled } from "./takeover";
 const usedWatchRatio = 0.8;
 const usedDegradedRatio = 0.9;
 const fullDataNodeRatio = 0.95;
-/** Twice the default checkpoint interval of a standby NameNode. */
+/** Warn if the last checkpoint is older than this. It is twice Hadoop's default checkpoint interval. */
 const checkpointWatchMs = 2 * 3_600_000;
 
-/** A JournalNode normally receives writes, and a DataNode registers, within two minutes of starting. */
+/**
+ * Warn if a daemon is still starting after this long. A JournalNode or DataNode normally finishes starting within two
+ * minutes.
+ */
 const startWatchMs = 5 * 60_000;
 
 const inMaintenance = "In Maintenance";
@@ -153,7 +156,8 @@ const rules: readonly HdfsRule[] = [
     "hdfs/SpaceShort",
     "watch",
     ({ capacity: { totalBytes, remainingBytes } }) => {
-      // Uses the remaining space, because non-HDFS files on the same disks also reduce it.
+      // Computes disk usage from the remaining space instead of the space used by HDFS, so that non-HDFS files on the
+      // same disks are counted.
       const ratio = totalBytes === 0 ? 0 : 1 - remainingBytes / totalBytes;
       if (ratio <= usedWatchRatio) return null;
       return {
@@ -202,7 +206,8 @@ const rules: readonly HdfsRule[] = [
     return { of: "liveness", facts: { active, serving: hasSingleNameNode(snapshot) ? "hdfs/only-namenode" : serving } };
   }),
   each("hdfs/FailoverControllerStopped", "degraded", ({ kind, memberState }, snapshot) =>
-    // A failover controller refuses to start if automatic failover is disabled.
+    // A stopped failover controller is not reported if automatic failover is disabled, because it cannot start in that
+    // configuration.
     kind === "zkfc" && memberState.kind === "stopped" && isAutoFailoverEnabled(snapshot) !== false
       ? { of: "liveness" }
       : null,
@@ -228,7 +233,7 @@ const rules: readonly HdfsRule[] = [
     const ageMs = liveness.kind === "value" && liveness.value.kind === "running" ? liveness.value.ageMs : null;
     if (memberState.kind !== "starting" || ageMs === null) return null;
     if (kind === "journalnode" && isJournalUnformatted(daemon)) return null;
-    // A starting NameNode cannot take over until it has loaded its entire fsimage.
+    // A starting NameNode is reported immediately, because it cannot take over until it has loaded its entire fsimage.
     if (kind === "namenode") return { facts: { ageMs }, level: "watch" };
     return ageMs < startWatchMs ? null : { facts: { ageMs } };
   }),
@@ -241,7 +246,8 @@ const rules: readonly HdfsRule[] = [
   createDaemonPartlyReadRule(
     "hdfs",
     ({ nameNodes }) => nameNodes,
-    // Without high availability no verdict depends on the failover settings.
+    // Unreadable fencing or failover readiness data is reported only for an HA NameNode (one that has an ID), because
+    // only HA checks use that data.
     ({ memberConfig, fencing, readiness }) => (memberConfig.settings.nameNodeId === "" ? [] : [fencing, readiness]),
   ),
   ...serviceRules,

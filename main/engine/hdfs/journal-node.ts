@@ -10,19 +10,25 @@ export interface JournalStorageInfo {
   readonly clusterId: string;
   readonly createdAt: number;
   readonly namespaceId: number;
-  /** A negative number that decreases with each new layout. */
+  /** The version of the HDFS storage format. It is negative and decreases with each new format. */
   readonly layoutVersion: number;
 }
 
 /** The status of this cluster's journal on one JournalNode. */
 export interface JournalView {
   readonly clusterId: string;
-  /** Null if the JournalNode hosts several journals, because it does not report which storage info belongs to which. */
+  /**
+   * The journal's cluster ID, namespace ID, creation time and layout version. Null if the JournalNode hosts several
+   * journals, because it does not report which values belong to which.
+   */
   readonly mark: JournalStorageInfo | null;
-  /** Reported since Hadoop 3.3. */
+  /** The JournalNode's Hadoop version; null before Hadoop 3.3. */
   readonly version: string | null;
   readonly transaction: number;
-  /** Transactions written since the JournalNode started. It receives none until the next edit log segment starts. */
+  /**
+   * The number of transactions that the JournalNode has written since it started. It stays zero until the NameNode
+   * starts a new edit log segment.
+   */
   readonly taken: number;
   /** How many transactions this JournalNode was behind at the NameNode's last write to it. */
   readonly lag: number;

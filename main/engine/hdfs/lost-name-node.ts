@@ -7,10 +7,7 @@ import {
   type NameNode,
 } from "./snapshot";
 
-/**
- * A NameNode that neither Evenkeel nor the DataNodes can reach. This proves only that it is not serving them, not that
- * it is down.
- */
+/** A NameNode that neither Evenkeel nor the DataNodes can reach. It may still be running behind a network partition. */
 export interface LostNameNode {
   readonly nameNode: NameNode;
   /** Time since any DataNode last had a response from this NameNode. */
@@ -21,8 +18,8 @@ export interface LostNameNode {
 const lostAfterMs = 2 * heartbeatWarningMs;
 
 /**
- * Returns null if a NameNode is known to be active, a DataNode still reaches the unreachable one, or too few DataNodes
- * confirm the loss.
+ * Finds the NameNode that neither Evenkeel nor the DataNodes can reach. Returns null if any NameNode is known to be
+ * active, or unless a majority of DataNodes confirm the loss of contact.
  */
 export function findLostNameNode(snapshot: HdfsSnapshot): LostNameNode | null {
   const { nameNodes, dataNodes } = snapshot;

@@ -23,7 +23,7 @@ import {
 
 type MetricValue = string | number | boolean;
 
-/** Returns one member per daemon. Each kind of daemon has its own metrics. */
+/** Returns the role and metrics of every HDFS daemon, for display as cluster members. */
 export function listHdfsMembers(snapshot: HdfsSnapshot): readonly EngineMember[] {
   const { daemons, nameNodes } = snapshot;
   const decommissioned = mapDecommissionedRoles(snapshot);
@@ -38,8 +38,8 @@ export function listHdfsMembers(snapshot: HdfsSnapshot): readonly EngineMember[]
 }
 
 /**
- * Only the active NameNode reports that a DataNode is decommissioned. The DataNode itself does not know, and keeps its
- * blocks.
+ * Maps the member name of each decommissioned DataNode to the role "decommissioned". The state comes from the active
+ * NameNode, because a DataNode does not know that it is decommissioned.
  */
 function mapDecommissionedRoles(snapshot: HdfsSnapshot): ReadonlyMap<string | null, ObservedMetric> {
   const answer = findActiveNameNode(snapshot)?.answer;

@@ -25,7 +25,7 @@ export interface NameNodeView extends DaemonLoad {
   readonly uncheckpointedTransactions: number | null;
   /** The last transaction that the NameNode wrote or loaded from the JournalNodes. */
   readonly transaction: number;
-  /** On a standby, the time since it last loaded edits. */
+  /** The time since a standby NameNode last loaded edits from the JournalNodes. */
   readonly sinceFollowedMs: number;
   /**
    * The number of JournalNodes currently receiving this NameNode's writes. A JournalNode that was down rejoins at the
@@ -48,8 +48,8 @@ export interface NameNodeView extends DaemonLoad {
     readonly total: number;
     readonly missing: number;
     /**
-     * Blocks that the NameNode is still waiting for in startup safe mode. It counts no blocks as missing until safe
-     * mode ends.
+     * The number of blocks that DataNodes must still report before the NameNode leaves startup safe mode. Until then
+     * the NameNode counts no blocks as missing.
      */
     readonly unreported: number;
     readonly corrupt: number;
@@ -60,7 +60,10 @@ export interface NameNodeView extends DaemonLoad {
      * exist yet.
      */
     readonly pending: number;
-    /** Blocks and erasure-coded groups that cannot lose another DataNode. Replicas on decommissioning DataNodes do not count. */
+    /**
+     * The number of blocks and erasure-coded groups that would be lost if one more DataNode failed. Replicas on
+     * decommissioning DataNodes are not counted as redundancy.
+     */
     readonly lastReplica: number;
     /**
      * Blocks with enough replicas but in too few racks; null if the NameNode counts them only as under-replicated
@@ -90,14 +93,14 @@ interface RpcPort {
 export interface ListedDataNode {
   /** The host name and port, such as `n1:9866`. */
   readonly name: string;
-  /** The IP address and port. */
+  /** The DataNode's IP address and data transfer port. */
   readonly address: string;
   readonly rack: string;
   readonly isDead: boolean;
   readonly silentMs: number;
   /** The admin state, such as `In Service`, `Decommission In Progress`, `Decommissioned` or `In Maintenance`. */
   readonly state: string;
-  /** Null if the DataNode is dead or its reported values are invalid. */
+  /** The DataNode's total, used and remaining disk space; null if the DataNode is dead or reports invalid values. */
   readonly space: {
     readonly capacityBytes: number;
     readonly usedBytes: number;
@@ -112,8 +115,8 @@ export interface ListedDataNode {
 const responseLabel = "the NameNode's status";
 
 /**
- * The NameNode reports a partitioned JournalNode as in sync until an RPC to it times out, a minute or two later. Its
- * lag reveals the problem immediately.
+ * A JournalNode that lags by this much counts as out of sync. The NameNode's own flag is not enough: after a network
+ * partition it changes only when an RPC times out, a minute or two later.
  */
 const maxJournalLagMs = 10_000;
 
@@ -198,7 +201,7 @@ function listErasurePolicies(groups: JsonObject | null): NameNodeView["erasureCo
   }));
 }
 
-/** The NameNode reports rolling and non-rolling upgrades in different attributes. */
+/** Returns true if a rolling or non-rolling HDFS upgrade has not been finalized. */
 function isUpgradeUnfinalized(info: JsonObject): boolean {
   const isRolling = info.objectOrNull("RollingUpgradeStatus") !== null;
   return isRolling || (info.has("UpgradeFinalized") && !info.flag("UpgradeFinalized"));
@@ -218,8 +221,8 @@ function readRpcPort(bean: JsonObject): RpcPort {
 }
 
 /**
- * The input has one entry per block. In Hadoop 3.4 it includes the file's replication factor:
- * `["blk_1073741832\t1\t/reports/march"]`.
+ * Counts the corrupt blocks of each file in the NameNode's `CorruptFiles` list, which has one entry per block. In
+ * Hadoop 3.4 an entry includes the replication factor: `["blk_1073741832\t1\t/reports/march"]`.
  */
 function parseCorruptFiles(text: string): NameNodeView["corruptFiles"] {
   const counts = new Map<string, number>();

@@ -50,9 +50,9 @@ function findOfflineDataNodes(snapshot: HdfsSnapshot): OfflineDataNodes {
 }
 
 /**
- * Returns true if the NameNode has stopped counting this DataNode's replicas. A DataNode is listed as dead as soon as
- * it times out, but its replicas are removed only at the NameNode's next heartbeat check, up to half the timeout later.
- * Replicas of a DataNode in maintenance are never removed.
+ * Returns true if the NameNode no longer counts this DataNode's replicas. Being listed as dead is not enough: the
+ * NameNode removes the replicas at its next heartbeat check, up to half the DataNode timeout later. It never removes
+ * the replicas of a DataNode in maintenance.
  */
 function areReplicasDiscounted(snapshot: HdfsSnapshot, { isDead, silentMs, state }: ListedDataNode): boolean {
   const [active, view] = [findActiveNameNode(snapshot), getFileSystemView(snapshot)];
@@ -60,7 +60,10 @@ function areReplicasDiscounted(snapshot: HdfsSnapshot, { isDead, silentMs, state
   return view.blocks.lowRedundancy > 0 || silentMs > 2 * active.memberConfig.settings.deadAfterMs;
 }
 
-/** DataNodes that the active NameNode lists as live and whose hosts do not show them to be stopped or hung. */
+/**
+ * Lists the DataNodes that the active NameNode considers live, excluding those whose process is known to be stopped or
+ * hung.
+ */
 export function listServingDataNodes(snapshot: HdfsSnapshot): readonly ListedDataNode[] {
   const isDown = (one: ListedDataNode): boolean =>
     ["stopped", "hung"].includes(
@@ -69,7 +72,10 @@ export function listServingDataNodes(snapshot: HdfsSnapshot): readonly ListedDat
   return (getFileSystemView(snapshot)?.dataNodes ?? []).filter((one) => !one.isDead && !isDown(one));
 }
 
-/** The cluster ID in a stopped DataNode's directories, if none of them belongs to the active NameNode's cluster. */
+/**
+ * Returns the cluster ID stored in a stopped DataNode's data directories if it differs from the active NameNode's.
+ * Returns null if any directory has the matching ID.
+ */
 export function findForeignClusterId(snapshot: HdfsSnapshot, { memberState, storedIds }: DataNode): string | null {
   const clusterId = getFileSystemView(snapshot)?.clusterId;
   if (clusterId === undefined || memberState.kind !== "stopped" || storedIds?.kind !== "value") return null;

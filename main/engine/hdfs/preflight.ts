@@ -3,7 +3,10 @@ import { alterReading, type PreflightSupport } from "../shared/preflight";
 import { findActiveNameNode, isNameNodeAddress, type HdfsSnapshot } from "./snapshot";
 import { isAutoFailoverEnabled } from "./takeover";
 
-/** The simulated outage lasts longer than the time that the failover controllers are allowed for fencing. */
+/**
+ * How long the active NameNode has been unreachable in the simulated outage. It exceeds the time that failover
+ * controllers are allowed for fencing.
+ */
 const silentMs = 600_000;
 
 export const hdfsPreflight: PreflightSupport<HdfsSnapshot> = {
@@ -24,7 +27,7 @@ export const hdfsPreflight: PreflightSupport<HdfsSnapshot> = {
         ),
       })),
     }));
-    // The lost NameNode's ZooKeeper session has expired, which releases the election lock.
+    // Simulates a free election lock, because the failed NameNode's ZooKeeper session would have expired.
     const controllers = lost.controllers.map((controller) => ({
       ...controller,
       servers: controller.servers.map((server) => ({ ...server, lock: alterReading(server.lock, () => "") })),

@@ -51,8 +51,8 @@ function parseReadiness(text: string): FailoverReadiness {
 }
 
 /**
- * Returns the health check error for which a failover controller excludes its NameNode from elections; null if the
- * check passed or gave no result.
+ * Returns the error from a NameNode's failed health check, or null if the check passed or gave no result. A failover
+ * controller keeps a NameNode with such an error out of elections.
  */
 export function getHealthCheckError(health: Reading<true> | null): string | null {
   // Example: `HealthCheckFailedException: The NameNode has no resources available`
@@ -73,7 +73,10 @@ function parseControllerResponse(text: string): true {
   throw new ParseError("the failover controller's response", text);
 }
 
-/** Checks whether a NameNode has an fsimage to start from. This matters when the NameNode is stopped. */
+/**
+ * Creates a probe that checks whether the NameNode's name directories contain an fsimage. A stopped NameNode cannot
+ * start without one.
+ */
 function createImageProbe({ settings }: HdfsMemberConfig): Probe<boolean> {
   const script = `for directory in ${quoteShellArgs(splitCommaList(settings.nameDirectories))}; do
  if [ -e "$directory/current/VERSION" ]; then echo image
@@ -82,7 +85,10 @@ done`;
   return { ask: { kind: "read", script }, parse: parseImagePresence, everyMs: 10_000 };
 }
 
-/** Parses one line per directory: `image`, `empty`, or `closed` if the SSH user cannot access it. */
+/**
+ * Returns whether any NameNode directory contains an fsimage. The input has one line per directory: `image`, `empty`,
+ * or `closed` if the SSH user cannot access it.
+ */
 export function parseImagePresence(text: string): boolean {
   const lines = text.trim().split("\n");
   if (lines.includes("image")) return true;
@@ -119,8 +125,8 @@ export interface HdfsProbes extends Readonly<Record<string, Probe<unknown>>> {
   readonly excluded?: Probe<readonly string[]>;
   readonly controller?: Probe<true>;
   /**
-   * The ZooKeeper addresses that the failover controller's host is connected to. The controller does not expose its
-   * session state.
+   * The ZooKeeper addresses that the failover controller's host is connected to. They are used to infer the ZooKeeper
+   * session state, which the controller does not expose.
    */
   readonly zooKeepers?: Probe<readonly string[]>;
   readonly fencing?: Probe<FencingConfig>;
@@ -136,7 +142,9 @@ export interface HdfsProbes extends Readonly<Record<string, Probe<unknown>>> {
   readonly dataNode?: Probe<DataNodeView>;
 }
 
-/** A NameNode's JMX response grows by about 500 bytes per DataNode. */
+/**
+ * The maximum size of a JMX response. It is large because a NameNode's response grows by about 500 bytes per DataNode.
+ */
 const maxJmxBytes = 16 << 20;
 
 export function createHdfsProbes(memberConfig: HdfsMemberConfig): HdfsProbes {

@@ -21,7 +21,7 @@ type Daemon = AnyHadoopDaemon<HdfsMemberConfig>;
 export interface NameNode extends Daemon {
   readonly kind: "namenode";
   readonly answer: Reading<NameNodeView>;
-  /** Null if the RPC is unavailable, for example because it requires a Kerberos ticket. */
+  /** The NameNode's report of whether it is ready to become active; null with Kerberos or without high availability. */
   readonly readiness: Reading<FailoverReadiness> | null;
   readonly health: Reading<true> | null;
   readonly keeper: Reading<ServiceManagerState>;
@@ -38,7 +38,7 @@ export interface FailoverController extends Daemon {
   readonly kind: "zkfc";
   /** The ZooKeeper servers that the controller's host is connected to. */
   readonly zooKeepers: Reading<readonly string[]> | null;
-  /** The ZooKeeper connections at the previous poll. */
+  /** The ZooKeeper servers that the failover controller's host was connected to at the previous poll. */
   readonly zooKeepersBefore: Reading<readonly string[]> | null;
   readonly servers: readonly ElectionServer[];
 }
@@ -63,9 +63,9 @@ export type HdfsDaemon = NameNode | FailoverController | JournalNode | DataNode 
 export interface HdfsSnapshot {
   /** All daemons, in inventory order. */
   readonly daemons: readonly HdfsDaemon[];
-  /** An index by member name, because a large cluster has thousands of daemons and many rules look them up. */
+  /** The HDFS daemons indexed by member name, for fast lookup in clusters with thousands of daemons. */
   readonly byMember: ReadonlyMap<string, HdfsDaemon>;
-  /** Maps the name under which the NameNodes list a DataNode to its member name. */
+  /** Maps a DataNode's `host:port` name, as listed by the NameNodes, to its member name in Evenkeel. */
   readonly byListedName: ReadonlyMap<string, string>;
   readonly nameNodes: readonly NameNode[];
   readonly controllers: readonly FailoverController[];
@@ -161,7 +161,8 @@ function listAnsweredDataNodes({ memberConfig, previous }: Readings, all: readon
     if (dataNode?.kind !== "value") return [];
     const { takenAt } = dataNode.evidence;
     const wasAnswered = dataNode.value.nameNodes.some(
-      // The DataNode reports whole seconds, so the response may be up to a second older.
+      // Subtracts an extra second, because the DataNode rounds the age of the last heartbeat response down to whole
+      // seconds.
       ({ address, silentMs }) => isNameNodeAddress(memberConfig, address) && takenAt - silentMs - 1_000 > sinceMs,
     );
     return wasAnswered ? [other.member] : [];
@@ -225,10 +226,7 @@ export function isJournalUnformatted({ answer }: JournalNode): boolean {
   return answer.kind === "not-there" && answer.reason.code === "hdfs/journal-empty";
 }
 
-/**
- * Lists the JournalNodes that are confirmed stopped, hung or unformatted. If the rest are not a majority, any NameNode
- * that writes or takes over shuts down.
- */
+/** Lists the JournalNodes that are confirmed stopped, hung or unformatted, and so do not count toward the quorum. */
 export function listFailedJournalNodes({ journalNodes }: HdfsSnapshot): readonly JournalNode[] {
   return journalNodes.filter(
     (one) => one.memberState.kind === "stopped" || one.memberState.kind === "hung" || isJournalUnformatted(one),
@@ -244,7 +242,7 @@ export function countWritableJournals(snapshot: HdfsSnapshot): number | null {
   return written === 0 ? null : written;
 }
 
-/** Returns null if there is no shared journal. */
+/** Returns the number of JournalNodes that form a majority, or null if the cluster has no JournalNodes. */
 export function getJournalQuorumSize(snapshot: HdfsSnapshot): number | null {
   const count = countJournalNodes(snapshot);
   return count === 0 ? null : Math.floor(count / 2) + 1;
@@ -257,9 +255,9 @@ export function getJournalQuorumSize(snapshot: HdfsSnapshot): number | null {
 const maxTransactionSkew = 10_000;
 
 /**
- * Lists the JournalNodes that have the latest transactions: they respond, have promised at least the majority's epoch,
- * and have no lag. Metrics can be ten seconds old, so after a failover some still report the previous epoch. A newer
- * epoch than the majority's therefore counts as in sync.
+ * Lists the JournalNodes that have the latest transactions: they respond, report no lag, and have an epoch at least as
+ * new as the most commonly reported one. A newer epoch is accepted because metrics can be ten seconds old, so just
+ * after a failover most may still show the previous epoch.
  */
 export function listInSyncJournalNodes({ journalNodes }: HdfsSnapshot): readonly JournalNode[] {
   const reports = journalNodes.flatMap(({ answer }) => (answer.kind === "value" ? [answer.value] : []));
@@ -276,7 +274,8 @@ export function listInSyncJournalNodes({ journalNodes }: HdfsSnapshot): readonly
 }
 
 /**
- * A standby triggers a log roll every two minutes and loads the edits within another minute, even on an idle cluster.
+ * A standby NameNode counts as lagging if it has loaded no edits for this long. Normally it loads edits at least every
+ * three minutes, even on an idle cluster.
  */
 const maxStandbyLagMs = 10 * 60_000;
 
@@ -286,11 +285,13 @@ export function findStandbyLag(
   { memberState, answer }: NameNode,
 ): { readonly count: number; readonly ageMs: number } | null {
   const view = getFileSystemView(snapshot);
-  // The edit log is not rolled in safe mode.
+  // No standby lag is reported while the active NameNode is in safe mode, because the edit log is not rolled and the
+  // standby has nothing to load.
   if (view?.safeMode !== "" || !["standby", "observer"].includes(memberState.kind) || answer.kind !== "value")
     return null;
   const [count, ageMs] = [view.transaction - answer.value.transaction, answer.value.sinceFollowedMs];
-  // A lag of one is normal, because starting the open segment is itself a transaction.
+  // Ignores a lag of one transaction, because opening the current edit log segment is a transaction that the standby
+  // cannot read yet.
   return count > 1 && ageMs > maxStandbyLagMs ? { count, ageMs } : null;
 }
 
@@ -321,8 +322,8 @@ export function listReadinessBlockers(snapshot: HdfsSnapshot, nameNode: NameNode
 export const heartbeatWarningMs = 10_000;
 
 /**
- * A DataNode on one NameNode's host (`by`) has had no recent response from another NameNode (`of`), so the two hosts
- * may be partitioned.
+ * Evidence of a network partition between two NameNode hosts: a DataNode on the host of NameNode `by` has had no recent
+ * response from NameNode `of`.
  */
 export interface NameNodeContactLoss {
   readonly by: string;

@@ -19,7 +19,10 @@ export function createFreeSpaceProbe({ settings }: HdfsMemberConfig): Probe<numb
   };
 }
 
-/** Parses `df` output with one line per directory, such as `/dev/sda1 1046528 1046000 528 100% /var/lib/hadoop`. */
+/**
+ * Returns the lowest free space, in bytes, in `df -Pk` output with one line per directory, such as `/dev/sda1 1046528
+ * 1046000 528 100% /var/lib/hadoop`.
+ */
 export function parseFreeSpace(text: string, directoryCount: number): number {
   const freeKb = [...text.matchAll(/ (-?\d+) +\d+% /g)].map(([, free]) => Number(free));
   if (freeKb.length === 0 || freeKb.length !== directoryCount) throw new ParseError("the NameNode's free space", text);
@@ -35,7 +38,7 @@ export function createStoredIdsProbe({ settings }: HdfsMemberConfig): Probe<read
 [ ! -r "$directory/current/VERSION" ] || while read -r line; do case $line in clusterID=*) echo "$line";; esac; done <"$directory/current/VERSION"
 done`;
   return {
-    // By default, other accounts cannot read the data directories.
+    // Runs as the HDFS account, because by default no other account can read the DataNode's data directories.
     ask: { kind: "read", script, runAs: settings.account },
     parse: (text) => {
       const ids = [...text.matchAll(/^clusterID=(.+)$/gm)].map(([, id = ""]) => id.replaceAll("\\", ""));

@@ -5,8 +5,8 @@ import { getHealthCheckError } from "./probes";
 import { findFailoverController, type FailoverController, type HdfsSnapshot, type NameNode } from "./snapshot";
 
 /**
- * A failover controller leaves the election while its NameNode is unhealthy, and rejoins within seconds of its
- * recovery.
+ * The time that a failover controller is given to connect to ZooKeeper after its NameNode starts. It normally joins the
+ * election within seconds of the NameNode becoming healthy.
  */
 const electedAfterMs = 30_000;
 
@@ -16,7 +16,8 @@ const electedAfterMs = 30_000;
 export function lacksZooKeeperSession({ nameNodes }: HdfsSnapshot, controller: FailoverController): boolean {
   const { node, memberState, zooKeepers, zooKeepersBefore, servers } = controller;
   if (memberState.kind !== "running") return false;
-  // A slow link also makes servers appear unreachable, so the host must additionally have no ZooKeeper connection.
+  // An unreachable ZooKeeper server counts as lost only if the host also has no ZooKeeper connection at all, because a
+  // slow network can make a server appear unreachable.
   const hasNone = zooKeepers?.kind === "value" && zooKeepers.value.length === 0;
   const isLost = ({ state }: ElectionServer): boolean => state === "out" || (state === "unreached" && hasNone);
   if ((servers.length > 0 && servers.every(isLost)) || listServersWithoutQuorum([controller]).length > 0) return true;
@@ -32,14 +33,15 @@ export function lacksZooKeeperSession({ nameNodes }: HdfsSnapshot, controller: F
 }
 
 /**
- * Lists the ZooKeeper servers confirmed out of service if quorum is lost (none is serving and the rest are not a
- * majority). Returns an empty list if ZooKeeper may still have quorum.
+ * Lists the ZooKeeper servers that are confirmed out of service, but only if ZooKeeper has lost quorum. Returns an
+ * empty list if it may still have quorum.
  */
 export function listServersWithoutQuorum(controllers: readonly FailoverController[]): readonly ElectionServer[] {
   const allServers = controllers.flatMap(({ servers }) => servers);
   if (allServers.some(({ state }) => state === "serving")) return [];
   const out = new Map(allServers.filter(({ state }) => state === "out").map((one) => [one.name, one]));
-  // A powered-off host cannot be confirmed down, but a surviving server reports that it has no quorum.
+  // True if a running ZooKeeper server reports that it is not serving. This detects lost quorum when the other servers'
+  // hosts are powered off and cannot be confirmed down.
   const isReported = allServers.some(({ state, answer }) => state === "out" && answer.kind === "value");
   if (isReported && allServers.every(({ state }) => state !== "unknown")) return [...out.values()];
   return out.size * 2 >= new Set(allServers.map(({ name }) => name)).size ? [...out.values()] : [];

@@ -34,7 +34,10 @@ function assessNameNodeTolerance(snapshot: HdfsSnapshot): FaultTolerance {
   return counted("hdfs/tolerance.nameNodes", 1, isTakeoverUncertain(snapshot) ? null : has, evidence);
 }
 
-/** Returns true if a reading needed to determine whether a standby can take over is missing. */
+/**
+ * Returns true if Evenkeel cannot determine whether a standby NameNode could take over, because a NameNode or failover
+ * controller was not fully read.
+ */
 export function isTakeoverUncertain({ nameNodes: all, controllers }: HdfsSnapshot): boolean {
   const isPartlyRead = ({ memberState, fencing, readiness }: NameNode): boolean =>
     memberState.kind === "standby" && [fencing, readiness].some((one) => one !== null && one.kind !== "value");
@@ -60,7 +63,8 @@ function assessJournalTolerance(snapshot: HdfsSnapshot): FaultTolerance {
   const written = countWritableJournals(snapshot);
   const has = Math.min(listInSyncJournalNodes(snapshot).length, written ?? Infinity);
   const answering = snapshot.journalNodes.filter(({ answer }) => answer.kind === "value").length;
-  // If a quorum responds and receives writes but their values differ, the JournalNodes were read during a failover.
+  // Assumes that a failover is in progress if enough JournalNodes respond and receive writes for a quorum. Their
+  // metrics can then disagree briefly, so the fault tolerance is reported as unknown instead of lost.
   const isFailingOver = answering >= needs && written !== null && written >= needs;
   const isUncertain = has < needs && (isFailingOver || listUnknownMembers(snapshot.journalNodes).length > 0);
   const evidence = snapshot.journalNodes.map(({ answer }) => answer.evidence.id);
@@ -87,10 +91,12 @@ function assessDataNodeTolerance(snapshot: HdfsSnapshot): FaultTolerance {
 export function estimateMinReplicas(snapshot: HdfsSnapshot, view: NameNodeView): number {
   const { lastReplica, lowRedundancy, unreported, pending } = view.blocks;
   const replication = getDefaultReplication(snapshot);
-  // An under-replicated block has at least two replicas, or it would be counted in `lastReplica`.
+  // Assumes two replicas for an under-replicated block, because a block with only one would be counted in
+  // `lastReplica`.
   const fewest = lowRedundancy > 0 ? Math.min(2, replication) : replication;
   const coded = view.erasureCoding.map(({ parity }) => parity + 1);
-  // The NameNode does not report how many replicas a pending block has.
+  // Assumes a single replica if any block is on its last replica, unreported or awaiting replication. The NameNode does
+  // not report replica counts for the last two.
   const counted = lastReplica + unreported + pending > 0 ? 1 : Math.min(fewest, ...coded);
   return Math.max(
     0,

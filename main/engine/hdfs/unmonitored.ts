@@ -13,12 +13,14 @@ export function listUnmonitoredNameNodes({ nameNodes, dataNodes }: HdfsSnapshot,
   const others = new Set(
     dataNodes.flatMap(({ answer }) => (answer.kind === "value" ? answer.value.nameNodeAddresses : [])),
   );
-  // If the inventory has at least as many NameNodes, assume that they are the same ones under different names.
+  // Reports no unmonitored NameNodes if Evenkeel monitors at least as many as the DataNodes know of. Addresses that
+  // differ are assumed to be aliases.
   if (others.size <= nameNodes.length) return [];
   return [...others].filter(
     (address) =>
       !nameNodes.some(({ memberConfig }) => isNameNodeAddress(memberConfig, address)) &&
-      // Before Hadoop 3.3.5, DataNodes do not report which NameNode is active, so any of them may be.
+      // A NameNode with no reported state is treated as possibly active. Before Hadoop 3.3.5, DataNodes do not report
+      // NameNode states.
       (!isActive ||
         !heartbeats.some((one) => one.address === address) ||
         heartbeats.some(

@@ -46,8 +46,8 @@ export function computeMaxDeviation(stores: readonly StorageUnit[]): number {
 }
 
 /**
- * Estimates the minimum moves that bring every store within `points` percentage points of the mean. Hadoop's balancer
- * has no dry run and chooses its own source and target pairs.
+ * Estimates the smallest set of data moves that brings every DataNode or volume within `points` percentage points of
+ * the mean utilization. Hadoop's balancer has no dry run and may choose different moves.
  */
 export function planBlockMoves(stores: readonly StorageUnit[], points: number): readonly BlockMove[] {
   const [above, below] = [listDeviations(stores, points, 1), listDeviations(stores, points, -1)];
@@ -71,12 +71,18 @@ export function planBlockMoves(stores: readonly StorageUnit[], points: number): 
 
 interface StoreDeviation {
   readonly store: StorageUnit;
-  /** `mustBytes` brings the store within the threshold; `mayBytes` brings it to the mean. */
+  /**
+   * The bytes that must move to bring this DataNode or volume within the balancer threshold. `mayBytes` is the amount
+   * that would bring it to the mean.
+   */
   readonly mustBytes: number;
   readonly mayBytes: number;
 }
 
-/** Lists the stores above the mean (sign 1) or below it (sign -1), largest deviation first. */
+/**
+ * Lists the DataNodes or volumes whose utilization is above the mean (`sign` 1) or below it (`sign` -1), largest
+ * deviation first.
+ */
 function listDeviations(stores: readonly StorageUnit[], points: number, sign: 1 | -1): readonly StoreDeviation[] {
   const mean = getUtilization(combineStores("", stores));
   return stores
@@ -89,7 +95,8 @@ function listDeviations(stores: readonly StorageUnit[], points: number, sign: 1 
 }
 
 /**
- * Assigns each store its required bytes, then assigns the rest of `totalBytes` to the stores farthest from the mean.
+ * Divides `totalBytes` of data moves among DataNodes or volumes. Each first gets the amount that brings it within the
+ * balancer threshold. The rest goes to those farthest from the mean.
  */
 function allocateBytes(
   side: readonly StoreDeviation[],
@@ -118,14 +125,20 @@ export function listDataNodeStores(
   });
 }
 
-/** Returns null if there is no report from an active NameNode. */
+/**
+ * Estimates how many bytes the HDFS balancer must move to bring every DataNode within `points` percentage points of the
+ * mean. Returns null if no active NameNode was read.
+ */
 export function estimateBytesToMove(snapshot: HdfsSnapshot, points = balanceThresholdPercent): number | null {
   return getFileSystemView(snapshot) === null
     ? null
     : sumMovedBytes(planBlockMoves(listDataNodeStores(snapshot), points));
 }
 
-/** Lists a DataNode's volumes of its most unbalanced storage type; empty if the DataNode could not be read. */
+/**
+ * Returns the space usage of a DataNode's volumes, for the storage type (such as DISK or SSD) that is most unbalanced.
+ * Returns an empty list if the DataNode could not be read.
+ */
 export function listVolumeStores({ member, answer }: DataNode): readonly StorageUnit[] {
   const volumes = (answer.kind === "value" ? answer.value.volumes : [])
     .map(({ directory, kind, usedBytes, freeBytes, blocks }) => ({

@@ -55,7 +55,8 @@ export function listKafkaMoves(snapshot: KafkaSnapshot): readonly DataMove[] {
   const moving = snapshot.layout?.from.moving;
   if (moving?.kind !== "value" || moving.value.size === 0) return [];
   const { copiedBytes, bytes } = computeCopyProgress(snapshot, [...moving.value.keys()]);
-  // A leader whose sizes were not read would count as empty, and the copy as finished.
+  // Report the remaining bytes only if the partition sizes were read from every leader involved. Otherwise the
+  // reassignment would wrongly appear finished.
   const isMeasured = snapshot.partitions.every(
     (one) =>
       !moving.value.has(formatPartitionName(one)) ||
@@ -67,7 +68,7 @@ export function listKafkaMoves(snapshot: KafkaSnapshot): readonly DataMove[] {
 
 type Shares = Balance["shares"];
 
-/** Imbalance is not reported if no broker reaches this load. */
+/** Imbalance in data size or message rate is reported only if at least one broker reaches these values. */
 const minLoadForImbalance = { bytes: 2 ** 30, "per-second": 1_000 } satisfies Partial<Record<MetricUnit, number>>;
 
 function assessLoadBalance(measure: string, unit: keyof typeof minLoadForImbalance, shares: Shares): Balance {
@@ -76,8 +77,8 @@ function assessLoadBalance(measure: string, unit: keyof typeof minLoadForImbalan
 }
 
 /**
- * Compares counts without a tolerance, because racks have different numbers of brokers and brokers have different
- * numbers of disks.
+ * Shows how replica or leader counts are spread over racks or disks, without ever reporting an imbalance. Uneven counts
+ * are normal there, because racks and brokers differ in size.
  */
 const assessCountBalance = (measure: string, shares: Shares): Balance =>
   computeBalance(measure, "count", shares, ({ amount }) => amount);
@@ -141,8 +142,8 @@ interface PlannedMoves {
 }
 
 /**
- * Summarizes the planned moves for one measure. `countedOf` selects the replicas of a partition that the measure
- * counts.
+ * Summarizes how the planned partition moves change the leader or replica count of each broker. `selectReplicas` picks
+ * the replicas to count: all of them, or only the preferred leader.
  */
 function buildBalancePlan(
   { snapshot, ids, moves }: PlannedMoves,

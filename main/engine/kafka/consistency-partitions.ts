@@ -7,8 +7,8 @@ import { getServerName, type KafkaSnapshot } from "./snapshot";
 type PartitionHealthState = (typeof partitionStates)[number];
 
 /**
- * Limits the partition details, because the map is sent and may be stored on every poll. Above this size, only
- * unhealthy partitions are detailed.
+ * The maximum number of partitions whose details go into the partition map, which is sent on every poll. A larger
+ * cluster gets details only for unhealthy partitions.
  */
 const maxDetails = 1_000;
 
@@ -73,7 +73,7 @@ export function describePartitions(snapshot: KafkaSnapshot): {
         index,
         leader: leader < 0 || gone.has(leader) ? null : name(leader),
         replicas: replicas.map(name),
-        // Kafka keeps the last leader of an offline partition in its ISR.
+        // Show an empty ISR for an offline partition, although Kafka keeps its last leader in the ISR.
         inSync: leader < 0 ? [] : inSync.filter((id) => !gone.has(id)).map(name),
         minInSync: least,
       })),

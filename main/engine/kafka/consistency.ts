@@ -26,7 +26,8 @@ export function assessKafkaConsistency(snapshot: KafkaSnapshot): Consistency {
   return {
     witnesses: [
       ...compareLeaderViews(snapshot),
-      // Compare the brokers' views, because a broker that is cut off from the controllers keeps serving stale metadata.
+      // Compare the broker list that each broker reports, because a broker that is cut off from the controllers keeps
+      // serving stale metadata.
       compareMemberValues("kafka/claim.brokers", brokers, ({ layout }) =>
         extractMetric(layout, "text", (reportedLayout) =>
           reportedLayout.brokers.map(({ id }) => getServerName(snapshot, id)).join(", "),
@@ -94,7 +95,9 @@ function buildPartitionTable(snapshot: KafkaSnapshot): DetailTableData {
   });
 }
 
-/** Returns true if every broker has returned all the given readings. Readings from a fenced broker do not count. */
+/**
+ * Returns true if all brokers are monitored, none is fenced, and each has returned the data that `getReadings` selects.
+ */
 function isReportedByAllBrokers(
   snapshot: KafkaSnapshot,
   getReadings: (server: KafkaServer) => readonly Reading<unknown>[],
@@ -137,8 +140,8 @@ const explainMissingLag = ({ committed }: ConsumerGroup): Message =>
   createMessage(committed?.size === 0 ? "kafka/nothing-committed" : "kafka/offsets-untold");
 
 /**
- * Creates a getter for a value computed from two readings. The value is withheld if some partitions' offsets are
- * unknown, because a partial value would look too good.
+ * Creates a table cell getter for a consumer group metric, such as its read rate. The getter returns an explanation
+ * instead of a number if any offset is unknown or only one poll has completed.
  */
 function createProgressGetter(
   pick: (group: ConsumerGroup, progress: GroupProgress) => number | Message,

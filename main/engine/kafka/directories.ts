@@ -6,8 +6,8 @@ export function listFailedDirectories({ directories }: KafkaServer): readonly Lo
 }
 
 /**
- * Lists the replicas that were in a broker's failed directories. Kafka no longer reports them, so they are inferred:
- * assigned to the broker but in none of its working directories. Returns null if the partitions are unknown.
+ * Lists the replicas lost in a broker's failed log directories: those assigned to the broker but absent from its
+ * working directories. Returns null if the partition metadata or directories could not be read.
  */
 export function listLostReplicas({ layout, partitions }: KafkaSnapshot, server: KafkaServer): readonly string[] | null {
   if (layout === null || server.directories.kind !== "value") return null;

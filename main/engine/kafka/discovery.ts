@@ -13,7 +13,10 @@ import { getInitialTlsSettings } from "../shared/tls";
 import { findKafkaControl, findStartScript, kafkaMainClass } from "./launch";
 import { buildKafkaCall, type KafkaMemberConfig } from "./settings";
 
-/** Only these settings leave the host, because the file also contains keystore and login passwords. */
+/**
+ * The broker settings that discovery reads from server.properties. The rest of the file stays on the host, because it
+ * contains passwords.
+ */
 const requiredSettings = [
   "process.roles",
   "node.id",
@@ -57,6 +60,7 @@ export interface DiscoveredConfig {
 }
 
 /**
+ * Parses the broker settings (`line`) and the IDs from meta.properties (`meta`) that the discovery scripts print:
  * ```
  * line process.roles=broker
  * line node.id=1
@@ -169,12 +173,12 @@ async function discoverProcess(
         .objects("brokers")
         .map((broker) => broker.text("host"));
     } catch (error) {
-      // The broker is still a cluster member although it is not responding. The error is shown next to it.
+      // Record the error and continue, so that an unresponsive broker is still discovered as a cluster member.
       problems.push(ask.describeReason(error));
       return [];
     }
   };
-  // A controller does not report the brokers' addresses.
+  // Tell the user to start discovery at a broker, because a controller does not report the brokers' addresses.
   if (!settings.isBroker) problems.push(createMessage("kafka/begin-at-a-broker", { node }));
   const brokers = settings.isBroker ? await fetchBrokerHosts() : [];
   return {
@@ -211,8 +215,8 @@ function buildSettings(
     ...mapAddress(process, listener.host, listener.port),
   }));
   const controllerListener = all.find(({ name }) => controllerNames.includes(name));
-  // Prefer a listener that needs no login, then the inter-broker listener, because metadata omits brokers that lack the
-  // caller's listener.
+  // Choose the listener to connect to: preferably one without SASL, then the inter-broker listener. Every broker has
+  // the latter, and Kafka's metadata omits brokers that lack the listener in use.
   const interBroker = setting("inter.broker.listener.name") ?? setting("security.inter.broker.protocol") ?? "PLAINTEXT";
   const rank = ({ name, protocol }: Listener): number =>
     2 * Number(protocol.startsWith("SASL")) + Number(name !== interBroker.toUpperCase());

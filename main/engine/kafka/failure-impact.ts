@@ -9,8 +9,8 @@ import { findServer, listUnmonitoredBrokers, type KafkaSnapshot, type KafkaServe
 import { formatShortList } from "./name-lists";
 
 /**
- * Assesses the impact of losing each server. A combined broker and controller gets the worse of its two results, and no
- * result if only one role is known to be safe to lose.
+ * Assesses what would happen if each server failed. A server that is both broker and controller gets the worse of the
+ * two outcomes. It gets no result if one role is safe to lose and the impact of the other is unknown.
  */
 export function assessKafkaFailureImpact(
   snapshot: KafkaSnapshot,

@@ -8,14 +8,17 @@ export interface ListedGroup {
   readonly state: string;
 }
 
-/** `ListGroups`: `{"errorCode":0,"groups":[{"groupId":"billing","protocolType":"consumer","groupState":"Stable","groupType":"Classic"}]}` */
+/**
+ * Parses the consumer group names and states from a `ListGroups` response:
+ * `{"errorCode":0,"groups":[{"groupId":"billing","protocolType":"consumer","groupState":"Stable","groupType":"Classic"}]}`
+ */
 export function parseGroups(text: string): readonly ListedGroup[] {
   return parseKafkaResponse("the consumer groups", text)
     .objects("groups")
     .map((group) => ({ name: group.text("groupId"), state: group.textOrNull("groupState") ?? "Unknown" }));
 }
 
-/** Offsets keyed by `topic-index`. */
+/** One offset per partition, keyed by partition name such as `orders-0`. */
 export type PartitionOffsets = ReadonlyMap<string, number>;
 
 function parseOffsets(topics: readonly JsonObject[], offsetName: string): PartitionOffsets {
@@ -23,8 +26,8 @@ function parseOffsets(topics: readonly JsonObject[], offsetName: string): Partit
     topics.flatMap((topic) =>
       topic
         .objects("partitions")
-        // Skip partitions with an error, which affects only that partition, and those with offset -1, which means that
-        // nothing was committed.
+        // Skip partitions that returned an error or have no offset (-1). The other partitions in the response are still
+        // valid.
         .filter((partition) => partition.number("errorCode") === 0 && partition.number(offsetName) >= 0)
         .map((partition) => {
           const name = formatPartitionName({ topic: topic.text("name"), index: partition.count("partitionIndex") });
@@ -36,7 +39,7 @@ function parseOffsets(topics: readonly JsonObject[], offsetName: string): Partit
 
 /** The committed offsets of each group, or null for a group that this broker cannot currently report. */
 export interface CommittedOffsets extends ReadonlyMap<string, PartitionOffsets | null> {
-  /** Groups that the login may list but not describe. */
+  /** The consumer groups whose offsets the Kafka user is not authorized to read. */
   readonly denied: readonly string[];
 }
 
@@ -72,7 +75,10 @@ export function parseEndOffsets(text: string): PartitionOffsets {
  */
 export type GroupAssignments = ReadonlyMap<string, readonly string[] | null>;
 
-/** `DescribeGroups`: `{"groups":[{"groupId":"billing","protocolType":"consumer","members":[{"memberAssignment":"AAAAAAABAAZvcmRlcnM…"}]}]}` */
+/**
+ * Parses the partitions assigned to each consumer group from a `DescribeGroups` response:
+ * `{"groups":[{"groupId":"billing","protocolType":"consumer","members":[{"memberAssignment":"AAAAAAABAAZvcmRlcnM…"}]}]}`
+ */
 export function parseAssignments(text: string): GroupAssignments {
   return new Map(
     parseKafkaResponse("the consumer groups' assignments", text)
@@ -138,8 +144,8 @@ export function parseServerSideAssignments(text: string): GroupAssignments {
 }
 
 /**
- * Counts the messages written between two readings of a broker's end offsets, over the partitions that it led in both.
- * Returns null if it now leads only other partitions.
+ * Counts the messages written to a broker between two polls, by comparing the end offsets of the partitions that it led
+ * in both. Returns null if it leads partitions but led none of them in the previous poll.
  */
 export function countWrittenMessages(before: PartitionOffsets, now: PartitionOffsets): number | null {
   let count = now.size === 0 ? 0 : null;

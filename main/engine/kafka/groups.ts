@@ -18,12 +18,13 @@ export interface ConsumerGroup {
    */
   readonly waiting: number | null;
   /**
-   * The progress on the assigned partitions since the previous reading. Null until there are two readings, or if the
+   * The group's progress on its assigned partitions since the previous poll. Null after the first poll, or if the
    * assignment is unknown.
    */
   readonly since: ProgressInterval | null;
   /**
-   * True if the group has no members. In that case `since` covers every partition that the group has ever committed to.
+   * True if the consumer group has no members. Its progress is then measured on every partition that it has ever
+   * committed to.
    */
   readonly isEmpty: boolean;
   readonly evidence: EvidenceId;
@@ -79,14 +80,18 @@ export function listConsumerGroups(members: readonly Member[]): readonly Consume
     .sort((one, other) => getSortWeight(other) - getSortWeight(one) || one.name.localeCompare(other.name));
 }
 
-/** An unknown lag sorts first, because it may be the largest. */
+/**
+ * Returns the lag by which consumer groups are sorted. An unknown lag counts as infinite, because it may be the
+ * largest.
+ */
 const getSortWeight = ({ waiting, committed }: ConsumerGroup): number =>
   waiting ?? (committed?.size === 0 ? 0 : Infinity);
 
 /** Merges the end offsets that each partition's leader reports. */
 function mergeEndOffsets(all: readonly ServerReadings[]): PartitionOffsets {
   const ends = new Map<string, number>();
-  // Avoid an intermediate array, because there can be tens of thousands of partitions.
+  // Copy the offsets directly into the map, without building an array, because there can be tens of thousands of
+  // partitions.
   for (const serverReadings of all)
     getValue(serverReadings.ends)?.forEach((end, partition) => ends.set(partition, end));
   return ends;
@@ -113,8 +118,8 @@ function computeProgressInterval(
 ): ProgressInterval | null {
   const offsets = getValue(now.committed)?.get(name);
   const offsetsBefore = getValue(before.committed)?.get(name);
-  // No partitions are assigned during a rebalance. If that lasts for two readings, treat all previously committed
-  // partitions as not being consumed.
+  // If the group is empty or had no assigned partitions in two consecutive polls, measure its progress on all
+  // partitions that it ever committed to. A single poll without assignments is normal during a rebalance.
   const isUnread =
     state === emptyGroupState ||
     [now, before].every((serverReadings) => getAssignedPartitions(name, serverReadings)?.length === 0);
@@ -181,8 +186,8 @@ export function listStalledPartitions({ since, isEmpty }: ConsumerGroup): readon
 const consoleConsumerPattern = /^console-consumer-\d+$/;
 
 /**
- * Returns true if the group has no members, committed nothing, and its lag grew. Commits are checked because consumers
- * with manually assigned partitions commit without being members.
+ * Returns true if a consumer group has no members, has committed nothing since the last poll, and its lag is growing.
+ * An empty group that still commits is in use by consumers with manually assigned partitions.
  */
 export function isGroupAbandoned(group: ConsumerGroup): boolean {
   const progress = computeGroupProgress(group);

@@ -25,7 +25,10 @@ import { formatShortList, summarizePartitions } from "./name-lists";
 type Rule = HealthRule<KafkaSnapshot>;
 
 const cluster: FindingSubject = { kind: "cluster" };
-/** The default of Kafka's `leader.imbalance.per.broker.percentage`. */
+/**
+ * A finding is reported if more than this fraction of partitions is not led by the preferred leader. It matches the
+ * default of `leader.imbalance.per.broker.percentage`.
+ */
 const maxNonPreferredShare = 0.1;
 const diskDegradedShare = 0.95;
 const openFilesWatchShare = 0.8;
@@ -69,8 +72,8 @@ export const kafkaHealthRules: readonly Rule[] = [
     explains: serverFindingCodes,
     find: (snapshot) => {
       const controllers = listControllers(snapshot);
-      // Count the live voters, because a leader keeps its role for several seconds after losing its majority, and
-      // indefinitely before 3.7.
+      // Check that a majority of controllers is alive instead of trusting the reported leader. A leader keeps its role
+      // for several seconds after losing its majority, and indefinitely before Kafka 3.7.
       const voters = snapshot.quorum?.voters ?? [];
       const hasMajority =
         snapshot.quorum !== null &&
@@ -132,13 +135,14 @@ export const kafkaHealthRules: readonly Rule[] = [
     ({ partitions }) => partitions.filter(({ lacking }) => lacking.length > 0),
     ["kafka/PartitionsAtMinimum"],
   ),
-  // Skip partitions that are at the minimum with all replicas in sync. They are configured that way, and the fault
-  // tolerance view shows it.
+  // Reports partitions that have fallen to exactly `min.insync.replicas` in-sync replicas. Partitions with all replicas
+  // in sync are skipped, because they are configured that way.
   definePartitionRule("kafka/PartitionsAtMinimum", "degraded", ({ partitions }) =>
     partitions.filter((one) => one.lacking.length > 0 && !isOffline(one) && one.inSync.length === one.least),
   ),
   defineServerRule("kafka/HasLastCopies", "degraded", ({ nodeId, memberState }, { offline }) => {
-    // If the broker is serving, the replicas were in a failed log directory, which is reported as a separate finding.
+    // Skip a serving broker. Its replicas can be offline only because a log directory failed, and LogDirectoryFailed
+    // reports that.
     if (memberState.kind === "broker" || memberState.kind === "combined") return null;
     const own = offline.filter(({ eligible }) => eligible.includes(nodeId));
     return own.length === 0 ? null : { facts: summarizePartitions(own) };
@@ -181,10 +185,11 @@ export const kafkaHealthRules: readonly Rule[] = [
           layout,
           directories,
           configs,
-          // In ZooKeeper mode only the controller reports reassignments.
+          // Do not report missing reassignment data in ZooKeeper mode, where only the controller provides it.
           ...(memberConfig.settings.usesZooKeeper ? [] : [moving]),
           ...groupReadings,
-          // If this request got no response, the end offsets request got none either, and that is already reported.
+          // Report the open transactions query only if the broker rejected it. If it got no response, neither did the
+          // end offsets query, which is already reported.
           ...(openWrites.kind === "not-there" ? [openWrites] : []),
         ],
       })),
@@ -195,7 +200,7 @@ export const kafkaHealthRules: readonly Rule[] = [
     find: (snapshot) => {
       const voters = snapshot.quorum?.voters ?? [];
       const close = new Set(kafkaVoting.inSync(snapshot).map(({ member }) => member));
-      // Before 3.3 the lag of a voter is not reported.
+      // Ignore running controllers whose lag is unknown, because Kafka before 3.3 does not report it.
       const behind = voters
         .filter(({ id, behindMs }) => behindMs !== null || snapshot.gone.has(id))
         .map(({ id }) => getServerName(snapshot, id))

@@ -43,8 +43,8 @@ export function findKafkaControl(process: HostProcess, script: string | null): S
 }
 
 /**
- * Removes the values that Kafka's scripts added to the environment. They would otherwise grow with each start and refer
- * to the JARs of an earlier release.
+ * Removes the CLASSPATH entries and logging option that Kafka's start scripts added to the environment. Otherwise they
+ * would accumulate with each restart and point to the JARs of an earlier release.
  */
 function restoreEnvironment(found: Readonly<Record<string, string>>): Readonly<Record<string, string>> {
   const { CLASSPATH: classPath, KAFKA_LOG4J_OPTS: logging } = found;

@@ -7,7 +7,10 @@ import type { PartitionOffsets } from "./group-parsers";
 /** For each leaderless partition, the brokers that Kafka would elect as leader if they came back. */
 export type EligibleLeaders = ReadonlyMap<string, readonly number[]>;
 
-/** `DescribeTopicPartitions`: `{"topics":[{"name":"drafts","partitions":[{"isrNodes":[],"eligibleLeaderReplicas":[1],"lastKnownElr":[1]}]}]}` */
+/**
+ * Parses the brokers eligible to lead each partition from a `DescribeTopicPartitions` response:
+ * `{"topics":[{"name":"drafts","partitions":[{"isrNodes":[],"eligibleLeaderReplicas":[1],"lastKnownElr":[1]}]}]}`
+ */
 export function parseEligibleLeaders(text: string): EligibleLeaders {
   return new Map(
     parseKafkaResponse("the leader candidates of offline partitions", text)

@@ -9,8 +9,8 @@ import { getLogDirectoryPaths, type KafkaMemberConfig } from "./settings";
 export interface DirectoryOnDisk {
   readonly path: string;
   /**
-   * The directory's contents. `closed`: Kafka's account cannot read or write it. `formatted`: `meta.properties` names
-   * its cluster and node.
+   * What the log directory contains. `closed` means that Kafka's account cannot read or write it. `formatted` means
+   * that it has a `meta.properties` file with a cluster ID and node ID.
    */
   readonly holds: "closed" | "nothing" | "lost+found" | "files" | "formatted";
   /** The cluster ID, or an empty string if the directory is not formatted. */
@@ -24,7 +24,8 @@ export interface DirectoryOnDisk {
 }
 
 /**
- * Inspects the log directories as Kafka's account. The script starts several processes, so it runs only for recoveries.
+ * Shell script that reports each log directory's contents, cluster ID, node ID and missing mount. It starts several
+ * processes, so it runs only for recoveries.
  */
 const inspectDirectoriesScript = `
 for d do
@@ -56,9 +57,12 @@ export function createDiskInspectionProbe(memberConfig: KafkaMemberConfig): Prob
   };
 }
 
-/** `directory formatted cluster=ZXZlbmtlZWwta2Fma2EtMQ node=3 mount= /var/lib/kafka/a` */
+/**
+ * Parses the state of each log directory from the output of `inspectDirectoriesScript`:
+ * `directory formatted cluster=ZXZlbmtlZWwta2Fma2EtMQ node=3 mount= /var/lib/kafka/a`
+ */
 export function parseDirectoriesOnDisk(text: string): readonly DirectoryOnDisk[] {
-  // Empty output means that the login is not allowed to run the script as Kafka's account.
+  // Empty output means that the SSH user may not run commands as Kafka's service account.
   if (text.trim() === "") throw new ValueUnavailableError(createMessage("kafka/disk-unread"));
   return text
     .trim()

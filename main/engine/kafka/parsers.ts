@@ -10,9 +10,7 @@ export function parseKafkaResponse(what: string, text: string): JsonObject {
   return response;
 }
 
-/**
- * `NOT_LEADER_OR_FOLLOWER`. Controllers return this error because only the active controller can describe the quorum.
- */
+/** Kafka's `NOT_LEADER_OR_FOLLOWER` error code. A standby controller returns it when asked to describe the quorum. */
 export const notLeaderErrorCode = 6;
 /** `UNKNOWN_TOPIC_OR_PARTITION`: the topic was deleted after it was listed. */
 export const unknownTopicErrorCode = 3;
@@ -47,8 +45,8 @@ export const layoutFields = {
 };
 
 /**
- * Recently parsed layouts, newest first. Several are cached because brokers report different layouts while partitions
- * change.
+ * Caches recently parsed `Metadata` responses, newest first. It holds several, because brokers return different
+ * responses while partitions are changing.
  */
 let layoutCache: readonly { readonly text: string; readonly layout: ClusterLayout }[] = [];
 const maxCachedLayouts = 4;
@@ -83,8 +81,8 @@ function parseUncachedLayout(text: string): ClusterLayout {
       response
         .objects("topics")
         .map((found) => [found.text("name"), found] as const)
-        // Sort the topics, because each broker returns its own order, and both the responses and regenerated plans are
-        // compared.
+        // Sort the topics by name. Each broker returns them in a different order, which would make identical metadata
+        // and plans compare as different.
         .sort(([one], [other]) => (one < other ? -1 : 1))
         .flatMap(([topic, found]) =>
           requireField("a topic", found, "partitions")
@@ -106,8 +104,8 @@ function parseUncachedLayout(text: string): ClusterLayout {
 const listenerNotFoundErrorCode = 72;
 
 /**
- * Reads a partition's leader. Throws if a broker lacks the caller's listener, because that broker is omitted from the
- * response and its partitions wrongly appear leaderless.
+ * Returns the broker ID of a partition's leader. Throws on LISTENER_NOT_FOUND, which means that the leader lacks the
+ * listener that Evenkeel uses and the partition would wrongly appear leaderless.
  */
 function readLeader(partition: JsonObject): number {
   if (partition.has("errorCode") && partition.number("errorCode") === listenerNotFoundErrorCode)
@@ -157,7 +155,10 @@ export interface Quorum {
   readonly read: ReadonlyMap<number, number | null>;
 }
 
-/** `DescribeQuorum`: `{"topics":[{"partitions":[{"errorCode":0,"leaderId":101,"leaderEpoch":6,"currentVoters":[…],"observers":[…]}]}]}` */
+/**
+ * Parses the controller quorum's leader, epoch and lags from a `DescribeQuorum` response:
+ * `{"topics":[{"partitions":[{"errorCode":0,"leaderId":101,"leaderEpoch":6,"currentVoters":[…],"observers":[…]}]}]}`
+ */
 export function parseQuorum(text: string): Quorum {
   const what = "the controllers' quorum";
   const response = parseKafkaResponse(what, text);
@@ -178,7 +179,7 @@ export function parseQuorum(text: string): Quorum {
     leader,
     epoch: partition.count("leaderEpoch"),
     voters: voters.map(parseVoter),
-    // Kafka 3.9 added the `nodes` field with the controllers' endpoints.
+    // A response without the `nodes` field comes from a Kafka version before 3.9.
     isBefore39: !response.has("nodes"),
     read: new Map(
       [...voters, ...partition.objects("observers")].map(parseVoter).map(({ id, behindMs }) => [id, behindMs]),
@@ -300,11 +301,14 @@ export interface LogDirectory {
 /** Kafka's `KAFKA_STORAGE_ERROR` error code. */
 const storageErrorCode = 56;
 
-/** `DescribeLogDirs`: `{"results":[{"errorCode":0,"logDir":"/var/lib/kafka/a","topics":[…],"totalBytes":…,"usableBytes":…}]}` */
+/**
+ * Parses each log directory's status and sizes from a `DescribeLogDirs` response:
+ * `{"results":[{"errorCode":0,"logDir":"/var/lib/kafka/a","topics":[…],"totalBytes":…,"usableBytes":…}]}`
+ */
 export function parseLogDirectories(text: string): readonly LogDirectory[] {
   const results = parseKafkaResponse("the log directories", text).objects("results");
-  // Every broker has at least one directory. Before 3.2, a login without permission to describe them gets an empty list
-  // instead of an error.
+  // An empty list means that permission was denied, because every broker has a log directory. Kafka before 3.2 returns
+  // no error in that case.
   if (results.length === 0) throw new ValueUnavailableError(createMessage("kafka/directories-denied"));
   return results.map((directory) => {
     const hasFailed = directory.number("errorCode") === storageErrorCode;
@@ -341,7 +345,10 @@ export interface ClusterDescription {
   readonly clusterId: string;
 }
 
-/** `DescribeCluster`: `{"errorCode":0,"endpointType":2,"clusterId":"ZXZlbmtlZWwta2Fma2EtMQ","controllerId":102,"brokers":[…]}` */
+/**
+ * Parses the cluster ID and active controller from a `DescribeCluster` response:
+ * `{"errorCode":0,"endpointType":2,"clusterId":"ZXZlbmtlZWwta2Fma2EtMQ","controllerId":102,"brokers":[…]}`
+ */
 export function parseClusterDescription(text: string, usesZooKeeper: boolean): ClusterDescription {
   const response = parseKafkaResponse("the server's cluster metadata", text);
   const isOfController = usesZooKeeper || (response.has("endpointType") && response.number("endpointType") === 2);
@@ -354,7 +361,10 @@ export interface LocalQuorumState {
   readonly epoch: number;
 }
 
-/** `{"leaderId":102,"leaderEpoch":11,"votedId":-1,"data_version":1}` */
+/**
+ * Parses the leader and epoch from a controller's `quorum-state` file:
+ * `{"leaderId":102,"leaderEpoch":11,"votedId":-1,"data_version":1}`
+ */
 export function parseLocalQuorumState(text: string): LocalQuorumState {
   if (text.trim() === "closed") throw new ValueUnavailableError(createMessage("kafka/file-closed"));
   const state = parseJsonObject("the controller's own view", text);

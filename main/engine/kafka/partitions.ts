@@ -42,8 +42,8 @@ export function listLiveInSync({ inSync }: Pick<Partition, "inSync">, gone: Read
 }
 
 /**
- * Computes the counts for all brokers in a single pass. Rules, metrics and recoveries need them for every broker, and a
- * large cluster has tens of thousands of partitions.
+ * Counts each broker's leaders, replicas and at-risk partitions. Uses a single pass, because a large cluster has tens
+ * of thousands of partitions.
  */
 export function countPartitionsPerBroker(
   partitions: readonly EvaluatedPartition[],

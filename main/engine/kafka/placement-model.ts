@@ -19,13 +19,13 @@ export interface PartitionMove extends PartitionPlacement {
   readonly to: readonly number[];
 }
 
-/** Limits the moves in one run so that an operator can review the plan. Further moves are left for the next run. */
+/**
+ * The maximum number of partitions moved in one run, so that an operator can review the plan. Further moves are left
+ * for the next run.
+ */
 export const maxMovesPerRun = 500;
 
-/**
- * Brokers that differ by less than this fraction of the mean count as balanced, because moving data would not be
- * worthwhile.
- */
+/** Brokers count as balanced if their replica or leader counts differ by less than this fraction of the mean. */
 const imbalanceTolerance = 0.1;
 
 export const computeAllowedSpread = (counts: readonly number[]): number =>
@@ -56,7 +56,7 @@ export class PlacementModel {
     private readonly places: readonly PlacementBroker[],
   ) {
     this.room = new Map(places.map(({ id, roomBytes }) => [id, roomBytes]));
-    // Use racks only if every broker has one, as Kafka does.
+    // Placement is rack-aware only if every broker has a rack, as in Kafka itself.
     const racks = places.flatMap(({ id, rack }) => (rack === null ? [] : [[id, rack] as const]));
     this.racks = racks.length === places.length ? new Map(racks) : null;
     this.mostRacks = new Set(racks.map(([, rack]) => rack)).size;
@@ -94,8 +94,8 @@ export class PlacementModel {
   }
 
   /**
-   * Returns true if the destination has no replica of the partition, has enough space, and the partition would span as
-   * many racks as before or all racks. A dead broker's rack is unknown and counts as an extra rack.
+   * Returns true if a replica may move to the destination broker. The broker must have enough space and no replica of
+   * the partition, and the move must not worsen the partition's rack spread. A dead broker counts as a rack of its own.
    */
   mayTake(placed: PartitionPlacement, source: number, destination: number): boolean {
     const replicas = this.replicasOf(placed);
@@ -138,7 +138,8 @@ export class PlacementModel {
   }
 
   /**
-   * Returns the first movable partition of the topic in which the source broker most exceeds the destination broker.
+   * Picks a partition to move from the source broker to the destination broker. Prefers the topic whose replicas are
+   * most unevenly split between the two.
    */
   private worstSpread(source: number, destination: number): PartitionPlacement | null {
     let found: PartitionPlacement | null = null;
@@ -172,8 +173,8 @@ export class PlacementModel {
   }
 
   /**
-   * Finds a chain of leadership transfers between two brokers. If they share no partition, the chain passes through
-   * other brokers, each of which gains and loses one leader.
+   * Finds a sequence of leadership transfers that moves one leadership from the source broker to the destination
+   * broker. If they share no partition, the sequence passes through other brokers, whose leader counts stay the same.
    */
   private wayOfLead(
     source: number,
@@ -196,8 +197,8 @@ export class PlacementModel {
   }
 
   /**
-   * Repeatedly transfers from the broker with the highest count to the broker with the lowest, until they are balanced
-   * or nothing can move.
+   * Balances a per-broker count (replicas or leaders) by repeatedly moving one from the broker with the most to the
+   * broker with the fewest. Stops when the brokers are balanced or nothing can move.
    */
   private even(countOf: (id: number) => number, give: (source: number, destination: number) => boolean): void {
     const ids = this.places.map(({ id }) => id);

@@ -28,9 +28,9 @@ function getBrokerCapacityBytes({ servers }: KafkaSnapshot, id: number): number 
 }
 
 /**
- * Estimates a broker's usable space from its fullest disk, because Kafka puts a new replica in the directory with the
- * fewest replicas, not the most space. Directories with the same size and usage (to 0.1%) are assumed to share one
- * disk. This may underestimate new disks but never overfills one.
+ * Estimates how many more bytes a broker can store. Assumes that every disk has only as much space as the fullest one,
+ * because Kafka ignores free space when it picks a directory. Directories with the same size and usage (within 0.1%)
+ * count as one disk.
  */
 function computeCapacityBytes(directories: readonly LogDirectory[]): number | null {
   const disks = directories.map(({ disk, hasFailed }) => (hasFailed ? null : disk));
@@ -88,7 +88,7 @@ export function computeCopyProgress(
   return { copiedBytes, bytes };
 }
 
-/** Formats a placement as it is stored in a condition: `orders-0:2,3 orders-1:3,1`. */
+/** Serializes partitions and their replica broker IDs for a plan condition, for example `orders-0:2,3 orders-1:3,1`. */
 export function formatPlacement(
   partitions: readonly { readonly topic: string; readonly index: number; readonly replicas: readonly number[] }[],
 ): string {
@@ -105,7 +105,10 @@ function parsePlacement(placement: string): ReadonlyMap<string, string> {
   );
 }
 
-/** Lists the partitions that do not match a placement. Partitions that have since been deleted are ignored. */
+/**
+ * Lists the partitions whose replicas do not match the expected assignment in `placement`. Deleted partitions are
+ * ignored.
+ */
 export function listMisplacedPartitions(
   { partitions }: KafkaSnapshot,
   placement: string,
@@ -119,7 +122,7 @@ export function listMisplacedPartitions(
   });
 }
 
-/** Computes the bytes that each broker would receive for its new replicas under a placement. */
+/** Computes how many bytes each broker must receive to reach the replica assignment in `placement`. */
 function computeIncomingBytes(snapshot: KafkaSnapshot, placement: string): ReadonlyMap<number, number> {
   const wanted = parsePlacement(placement);
   const incomingBytes = new Map<number, number>();

@@ -59,7 +59,10 @@ import { parseVersions, type ServerVersions } from "./versions";
 import { createZooKeeperProbes, findZooKeeperOutage, listZooKeeperViews } from "./zookeeper";
 
 export interface KafkaProbes extends Readonly<Record<string, Probe<unknown>>> {
-  /** Checks that the server is serving. Every broker and controller answers this request locally. */
+  /**
+   * The `DescribeCluster` probe, which shows whether the server is serving. Every broker and controller answers it
+   * without contacting other servers.
+   */
   readonly served: Probe<ClusterDescription>;
   readonly layout: Probe<ClusterLayout>;
   readonly quorum: Probe<Quorum>;
@@ -116,7 +119,9 @@ const groupsIntervalMs = 60_000;
 const finishedTransactionStates = ["Empty", "CompleteCommit", "CompleteAbort"];
 const idleProducerFields = { errorCode: {}, transactionStates: { transactionalId: {}, producerId: {} } };
 
-/** A server reports its features only to a client that sends its name and version. */
+/**
+ * The client name and version sent in `ApiVersions` requests. Without them, Kafka does not report its feature versions.
+ */
 const clientIdentity = { clientSoftwareName: "evenkeel", clientSoftwareVersion: "1" };
 
 /** Creates a placeholder for a probe that does not apply to this kind of server. */
@@ -146,8 +151,8 @@ const isAmongFirstBrokers = (count: number, { brokers }: ClusterLayout, nodeId: 
   brokers.slice(0, count).some(({ id }) => id === nodeId);
 
 /**
- * Limits the disk inspection to brokers with a failed directory. A recovery polls every second, possibly for hours, and
- * should not start processes on healthy brokers.
+ * Returns true if the broker has a failed log directory. Only such brokers get the disk inspection, which starts
+ * processes on every poll of a recovery.
  */
 const hasFailedDirectory = ({ directories }: Readings<KafkaProbes>): boolean =>
   directories.kind === "value" && directories.value.some(({ hasFailed }) => hasFailed);
@@ -195,8 +200,8 @@ export function createKafkaProbes(memberConfig: KafkaMemberConfig): KafkaProbes 
     ...createControllerProbes(memberConfig),
     quorumByBroker: {
       ...createBrokerProbe(describeQuorumRequest, parseQuorum),
-      // Query only a broker that has just had a response from a controller, because any other would time out. Two
-      // brokers are enough.
+      // Request the quorum state through at most two brokers, and only if they have just reached a controller. On a
+      // broker without a controller connection, the request would time out.
       isNeeded: ({ layout, moving }: Readings<KafkaProbes>) =>
         !usesZooKeeper &&
         moving.kind === "value" &&
@@ -268,7 +273,8 @@ function createOfflineProbes(
     isNeeded: ({ layout }: Readings<KafkaProbes>) => layout.kind === "value" && isNeeded(layout.value),
   });
   return {
-    // Query only three brokers, because all return the same result and each must first list every partition.
+    // Request the eligible leaders from only three brokers, because the request is expensive and all brokers return the
+    // same result.
     eligible: createOfflineProbe(
       "DescribeTopicPartitions",
       parseEligibleLeaders,
@@ -282,8 +288,8 @@ function createOfflineProbes(
       ask: { kind: "read", script: buildCheckpointScript(getLogDirectoryPaths(memberConfig)) },
       parse: parseCheckpoint,
       everyMs: groupsIntervalMs,
-      // Read the checkpoint only on a stopped broker. A hung broker's disk may also be hung, which would block the
-      // shell.
+      // Read the offset checkpoint file only if the broker is stopped. A hung broker may have a hung disk, which would
+      // block the SSH shell.
       isNeeded: ({ liveness }: Readings<KafkaProbes>) =>
         memberConfig.settings.isBroker && liveness.kind === "value" && liveness.value.kind === "not-running",
     },

@@ -4,8 +4,8 @@ import type { QuorumModel } from "../shared/voting";
 import { listControllers, getServerName, normalMetadataLagMs, type KafkaSnapshot } from "./snapshot";
 
 /**
- * Lists the controllers that could be the leader although no leader was observed: those that could not be queried, and
- * those that others follow but that are not in the inventory.
+ * Lists the controllers that might be the active controller when none was found. These are controllers that could not
+ * be queried, and unmonitored controllers that others name as leader.
  */
 export function listPossibleLeaders(snapshot: KafkaSnapshot): readonly string[] {
   const controllers = listControllers(snapshot);

@@ -23,7 +23,7 @@ export function computeRackDistribution(
   const racks = new Map(brokers.flatMap(({ id, rack }) => (rack === null ? [] : [[id, rack] as const])));
   const count = new Set(racks.values()).size;
   if (racks.size < brokers.length || count === 0) return null;
-  // Treat the cluster as single-rack only if all replicas are on active brokers, because inactive brokers may form
+  // Skip the rack analysis for a single-rack cluster, unless some replicas are on inactive brokers, which might be in
   // another rack.
   if (count === 1 && partitions.every(({ replicas }) => replicas.every((id) => racks.has(id)))) return null;
   // Kafka does not report the rack of an inactive broker, so treat that broker as a rack of its own.

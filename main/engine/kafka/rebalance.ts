@@ -33,8 +33,8 @@ export function isUneven(
 
 /**
  * Plans moving all replicas off a broker, for example before maintenance. Each replica goes to the broker with the
- * fewest replicas of its topic, then the fewest overall. It keeps its position in the replica list, so that the drained
- * broker's leaderships are spread over the other brokers.
+ * fewest replicas of its topic, then the fewest overall. The drained broker's leaderships are spread over the other
+ * brokers.
  */
 export function planBrokerDrain(
   partitions: readonly PartitionPlacement[],
@@ -60,8 +60,8 @@ export function planBrokerDrain(
 }
 
 /**
- * Plans a rebalance: fixes rack placement first, then balances replica counts (including new brokers), then leaders. To
- * keep moves few, replicas move only from heavier to lighter brokers, from the most unevenly spread topic.
+ * Plans partition moves that first spread replicas over racks, then balance replica counts, then balance leaders.
+ * Replicas move only from brokers with more to brokers with fewer, to keep the number of moves low.
  */
 export function planRebalance(
   partitions: readonly PartitionPlacement[],
@@ -76,8 +76,8 @@ export function planRebalance(
 }
 
 /**
- * Plans moving a broker to the end of the replica list of every partition that it leads or is the preferred leader of.
- * The other in-sync replica with the fewest leaderships goes first.
+ * Plans moving all leaderships off a broker by putting it last in the replica lists of the partitions that it leads or
+ * is preferred to lead. Another in-sync replica goes first, preferably one with few leaderships.
  */
 export function planBrokerDemotion(partitions: readonly Partition[], broker: number): readonly PartitionMove[] {
   const led = new Map<number, number>();

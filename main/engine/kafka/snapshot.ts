@@ -86,8 +86,8 @@ export interface KafkaSnapshot {
    */
   readonly quorum: Quorum | null;
   /**
-   * The cluster layout as reported by most of the brokers that are caught up with the active controller. Null if there
-   * is no such broker, because the others' metadata is stale.
+   * The active brokers, and the up-to-date broker whose metadata this snapshot uses. Null if no broker is caught up
+   * with the active controller.
    */
   readonly layout: { readonly brokers: ClusterLayout["brokers"]; readonly from: KafkaServer } | null;
   readonly zooKeeperOutage: ReturnType<typeof findZooKeeperOutage>;
@@ -149,21 +149,21 @@ function findLatestQuorum(members: readonly ServerReadings[]): Quorum | null {
 }
 
 /**
- * The metadata lag beyond which a broker's layout is ignored. A broker cut off from the controllers keeps reporting
- * stale metadata with every replica in sync.
+ * A broker's metadata is ignored if it lags the active controller by more than this. A broker cut off from the
+ * controllers keeps reporting every replica as in sync.
  */
 const maxMetadataLagMs = 30_000;
-/** The metadata lag that even a healthy server reaches occasionally. */
+/** A server counts as caught up if its metadata lags the active controller by at most this much. */
 export const normalMetadataLagMs = 2_000;
 /**
- * The number of brokers whose layouts are compared. A single broker may be wrong, and comparing all brokers of a large
- * cluster on every poll is too slow.
+ * The number of brokers whose metadata is compared on each poll. A single broker may be wrong, and comparing all
+ * brokers of a large cluster is too slow.
  */
 const maxComparedBrokers = 3;
 
 /**
- * Returns the majority layout among the first few caught-up brokers. If none is caught up, returns the layout of the
- * least lagging broker within `maxMetadataLagMs`.
+ * Chooses which broker's metadata to trust: the majority version among the first few caught-up brokers. If none is
+ * caught up, uses the least lagging broker within `maxMetadataLagMs`.
  */
 function selectCurrentLayout(
   members: readonly ServerReadings[],
@@ -183,8 +183,8 @@ function selectCurrentLayout(
 }
 
 /**
- * Returns the controller's layout in ZooKeeper mode. A broker counts as the controller only if it names itself and most
- * responding brokers agree.
+ * Returns the cluster metadata reported by the controller broker in ZooKeeper mode. A broker counts as the controller
+ * only if it names itself and most responding brokers agree.
  */
 function findZooKeeperModeLayout(members: readonly ServerReadings[]): ReturnType<typeof selectCurrentLayout> {
   const brokers = members.filter(({ memberConfig }) => memberConfig.settings.usesZooKeeper);
@@ -201,8 +201,8 @@ function findZooKeeperModeLayout(members: readonly ServerReadings[]): ReturnType
 }
 
 /**
- * Returns any broker's layout while ZooKeeper is down. No leader can change then, so this is what clients see, even if
- * the controller is down.
+ * Returns the cluster metadata of any responding broker, for use while ZooKeeper is down. Leaders cannot change without
+ * ZooKeeper, so this is what clients see.
  */
 function findFrozenLayout(members: readonly ServerReadings[]): ReturnType<typeof selectCurrentLayout> {
   return (
@@ -213,8 +213,8 @@ function findFrozenLayout(members: readonly ServerReadings[]): ReturnType<typeof
 }
 
 /**
- * Returns true if ZooKeeper names the broker that supplied the layout as the controller. A controller that has lost its
- * session keeps claiming the role, with stale metadata.
+ * Returns true if ZooKeeper confirms that the broker whose metadata is used is the controller. A controller that has
+ * lost its ZooKeeper session keeps claiming the role with stale metadata.
  */
 export function isControllerConfirmed({ layout, zooKeeperOutage }: KafkaSnapshot): boolean {
   const isNamed = ({ controller }: ZooKeeperView): boolean =>
@@ -223,8 +223,8 @@ export function isControllerConfirmed({ layout, zooKeeperOutage }: KafkaSnapshot
 }
 
 export function usesZooKeeper({ servers, quorum }: KafkaSnapshot): boolean {
-  // Also require that there is no KRaft quorum, because a retired ZooKeeper-mode broker may remain in the inventory
-  // after a migration.
+  // A cluster with a KRaft quorum is not in ZooKeeper mode, even if a retired ZooKeeper-mode broker remains in the
+  // inventory after a migration.
   return quorum === null && servers.some(({ memberConfig }) => memberConfig.settings.usesZooKeeper);
 }
 
@@ -286,8 +286,8 @@ function buildServer(
 }
 
 /**
- * Reports the reading as incomplete if access to some groups was denied. The offsets of the other groups are still
- * used.
+ * Turns a committed offsets result into a failed reading if access to any consumer group was denied, so that the denial
+ * is reported. The other groups' offsets are still used.
  */
 function exposeDeniedGroups(committed: Reading<CommittedOffsets>): Reading<unknown> {
   if (committed.kind !== "value" || committed.value.denied.length === 0) return committed;
@@ -296,8 +296,8 @@ function exposeDeniedGroups(committed: Reading<CommittedOffsets>): Reading<unkno
 }
 
 /**
- * Returns true if the server handled `DescribeQuorum` as a controller. That request always works, whereas
- * `DescribeCluster` on a controller needs Kafka 3.7, a finalized upgrade and the ALTER permission.
+ * Returns true if the response to `DescribeQuorum` shows that the server is a working controller. `DescribeCluster`
+ * cannot always show this, because on a controller it needs Kafka 3.7, a finalized upgrade and the ALTER permission.
  */
 function isRespondingAsController(quorum: Reading<Quorum>): boolean {
   return quorum.kind === "value" || quorum.reason.code === "kafka/not-leading";
@@ -328,10 +328,7 @@ export function findServer({ servers }: KafkaSnapshot, member: string): KafkaSer
   return servers.find((server) => server.member === member) ?? null;
 }
 
-/**
- * Returns the reason why a broker lacks the given reading, or null if all brokers have it. An empty result is
- * conclusive only if all brokers reported.
- */
+/** Returns the error of the first broker on which the selected probe failed, or null if it succeeded on all brokers. */
 export function findMissingReadingReason(
   servers: readonly KafkaServer[],
   getReading: (server: KafkaServer) => Reading<unknown>,
@@ -348,7 +345,7 @@ export function findMissingReadingReason(
  * The choice is deterministic so that a plan is identical when it is rebuilt for approval.
  */
 export function findAdminBroker({ servers, layout }: KafkaSnapshot): KafkaServer | null {
-  // In ZooKeeper mode, only the controller accepts these requests.
+  // In ZooKeeper mode, send admin requests to the controller broker, because other brokers reject them.
   if (layout?.from.memberConfig.settings.usesZooKeeper === true) return layout.from;
   return servers.find(({ memberState }) => memberState.kind === "broker" || memberState.kind === "combined") ?? null;
 }

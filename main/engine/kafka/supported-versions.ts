@@ -10,8 +10,8 @@ export const kafkaVersions: VersionSupport<KafkaSnapshot> = {
         ? [{ member, product: "Kafka", version: versions.value.release, evidence: versions.evidence.id }]
         : [],
     ),
-  // An unknown version blocks no action, because each request version is negotiated and an unsupported request is
-  // rejected before it is sent.
+  // Returns true if an action may run regardless of the Kafka version: when no server reports one, or when restarting
+  // or killing a server that is down. This is safe because unsupported requests are rejected before they are sent.
   isVersionIndependent: (action, target, { servers, gone }) =>
     servers.every(({ versions }) => versions.kind !== "value") ||
     (["kafka/restart-server", "kafka/end-hung-server"].includes(action) &&

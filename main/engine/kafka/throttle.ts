@@ -37,8 +37,8 @@ export function listThrottles(snapshot: KafkaSnapshot): readonly Throttle[] | Me
 }
 
 /**
- * Returns null if the throttles are in effect everywhere, otherwise the reason. Each broker must report the topic
- * throttles, the cluster-wide defaults and its own settings.
+ * Checks that every broker reports the given replication throttle settings. Returns null if so, otherwise a message
+ * that explains why not.
  */
 export function checkThrottlesSet(snapshot: KafkaSnapshot, wanted: readonly Throttle[]): Message | null {
   const brokerThrottles = listBrokerThrottles(snapshot);
@@ -53,7 +53,10 @@ export function checkThrottlesSet(snapshot: KafkaSnapshot, wanted: readonly Thro
     : createMessage("kafka/throttle-unknown-to", { member: getServerName(snapshot, without.nodeId) });
 }
 
-/** Returns null if no broker reports the given throttles, otherwise the reason. */
+/**
+ * Checks that no broker still reports the given replication throttle settings. Returns null if so, otherwise a message
+ * that explains why not.
+ */
 export function checkThrottlesRemoved(snapshot: KafkaSnapshot, unwanted: readonly Throttle[] | "any"): Message | null {
   const brokerThrottles = listBrokerThrottles(snapshot);
   if ("code" in brokerThrottles) return brokerThrottles;

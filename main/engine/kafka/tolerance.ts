@@ -37,7 +37,10 @@ export function assessKafkaTolerance(snapshot: KafkaSnapshot): readonly FaultTol
   ];
 }
 
-/** Builds the rack tolerance, which is shown separately from the other entries because they count servers. */
+/**
+ * Builds the fault tolerance entry that shows how many whole racks can fail. It is displayed apart from the entries
+ * that count servers.
+ */
 function buildRackTolerance(
   { count, tolerates }: RackDistribution,
   evidence: FaultTolerance["evidence"],

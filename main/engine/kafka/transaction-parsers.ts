@@ -22,7 +22,10 @@ export interface PartitionTransaction {
   readonly lastWrittenAt: number;
 }
 
-/** `DescribeProducers`: `{"topics":[{"name":"payments","partitions":[{"errorCode":0,"activeProducers":[{"producerId":7,"currentTxnStartOffset":42,…}]}]}]}` */
+/**
+ * Parses the open transactions in each partition from a `DescribeProducers` response:
+ * `{"topics":[{"name":"payments","partitions":[{"errorCode":0,"activeProducers":[{"producerId":7,"currentTxnStartOffset":42,…}]}]}]}`
+ */
 export function parsePartitionTransactions(text: string): readonly PartitionTransaction[] {
   return parseKafkaResponse("the open transactions of the partitions", text)
     .objects("topics")
@@ -58,7 +61,10 @@ export interface CoordinatorTransaction {
 /** `TRANSACTIONAL_ID_NOT_FOUND`: the transaction ended and expired between the list and describe requests. */
 const unknownTransactionErrorCode = 105;
 
-/** `DescribeTransactions`: `{"transactionStates":[{"errorCode":0,"transactionalId":"billing-1","producerId":7,"topics":[{"topic":"payments","partitions":[1]}]}]}` */
+/**
+ * Parses each transaction's ID, producer and partitions from a `DescribeTransactions` response:
+ * `{"transactionStates":[{"errorCode":0,"transactionalId":"billing-1","producerId":7,"topics":[{"topic":"payments","partitions":[1]}]}]}`
+ */
 export function parseTransactions(text: string): readonly CoordinatorTransaction[] {
   return parseKafkaResponse("the open transactions", text)
     .objects("transactionStates")

@@ -48,9 +48,8 @@ type ClusterObservation = readonly Pick<ServerReadings, "memberConfig" | "readin
 const transactionStateTopic = "__transaction_state";
 
 /**
- * Lists the open transactions. `inService` holds the active brokers, which can be coordinators, and `members` holds
- * those of them in the inventory. If the active brokers are unknown, `inService` is null and `members` holds all
- * servers.
+ * Lists the open transactions of all partitions and classifies each as open, hanging or undetermined. `inService` holds
+ * the active broker IDs (null if unknown), because all of them must be read to confirm a hanging transaction.
  */
 export function listOpenTransactions(
   members: readonly ServerReadings[],
@@ -94,10 +93,7 @@ export function listOpenTransactions(
     .sort((one, other) => one.partition.localeCompare(other.partition) || one.startOffset - other.startOffset);
 }
 
-/**
- * Returns true if the reading contains this transaction. The start offset distinguishes it from other transactions of
- * the same producer.
- */
+/** Returns true if the list of open transactions contains one with the same partition, producer ID and start offset. */
 function containsTransaction(
   openWrites: Reading<readonly PartitionTransaction[]>,
   write: PartitionTransaction,
@@ -125,9 +121,9 @@ function findOpenTransactionId(observation: ClusterObservation, write: Partition
 }
 
 /**
- * Classifies a transaction that no coordinator lists as open. It may have started or ended between the partition's and
- * the coordinator's responses, so it counts as hanging only if, in two consecutive polls, it is open and a coordinator
- * lists its producer without it.
+ * Decides whether a transaction that no coordinator lists as open is hanging. It is hanging only if, in two consecutive
+ * polls, the partition shows it open while a coordinator knows its producer but not the transaction. A single poll
+ * could catch it just starting or ending.
  */
 function classifyUntrackedTransaction(
   now: ClusterObservation,
@@ -135,8 +131,8 @@ function classifyUntrackedTransaction(
   write: PartitionTransaction,
 ): TransactionState {
   const name = findIdleTransactionId(now, write);
-  // A missing producer proves nothing, because a coordinator silently omits transactions that this login may not
-  // describe.
+  // If no coordinator lists the producer, the transaction's state is unknown. Coordinators silently omit transactions
+  // that the Kafka user may not describe.
   const { producerId } = write;
   if (name === null)
     return { kind: "unsettled", reason: createMessage("kafka/producer-untold", { producerId: String(producerId) }) };
@@ -157,8 +153,8 @@ function findIdleTransactionId(
     const idle = idleProducers.kind === "value" ? idleProducers.value.get(producerId) : undefined;
     if (idle !== undefined) return idle;
     const other = transactions.kind === "value" && transactions.value.find((one) => one.producerId === producerId);
-    // Require that this login can see the topic, because the coordinator also omits partitions of topics that the login
-    // may not describe.
+    // Trust the coordinator's partition list only if the Kafka user can see the topic, because the coordinator omits
+    // topics that the user may not describe.
     const maySee = layout.kind === "value" && layout.value.partitions.some((one) => one.topic === topic);
     if (other && maySee) return other.name;
   }
@@ -166,8 +162,8 @@ function findIdleTransactionId(
 }
 
 /**
- * Returns the reason why a coordinator might track a transaction without Evenkeel seeing it, or null if all
- * coordinators were read.
+ * Checks that the transaction list was read from every transaction coordinator. Returns null if so, otherwise a message
+ * that explains why not.
  */
 function checkCoordinatorsReadable(
   members: readonly ServerReadings[],
@@ -218,8 +214,8 @@ export function groupHangingTransactions(
 }
 
 /**
- * For each partition without a confirmed hanging transaction, returns one long-running transaction that no coordinator
- * reports, with the reason why its state is unknown.
+ * Lists long-running transactions that may be hanging, at most one per partition, each with the reason why its state is
+ * unknown. Skips partitions that have a confirmed hanging transaction.
  */
 export function listPossiblyHangingTransactions(
   transactions: readonly OpenTransaction[],

@@ -37,8 +37,8 @@ function parseUsage(text: string): ProcessUsage {
 }
 
 /**
- * Returns the rate of increase per second between two readings. Returns null if a reading is missing or `grown` cannot
- * compare them.
+ * Returns how fast a counter grew between two readings, per second. Returns null if a reading is missing or
+ * `getIncrease` cannot compare them.
  */
 export function computeRatePerSecond<T>(
   before: Reading<T> | undefined,

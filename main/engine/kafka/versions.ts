@@ -65,7 +65,10 @@ function inferRelease(response: JsonObject): string {
 const getReleaseForLevel = (level: number): string =>
   Object.entries(lastMetadataLevels).find(([, last]) => level <= last)?.[0] ?? `metadata.version ${level}`;
 
-/** `ApiVersions`: `{"supportedFeatures":[{"name":"metadata.version","minVersion":7,"maxVersion":33}],"finalizedFeatures":[…]}` */
+/**
+ * Determines the Kafka release and the finalized `metadata.version` from an `ApiVersions` response:
+ * `{"supportedFeatures":[{"name":"metadata.version","minVersion":7,"maxVersion":33}],"finalizedFeatures":[…]}`
+ */
 export function parseVersions(text: string): ServerVersions {
   const response = parseKafkaResponse("the server's version", text);
   const findMetadataFeature = (list: string) =>

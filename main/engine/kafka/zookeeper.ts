@@ -15,7 +15,10 @@ export interface ZooKeeperView {
   readonly name: string;
   readonly state: ZooKeeperState;
   readonly answer: Reading<unknown>;
-  /** The broker ID in `/controller`. It is read only from the host of the broker that claims the role. */
+  /**
+   * The controller's broker ID from the `/controller` znode. It is read only through the broker that claims to be the
+   * controller.
+   */
   readonly controller: Reading<unknown> | undefined;
 }
 

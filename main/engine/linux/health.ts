@@ -33,14 +33,14 @@ function findReadFailure(host: HostSnapshot): Message | null {
   return host.kills.kind === "value" ? null : host.kills.reason;
 }
 
-/** Applies a detection function to each host independently. */
+/** Turns a function that detects problems on one host into a function that checks every host in the snapshot. */
 function detectPerHost<D extends TentativeDetection>(
   detect: (host: HostSnapshot) => readonly D[],
 ): (snapshot: HostsSnapshot) => readonly D[] {
   return ({ hosts }) => hosts.flatMap(detect);
 }
 
-/** Boot partitions hold only kernels and boot loaders. A full one blocks upgrades but does not stop any service. */
+/** Returns true for /boot and /efi. A full boot partition blocks upgrades but does not stop any service. */
 export function isBootPartition(mountedOn: string): boolean {
   return /^\/(?:boot|efi)(?:\/|$)/.test(mountedOn);
 }
@@ -66,7 +66,8 @@ function createUsageRule(code: FindingCode, usedRatio: (system: FileSystem) => n
 }
 
 /**
- * Creates a rule on each host's kernel state. Each set of message parameters that `see` returns becomes one finding.
+ * Creates a health rule that checks each host's kernel state. `detect` returns the message parameters of each problem
+ * found, and each problem becomes one finding.
  */
 function createKernelRule(
   code: FindingCode,
@@ -177,7 +178,7 @@ export const linuxHealthRules: readonly HealthRule<HostsSnapshot>[] = [
       return [{ subject: createNodeSubject(host), facts, evidence: [host.pulse.evidence.id] }];
     }),
   },
-  // Space reserved for root counts as unavailable, because the engines do not run as root.
+  // Disk usage excludes the space reserved for root, because database services do not run as root and cannot use it.
   createUsageRule(
     "linux/DiskFull",
     ({ usedBytes, availableBytes }) => usedBytes / Math.max(1, usedBytes + availableBytes),
@@ -225,7 +226,8 @@ export const linuxHealthRules: readonly HealthRule<HostsSnapshot>[] = [
         const clock = getClockOffsetMs(host.facts);
         if (clock === null) return [];
         const offsetMs = clock.offsetMs - (sharedMs ?? 0);
-        // Only the part of the offset that exceeds the measurement uncertainty is compared with the thresholds.
+        // Subtract the measurement uncertainty from the clock offset, so that network delay is not reported as clock
+        // skew.
         const certainMs = Math.abs(offsetMs) - clock.uncertainMs;
         if (certainMs < clockToleranceMs) return [];
         const facts = { node: host.node, offsetMs, uncertainMs: clock.uncertainMs, than };

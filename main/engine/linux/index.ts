@@ -73,7 +73,7 @@ function buildHostMetrics(host: HostSnapshot): readonly NamedMetric[] {
       figure: extractMetric(host.facts, "duration", () => {
         if (clock === null) return createMessage("linux/no-clock");
         const { offsetMs, uncertainMs } = clock;
-        // An offset within the measurement uncertainty is treated as no offset.
+        // Show the clock offset only if it is larger than the measurement uncertainty.
         return Math.abs(offsetMs) > uncertainMs
           ? offsetMs
           : markNotApplicable(createMessage("linux/clock-agrees", { uncertainMs }));

@@ -3,10 +3,10 @@ import { parseNonNegativeInt, parseDecimal, splitLinesIntoWords } from "../../pr
 import { ValueUnavailableError, ParseError, type Probe } from "../../probe/probe";
 
 /**
- * Collects basic host metrics using only shell builtins, so it starts no process. Each output line begins with the name
- * of its source. The output is printed in one call, because each print would be a separate packet to decrypt. The shell
- * reads one byte per system call, so the script reads only the first lines of each file and counts CPUs from the
- * shortest file that lists them. If /sys is not mounted, it uses the CPU lines of /proc/stat.
+ * Shell script that collects CPU, load, uptime and memory metrics. It uses only builtins, so it starts no process. Each
+ * output line begins with the name of its source. All lines are printed at once, because each print is a separate SSH
+ * packet. The shell reads one byte per system call, so the script reads only the first lines of each file. CPUs are
+ * counted from /sys, or from the longer /proc/stat if /sys is not mounted.
  */
 const hostMetricsScript = `
 [ -r /proc/stat ] || { echo absent; return 0 2>/dev/null; }
@@ -23,7 +23,7 @@ printf %s "$all"
 `.trim();
 
 export interface HostMetrics {
-  /** CPU time since boot, in jiffies. `cpuIdle` is the part spent idle or waiting for I/O. */
+  /** Total CPU time since boot, in jiffies. `cpuIdle` is the part of it spent idle or waiting for I/O. */
   readonly cpuTotal: number;
   readonly cpuIdle: number;
   readonly cpuCount: number;
@@ -74,8 +74,8 @@ export function parseHostMetrics(text: string): HostMetrics {
 }
 
 /**
- * Returns a function that looks up the words following a source name and key. That function throws ParseError if the
- * line is missing.
+ * Returns a function that finds an output line by its first one or two words (such as `mem MemTotal:`) and returns the
+ * remaining words. The function throws ParseError if there is no such line.
  */
 function createLineLookup(lines: readonly (readonly string[])[], text: string) {
   return (source: string, key?: string): readonly string[] => {
@@ -114,6 +114,7 @@ export interface OomKillCount {
 }
 
 /**
+ * Parses the boot ID and the OOM kill counter from output such as:
  * ```
  * boot 5f3c0a3e-7c0b-4f0e-9a59-6f2c6c1c2b58
  * vmstat oom_kill 0
@@ -130,8 +131,9 @@ export function parseOomKills(text: string): OomKillCount {
 }
 
 /**
- * Reads the clock, disk usage and conntrack counters. Shell builtins cannot get the time or free space, and read only
- * the first digit of a number under /proc/sys. This script therefore starts processes and runs only once a minute.
+ * Shell script that reads the clock, disk usage and conntrack counters. It runs only once a minute because it has to
+ * start processes: shell builtins cannot get the time or free space, and they read only the first digit of a number
+ * under /proc/sys.
  */
 const hostDetailsScript = `date +%s%N; df -PkT 2>/dev/null; echo inodes; df -Pi 2>/dev/null
 cd /proc/sys/net/netfilter 2>/dev/null && echo tracked $(cat nf_conntrack_count nf_conntrack_max) || :`;
@@ -155,7 +157,10 @@ export interface HostDetails {
   readonly tracked: { readonly count: number; readonly most: number } | null;
 }
 
-/** File system types that hold no persistent data, and read-only images, which always appear full. */
+/**
+ * File system types that disk usage checks skip: those without persistent data, and read-only images, which always
+ * appear full.
+ */
 const ignoredFileSystemTypes = new Set([
   "iso9660",
   "udf",
@@ -177,13 +182,14 @@ const ignoredFileSystemTypes = new Set([
 ]);
 
 /**
+ * Parses the host's clock, disk usage, inode usage and conntrack counters from output such as:
  * ```
  * 1795496961229123456
- * Filesystem     Type  1024-blocks     Used Available Capacity Mounted on
- * /dev/vda       ext4    263112772 12018700  83000000      13% /
+ * Filesystem Type 1024-blocks Used Available Capacity Mounted on
+ * /dev/vda ext4 263112772 12018700 83000000 13% /
  * inodes
- * Filesystem      Inodes  IUsed    IFree IUse% Mounted on
- * /dev/vda      16777216 312000 16465216    2% /
+ * Filesystem Inodes IUsed IFree IUse% Mounted on
+ * /dev/vda 16777216 312000 16465216 2% /
  * tracked 12 262144
  * ```
  */
@@ -298,7 +304,10 @@ function parsePressureRatio(lines: readonly (readonly string[])[], part: string)
   return percent === undefined ? null : parseDecimal("pressure", percent.replace("avg60=", "")) / 100;
 }
 
-/** The second line of each array in /proc/mdstat gives the expected and the working number of disks. */
+/**
+ * Lists the RAID arrays that have fewer working disks than expected. /proc/mdstat shows both numbers, such as `[2/1]`,
+ * on the second line of each array.
+ */
 function findDegradedArrays(lines: readonly (readonly string[])[]): readonly string[] {
   let array = "";
   return lines.flatMap((words) => {

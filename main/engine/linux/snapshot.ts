@@ -42,7 +42,10 @@ export function buildHostsSnapshot(members: readonly MemberReadings<SettingField
   };
 }
 
-/** Returns both readings only if they come from the same boot, because a reboot resets every counter. */
+/**
+ * Returns the current and the previous reading, or null if either is missing or the host rebooted in between. A reboot
+ * resets the counters, so they cannot be compared.
+ */
 function pairIfSameBoot<T extends { readonly bootId: string }>(
   now: Reading<T>,
   before: Reading<T> | undefined,
@@ -62,9 +65,8 @@ function computeCpuBusyRatio(before: HostMetrics, now: HostMetrics): number | nu
 export const clockToleranceMs = 500;
 
 /**
- * Returns how far a majority of the hosts (at least two) are ahead of this computer, if they agree with each other.
- * This computer's clock is then assumed to be wrong, and each host is compared with the majority. Returns null if there
- * is no such majority or this computer agrees with it.
+ * Detects that this computer's clock is wrong. If a majority of the hosts (at least two) agree on a different time,
+ * returns how far they are ahead of this computer. Otherwise returns null.
  */
 export function getMajorityClockOffsetMs({ hosts }: HostsSnapshot): number | null {
   const clocks = hosts.flatMap(({ facts }) => getClockOffsetMs(facts) ?? []);

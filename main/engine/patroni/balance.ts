@@ -4,7 +4,8 @@ import { getActivityMetric, getLagMetric } from "./members";
 import type { PatroniSnapshot } from "./snapshot";
 
 /**
- * Every member holds all the data, so only the client load can be distributed. An uneven distribution is not a fault.
+ * Computes how client connections and replication lag are spread across the members. Data size is not compared, because
+ * every member holds all the data. An uneven spread is not a fault.
  */
 export function computePatroniBalance(snapshot: PatroniSnapshot): readonly Balance[] {
   const { members } = snapshot;

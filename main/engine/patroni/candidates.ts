@@ -6,10 +6,10 @@ import type { ListedMember } from "./parsers";
 import { getLagBytes, findSoleLeader, getTimeline, type PatroniMember, type PatroniSnapshot } from "./snapshot";
 
 /**
- * Lists the reasons why Patroni would not promote a member, based on the current state of the member and the leader.
- * The list is empty for a valid candidate. Patroni's own check is not enough (3.0). It runs only just before the leader
- * steps down, so the API accepts requests that later fail. It also uses the leader's position from the previous loop,
- * so for up to loop_wait it accepts a replica that is far behind.
+ * Lists the reasons why Patroni would not promote the target member. An empty list means that the member is a valid
+ * candidate. Evenkeel cannot rely on Patroni 3.0's own check, for two reasons. That check runs only just before the
+ * leader steps down, so the API accepts requests that later fail. It also uses the leader's previous WAL position, so
+ * for up to loop_wait it accepts a replica that is far behind.
  */
 export function listPromotionBlockers(snapshot: PatroniSnapshot, target: PatroniMember): readonly Message[] {
   const { member, memberState, listed } = target;
@@ -31,8 +31,9 @@ export function listPromotionBlockers(snapshot: PatroniSnapshot, target: Patroni
 }
 
 /**
- * Returns a blocker if paused WAL replay would prevent promotion. Patroni 3.0 resumes replay automatically on
- * PostgreSQL 14 and newer, and promotion itself resumes replay on 13 and newer.
+ * Returns an error message if the replica's WAL replay is paused and its PostgreSQL version cannot be promoted in that
+ * state. On PostgreSQL 13 and newer, promotion resumes replay. On 14 and newer, Patroni 3.0 also resumes replay
+ * automatically.
  */
 export function findPausedReplayBlocker({ member, memberState }: PatroniMember): Message | null {
   if (memberState.kind !== "replica") return null;
@@ -85,8 +86,9 @@ export function listSystemIdentifiers({
 }
 
 /**
- * Blocks copying from a leader whose system identifier differs from the majority's. If the leader was reinitialized,
- * for example after its key was removed from the DCS, the other members hold the only copy of the old data.
+ * Refuses to rebuild a replica from the leader if the leader's system identifier differs from that of most members.
+ * Such a leader was reinitialized, for example after its key was removed from the DCS, so the replicas hold the only
+ * copy of the old data.
  */
 export function listCloneBlockers(snapshot: PatroniSnapshot, leader: string): readonly Message[] {
   const identifiers = listSystemIdentifiers(snapshot);
@@ -123,20 +125,27 @@ export function listFailoverCandidates(snapshot: PatroniSnapshot): readonly Patr
   return snapshot.members.filter((member) => listPromotionBlockers(snapshot, member).length === 0);
 }
 
-/** How many of the listed standbys are sure to have a commit. In quorum mode all eligible standbys are listed, but only some must confirm. */
+/**
+ * Counts the synchronous standbys that are guaranteed to have each acknowledged commit. In quorum mode this is at most
+ * synchronous_node_count, although Patroni lists all eligible standbys.
+ */
 export function countConfirmingStandbys(snapshot: PatroniSnapshot): number {
   const listed = listSynchronousStandbys(snapshot);
   const isQuorum = listed.some(({ role }) => role === "quorum_standby");
   return isQuorum ? Math.min(listed.length, snapshot.settings?.synchronousCount ?? 1) : listed.length;
 }
 
-/** The most advanced replica has every acknowledged commit only if fewer standbys are missing from the comparison than confirm each commit. */
+/**
+ * Returns true if, in quorum commit mode, even the most advanced responding replica may lack an acknowledged commit.
+ * That can happen if the standbys that do not respond are enough to have confirmed a commit on their own.
+ */
 export function mayMissQuorumCommits(snapshot: PatroniSnapshot): boolean {
   const listed = listSynchronousStandbys(snapshot);
   if (!listed.some(({ role }) => role === "quorum_standby")) return false;
   const isCompared = (name: string): boolean =>
     snapshot.members.some((one) => one.name === name && one.memberState.kind === "replica");
-  // A stopped member drops out of the list. One of the members that are not compared is the former leader.
+  // Count the members that are not running as replicas, minus one for the former leader. Include all monitored members,
+  // because Patroni drops a stopped member from its list.
   const names = new Set([...listed, ...snapshot.members].map(({ name }) => name));
   return [...names].filter((name) => !isCompared(name)).length - 1 >= countConfirmingStandbys(snapshot);
 }

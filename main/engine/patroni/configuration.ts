@@ -54,7 +54,8 @@ export interface PatroniConfiguration {
   readonly connectAddress: string | null;
   readonly isTls: boolean;
   /**
-   * If the REST API verifies client certificates, Patroni's own server certificate and key are used as the client's.
+   * The path of the client certificate for Patroni's REST API, or null if the API does not verify clients. Patroni's
+   * own server certificate is reused for this purpose.
    */
   readonly certFile: string | null;
   readonly keyFile: string | null;
@@ -74,6 +75,7 @@ export interface PatroniConfiguration {
 const defaultNamespace = "service";
 
 /**
+ * Parses a Patroni process's settings from the output of `configurationScript`, for example:
  * ```
  * file scope: lab
  * file restapi: {listen: '0.0.0.0:8008', authentication: {username: ops, key4: withheld}}

@@ -15,7 +15,7 @@ export function assessDcs(snapshot: PatroniSnapshot): {
   const isOneAddress =
     new Set(reporters.map(getDcsAddress)).size === 1 && reporters.every(({ store }) => store.kind !== "value");
   const lost = reporters.filter(({ store }) => isDcsDown(store)).length;
-  // A single timeout proves nothing if the other members could not run the check.
+  // Do not report the DCS as down if only one of several members could check it and that check timed out.
   const isOneTimeout =
     reporters.length === 1 && snapshot.members.length > 1 && reporters.every(({ store }) => isTimeout(store));
   return {
@@ -30,8 +30,8 @@ export function assessDcs(snapshot: PatroniSnapshot): {
 }
 
 /**
- * Returns whether the member's DCS check is meaningful. A host counts as reachable until SSH gives up, so if its
- * liveness probe also timed out, the host may be at fault and not the DCS.
+ * Returns whether the DCS health check from this member's host can be trusted. It cannot if the check of the Patroni
+ * process also timed out, because the host itself may then be at fault.
  */
 export function hasValidDcsCheck({ store, liveness, reachability }: PatroniMember): boolean {
   return reachability.state === "reachable" && hasDcsResult(store) && !(isTimeout(store) && isTimeout(liveness));
@@ -47,8 +47,8 @@ function getDcsAddress({ node, memberConfig }: PatroniMember): string {
 }
 
 /**
- * Returns whether the DCS check produced a result. A connection failure or timeout counts, because Patroni on that host
- * would fail in the same way.
+ * Returns whether the DCS health check shows if the DCS is usable from the member's host. A connection failure or
+ * timeout also shows this, because Patroni on that host would fail in the same way.
  */
 function hasDcsResult(store: PatroniMember["store"]): boolean {
   return (

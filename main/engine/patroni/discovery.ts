@@ -73,7 +73,8 @@ async function inspectPatroniProcess(
     const view = parseCluster(await ask.call(buildRestRequest(memberConfig, "GET", "/cluster")));
     const { members } = view;
     const own = members.find((listed) => isLocalMember(listed, settings, ask.address));
-    // A member that cannot reach the DCS in time, for example under load, drops out of the member list.
+    // Warn if Patroni's member list lacks this member or a leader. A member drops out of the list if it cannot reach
+    // the DCS in time, for example under load.
     if (own === undefined || getLeaderName(view) === null)
       problems.push(createMessage("patroni/list-incomplete", { node: access.node }));
     const { scope } = status;
@@ -97,8 +98,8 @@ async function inspectPatroniProcess(
     };
   } catch (error) {
     problems.push(ask.describeReason(error));
-    // The API did not respond: it may be hung or require a client certificate. The configuration still identifies the
-    // member's cluster.
+    // The REST API did not respond; it may be hung or require a client certificate. Identify the member's cluster from
+    // the scope in its configuration instead.
     const { scope } = configured;
     if (scope === "") return { members: [], peers: [], problems };
     const clusterKeys = buildClusterKeys(configured, access.node, ask.address, []);
@@ -108,7 +109,10 @@ async function inspectPatroniProcess(
   }
 }
 
-/** Reads as Patroni's account where sudo allows it, because the file holds passwords and is seldom readable for others. */
+/**
+ * Reads the configuration of a Patroni process. Uses Patroni's OS account if sudo allows it, because the file holds
+ * passwords and other accounts usually cannot read it.
+ */
 async function readConfiguration(
   access: NodeAccess,
   ask: DiscoveryContext,
@@ -144,11 +148,10 @@ async function readConfiguration(
 }
 
 /**
- * Builds the keys that group discovered members into clusters. Scope and member names are not enough, because clusters
- * in different DCSs or namespaces often share them. Neither is the system identifier, because a standby cluster shares
- * it with its source. Members therefore belong together if they list each other's servers, even in a stale list. An
- * unresponsive member is matched by its configured address or, if its configuration is unreadable, by the address that
- * Evenkeel connects to.
+ * Builds the keys that group discovered members into clusters. Each key is the scope plus a PostgreSQL address, so
+ * members that list each other's servers share a key. An unresponsive member uses its configured address, or else the
+ * address that Evenkeel connects to. Names alone are not enough, because separate clusters often reuse them. The system
+ * identifier is not enough either, because a standby cluster shares it with its source.
  */
 function buildClusterKeys(
   { scope, postgresHost, postgresPort }: PatroniMemberConfig["settings"],
@@ -165,8 +168,8 @@ function buildClusterKeys(
 }
 
 /**
- * Returns the cluster's location in the DCS. All members share the location, although each may use different DCS
- * endpoints. Loopback endpoints are ignored because they are the same on every host and do not identify a DCS.
+ * Returns where the cluster stores its state in the DCS: the scope and namespace, and one entry for each DCS endpoint.
+ * Loopback endpoints are left out, because they look the same on every host and do not identify a DCS.
  */
 function getDcsLocation(
   { namespace, store }: PatroniConfiguration,
@@ -277,7 +280,8 @@ async function detectLoginMethod(
   const overSocket = ask.given.user === "" && settings.socketDirectory !== "" ? [settings] : [];
   const asPeer = isOwnAccount ? [] : overSocket.map((direct) => ({ ...direct, peerAccount: settings.account }));
   for (const tried of [...overSocket, ...asPeer]) {
-    // A failure only rules out this connection method. If the last method fails too, every poll reports the reason.
+    // Test this way of connecting to PostgreSQL, and try the next one if it fails. If all of them fail, later polls
+    // report the error.
     if (
       await testLogin(tried).then(
         () => true,

@@ -14,8 +14,8 @@ import type { PatroniMember, PatroniSnapshot } from "./snapshot";
 import { assessDcs } from "./dcs";
 
 /**
- * Predicts what Patroni would do if each member failed. Returns nothing if the DCS is down, because Patroni cannot fail
- * over then and the DCS outage is the bigger problem.
+ * Predicts what Patroni would do if each member failed. Returns an empty list if the DCS is down, because Patroni
+ * cannot fail over without it.
  */
 export function assessPatroniFailureImpact(
   snapshot: PatroniSnapshot,
@@ -27,7 +27,8 @@ export function assessPatroniFailureImpact(
   const heirs = listFailoverCandidates(snapshot).flatMap(({ member }) => (isSurviving(member) ? [member] : []));
   const copies = listRespondingMembers(snapshot).flatMap((one) => (one === leader ? [] : [one.member]));
   const { isSynchronous = false, isStrict = false } = snapshot.settings ?? {};
-  // If another replica is available, Patroni makes it synchronous, which also makes it a failover candidate.
+  // In synchronous mode, a second surviving replica can become a failover candidate, because Patroni would make it the
+  // synchronous standby.
   const mayBecomeCandidate = isSynchronous && copies.filter(isSurviving).length > 1;
   const mayMiss =
     mayBecomeCandidate ||
@@ -53,8 +54,9 @@ export function assessPatroniFailureImpact(
 }
 
 /**
- * Describes the risk if Patroni hangs on the leader. In asynchronous mode only a watchdog stops that primary. In
- * synchronous mode it cannot acknowledge commits, because its standby has disconnected.
+ * Describes the risk of two primaries if Patroni hangs on the leader in asynchronous mode, when only a watchdog can
+ * stop the old primary. Synchronous mode has no such risk, because the old primary cannot acknowledge commits without
+ * its standby.
  */
 function describeHangRisk({ node, postmaster }: PatroniMember): Message {
   const hasNoWatchdog =

@@ -63,6 +63,7 @@ function readTimestamp(object: JsonObject, name: string): number | null {
 }
 
 /**
+ * Parses the response to Patroni's GET /patroni, for example:
  * ```
  * {"state": "running", "postmaster_start_time": "2026-11-24 12:05:06.593457+00:00", "role": "master", "server_version": 150020,
  *  "xlog": {"location": 67381760}, "timeline": 1, "replication": [{"application_name": "t3", "state": "streaming", "sync_state": "async", …}],
@@ -75,7 +76,7 @@ export function parseStatus(text: string): MemberStatus {
   const body = parseResponseBody(what, text);
   const about = body.object("patroni");
   const position = body.has("xlog") ? body.object("xlog") : null;
-  // Patroni omits the position only if it cannot query the server, and then the state is not `running`.
+  // A running server must report its role and WAL position. Patroni omits them only if it cannot query PostgreSQL.
   if (body.text("state") === "running") for (const name of ["role", "xlog"]) requireField(what, body, name);
   if (position !== null && !position.has("replayed_location")) requireField(what, position, "location");
   const dcsLastSeen = readOptionalCount(body, "dcs_last_seen");
@@ -146,9 +147,10 @@ export interface ClusterView {
 }
 
 /**
+ * Parses the member list from Patroni's GET /cluster, for example:
  * ```
  * {"members": [{"name": "t1", "role": "replica", "state": "running", "api_url": "http://10.0.0.41:8008/patroni", "host": "10.0.0.41",
- *   "port": 5432, "timeline": 1, "lag": 0, "tags": {"nofailover": true}}, …], "pause": true,
+ *  "port": 5432, "timeline": 1, "lag": 0, "tags": {"nofailover": true}}, …], "pause": true,
  *  "scheduled_switchover": {"at": "2026-11-24T14:00:00+00:00", "from": "t1", "to": "t2"}}
  * ```
  */
@@ -194,7 +196,7 @@ function parseTags(tags: JsonObject | null): Pick<ListedMember, "tags" | "isKept
       if (value === false || value === null) return [];
       return [value === true ? name : `${name}=${formatTagValue(value)}`];
     }),
-    // `nofailover` overrides the priority, even if it is false.
+    // If the `nofailover` tag is set, even to false, it takes precedence over the `failover_priority` tag.
     isKeptFromLeading: noFailover === null ? /^-?\d+$/.test(priority) && Number(priority) <= 0 : isTruthy(noFailover),
   };
 }
@@ -204,8 +206,8 @@ function formatTagValue(value: unknown): string {
 }
 
 /**
- * Patroni tests `nofailover` and `use_pg_rewind` as Python tests any value, so 0 is false but the string "false" is
- * true.
+ * Applies Python's truthiness rules, which Patroni uses for `nofailover` and `use_pg_rewind`: 0 is false, but the
+ * string "false" is true.
  */
 function isTruthy(value: unknown): boolean {
   return typeof value === "object" && value !== null ? Object.keys(value).length > 0 : Boolean(value);
@@ -229,7 +231,11 @@ export interface ClusterSettings {
   readonly mayFollowArchive: boolean;
 }
 
-/** `{"ttl": 20, "loop_wait": 3, "retry_timeout": 5, "maximum_lag_on_failover": 1048576, "synchronous_mode": true, "postgresql": {…}}` */
+/**
+ * Parses the cluster settings from Patroni's GET /config, for example:
+ * `{"ttl": 20, "loop_wait": 3, "retry_timeout": 5, "maximum_lag_on_failover": 1048576, "synchronous_mode": true,
+ * "postgresql": {…}}`
+ */
 export function parseSettings(text: string): ClusterSettings {
   const body = parseResponseBody("the cluster's settings", text);
   const readSecondsAsMs = (name: string, defaultSeconds: number): number =>
@@ -252,7 +258,7 @@ export function parseSettings(text: string): ClusterSettings {
   };
 }
 
-/** Follows Patroni's `parse_bool`: case is ignored, and a value that it does not know disables the setting. */
+/** Reads a boolean setting as Patroni's `parse_bool` does: case is ignored, and an unrecognized value means false. */
 function isSettingEnabled(object: JsonObject, name: string): boolean {
   return ["on", "true", "yes", "1"].includes(String(readRawSetting(object, name)).toLowerCase());
 }

@@ -65,7 +65,8 @@ export interface PatroniProbes extends ServerProbes, Readonly<Record<string, Pro
   readonly postmaster: Probe<PostmasterState>;
   readonly liveness: Probe<Liveness>;
   /**
-   * The activity of the Patroni process only. PostgreSQL is not included, because it is not a child process of Patroni.
+   * Measures the resource usage of the Patroni process. PostgreSQL is not included, because it is not a child process
+   * of Patroni.
    */
   readonly activity: Probe<ProcessActivityStats>;
   readonly store: Probe<DcsHealth>;

@@ -15,7 +15,10 @@ export interface ServerState extends BlockCounters, HealthIndicators {
   readonly isInRecovery: boolean;
   readonly timeline: number | null;
   readonly maxConnections: number;
-  /** Null if the database role lacks pg_read_all_stats and so cannot see other roles' sessions. */
+  /**
+   * Session statistics from pg_stat_activity. Null if the database role lacks pg_read_all_stats and so cannot see other
+   * roles' sessions.
+   */
   readonly activity: {
     readonly connectionCount: number;
     /** The number of sessions that are waiting for a lock. */
@@ -25,9 +28,9 @@ export interface ServerState extends BlockCounters, HealthIndicators {
 }
 
 /**
- * Queries the server's state in the same way as the PostgreSQL engine. The timeline does not come from
- * pg_control_checkpoint(), which still reports the old timeline right after a promotion. Session counts are null for a
- * role that cannot see other sessions in pg_stat_activity.
+ * SQL that returns the server's recovery state, timeline, session counts and buffer statistics. It avoids
+ * pg_control_checkpoint(), which still reports the old timeline right after a promotion. Session counts are null if the
+ * role cannot see other sessions in pg_stat_activity.
  */
 export const serverStateSql = `SELECT pg_is_in_recovery() AS in_recovery,
  CASE WHEN pg_is_in_recovery() THEN (SELECT received_tli FROM pg_stat_wal_receiver)
@@ -42,7 +45,10 @@ LEFT JOIN (SELECT count(*) FILTER (WHERE backend_type = 'client backend') AS con
    AS idle_in_transaction_ms
   FROM pg_stat_activity HAVING pg_has_role(current_user, 'pg_read_all_stats', 'USAGE')) a ON true`;
 
-/** `[{"in_recovery":"t","timeline":"1","started_at":"1795850106031","connections":"3","max_connections":"100","lock_waits":"0","hit_blocks":"3140","read_blocks":"224"}]` */
+/**
+ * Parses the result of `serverStateSql`, for example:
+ * `[{"in_recovery":"t","timeline":"1","started_at":"1795850106031","connections":"3","max_connections":"100","lock_waits":"0","hit_blocks":"3140","read_blocks":"224"}]`
+ */
 export function parseServerState(text: string): ServerState {
   const row = parseRows("the server's state", text)[0];
   if (row === undefined) throw new ParseError("the server's state has no row", text);
@@ -57,7 +63,7 @@ export function parseServerState(text: string): ServerState {
         : {
             connectionCount,
             lockWaitCount: row.number("lock_waits"),
-            // Older recordings lack this column.
+            // This column is optional, because older recorded test fixtures do not have it.
             oldestIdleInTransactionMs: row.has("idle_in_transaction_ms")
               ? row.numberOrNull("idle_in_transaction_ms")
               : null,
@@ -80,8 +86,8 @@ export type PostmasterState =
       readonly pid: number;
       readonly isStopped: boolean;
       /**
-       * Derived from the child processes: only a primary has a WAL writer, and only a server in recovery has a startup
-       * process.
+       * Whether the server accepts writes, or null if unknown. True if it has a WAL writer process (a primary), and
+       * false if it has a startup process (in recovery).
        */
       readonly takesWrites: boolean | null;
       /** Whether the server streams WAL from another server. Null if the process titles do not show it. */
@@ -96,8 +102,9 @@ export type PostmasterState =
     };
 
 /**
- * Builds a script that finds the postmaster using only shell builtins. Patroni starts it with `-D <directory>
- * --config-file=…`, and the shell's `read` drops the NUL bytes between the arguments.
+ * Builds a shell script that prints the postmaster for a data directory and the titles of its child processes, using
+ * only shell builtins. It matches Patroni's arguments `-D <directory> --config-file=…` without separators, because the
+ * shell's `read` drops NUL bytes.
  */
 export function buildPostmasterScript(dataDirectory: string): string {
   return `for p in /proc/[0-9]*; do

@@ -15,9 +15,9 @@ import type { PostmasterState, ServerState } from "./server";
 import type { PatroniMemberConfig, patroniSettings } from "./settings";
 
 /**
- * A member's current state. A `leader` accepts writes and reports itself as the leader. A `keyless` member accepts
- * writes without holding the leader key. A `serverless` member has Patroni running but not PostgreSQL. The remaining
- * states describe only Patroni, so PostgreSQL may still be accepting writes.
+ * A Patroni member's current state. `leader`: accepts writes and reports itself as the leader. `keyless`: accepts
+ * writes without holding the leader key. `serverless`: Patroni is running but PostgreSQL is not. In a
+ * `NotServingState`, Patroni is down or unreachable, but PostgreSQL may still be accepting writes.
  */
 export type PatroniMemberState =
   | { readonly kind: "leader" | "keyless" | "standby-leader" | "replica" | "serverless"; readonly status: MemberStatus }
@@ -42,8 +42,8 @@ export interface PatroniMember extends ServerSlotUsage {
   readonly liveness: Reading<Liveness>;
   readonly store: Reading<DcsHealth>;
   /**
-   * Whether the server accepts writes, according to PostgreSQL, then Patroni, then the process list. Null if no source
-   * is available.
+   * Whether the server accepts writes, or null if unknown. The value comes from SQL if possible, otherwise from
+   * Patroni, and otherwise from the process list.
    */
   readonly takesWrites: boolean | null;
   /** The member's entry in the DCS. Null if the member is not listed or the list could not be read. */
@@ -109,9 +109,9 @@ function findMajoritySettings(all: readonly Readings[]): ClusterSettings | null 
 }
 
 /**
- * Chooses the most reliable member list. A member that has lost the DCS reports a stale list, so a list from the leader
- * itself is preferred. If two members claim to be the leader, as happens when one uses a different DCS, the one that
- * most members report wins.
+ * Chooses which member's copy of the member list to use. The leader's copy is preferred, because a member that has lost
+ * its DCS connection reports a stale list. If two members claim to be the leader, the one that most members report as
+ * leader is used.
  */
 function chooseClusterView(all: readonly Readings[]): ClusterView | null {
   const views = all.flatMap(({ memberConfig, readings }) =>
@@ -161,15 +161,15 @@ function computeMemberState(
     const isNamed = cluster.kind !== "value" || getLeaderName(cluster.value) === settings.name;
     return { kind: isNamed ? "leader" : "keyless", status: status.value };
   }
-  // Connected replicas are no evidence that Patroni is alive, because PostgreSQL keeps streaming to them without
-  // Patroni.
+  // Decide whether Patroni is stopped or hung from its process only. Streaming replicas are ignored, because PostgreSQL
+  // keeps streaming without Patroni.
   const witnesses = { liveness, activity, activityBefore: previous?.activity, receivers: [] };
   return classifyNotServing("patroni", member, status.reason, witnesses);
 }
 
 /**
- * Resolves Patroni's `unknown` state, which means that PostgreSQL did not respond to Patroni. The server is not
- * considered down while its process exists.
+ * Determines the member's state if Patroni reports `unknown`, which means that PostgreSQL did not respond to Patroni.
+ * PostgreSQL counts as down only if its process no longer exists.
  */
 function resolveUnknownState(
   member: string,
@@ -253,7 +253,8 @@ export function findStandbyLeader(snapshot: PatroniSnapshot): RespondingMember |
  */
 export function isReceivingWal({ status, server, postmaster }: PatroniMember): boolean | null {
   if (status.kind === "value" && status.value.replicationState === "streaming") return true;
-  // A role that cannot see the WAL receiver gets no timeline either, so a missing timeline proves nothing.
+  // A timeline from SQL shows that a WAL receiver is running. A missing timeline is inconclusive, because the database
+  // role may lack permission to see the receiver.
   if (server.kind === "value" && server.value.timeline !== null) return true;
   return postmaster.kind === "value" && postmaster.value.kind === "running" ? postmaster.value.isReceiving : null;
 }
@@ -288,7 +289,7 @@ export function getTimeline({ server, status, listed }: PatroniMember): number |
  */
 export function getWalPosition({ writtenBytes, receivedBytes, replayedBytes }: MemberStatus): number | null {
   if (writtenBytes !== null) return writtenBytes;
-  // Right after startup nothing has been received yet, and Patroni reports the received position as 0.
+  // Use the greater position, because Patroni reports a received position of 0 right after startup.
   return receivedBytes === null && replayedBytes === null ? null : Math.max(receivedBytes ?? 0, replayedBytes ?? 0);
 }
 
@@ -298,9 +299,9 @@ export function getReplayLagBytes({ receivedBytes, replayedBytes }: MemberStatus
 }
 
 /**
- * Returns a replica's lag as Patroni measures it before a promotion, from received WAL and not from replayed WAL. The
- * positions come from each member's own status, which is fresher than the DCS. In a standby cluster, lag is measured
- * against the standby leader.
+ * Returns how many bytes a replica is behind the leader, or behind the standby leader in a standby cluster. Like
+ * Patroni's promotion check, it compares received WAL and not replayed WAL. The positions come from each member's REST
+ * API, which is more current than the DCS.
  */
 export function getLagBytes(snapshot: PatroniSnapshot, member: PatroniMember): number | null {
   const leader = findSoleLeader(snapshot) ?? findStandbyLeader(snapshot);
@@ -317,8 +318,8 @@ export function isStreaming(snapshot: PatroniSnapshot, member: PatroniMember): b
 }
 
 /**
- * Returns true if the member is streaming and its source may be a member that is unmonitored or whose Patroni does not
- * respond.
+ * Returns true if the replica is receiving WAL and its upstream may be a member that Evenkeel cannot read, because that
+ * member is not monitored or its Patroni does not respond.
  */
 export function mayStreamFromUnreachable(snapshot: PatroniSnapshot, member: PatroniMember): boolean {
   const respondingNames = new Set(listRespondingMembers(snapshot).map(({ name }) => name));
@@ -327,10 +328,7 @@ export function mayStreamFromUnreachable(snapshot: PatroniSnapshot, member: Patr
   );
 }
 
-/**
- * Returns true while the member's data is being copied or restored. A second copy into the same directory can corrupt
- * both.
- */
+/** Returns true while Patroni is creating this replica from a base backup or running a custom bootstrap. */
 export function isBeingCreated({ memberState }: PatroniMember): boolean {
   return (
     memberState.kind === "serverless" && /^(?:creating replica|running custom bootstrap)/.test(memberState.status.state)

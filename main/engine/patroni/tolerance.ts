@@ -25,7 +25,8 @@ export function computePatroniTolerance(snapshot: PatroniSnapshot): readonly Fau
     object: createMessage("patroni/tolerance.store", {
       kind: snapshot.members[0]?.memberConfig.settings.storeKind ?? "",
     }),
-    // The fault tolerance of the DCS is shown on the DCS's own cluster, if that is monitored.
+    // Leave the counts for the DCS unknown. Its fault tolerance is shown separately if the DCS is monitored as a
+    // cluster of its own.
     needs: 1,
     has: null,
     tolerates: null,

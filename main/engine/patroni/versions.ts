@@ -1,10 +1,16 @@
 import type { VersionSupport } from "../shared/versions";
 import type { PatroniSnapshot } from "./snapshot";
 
-/** These actions only start or stop a process and call no REST endpoint. */
+/**
+ * Recovery actions that work with any Patroni version, because they only start or stop processes and do not call the
+ * REST API.
+ */
 const versionIndependentActions = ["patroni/restart-patroni", "patroni/fence-old-leader", "patroni/end-second-primary"];
 
-/** The supported versions. Recovery works on PostgreSQL 10 and 11 too, because Patroni writes recovery.conf itself. */
+/**
+ * The Patroni and PostgreSQL versions that Evenkeel can monitor and recover. PostgreSQL 10 and 11 can be recovered too,
+ * because Patroni writes recovery.conf itself.
+ */
 export const patroniVersions: VersionSupport<PatroniSnapshot> = {
   products: {
     Patroni: { reads: ["2", "4"], recovers: ["2", "4"] },

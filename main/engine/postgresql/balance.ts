@@ -6,7 +6,10 @@ import { computeBalance } from "../shared/shares";
 import { getActivityMetric } from "./members";
 import type { Server, ServersSnapshot } from "./snapshot";
 
-/** Every server holds all the data, so only the load can be distributed. An uneven distribution is not a fault. */
+/**
+ * Computes how connections, database size and WAL rate are spread across the servers. An uneven spread is not a fault,
+ * because every server holds all the data.
+ */
 export function computePostgresqlBalance({ servers }: ServersSnapshot): readonly Balance[] {
   return [
     computeBalance("postgresql/balance.connections", "count", servers, (server) =>

@@ -8,8 +8,8 @@ export interface SynchronousRequirement {
 }
 
 /**
- * Returns null if commits do not wait for a standby: `synchronous_standby_names` is empty, or synchronous_commit is off
- * or local and no session is waiting.
+ * Returns the synchronous standbys that commits wait for, or null if commits do not wait. They do not wait if
+ * `synchronous_standby_names` is empty, or if synchronous_commit is off or local and no session is waiting.
  */
 export function getSynchronousRequirement({
   synchronousStandbyNames: wanted,
@@ -21,8 +21,8 @@ export function getSynchronousRequirement({
 }
 
 /**
- * Returns the number of required standbys in `FIRST 2 (a, b, c)`, `ANY 1 (a, b)` or `2 (a, b)`. A bare list requires
- * one.
+ * Returns how many standbys a `synchronous_standby_names` value requires, as in `FIRST 2 (a, b, c)`, `ANY 1 (a, b)` or
+ * `2 (a, b)`. A plain list of names requires one.
  */
 export function parseSynchronousCount(names: string): number {
   const found = /^\s*(?:(?:first|any)\s+)?(\d+)\s*\(/i.exec(names);
@@ -35,7 +35,10 @@ export function listSynchronousNames(setting: string): readonly string[] {
   return [...list.matchAll(/"((?:[^"]|"")*)"|[^\s,]+/g)].map(([bare, quoted]) => quoted?.replaceAll('""', '"') ?? bare);
 }
 
-/** PostgreSQL compares standby names without regard to case. */
+/**
+ * Returns true if a `synchronous_standby_names` value includes the standby name or `*`. Case is ignored, as in
+ * PostgreSQL.
+ */
 export function isListedAsSynchronous(setting: string, name: string): boolean {
   return listSynchronousNames(setting).some((listed) => listed === "*" || listed.toLowerCase() === name.toLowerCase());
 }

@@ -76,8 +76,8 @@ export function buildHasSecretsSql(setting: string): string {
 }
 
 /**
- * SQL that returns the secrets in `primary_conninfo` in keyword form, or null if there are none. Use it only as a
- * step's secret input, never in a probe.
+ * SQL that returns the passwords and other secrets in `primary_conninfo` as `keyword=value` pairs, or null if there are
+ * none. Only a recovery step may run it, as a secret input. Never use it in a probe.
  */
 export const conninfoSecretsSql = String.raw`SELECT CASE WHEN c ~ '^postgres(ql)?://' THEN (
  SELECT string_agg(keyword || '=''' || regexp_replace((

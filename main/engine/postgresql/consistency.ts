@@ -27,7 +27,8 @@ export function checkPostgresqlConsistency(snapshot: ServersSnapshot): Consisten
     );
   return {
     witnesses: [
-      // A primary reports itself, and a standby reports the server that it streams from.
+      // Compare which server each member regards as the primary. A primary names itself, and a standby names the server
+      // that it streams from.
       compareValue("primary", (state, server) => {
         if (!state.isInRecovery) return server.member;
         if (state.receiver === null) return explainMissingReceiver(state);

@@ -73,7 +73,8 @@ function buildSettings(
   const { dataDirectory, binDirectory, account, logFile, fileAccount } = server;
   const service = process?.service;
   const container = findContainer(service ?? null);
-  // Other servers reach a container at its published port.
+  // If the server runs in a container, find the host port that it is published on, because other servers connect to
+  // that port.
   const published = container?.ports.find(({ port }) => port === server.port);
   const listenAddress = published?.host ?? server.listenAddress;
   const isWildcardAddress = ["*", "", "0.0.0.0", "::"].includes(listenAddress);
@@ -135,10 +136,11 @@ function inspectServer(
   if (ask.given.user !== "" || socketDirectory === "") return identifyServer(access, ask, settings, [overTcp]);
   const isInContainer = process?.container != null;
   const peerAccount = isInContainer || server.account !== readLoginAccount(access) ? settings.account : "";
-  // The official Docker images name the superuser after POSTGRES_USER, and initdb names it after the OS account.
+  // Guess the superuser's name. It is POSTGRES_USER in the official Docker images, and otherwise the OS account that
+  // ran initdb.
   const superuser = isInContainer ? (process.environment?.["POSTGRES_USER"] ?? "postgres") : server.account;
   const users = [...new Set([superuser, "postgres"])];
-  // Try a direct connection as the SSH account first, because it needs no relay through sudo.
+  // Try the Unix socket as the SSH account first, because that login does not need sudo.
   const direct = isInContainer || peerAccount === "" ? [] : [{ socketDirectory, user: "postgres", peerAccount: "" }];
   return identifyServer(access, ask, settings, [
     ...direct,
@@ -177,7 +179,8 @@ function inspectUnreadableServer(
 }
 
 /**
- * Before PostgreSQL 11, pg_stat_wal_receiver has no `sender_host`. Before 12, `primary_conninfo` is not in pg_settings.
+ * SQL that returns a server's system identifier, upstream server, listen addresses and file locations. It also works
+ * before PostgreSQL 11, which has no `sender_host`, and before 12, which has no `primary_conninfo` in pg_settings.
  */
 const identitySql = `SELECT (SELECT system_identifier FROM pg_control_system()) AS system_identifier,
  (SELECT ${buildRedactedConninfoSql("c")} FROM coalesce((SELECT setting FROM pg_settings WHERE name = 'primary_conninfo'),
@@ -187,11 +190,17 @@ const identitySql = `SELECT (SELECT system_identifier FROM pg_control_system()) 
  (SELECT setting FROM pg_settings WHERE name = 'config_file') AS config_file,
  (SELECT setting FROM pg_settings WHERE name = 'data_directory') AS data_directory`;
 
-/** Excludes logical subscribers, which connect to a specific database and are not cluster members. */
+/**
+ * SQL that lists the connected physical standbys. Logical subscribers are excluded, because they are not cluster
+ * members.
+ */
 const peersSql = `SELECT r.application_name, host(r.client_addr) AS client_address
 FROM pg_stat_replication r JOIN pg_stat_activity a USING (pid) WHERE a.datid IS NULL`;
 
-/** Tries the logins in order. `complete` supplies settings that only the server itself could report. */
+/**
+ * Connects to the server with each login in turn until one works, and returns the discovered member and its peers. The
+ * optional `complete` callback derives more settings from the data directory that the server reports.
+ */
 async function identifyServer(
   access: NodeAccess,
   ask: DiscoveryContext,
@@ -251,7 +260,8 @@ function listPeers(identity: PostgresRow, replicas: readonly PostgresRow[]): Hos
   const upstreams = configured.length > 1 ? configured.map((host) => [host]) : [[senderHost, ...configured]];
   const standbys = replicas.flatMap((row) => {
     const [name, address] = [row.textOrNull("application_name"), row.textOrNull("client_address")];
-    // These are the default application names of PostgreSQL and Debian, and are not hostnames.
+    // Ignore the default application names of PostgreSQL and Debian, because they cannot be used as the standby's
+    // hostname.
     const isDefault = name === null || /^walreceiver$|^pg_|\//.test(name);
     // A loopback connection does not identify another host.
     return [[isDefault ? null : name, address === null || isLoopback(address) ? null : address]];

@@ -60,8 +60,8 @@ function assessLossWithoutPrimary({ member }: Server, standbys: readonly Server[
 }
 
 /**
- * Returns whether commits need every remaining standby. Returns null if they need only some, and it is unknown which
- * ones.
+ * Returns true if losing any one more standby would block commits under synchronous replication. Returns null if that
+ * is unknown or true only for some standbys.
  */
 function areAllStandbysRequired(snapshot: ServersSnapshot, failedCount: number): boolean | null {
   const primary = findSolePrimary(snapshot);
@@ -70,7 +70,8 @@ function areAllStandbysRequired(snapshot: ServersSnapshot, failedCount: number):
   if (primary?.replication.kind !== "value") return null;
   const streaming = primary.replication.value.filter(({ state }) => state === "streaming");
   const synchronous = streaming.filter(({ syncState }) => syncState !== "async").length;
-  // `endedCount` includes the member being assessed, so subtract only the others.
+  // Commits continue if more synchronous standbys remain than are required. `failedCount` includes the standby being
+  // assessed, so subtract only the other failed standbys.
   if (synchronous - Math.max(0, failedCount - 1) > awaited.needs) return false;
   return synchronous === streaming.length ? true : null;
 }

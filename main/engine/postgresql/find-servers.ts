@@ -4,9 +4,9 @@ import type { DiscoveryContext } from "../api/discovery";
 import { isAccountRefused } from "../shared/postgresql-server/socket";
 
 /**
- * Finds postmasters by the postmaster.pid file in their working directory. Child processes share that directory but
- * have different PIDs. In a container, the file holds the PID in the inner namespace, which is the last value on the
- * NSpid line.
+ * A shell script that lists the running PostgreSQL servers on a host. A process is a postmaster if its PID matches the
+ * postmaster.pid file in its working directory. For a container, the script compares the PID in the inner namespace,
+ * which is the last value on the NSpid line.
  */
 const findServersScript = `
 for p in /proc/[0-9]*; do
@@ -49,13 +49,16 @@ export interface FoundSocket {
 
 interface HostScan {
   readonly servers: readonly FoundServer[];
-  /** The OS accounts needed to read the servers that this scan could not read. */
+  /**
+   * The OS accounts that own servers whose files were unreadable. The scan is repeated as each of them through sudo.
+   */
   readonly neededAccounts: readonly string[];
-  /** Listening sockets, which are visible to every account, even with `hidepid`. */
+  /** The listening PostgreSQL Unix sockets. Every account can see them, even if `hidepid` hides the processes. */
   readonly sockets: readonly FoundSocket[];
 }
 
 /**
+ * Parses the servers and sockets in the output of `findServersScript`, for example:
  * ```
  * server 57
  * exe /usr/lib/postgresql/15/bin/postgres
@@ -90,7 +93,7 @@ function parseScan(text: string): HostScan {
         listenAddress,
         binDirectory: program.replace(/\/[^/]*$/, ""),
         account: listValues("account")[0] ?? "postgres",
-        // Only a regular file can serve as the log file, not a pipe or a socket.
+        // Use the postmaster's stdout as the log file only if it is a regular file, and not a pipe, socket or device.
         logFile: output.startsWith("/") && !output.startsWith("/dev/") ? output : "",
         isKeptByPatroni: own.includes("patroni"),
       },
@@ -107,7 +110,10 @@ function parseScan(text: string): HostScan {
 }
 
 export interface HostServers {
-  /** `fileAccount` is the OS account that was used to read a server's files. It is empty for the SSH account. */
+  /**
+   * The servers found on the host. `fileAccount` is the OS account that could read a server's files, or empty for the
+   * SSH account.
+   */
   readonly servers: readonly (FoundServer & { readonly fileAccount: string })[];
   /** Sockets of servers whose files could not be read, one for each port. */
   readonly closedSockets: readonly FoundSocket[];
@@ -122,8 +128,8 @@ export async function findServers(access: NodeAccess, ask: DiscoveryContext): Pr
   const first = parseScan((await access.run({ argv: ["/bin/sh", "-c", findServersScript] }, limits)).stdout);
   const servers = new Map(first.servers.map((server) => [server.pid, { ...server, fileAccount: "" }]));
   const accounts = new Set(first.neededAccounts);
-  // With hidepid, this scan sees neither a container's process nor its socket. The shared process list may, because it
-  // also tries sudo.
+  // Also scan as root if the host's process list has a PostgreSQL container that the first scan missed. With hidepid,
+  // an unprivileged account sees neither the container's process nor its socket.
   if (
     (await ask.processes()).some(
       ({ name, pid, container }) => isPostgres(name) && container != null && !servers.has(pid),

@@ -54,7 +54,7 @@ export const postgresql = defineEngine(
     logs: postgresqlLogs,
     recoveries: [
       switchoverAction,
-      // Listed before failover, because restarting the primary loses no data and a failover may.
+      // Offer starting the primary before offering a failover, because a restart loses no data and a failover may.
       startPrimary,
       startStandby,
       failoverAction,

@@ -5,8 +5,8 @@ import { quoteShellArgs } from "../../ssh/quote";
 import { getProcessAgeMs, uptimeScript } from "../shared/process-liveness";
 
 /**
- * Whether a postmaster is running on the data directory. It is read from the host's files and processes, so it does not
- * depend on the server responding.
+ * Whether a postmaster is running on the data directory. This is read from the host's files and processes, so it is
+ * available even if the server does not respond.
  */
 export type Liveness =
   | (DataDirectoryState & {
@@ -27,12 +27,16 @@ export type Liveness =
 const startLocks = ["masked", "recovery.conf", "own"] as const;
 
 /**
- * Something that prevents a server from starting: a masked systemd unit, or a recovery.conf file, which PostgreSQL 12
- * and newer refuse to start with. `own` is a recovery.conf that Evenkeel wrote during a failover.
+ * Something that prevents a server from starting. `masked`: its systemd unit is masked. `recovery.conf`: that file
+ * exists, and PostgreSQL 12 and newer refuse to start with it. `own`: Evenkeel wrote that file during a failover to
+ * fence the server.
  */
 export type StartLock = (typeof startLocks)[number];
 
-/** The prefix of a recovery.conf that Evenkeel wrote during a failover. */
+/**
+ * The text at the start of a recovery.conf that Evenkeel writes during a failover to stop the old primary from
+ * starting.
+ */
 export const failoverLockPrefix = "# Evenkeel:";
 
 interface DataDirectoryState {
@@ -45,7 +49,10 @@ interface DataDirectoryState {
   readonly majorVersion?: number;
   /** True if the account cannot read the data directory, so the fields that come from its files are unreliable. */
   readonly isDirectoryClosed: boolean;
-  /** The locks that would prevent the next start. A recovery.conf in an unreadable directory is not detected. */
+  /**
+   * Anything that would prevent the server from starting, such as a masked systemd unit or a recovery.conf file. The
+   * file is not detected if the data directory is unreadable.
+   */
   readonly locks: readonly StartLock[];
   /**
    * Whether Patroni manages the server. Null if the data directory is unreadable and Patroni may be running on the
@@ -55,15 +62,14 @@ interface DataDirectoryState {
 }
 
 /**
- * Builds a script that checks whether the postmaster is running, using only shell builtins. `-ef` confirms that the
- * PID's working directory is the data directory, in case the PID was reused; if that link is unreadable, a process
- * named postgres counts as running. Zombies do not count. A missing or stale pid file does not prove that the server is
- * down, because the file may have been deleted or may hold a container's PID, so the script also searches for a
- * postmaster in the directory, ignoring leftover `postgres: …` sessions. If the data directory is unreadable but all
- * processes are visible, the script matches the postmaster's -D argument instead; having no postmaster at all proves
- * that the server is down. The shell drops NUL bytes between arguments, so /x/main-old is distinguished from /x/main
- * followed by an option only by the option's `name=` form. Without the directory, Patroni is detected from the
- * arguments that it passes to the postmaster, and ruled out if no Patroni runs on the host.
+ * Builds a shell script that checks whether a postmaster is running on the data directory, using only shell builtins.
+ * The process named in postmaster.pid counts if it is not a zombie and its working directory is the data directory. If
+ * its working directory is unreadable, the name postgres is enough. If the pid file is missing or stale, the script
+ * searches all processes, because the file may have been deleted or may hold a container's PID. Leftover `postgres: …`
+ * sessions are ignored. If the data directory is unreadable, the script matches the postmaster's -D argument instead,
+ * and detects Patroni from the postmaster's other arguments. The shell drops the NUL bytes between arguments, so text
+ * after the directory counts as an option only if it has the form `name=`. This keeps /x/main-old from matching
+ * /x/main.
  */
 export function buildLivenessScript(dataDirectory: string, unitFile: string): string {
   return `d=${quoteShellArgs([dataDirectory])} unit=${quoteShellArgs([unitFile])}
@@ -154,8 +160,8 @@ export function parseLiveness(text: string): Liveness {
 }
 
 /**
- * Builds a script that prints the latest timeline history file, using only shell builtins. A promoted server writes
- * this file first, its standbys fetch it first, and it is never removed.
+ * Builds a shell script that prints the name of the newest timeline history file in pg_wal. That file reliably shows
+ * the latest timeline: it is written first at promotion, fetched first by standbys, and never removed.
  */
 export function buildTimelineHistoryScript(dataDirectory: string): string {
   return `d=${quoteShellArgs([`${dataDirectory}/pg_wal`])} last=none
@@ -163,8 +169,8 @@ if [ -r "$d" ] && [ -x "$d" ]; then for f in "$d/"????????.history; do [ ! -e "$
 }
 
 /**
- * Parses the latest timeline that a server knows of from output such as `history 0000000B.history`. `history none`
- * means timeline 1.
+ * Parses the newest timeline number from a history file name, such as `history 0000000B.history`. The output `history
+ * none` means timeline 1.
  */
 export function parseLatestTimeline(text: string): number {
   if (text.trim() === "closed") throw new ValueUnavailableError(createMessage("postgresql/data-directory-closed"));
@@ -191,7 +197,7 @@ export interface ControlFile {
  * ```
  */
 export function parseControlFile(text: string): ControlFile {
-  // If the file is unreadable, od prints nothing to stdout and reports the error on stderr.
+  // Empty output means that pg_control is unreadable, because `od` prints its error to stderr.
   if (text.trim() === "") throw new ValueUnavailableError(createMessage("postgresql/data-directory-closed"));
   const words = text.trim().split(/\s+/);
   const [identifier, , state, , checkpoint] = words;

@@ -2,9 +2,9 @@ import { createMessage } from "../../../contract/i18n/message";
 import { ValueUnavailableError, ParseError, type Probe } from "../../probe/probe";
 
 /**
- * Finds other HA managers that can promote or start PostgreSQL: repmgr, pg_auto_failover, Stolon, Pacemaker, Pgpool-II
- * and EDB Failover Manager (a Java program). The script uses only shell builtins. Patroni is detected separately, from
- * its file in the data directory, and blocks all recoveries.
+ * A shell script that lists other running HA managers that can promote or start PostgreSQL: repmgr, pg_auto_failover,
+ * Stolon, Pacemaker, Pgpool-II and EDB Failover Manager. It uses only shell builtins. Patroni is detected separately,
+ * from its file in the data directory.
  */
 const script = `for p in /proc/[0-9]*; do name=; read -r name <"$p/comm"
  case $name in
@@ -15,10 +15,12 @@ done 2>/dev/null
 [ -r /proc/1/comm ] && echo seen || echo hidden`;
 
 /**
+ * Parses the names of the running HA managers from script output such as:
  * ```
  * manager repmgrd
  * seen
  * ```
+ * The last line is `hidden` instead of `seen` if other accounts' processes are not visible.
  */
 function parseHaManagers(text: string): readonly string[] {
   const lines = text.trim().split("\n");

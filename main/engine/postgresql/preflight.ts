@@ -57,8 +57,8 @@ export const postgresqlPreflight: PreflightSupport<ServersSnapshot> = {
 };
 
 /**
- * Simulates the standbys losing their connection to the primary. Those that were streaming are assumed to have all its
- * WAL, so each is a candidate.
+ * Simulates the standbys losing their connection to the primary. Standbys that were streaming are assumed to have
+ * received all WAL, so that each can be promoted.
  */
 function disconnectStandbys<S extends ServersSnapshot>(snapshot: S, now: S, primary: Server): S {
   const positions = now.servers.flatMap(({ state }) =>

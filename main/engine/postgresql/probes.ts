@@ -65,7 +65,7 @@ export interface ServerState extends HealthIndicators {
   readonly versionNumber: number;
   readonly name: string;
   readonly systemIdentifier: string;
-  /** Null on a standby that has no WAL receiver. */
+  /** The server's current timeline ID. Null on a standby that has no WAL receiver. */
   readonly timeline: number | null;
   /** The current WAL write position on a primary. Null on a standby. */
   readonly writeBytes: number | null;
@@ -73,17 +73,20 @@ export interface ServerState extends HealthIndicators {
   readonly replayBytes: number | null;
   readonly receiver: { readonly status: string; readonly senderHost: string; readonly senderPort: number } | null;
   /**
-   * The time since the WAL receiver's last message. Its status stays `streaming` until wal_receiver_timeout, even if
-   * the sender is down.
+   * The time since the WAL receiver last got a message from its upstream. This reveals a dead upstream early, because
+   * the receiver's status stays `streaming` until wal_receiver_timeout.
    */
   readonly receiverSilentMs: number | null;
-  /** Settings that must not be lower on a standby than on its primary, by name. */
+  /**
+   * The values of the settings that must be at least as high on a standby as on its primary, such as max_connections,
+   * keyed by setting name.
+   */
   readonly limits: Readonly<Record<string, number>>;
   readonly startedAt: number;
   readonly maxConnections: number;
   /**
-   * Null if the role lacks pg_read_all_stats. Such a role cannot see other roles' sessions, the WAL receiver or the
-   * replicas.
+   * Session statistics from pg_stat_activity. Null if the database role lacks pg_read_all_stats; such a role also
+   * cannot see the WAL receiver or the replicas.
    */
   readonly activity: SessionActivity | null;
   /**
@@ -108,7 +111,10 @@ export interface ServerState extends HealthIndicators {
    * newer.
    */
   readonly hasArchive: boolean;
-  /** True if data checksums or wal_log_hints are on; pg_rewind needs one of them. Null in older recordings. */
+  /**
+   * True if data checksums or wal_log_hints are on; pg_rewind needs one of them. Null only in older recorded test
+   * fixtures.
+   */
   readonly logsHints: boolean | null;
 }
 
@@ -122,11 +128,10 @@ const standbyLimitSettings = [
 ];
 
 /**
- * Queries the server's state. The timeline comes from the current WAL file name on a primary and from the WAL receiver
- * on a standby. pg_control_checkpoint() is not used, because it reports the old timeline until the first checkpoint
- * after a promotion (seen on 15 and 18). Before 12, `primary_conninfo` is not in pg_settings, so the receiver's copy is
- * used. Before 11, the receiver has no `sender_host`. For a role without pg_read_all_stats, the session counts are null
- * instead of a misleading zero.
+ * SQL that returns the server's role, timeline, WAL positions, session counts and replication settings. The timeline
+ * comes from the WAL file name on a primary and from the WAL receiver on a standby, because pg_control_checkpoint()
+ * reports the old timeline right after a promotion (seen on 15 and 18). Before 12, `primary_conninfo` is read from the
+ * WAL receiver. Before 11, `sender_host` is null. Session counts are null if the role lacks pg_read_all_stats.
  */
 const serverStateSql = `SELECT pg_is_in_recovery() AS in_recovery,
  current_setting('server_version_num') AS version_number, current_setting('cluster_name') AS name,
@@ -169,6 +174,7 @@ LEFT JOIN pg_settings c ON c.name = 'primary_conninfo'
 LEFT JOIN pg_settings s ON s.name = 'primary_slot_name'`;
 
 /**
+ * Parses the result of `serverStateSql`, for example:
  * ```
  * [{"in_recovery":"f","version_number":"180004","name":"keel-1","system_identifier":"7576…","timeline":"1","write_bytes":"50331920",…}]
  * ```
@@ -198,7 +204,7 @@ export function parseServerState(text: string): ServerState {
     readBlocks: row.numberOrNull("read_blocks"),
     ...parseHealthIndicators(row),
     synchronousStandbyNames: row.text("synchronous_standby_names"),
-    // Older recordings lack this column.
+    // This column is optional, because older recorded test fixtures do not have it.
     commitsAlone: row.has("commits_alone") && row.flag("commits_alone"),
     primaryConnection: row.textOrNull("primary_connection"),
     primaryConnectionHasPassword: row.textOrNull("has_password") === "t",
@@ -208,7 +214,7 @@ export function parseServerState(text: string): ServerState {
   };
 }
 
-/** Reads a column that older recordings may lack. */
+/** Reads a numeric column, or returns null if the row does not have it, as in older recorded test fixtures. */
 function readOptional(row: PostgresRow, column: string): number | null {
   return row.has(column) ? row.numberOrNull(column) : null;
 }
@@ -250,8 +256,8 @@ export interface ReplayState {
    */
   readonly delayMs: number;
   /**
-   * The age of the last replayed transaction while WAL remains to be replayed, measured on the sender's clock. Null if
-   * there is no WAL receiver or no transaction has been replayed yet.
+   * The replay lag: the age of the last replayed transaction, or 0 if all received WAL has been replayed. It is
+   * measured on the upstream server's clock. Null if there is no WAL receiver or no transaction has been replayed yet.
    */
   readonly lagMs: number | null;
   /**
@@ -261,7 +267,10 @@ export interface ReplayState {
   readonly heardAt: number | null;
 }
 
-/** The query corrects for clock skew by using the send and receipt times of the last replication message. */
+/**
+ * SQL that returns a standby's replay state: whether replay is paused, the apply delay, the recovery target and the
+ * lag. The lag is corrected for clock skew using the send and receipt times of the last replication message.
+ */
 const replayStateSql = `SELECT CASE WHEN pg_is_in_recovery() THEN pg_is_wal_replay_paused() END AS paused,
  (SELECT setting FROM pg_settings WHERE name = 'recovery_min_apply_delay') AS delay_ms,
  (SELECT min(name) FROM pg_settings WHERE setting <> '' AND name ~ '^recovery_target(_lsn|_name|_time|_xid)?$') AS target,
@@ -271,14 +280,17 @@ const replayStateSql = `SELECT CASE WHEN pg_is_in_recovery() THEN pg_is_wal_repl
  round(extract(epoch FROM r.last_msg_receipt_time) * 1000) AS heard_at
 FROM (SELECT 1) one LEFT JOIN pg_stat_wal_receiver r ON true`;
 
-/** `[{"paused":"f","delay_ms":"0","lag_ms":"0","heard_at":"1795522030123"}]` */
+/**
+ * Parses the result of `replayStateSql`, for example:
+ * `[{"paused":"f","delay_ms":"0","lag_ms":"0","heard_at":"1795522030123"}]`
+ */
 function parseReplay(text: string): ReplayState {
   const row = parseRows("the replay state", text)[0];
   if (row === undefined) throw new ParseError("the replay state has no row", text);
   const lagMs = row.numberOrNull("lag_ms");
   return {
     isPaused: row.textOrNull("paused") === null ? null : row.flag("paused"),
-    // Older recordings lack this column.
+    // This column is optional, because older recorded test fixtures do not have it.
     target: row.has("target") ? row.textOrNull("target") : null,
     delayMs: row.numberOrNull("delay_ms") ?? 0,
     lagMs: lagMs === null ? null : Math.max(0, lagMs),
@@ -320,7 +332,10 @@ export function parseReplication(text: string): readonly Replica[] {
   }));
 }
 
-/** This query scans the data directory on the server, so it runs infrequently. */
+/**
+ * SQL that returns the total size of all databases. It is run infrequently, because the server has to scan the data
+ * directory.
+ */
 const databaseSizeSql = "SELECT sum(pg_database_size(oid)) AS bytes FROM pg_database";
 
 const sizesIntervalMs = 60_000;
@@ -372,8 +387,8 @@ export function createPostgresqlProbes(storedConfig: PostgresqlMemberConfig): Po
     `${dataDirectory}/postgresql.auto.conf`,
   ];
   const service = parseServiceControl(control);
-  // The path where `systemctl mask` creates its link. A `--runtime` mask is ignored because it does not survive a
-  // reboot.
+  // The path at which `systemctl mask` links the unit to /dev/null, used to detect a masked unit. A `--runtime` mask is
+  // ignored, because it does not survive a reboot.
   const unitFile = service?.kind === "systemd" ? `/etc/systemd/system/${service.unit}` : "/nowhere";
   const login = buildPostgresLogin(memberConfig);
   const sql = createSqlProbeFactory(login);

@@ -12,7 +12,7 @@ import {
   type ServersSnapshot,
 } from "./snapshot";
 
-/** Predicts the result of a manual failover if the primary and the `ended` servers failed now. */
+/** Predicts the result of a manual failover if the primary and the servers in `failedMembers` failed now. */
 export function predictFailover(
   snapshot: ServersSnapshot,
   primary: Server,
@@ -25,7 +25,8 @@ export function predictFailover(
     const notes = objections.length > 0 ? [...objections] : targets.flatMap((one) => one.objections.slice(0, 1));
     return { level: "watch", outcome: createMessage("postgresql/gone.refused"), notes };
   }
-  // WAL that the candidate has received is safe even if it has not been replayed yet.
+  // Estimate the data loss from the WAL that the candidate has received. Received WAL is safe even if it has not been
+  // replayed yet.
   const [written, received] = [
     findSolePrimary(snapshot)?.memberState.state.writeBytes ?? null,
     getReceivedWalPosition(candidate),

@@ -18,22 +18,22 @@ ${rewindFunctions.map((signature) => ` AND has_function_privilege(oid, '${signat
 export const externalTablespacesSql = `SELECT spcname AS name FROM pg_tablespace WHERE pg_tablespace_location(oid) LIKE '/%' ORDER BY 1`;
 
 /**
- * Lists the databases that have unlogged relations. `pg_class` covers only the current database, so the query looks for
- * init forks, which also exist on standbys.
+ * SQL that lists the databases that have unlogged tables. It looks for `_init` fork files, because `pg_class` covers
+ * only the current database. Those files also exist on standbys.
  */
 export const unloggedDatabasesSql = String.raw`SELECT datname AS name FROM pg_database d WHERE EXISTS (
  SELECT FROM (SELECT 'base' UNION ALL
    SELECT 'pg_tblspc/' || t || '/' || v FROM pg_ls_dir('pg_tblspc', true, false) t, pg_ls_dir('pg_tblspc/' || t, true, false) v
   ) spaces(path), pg_ls_dir(path || '/' || d.oid, true, false) file WHERE file LIKE '%\_init') ORDER BY 1`;
 
-/** `[{"name":"orders"}]` */
+/** Parses a query result with a single `name` column, such as `[{"name":"orders"}]`. */
 export function parseNames(text: string): readonly string[] {
   return parseRows("a list of names", text).map((row) => row.text("name"));
 }
 
 /**
- * Checks whether this role cannot log in from other hosts, because it has no password and every network rule in
- * pg_hba.conf requires one. The query needs a superuser.
+ * SQL that returns true if the current role cannot log in from other hosts, because it has no password and every
+ * network rule in pg_hba.conf requires one. It must run as a superuser.
  */
 export const localOnlyRoleSql = `SELECT rolpassword IS NULL AND NOT EXISTS (SELECT FROM pg_hba_file_rules WHERE type <> 'local'
  AND auth_method NOT IN ('md5', 'scram-sha-256', 'password', 'reject') AND address NOT IN ('127.0.0.1', '::1', 'localhost')) AS local_only
@@ -55,7 +55,10 @@ export function buildMissingProgramsScript(binDirectory: string | null): string 
 if [ -x "$d" ]; then for name in pg_rewind pg_basebackup; do [ -e "$d/$name" ] || echo "missing $name"; done; echo end; else echo closed; fi`;
 }
 
-/** Parses lines such as `missing pg_rewind`, followed by `end`. */
+/**
+ * Parses the names of the PostgreSQL programs that are not installed. The input has lines such as `missing pg_rewind`,
+ * followed by `end`.
+ */
 export function parseMissingPrograms(text: string): readonly string[] {
   const lines = text.trim().split("\n");
   if (lines[0] === "container" || lines[0] === "closed")

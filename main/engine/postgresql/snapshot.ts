@@ -47,7 +47,10 @@ export interface Server extends ServerSlotUsage, ServerAddresses {
   readonly unlogged: Reading<readonly string[]>;
   /** The server's current state, or its last known state. Null if it has not responded since Evenkeel started. */
   readonly lastState: ServerState | null;
-  /** The timeline on which Evenkeel last saw this server as the only primary, if no other has led since. */
+  /**
+   * The timeline on which Evenkeel last saw this server as the only primary. Null if it never was, or if another server
+   * has been the primary since.
+   */
   readonly ledTimeline: number | null;
   /** The server's state in the previous poll, or null if there was none. */
   readonly previousState: ServerState | null;
@@ -79,7 +82,10 @@ interface ServerAddresses {
 export interface ServersSnapshot {
   /** The distinct servers. A server that was added under several addresses appears once. */
   readonly servers: readonly Server[];
-  /** Inventory members that are a second address of another member's server. `of` names that member. */
+  /**
+   * Inventory entries that are duplicates: the same server added under another address. `of` is the name of the
+   * server's first entry.
+   */
   readonly aliases: readonly { readonly member: string; readonly node: string; readonly of: string }[];
 }
 
@@ -135,7 +141,10 @@ function getPostmasterPid({ readings: { liveness } }: Readings): number | null {
   return liveness.kind === "value" && liveness.value.kind === "running" ? liveness.value.pid : null;
 }
 
-/** Finds the member from which a standby has received WAL or a keepalive since the previous poll. */
+/**
+ * Returns the upstream member that sent this standby WAL or a keepalive since the previous poll, or an empty list if
+ * there is none.
+ */
 function findActiveSender(
   { memberConfig, readings, previous }: Readings,
   serverAddresses: readonly (ServerAddresses & { readonly member: string })[],
@@ -220,7 +229,7 @@ function computeWalRate(before: Reading<ServerState>, now: Reading<ServerState>)
   const seconds = (now.evidence.takenAt - before.evidence.takenAt) / 1000;
   const from = before.value.writeBytes ?? before.value.receiveBytes;
   const to = now.value.writeBytes ?? now.value.receiveBytes;
-  // A position that moves backwards means a different WAL history, so no rate can be computed.
+  // Return null if the WAL position moved backwards, because the server's WAL history has then changed.
   return from === null || to === null || seconds <= 0 || to < from ? null : (to - from) / seconds;
 }
 
@@ -282,10 +291,7 @@ export function findSolePrimary(
   return primaries.length === 1 ? (primaries[0] ?? null) : null;
 }
 
-/**
- * Returns true for a log-shipping standby, which has no `primary_conninfo` and restores WAL from an archive. Its lag is
- * still reported.
- */
+/** Returns true for a log-shipping standby, which has no `primary_conninfo` and restores WAL from an archive. */
 export function isLogShippingStandby({ primaryConnection, hasArchive }: ServerState): boolean {
   return primaryConnection === "" && hasArchive;
 }
@@ -296,9 +302,8 @@ export function wasStandby({ liveness }: Server): boolean {
 }
 
 /**
- * Returns evidence that the primary may be an unmonitored server, or null if there is none. This applies if all
- * monitored servers are or were standbys, and one of them streams from an unknown server or is down, so that its
- * upstream is unknown.
+ * Returns a message if the primary may be a server that Evenkeel does not monitor, and otherwise null. This requires
+ * that no monitored server is or was a primary, and that a standby is either down or streaming from an unknown server.
  */
 export function detectUnmonitoredPrimary(snapshot: ServersSnapshot): Message | null {
   const { servers } = snapshot;
@@ -321,9 +326,8 @@ export function detectUnmonitoredPrimary(snapshot: ServersSnapshot): Message | n
 }
 
 /**
- * Returns the end of a standby's WAL, which is the greater of the received and replayed positions. After a restart, the
- * received position is null until the standby connects, and can then be the start of a segment that was already partly
- * replayed.
+ * Returns the end of a standby's WAL: the greater of the received and replayed positions. Both are needed, because
+ * after a restart the received position can be null or behind the replayed one.
  */
 export function getReceivedWalPosition({ memberState }: Server): number | null {
   if (memberState.kind !== "standby") return null;
@@ -364,8 +368,8 @@ function getUpstreamAddress({ receiver, primaryConnection }: ServerState): Addre
 }
 
 /**
- * Finds the server at an address. Current host addresses take priority, because a virtual IP moves between hosts.
- * Addresses saved at discovery are the fallback.
+ * Finds the monitored server at a host and port. Each host's current IP addresses are checked first, because a virtual
+ * IP can move between hosts. The addresses saved at discovery are the fallback.
  */
 function findServerByAddress<P extends ServerAddresses>(
   serverAddresses: readonly P[],
@@ -391,7 +395,8 @@ function findServerByAddress<P extends ServerAddresses>(
 export function findUpstreamServer(state: ServerState, servers: readonly Server[]): Server | null {
   const others = servers.filter((server) => server.state.kind !== "value" || server.state.value !== state);
   const listed = listUpstreamAddresses(state).map((address) => findServerByAddress(others, address));
-  // With several hosts, libpq connects to the primary, so choose the entry that is not and was not a standby.
+  // If the connection string lists several hosts, choose the one that is or was the primary, because libpq connects to
+  // that host.
   const isOrWasPrimary = (server: Server | null): boolean =>
     server !== null && server.memberState.kind !== "standby" && !wasStandby(server);
   return (listed.length === 1 ? listed[0] : listed.find(isOrWasPrimary)) ?? null;
@@ -421,7 +426,8 @@ export function listStreamingLinks(snapshot: ServersSnapshot): readonly PeerLink
   return listStandbys(snapshot).flatMap(({ node, memberState: { state } }): readonly PeerLink[] => {
     const upstream = findUpstreamServer(state, snapshot.servers);
     const { host, port } = getUpstreamAddress(state);
-    // Before version 11 the receiver does not say which of several configured hosts it uses.
+    // Skip a standby whose upstream host is unknown. Before PostgreSQL 11, the WAL receiver does not report which of
+    // several configured hosts it uses.
     if (state.receiver?.status !== "streaming" || upstream === null || host === null || host.includes(",")) return [];
     return [{ from: node, to: upstream.node, target: { kind: "tcp", host, port } }];
   });
@@ -434,8 +440,8 @@ export function formatUpstreamName(state: ServerState, servers: readonly Server[
 }
 
 /**
- * Returns the slot that a server is configured to use. The result is empty if it uses none, and null if that is
- * unknown.
+ * Returns the server's `primary_slot_name`. Returns an empty string if the server uses no slot, and null if the setting
+ * is unknown.
  */
 export function getConfiguredSlot({ memberState, liveness }: Server): string | null {
   if (memberState.kind === "primary") return "";
@@ -444,8 +450,8 @@ export function getConfiguredSlot({ memberState, liveness }: Server): string | n
 }
 
 /**
- * Returns true for an inactive slot on a standby that no other standby is configured to use, which is left over from
- * when it was the primary. Synchronized failover slots (PostgreSQL 17 and newer) are excluded.
+ * Returns true if a slot on a standby is left over from when that server was the primary: it is inactive and no other
+ * standby is configured to use it. Synchronized failover slots (PostgreSQL 17 and newer) do not count.
  */
 export function isLeftoverSlot({ servers }: ServersSnapshot, standby: Server, slot: ReplicationSlot): boolean {
   if (slot.isActive || slot.isSynced || slot.walStatus === null || slot.walStatus === "lost") return false;

@@ -17,8 +17,8 @@ export function findStandbyName(server: Server): string {
 
 /**
  * Chooses the `application_name` for a server that becomes a standby. An existing name is kept. A former primary
- * without one takes the only unused entry in the new primary's `synchronous_standby_names`, or otherwise the entry that
- * the new primary used as a standby.
+ * without one gets a name from the new primary's `synchronous_standby_names`: the only unused entry, or else the name
+ * that the new primary had as a standby.
  */
 export function chooseStandbyName(server: Server, primary: Server, servers: readonly Server[]): string {
   const own = findApplicationName(server);

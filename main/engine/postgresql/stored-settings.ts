@@ -6,7 +6,7 @@ import { quoteShellArgs } from "../../ssh/quote";
 export interface StoredSettings {
   /** The `application_name` in `primary_conninfo`, or null if it is not set. */
   readonly applicationName: string | null;
-  /** `wal_log_hints` is switched on in these files. */
+  /** True if the server's configuration files enable `wal_log_hints`. */
   readonly logsHints: boolean;
   readonly clusterName: string;
   readonly synchronousStandbyNames: string;
@@ -31,8 +31,9 @@ done; echo "$seen"`;
 }
 
 /**
+ * Parses the replication settings from the output of `buildStoredSettingsScript`, for example:
  * ```
- * cluster_name = '15/main'			# added to process titles if nonempty
+ * cluster_name = '15/main'  # added to process titles if nonempty
  * synchronous_standby_names = 'ANY 1 (a, b)'
  * application_name = 'a'
  * end

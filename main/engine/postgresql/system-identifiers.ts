@@ -27,8 +27,8 @@ export function findIdentifierMismatches({ servers }: ServersSnapshot): readonly
 }
 
 /**
- * Blocks using a server as a data source or promoting it unless it has the majority's system identifier. If the primary
- * was reinitialized or replaced, the standbys hold the only copy of the old data.
+ * Refuses to promote a server, or to copy data from it, unless most servers share its system identifier. If the primary
+ * was reinitialized, the standbys hold the only copy of the old data.
  */
 export function checkMajorityIdentifier(snapshot: ServersSnapshot, server: Server): readonly Message[] {
   const mismatchedServers = findIdentifierMismatches(snapshot);
@@ -49,14 +49,14 @@ export function checkSameIdentifier(primary: Server, server: Server): readonly M
 }
 
 /**
- * How far a standby may appear to be ahead of the primary. It is more than a busy primary writes between the readings
- * of two servers.
+ * How far a standby's WAL position may be ahead of the primary's before it is treated as following a different server.
+ * Some difference is normal, because the two are read at slightly different times.
  */
 const maxAheadBytes = 64 << 20;
 
 /**
- * Lists the standbys that stream from an unmonitored server and have more WAL than the primary ever wrote. Their source
- * must be a writable clone of the primary, with the same identifier and timeline.
+ * Lists the standbys that stream from an unmonitored server and have more WAL than the primary has written. That server
+ * must be a writable copy of the primary, with the same system identifier and timeline.
  */
 export function listStandbysOfClones(snapshot: ServersSnapshot): readonly Server[] {
   const written = findSolePrimary(snapshot)?.memberState.state.writeBytes ?? null;

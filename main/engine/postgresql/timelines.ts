@@ -12,7 +12,7 @@ export function findTimeline({ state, walTimeline, lastState, ledTimeline }: Ser
   return lastState.isInRecovery ? null : lastState.timeline;
 }
 
-/** The newest timeline that a server holds or has a history file for; 0 if nothing was read. */
+/** Returns the newest timeline for which the server has WAL or a history file, or 0 if that is unknown. */
 export function findNewestKnownTimeline(server: Server): number {
   return Math.max(findTimeline(server) ?? 0, server.latestTimeline.kind === "value" ? server.latestTimeline.value : 0);
 }

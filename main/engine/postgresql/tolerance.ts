@@ -50,7 +50,10 @@ export function hasNoPrimary(snapshot: ServersSnapshot): boolean {
   return !snapshot.servers.some(mayBePrimary) && detectUnmonitoredPrimary(snapshot) === null;
 }
 
-/** `has` is the number of servers that are the primary or could be promoted now, or null if that is unknown. */
+/**
+ * Builds the fault tolerance entry for keeping a primary available. `has` counts the primary and the standbys that
+ * could be promoted now, and is null if unknown.
+ */
 function buildServiceTolerance(
   has: number | null,
   limitingDomain: string | null,

@@ -7,7 +7,10 @@ export function isInContainer({ settings }: PostgresqlMemberConfig): boolean {
   return findContainer(parseServiceControl(settings.control)) !== null;
 }
 
-/** Runs a program as the server's account, in its container if it has one. Paths are as the server sees them. */
+/**
+ * Builds a command that runs a program as the server's OS account, inside its container if it has one. For a container,
+ * paths must be container paths.
+ */
 export function buildServerCommand(
   { settings }: PostgresqlMemberConfig,
   argv: Command["argv"],
@@ -31,7 +34,10 @@ export function findHostDataDirectory(memberConfig: PostgresqlMemberConfig): str
   return findHostPath(memberConfig, memberConfig.settings.dataDirectory) ?? "/nonexistent";
 }
 
-/** The host account that may change the data directory. A container's user need not exist on the host. */
+/**
+ * Returns the OS account to use for changing the data directory from the host. For a container this is root, because
+ * the container's user may not exist on the host.
+ */
 export function findHostAccount(memberConfig: PostgresqlMemberConfig): string {
   const container = findContainer(parseServiceControl(memberConfig.settings.control));
   return container === null ? memberConfig.settings.account : "root";

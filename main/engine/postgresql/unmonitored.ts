@@ -12,10 +12,14 @@ export const unmonitoredStandbyRule = createUnmonitoredRule<ServersSnapshot>(({ 
   ),
 );
 
-/** Each monitored server accounts for one replication connection. The strongest evidence is matched first. */
+/**
+ * Lists the standbys that are connected to `source` but are not monitored. Each monitored server is matched to at most
+ * one connection, preferably by both address and name. The connections that remain are returned.
+ */
 function listUnmonitoredStandbys(source: Server, servers: readonly Server[]): readonly Replica[] {
   if (source.replication.kind !== "value") return [];
-  // Backups and WAL archivers replay nothing. After a broken link a standby is listed twice until wal_sender_timeout.
+  // Ignore backups and WAL archivers, which report no replay position, and logical subscribers. Also remove duplicates,
+  // because a reconnected standby is listed twice until wal_sender_timeout.
   const standbys = source.replication.value.filter((one) => one.replayLagBytes !== null && !one.isLogical);
   const unmatched = new Set(
     new Map(standbys.map((one) => [`${one.applicationName} ${one.clientAddress}`, one])).values(),
@@ -26,7 +30,7 @@ function listUnmonitoredStandbys(source: Server, servers: readonly Server[]): re
   const criteria = [
     (server: Server, replica: Replica) => hasAddress(server, replica) && hasName(server, replica),
     hasAddress,
-    // Behind NAT or a container's bridge the address is not the standby's own.
+    // Fall back to matching by name, because NAT or a container bridge can hide the standby's real address.
     (server: Server, replica: Replica) => mayStreamFrom(server, source, servers) && hasName(server, replica),
     (server: Server) => mayStreamFrom(server, source, servers),
   ];

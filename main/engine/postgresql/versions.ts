@@ -15,8 +15,8 @@ export function isOlderThan(server: Server, majorVersion: number): boolean {
 }
 
 /**
- * These actions change no replication setting and write no file, so they also work before PostgreSQL 12. The others
- * would need to edit recovery.conf, which Evenkeel does not do.
+ * Recovery actions that also work before PostgreSQL 12, because they change no replication setting and write no file.
+ * The other actions would need to edit recovery.conf, which Evenkeel does not support.
  */
 const versionIndependentActions = [
   "start-primary",

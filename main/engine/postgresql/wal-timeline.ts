@@ -3,9 +3,9 @@ import { ValueUnavailableError, ParseError } from "../../probe/probe";
 import { quoteShellArgs } from "../../ssh/quote";
 
 /**
- * Builds a script that prints the name of the last WAL segment, which starts with its timeline. It uses only shell
- * builtins. History files are not used, because a standby fetches one even if it has diverged and cannot follow that
- * timeline.
+ * Builds a shell script that prints the name of the last WAL segment, whose first eight digits are the server's
+ * timeline. History files are not used, because a diverged standby also fetches the history of timelines that it cannot
+ * follow.
  */
 export function buildWalTimelineScript(dataDirectory: string): string {
   return `d=${quoteShellArgs([`${dataDirectory}/pg_wal`])} last=

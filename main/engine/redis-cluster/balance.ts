@@ -13,12 +13,15 @@ const slotTolerance = 1.02;
 const loadTolerance = 1.3;
 const clientCountTolerance = 1.5;
 
-/** Slots moved from one master to another. */
+/** A planned move of `count` hash slots from one master to another. */
 export interface SlotMove {
   readonly from: string;
   readonly to: string;
   readonly count: number;
-  /** Estimated from the mean slot size on the source master. An individual slot can be much larger. */
+  /**
+   * The estimated size of the data to move, based on the mean slot size on the source master. An individual slot can be
+   * much larger.
+   */
   readonly bytes: number | null;
 }
 
@@ -82,7 +85,10 @@ function getCommandRateMetric({ node }: Master): ObservedMetric {
     : buildRateMetric(node, "per-second", ({ statistics }) => statistics.commands);
 }
 
-/** Counts the slot-owning masters on each host. If a host with half of the votes fails, the whole cluster goes down. */
+/**
+ * Compares how many slot-owning masters each host runs. Each such master has one failover vote, so losing a host with
+ * half of them takes the whole cluster down.
+ */
 function assessVotesByHost(masters: readonly Master[]): Balance {
   const hosts = new Map<string, { count: number; evidence: string }>();
   for (const {
@@ -142,8 +148,8 @@ export function planSlotMoves(snapshot: ClusterSnapshot, balanceBy: BalanceMeasu
 }
 
 /**
- * Rounds down to three significant bits. Data sizes change slightly between polls, and consecutive polls should produce
- * the same plan.
+ * Rounds a slot count down to three significant bits, so that small changes in data size between polls do not change
+ * the rebalance plan.
  */
 export function roundToStableCount(amount: number): number {
   const step = 2 ** Math.max(0, Math.floor(Math.log2(amount)) - 2);

@@ -52,12 +52,13 @@ async function inspectClusterServer(
       problems,
     };
   } catch (error) {
-    // Errors from Redis servers that are not in cluster mode are reported by the Sentinel engine's discovery.
+    // Report the error only for a process in cluster mode. Sentinel discovery reports the errors of other Redis
+    // servers.
     return isMarked ? { ...emptyDiscovery, problems: [ask.describeReason(error)] } : emptyDiscovery;
   }
 }
 
-/** Redis Cluster has no cluster name, so the lowest node ID, on which all nodes agree, identifies the cluster. */
+/** Returns the lowest node ID as the cluster's identifier, because Redis Cluster has no cluster name. */
 function getClusterKey(known: readonly KnownNode[]): string {
   return known.map(({ id }) => id).sort()[0] ?? "";
 }

@@ -56,7 +56,7 @@ function assessShardFailureImpact(
     level: "critical",
     outcome: createMessage("redis-cluster/gone.no-votes", { slots }),
   } as const;
-  // A master that is not replaced takes down only its own slots, so name them instead of using the generic message.
+  // If a failed master cannot be replaced, only its own slots become unavailable, so the message lists those slots.
   return assessFailoverImpact("redis-cluster", succession, hasVotes ? null : noMajorityImpact).map((one) =>
     one.outcome.code === "redis-cluster/gone.nobody"
       ? { ...one, outcome: createMessage("redis-cluster/gone.slots", { slots }) }

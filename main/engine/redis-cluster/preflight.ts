@@ -29,7 +29,8 @@ export const redisClusterPreflight: PreflightSupport<ClusterSnapshot> = {
         recoveries: [{ action, targets: shards.flatMap((shard) => chooseCandidate(now, shard)) }],
       };
     };
-    // With fewer than three shards, losing one master already loses the majority.
+    // Simulate the loss of a single master only with three or more shards. With fewer, the remaining masters have no
+    // majority to elect a replacement.
     const votable = now.shards.length < 3 ? [] : now.shards;
     return [
       ...votable.map((shard) => loseMasters([shard], "redis-cluster/forced-failover")),

@@ -53,7 +53,7 @@ function parseClusterState(text: string): ClusterState {
   };
 }
 
-/** The settings that recovery actions and fault tolerance calculations depend on. */
+/** The `cluster-*` configuration values that are needed to plan recoveries and to calculate fault tolerance. */
 export interface ClusterSettings {
   /**
    * A node that does not respond for this long is flagged as suspect. Masters refuse to vote for a second failover of
@@ -83,7 +83,7 @@ function parseClusterSettings(text: string): ClusterSettings {
   };
 }
 
-/** Parses the reply to a PING that was sent without a login. */
+/** Returns true if the server requires authentication, judging by its reply to an unauthenticated PING. */
 function parseLoginRequired(text: string): boolean {
   const problem = getRedisError(parseRedisReply("PING", text));
   if (problem === null) return false;
@@ -92,14 +92,17 @@ function parseLoginRequired(text: string): boolean {
 }
 
 const settingsIntervalMs = 60_000;
-/** The check opens a connection of its own. Every plan repeats it. */
+/**
+ * How often to check whether the server requires authentication. The check is infrequent because it opens an extra
+ * connection; it also runs whenever a recovery is planned.
+ */
 const loginCheckIntervalMs = 600_000;
 
 export interface RedisClusterProbes extends ServerProbes, Readonly<Record<string, Probe<unknown>>> {
   readonly nodes: Probe<readonly KnownNode[]>;
   readonly state: Probe<ClusterState>;
   readonly settings: Probe<ClusterSettings>;
-  /** The client connections of this node's replicas. */
+  /** Lists the connections from this node's replicas (CLIENT LIST TYPE replica). */
   readonly replicas: Probe<readonly ClientListEntry[]>;
   readonly slowCalls: Probe<readonly SlowLogEntry[]>;
   readonly replicasNeeded: Probe<number>;

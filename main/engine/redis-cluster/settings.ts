@@ -4,7 +4,7 @@ import { redisServerSettings } from "../shared/redis-server/settings";
 /** The settings of one Redis Cluster server, filled in by discovery. */
 export const redisClusterSettings = {
   ...redisServerSettings,
-  /** The cluster node ID, used while the server cannot report it. */
+  /** The cluster node ID saved by discovery. It identifies the server when the server is not responding. */
   nodeId: { kind: "text", default: null },
 } as const satisfies SettingFields;
 

@@ -30,13 +30,16 @@ export interface ClusterNode extends RedisServer {
 
 export interface ClusterSnapshot {
   readonly nodes: readonly ClusterNode[];
-  /** The reference view from which the cluster layout is taken; see `chooseReferenceView`. Null if no node responds. */
+  /**
+   * The reference node and its CLUSTER NODES and CLUSTER INFO output, which Evenkeel uses as the cluster layout.
+   * `chooseReferenceView` selects it. Null if no node responds.
+   */
   readonly leading: {
     readonly node: ClusterNode;
     readonly known: readonly KnownNode[];
     readonly state: ClusterState;
   } | null;
-  /** The slot-owning masters and their replicas, according to the reference view. */
+  /** The slot-owning masters and their replicas, as listed by the reference node (`leading`). */
   readonly shards: readonly Shard[];
 }
 
@@ -89,9 +92,9 @@ function listPeersInContact(id: string, sinceMs: number | null, all: readonly Re
 type ClusterView = NonNullable<ClusterSnapshot["leading"]>;
 
 /**
- * Chooses the view to trust, avoiding nodes that most peers flag as failed. A slot layout reported by more than half of
- * all members wins, even over a higher epoch or a healthier state. Otherwise prefer a node that reports
- * `cluster_state:ok`, because it is probably in the serving partition, and then the higher epoch, which is more recent.
+ * Chooses the node whose CLUSTER NODES output is used as the cluster layout. In order of priority, it prefers a node
+ * that most peers do not flag as failed, whose slot layout a majority of members share, that reports `cluster_state:ok`
+ * (so it is probably in the serving partition), and that has the highest epoch.
  */
 function chooseReferenceView(nodes: readonly ClusterNode[]): ClusterSnapshot["leading"] {
   const views = nodes.flatMap((node): readonly ClusterView[] =>
@@ -203,8 +206,8 @@ export function findSlotConflicts(snapshot: ClusterSnapshot): readonly {
 }
 
 /**
- * Finds the slots that have no owner. A responding node's report of its own slots takes precedence over the reference
- * view.
+ * Finds the slots that no master owns. Each master's own report of its slots is used if available; otherwise another
+ * node's report is used.
  */
 export function findUnassignedSlots(snapshot: ClusterSnapshot): readonly SlotRange[] {
   const owners = [
@@ -231,9 +234,9 @@ export type ReplicaDataState =
 const pingPeriodMs = 10_000;
 
 /**
- * Applies the data age check of Redis's clusterHandleSlaveFailover, which FORCE and TAKEOVER skip. The data is too old
- * if the link has been down for longer than the validity factor allows, plus the node timeout needed to detect the
- * master's failure. Returns null if the node is not a responding replica.
+ * Determines whether a replica's data is recent enough for failover, as Redis does in clusterHandleSlaveFailover. FORCE
+ * and TAKEOVER skip that check. The data is too old if the link has been down for longer than the validity factor
+ * allows, plus one node timeout. Returns null if the node is not a responding replica.
  */
 export function assessReplicaData(snapshot: ClusterSnapshot, node: ClusterNode): ReplicaDataState | null {
   const info = getServerInfo(node);
@@ -293,8 +296,8 @@ export function listFailedNodes({ leading }: ClusterSnapshot): readonly KnownNod
 }
 
 /**
- * Returns true if there is no reference view, or it comes from a partitioned node while other nodes are unreachable.
- * Such a view does not describe the whole cluster.
+ * Returns true if the cluster layout is unknown or unreliable: no node responded, or the layout comes from a node with
+ * `cluster_state:fail` while other nodes are unreachable.
  */
 export function lacksReliableView({ leading, nodes }: ClusterSnapshot): boolean {
   return leading === null || (!leading.state.isOk && nodes.some(isServerStateUnknown));

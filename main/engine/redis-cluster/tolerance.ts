@@ -10,9 +10,8 @@ import {
 } from "./snapshot";
 
 /**
- * Computes how many more failures the cluster can tolerate. Votes and replicas count only if the cluster view and the
- * servers confirm them. The weakest shard determines the result, and members on the same host are assumed to fail
- * together.
+ * Computes how many more failures the cluster can tolerate, separately for voting masters, for data copies in the least
+ * replicated shard, and for hosts. A host failure takes down all members on that host.
  */
 export function assessRedisClusterTolerance(snapshot: ClusterSnapshot): readonly FaultTolerance[] {
   const { leading, shards } = snapshot;
@@ -88,7 +87,10 @@ function findHostWithMostVotes(snapshot: ClusterSnapshot, voting: readonly Shard
   return [...counts].sort(([one, many], [other, more]) => more - many || one.localeCompare(other))[0]?.[0] ?? null;
 }
 
-/** Returns a host whose failure would cost the master majority or every copy of a shard, or null if there is none. */
+/**
+ * Returns a host whose failure would leave the masters without a majority or destroy every copy of a shard. Returns
+ * null if there is none.
+ */
 function findCriticalHost(snapshot: ClusterSnapshot, majority: number, voting: readonly Shard[]): string | null {
   const hosts = [...new Set(snapshot.nodes.map(({ node }) => node))].sort();
   return (

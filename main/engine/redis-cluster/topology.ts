@@ -45,11 +45,13 @@ export interface KnownNode {
 export const slotCount = 16_384;
 
 /**
+ * Parses CLUSTER NODES output such as:
  * ```
  * f796969b9e4c6235312c9ec63f90d6557de70fe2 10.77.0.13:6379@16379 myself,master - 0 1795471834000 17 connected 10923-16383 [100-<-c3d37cc6…]
  * d66f2e8a5e8376893b07171b6d6855d406f83dad 10.77.0.14:6379@16379,r4 slave,fail? f796969b… 1795471834578 1795471834578 17 disconnected
  * ```
- * An address may be empty (`:0@0`) while the node is `noaddr`, and carry a host name after a comma (7.0).
+ * A node flagged `noaddr` has an empty address (`:0@0`). Since Redis 7.0, a host name may follow the address after a
+ * comma.
  */
 export function parseClusterNodes(text: string): readonly KnownNode[] {
   const lines = parseStringReply("CLUSTER NODES", text)

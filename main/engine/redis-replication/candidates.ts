@@ -2,7 +2,10 @@ import { createMessage, type Message } from "../../../contract/i18n/message";
 import { getServerInfo } from "../shared/redis-server/server";
 import { getReplicaState, isFenced, listReplicas, type ReplicationSnapshot, type ReplicationServer } from "./snapshot";
 
-/** Returns the reason why this replica must not be promoted, regardless of the other servers, or null. */
+/**
+ * Returns the reason why a server cannot be promoted: it is not a replica, has `replica-priority` 0, is still loading,
+ * or is empty and has never synced. Returns null if it can be promoted.
+ */
 export function checkPromotable(replica: ReplicationServer): Message | null {
   const { member } = replica;
   const state = getReplicaState(replica);
@@ -38,7 +41,10 @@ export function rankCandidates(snapshot: ReplicationSnapshot): readonly Replicat
     );
 }
 
-/** Replicas that could take over from a running master. Offsets are left out of the order because they change with every write. */
+/**
+ * Lists the connected replicas that could take over from a running master, ordered by `replica-priority`. Replication
+ * offsets are ignored because they change with every write.
+ */
 export function listSuccessors(snapshot: ReplicationSnapshot): readonly ReplicationServer[] {
   return listReplicas(snapshot)
     .filter((replica) => checkPromotable(replica) === null && getReplicaState(replica)?.isLinkUp === true)
@@ -53,7 +59,7 @@ function getPriority(replica: ReplicationServer): number {
   return getReplicaState(replica)?.priority ?? Infinity;
 }
 
-/** Offsets can be compared only within one replication history. */
+/** Returns true if both replicas have the same replication ID. Only then can their offsets be compared. */
 export function sharesHistory(one: ReplicationServer, other: ReplicationServer): boolean {
   return getReplicaState(one)?.replicationId === getReplicaState(other)?.replicationId;
 }

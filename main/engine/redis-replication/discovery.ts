@@ -37,7 +37,8 @@ async function inspectServer(
   ask: DiscoveryContext,
   server: RedisServerProcess,
 ): Promise<HostDiscoveryResult> {
-  // Sentinel's discovery reports a server that cannot be queried, so that the problem appears once.
+  // Skip a server that cannot be queried. Sentinel discovery reports that error, so reporting it here would duplicate
+  // it.
   const found = await tryOptionalQuery(() => detectConnectionOptions(access, ask, server, false));
   if (found === null) return emptyDiscovery;
   try {
@@ -61,8 +62,8 @@ async function inspectServer(
     return {
       members: [
         {
-          // Behind NAT, the address that a master lists for a replica may belong to another server, so it is not used
-          // as a cluster key.
+          // Servers that share a key are grouped into one cluster. The replica addresses that a master lists are not
+          // used as keys, because behind NAT they may belong to another server.
           clusterKeys: [replication.replicationId, ...[...own, ...masters].map(toKey)],
           clusterName: info.product.toLowerCase(),
           member: {
@@ -104,7 +105,10 @@ async function resolveMaster(
   return link === undefined ? null : parseAddress(link.address);
 }
 
-/** Prefers what the server announces, then the address that it is bound to, then the host's address that is nearest to its peers. */
+/**
+ * Determines the address at which other servers reach this one. Uses `replica-announce-ip` if set, then the bind
+ * address, and then the host address that shares the longest prefix with a peer's address.
+ */
 async function findAnnouncedAddress(
   ask: DiscoveryContext,
   found: RedisServerProcess,

@@ -55,8 +55,8 @@ export function listUnmonitoredMasters(snapshot: ReplicationSnapshot): readonly 
 }
 
 /**
- * Behind NAT, a replica is listed under a different address. Unmatched entries are therefore reported only if there are
- * more of them than unmatched monitored replicas.
+ * Lists the replicas that are connected to `source` but are not monitored. Behind NAT, monitored replicas also appear
+ * under unknown addresses, so the list is empty unless there are more unknown addresses than such replicas.
  */
 export function listUnmonitoredReplicas(snapshot: ReplicationSnapshot, source: ReplicationServer): readonly string[] {
   const listed = getReplicationInfo(source)?.replicas ?? [];
@@ -110,7 +110,8 @@ const noCandidateRule: Rule = {
   find: (snapshot) => {
     const master = findSoleMaster(snapshot);
     const replicas = listReplicas(snapshot);
-    // Replicas that are down or disconnected are reported by other rules.
+    // Report only the case in which every replica has `replica-priority` 0. Other rules report replicas that are down
+    // or disconnected.
     const areAllExcluded =
       replicas.length === snapshot.servers.length - 1 && replicas.every((one) => getReplicaState(one)?.priority === 0);
     if (master === null || replicas.length === 0 || !areAllExcluded || listSuccessors(snapshot).length > 0) return [];
@@ -131,7 +132,8 @@ const detectWrongMaster: Detect = (server, snapshot) => {
   const state = getReplicaState(server);
   if (master === null || state === null || isFenced(server) || isDownstream(snapshot, server, master)) return null;
   const source = findReplicationSource(snapshot, server);
-  // A source that could not be read may be a healthy intermediate replica in a replication chain.
+  // Do not report a replica that is connected to a server that Evenkeel cannot read. That server may be a healthy
+  // intermediate replica in a chain.
   if (source !== null && isServerStateUnknown(source) && state.isLinkUp) return null;
   return {
     facts: { member: server.member, source: getReplicationSourceName(snapshot, server), master: master.member },

@@ -2,7 +2,10 @@ import type { EngineLogs } from "../api/logs";
 import { listRedisLogSources, createRedisLogPatterns, parseRedisLogTime } from "../shared/redis-server/logs";
 import type { replicationSettings } from "./settings";
 
-/** Valkey 8 and later write "PRIMARY" where Redis writes "MASTER". */
+/**
+ * The log sources and log patterns for Redis replication. Valkey 8 and later write "PRIMARY" where Redis writes
+ * "MASTER", so the patterns match both.
+ */
 export const replicationLogs: EngineLogs<typeof replicationSettings> = {
   sources: listRedisLogSources,
   timeOf: parseRedisLogTime,

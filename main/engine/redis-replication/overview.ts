@@ -66,7 +66,10 @@ function describeSource(snapshot: ReplicationSnapshot, server: ReplicationServer
   });
 }
 
-/** Every server holds all of the data, so only the load can be uneven. */
+/**
+ * Compares client connections and command rates across the servers. Data size is not compared, because every server
+ * holds the whole dataset.
+ */
 export function measureBalance({ servers }: ReplicationSnapshot): readonly Balance[] {
   return [
     computeBalance("redis-replication/balance.clients", "count", servers, (server) =>

@@ -13,7 +13,7 @@ export const replicationPreflight: PreflightSupport<ReplicationSnapshot> = {
   outages: (simulator) => {
     const { now } = simulator;
     const master = findSoleMaster(now);
-    // If a master with replicas fails, the recovery is a failover and not a restart.
+    // Simulate the failure and restart of each server, except a master with replicas, which is recovered by a failover.
     const starts = now.servers
       .filter((server) => server !== master || now.servers.length === 1)
       .map(({ member }) => ({

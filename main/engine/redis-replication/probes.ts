@@ -22,7 +22,10 @@ export interface ReplicationProbes extends ServerProbes, Readonly<Record<string,
   readonly replicasNeeded: Probe<number>;
   readonly saving: Probe<RdbSaveSettings>;
   readonly sentinelCount: Probe<number>;
-  /** A PING to the announced address. It fails if `bind` or protected mode would keep replicas out. */
+  /**
+   * Sends PING to the address that replicas use to reach this server. It fails if `bind` or protected mode would refuse
+   * their connections.
+   */
   readonly announcedPing: Probe<string>;
   readonly isWritableAsReplica: Probe<boolean>;
   /** The configuration file, read as the server's OS user. Absent if the server has no configuration file. */
@@ -71,8 +74,8 @@ function buildConfigProbes({ settings }: ReplicationMemberConfig): Pick<Replicat
     parse: parseConfigFile,
     asked: "for-recoveries",
   });
-  // Containers need root, because the container's user may map to a different user on the host, and only root can enter
-  // the volume directories.
+  // Read a container's configuration file as root, because only root can enter volume directories and the container's
+  // user may map to a different user on the host.
   if (account === "root" || findContainer(parseServiceControl(settings.control)) !== null)
     return { config: readAs("root") };
   return {

@@ -7,7 +7,7 @@ export const replicationSettings = {
   announced: { kind: "text", default: null },
   /** All addresses of the server's host, separated by spaces. */
   addresses: { kind: "text", default: "" },
-  /** Empty if the server was started without a configuration file. */
+  /** The path of the server's configuration file. Empty if the server was started without one. */
   configFile: { kind: "text", default: "" },
   /**
    * The address that the master's host name resolved to at discovery, as `name:port=address:port`. It is saved because

@@ -23,9 +23,11 @@ export interface ReplicationServer extends RedisServer {
   readonly sentinelCount: Reading<number>;
   readonly announcedPing: Reading<string>;
   readonly isWritableAsReplica: Reading<boolean>;
-  /** Null if the server has no configuration file. The file is read only for recovery actions. */
+  /**
+   * The server's parsed configuration file, or null if it has none. Evenkeel reads the file only for recovery actions.
+   */
   readonly config: Reading<ConfigFile> | null;
-  /** The account that read `config`. */
+  /** The OS user as which the configuration file was read. Edits to the file run as the same user. */
   readonly configAccount: string;
 }
 
@@ -36,7 +38,10 @@ export interface ReplicationSnapshot {
 export type ReplicaState = Extract<RedisReplication, { readonly role: "replica" }>;
 type ServerReadings = MemberReadings<typeof replicationSettings, ReplicationProbes>;
 
-/** A replica of this address rejects writes and keeps its data, because nothing can listen on port 0. */
+/**
+ * The master address used to fence a server. Nothing can listen on port 0, so a replica of this address rejects writes,
+ * never syncs and keeps its data.
+ */
 export const fenceAddress: Address = { host: "127.0.0.1", port: 0 };
 
 export function buildSnapshot(members: readonly ServerReadings[]): ReplicationSnapshot {
@@ -71,7 +76,10 @@ function listReceivers(member: ServerReadings, members: readonly ServerReadings[
     .map(({ memberConfig }) => memberConfig.member);
 }
 
-/** Finds the member at an address that the server `from` reports. */
+/**
+ * Finds the member that a `host:port` address refers to. Loopback and container addresses are interpreted on the host
+ * of `from`, the server that reported the address.
+ */
 export function findMemberByAddress<M extends { readonly memberConfig: ReplicationMemberConfig }>(
   members: readonly M[],
   from: ReplicationMemberConfig,
@@ -91,7 +99,8 @@ export function findMemberByAddress<M extends { readonly memberConfig: Replicati
     if (isLoopback(host)) return node === from.node;
     return [announced.host, node, settings.host, ...settings.addresses.split(" ")].includes(host);
   });
-  // Docker's bridge has the same addresses on every host.
+  // If several members match, prefer the one on the reporting server's host, because Docker bridge addresses repeat on
+  // every host.
   const nearest = matches.length > 1 ? matches.filter(({ memberConfig }) => memberConfig.node === from.node) : matches;
   return nearest.length === 1 ? (nearest[0] ?? null) : null;
 }
@@ -145,7 +154,8 @@ export function findReplicationSource(
   if (state === null || isFenced(replica)) return null;
   const matched = findMemberByAddress(snapshot.servers, replica.memberConfig, getMasterAddress(state));
   if (matched !== null || !state.isLinkUp) return matched;
-  // The address may be a proxy or a new host name, so identify the master by its replication ID.
+  // No member has the master's address, which may be a proxy or a new host name. Identify the master by its replication
+  // ID instead.
   return (
     listMasters(snapshot).find((master) => getReplicationInfo(master)?.replicationId === state.replicationId) ?? null
   );
@@ -163,7 +173,7 @@ export function listFollowers(snapshot: ReplicationSnapshot, source: Replication
   return snapshot.servers.filter((server) => findReplicationSource(snapshot, server) === source);
 }
 
-/** Whether the master's writes reach a replica, directly or through a cascade. */
+/** Returns true if `replica` replicates from `master`, directly or through other replicas. */
 export function isDownstream(
   snapshot: ReplicationSnapshot,
   replica: ReplicationServer,

@@ -26,7 +26,10 @@ export function measureTolerance(snapshot: ReplicationSnapshot): readonly FaultT
   ];
 }
 
-/** Without Sentinel, a replica is promoted only by an operator, or by automatic recovery if that is enabled. */
+/**
+ * Predicts the impact of losing each server. Without Sentinel, a failed master is replaced only by an operator or by
+ * Evenkeel's automatic recovery.
+ */
 export function predictFailureImpact(
   snapshot: ReplicationSnapshot,
   downMembers: ReadonlySet<string>,

@@ -4,7 +4,10 @@ import { buildRateMetric, buildInfoMetric } from "../shared/redis-server/metrics
 import { computeBalance } from "../shared/shares";
 import type { SentinelSnapshot } from "./snapshot";
 
-/** Every data server holds the whole dataset, so only client connections and command load can be uneven. */
+/**
+ * Compares client connections and command rates across the data servers. Data size is not compared, because each server
+ * holds the whole dataset.
+ */
 export function assessSentinelBalance({ data }: SentinelSnapshot): readonly Balance[] {
   const none = createMessage("probe/not-told");
   return [

@@ -3,7 +3,10 @@ import type { RoutingAdapter } from "../shared/client-routing/with-client-routin
 import type { RedisSentinelProbes } from "./probes";
 import type { redisSentinelSettings } from "./settings";
 
-/** The sentinels choose the new master, so commands that redirect clients belong in their `client-reconfig-script`. */
+/**
+ * Client routing support for Sentinel deployments. It has no setting for a command that redirects clients, because the
+ * sentinels choose the new master and run their own `client-reconfig-script`.
+ */
 export const redisSentinelRouting: RoutingAdapter<typeof redisSentinelSettings, RedisSentinelProbes> = {
   engine: "redis-sentinel",
   settings: {},

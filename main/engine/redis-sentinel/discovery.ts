@@ -46,8 +46,8 @@ export const redisSentinelDiscovery: EngineDiscovery = {
     const data = await Promise.all(
       found.filter((one) => !isSentinel(one)).map((one) => inspectDataServer(access, ask, one, views)),
     );
-    // Sentinels come first, so a sentinel is named after its host and a data server on the same host gets the host name
-    // plus its port.
+    // List sentinels before data servers, because order decides member names: the first member on a host is named after
+    // the host, and later ones also get their port.
     const results = [mergeDiscoveryResults(own.map(({ sighted }) => sighted)), mergeDiscoveryResults(data)];
     const local = await listLocalAddresses(ask);
     return {
@@ -109,7 +109,8 @@ async function inspectDataServer(
       managed === null ? { view: local, sentinelHosts: [] } : await findRemoteView(ask, own, managed);
     const announced = view?.data.find(({ runId }) => runId === info.runId)?.address ?? `${ask.address}:${found.port}`;
     const member = { ...settings, kind: "data", masterName: view?.name ?? "", announced };
-    // Without a view, the run ID joins this server to its sentinels once their hosts are visited.
+    // If no sentinel could be queried, use the run ID as the cluster key. It groups this server with its sentinels when
+    // their hosts are discovered.
     const data = [{ runId: managed?.info.runId ?? "", address: announced }];
     const replicaHosts = info.replication?.replicas.map(({ host }) => host) ?? [];
     return mergeDiscoveryResults([
@@ -117,14 +118,17 @@ async function inspectDataServer(
       { members: [], peers: listPeers([...sentinelHosts, ...replicaHosts], ask.addresses), problems },
     ]);
   } catch (error) {
-    // It is unknown which deployment the server belongs to. A Redis Cluster node is marked in its process title, and
-    // that engine reports the error.
+    // Report the error unless the process title shows a Redis Cluster node, whose errors the Redis Cluster engine
+    // reports.
     const isOfCluster = server.process.argv.join(" ").includes("[cluster]");
     return isOfCluster ? emptyDiscovery : { ...emptyDiscovery, problems: [ask.describeReason(error)] };
   }
 }
 
-/** Matches by address, because a restarted server has a new run ID that its sentinels may not know yet. */
+/**
+ * Finds the monitored master group that lists this server's address. The run ID is not enough, because it changes at
+ * restart and the sentinels may not know the new one yet.
+ */
 function findViewByAddress(
   views: readonly SentinelView[],
   { address }: DiscoveryContext,
@@ -158,7 +162,10 @@ function findView(views: readonly SentinelView[], runId: string): SentinelView |
   return views.find(({ data }) => data.some((server) => server.runId === runId));
 }
 
-/** Sentinels name their connections `sentinel-<id>-cmd`. Nothing reveals their listening port, so the default one is tried. */
+/**
+ * Queries the sentinels on other hosts that monitor a data server. They are found in its CLIENT LIST by their
+ * connection name, `sentinel-<id>-cmd`. Their listening port is unknown, so the default port is tried.
+ */
 async function findRemoteView(
   ask: DiscoveryContext,
   own: readonly SentinelView[],
@@ -200,10 +207,10 @@ function buildDiscoveredMember(
 }
 
 /**
- * Builds the keys that identify a deployment. Master names are often reused, so the keys are the monitored servers,
- * which all its sentinels share even during a failover. Both run ID and address are used: a sentinel may not know a new
- * server's run ID yet, and sentinels may use a host name or an IP address for the same server. Peer sentinels are not
- * used, because a sentinel that moved to another deployment is still listed by its old peers.
+ * Builds the keys by which discovery groups members into one deployment: the run ID and address of each monitored data
+ * server. Both are needed, because a sentinel may not know a new run ID yet, and sentinels may use different addresses
+ * for one server. The master name alone is not a key, because names are often reused. Peer sentinels are not keys
+ * either, because a sentinel that moved to another deployment is still listed by its old peers.
  */
 function buildClusterKeys({ name, data }: SentinelView, node: string): readonly string[] {
   const keys = data.flatMap(({ runId, address }) => [

@@ -20,7 +20,7 @@ import {
   type SentinelSnapshot,
 } from "./snapshot";
 
-/** Returns one entry per process. Data servers and sentinels have different metrics. */
+/** Builds the rows of the members table, one for each data server and each sentinel. */
 export function listSentinelMembers(snapshot: SentinelSnapshot): readonly EngineMember[] {
   return snapshot.members.map((one) => ({
     member: one.member,

@@ -6,7 +6,7 @@ import { ValueUnavailableError, ParseError } from "../../probe/probe";
 /** The master as reported by SENTINEL MASTER on one sentinel. */
 export interface SentinelMasterEntry {
   readonly address: string;
-  /** Empty until the sentinel has received the master's first INFO reply. */
+  /** The master's run ID. Empty until the sentinel has received the master's first INFO reply. */
   readonly runId: string;
   readonly flags: readonly string[];
   readonly quorum: number;
@@ -45,7 +45,7 @@ export interface SentinelReplicaEntry {
   readonly runId: string;
   readonly flags: readonly string[];
   readonly isLinkUp: boolean;
-  /** A replica with priority 0 is never promoted. */
+  /** The replica's `replica-priority`. Sentinel prefers lower values and never promotes a replica with priority 0. */
   readonly priority: number;
   /** Time since the replica's last valid PING reply. */
   readonly lastPingAgeMs: number;
@@ -102,6 +102,7 @@ export interface QuorumCheck {
 }
 
 /**
+ * Parses a SENTINEL CKQUORUM reply such as:
  * ```
  * OK 3 usable Sentinels. Quorum and failover authorization can be reached
  * NOQUORUM 1 usable Sentinels. Not enough available Sentinels to reach the specified quorum for this master. Not enough available Sentinels to reach the majority and authorize a failover

@@ -4,7 +4,7 @@ import { redisServerSettings } from "../shared/redis-server/settings";
 /** The settings of one data server or sentinel, filled in by discovery. */
 export const redisSentinelSettings = {
   ...redisServerSettings,
-  /** `data` or `sentinel`. */
+  /** The type of member: `data` for a Redis server or `sentinel` for a sentinel. */
   kind: { kind: "text", default: null },
   /** The name under which the sentinels monitor the master, for example `mymaster`. */
   masterName: { kind: "text", default: null },

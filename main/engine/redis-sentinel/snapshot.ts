@@ -36,7 +36,9 @@ export interface SentinelSnapshot {
   readonly members: readonly (DataServer | Sentinel)[];
   readonly data: readonly DataServer[];
   readonly sentinels: readonly Sentinel[];
-  /** Maps each reported address to a member name; see `mapAddressesToMembers`. */
+  /**
+   * Maps each `host:port` address that sentinels and replicas report to the name of the data server at that address.
+   */
   readonly places: ReadonlyMap<string, string>;
   /** The master that the sentinels advertise to clients; see `chooseAdvertisedMaster`. Null if no sentinel reports one. */
   readonly told: { readonly address: string; readonly configEpoch: number; readonly by: Sentinel } | null;
@@ -103,9 +105,9 @@ function getRunId(info: Reading<RedisInfo> | undefined): string | null {
 }
 
 /**
- * Maps addresses to data servers by the run ID that sentinels report with each address, because sentinels may use host
- * names or a server may announce another address. The address saved at discovery covers servers that no sentinel has
- * contacted since they started. Any other master address that a replica uses is resolved by replication ID.
+ * Builds the map from `host:port` addresses to data server names. It starts with the addresses saved by discovery. It
+ * then adds the addresses that sentinels report, matched by run ID, because they may use other host names. Finally it
+ * adds the master addresses that replicas use, matched by replication ID.
  */
 function mapAddressesToMembers(
   data: readonly DataServer[],
@@ -142,8 +144,9 @@ function mapAddressesToMembers(
 }
 
 /**
- * Chooses the advertised master. Addresses of servers that report themselves as replicas rank last. Otherwise the
- * highest epoch wins, as it does among the sentinels, and ties go to the address that most sentinels report.
+ * Chooses one master from those that the sentinels advertise, which may differ. In order of priority, it prefers a
+ * server that does not report itself as a replica, the highest configuration epoch, and the address that most sentinels
+ * report.
  */
 function chooseAdvertisedMaster(
   data: readonly DataServer[],
@@ -271,9 +274,9 @@ const maxInfoAgeMs = { masterUp: 30_000, masterDown: 5_000 };
 const downAfterMultiplier = 10;
 
 /**
- * Applies Sentinel's rule for a replica whose link is down (sentinelSelectSlave). The replica must have answered PING
- * and INFO recently, and its link must not have been down longer than the master's downtime plus ten times
- * down-after-milliseconds. Unlike Sentinel, this rejects a replica that reports no link downtime, because it has not
+ * Returns true if the sentinel would accept this disconnected replica for promotion, following sentinelSelectSlave in
+ * Redis. The replica must have answered PING and INFO recently. Its link must not have been down for longer than the
+ * master's downtime plus ten times `down-after-milliseconds`. Unlike Sentinel, this also rejects a replica that has not
  * synced since it started.
  */
 function passesSentinelSelection({ master, replicas }: Sentinel, server: DataServer): boolean {

@@ -11,8 +11,8 @@ import {
 } from "./snapshot";
 
 /**
- * Computes how many more failures the deployment can tolerate. Sentinels are counted as Sentinel counts them, including
- * dead ones. Replicas are counted from their own INFO output.
+ * Computes how many more sentinel, data server and host failures the deployment can tolerate. Dead sentinels that are
+ * still listed raise the required majority, as they do in Sentinel.
  */
 export function assessSentinelTolerance(snapshot: SentinelSnapshot): readonly FaultTolerance[] {
   const evidence = snapshot.members.map(({ info }) => info.evidence.id);
@@ -51,7 +51,8 @@ export function assessSentinelTolerance(snapshot: SentinelSnapshot): readonly Fa
 }
 
 /**
- * A failover needs both the quorum, to declare the master down, and a majority of all known sentinels, to authorize it.
+ * Returns how many sentinels a failover needs: the configured quorum or a majority of all known sentinels, whichever is
+ * larger. Returns null if no sentinel could be read.
  */
 export function countRequiredVotes(snapshot: SentinelSnapshot): number | null {
   const all = countKnownSentinels(snapshot);
@@ -60,8 +61,8 @@ export function countRequiredVotes(snapshot: SentinelSnapshot): number | null {
 }
 
 /**
- * Returns the highest usable count that any sentinel reports, capped at the number of sentinels that are not confirmed
- * down.
+ * Returns how many sentinels can vote: the highest count from SENTINEL CKQUORUM on any sentinel, capped at the number
+ * of sentinels that are not confirmed down.
  */
 export function countUsableSentinels(snapshot: SentinelSnapshot): number {
   const reportedCounts = listActiveSentinels(snapshot).map(({ quorum }) =>

@@ -3,9 +3,9 @@ export const anomalyThresholds = {
   lagBytes: 64 * 2 ** 20,
   lagMs: 10_000,
   connections: 100,
-  /** The number of waiting requests, sessions or tasks. */
+  /** The threshold for the number of waiting requests, sessions or tasks. */
   waiting: 10,
-  /** The time to write a log record to disk. */
+  /** The threshold for the time taken to write a log record to disk. */
   writeMs: 10,
   answerMs: 20,
 } as const;

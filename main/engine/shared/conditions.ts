@@ -19,7 +19,10 @@ type TypedCheck<S> = (now: S, facts: never) => Message | null;
 type TypedChecks<S> = Readonly<Record<string, TypedCheck<S>>>;
 type CheckParams<C> = C extends (now: never, ...facts: infer F) => Message | null ? F : never;
 
-/** A condition whose only parameter is the member takes the member's name directly. */
+/**
+ * The arguments of a condition builder: a member name if that is the only parameter, otherwise the parameter object, if
+ * any.
+ */
 type ConditionArgs<F> = F extends readonly [infer One]
   ? MemberParams extends One
     ? [member: string]
@@ -37,8 +40,8 @@ interface ConditionSet<S, C> {
 }
 
 /**
- * Defines a builder and a check for each condition. For example, `holds.inSync(member)` creates the condition, and the
- * check of the same name evaluates it.
+ * Defines an engine's recovery conditions from its check functions. For a check named `inSync`,
+ * `conditions.inSync(member)` creates the condition to store in a plan, and the check evaluates it.
  */
 export function defineConditions<S>(engine: MemberEngine) {
   return <const C extends TypedChecks<S>>(checks: C): ConditionSet<S, C> => {

@@ -5,9 +5,9 @@ import { buildShowUnitCommand } from "./control/systemd";
 import { parseServiceControl } from "./service-control";
 
 /**
- * Why a member's process is not running, according to systemd. `asked`: it was stopped on request or has not been
- * started since boot. `kept-down`: systemd gave up restarting it. `starting`: systemd is about to start it. `untold`:
- * no service manager can report the reason.
+ * Why a member's process is not running, according to systemd. `asked`: it was stopped on request or not started since
+ * boot. `kept-down`: systemd gave up restarting it. `starting`: systemd is about to start it. `untold`: the reason is
+ * unknown.
  */
 export type ExitReason = "crashed" | "asked" | "kept-down" | "starting" | "untold";
 
@@ -23,7 +23,8 @@ export function buildExitReasonCommand(control: string): Command | null {
 const cleanExitStatuses = new Set(["0", "15", "143"]);
 
 /**
- * A process that is too slow to stop is eventually killed, with the result `timeout`.
+ * Parses `systemctl show` output into the reason why a process exited. The result `timeout` counts as a requested stop,
+ * because systemd kills a process that stops too slowly.
  * ```
  * ActiveState=failed
  * Result=signal
@@ -36,7 +37,8 @@ export function parseExitReason(text: string): ExitReason {
   const [state, result, status, restart] = ["ActiveState", "Result", "ExecMainStatus", "Restart"].map((name) =>
     properties.get(name),
   );
-  if (state === undefined || result === undefined || status === undefined) throw new ParseError("the process's exit status", text);
+  if (state === undefined || result === undefined || status === undefined)
+    throw new ParseError("the process's exit status", text);
   if (state !== "failed" && state !== "inactive") return "starting";
   if (result === "success" || result === "timeout" || cleanExitStatuses.has(status)) return "asked";
   return restart === "no" ? "crashed" : "kept-down";

@@ -17,8 +17,8 @@ export interface FailoverGroup {
 }
 
 /**
- * Predicts the impact of losing the leader or any replica. Omit `ofLeader` if failover is automatic; otherwise it
- * describes what happens when the leader fails and a candidate exists.
+ * Predicts the impact of losing the leader or any of its replicas. If failover is not automatic, pass `leaderImpact` to
+ * describe what happens when the leader fails while a candidate is available.
  */
 export function assessFailoverImpact(
   engine: MemberEngine,

@@ -20,9 +20,15 @@ export interface FencingPlan {
   readonly steps: readonly Step[];
   readonly warnings: readonly Message[];
   readonly goal: readonly Condition[];
-  /** Set if the member could restart despite the fencing, so the operator must accept the risk. */
+  /**
+   * Set to the data loss risk level if the member could restart despite the fencing. The operator must then accept that
+   * risk.
+   */
   readonly risk?: Risk & "R3";
-  /** How long the goal must hold. This is longer than the service manager's restart delay. */
+  /**
+   * How long to verify that the fenced member stays stopped. If nonzero, it exceeds the service manager's restart
+   * delay.
+   */
   readonly watchMs: number;
 }
 
@@ -35,8 +41,8 @@ export interface FencingOptions {
   /** A step that gracefully stops a member that is not confirmed to be hung. It runs after `lock`. */
   readonly end?: Step;
   /**
-   * Set if the other members automatically demote this one when it returns. An unmanaged process then need not be
-   * watched or stay stopped.
+   * Set if the other members automatically demote this member when it comes back, so that it does not have to stay
+   * stopped.
    */
   readonly isDemotedByOthers?: true;
 }
@@ -45,7 +51,8 @@ const stopDeadlineMs = 100_000;
 const killDeadlineMs = 30_000;
 const startGraceMs = 5_000;
 /**
- * It is unknown what might restart an unmanaged process. Cron, the slowest common method, would do so within a minute.
+ * How long to watch for a restart if it is unknown what might restart the process. One minute covers cron, the slowest
+ * common method.
  */
 const unknownRestartDelayMs = 60_000;
 
@@ -62,10 +69,11 @@ export function planMemberFencing(
   const control = parseServiceControl(target.memberConfig.settings.control);
   const keeper = target.keeper?.kind === "value" ? target.keeper.value : null;
   const isPlain = control === null || control.kind === "plain" || control.kind === "script";
-  // If the permission is unknown, try anyway. The step runs before any promotion, so its failure is harmless.
+  // Use the service manager unless permission is known to be denied. A failed attempt is harmless, because it happens
+  // before any promotion.
   const canUseServiceManager = canFence(control) && keeper?.mayStop !== "no";
-  // If the service manager's state is unreadable, only the process itself shows that it stays down, so it is watched
-  // for longer.
+  // Fencing can be verified if the service manager's state is readable or a lock step is used. Otherwise the process
+  // must be watched for a restart.
   const isFenceVerifiable = keeper !== null || lock !== undefined;
   const delayMs =
     keeper === null || keeper.restartsAfterMs === "unknown" ? unknownRestartDelayMs : keeper.restartsAfterMs;
@@ -92,8 +100,8 @@ export function planMemberFencing(
 }
 
 /**
- * Tells the service manager `keeper` to stop the member even if the process has exited, because it may be about to
- * restart it. `keeper` is null if no service manager can be used.
+ * Builds the steps that kill a hung member or keep a stopped member from restarting. The service manager is told to
+ * stop it even if it has exited, because a restart may be pending. `keeper` is null if no service manager can be used.
  */
 function buildTerminateSteps(
   engine: MemberEngine,
@@ -133,8 +141,8 @@ function buildTerminateSteps(
 }
 
 /**
- * A container's user may map to a different account on the host, so only root is certain to be able to kill its
- * process.
+ * Builds the command that kills a hung process directly. A process in a container is killed as root, because its user
+ * may map to a different account on the host.
  */
 function buildKillEffect({ control, account }: ProcessMember["memberConfig"]["settings"], pid: number): StepEffect {
   return createKillEffect(null, findContainer(parseServiceControl(control)) === null ? account : "root", pid);

@@ -1,25 +1,32 @@
 import type { HostProcess } from "../api/discovery";
 import { toDialAddress, findContainer, mapPathToHost } from "./control/container";
 
-/** The value of `-Dname=value`; the last one wins, as in the JVM. */
+/**
+ * Returns the value of the Java system property `-Dname=value`. If it is repeated, the last one is used, as in the JVM.
+ */
 export function findSystemProperty({ argv }: HostProcess, name: string): string | undefined {
   return argv.findLast((word) => word.startsWith(`-D${name}=`))?.slice(name.length + 3);
 }
 
-/** The class path as it was given, so entries may be relative. */
+/** Returns the entries of a Java process's class path, which may be relative paths. */
 export function listClassPath({ argv, environment }: HostProcess): readonly string[] {
   const at = argv.findIndex((word) => ["-cp", "-classpath", "--class-path"].includes(word));
   return ((at < 0 ? environment?.["CLASSPATH"] : argv[at + 1]) ?? "").split(":").filter((path) => path !== "");
 }
 
-/** The absolute path, as the server sees it, of a path that may be relative to its working directory. */
+/**
+ * Resolves a path against the process's working directory. For a container, the result is a path inside the container.
+ */
 export function resolvePath({ workingDirectory }: HostProcess, path: string): string {
   return path === "" || path.startsWith("/") || workingDirectory === ""
     ? path
     : `${workingDirectory.replace(/\/$/, "")}/${path}`;
 }
 
-/** Maps a server's comma-separated paths to its host's. Paths inside a container that are on no volume are left out. */
+/**
+ * Converts a comma-separated list of paths as the server sees them to paths on the host. Container paths that are not
+ * on a volume are omitted.
+ */
 export function mapToHost(process: HostProcess, paths: string): string {
   return paths
     .split(",")

@@ -1,7 +1,7 @@
 /** One member's report of something on which all members should agree, such as the cluster layout. */
 export interface MemberReport<T> {
   readonly says: T;
-  /** The comparison key, which is equal for equal reports. */
+  /** The reported value as a string, used to compare reports for equality. */
   readonly text: string;
   /** The report's term or epoch. In a tie, the newer report wins. */
   readonly epoch: number;

@@ -12,10 +12,9 @@ import { createKillEffect, createStartEffect, createStopEffect } from "./service
 import { parseServiceControl, type ServiceControl } from "./service-control";
 
 /**
- * The state of a member that is not serving. `stopped`: its host has no such process. `hung`: it is confirmed to be
- * frozen; see `classifyNotServing`. `silent`: it runs but does not respond to this computer. `refusing`: it responds with an
- * error. `unseen`: its state cannot be determined. Only the first two are confirmed down; in the other states it may
- * still serve clients.
+ * The state of a member that could not be queried. `stopped`: its process does not exist. `hung`: its process is
+ * confirmed to be frozen. `silent`: it runs but does not respond. `refusing`: it responds with an error. `unseen`: its
+ * state is unknown. In the last three states it may still serve clients.
  */
 export type NotServingState =
   | { readonly kind: "stopped" }
@@ -24,7 +23,7 @@ export type NotServingState =
   | { readonly kind: "refusing"; readonly reason: Message }
   | { readonly kind: "unseen"; readonly reason: Message };
 
-/** Evidence about a member from sources other than the query that failed. */
+/** The information used to decide whether a member is alive after a query to it has failed. */
 export interface LivenessEvidence {
   readonly liveness: Reading<Liveness>;
   readonly activity: Reading<ProcessActivityStats>;
@@ -35,9 +34,9 @@ export interface LivenessEvidence {
 }
 
 /**
- * Classifies a member that is not serving, for all engines. It is down only if its host has no such process, or if it
- * was unresponsive in two polls and, between them, sent no data to other members and used no CPU time. Otherwise the
- * result includes the evidence that it may be alive.
+ * Determines the state of a member that could not be queried. It is `stopped` if its process does not exist. It is
+ * `hung` only if it timed out in two polls and neither used CPU time nor sent data in between. Otherwise it may still
+ * be alive.
  */
 export function classifyNotServing(
   engine: MemberEngine,
@@ -47,8 +46,8 @@ export function classifyNotServing(
 ): NotServingState {
   const { liveness, activity, activityBefore, receivers } = livenessEvidence;
   if (liveness.kind !== "value") return { kind: "unseen", reason };
-  // If the port responds although no matching process was found, the process settings are outdated, for example after
-  // an upgrade into another directory.
+  // No matching process was found. If the port still responds, the member is not stopped; its saved process settings
+  // are outdated, for example after an upgrade.
   if (liveness.value.kind === "not-running")
     return isServiceResponse(reason) ? { kind: "refusing", reason } : { kind: "stopped" };
   if (!isTimeoutReason(reason) && !liveness.value.isStopped) return { kind: "refusing", reason };
@@ -59,8 +58,8 @@ export function classifyNotServing(
   const seen = compareActivity(activityBefore, activity);
   switch (seen.kind) {
     case "still":
-      // A query that timed out in SSH may never have reached the server, and an idle server can use no CPU time for
-      // seconds.
+      // An SSH timeout does not prove that the server is hung, because the query may never have reached it and an idle
+      // server also uses no CPU time.
       return reason.code === "ssh/deadline" && !liveness.value.isStopped
         ? toUnresponsive(createMessage(`${engine}/silent.once`, { member, pid }))
         : { kind: "hung", pid, reason };
@@ -71,7 +70,7 @@ export function classifyNotServing(
   }
 }
 
-/** Returns true if the error shows that something accepted the connection on the member's port. */
+/** Returns true if an error came from a service that accepted the connection, which proves that the port is open. */
 export function isServiceResponse({ code }: Message): boolean {
   return /^(?:wire|probe)\//.test(code) && code !== "wire/connection-lost" && code !== "wire/interrupted";
 }
@@ -139,7 +138,10 @@ export function createProcessChecks<S>(
   };
 }
 
-/** Returns the current role of each member as conditions, which every plan assumes. */
+/**
+ * Returns one condition per member stating its current role, so that a plan is refused if a role changes before it
+ * runs.
+ */
 export function listRoleAssumptions(engine: MemberEngine, members: readonly ProcessMember[]): readonly Condition[] {
   return members.map(({ member, memberState }) =>
     createMessage(`${engine}/holds.standing`, { member, standing: `${engine}/role.${memberState.kind}` }),
@@ -147,8 +149,8 @@ export function listRoleAssumptions(engine: MemberEngine, members: readonly Proc
 }
 
 /**
- * Returns the reasons why a member cannot be stopped or started. If the host hides its processes from the login user
- * (`hidepid`), a stop could never be confirmed, so the member would not be started again.
+ * Returns the reasons why a member cannot be stopped or started. One reason is that the host hides its processes
+ * (`hidepid`), because a stop could then never be confirmed.
  */
 export function listControlBlockers(
   engine: MemberEngine,
@@ -275,7 +277,10 @@ export function createProcessSteps(
   };
 }
 
-/** The fallback is never executed, because a member without a control method has a blocker and gets no plan. */
+/**
+ * Returns how the member is stopped and started. The systemd default is never executed, because planning is blocked for
+ * a member whose method is unknown.
+ */
 function getControlOrDefault(engine: MemberEngine, { settings }: ProcessMember["memberConfig"]): ServiceControl {
   return parseServiceControl(settings.control) ?? { kind: "systemd", unit: `${engine}.service` };
 }

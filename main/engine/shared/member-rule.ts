@@ -18,8 +18,8 @@ interface MemberDetection<ReadingName extends string> {
 }
 
 /**
- * Returns a factory for rules that check each member separately. The reading `standard` is the evidence unless a rule
- * names another.
+ * Returns a factory for health rules that check each member separately. The reading named by `defaultReading` is
+ * attached as evidence unless a rule specifies another.
  */
 export function createMemberRuleFactory<
   ReadingName extends string,

@@ -2,7 +2,10 @@ import type { Catalogue, Language } from "../../../contract/i18n/message";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
 
-/** The engines whose members are processes. Shared code creates messages for them under each engine's own prefix. */
+/**
+ * The IDs of the engines whose members are server processes. These engines share common messages, each under its own
+ * prefix.
+ */
 export type MemberEngine =
   | "etcd"
   | "kafka"

@@ -4,8 +4,8 @@ import type { MessageCode, Message } from "../../../contract/i18n/message";
 export interface OutageSimulator<S> {
   readonly now: S;
   /**
-   * Simulates these members' processes having exited while their hosts stay reachable. Other members' readings are
-   * unchanged. `liveness` contains the fields that the engine's liveness probe reports only for a stopped server.
+   * Returns a snapshot in which these members' processes have exited while their hosts stay reachable. `liveness` adds
+   * any engine-specific fields to their liveness readings.
    */
   kill(members: readonly string[], liveness?: object): S;
   /** Simulates these members' hosts being unreachable. */
@@ -21,14 +21,15 @@ export interface SimulatedOutage<S> {
 }
 
 /**
- * Describes what the preflight check plans for an engine. Recoveries of the automatic kind `start` are always checked
- * for each member and need not be listed.
+ * Tells the preflight check which of an engine's recoveries to test, and under which simulated outages. Recoveries that
+ * automatically start a stopped member are always tested.
  */
 export interface PreflightSupport<S> {
   /** Recoveries that must be possible on a healthy cluster, so any blocker indicates a setup problem. */
   readonly routine: readonly string[];
   /**
-   * Blockers that only require moving the leader role first. A target with such a blocker does not count as blocked.
+   * The codes of blocking reasons that the preflight check ignores, because they only mean that the leader role must be
+   * moved first.
    */
   readonly roleBlockers?: readonly MessageCode[];
   /**
@@ -38,7 +39,7 @@ export interface PreflightSupport<S> {
   outages?<T extends S>(simulator: OutageSimulator<T>): readonly SimulatedOutage<T>[];
 }
 
-/** Changes the value of a reading, if it has one. */
+/** Returns a copy of a reading with `change` applied to its value. A failed reading is returned unchanged. */
 export function alterReading<R extends { readonly kind: string }>(
   reading: R,
   change: (value: Extract<R, { value: unknown }>["value"]) => Extract<R, { value: unknown }>["value"],

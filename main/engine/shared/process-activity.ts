@@ -15,10 +15,9 @@ export interface ProcessActivityStats {
 }
 
 /**
- * Defines the shell function `activity PID PORT`, using only builtins. `schedstat` contains `run-time wait-time
- * times-run`, with times in nanoseconds. The run time is used because a busy loop on its own CPU is scheduled only
- * once. All values are 0 if the kernel does not collect them. `children` has no trailing newline, so `read` reports an
- * error for it.
+ * Defines the shell function `activity PID PORT`, which prints the CPU time of a process tree and its number of client
+ * connections, using only builtins. CPU time is the first field of `schedstat`, in nanoseconds; it is 0 if the kernel
+ * does not collect it. The exit status of reading `children` is ignored, because that file has no trailing newline.
  */
 const activityFunction = `activity() { pid=$1 port=$2 runs=0 next=$1
  while [ "$next" ]; do found=
@@ -33,7 +32,9 @@ const activityFunction = `activity() { pid=$1 port=$2 runs=0 next=$1
   case $from:$state in *:$port:01) clients=$((clients+1)) ;; esac; done <"$table"; done
  echo "activity $pid $runs $clients"; }`;
 
-/** Builds the script that prints the activity of one process. `pid` is a shell expression for its PID. */
+/**
+ * Builds a script that prints the CPU time and client count of one process. `pid` is a shell expression for its PID.
+ */
 export function buildActivityScript(pid: string, port: number): string {
   return `{ ${activityFunction}\nactivity ${pid} ${port.toString(16).toUpperCase().padStart(4, "0")}; } 2>/dev/null`;
 }
@@ -50,13 +51,19 @@ export function parseActivity(text: string): ProcessActivityStats {
   return { pid: Number(found[1]), ranMicroseconds: Number(found[2]), clientCount: Number(found[3]) };
 }
 
-/** Creates the activity probe for a member, locating its process in the same way as the liveness probe. */
+/**
+ * Creates the probe that reads the CPU time and client count of an unresponsive member, to determine whether it is
+ * hung.
+ */
 export function createActivityProbe(wanted: ProcessMatcher, port: number): Probe<ProcessActivityStats> {
   const script = buildChainedActivityScript("process", buildLivenessScript(wanted), port);
   return { ask: { kind: "read", script }, parse: parseActivity, asked: "when-silent" };
 }
 
-/** Builds a script that prints the activity of the process that `script` reports in a line `<word> <pid> …`. */
+/**
+ * Builds a script that runs `script` to find a PID, taken from its output line `<word> <pid> …`, and then prints that
+ * process's CPU time and client count.
+ */
 export function buildChainedActivityScript(word: string, script: string, port: number): string {
   return `found=; while read -r word number _; do [ "$word" = ${word} ] && found=$number; done <<END
 $(${script})
@@ -64,7 +71,7 @@ END
 [ -z "$found" ] || ${buildActivityScript('"$found"', port)}`;
 }
 
-/** Polls further apart than this are not compared. */
+/** CPU time readings further apart than this are not used to decide whether a process is hung. */
 const maxPollGapMs = 120_000;
 
 /** The result of comparing two activity readings of an unresponsive member. */

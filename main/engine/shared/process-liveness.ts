@@ -27,7 +27,8 @@ export interface ProcessMatcher {
 }
 
 /**
- * Uses only shell builtins. The command line is read as one word, because `read` drops the NUL bytes between arguments.
+ * Builds a script that finds a member's process and prints its /proc stat line and the host's uptime, using only shell
+ * builtins.
  */
 export function buildLivenessScript(wanted: ProcessMatcher): string {
   return `${buildProcessLoop(wanted, processStatScript)}\n${uptimeScript}`;
@@ -56,6 +57,7 @@ export const uptimeScript = `read -r line </proc/uptime; echo "uptime $line"
 if [ -r /proc/1/stat ]; then read -r line </proc/1/stat; echo "first $line"; else echo hidden; fi`;
 
 /**
+ * Parses the output of `buildLivenessScript`, for example:
  * ```
  * process 214 (etcd) S 1 214 214 0 -1 4194560 3471 0 9 0 12 6 0 0 20 0 9 0 81253 11194412 8102 …
  * uptime 812.90 1603.12
@@ -79,8 +81,8 @@ export function parseLiveness(text: string): Liveness {
 }
 
 /**
- * Computes a process's age from its stat line and the accompanying `uptime` and `first` lines; null if they are not
- * enough.
+ * Computes how long a process has been running, from its /proc stat line and the output of `uptimeScript`. Returns null
+ * if that cannot be determined.
  */
 export function getProcessAgeMs(statLine: string, lines: readonly string[]): number | null {
   const uptime = parseUptimeTicks(lines);
@@ -103,8 +105,8 @@ function parseInitStartTicks(lines: readonly string[]): number | null {
 }
 
 /**
- * A container may have its own uptime while start times still count from the machine's boot. The start time of PID 1
- * then gives the offset.
+ * Computes a process's age from the uptime and its start time. In a container, uptime may count from the container's
+ * start, so the start time of PID 1 is used as an offset.
  */
 function computeAgeMs(parseUptimeTicks: number, started: number, first: number | null): number | null {
   if (parseUptimeTicks >= started) return (parseUptimeTicks - started) * 10;

@@ -9,7 +9,10 @@ export interface HostFaultTolerance {
   readonly greatest: string | null;
 }
 
-/** `voters` lists the host of each voter that is confirmed to be participating. `needs` is the quorum size. */
+/**
+ * Computes how many hosts can fail before the quorum is lost. `voters` lists the host of each active voter, and `needs`
+ * is the quorum size.
+ */
 export function computeHostTolerance(voters: readonly string[], needs: number): HostFaultTolerance {
   const counts = new Map<string, number>();
   for (const host of voters) counts.set(host, (counts.get(host) ?? 0) + 1);

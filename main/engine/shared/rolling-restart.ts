@@ -5,7 +5,10 @@ import { emptyPlannedSteps } from "./member-process";
 /** A rolling recovery has a single target: the whole cluster. */
 const allMembersTarget = "all";
 
-/** One member's part of a rolling operation. It is planned only if no member has a blocker. */
+/**
+ * The part of a rolling operation that handles one member: the reasons that block it and a function that plans its
+ * steps.
+ */
 export interface RollingTurn {
   readonly member: string;
   readonly objections: readonly Message[];
@@ -14,11 +17,11 @@ export interface RollingTurn {
 
 interface RollingRecoveryOptions<S> {
   readonly action: string;
-  /** Returns the turns of all members, with the leader last. */
+  /** Returns each member's part of the rolling operation, in order, with the leader last. */
   readonly turns: (snapshot: S) => readonly RollingTurn[];
   /**
-   * The condition that must hold between turns, regardless of which member leads. If omitted, the goals of all turns
-   * are used, which requires roles to stay the same.
+   * The health condition to check before and after each member is processed. By default, the goals of all members'
+   * plans are checked, which works only if roles do not change.
    */
   readonly between?: { readonly holds: () => Condition; readonly check: (snapshot: S) => Message | null };
 }
@@ -31,7 +34,7 @@ export function tagMemberSteps(member: string, steps: readonly Step[]): readonly
   return steps.map((step) => ({ ...step, turnOf: member }));
 }
 
-/** Builds one turn per target from a single-member recovery, including its blockers. */
+/** Builds the per-member parts of a rolling operation by applying a single-member recovery to each target. */
 export function buildRollingTurns<S>(
   one: RecoveryAction<S>,
   snapshot: S,
@@ -46,7 +49,10 @@ export function buildRollingTurns<S>(
   }));
 }
 
-/** Builds the leader's turn: the first unblocked handover in `ways`, followed by its restart. */
+/**
+ * Builds the leader's part of a rolling operation: the first leadership transfer in `handovers` that is not blocked,
+ * followed by the restart.
+ */
 export function buildLeaderTurn(
   member: string,
   handovers: readonly RollingTurn[],
@@ -65,8 +71,8 @@ export function buildLeaderTurn(
 }
 
 /**
- * Creates a recovery that processes the members one at a time. Each turn starts only when the cluster is healthy, so
- * the run stops at the first member that does not recover.
+ * Creates a recovery that processes the members one at a time. The cluster must be healthy before each member, so the
+ * run stops if one does not recover.
  */
 export function createRollingRecovery<S>({ action, turns, between }: RollingRecoveryOptions<S>): RecoveryAction<S> {
   return {

@@ -67,7 +67,10 @@ function parsePlain(text: string): object {
   return { ...launch, argv: JSON.parse(text.slice(0, end + 1)) as unknown };
 }
 
-/** Returns the discovered control method, unwrapping the operator's commands and any cluster manager. */
+/**
+ * Returns the underlying way in which the process runs, such as a systemd unit or container, ignoring any operator
+ * commands or cluster manager on top of it.
+ */
 export function findDirectControl(control: ServiceControl | null): DirectControl | null {
   return control?.kind === "commands" || control?.kind === "managed" ? findDirectControl(control.found) : control;
 }
@@ -79,7 +82,10 @@ export const commandSettings = {
   commandAccount: { kind: "text", default: "" },
 } as const;
 
-/** Merges the operator's commands into the serialized control method, so that engines need not know about them. */
+/**
+ * Returns a member's `control` setting with the operator's custom stop and start commands applied, so that engines need
+ * no special handling for them.
+ */
 export function applyOperatorCommands(control: string, settings: Readonly<Record<string, unknown>>): string {
   const read = (name: keyof typeof commandSettings): string => {
     const value = settings[name];

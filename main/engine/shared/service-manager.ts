@@ -30,7 +30,10 @@ const sudoCheckFunction = `may() { as=$1; shift; case $(id -un) in root|"$as") a
 
 const unitProperties = ["Restart", "RestartUSec", "ActiveState", "SubState", "UnitFileState"];
 
-/** This probe starts processes on the host, so it runs only for recoveries. */
+/**
+ * Creates the probe that reads a service's restart policy and whether the login user may stop it. It runs only for
+ * recoveries, because it starts processes on the host.
+ */
 export function createServiceManagerProbe(control: string): Probe<ServiceManagerState> {
   const known = parseServiceControl(control) ?? { kind: "plain", argv: ["unknown"], workingDirectory: "/" };
   const fence = buildFenceCommand(known, "root", null);
@@ -70,11 +73,13 @@ export function createServiceManagerProbe(control: string): Probe<ServiceManager
 export function parseServiceManagerState(kind: ServiceControl["kind"], text: string): ServiceManagerState {
   const properties = parseKeyValueLines(text);
   const mayStop = properties.get("may");
-  if (mayStop !== "yes" && mayStop !== "asks" && mayStop !== "no") throw new ParseError("the process's service manager", text);
+  if (mayStop !== "yes" && mayStop !== "asks" && mayStop !== "no")
+    throw new ParseError("the process's service manager", text);
   const isUnmanaged = kind === "plain" || kind === "script";
   if (kind !== "systemd")
     return {
-      // runit, supervisor and container runtimes wait about a second. A script, cron or a cluster manager may take any time.
+      // Assume a restart delay of one second for runit, supervisor and container runtimes. For other methods, the delay
+      // is unknown.
       restartsAfterMs: isUnmanaged || kind === "managed" || kind === "commands" ? "unknown" : 1_000,
       isStarting: false,
       startsAtBoot: !isUnmanaged,

@@ -7,7 +7,7 @@ import { serializeControl, type ServiceControl } from "./service-control";
 
 type OperatorCommands = Extract<ServiceControl, { kind: "commands" }>;
 
-/** Tags a command as the stop or start of a member. The planner verifies every tagged command on its host. */
+/** Wraps a command that stops or starts a member with metadata that lets the planner verify it on the host. */
 export function createControlEffect(
   command: Command,
   act: ServiceControlAction,
@@ -27,7 +27,10 @@ export function createStopEffect(control: ServiceControl, account: string, pid: 
   return createControlEffect(buildServiceStopCommand(control, account, pid), "stop", control, account, pid);
 }
 
-/** Fences a replaced server. `hungPid` is its PID if it is still running. `createStartEffect` removes the fence. */
+/**
+ * Creates the command that stops a replaced server and keeps it from restarting. Pass `hungPid` if its process is hung.
+ * `createStartEffect` reverses this.
+ */
 export function createFenceEffect(control: ServiceControl, account: string, hungPid: number | null = null): StepEffect {
   return createControlEffect(buildFenceCommand(control, account, hungPid), "fence", control, account, hungPid ?? 0);
 }
@@ -48,7 +51,8 @@ export function canFence(control: ServiceControl | null): control is ServiceCont
     case "runit":
       return true;
     case "container":
-      // A container that is removed when it stops has nothing left to fence.
+      // A container can be fenced if its runtime is known, unless it is deleted when it stops and no systemd unit runs
+      // it.
       return (
         control.container.runtime !== "other" &&
         (control.container.unit !== undefined || !control.container.isRemovedOnStop)
@@ -111,7 +115,10 @@ export function buildFenceCommand(control: ServiceControl, account: string, hung
   return hungPid === null ? buildServiceStopCommand(control, account, 0) : buildKillCommand(control, account, hungPid);
 }
 
-/** Kills the process whose ID is the script's argument `at`, and its children, which would otherwise outlive it. */
+/**
+ * Returns a shell snippet that kills a process and its children. `at` is the position of the script argument that holds
+ * the PID.
+ */
 const killWithChildren = (at: 1 | 2): string => `kill -KILL "$${at}" $(cat "/proc/$${at}/task/$${at}/children")`;
 
 function buildKillArgv(pid: number): Command["argv"] {
@@ -147,13 +154,19 @@ function buildKillCommand(control: ServiceControl, account: string, pid: number)
   }
 }
 
-/** A server that was started by hand must not be started as root, which would leave files that its own account cannot write. */
+/**
+ * Chooses the account that runs the operator's stop and start commands. A manually started server defaults to its own
+ * account, because starting it as root would create files that it cannot write.
+ */
 export function chooseAccount({ runAs, found }: OperatorCommands, account: string): string {
   if (runAs !== "") return runAs;
   return found === null || found.kind === "plain" || found.kind === "script" ? account : "root";
 }
 
-/** A command without shell syntax runs directly, so that a sudoers line can name it. */
+/**
+ * Builds a command from a line that the operator entered. A line without shell syntax runs directly instead of through
+ * `sh -c`, so that a sudoers rule can match it.
+ */
 function buildOperatorCommand(control: OperatorCommands, line: string, account: string): Command {
   const [program = "", ...words] = line.split(/ +/);
   const isSimple = /^[\w@%+:,./= -]+$/.test(line) && !program.includes("=");

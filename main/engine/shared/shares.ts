@@ -32,8 +32,8 @@ export function computeBalance<M extends { readonly member: string }>(
 }
 
 /**
- * Returns the ratio of the largest share to the mean. If any share is missing, the skew is missing, because that share
- * could be the largest. If the total is zero, the skew does not apply.
+ * Returns the ratio of the largest amount to the mean. The result is missing if any amount is missing, and not
+ * applicable if the total is zero.
  */
 export function computeSkew(amounts: readonly ObservedMetric[]): ObservedMetric {
   const gap = amounts.find((amount) => amount.state === "missing");

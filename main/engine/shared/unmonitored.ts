@@ -5,7 +5,7 @@ import type { HealthRule } from "../api/rules";
 export interface UnmonitoredMember {
   /** The engine's name for the member, unique in the cluster, or its address if it has no name. */
   readonly name: string;
-  /** Host or `host:port`, as reported. */
+  /** The member's address as the engine reports it: a host or `host:port`. */
   readonly address: string;
   readonly evidence: readonly EvidenceId[];
 }

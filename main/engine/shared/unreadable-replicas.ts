@@ -3,9 +3,8 @@ import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { MemberEngine } from "./messages";
 
 /**
- * Returns a data loss warning if some replicas could not be compared with the failover candidate. An unresponsive
- * replica may have more data, such as a synchronous standby that crashed with its primary; acknowledged writes that
- * only it has would be lost.
+ * Returns a data loss warning for a failover if some replicas are unreachable. They may have acknowledged writes that
+ * the candidate lacks, as with a synchronous standby that crashed together with its primary.
  */
 export function assessUnreadableReplicas(
   engine: MemberEngine,

@@ -2,7 +2,10 @@ import type { OptionValues } from "../../../contract/model/recovery";
 import type { EvidenceId } from "../../../contract/model/metric";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 
-/** Both ends are inclusive, at the precision they are written in: `["3.4", "3.6"]` contains 3.6.12 and `["10", "18"]` contains 18.4. */
+/**
+ * An inclusive range of versions. Each bound covers all of its sub-versions: `["3.4", "3.6"]` contains 3.6.12, and
+ * `["10", "18"]` contains 18.4.
+ */
 export type VersionRange = readonly [oldest: string, newest: string];
 
 export interface ProductVersions {
@@ -12,32 +15,35 @@ export interface ProductVersions {
 
 export interface ReportedVersion {
   readonly member: string;
-  /** A key of `products`. */
+  /** The product name, such as `Redis`. It must be a key of `VersionSupport.products`. */
   readonly product: string;
-  /** As reported, for example `3.5.21` or `17.2 (Debian)`. */
+  /** The version as the server reports it, for example `3.5.21` or `17.2 (Debian)`. */
   readonly version: string;
   readonly evidence: EvidenceId;
 }
 
 /** The versions an engine supports. `defineEngine` applies them to the engine's health rules and recoveries. */
 export interface VersionSupport<S> {
-  /** By display name, such as `Redis` and `Valkey`. */
+  /** The supported version ranges by product name, such as `Redis` and `Valkey`. */
   readonly products: Readonly<Record<string, ProductVersions>>;
   /**
-   * Lists every version that a server or its files report. A member that reports none is omitted and never given a
-   * default, so the remaining members decide while the leader is down.
+   * Lists the version that each member reports. Members without a known version are omitted, so the check can still use
+   * the others while one is down.
    */
   reported(snapshot: S): readonly ReportedVersion[];
   /** Returns true if the recovery works the same on every version, such as starting a stopped server. */
   isVersionIndependent(action: string, target: string, snapshot: S): boolean;
 }
 
-/** The leading numbers of a version; null if it starts with none. */
+/** Parses the leading numbers of a version string. Returns null if it does not start with a number. */
 function parseVersion(version: string): readonly number[] | null {
   return /^v?(\d+(?:\.\d+)*)/.exec(version.trim())?.[1]?.split(".").map(Number) ?? null;
 }
 
-/** Compares at the precision of `bound`: 3.6.12 equals the bound 3.6. Null if the version is unreadable or too vague to compare. */
+/**
+ * Compares a version with a bound, using only as many components as the bound has, so 3.6.12 equals 3.6. Returns -1, 0
+ * or 1, or null if the version is invalid or has too few components.
+ */
 export function compareVersion(version: string, bound: string): number | null {
   const numbers = parseVersion(version);
   for (const [at, limit] of (parseVersion(bound) ?? []).entries()) {
@@ -52,7 +58,7 @@ export function isInRange(version: string, [oldest, newest]: VersionRange): bool
   return (compareVersion(version, oldest) ?? -1) >= 0 && (compareVersion(version, newest) ?? 1) <= 0;
 }
 
-/** One entry for each product and version outside its range, with the members that run it. */
+/** Lists each unsupported product version in the cluster, with the members that run it. */
 function findOutOfRange<S>(support: VersionSupport<S>, snapshot: S, use: keyof ProductVersions) {
   const groups = new Map<string, ReportedVersion[]>();
   for (const reported of support.reported(snapshot)) {
@@ -78,8 +84,8 @@ export function listVersionBlockers<S>(support: VersionSupport<S>, snapshot: S):
 }
 
 /**
- * A version that supports monitoring but not recoveries raises no finding, because the cluster is healthy. The
- * recoveries and the preflight check report that limit.
+ * Creates the health rule that reports versions that Evenkeel cannot monitor. A version that only lacks recovery
+ * support raises no finding.
  */
 export function createVersionRule<S>(support: VersionSupport<S>) {
   return {
@@ -101,8 +107,9 @@ interface GatedRecovery<S> {
 }
 
 /**
- * Adds the version blockers to a recovery: once if they apply to all of its targets, otherwise to each target they apply to. An unknown
- * version usually follows from servers being down, so it is named only if the engine has no better reason to refuse.
+ * Wraps a recovery so that it is blocked on unsupported or unknown versions, either as a whole or for the affected
+ * targets. An unknown version is reported only if nothing else blocks the recovery, because it usually just means that
+ * servers are down.
  */
 export function gateByVersion<S, R extends GatedRecovery<S>>(support: VersionSupport<S>, recovery: R): R {
   const isDependent = (snapshot: S, { target }: { readonly target: string }): boolean =>

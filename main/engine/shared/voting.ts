@@ -109,7 +109,7 @@ export function assessQuorumFailureImpact<S>(
   const voters = voting.inSync(now).map(({ member }) => member);
   return voters.flatMap((member): readonly FailureImpact[] => {
     const isMajorityLeft = voters.filter((one) => one === member || ended.has(one)).length <= spare;
-    // An unreadable member may also be voting, so the loss of quorum cannot be confirmed.
+    // Make no prediction if an unreadable member might still provide the quorum.
     if (!isMajorityLeft && voting.mayMiss(now)) return [];
     if (!isMajorityLeft) return [{ member, level: "critical", outcome: createMessage(`${engine}/gone.no-majority`) }];
     const others = createMessage(leaders.has(member) ? `${engine}/gone.elects` : `${engine}/gone.others`);

@@ -1,15 +1,21 @@
 import { ParseError, type Probe, type Reading } from "../../probe/probe";
 
 /**
- * A ZooKeeper server as seen from the host of a server that depends on it. `out`: it reports no quorum, or nothing listens there.
- * `unreached`: no connection was established, which proves nothing about the server.
+ * The state of a ZooKeeper server as seen from a host that depends on it. `out`: it has no quorum or its port is
+ * closed. `unreached`: the connection timed out or had no route, so the server may still be healthy.
  */
 export type ZooKeeperState = "serving" | "out" | "unreached" | "unknown";
 
-/** Every poll waits this long for a server whose host is powered off. */
+/**
+ * The timeout for querying a ZooKeeper server. It is short, because a powered-off server delays every poll by this
+ * long.
+ */
 export const zooKeeperDeadlineMs = 2_000;
 
-/** `srvr` is the one command that needs no entry in the whitelist. */
+/**
+ * Creates a probe that checks whether a ZooKeeper server is serving. It uses `srvr`, the only four-letter command that
+ * is allowed by default.
+ */
 export function createZooKeeperProbe(address: { readonly host: string; readonly port: number }): Probe<boolean> {
   return {
     ask: { kind: "words", service: "ZooKeeper", target: { kind: "tcp", ...address }, word: "srvr" },
@@ -21,13 +27,16 @@ export function createZooKeeperProbe(address: { readonly host: string; readonly 
 export function classifyZooKeeper(reading: Reading<unknown>): ZooKeeperState {
   if (reading.kind === "value") return reading.value === true ? "serving" : "out";
   const { code, facts } = reading.reason;
-  // An sshd that forbids forwarding refuses too, with another text.
+  // Check the error text, because sshd also refuses the connection if port forwarding is disabled.
   const refusal = code === "ssh/dial-refused" ? String(facts["problem"]) : "";
   if (/Connection refused/.test(refusal)) return "out";
   return code === "ssh/deadline" || /No route to host|unreachable|timed out/.test(refusal) ? "unreached" : "unknown";
 }
 
-/** `Mode: follower`, or `This ZooKeeper instance is not currently serving requests`. */
+/**
+ * Parses a `srvr` response, which contains either a line such as `Mode: follower` or `This ZooKeeper instance is not
+ * currently serving requests`.
+ */
 function parseIsServing(text: string): boolean {
   if (/^Mode: (?:leader|follower|observer|standalone)$/m.test(text)) return true;
   if (/^Mode: read-only$|not currently serving requests/m.test(text)) return false;

@@ -5,8 +5,8 @@ import { computeBalance } from "../shared/shares";
 import { findActiveResourceManager, getClusterView, findNodeManagerMember, type YarnSnapshot } from "./snapshot";
 
 /**
- * There is no balance target. The scheduler places containers where capacity is free and never moves them, so
- * imbalances resolve over time.
+ * Reports the memory utilization of each running NodeManager. It is never flagged as unbalanced, because YARN does not
+ * move containers and places new ones where memory is free.
  */
 export function assessYarnBalance(snapshot: YarnSnapshot): readonly Balance[] {
   const id = findActiveResourceManager(snapshot)?.answer.evidence.id ?? null;

@@ -19,8 +19,8 @@ const mebibyte = 1 << 20;
 export function assessYarnConsistency(snapshot: YarnSnapshot): Consistency {
   return {
     witnesses: [
-      // A standby reports only its own state. Each NodeManager is connected to the ResourceManager that it considers
-      // active.
+      // Compares which ResourceManager each daemon considers active. For a NodeManager, that is the one it is connected
+      // to. Standby ResourceManagers are left out, because they report only their own state.
       compareMemberValues(
         "yarn/claim.active",
         [

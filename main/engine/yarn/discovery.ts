@@ -167,7 +167,10 @@ async function queryPeers(ask: DiscoveryContext, memberConfig: YarnMemberConfig)
 
 type ListenSettings = Pick<YarnMemberConfig["settings"], "host" | "port" | "httpPort" | "name">;
 
-/** By default, a NodeManager listens on all interfaces. A ResourceManager listens on its configured address. */
+/**
+ * Returns the host, ports and name of a YARN daemon from its Hadoop configuration. By default, a NodeManager listens on
+ * all interfaces. A ResourceManager listens on its configured address.
+ */
 function readListenSettings(
   kind: DaemonKind,
   { setting }: HadoopConfiguration,
@@ -200,7 +203,7 @@ function readListenSettings(
   };
 }
 
-/** A daemon that listens on all interfaces is identified by its host's name. */
+/** Replaces a wildcard host such as `0.0.0.0` with the node's name, so that the address identifies the daemon. */
 function replaceWildcardHost({ host, port }: HadoopAddress, node: string): HadoopAddress {
   return { host: isWildcardAddress(host) ? node : host, port };
 }

@@ -29,7 +29,10 @@ export function assessYarnFailureImpact(
   return [...resourceManagerImpacts, ...assessNodeManagerLoss(snapshot, failedMembers)];
 }
 
-/** Containers from failed NodeManagers are restarted on the remaining ones, as far as their free memory allows. */
+/**
+ * Predicts the effect of losing each running NodeManager. Its containers can be restarted only if the remaining
+ * NodeManagers have enough free memory.
+ */
 function assessNodeManagerLoss(snapshot: YarnSnapshot, failedMembers: ReadonlySet<string>): readonly FailureImpact[] {
   const running = (listKnownNodeManagers(snapshot) ?? [])
     .filter(({ state }) => state === "RUNNING")

@@ -23,11 +23,11 @@ import {
 } from "./snapshot";
 
 /**
- * A daemon normally responds within seconds of starting, but a ResourceManager that takes over must first recover all
- * applications.
+ * Warn if a YARN daemon is still starting after this long. Startup normally takes seconds, but a ResourceManager that
+ * becomes active must first recover all applications.
  */
 const startWatchMs = 2 * 60_000;
-/** An application usually gets its first container within seconds. */
+/** Warn if an application has been pending for this long. It usually gets its first container within seconds. */
 const waitWatchMs = 30_000;
 const waitDegradedMs = 15 * 60_000;
 /**
@@ -132,7 +132,8 @@ const rules: readonly Rule[] = [
     },
   },
   createClusterRule("yarn/NoNodeManager", "critical", ({ nodeManagers }, snapshot) => {
-    // The ResourceManager lists a killed NodeManager as RUNNING for ten minutes.
+    // A NodeManager counts as serving only if its process is not stopped or hung, because the ResourceManager lists a
+    // killed NodeManager as RUNNING for ten more minutes.
     const isServing = (node: ListedNodeManager): boolean =>
       node.state === "RUNNING" &&
       !["stopped", "hung"].includes(findNodeManagerMember(snapshot, node)?.memberState.kind ?? "");
@@ -232,7 +233,8 @@ const rules: readonly Rule[] = [
   createDaemonPartlyReadRule(
     "yarn",
     ({ resourceManagers }) => resourceManagers,
-    // Only the active ResourceManager reports inactive nodes and pending applications.
+    // The lists of inactive nodes and pending applications are expected only from the active ResourceManager, because a
+    // standby does not report them.
     ({ memberState, info, gone, waiting }) => [info, ...(memberState.kind === "active" ? [gone, waiting] : [])],
   ),
   keepsRestarting,

@@ -13,7 +13,7 @@ import { findListedNodeManager, type NodeManager, type ResourceManager, type Yar
 
 const mebibyte = 1 << 20;
 
-/** Returns one member per daemon. Each kind of daemon has its own metrics. */
+/** Returns the role and metrics of every YARN daemon, for display as cluster members. */
 export function listYarnMembers(snapshot: YarnSnapshot): readonly EngineMember[] {
   return snapshot.daemons.map((daemon) => ({
     member: daemon.member,
@@ -32,7 +32,7 @@ export function listYarnMembers(snapshot: YarnSnapshot): readonly EngineMember[]
 }
 
 function buildResourceManagerMetrics({ answer, info, memberState }: ResourceManager): readonly NamedMetric[] {
-  /** Only the active ResourceManager has cluster-wide metrics. */
+  /** Builds a cluster-wide metric. On a standby ResourceManager it is marked as not applicable. */
   const buildClusterMetric = (
     name: string,
     unit: MetricUnit,

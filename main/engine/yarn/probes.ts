@@ -31,8 +31,8 @@ export interface YarnProbes extends Readonly<Record<string, Probe<unknown>>> {
   readonly gone?: Probe<readonly ListedNodeManager[]>;
   readonly waiting?: Probe<readonly PendingApplication[]>;
   /**
-   * Pending applications, polled infrequently. The older sample shows how long a previously running application has
-   * been waiting.
+   * The pending applications, read only every 15 minutes. Comparing this older list with the current one shows how long
+   * an application has been pending again after having run.
    */
   readonly waitingEarlier?: Probe<readonly PendingApplication[]>;
   readonly running?: Probe<readonly RunningApplication[]>;
@@ -43,13 +43,18 @@ export interface YarnProbes extends Readonly<Record<string, Probe<unknown>>> {
   readonly follows?: Probe<readonly string[]>;
 }
 
-/** A ResourceManager's JMX response grows by about 250 bytes per NodeManager and 1.5 kB per queue and user. */
+/**
+ * The maximum size of a JMX or REST response. It is large because a ResourceManager's JMX response grows by about 250
+ * bytes per NodeManager and 1.5 kB per queue and user.
+ */
 const maxResponseBytes = 16 << 20;
 
 const pendingAppsPath = "apps?states=NEW,NEW_SAVING,SUBMITTED,ACCEPTED&limit=100";
 
 export const maxRunningApplications = 1_000;
-/** Without `deSelects`, each application lists all its resource requests. */
+/**
+ * The REST path that lists running applications. `deSelects` omits their resource requests to keep the response small.
+ */
 const runningAppsPath = `apps?states=RUNNING&deSelects=resourceRequests&limit=${maxRunningApplications}`;
 
 export function createYarnProbes(memberConfig: YarnMemberConfig): YarnProbes {

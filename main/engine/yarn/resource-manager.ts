@@ -22,8 +22,8 @@ export interface ResourceManagerView extends DaemonLoad {
 /** A NodeManager as reported by a ResourceManager. */
 export interface ListedNodeManager {
   /**
-   * The web address, such as `y1:8042`, because the RPC port may change at each start. For an inactive NodeManager, the
-   * RPC address.
+   * The NodeManager's web address, such as `y1:8042`, which stays the same across restarts. For an inactive NodeManager
+   * only the RPC address is reported, so that is used.
    */
   readonly name: string;
   readonly host: string;
@@ -44,7 +44,10 @@ export interface SchedulerQueue {
   readonly usedMb: number;
   /** Memory that the queue's applications have requested but not yet been allocated. */
   readonly wantedMb: number;
-  /** The guaranteed and maximum capacity; null if the scheduler does not report them, like the Fair Scheduler. */
+  /**
+   * The queue's guaranteed memory (`mostMb` is its maximum); null if the scheduler, such as the Fair Scheduler, does
+   * not report it.
+   */
   readonly shareMb: number | null;
   readonly mostMb: number | null;
 }
@@ -52,15 +55,16 @@ export interface SchedulerQueue {
 const responseLabel = "the ResourceManager's status";
 
 export function parseResourceManager(text: string): ResourceManagerView {
-  // Before Hadoop 3.3 a standby also redirects the JMX request. Hadoop 2.7 returns a redirect page instead of a status
-  // code.
+  // Detects the redirect that a standby ResourceManager returns for JMX requests before Hadoop 3.3. Hadoop 2.7 returns
+  // a "This is standby RM" page instead of a redirect status.
   if (/^(?:HTTP\S* )?30[27]\b|^This is standby RM/m.test(text.slice(0, 200)))
     throw new ValueUnavailableError(createMessage("yarn/only-active-tells"));
   const beans = parseJmxBeans(responseLabel, text);
   const { bean } = beans;
   const [info, listed, root] = [bean("RMInfo"), bean("RMNMInfo"), bean("QueueMetrics,q0=root")];
   const load = readDaemonLoad(beans);
-  // Beans appear one by one during startup. A ResourceManager that has never been active has no queue beans.
+  // Treats the ResourceManager as still starting if its node list or JVM metrics are missing. Queue metrics are not
+  // required, because a ResourceManager that has never been active has none.
   if (listed === null || load === null) throw new ValueUnavailableError(createMessage("yarn/starting"));
   return {
     state: info?.textOrNull("State") ?? null,
@@ -71,7 +75,8 @@ export function parseResourceManager(text: string): ResourceManagerView {
     applications: { running: root?.count("AppsRunning") ?? 0, waiting: root?.count("AppsPending") ?? 0 },
     memory: {
       usedMb: root?.count("AllocatedMB") ?? 0,
-      // The fair scheduler reports less than zero when the cluster is overcommitted.
+      // Clamps the value at zero, because the Fair Scheduler reports negative available memory if the cluster is
+      // overcommitted.
       availableMb: Math.max(0, root?.number("AvailableMB") ?? 0),
       wantedMb: root?.count("PendingMB") ?? 0,
     },
@@ -98,7 +103,10 @@ function readLiveNodeManager(node: JsonObject): ListedNodeManager {
   };
 }
 
-/** Queue beans have names like `QueueMetrics,q0=root,q1=default`. The per-user beans are skipped. */
+/**
+ * Reads the memory metrics of each leaf queue from JMX beans such as `QueueMetrics,q0=root,q1=default`. Per-user beans
+ * are skipped.
+ */
 function readLeafQueues({ beansLike }: JmxBeans): readonly SchedulerQueue[] {
   const all = beansLike("QueueMetrics,q0=root").filter((bean) => bean.textOrNull("tag.User") === null);
   const names = all.map((bean) => bean.text("tag.Queue"));
@@ -168,7 +176,10 @@ export function parseInactiveNodeManagers(text: string): readonly ListedNodeMana
 }
 
 export interface RunningApplication extends Pick<PendingApplication, "id" | "name" | "user" | "queue"> {
-  /** Both are null if YARN reports 0 or -1, as it does for an application that the login may not view. */
+  /**
+   * The application's run time. It is null, like `usedMb`, if YARN reports 0 or -1, as it does for an application that
+   * the user is not permitted to view.
+   */
   readonly elapsedMs: number | null;
   readonly usedMb: number | null;
 }
@@ -196,8 +207,8 @@ export interface PendingApplication {
   readonly queue: string;
   readonly waitMs: number;
   /**
-   * True if the application may have run before. Its age then overstates its wait, because a running application
-   * becomes pending again after a failed attempt or a failover.
+   * True if the application may have run and become pending again after a failed attempt or a failover. The time since
+   * its submission then overstates its wait.
    */
   readonly mayHaveRun: boolean;
   /** YARN's diagnostic message, which explains why the application is waiting. */
@@ -228,8 +239,8 @@ export function parsePendingApplications(text: string): readonly PendingApplicat
 }
 
 /**
- * `launchTime` exists since Hadoop 2.10 and 3.1. If neither it nor `memorySeconds` is reported, an application older
- * than five minutes is assumed to have run.
+ * Returns true if a pending application may have run before, based on `launchTime` (Hadoop 2.10, 3.1 and later) or else
+ * `memorySeconds`. If neither is reported, an application older than five minutes is assumed to have run.
  */
 function mayHaveRun(application: JsonObject): boolean {
   const used = readOptional(() => application.number(application.has("launchTime") ? "launchTime" : "memorySeconds"));

@@ -48,7 +48,7 @@ export interface YarnSnapshot {
   readonly daemons: readonly YarnDaemon[];
   readonly resourceManagers: readonly ResourceManager[];
   readonly nodeManagers: readonly NodeManager[];
-  /** An index by member name, because a large cluster has thousands of daemons and many rules look them up. */
+  /** The YARN daemons indexed by member name, for fast lookup in clusters with thousands of daemons. */
   readonly byMember: ReadonlyMap<string, YarnDaemon>;
   /** NodeManagers indexed both by web address and by host name. */
   readonly byListedName: ReadonlyMap<string, NodeManager>;
@@ -96,7 +96,8 @@ function buildDaemon(read: Readings): readonly YarnDaemon[] {
   const answer = resourceManager ?? nodeManager ?? liveness;
   const witnesses = { liveness, activity, activityBefore: previous?.activity, receivers: [] };
   const state = readState(resourceManager, info);
-  // A ResourceManager whose role was not read may be active or standby.
+  // True if the ResourceManager responded but its HA role could not be read. Its state is then reported as unknown,
+  // because it may be active.
   const isRoleUnread = resourceManager?.kind === "value" && state === null;
   const daemon = {
     memberConfig,
@@ -113,7 +114,7 @@ function buildDaemon(read: Readings): readonly YarnDaemon[] {
     keeper,
     keepsRestarting: isCrashLooping(previous?.liveness, liveness),
   };
-  // The probes that are present identify the kind of daemon.
+  // Identifies the daemon as a ResourceManager if it has results for the ResourceManager probes.
   if (resourceManager && info && gone && waiting && running && addresses && zooKeepers)
     return [
       {
@@ -132,7 +133,10 @@ function buildDaemon(read: Readings): readonly YarnDaemon[] {
   return nodeManager && follows ? [{ ...daemon, kind: "nodemanager", answer: nodeManager, follows }] : [];
 }
 
-/** Before Hadoop 3.3, JMX does not include the HA role, and a standby does not serve JMX at all. */
+/**
+ * Returns a ResourceManager's HA role from JMX, or else from the REST cluster info. Before Hadoop 3.3, JMX does not
+ * include the role, and a standby does not serve JMX at all.
+ */
 function readState(
   beans: Reading<ResourceManagerView> | undefined,
   info: Reading<YarnClusterInfo> | undefined,
@@ -143,8 +147,8 @@ function readState(
 }
 
 /**
- * For an application that may have run before, measures the wait from the earliest reading that lists it as pending,
- * not from its submission.
+ * Corrects the wait time of pending applications that may have run before. Their wait is measured from the earliest
+ * poll that listed them as pending, instead of from their submission.
  */
 function measureWaits(
   now: ResourceManager["waiting"],
@@ -196,9 +200,9 @@ export function getClusterView(snapshot: YarnSnapshot): ResourceManagerView | nu
 }
 
 /**
- * Returns whether a ResourceManager can take part in the election; null if unknown or if there is no election. In
- * Hadoop 3.4 a ResourceManager may report `TERMINATED` from startup onward despite a healthy session, so the host's TCP
- * connections are checked in that case.
+ * Returns whether a ResourceManager is connected to ZooKeeper; null if that is unknown or leader election is not used.
+ * If it reports `TERMINATED`, the host's TCP connections are checked instead, because Hadoop 3.4 can report that state
+ * for a healthy session.
  */
 export function hasZooKeeperSession({ info, zooKeepers }: ResourceManager): boolean | null {
   const reportedState = info.kind === "value" ? info.value.zooKeeper : null;
@@ -219,7 +223,10 @@ interface NodeManagerIndex {
 const indexCache = new WeakMap<YarnSnapshot, NodeManagerIndex>();
 const byName = new Intl.Collator("en", { numeric: true });
 
-/** The index is cached per snapshot, because it is used once for every NodeManager. */
+/**
+ * Returns the NodeManagers known to the active ResourceManager, indexed by member name. The result is cached per
+ * snapshot, because it is needed once for every NodeManager.
+ */
 function getNodeManagerIndex(snapshot: YarnSnapshot): NodeManagerIndex {
   const known = indexCache.get(snapshot);
   if (known !== undefined) return known;
@@ -248,8 +255,8 @@ function collectNodeManagers(snapshot: YarnSnapshot): readonly ListedNodeManager
 }
 
 /**
- * After a failover, the new ResourceManager does not list previously decommissioned NodeManagers, so they are inferred
- * from its exclude file.
+ * Lists the NodeManagers that are in the exclude file but unknown to the ResourceManager, and marks them as
+ * decommissioned. After a failover, the new ResourceManager no longer lists such nodes.
  */
 function inferDecommissionedNodes(
   { nodeManagers }: YarnSnapshot,
@@ -288,7 +295,8 @@ export function findListedNodeManager(snapshot: YarnSnapshot, member: string): L
 export function listUnmonitoredResourceManagers({ daemons, resourceManagers }: YarnSnapshot): readonly string[] {
   const configured = new Set(daemons.flatMap(({ memberConfig }) => memberConfig.settings.resourceManagers.split(",")));
   const known = new Set(["", ...resourceManagers.map(({ memberConfig }) => memberConfig.settings.name)]);
-  // If the inventory has at least as many ResourceManagers, assume that they are the same ones under different names.
+  // Reports no unmonitored ResourceManagers if Evenkeel monitors at least as many as are configured. Addresses that
+  // differ are assumed to be aliases.
   return configured.size <= resourceManagers.length ? [] : [...configured].filter((name) => !known.has(name));
 }
 

@@ -42,8 +42,8 @@ function listNodeCapacitiesMb({ nodeManagers: all }: ResourceManagerView): reado
 }
 
 /**
- * Counts how many NodeManagers can fail, largest first, while the rest still have the memory that is in use. At least
- * one must remain.
+ * Counts how many NodeManagers can fail, largest first, before the rest can no longer provide the memory currently in
+ * use. At least one must remain. Returns -1 if there is already too little memory.
  */
 export function countSpareNodes(capacitiesMb: readonly number[], usedMb: number): number {
   const smallestFirst = capacitiesMb.toSorted((one, other) => one - other);

@@ -5,12 +5,18 @@ import { computeBalance } from "../shared/shares";
 import { readServerMetric } from "./members";
 import type { EnsembleSnapshot } from "./snapshot";
 
-/** Clients do not rebalance after a rolling restart, so some skew in connections is normal. */
+/**
+ * The highest acceptable ratio of one server's client connections to the mean. Some skew is normal, because clients do
+ * not rebalance after a rolling restart.
+ */
 const maxConnectionSkew = 1.5;
-/** Skew is not meaningful with fewer connections than this. */
+/** Uneven client connections are reported only if the ensemble has at least this many connections in total. */
 const minConnectionsForSkew = 30;
 
-/** Every server stores all the data, so only client load can be unbalanced. */
+/**
+ * Compares client connections, watches and request rates across the ZooKeeper servers. Data size is not compared,
+ * because every server stores all the data.
+ */
 export function assessZookeeperBalance({ servers }: EnsembleSnapshot): readonly Balance[] {
   const connections = servers.reduce(
     (sum, { measured }) =>

@@ -47,8 +47,8 @@ export function assessZookeeperConsistency(snapshot: EnsembleSnapshot): Consiste
 const isWildcard = (host: string): boolean => /^(?:0\.0\.0\.0|\[?::\]?)$/.test(host);
 
 /**
- * A server may list itself as 0.0.0.0 in its own file. That is not a disagreement, so the address is replaced with the
- * one from the other servers' files.
+ * Replaces `0.0.0.0` in a server list with the address that other servers' configuration files give for that server ID.
+ * A server may list itself as 0.0.0.0, which is not a real mismatch.
  */
 function resolveWildcards({ servers }: EnsembleSnapshot, file: ServerList): ServerList {
   const named = servers
@@ -71,7 +71,10 @@ function formatComparableList({ servers }: EnsembleSnapshot, own: ServerList): s
   return formatListsForComparison([own, ...all])[0] ?? "";
 }
 
-/** A leader reports itself. A follower's leader is available only from the AdminServer. */
+/**
+ * Returns the name of the server that this server considers the leader. For a follower, this is known only if its
+ * AdminServer can be read.
+ */
 function getReportedLeader(snapshot: EnsembleSnapshot, server: ZookeeperServer): ObservedMetric {
   const { leader, memberState, srvr } = server;
   if (leader.kind === "value")

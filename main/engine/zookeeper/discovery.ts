@@ -16,7 +16,10 @@ import { findServerControl } from "./start-script";
 /** Matches the main class of an ensemble member or of a standalone server. */
 const mainClassPattern = /^org\.apache\.zookeeper\.server\.(?:quorum\.QuorumPeerMain|ZooKeeperServerMain)$/;
 
-/** Only these settings leave the host, because the file may contain key store passwords and the super user's digest. */
+/**
+ * Shell patterns for the zoo.cfg settings that discovery reads. All others are filtered out on the host, because the
+ * file may contain key store passwords and the super user's digest.
+ */
 const settingPatterns = [
   "server.*",
   "group.*",
@@ -100,7 +103,8 @@ async function discoverServer(
 ): Promise<HostDiscoveryResult> {
   const given = process.argv.slice(process.argv.findIndex((word) => mainClassPattern.test(word)) + 1);
   const [first = ""] = given;
-  // A server may be started with a port and a data directory instead of a configuration file.
+  // The path of the configuration file; empty if the first argument is a port, because ZooKeeper can also be started
+  // with just a port and a data directory.
   const file = /^\d+$/.test(first) ? "" : toAbsolutePath(first, process);
   const { text, problem } = file === "" ? { text: "", problem: null } : await readConfiguration(access, process, first);
   const configured = parseZookeeperConfig(text);
@@ -119,9 +123,9 @@ async function discoverServer(
   }
   const servers = configured.servers.length > 0 ? configured.servers : await queryServerList(ask, memberConfig);
   const own = servers.find(({ id }) => id === settings.serverId);
-  // Each server line is a cluster key. Lists that have diverged still share a line, so their servers are grouped into
-  // one cluster and the mismatch can be reported. Lines with 0.0.0.0, common in containers, are skipped because they
-  // identify no ensemble.
+  // Builds one key per `server.N` line. Discovery groups servers that share any key into one cluster, even if their
+  // server lists have diverged. Lines with 0.0.0.0, common in containers, are skipped because they do not identify an
+  // ensemble.
   const keys = servers
     .filter(({ host }) => host !== "0.0.0.0")
     .map(({ id, host, quorumPort, electionPort }) => `${id}=${host}:${quorumPort}:${electionPort}`);

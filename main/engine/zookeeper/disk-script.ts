@@ -6,14 +6,16 @@ import { parseServiceControl } from "../shared/service-control";
 import type { ZookeeperMemberConfig } from "./settings";
 
 /**
- * Reads the server's ID, epochs and server list using only shell builtins, following `dynamicConfigFile` if it is set.
- * A container's files are read through its process while it is running, and from its volumes while it is stopped.
+ * Builds the script that reads a ZooKeeper server's ID, epochs and server list from its files, including any
+ * `dynamicConfigFile`. It uses only shell builtins. A container's files are read through /proc while it runs, and from
+ * its volumes while it is stopped.
  */
 export function buildDiskQuery({ settings }: ZookeeperMemberConfig, process: ProcessMatcher): ProbeQuery {
   const { configFile, dataDirectory } = settings;
   const control = parseServiceControl(settings.control);
   const container = findContainer(control);
-  // A file that is not on a volume cannot be read while the container is stopped.
+  // Maps a server's file path to its path on the host. A container file that is not on a volume maps to a nonexistent
+  // path, so it is reported as unreadable while the container is stopped.
   const locate = (path: string): string =>
     quoteShellArgs([path === "" ? "" : (mapPathToHost(control, path) ?? "/proc/0/none")]);
   const inside = `root=$p/root; data=$root${quoteShellArgs([dataDirectory])}; file=\${file:+$root${quoteShellArgs([configFile])}}; break`;

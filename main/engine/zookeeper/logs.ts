@@ -6,7 +6,8 @@ import { parseServiceControl } from "../shared/service-control";
 import type { zookeeperSettings } from "./settings";
 
 /**
- * ZooKeeper logs use the host's local time, without a time zone:
+ * The log sources, timestamp parser and known error patterns for ZooKeeper. Timestamps are in the host's local time,
+ * without a time zone:
  * ```
  * 2026-11-23 22:38:51,818 - INFO [QuorumPeer[myid=1](plain=[0:0:0:0:0:0:0:0]:2181)(secure=disabled):QuorumPeer@1537] - FOLLOWING
  * ```

@@ -66,7 +66,9 @@ export function readServerMetric({ measured }: ZookeeperServer, unit: MetricUnit
   return extractMetric(measured, unit, (values) => values.number(field) ?? createMessage("zookeeper/not-measured"));
 }
 
-/** Only a leader has followers. */
+/**
+ * Builds the metric for the number of synced followers. It is marked as not applicable unless the server is the leader.
+ */
 function buildSyncedFollowersMetric(server: ZookeeperServer): ObservedMetric {
   return server.memberState.kind === "leader"
     ? readServerMetric(server, "count", "synced_followers")

@@ -11,7 +11,10 @@ import { buildAdminLogin, buildFourLetterCall, type ZookeeperMemberConfig } from
 /** The response of a server that has no quorum. Such a server still answers `ruok` with `imok` (3.4 to 3.9). */
 const notServingResponse = "This ZooKeeper instance is not currently serving requests";
 
-/** Returns the response unchanged, or throws NotThere if the server is not serving or refused the command. */
+/**
+ * Returns the response to a four-letter command unchanged. Throws `ValueUnavailableError` if the server is not serving
+ * or the command is not whitelisted, and `ParseError` if the response is empty.
+ */
 function checkResponse(what: string, text: string): string {
   if (text.startsWith(notServingResponse)) throw new ValueUnavailableError(createMessage("zookeeper/not-serving"));
   const word = /^(\w+) is not executed because it is not in the whitelist/.exec(text)?.[1];
@@ -89,11 +92,11 @@ function parseAdminBody(what: string, text: string): JsonObject {
 export interface SrvrStatus {
   readonly version: string;
   readonly mode: string;
-  /** The server's last zxid, split into the leader epoch and the counter within that epoch. */
+  /** The leader epoch of the server's last zxid (its upper 32 bits). `counter` holds the lower 32 bits. */
   readonly epoch: number;
   readonly counter: number;
   readonly nodeCount: number;
-  /** The few metrics that `srvr` shares with `mntr`. */
+  /** The metrics in the `srvr` output, under the names that `mntr` uses for them. */
   readonly metrics: ServerMetrics;
 }
 
@@ -141,7 +144,10 @@ export function parseSrvr(text: string): SrvrStatus {
   };
 }
 
-/** A reply to `ruok` proves only that the process responds on its port, not that it serves clients. */
+/**
+ * Checks that the reply to `ruok` is `imok`. This proves only that the process responds on its port, not that it serves
+ * clients.
+ */
 function parseRuok(text: string): true {
   if (checkResponse("ruok", text).trim() !== "imok") throw new ParseError("ruok", text);
   return true;
@@ -198,7 +204,7 @@ function parseLeader(text: string): number {
 
 export interface LastSnapshot {
   readonly at: number;
-  /** The last zxid in the snapshot, split into the leader epoch and the counter within that epoch. */
+  /** The leader epoch of the last zxid in the snapshot (its upper 32 bits). `counter` holds the lower 32 bits. */
   readonly epoch: number;
   readonly counter: number;
 }
@@ -228,7 +234,7 @@ export interface OnDiskState {
   readonly acceptedEpoch: number | null;
   /** The server list in the configuration file, which takes effect at the next start. */
   readonly servers: readonly ListedServer[];
-  /** The version of that list if it comes from a dynamic configuration file; otherwise null. */
+  /** The version of the server list in the dynamic configuration file; null if the configuration is static. */
   readonly listVersion: number | null;
   /** The names of the files that could not be read. */
   readonly closed: readonly string[];
@@ -263,7 +269,10 @@ function parseOnDiskState(text: string): OnDiskState {
   };
 }
 
-/** A dynamic configuration file without a version suffix has version 0 (3.5). */
+/**
+ * Returns the version in the name of a dynamic configuration file, such as `zoo.cfg.dynamic.100000000`. A name without
+ * that suffix means version 0 (ZooKeeper 3.5).
+ */
 function parseDynamicVersion(fileName: string): number | null {
   const [, digits] = /\.([0-9a-f]+)$/i.exec(fileName.trim()) ?? [];
   return digits === undefined ? 0 : parseConfigVersion(digits);
@@ -307,7 +316,7 @@ export function createZookeeperProbes(memberConfig: ZookeeperMemberConfig): Zook
           deadlineMs: 3_000,
         };
   const { control, configFile, configArgument } = memberConfig.settings;
-  // Without a configuration file, only the main class identifies the process.
+  // Identifies the ZooKeeper process by its main class and, if it has one, its configuration file argument.
   const process = {
     name: "java",
     words: ["org.apache.zookeeper.server.", configArgument || configFile].filter((one) => one !== ""),

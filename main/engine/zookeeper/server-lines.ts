@@ -13,7 +13,7 @@ export interface ListedServer {
 /** The ensemble membership according to one server or configuration file. */
 export interface ServerList {
   readonly servers: readonly ListedServer[];
-  /** False if the source omits observers, groups and weights. */
+  /** True if the list includes observers, groups and weights. The AdminServer's `voting_view` omits them. */
   readonly isWhole: boolean;
   /**
    * The dynamic configuration version; servers adopt the newer of two lists. Null for a static list or if the version
@@ -32,8 +32,8 @@ export function parseConfigVersion(digits: string): number | null {
 }
 
 /**
- * Returns true if `own` is older than `running`. A server started with an older list learns the newer one from its
- * peers and adopts it before voting (3.5).
+ * Returns true if the server list `own` has an older dynamic configuration version than `running`. A server that starts
+ * with an older list adopts the newer one from its peers before voting (ZooKeeper 3.5).
  */
 export function isOutdated(own: ServerList, running: ServerList): boolean {
   return own.version !== null && running.version !== null && own.version < running.version;
@@ -94,7 +94,7 @@ export function parseServerLines(text: string): readonly ListedServer[] {
     .sort((one, other) => one.id - other.id);
 }
 
-/** Formats everything that can differ between two lists: the servers, their roles, groups and weights. */
+/** Formats a ZooKeeper server list as one line with each server's ID, address, role, group and weight. */
 export function formatServerList({ servers }: ServerList): string {
   return servers.map(formatServer).join(" ");
 }
@@ -109,9 +109,9 @@ function formatServer({ id, host, quorumPort, electionPort, role, group, weight 
 }
 
 /**
- * Returns one string per list, in the same order, such that equivalent lists give equal strings. Servers are identified
- * by ID, so a host that differs between lists (`0.0.0.0`, a name, another network) is omitted. If any list is
- * incomplete, observers, groups and weights are omitted from all.
+ * Formats ZooKeeper server lists so that equivalent lists give equal strings. A server's host is omitted if the lists
+ * spell it differently, for example as `0.0.0.0` and as a name. Observers, groups and weights are omitted if any list
+ * lacks that information.
  */
 export function formatListsForComparison(lists: readonly ServerList[]): readonly string[] {
   const isWhole = lists.every((list) => list.isWhole);

@@ -44,7 +44,7 @@ export function buildFourLetterCall({ settings }: ZookeeperMemberConfig, word: s
   };
 }
 
-/** Returns null if the AdminServer is disabled. */
+/** Returns the HTTP connection settings for ZooKeeper's AdminServer, or null if it is disabled. */
 export function buildAdminLogin({ settings: { adminHost, adminPort } }: ZookeeperMemberConfig): HttpLogin | null {
   if (adminPort === 0) return null;
   return { service: "AdminServer", target: { kind: "tcp", host: adminHost, port: adminPort }, tls: null };

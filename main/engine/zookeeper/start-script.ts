@@ -17,8 +17,8 @@ function readClassPath({ argv }: HostProcess): readonly string[] {
 }
 
 /**
- * Lists the likely installation directories. zkServer.sh builds its paths as `HOME/bin/../lib`, which is the most
- * reliable hint.
+ * Lists the directories in which ZooKeeper may be installed. The first guesses come from command-line paths of the form
+ * `HOME/bin/../lib`, which zkServer.sh produces.
  */
 function listInstallDirectories(process: HostProcess, configFile: string): readonly string[] {
   const paths = [...readClassPath(process), ...process.argv.map((word) => word.replace(/^-D[\w.]+=/, ""))];
@@ -30,8 +30,8 @@ function listInstallDirectories(process: HostProcess, configFile: string): reado
 }
 
 /**
- * Returns a service control that uses `zkServer.sh` if that script started the server, and otherwise the control
- * detected for the process.
+ * Determines how to stop and start a ZooKeeper server. Uses `zkServer.sh` if that script started it, and otherwise the
+ * method detected for the process.
  */
 export async function findServerControl(
   access: NodeAccess,
@@ -62,7 +62,8 @@ export async function findServerControl(
     stop: [script, "stop", configArgument],
     files: [configFile],
     match: [configArgument],
-    // `--config DIR` is not exported, but it is on the class path. The script reads java.env and the log settings from there.
+    // Sets ZOOCFGDIR if the configuration directory is on the class path, so that zkServer.sh finds java.env and the
+    // log settings again. The script's `--config DIR` option is not visible in the process environment.
     environment: (found) =>
       readClassPath(process).includes(configDirectory) ? { ...found, ZOOCFGDIR: configDirectory } : found,
   });

@@ -23,7 +23,7 @@ export interface JsonObject {
   texts(name: string): readonly string[];
   numbers(name: string): readonly number[];
   names(): readonly string[];
-  /** Reads a field whose type the user chooses. A missing field is null. */
+  /** Returns a field's value without checking its type, or null if the field is missing. */
   untyped(name: string): unknown;
 }
 
@@ -53,8 +53,8 @@ function toJsonObject(what: string, value: unknown): JsonObject {
 }
 
 /**
- * This is a class because a large cluster's response has 100,000 objects, and creating closures for each would cost
- * more than parsing them.
+ * Implements the typed field accessors for a JSON object. It is a class because a response can have 100,000 objects,
+ * and creating closures for each would be slower than parsing.
  */
 class ParsedObject implements JsonObject {
   constructor(

@@ -9,13 +9,13 @@ export function splitLinesIntoWords(text: string): readonly (readonly string[])[
     .map((line) => line.split(/\s+/));
 }
 
-/** Parses a non-negative integer. Throws a ParseError labelled with `what` if the text is invalid. */
+/** Parses a non-negative integer. Throws ParseError if the text is invalid; `what` names the value in the error. */
 export function parseNonNegativeInt(what: string, text: string | undefined): number {
   if (text === undefined || !/^\d+$/.test(text)) throw new ParseError(what, text ?? "");
   return Number(text);
 }
 
-/** Parses a decimal number. Throws a ParseError labelled with `what` if the text is invalid. */
+/** Parses a decimal number. Throws ParseError if the text is invalid; `what` names the value in the error. */
 export function parseDecimal(what: string, text: string | undefined): number {
   if (text === undefined || !/^-?\d+(\.\d+)?$/.test(text)) throw new ParseError(what, text ?? "");
   return Number(text);

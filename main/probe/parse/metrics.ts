@@ -66,8 +66,8 @@ function getLabelValue(labels: string, label: string): string {
 }
 
 /**
- * Returns the upper bound of the bucket that contains the quantile `share` of the observations made between two
- * histogram readings. Returns null if there were none or the service restarted in between.
+ * Estimates a quantile (`share`, from 0 to 1) for the interval between two readings of a Prometheus histogram, as the
+ * upper bound of its bucket. Returns null if nothing was observed or the service restarted in between.
  */
 export function computeIntervalQuantile(
   before: readonly HistogramBucket[],

@@ -2,8 +2,8 @@ import { ParseError } from "../probe";
 import type { JsonObject } from "./json";
 
 /**
- * Reads a field that no health check depends on. Returns null if the field is missing or invalid, so that only that
- * metric is lost.
+ * Calls `read` and returns null if it throws ParseError. Use it for nonessential fields, so that one bad field does not
+ * fail the whole probe.
  */
 export function readOptional<T>(read: () => T): T | null {
   try {
@@ -15,8 +15,8 @@ export function readOptional<T>(read: () => T): T | null {
 }
 
 /**
- * Throws if a field is missing. Use it for a list or nullable field that a health check depends on, where a missing
- * field would otherwise be read as "none".
+ * Throws ParseError if the object lacks the field. Use it before reading an essential list or nullable field, which
+ * would otherwise silently default to empty or null.
  */
 export function requireField(what: string, object: JsonObject, name: string): JsonObject {
   if (!object.has(name)) throw new ParseError(`${what}: ${name}`, "");

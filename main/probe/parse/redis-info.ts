@@ -10,7 +10,7 @@ export interface RedisInfo {
   readonly version: string;
   /** `cluster`, `standalone` or `sentinel`. */
   readonly mode: string;
-  /** Changes on every server restart. */
+  /** The server's `run_id`, which changes on every restart. */
   readonly runId: string;
   readonly processId: number;
   readonly port: number;
@@ -21,12 +21,12 @@ export interface RedisInfo {
   readonly memory: RedisMemory | null;
   readonly persistence: RedisPersistence | null;
   readonly statistics: RedisStatistics;
-  /** Null on a sentinel. */
+  /** The Replication section of INFO. Null on a sentinel. */
   readonly replication: RedisReplication | null;
   readonly keyCount: number;
   /** The number of keys that have a TTL. */
   readonly expiringKeyCount: number;
-  /** Null on a data server. */
+  /** The sentinel's TILT mode status. Null if the server is not a sentinel. */
   readonly sentinel: { readonly isTilted: boolean; readonly tiltSeconds: number | null } | null;
 }
 
@@ -93,7 +93,10 @@ export type RedisReplication = {
       readonly masterHost: string;
       readonly masterPort: number;
       readonly isLinkUp: boolean;
-      /** Null if the link is up, or has never been up since the server started. */
+      /**
+       * How long the link to the master has been down. Null if the link is up, or has never been up since the server
+       * started.
+       */
       readonly linkDownSeconds: number | null;
       readonly lastContactSeconds: number | null;
       readonly isSyncing: boolean;
@@ -226,8 +229,8 @@ function parseReplicationSection(fields: Fields): RedisReplication {
 }
 
 /**
- * A tolerance for clock changes: if the clock was set back after startup, a link can appear to be down for longer than
- * the server's uptime.
+ * How far the reported link downtime may exceed the server's uptime and still be accepted. The margin allows for a
+ * clock that was set back after startup.
  */
 const clockSetBackSeconds = 86_400;
 

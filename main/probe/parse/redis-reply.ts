@@ -4,7 +4,10 @@ import { ValueUnavailableError, ParseError } from "../probe";
 /** A decoded Redis reply. Integers larger than 2^53 are represented as strings. */
 export type RedisReply = string | number | null | { readonly error: string } | readonly RedisReply[];
 
-/** Parses a Redis reply encoded as JSON. Throws a ParseError labelled with `what` if the text is not valid JSON. */
+/**
+ * Parses a Redis reply encoded as JSON. Throws ParseError if the text is not valid JSON; `what` names the reply in the
+ * error.
+ */
 export function parseRedisReply(what: string, text: string): RedisReply {
   try {
     return JSON.parse(text) as RedisReply;

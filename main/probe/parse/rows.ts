@@ -7,7 +7,7 @@ export interface PostgresRow {
   textOrNull(column: string): string | null;
   number(column: string): number;
   numberOrNull(column: string): number | null;
-  /** PostgreSQL writes booleans as t and f. */
+  /** Reads a boolean column, which PostgreSQL returns as `t` or `f`. */
   flag(column: string): boolean;
   /**
    * Returns true if the result has this column. Older test recordings lack columns that were added to a query later.
@@ -17,7 +17,10 @@ export interface PostgresRow {
 
 const rowsSchema = z.array(z.record(z.string(), z.string().nullable()));
 
-/** Parses rows encoded as `[{"column":"text",…},…]`. Throws a ParseError labelled with `what` for any other input. */
+/**
+ * Parses a PostgreSQL result encoded as `[{"column":"text",…},…]`. Throws ParseError for any other input; `what` names
+ * the query in the error.
+ */
 export function parseRows(what: string, text: string): readonly PostgresRow[] {
   const rows = rowsSchema.safeParse(parseJson(what, text));
   if (!rows.success) throw new ParseError(what, text);

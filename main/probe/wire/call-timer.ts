@@ -1,8 +1,8 @@
 import type { PasswordSource } from "./service-login";
 
 /**
- * Returns a function that reports the time left for a call. If the call had to wait for a password, its timeout starts
- * after that wait.
+ * Starts the timeout of a service call and returns a function that gives the remaining milliseconds. If the call waits
+ * for a password, the timeout restarts after that wait.
  */
 export function startCallTimer(deadlineMs: number, passwords: PasswordSource, node: string): () => number {
   const startedAt = performance.now();

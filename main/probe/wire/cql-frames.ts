@@ -23,11 +23,11 @@ export interface CqlFrame {
 const headerBytes = 9;
 const warningsFlag = 8;
 /**
- * Consistency level ONE, not `LOCAL_ONE`: `system_distributed` places replicas without regard to data centres, so a
- * data centre may have no replica of some rows.
+ * The protocol code for consistency level ONE. `LOCAL_ONE` is not used, because the local data centre may hold no
+ * replica of some `system_distributed` rows.
  */
 const consistencyLevelOne = 1;
-/** The page size, which limits the memory that one response uses on the server. */
+/** The number of rows per CQL result page, which limits the memory that one response uses on the server. */
 const pageRows = 1_000;
 
 export function buildRequestFrame(id: number, opcode: number, body: Buffer): Buffer {
@@ -37,8 +37,8 @@ export function buildRequestFrame(id: number, opcode: number, body: Buffer): Buf
 }
 
 /**
- * Creates a reader that passes each complete frame to `take`. The reader throws if the data is not a response frame or
- * a frame exceeds `mostBytes`.
+ * Returns a function that buffers bytes from a Cassandra connection and calls `take` with each complete CQL frame. That
+ * function throws if the bytes are not a CQL response or a frame exceeds `maxBytes`.
  */
 export function createFrameReader(maxBytes: number, take: (frame: CqlFrame) => void): (chunk: Buffer) => void {
   let chunks: Buffer[] = [];
@@ -47,7 +47,8 @@ export function createFrameReader(maxBytes: number, take: (frame: CqlFrame) => v
   return (chunk) => {
     chunks.push(chunk);
     unreadBytes += chunk.length;
-    // Check the first byte immediately, because a different service may never send a full nine-byte header.
+    // Fail at once if the first byte is not that of a CQL response. Another service on this port may never send the
+    // nine bytes of a full header.
     if (((chunks[0] ?? chunk)[0] ?? 128) < 128) throw new Error(JSON.stringify(chunk.toString("latin1", 0, 60)));
     while (unreadBytes >= neededBytes) {
       const all = chunks.length === 1 ? (chunks[0] ?? chunk) : Buffer.concat(chunks);

@@ -26,7 +26,7 @@ export interface CqlClient {
 }
 
 const service = "Cassandra";
-/** Far larger than any result page of the tables that Evenkeel reads. */
+/** The size limit for a CQL response frame. It is far larger than any result page that Evenkeel requests. */
 const maxFrameBytes = 16 << 20;
 /** The default role of a new Cassandra cluster. */
 const defaultRole = "cassandra";
@@ -72,7 +72,8 @@ export function createCqlClient(passwords: PasswordSource): CqlClient {
       const remainingMs = startCallTimer(deadlineMs, passwords, access.node);
       const about = buildErrorContext(access, login);
       const session = await getOrOpenSession(access, login, deadlineMs);
-      if (!session.isUsable()) throw new WireError("connection-lost", { ...about, problem: "the connection had just closed" });
+      if (!session.isUsable())
+        throw new WireError("connection-lost", { ...about, problem: "the connection had just closed" });
       const rows: string[] = [];
       let readBytes = 0;
       let page: Buffer | null = null;
@@ -196,8 +197,8 @@ interface PendingRequest {
 const maxUnanswered = 100;
 
 /**
- * A placeholder that reserves the stream ID of a timed-out request, so that a late response is not matched to another
- * request.
+ * Stands in for a request that timed out. It keeps the request's CQL stream ID reserved, so that a late response is not
+ * matched to a newer request.
  */
 const abandonedRequest: PendingRequest = { answer: () => undefined, lost: () => undefined };
 
@@ -229,15 +230,16 @@ function createSession(stream: Duplex, about: ErrorContext, onClosed: () => void
       const id = last;
       const receivedBefore = receivedCount;
       const answer = new Promise<CqlFrame>((resolve, lost) => {
-        if (!usable) return lost(new WireError("connection-lost", { ...about, problem: "the connection had just closed" }));
+        if (!usable)
+          return lost(new WireError("connection-lost", { ...about, problem: "the connection had just closed" }));
         waiting.set(id, { answer: resolve, lost });
         stream.write(buildRequestFrame(id, opcode, body));
       });
       return withDeadline(answer, deadlineMs, about, () => {
         if (waiting.has(id)) waiting.set(id, abandonedRequest);
         const unanswered = [...waiting.values()].filter((one) => one === abandonedRequest).length;
-        // One slow statement does not affect the others. Close the connection only if the server has sent nothing since
-        // this request, or too many requests are unanswered.
+        // After a timeout, close the connection only if the server has sent nothing since this request, or too many
+        // requests have timed out. One slow statement should not fail the others.
         if (receivedCount === receivedBefore || unanswered > maxUnanswered)
           end(new WireError("silent", { ...about, deadlineMs: Math.round(deadlineMs) }));
       });

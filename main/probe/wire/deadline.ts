@@ -1,8 +1,8 @@
 import { WireError } from "../wire-error";
 
 /**
- * Applies a timeout to `work`. On timeout, calls `expired` so that the caller can cancel the work, then rejects with a
- * `silent` WireError.
+ * Applies a timeout to `work`. On timeout, calls `onTimeout` so that the caller can cancel the work, then rejects with
+ * a WireError of kind `silent`.
  */
 export function withDeadline<T>(
   work: Promise<T>,

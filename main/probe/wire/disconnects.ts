@@ -2,13 +2,15 @@ import type { NodeAccess } from "../../ssh/access";
 import type { ServiceCall } from "../probe";
 import { getServiceAddress, formatDialTarget } from "./service-login";
 
-/** The tolerance when comparing idle times, because services check for idle connections about once a second. */
+/**
+ * Two disconnects whose idle times differ by at most this much are attributed to the same idle timeout. Services check
+ * for idle connections only about once a second.
+ */
 const idleToleranceMs = 2_000;
 
 /**
- * Calls `hungUp` when a service closes a persistent connection. A crashed server does so immediately, so the crash is
- * noticed without polling. A disconnect proves nothing and only triggers a poll. A disconnect after the same idle time
- * as the previous one is not reported, because the service has an idle timeout or does not keep connections open.
+ * Calls `onDisconnect` when a service closes a persistent connection, so that a crash can trigger an immediate poll.
+ * Disconnects that recur after the same idle time are ignored, because they come from the service's idle timeout.
  */
 export function watchDisconnects(
   onDisconnect: (node: string) => void,
@@ -22,7 +24,8 @@ export function watchDisconnects(
     service.calledAt = monotonicMs();
     const handleEnd = (): void => {
       const idleMs = monotonicMs() - service.calledAt;
-      // A database does not close a session just after a call, so that is never taken for its habit.
+      // If PostgreSQL or Redis closes the session right after a call, always report it, because that cannot be an idle
+      // timeout.
       const isSessionCut = (call.kind === "postgres" || call.kind === "redis") && idleMs <= idleToleranceMs;
       const isIdleTimeout = !isSessionCut && Math.abs(idleMs - service.lastIdleMs) <= idleToleranceMs;
       service.lastIdleMs = idleMs;

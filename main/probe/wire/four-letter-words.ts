@@ -51,7 +51,10 @@ export async function sendAndReadUntilClose(
     // instead of a timeout.
     if (!(error instanceof WireError) || error.kind !== "silent" || bytes === 0) throw error;
     const received = Buffer.concat(chunks).toString("utf8").slice(0, 100).trim();
-    throw new WireError("garbled", { ...about, problem: `the server sent ${JSON.stringify(received)} and did not close the connection` });
+    throw new WireError("garbled", {
+      ...about,
+      problem: `the server sent ${JSON.stringify(received)} and did not close the connection`,
+    });
   } finally {
     stream.destroy();
   }

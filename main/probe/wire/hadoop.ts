@@ -20,7 +20,8 @@ import { OutcomeUnknownError } from "./service-login";
  */
 const connectionHeader = Buffer.concat([Buffer.from("hrpc"), Buffer.from([9, 0, 0])]);
 /**
- * Signed integers are zigzag-encoded: call ID -3 (connection context) is written as 5, and retry count -1 (none) as 1.
+ * The Hadoop RPC header values for the connection context message. They are zigzag-encoded: call ID -3 is written as 5,
+ * and retry count -1 as 1.
  */
 const connectionContextCall = { callId: 5, retryCount: 1 };
 const firstCall = { callId: 0, retryCount: 0 };
@@ -75,7 +76,9 @@ interface ErrorContext {
   readonly node: string;
 }
 
-/** Reads one length-prefixed packet. `contain` converts exceptions in the listeners into stream errors. */
+/**
+ * Reads one length-prefixed Hadoop RPC response packet from the stream. Rejects if the stream fails or closes first.
+ */
 function readResponsePacket(stream: Duplex, about: ErrorContext): Promise<Buffer> {
   return new Promise((resolve, reject) => {
     let got = Buffer.alloc(0);

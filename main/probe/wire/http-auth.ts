@@ -10,8 +10,8 @@ import { formatDialTarget, type PasswordSource } from "./service-login";
 type Account = NonNullable<HttpLogin["account"]>;
 
 /**
- * Wraps an HTTP client so that it authenticates requests whose login has an account. Write requests are still sent only
- * once, because they carry credentials on the first attempt.
+ * Wraps an HTTP client to add basic authentication or an etcd token to requests that specify an account. A write
+ * request carries fresh credentials on its first attempt, so it is never sent twice.
  */
 export function withHttpAuthentication(wire: HttpClient, passwords: PasswordSource): HttpClient {
   /**
@@ -20,7 +20,10 @@ export function withHttpAuthentication(wire: HttpClient, passwords: PasswordSour
    */
   const tokens = new Map<string, string | null>();
 
-  /** Obtains a password and calls `use`, which reports whether the service accepted it. */
+  /**
+   * Obtains the account's password and passes it to `use`. Records whether the service accepted the password, and
+   * throws if it did not.
+   */
   async function withPassword<T>(
     access: NodeAccess,
     login: HttpLogin,
@@ -78,7 +81,8 @@ export function withHttpAuthentication(wire: HttpClient, passwords: PasswordSour
         });
       const isOff = said.includes("authentication is not enabled");
       const problem = said.trim().slice(0, 200) || String(status);
-      // A member without a leader cannot check any password, and must not make Evenkeel discard the right one.
+      // Report any other etcd error as a failed request, not as a wrong password. An etcd member without a leader
+      // cannot verify passwords, and a correct password must not be discarded.
       if (!isOff && status !== 401 && !said.includes("authentication failed"))
         throw new WireError("statement-failed", { ...buildErrorContext(access, login), problem });
       return { isRight: isOff, answer: null, said: problem };

@@ -48,7 +48,8 @@ export function createHttpClient(): HttpClient {
   }
 
   return {
-    // A write request is sent only once, on a dedicated connection.
+    // Read requests use a keep-alive connection and may be retried. A write request uses its own connection and is sent
+    // only once.
     call: (access, call, deadlineMs, maxBytes) =>
       call.method === "GET" || call.reads === true
         ? read(access, call, deadlineMs, maxBytes)
@@ -138,7 +139,7 @@ function awaitResponse(
   maxBytes: number,
 ): Promise<string> {
   return new Promise((resolve, reject) => {
-    // Keep listening after the first error, because an unhandled error event would crash the core process.
+    // Use `on` rather than `once`, because a second error event without a listener would crash the process.
     outgoing.on("error", reject);
     outgoing.once("response", (response) => void readResponse(response, about, maxBytes).then(resolve, reject));
     outgoing.end(body);

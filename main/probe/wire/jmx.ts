@@ -16,7 +16,10 @@ import {
 
 const [objectNameType, subjectType] = ["Ljavax/management/ObjectName;", "Ljavax/security/auth/Subject;"];
 
-/** The only remote methods that are implemented. None of them can set an attribute or invoke an operation. */
+/**
+ * The RMI identifiers of the JMX methods that this client calls. None of these methods can set an attribute or invoke
+ * an MBean operation.
+ */
 const methods = {
   newClient: computeMethodId("newClient(Ljava/lang/Object;)Ljavax/management/remote/rmi/RMIConnection;"),
   queryNames: computeMethodId(`queryNames(${objectNameType}Ljava/rmi/MarshalledObject;${subjectType})Ljava/util/Set;`),
@@ -54,7 +57,10 @@ export async function readJmxBeans(
   }
 }
 
-/** The configured JMX port is an RMI registry, which returns the port of the actual JMX server. */
+/**
+ * Looks up the JMX server in the RMI registry on the configured port, connects to it and reads the requested bean
+ * attributes.
+ */
 async function connectAndRead(
   open: (port: number) => Promise<RmiConnection>,
   { target, beans }: JmxCall,
@@ -122,8 +128,8 @@ function listCollectionEntries(collection: JavaValue | undefined): readonly Java
 
 function readNames(answer: JavaReader): readonly string[] {
   const beans = listCollectionEntries(answer.value());
-  // Limit the number and length of names, because a five-byte reference can repeat a name of any size, and every name
-  // is scanned and queried.
+  // Limit the number and length of bean names. A small response can repeat a huge name many times through
+  // back-references, and each name causes further requests.
   if (beans.length > 64) throw new Error("more beans than a JVM has");
   const names = beans.flatMap((name) => requireJavaObject(name).written.find((one) => typeof one === "string") ?? []);
   if (names.some(({ length }) => length > 512)) throw new Error("a longer name than a bean has");

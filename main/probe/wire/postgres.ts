@@ -8,7 +8,7 @@ import { guardStream, type StreamGuard } from "./stream-guard";
 import { withDeadline } from "./deadline";
 import { OutcomeUnknownError, type PasswordSource } from "./service-login";
 
-/** Values stay in PostgreSQL's text format, so that a test recording replays exactly what the server sent. */
+/** A PostgreSQL result row with its values in text format, exactly as the server sent them. */
 type RawRow = Readonly<Record<string, string | null>>;
 
 export interface PostgresClient {
@@ -42,7 +42,10 @@ interface Session {
 export function createPostgresClient(passwords: PasswordSource): PostgresClient {
   const sessions = new Map<string, Promise<Session>>();
 
-  /** Removes a session only if it is still the cached one. Removing its replacement would leak that connection. */
+  /**
+   * Removes a session from the cache, unless a newer session has already replaced it. Removing the newer one would leak
+   * its connection.
+   */
   function evictSession(key: string, session: Promise<Session>): void {
     if (sessions.get(key) === session) sessions.delete(key);
   }
@@ -70,8 +73,8 @@ export function createPostgresClient(passwords: PasswordSource): PostgresClient 
             ? openSession(access, login, deadlineMs, passwords)
             : getOrOpenSession(key, access, login, deadlineMs);
         const session = await opened;
-        // The statement gets the full timeout, because connecting has its own and may have waited for the operator to
-        // enter a password.
+        // Run the statement after the session's previous one. It gets the full timeout, because connecting has a
+        // separate timeout and may have waited for a password prompt.
         const answer = session.last.then(() => {
           beforeSend();
           return runStatement(session, access.node, statement, deadlineMs, maxBytes);
@@ -97,8 +100,8 @@ export function createPostgresClient(passwords: PasswordSource): PostgresClient 
 class PasswordRequiredError extends Error {}
 
 /**
- * Connects without a password first, and reconnects with one if the server requires it. The server would time out while
- * the operator types the password.
+ * Opens a PostgreSQL session, first without a password. If the server requires one, obtains it and reconnects, because
+ * the first connection would time out while the operator types.
  */
 async function openSession(
   access: NodeAccess,
@@ -175,9 +178,9 @@ async function connectWith(
 const postgresMessagePattern = /^[A-Za-z]\0/;
 
 /**
- * Turns a timeout into a protocol error if the peer sent data that is not PostgreSQL's protocol, which means that
- * another service owns the port. PostgreSQL itself can also stall after starting a login, for example if its database
- * catalog is locked.
+ * Converts a login timeout to a protocol error if the received bytes are not PostgreSQL's protocol, which means that
+ * another service uses the port. Other errors are returned unchanged, because PostgreSQL itself can also stall during
+ * login.
  */
 function detectForeignProtocol(problem: WireError | SshError, firstBytes: string, node: string): WireError | SshError {
   return problem.kind === "silent" && firstBytes !== "" && !postgresMessagePattern.test(firstBytes)
@@ -225,8 +228,8 @@ async function runStatement(
     return Array.isArray(result) ? [] : result.rows;
   } catch (error) {
     const problem = toWireError(error, node, null);
-    // An error from the server is a definite outcome, unless it is a shutdown (57P). After any other error, it is
-    // unknown whether the statement ran.
+    // An error reported by the server means that the statement failed. After a shutdown (SQLSTATE 57P…) or a connection
+    // error, it is unknown whether the statement ran.
     if (error instanceof DatabaseError && !error.code?.startsWith("57P")) throw problem;
     throw new OutcomeUnknownError(problem);
   }

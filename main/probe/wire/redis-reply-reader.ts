@@ -15,9 +15,9 @@ type RespElement =
   | { readonly kind: "cut"; readonly neededBytes: number };
 
 /**
- * Creates an incremental RESP2 parser that passes each complete reply to `take` and throws on invalid input. Existing
- * parsers preallocate an array's declared length, so a corrupt ten-byte reply can crash the process. This one allocates
- * only for data that has arrived.
+ * Creates an incremental parser for the Redis protocol (RESP2). It passes each complete reply to `take` and throws on
+ * invalid input. Unlike common libraries, it does not preallocate an array's declared length, so a corrupt reply cannot
+ * exhaust memory.
  */
 export function createRespParser(take: (reply: RedisReply) => void): (chunk: Buffer) => void {
   const open: OpenList[] = [];

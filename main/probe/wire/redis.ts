@@ -33,7 +33,7 @@ interface Session {
   /** Sends a command and resolves with the reply, which may be an error reply. */
   send(command: readonly string[], maxBytes: number): Promise<RedisReply>;
   readonly isUsable: () => boolean;
-  /** Closes the session after a timeout, and rejects all pending commands with a `silent` error. */
+  /** Closes the session because a command timed out, and rejects all pending commands with a timeout error. */
   silence(): void;
   drop(): void;
 }
@@ -50,7 +50,8 @@ export function createRedisClient(passwords: PasswordSource): RedisClient {
     const existing = sessions.get(key);
     if (existing !== undefined) return existing;
     const made = openSession(access, login, deadlineMs, passwords, () => forget());
-    // A session that ends late must not remove its replacement, which would leak that connection.
+    // Removes this session from the cache, unless a newer session has already replaced it. Removing the newer one would
+    // leak its connection.
     const forget = (): void => {
       if (sessions.get(key) === made) sessions.delete(key);
     };
@@ -69,7 +70,8 @@ export function createRedisClient(passwords: PasswordSource): RedisClient {
         : isDedicated
           ? openSession(access, login, deadlineMs, passwords, () => undefined)
           : getOrOpenSession(access, login, deadlineMs));
-      if (!session.isUsable()) throw new WireError("connection-lost", { ...about, problem: "the connection had just closed" });
+      if (!session.isUsable())
+        throw new WireError("connection-lost", { ...about, problem: "the connection had just closed" });
       const leftMs = remainingMs();
       beforeSend();
       const sent = withDeadline(session.send(command, maxBytes), leftMs, about, session.silence);
@@ -117,7 +119,8 @@ async function openSession(
     // An unauthenticated PING fails with NOAUTH if the server requires a login, and succeeds otherwise.
     const first = await withDeadline(session.send(["PING"], maxLoginBytes), deadlineMs, about, session.silence);
     const refusal = getRedisError(first) ?? "";
-    // The server sends these two errors on connect and then closes the connection.
+    // Redis sends the protected-mode (DENIED) and max-clients errors as soon as a client connects, and then closes the
+    // connection.
     if (refusal.startsWith("DENIED")) throw new WireError("login-refused", { ...about, problem: refusal });
     if (/max number of clients/i.test(refusal)) throw new WireError("too-many-clients", { ...about, problem: refusal });
     if (refusal.startsWith("NOAUTH") || (await hasUser(session, access, login, deadlineMs)))
@@ -130,9 +133,8 @@ async function openSession(
 }
 
 /**
- * Returns true if a server that allows anonymous access has the login's ACL user. If it does not, no password is
- * requested. Sentinels often have no users even if the servers they monitor do. Redis before version 6 has neither
- * users nor the ACL command.
+ * Returns true if the configured ACL user exists on a Redis server that also allows anonymous access. If it does not
+ * exist, the login is skipped. That is common on sentinels, and always the case before Redis 6.
  */
 async function hasUser(session: Session, access: NodeAccess, login: RedisLogin, deadlineMs: number): Promise<boolean> {
   if (login.user === "") return false;
@@ -157,7 +159,8 @@ async function logIn(
     const words = login.user === "" ? ["AUTH", tried.secret] : ["AUTH", login.user, tried.secret];
     const reply = await withDeadline(session.send(words, maxLoginBytes), deadlineMs, about, session.silence);
     const problem = getRedisError(reply);
-    // Other errors, such as BUSY, say nothing about the password.
+    // Only a wrong-password error counts as a rejected login. Other errors, such as BUSY, do not show whether the
+    // password is correct.
     if (problem !== null && !/^WRONGPASS|invalid password/.test(problem))
       throw new WireError("statement-failed", { ...about, problem });
     isRight = problem === null;
@@ -208,8 +211,8 @@ function encodeCommand(command: readonly string[]): string {
 }
 
 /**
- * Throws for authentication and permission errors, because they say nothing about the cluster's state. Any other reply,
- * including other errors, is returned unchanged.
+ * Throws if a Redis reply is an authentication or permission error (NOAUTH, WRONGPASS, NOPERM). Returns any other reply
+ * unchanged, including other errors.
  */
 function throwIfAccessDenied(reply: RedisReply, about: ErrorContext): RedisReply {
   const problem = getRedisError(reply);

@@ -19,8 +19,8 @@ export interface RmiConnection {
   /** Calls a remote method. Rejects with `RmiRefusedError` if the method throws, and with WireError for any other failure. */
   call<T>(objectId: Buffer, method: Buffer, given: readonly Buffer[], read: (answer: JavaReader) => T): Promise<T>;
   /**
-   * Acknowledges the responses received so far. Until then, the JVM keeps the returned remote objects alive; nothing
-   * else holds a reference to them.
+   * Sends an RMI DgcAck for each response received so far. The JVM may then garbage-collect the remote objects that it
+   * returned, so call this only after using them.
    */
   release(): void;
 }
@@ -29,12 +29,12 @@ export interface RmiConnection {
 export class RmiRefusedError extends Error {}
 
 export const rmiRegistryObjectId = Buffer.alloc(22);
-/** Identifies the registry's lookup method. Registry methods are addressed by method number and interface hash. */
+/** The RMI identifier of the registry's `lookup` method: its method number followed by the interface hash. */
 export const registryLookupMethod = Buffer.from("0000000244154dc9d4e63bdf", "hex");
 
 /**
- * Computes a method's identifier from the hash of its signature, which is how all methods outside the registry are
- * addressed.
+ * Computes the RMI identifier of a remote method from the SHA-1 hash of its signature. Only registry methods are
+ * identified differently.
  */
 export function computeMethodId(signature: string): Buffer {
   const hash = createHash("sha1").update(encodeJavaString(signature)).digest().subarray(0, 8);

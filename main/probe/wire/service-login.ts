@@ -13,7 +13,10 @@ export interface ServiceLogin {
 
 /** One attempt to log in to a service with a password. */
 export interface PasswordAttempt {
-  /** Null if there is no password or no attempts are left. The service may still allow a login without a password. */
+  /**
+   * The password to try, or null if none is available or no attempts are left. The service may still allow a login
+   * without a password.
+   */
   readonly secret: string | null;
   /**
    * Reports whether the service accepted the password, or null if that is unknown. Must always be called, because other
@@ -26,7 +29,7 @@ export interface PasswordAttempt {
 export interface PasswordSource {
   /** Returns a password to try. Waits while an unverified password is being tried on another server. */
   take(node: string, login: ServiceLogin): Promise<PasswordAttempt>;
-  /** Returns the `performance.now()` time at which `take` last finished waiting for this host. */
+  /** Returns when a login to this host last finished waiting for a password, as a `performance.now()` time. */
   lastWaitEndedAt?(node: string): number | undefined;
 }
 

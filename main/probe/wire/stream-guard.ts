@@ -13,10 +13,9 @@ export interface StreamGuard {
 }
 
 /**
- * Isolates failures of a service's stream. If a listener throws or a response exceeds its limit, only this stream is
- * destroyed, with a `garbled` or `too-large` WireError. Otherwise the exception would close the SSH connection shared
- * by all requests to the host. Apply it to the outermost stream, which the protocol decoder reads. There is no size
- * limit until `await` is called.
+ * Protects the host's shared SSH connection from failures in one forwarded stream. If a listener throws or a response
+ * is too large, only this stream is destroyed, with a WireError. Apply it to the stream that the protocol decoder
+ * reads. The size limit is set through the returned guard.
  */
 export function guardStream(stream: Duplex, about: ServiceIdentity): StreamGuard {
   const emit = stream.emit.bind(stream);

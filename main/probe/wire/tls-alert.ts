@@ -5,9 +5,12 @@ import { WireError } from "../wire-error";
 export interface TlsHandshakeFailure {
   /** The alert's OpenSSL or BoringSSL code, such as `ERR_SSL_TLSV13_ALERT_CERTIFICATE_REQUIRED`. */
   readonly code: string;
-  /** The error text to show if the alert has no message of its own. */
+  /** The TLS library's error text, shown if Evenkeel has no specific message for the alert. */
   readonly problem: string;
-  /** True if the server had already chosen a version and cipher, so a later refusal concerns the client's identity. */
+  /**
+   * True if the server had already chosen a TLS version and cipher. A handshake failure after that point is about the
+   * client certificate.
+   */
   readonly isAgreed: boolean;
   readonly hasShownCertificate: boolean;
 }
@@ -37,8 +40,8 @@ export function describeTlsAlert(
   if (!code.includes("ALERT")) return null;
   const findMessageCode = (table: typeof handshakeAlerts): MessageCode | undefined =>
     table.find(([alert]) => alert.test(code))?.[1];
-  // With TLS 1.2, OpenSSL and Go report a missing client certificate as a handshake failure, the same alert as for a
-  // cipher mismatch.
+  // Treat a handshake failure after the cipher was chosen as a client certificate problem. With TLS 1.2, OpenSSL and Go
+  // send that generic alert for a missing certificate.
   const certificateMessageCode =
     findMessageCode(certificateAlerts) ??
     (isAgreed && code.includes("HANDSHAKE_FAILURE") ? "wire/alert.certificate" : undefined);

@@ -98,9 +98,9 @@ function getTlsEndpoint(call: ServiceCall): TlsEndpoint | null {
 }
 
 /**
- * Throws if the certificate is not trusted. If a CA file is configured, it alone decides. Otherwise the first
- * certificate is saved, and a different one is rejected until the operator accepts it. No CA is required because the
- * stream ends on the host, whose SSH key has been verified.
+ * Throws if the server's TLS certificate is not trusted. If a CA file is configured, the certificate must validate
+ * against it. Otherwise the first certificate seen is pinned, and a different one is rejected until the operator
+ * accepts it. Pinning is enough because the connection is tunnelled to a host with a verified SSH key.
  */
 function verifyCertificate(
   node: string,
@@ -145,7 +145,8 @@ async function performHandshake(access: NodeAccess, endpoint: TlsEndpoint, deadl
     if (endpoint.needsSslRequest) await sendSslRequest(stream, about);
     const secured = connect({
       socket: stream,
-      // `verifyCertificate` verifies the certificate instead, because it also handles saved certificates that no CA has signed.
+      // Turn off Node's automatic rejection. `verifyCertificate` checks the certificate after the handshake, and also
+      // supports pinned self-signed certificates.
       rejectUnauthorized: false,
       ...(serverName !== "" && { servername: serverName }),
       ...(serverName === "" && { checkServerIdentity: () => undefined }),
@@ -161,7 +162,8 @@ async function performHandshake(access: NodeAccess, endpoint: TlsEndpoint, deadl
       secured.once("close", () => reject(new WireError("tls-refused", { ...about, problem: "it closed" })));
     });
     const shown = readPeerCertificate(secured);
-    if (shown === null) throw new WireError("tls-refused", { ...about, problem: "the server presented no certificate" });
+    if (shown === null)
+      throw new WireError("tls-refused", { ...about, problem: "the server presented no certificate" });
     return { stream: secured, shown, vouched: secured.authorized ? null : String(secured.authorizationError) };
   };
   try {
@@ -196,7 +198,8 @@ function toWireError(
 ): WireError {
   const problem = error.reason ?? error.message;
   const code = error.code ?? "";
-  // Despite Node's type definitions, the cipher is missing until the server has chosen one.
+  // Check whether the server had already chosen a cipher. Until then `getCipher` returns no value, although its type
+  // says otherwise.
   const isAgreed = (secured.getCipher() as unknown) != null;
   const alert = describeTlsAlert({ code, problem, isAgreed, hasShownCertificate }, about, error);
   return (
@@ -263,7 +266,8 @@ else file=${file}; [ ! -e "$file" ] && [ -x "\${file%/*}/" ] || echo closed; fi`
   const read = async (runAs?: string): Promise<string> =>
     (await access.read(script, { ...limits, ...(runAs !== undefined && { runAs }) })).stdout;
   const asLogin = await read();
-  // A server's key is usually readable by root and the server's account only.
+  // If the SSH user cannot read the file, read it as root. A server's private key is usually readable only by root and
+  // the service account.
   const text =
     asLogin === "closed\n"
       ? await read("root").catch((error: unknown) => {

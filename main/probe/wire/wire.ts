@@ -18,10 +18,9 @@ import { readZnode } from "./znode";
 /** Sends calls to the services on a host over SSH-forwarded streams. */
 export interface ServiceClient {
   /**
-   * Sends a call once and returns the response as text, in the format documented for each `ForwardedCall` type. Rejects with
-   * WireError or SshError if nothing was sent or the service refused, and with `OutcomeUnknownError` if the call was sent
-   * but no response arrived. A malformed response, or one larger than `maxBytes`, fails only this call. `mayLeave` runs
-   * after connecting, just before sending; if it throws, nothing is sent.
+   * Sends a request to a service and returns the response as text. Rejects with WireError or SshError if nothing was
+   * sent or the service refused, and with `OutcomeUnknownError` if the request was sent but no response arrived.
+   * `beforeSend` runs just before sending and can throw to cancel the request.
    */
   call(
     access: NodeAccess,
@@ -34,15 +33,15 @@ export interface ServiceClient {
 }
 
 /**
- * The default response limit. It is higher than that of probes, because it applies only to rare calls, such as those of
- * a recovery.
+ * The default size limit for a service's response. Probes pass a lower limit, so this one applies only to infrequent
+ * calls, such as recovery steps.
  */
 const maxResponseBytes = 16 << 20;
 
 /**
- * Creates the client for all service protocols. It keeps one connection per service and login if the protocol allows
- * that, and uses TLS if the login has TLS settings. `hungUp` is called with the host's name when a service closes a
- * connection.
+ * Creates the client for all supported service protocols. It reuses one connection per service and login if the
+ * protocol allows that, and uses TLS if configured. `onDisconnect` is called with the host's name when a service closes
+ * a connection.
  */
 export function createServiceClient(
   passwords: PasswordSource,
@@ -108,8 +107,8 @@ export function createServiceClient(
 }
 
 /**
- * Wraps `dial` to run `mayLeave` after connecting. An HTTP write uses a dedicated connection and is sent as soon as
- * that connection opens.
+ * Returns a host connection whose `dial` calls `beforeSend` once connected, and closes the stream if that throws. For
+ * an HTTP write, this is the last moment at which the request can be cancelled.
  */
 function withBeforeSendCheck(access: NodeAccess, beforeSend: () => void): NodeAccess {
   return {
@@ -138,16 +137,16 @@ function mayRequireTls(call: ServiceCall): boolean {
   if (call.kind === "hadoop") return false;
   // Evenkeel has no setting for JMX over TLS.
   if (call.kind === "jmx") return false;
-  // A ZooKeeper server without a quorum closes every session immediately, so a TLS requirement is detected through
-  // four-letter words instead.
+  // Do not test for TLS after a failed znode read, because a ZooKeeper server without a quorum also closes every
+  // session immediately. The four-letter word probes detect TLS instead.
   if (call.kind === "znode") return false;
   const { target, tls } = getServiceAddress(call);
   return tls == null && target.kind === "tcp";
 }
 
 /**
- * Awaits a plaintext call. If it fails in a way that suggests a TLS-only service, tests for TLS and reports `takes-tls`
- * instead. Such services reject plaintext in different ways, none of which gives the operator a useful error.
+ * Awaits a call made without TLS. If it fails in a way that suggests a TLS-only service, tries a TLS handshake. If that
+ * succeeds, throws a "TLS required" error in place of the service's obscure one.
  */
 async function diagnoseTlsRequirement(
   access: NodeAccess,
@@ -166,8 +165,8 @@ async function diagnoseTlsRequirement(
   } catch (error) {
     const isUnknown = error instanceof OutcomeUnknownError;
     const problem = isUnknown ? error.problem : error;
-    // Except for HTTP, a service has already responded once before a call is sent, so a later failure cannot be caused
-    // by missing TLS.
+    // Test for TLS only if the failure happened while connecting, or the call is HTTP. The other protocols exchange a
+    // plaintext handshake first, so a later failure cannot be caused by missing TLS.
     const instead =
       suggestsTlsRequired(call, problem) && (call.kind === "http" || !isUnknown) ? await testForTls() : null;
     if (instead === null) throw error;
@@ -182,7 +181,7 @@ async function diagnoseTlsRequirement(
   return answer;
 }
 
-/** A server that has not answered a four-letter word within this time is unlikely to answer at all. */
+/** If ZooKeeper has not answered a four-letter word within this time, Evenkeel tests whether the port requires TLS. */
 const lateResponseMs = 1_000;
 
 /**
@@ -208,7 +207,8 @@ const unencryptedRefusalPattern = /no encryption|SSL off|没有加密|SSL ?关�
 
 function suggestsTlsRequired({ kind }: ServiceCall, problem: unknown): boolean {
   if (!(problem instanceof WireError)) return false;
-  // PostgreSQL reports a TLS requirement explicitly, so a lost connection has another cause, such as a slow login.
+  // For PostgreSQL, only a pg_hba.conf rejection that mentions encryption indicates that TLS is required. A lost
+  // connection has another cause.
   if (kind === "postgres")
     return problem.kind === "login-refused" && unencryptedRefusalPattern.test(String(problem.facts["problem"]));
   return problem.kind === "connection-lost" || problem.kind === "garbled";

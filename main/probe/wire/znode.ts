@@ -28,7 +28,10 @@ export async function readZnode(
   const response = await sendAndReadUntilClose(access, call, request, deadlineMs, maxBytes);
   const about = { service: call.service, node: access.node };
   if (response.length === 0)
-    throw new WireError("connection-lost", { ...about, problem: "the connection closed before the response was complete" });
+    throw new WireError("connection-lost", {
+      ...about,
+      problem: "the connection closed before the response was complete",
+    });
   try {
     return decodeReply(response.subarray(4 + response.readUInt32BE()));
   } catch (error) {

@@ -1,14 +1,17 @@
 import type { DeferredFence, RunRecord } from "../../../contract/model/recovery";
 import { wasSent } from "../journal/run-state";
 
-/** A fence that was approved with a failover and has yet to be carried out. */
+/**
+ * A server that still has to be fenced after a failover, because its host was unreachable at the time. The operator
+ * approved the fencing together with the failover.
+ */
 export interface PendingFence extends DeferredFence {
   readonly failover: RunRecord;
 }
 
 /**
- * Lists the pending fences from a cluster's runs, oldest first. The journal is their only source, so they survive a
- * restart. A fence lapses when another recovery completes on its member, because an operator has then decided its role.
+ * Lists the servers that still have to be fenced after earlier failovers, based on the journal. A server is dropped
+ * from the list when another recovery completes on it, because an operator has then decided its role.
  */
 export function listPendingFences(runs: readonly RunRecord[]): readonly PendingFence[] {
   const byMember = new Map<string, PendingFence>();
@@ -24,7 +27,7 @@ function mayHavePromoted({ steps }: RunRecord): boolean {
   return steps.some((one) => one.step.undo.kind === "none" && wasSent(one));
 }
 
-/** Lists the runs that tried to carry out a pending fence. */
+/** Lists the recovery runs that tried to fence this server after the given failover. */
 export function listFenceAttempts(
   runs: readonly RunRecord[],
   { member, failover }: PendingFence,

@@ -2,34 +2,34 @@ import type { Assessment } from "../../../contract/model/assessment";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 
 /**
- * Records when a failover was last predicted to lose little data. This must be known in advance, because a dead leader
- * cannot report replica lag and even the best replica may be days behind.
+ * Records the last poll at which a failover would have lost little or no data. Automatic failover relies on this
+ * record, because replica lag cannot be measured once the leader is down.
  */
 export interface FailoverReadiness {
   readonly seenAt: number;
-  /** The leader that the prediction was about. */
+  /** The name of the member that was the leader at that poll. */
   readonly member: string;
   /** The leader's role, used to detect in later polls whether a leader is still running. */
   readonly role: string | null;
   /**
-   * True if one later poll showed a leader with no safe failover. A single poll is tolerated, because it may have run
-   * while the failure was occurring.
+   * True if a later poll found a running leader but no safe failover. One such poll is tolerated, because it may have
+   * run just as the leader failed; a second one discards this record.
    */
   readonly isDoubted: boolean;
 }
 
 /**
- * The size of one WAL segment. Patroni allows 1 MiB, but Evenkeel does not query the leader and the replica at the same
- * instant.
+ * The maximum replica lag at which automatic failover is allowed: one WAL segment. This is more than Patroni's 1 MiB,
+ * because Evenkeel does not query the leader and the replica at the same instant.
  */
 const maxLossBytes = 16 * 2 ** 20;
 /**
- * The maximum time between the last poll that showed a safe failover and the first that showed the failure. In a large
- * fleet, polls can be minutes apart.
+ * Automatic failover requires that a poll showed low replica lag at most this long before the leader failed. The limit
+ * is generous because polls can be minutes apart in a large fleet.
  */
 const maxReadinessAgeMs = 10 * 60_000;
 
-/** Returns the failover readiness after a new assessment. */
+/** Updates, from a new assessment, the record of when a failover was last known to lose little data. */
 export function updateFailoverReadiness(
   before: FailoverReadiness | null,
   { ifGone, members, takenAt }: Assessment,
@@ -53,7 +53,8 @@ export function checkFailoverReadiness(
   failedAt: number,
   { members }: Assessment,
 ): Message | null {
-  // If that leader is now a replica, the leader changed while Evenkeel was not running.
+  // Check that the recorded leader is the member that failed. If it is running as a replica, the leader changed while
+  // Evenkeel was not running and the record no longer applies.
   const role = members.find(({ member }) => member === ready?.member)?.role;
   const isFailedLeader =
     role !== undefined && (role.state !== "known" || /\/role\.(stopped|hung)$/.test(String(role.value)));

@@ -3,14 +3,17 @@ import type { Assessment } from "../../../contract/model/assessment";
 /** The member that Evenkeel last saw as the only leader. */
 export interface LastLeader {
   readonly member: string;
-  /** Null in an engine that does not number its leaders. */
+  /** The leader's timeline ID, or null for an engine that has no timelines. */
   readonly timeline: number | null;
 }
 
-/** The roles of the engines in which Evenkeel itself replaces the leader. The other engines remember their own. */
+/**
+ * The leader roles of PostgreSQL and plain Redis replication, where Evenkeel performs the failover. The other engines
+ * keep track of their own leader.
+ */
 const leaderRoles = ["postgresql/role.primary", "redis-replication/role.master"];
 
-/** Returns the last leader after a new assessment. */
+/** Updates the record of a cluster's last known leader from a new assessment. */
 export function updateLastLeader(before: LastLeader | null, { members }: Assessment): LastLeader | null {
   const [leader, ...rivals] = members.filter(
     ({ role }) => role.state === "known" && leaderRoles.includes(String(role.value)),
@@ -21,7 +24,8 @@ export function updateLastLeader(before: LastLeader | null, { members }: Assessm
     return previous === undefined || /\/role\.(standby|replica)$/.test(previousRole ?? "") ? null : before;
   const figure = leader.figures.find(({ name }) => name.endsWith("/figure.timeline"))?.figure;
   const timeline = figure?.state === "known" && typeof figure.value === "number" ? figure.value : null;
-  // A replaced primary that returns while its successor is unreachable is not the last leader.
+  // Keep the recorded leader if it is unreachable and the visible primary is on an older timeline. That primary is one
+  // that was replaced and has come back.
   const isReplaced =
     previous !== undefined && previousRole === null && timeline !== null && timeline < (before?.timeline ?? 0);
   return isReplaced ? before : { member: leader.member, timeline };

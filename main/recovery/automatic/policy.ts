@@ -31,9 +31,9 @@ const maxRunsPerDay = 3;
 const correlatedFailureMs = 10 * 60_000;
 
 /**
- * Chooses the automatic recovery to run on a cluster now, or returns null if none applies. Enabled recoveries come
- * before dry runs, and those that lose no data come first. Unconfirmed findings and findings seen only once trigger
- * nothing, except for a failover that begins by powering off the host in doubt. `isSkipped` excludes recoveries that have already failed or that need an operator.
+ * Chooses the automatic recovery to run on a cluster, or returns null if none applies. Enabled recoveries take priority
+ * over dry runs, then those that lose no data. Only confirmed findings trigger a recovery, except for a failover that
+ * first powers off an unreachable leader's host. `isSkipped` excludes recoveries that have failed or need an operator.
  */
 export function chooseAutoRecovery(
   { findings, recoveries }: Assessment,
@@ -56,8 +56,8 @@ export function chooseAutoRecovery(
 }
 
 /**
- * Chooses the failover from a leader whose host is lost. The other hosts must have failed to reach it too, because a
- * fault between this computer and a working leader must never power that leader off.
+ * Chooses a failover that first powers off the unreachable leader's host. The other cluster hosts must also be unable
+ * to reach that host, so that a network fault on this computer never powers off a healthy leader.
  */
 function choosePowerOff(
   findings: readonly Finding[],
@@ -87,7 +87,7 @@ function chooseTarget({ targets, objections, risk }: RecoveryOffer, { subject }:
 interface AutoRecoveryContext {
   readonly assessment: Assessment;
   readonly fleet: readonly ClusterSummary[];
-  /** The runs of this cluster. */
+  /** The cluster's recovery runs from the journal. */
   readonly runs: readonly RunRecord[];
   readonly ready: FailoverReadiness | null;
   readonly nowMs: number;
@@ -111,7 +111,8 @@ export function findAutoRecoveryBlocker(
   const members = [...lostMembers, ...listStoppedMembers(assessment)];
   if (members.length > 1) return createMessage("recovery/held.several-down", { members: members.join(", ") });
 
-  // An unreachable leader may have kept working long after the finding appeared, so its readiness also expires with time.
+  // Determine the failure time used to judge whether the last replica lag measurement is recent enough. An unreachable
+  // leader may still be accepting writes, so for a power-off this time keeps advancing.
   const failedAt =
     kind === "power-off" ? Math.max(finding.firstSeenAt, nowMs - noticeBoundsSeconds.most * 1000) : finding.firstSeenAt;
   const unready =

@@ -25,35 +25,44 @@ export type StepObservation =
   | { readonly kind: "unread"; readonly reason: Message }
   | { readonly kind: "elsewhere"; readonly way: RouteChange };
 
-/** The cluster state just before a step. `lost` is set if a lease problem prevents the step from being sent. */
+/**
+ * The cluster state observed just before a recovery step is sent. `lost` explains why the cluster lease could not be
+ * confirmed, or is null if it is still held.
+ */
 export interface PreStepCheck {
   readonly before: StepObservation;
   readonly lost: Message | null;
 }
 
 /**
- * The maximum number of consecutive polls that may be invalidated by a host that keeps disconnecting and reconnecting.
+ * The maximum number of consecutive attempts to confirm the cluster lease while a host keeps disconnecting and
+ * reconnecting.
  */
 const maxUncertainPolls = 3;
 
 /**
- * How long to wait for a step's awaited conditions. In a rolling operation the step's timeout applies if it is longer.
+ * How long a recovery step waits for the conditions it needs before it can start. In a rolling operation, the step's
+ * own timeout is used if it is longer.
  */
 const conditionWaitMs = 60_000;
-/** The longest wait for slow conditions during a rollback, where giving up would leave a server down. */
+/**
+ * The maximum time that a rollback step waits for its conditions. It is long because giving up would leave a server
+ * down.
+ */
 const maxRollbackWaitMs = 30 * 60_000;
 
 export interface StepWaitOptions {
-  /** True if the step is part of an immediate rollback. */
+  /** True if the step belongs to the automatic rollback that follows a failed step. */
   readonly isRollbackStep: boolean;
-  /** Returns true if the step's conditions can no longer become true. */
+  /** Returns true if waiting should stop because rolling back is no longer safe. */
   readonly isOver: (look: ClusterObservation) => boolean;
   readonly isStopAsked: () => boolean;
 }
 
 /**
- * Observes the cluster and confirms the lease, so that no other Evenkeel instance can have been changing it. If the
- * step has awaited conditions, this repeats until they are met, checking the lease on every host each time.
+ * Polls the cluster before a recovery step and confirms that this run still holds the lease, so that no other Evenkeel
+ * instance is changing the cluster. If the step must wait for conditions, this repeats until they are met or the wait
+ * times out.
  */
 export async function observeUnderLease(
   deps: StepCheckDeps,
@@ -87,8 +96,8 @@ export async function observeUnderLease(
 }
 
 /**
- * Returns true if the step is neither ready nor already done, and waiting may help. During a rollback, unmet
- * preconditions are also waited for, because a host may become reachable again.
+ * Returns true if a recovery step cannot start yet but may become ready by waiting. A rollback step also waits for
+ * unmet preconditions, because a host may become reachable again.
  */
 function mayBecomeReady(step: PlanStep, look: ClusterObservation, isRollbackStep: boolean): boolean {
   const isLacking = look.missing(step.preconditions) !== null;
@@ -99,9 +108,8 @@ function mayBecomeReady(step: PlanStep, look: ClusterObservation, isRollbackStep
 }
 
 /**
- * Polls the cluster once, and returns a failure as a result instead of throwing. Polling can reconnect, and a changed
- * SSH configuration may then lead to a different host than the step was approved for. That returns `elsewhere`, because
- * the other host's state says nothing about the step.
+ * Polls the cluster once to check recovery steps. Returns `unread` if the poll fails. Returns `elsewhere` if a step's
+ * SSH route has changed since the plan was approved, because the readings may then come from a different host.
  */
 export async function observeForSteps(
   deps: StepCheckDeps,

@@ -66,16 +66,16 @@ async function executeStep(
   });
   if (before.kind === "elsewhere")
     return haltRun(deps, live, work, index, "skipped", createMessage("recovery/way-changed", before.way));
-  // Roll back even if the cluster cannot be read, so that it is not left halfway. Each rollback step polls the cluster
-  // again.
+  // If the cluster cannot be polled, fail the step and roll back, so that the recovery is not left half done. Each
+  // rollback step polls again.
   if (before.kind === "unread") return failStep(deps, live, work, index, "skipped", before.reason);
   const missing = before.look.missing(step.postconditions);
   const ended = mustStayDown(live.run()) ? createMessage("recovery/way-back-ended") : null;
   const unsafe = before.look.missing([...step.preconditions, ...step.awaited]) ?? ended;
   if (work.isUndo && missing === null && step.postconditions.length > 0) {
     const taken = live.run().steps[undoes ?? -1];
-    // A server that was sent a stop command and is still running may yet stop, so the run fails instead of being
-    // reported as rolled back.
+    // If a server was told to stop but is still running, it may stop later. In that case, mark the run as failed
+    // instead of rolled back.
     const running = before.look.missing(step.awaited);
     if (work.wayBack !== null && taken?.state === "broken" && running !== null)
       return haltRun(deps, live, work, index, "skipped", taken.reason ?? running, "failed");
@@ -91,8 +91,7 @@ async function executeStep(
   // After a stop request, skip the user's custom command and restart the server without running it.
   if (live.isStopAsked() && isCustomCommand(step))
     return failStep(deps, live, work, index, "skipped", createMessage("recovery/stopped"));
-  // Stop if the lease was lost on the cluster as a whole. The step's own node also checks its lease when it receives
-  // the command.
+  // Halt the run if the cluster lease was lost. The target host also checks its own lease when it receives the command.
   if (lost !== null) return haltRun(deps, live, work, index, "skipped", lost);
   updateStep(live, index, { state: "sent", startedAt: deps.clock.nowMs(), wasSo: missing === null });
   const performed = await waitWithProgress(
@@ -127,8 +126,8 @@ async function executeStep(
 }
 
 /**
- * Returns true if a stop request applies at this step. A server that was stopped for a rolling restart or a custom
- * command is always started again first, so the request affects only the remaining servers.
+ * Returns true if the operator asked to stop and the run may stop before this step. If a server is down for a rolling
+ * restart or a custom command, the run continues until that server is started again.
  */
 function shouldStopAt(live: LiveRun, index: number): boolean {
   if (!live.isStopAsked()) return false;
@@ -140,8 +139,8 @@ function shouldStopAt(live: LiveRun, index: number): boolean {
 }
 
 /**
- * Returns true if the refused command is part of the rollback or is the command that the rollback would start with. The
- * node would refuse it again.
+ * Returns true if rolling back is pointless after a host refused a command: either that command was itself a rollback
+ * step, or the rollback would begin with the same command.
  */
 function wouldRollbackBeRefused(run: RunRecord, { wayBack }: RunExecution, index: number): boolean {
   const [first] = listRollbackSteps({ ...run, ...patchStep(run, index, { state: "skipped" }) }, index);
@@ -153,8 +152,8 @@ const rollbackVerifyTimeoutMs = 60_000;
 const rollbackRetryLimitMs = 60_000;
 
 /**
- * Handles a step that is known to have had no effect. If the cluster must not be left halfway, the earlier steps are
- * rolled back in reverse order, using the commands approved with the plan. Otherwise the run ends here.
+ * Handles a recovery step that was skipped or has definitely failed. If the plan includes a rollback for this step, the
+ * earlier steps are undone in reverse order. Otherwise the run ends here.
  */
 async function failStep(
   deps: ExecutionDeps,
@@ -174,8 +173,8 @@ async function failStep(
 }
 
 /**
- * Retries a rollback whose command was never sent, so no command can run twice. The remaining rollback is added as new
- * steps, with increasing delays.
+ * Retries a rollback after one of its commands could not be sent, waiting longer before each attempt. The remaining
+ * rollback commands are appended to the run as new steps.
  */
 async function retryRollback(
   deps: ExecutionDeps,
@@ -211,7 +210,7 @@ export async function rollBackInterruptedRun(
 }
 
 /**
- * Rolls back the completed steps, verifying each like any undo step. If one cannot be rolled back, the run ends there.
+ * Undoes a run's completed steps in reverse order and verifies each undo. If one cannot be undone, the run ends there.
  */
 async function rollBackSteps(
   deps: ExecutionDeps,
@@ -255,8 +254,8 @@ async function rollBackSteps(
 }
 
 /**
- * Returns true if rollback is no longer safe. The reason is written to the journal as soon as it is seen, so that it
- * survives a later poll that misses it and a restart of the app.
+ * Returns true if restarting the stopped server is no longer safe, for example because another server has taken over.
+ * The reason is saved in the journal, so later polls and app restarts cannot lose it.
  */
 function checkRollbackUnsafe(live: LiveRun, look: ClusterObservation): boolean {
   const run = live.run();
@@ -266,8 +265,8 @@ function checkRollbackUnsafe(live: LiveRun, look: ClusterObservation): boolean {
 }
 
 /**
- * The longest wait for a command's effect after the command exits. A server that it started can take this long to
- * accept requests.
+ * The maximum time to wait, after a command exits, for its effect to become visible. A server can take this long to
+ * accept requests after it is started.
  */
 const maxEffectWaitMs = 15 * 60_000;
 
@@ -287,12 +286,13 @@ async function verifyStep(
 ): Promise<boolean> {
   const { step, startedAt } = getRunStep(live.run(), index);
   const findFailedStart = createStartFailureCheck(deps, step, effect, startedAt, output);
-  // A step that changes nothing has no observable effect, so only the node's response shows whether it succeeded.
+  // A step that changes nothing cannot be verified by polling. If its command reported a problem, end the step now.
   if (!step.changes && problem !== null)
     return isRefusal
       ? failStep(deps, live, work, index, "broken", problem, output)
       : haltRun(deps, live, work, index, "unknown", problem, null, output);
-  // After an API call the service may keep working in the background, so wait for the step's full timeout.
+  // Limit the wait after a shell command, which has already exited. After an API call, wait for the step's full
+  // timeout, because the service may still be working in the background.
   const effectWaitMs = step.changes && step.isRemembered ? Math.min(step.deadlineMs, maxEffectWaitMs) : step.deadlineMs;
   const until = deps.clock.monotonicMs() + effectWaitMs;
   let missing: Message | null = null;
@@ -319,12 +319,14 @@ async function verifyStep(
     missing = reason;
     await deps.pause(deps.pollEveryMs);
   } while (deps.clock.monotonicMs() < until);
-  // The node reported that the command exited, so it cannot take effect later and rolling back is safe.
+  // The wait timed out, but the command is known to have exited and cannot take effect later. Roll back if the plan
+  // allows it.
   if (output !== null && listRollbackSteps(live.run(), index).length > 0)
     return failStep(deps, live, work, index, "broken", problem ?? missing, output);
   if (problem !== null || effectWaitMs === step.deadlineMs)
     return haltRun(deps, live, work, index, "unknown", problem ?? missing, null, output);
-  // The step records the unmet condition, and the run's verdict tells the user what to check.
+  // The command succeeded but its effect never appeared. Mark the run as in doubt, and record the unmet condition on
+  // the step.
   const inDoubtStep = {
     state: "unknown",
     endedAt: deps.clock.nowMs(),

@@ -16,8 +16,8 @@ export interface ReadingFreshness {
    */
   count(): number;
   /**
-   * Returns true if, since the given count, there was an interruption so long that an operator should check the cluster
-   * before a run continues.
+   * Returns true if a suspend, or a stall or clock jump of over 30 seconds, has occurred since `count()` returned the
+   * given value.
    */
   wasSuspendedSince(count: number): boolean;
 }
@@ -66,8 +66,8 @@ export function createFreshnessTracker(deps: {
     const gapMs = clock.monotonicMs() - monotonic;
     wall += wallMs;
     monotonic += gapMs;
-    // Compare both clocks, because the wall clock always advances during sleep but the monotonic clock does so only on
-    // some systems.
+    // Detect a clock jump or a sleep by comparing the wall clock with the monotonic clock. On some systems the
+    // monotonic clock stops during sleep.
     const isJump = Math.abs(wallMs - gapMs) > maxClockDriftMs;
     const lostMs = Math.max(gapMs, isJump ? Math.abs(wallMs - gapMs) : 0);
     if (isJump)

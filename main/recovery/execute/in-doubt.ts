@@ -8,11 +8,14 @@ import { isStepInFlight, isRunUnresolved } from "../journal/run-state";
 import { resolveInDoubtRun } from "./resolve-run";
 
 export interface InDoubtResolverDeps extends ExecutionDeps {
-  /** Returns null if the cluster is no longer in the inventory. */
+  /** Looks up a saved cluster by ID. Returns null if the cluster has been removed. */
   readonly clusterOf: (clusterId: string) => Cluster | null;
 }
 
-/** Resolves in-doubt runs. It is triggered by an operator's request, a restart of the app, or a host reconnecting. */
+/**
+ * Determines the outcome of recovery runs that are in doubt. It runs at an operator's request, after the app restarts,
+ * and when a host reconnects.
+ */
 export interface InDoubtResolver {
   readonly resolve: (runId: string, acts: readonly OperatorEvent[]) => Promise<RunRecord>;
   readonly told: (runId: string) => Promise<RunRecord>;
@@ -40,8 +43,8 @@ export function createInDoubtResolver(
   }
 
   /**
-   * Waits until the nodes report the outcome of the commands that were in flight when the app exited. A command that
-   * never arrived is withdrawn on its node.
+   * Retries resolving an in-doubt run until the hosts report the outcome of its in-flight commands, or until those
+   * commands time out. A command that never reached its host is cancelled there.
    */
   async function told(runId: string): Promise<RunRecord> {
     const inFlightSteps = getRunById(runId).steps.filter(isStepInFlight);

@@ -17,16 +17,16 @@ export interface ExecutionDeps extends StepCheckDeps {
 export interface LiveRun {
   readonly run: () => RunRecord;
   /**
-   * Writes a change to the journal, then emits it. Throws a RecoveryError of kind `journal` on failure, after which no
-   * command may be sent.
+   * Saves a change to the run in the journal, then notifies listeners. Throws RecoveryError if the write fails; no
+   * further command may be sent after that.
    */
   readonly record: (updateStep: Partial<RunRecord>) => void;
-  /** Emits the run's state without writing it to the journal. */
+  /** Sends the run's current state to listeners, such as the UI, without writing it to the journal. */
   readonly tell: (run: RunRecord) => void;
   readonly isStopAsked: () => boolean;
 }
 
-/** The part of a run to execute: its steps from index `from` onward. */
+/** Everything needed to execute a recovery run's steps, starting at the step index `from`. */
 export interface RunExecution {
   readonly cluster: Cluster;
   readonly lease: Lease;
@@ -35,17 +35,17 @@ export interface RunExecution {
   readonly isUndo: boolean;
   readonly goal: readonly Condition[];
   readonly verifyWithinMs: number;
-  /** How long the goal conditions must stay true. */
+  /** How long the recovery's goal conditions must stay true before the run counts as successful. */
   readonly watchMs: number;
   /**
-   * Set during an immediate rollback after a failed step. Null for forward execution and for an undo that an operator
-   * requested.
+   * The state of the automatic rollback after a failed step. Null during normal execution and during an undo that the
+   * operator requested.
    */
   readonly wayBack: RollbackProgress | null;
 }
 
 export interface RollbackProgress {
-  /** The index of the step that failed. */
+  /** The position, in the run's list of steps, of the failed step that triggered this rollback. */
   readonly from: number;
   /** The total time spent waiting to retry rollback commands that could not be sent. */
   readonly pausedMs: number;
@@ -57,8 +57,8 @@ export function stopRun(deps: ExecutionDeps, live: LiveRun, verdict: Message): v
 }
 
 /**
- * Emits the condition that a sent step is still waiting for. This is not journaled, because the journal records
- * outcomes and not every poll.
+ * Reports to the UI which condition a running step is still waiting for. This progress update is not written to the
+ * journal.
  */
 export function reportStepProgress(live: LiveRun, index: number, waitsFor: Message): void {
   const run = live.run();
@@ -112,8 +112,8 @@ export function endRun(
 }
 
 /**
- * Ends a run after a journal failure or an internal error. It reports the same state that the next startup would derive
- * from the last record on disk.
+ * Ends a recovery run after a journal failure or an internal error. The run gets the same final state as if the app had
+ * crashed at this point.
  */
 export function abandonRun(deps: ExecutionDeps, live: LiveRun, problem: Message): void {
   const run = live.run();

@@ -8,17 +8,19 @@ import { describeProbeError } from "../../probe/run-probes";
 
 const maxOutputBytes = 64 << 10;
 /**
- * After a connection is lost, this is the extra time beyond the command's timeout for reconnecting and fetching the
- * result.
+ * The extra time, beyond a command's timeout, allowed for reconnecting to the host and fetching the result after a lost
+ * connection.
  */
 const reconnectGraceMs = 60_000;
 /**
- * The first status check comes quickly, because most connections recover at once. Later checks back off exponentially.
+ * The initial delay before asking a host for a command's status again. It is short because most connections recover at
+ * once, and it doubles after each check.
  */
 const firstPollDelayMs = 200;
 const maxPollDelayMs = 2_000;
 /**
- * A command starts within milliseconds of being claimed. One that stays claimed this long was killed before it started.
+ * How long a command may stay in the `claimed` state (registered on the host but not started) before it is assumed to
+ * have been killed. A command normally starts within milliseconds.
  */
 const staleClaimMs = 5_000;
 
@@ -27,7 +29,7 @@ export interface DurableCommandDeps {
   readonly clock: Clock;
   /** Retries a broken connection immediately, skipping its backoff. */
   readonly retryNow: () => void;
-  /** Set if the command reboots its host. It then succeeds only once the host reports a new boot. */
+  /** True if the command reboots its host. Such a command counts as successful only after the host has booted again. */
   readonly reboots?: true | undefined;
 }
 
@@ -92,12 +94,12 @@ async function waitForOutcome(
     // fail2ban or sshd's rate limits.
     if (!hasSkippedBackoff) deps.retryNow();
     hasSkippedBackoff = true;
-    // The script may still be buffered in a suspended server and arrive later. After the withdrawal it finds its ID
-    // taken and does nothing.
+    // If the host has no record of the command or never started it, withdraw its ID so that a delayed copy cannot run
+    // later. Otherwise, fetch the command's current state.
     try {
       state = await (state.kind === "none" || isStuck ? deps.access.withdraw(id) : deps.access.reattach(id));
     } catch (error) {
-      // The connection leads to a different host, which can neither report on the command nor withdraw it.
+      // The SSH route has changed and may lead to a different host, so the command's outcome cannot be determined.
       if (error instanceof SshError && error.kind === "way-changed")
         return { kind: "unknown", reason: createMessage("probe/end-elsewhere", { node, ...error.facts }) };
       // The node is unreachable, so the state is unknown until the next poll.
@@ -127,8 +129,8 @@ function toCommandOutcome(node: string, state: DurableState): StepOutcome | null
 }
 
 /**
- * Returns the outcome of a reboot command. A shutdown can kill the command or its supervisor in any way, so only an
- * error from the command itself counts as a failure.
+ * Converts the state of a reboot command into an outcome, or returns null if it is not known yet. Being killed during
+ * shutdown is normal, so only an error from the command itself counts as a failure.
  */
 function toRebootOutcome(node: string, state: DurableState): StepOutcome | null {
   if (state.kind !== "dead" && state.kind !== "done") return toCommandOutcome(node, state);

@@ -40,7 +40,8 @@ function toLeaseResponse(node: string, state: LeaseState): LeaseResponse {
 }
 
 /**
- * The maximum length of each field, in characters. In any alphabet, the fields together fit in the host's lease record.
+ * The maximum length, in characters, of each field that identifies a lease holder. The limits keep the lease record
+ * within its size limit even for multi-byte text.
  */
 const maxFieldLengths = { runId: 40, operator: 40, desktop: 40, action: 80, cluster: 40 } as const;
 const holderFields = ["runId", "operator", "desktop", "action", "cluster"] as const;

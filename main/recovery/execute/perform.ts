@@ -21,8 +21,8 @@ import { type ServiceClient } from "../../probe/wire/wire";
 const secretTimeoutMs = 10_000;
 
 /**
- * Creates the performer, which sends each change to its node at most once, exactly as shown in the plan, and reports
- * the outcome.
+ * Creates the object that executes recovery steps. It sends each command or API call to its host at most once, exactly
+ * as shown in the plan, and reports the outcome.
  */
 export function createPerformer(deps: {
   readonly access: SshAccess;
@@ -125,8 +125,8 @@ export function createPerformer(deps: {
   }
 
   /**
-   * Renews the lease on the node just before an API call, because services do not check leases. Returns a function to
-   * call immediately before sending. It throws if the lease has expired in the meantime, for example during a suspend.
+   * Renews the lease on a host before an API call, because the database service does not check leases itself. Returns a
+   * function to call right before sending, which throws if the lease has expired since.
    */
   async function renewLeaseForCall(access: NodeAccess, leaseId: string): Promise<() => void> {
     const requestedAt = { wallMs: deps.clock.nowMs(), monotonicMs: deps.clock.monotonicMs() };
@@ -181,7 +181,7 @@ function prependInput(command: Command, text: string): Command {
 /** Returns the error reported in a service's response, or null. An error response is still a known outcome. */
 function findResponseError(effect: StepServiceCall, node: string, output: string): Message | null {
   switch (effect.kind) {
-    // These clients throw on errors, so the response never contains one.
+    // The PostgreSQL and Hadoop clients throw on errors, so their responses never contain one.
     case "postgres":
     case "hadoop":
       return null;

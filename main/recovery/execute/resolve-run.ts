@@ -34,10 +34,9 @@ export function closeInterruptedRuns(runs: readonly RunRecord[], nowMs: number):
 const outcomeQueryTimeoutMs = 20_000;
 
 /**
- * Tries to resolve an in-doubt run from the node's record of the uncertain step and two consecutive polls. If the goal
- * is reached, the whole run is resolved. Otherwise the step is resolved if its effect is visible, or if the node proves
- * that it never ran or reports that it failed. In all other cases the run stays in doubt, and the verdict names the
- * unmet condition.
+ * Tries to determine the outcome of an in-doubt run from the host's command record and two consecutive polls. The run
+ * succeeds if all its steps completed and its goal is met. Otherwise the uncertain step is resolved if its effect is
+ * visible, or if the host shows that it failed or never ran. Failing that, the run stays in doubt.
  */
 export async function resolveInDoubtRun(
   deps: ExecutionDeps,
@@ -87,7 +86,10 @@ function areAllStepsComplete(run: RunRecord): boolean {
     : run.steps.every(({ state, step }) => state === "kept" || !step.changes);
 }
 
-/** A step with the outcome that its node just reported. `told` is null if the node was not queried. */
+/**
+ * A recovery step together with the command outcome that its host reported. `told` holds that outcome, or null if the
+ * host was not queried.
+ */
 interface StepReport {
   readonly reportedStep: RunStep;
   readonly told: StepOutcome | null;
@@ -102,8 +104,8 @@ async function fetchStepReport(
 ): Promise<StepReport> {
   const { node, isRemembered, reachedAs } = step.step;
   if (!isInDoubt(step) || !isRemembered) return { reportedStep: step, told: null };
-  // Command records are stored per account, so over a different SSH route the node would wrongly report that the
-  // command never ran.
+  // Do not query the host if its SSH route has changed. Command records are stored per account, so another login would
+  // wrongly report that the command never ran.
   if ((await deps.reachedAs(cluster, node)).way !== reachedAs) return { reportedStep: step, told: null };
   const told = await deps.performer.recall(`${run.runId}.${index}`, step.step, outcomeQueryTimeoutMs);
   const output = told.kind === "answered" ? redact(told.output) : step.output;
@@ -114,8 +116,8 @@ async function fetchStepReport(
 /** Resolves a run from the nodes' command records, when no poll shows the goal or the step's effect. */
 function resolveFromNodeRecords(run: RunRecord, steps: readonly StepReport[], missing: Message): Partial<RunRecord> {
   const broken = steps.find(
-    // A stop command can succeed while the server is still shutting down. The step counts as failed, and the rollback
-    // waits for the server to stop.
+    // Treat a step as failed if its command reported an error. A stop command that succeeded while the server is still
+    // shutting down also counts as failed; the rollback then waits for the server to stop.
     ({ told, reportedStep: { step } }) =>
       told?.kind === "answered" && (told.problem !== null || (step.takesBack && step.undo.kind === "by")),
   );

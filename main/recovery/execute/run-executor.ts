@@ -41,8 +41,8 @@ export function createRunExecutor(
   }
 
   /**
-   * Returns true if a run is in this journal and is not executing here. No other process can be executing it, because
-   * the journal has only one writer.
+   * Returns true if a run belongs to this installation's journal but is no longer executing, which means that any lease
+   * it left behind is stale.
    */
   function isRunInactive(runId: string): boolean {
     return !leasedRuns.has(runId) && allRuns().some((run) => run.runId === runId);
@@ -53,7 +53,8 @@ export function createRunExecutor(
    */
   async function acquireLease({ plan, cluster }: PlanDraft, runId: string, by: RunApproval): Promise<Lease> {
     const needed = plan.steps.map(({ node }) => node);
-    // A lease left by a run must not block the undo of that same run.
+    // Treat a lease as stale if it was left by this same run (which is being undone) or by another local run that is no
+    // longer executing.
     const isStaleHolder = (other: string): boolean => other === runId || isRunInactive(other);
     const taken = await deps.leases.take(cluster, needed, buildLeaseHolder(cluster, runId, plan.action), isStaleHolder);
     if (!("refused" in taken)) return taken;
@@ -86,7 +87,7 @@ export function createRunExecutor(
     );
   }
 
-  /** Executes `work` for a run, then releases the lease. `work` must not throw. */
+  /** Calls `work` to execute a recovery run, then releases the cluster lease. `work` must not throw. */
   async function executeWithLease(
     { runId, clusterId }: RunRecord,
     lease: Lease,

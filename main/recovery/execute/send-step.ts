@@ -5,7 +5,10 @@ import { describeInternalError, observeForSteps } from "./check-step";
 import { getRunStep, reportStepProgress, type ExecutionDeps, type LiveRun, type RunExecution } from "./live-run";
 import type { StepOutcome } from "../ports";
 
-/** Sends one step. If the performer throws, the outcome is unknown, because the command may already have been sent. */
+/**
+ * Sends one recovery step's command to its host. An unexpected exception makes the outcome unknown, because the command
+ * may already have been sent.
+ */
 export async function sendStep(
   { performer }: ExecutionDeps,
   run: RunRecord,
@@ -27,14 +30,14 @@ const longCommandMs = 10 * 60_000;
 /** The interval between progress polls during a long-running command. */
 const progressIntervalMs = 10_000;
 /**
- * After a reboot has taken this long, a stop request ends the wait, because the run blocks all other recoveries on its
- * cluster.
+ * Once a reboot has taken this long, the operator's stop request ends the wait for the host. Otherwise the run would
+ * keep blocking all other recoveries on the cluster.
  */
 const typicalRebootMs = 5 * 60_000;
 
 /**
- * Waits for a command, and reports its progress from fresh readings if it is long-running. The readings do not decide
- * the outcome until the node reports that the command has ended.
+ * Waits for a recovery command to finish. For a long-running command, it also polls the cluster and reports progress to
+ * the UI. These polls do not affect the step's outcome.
  */
 export async function waitWithProgress(
   deps: ExecutionDeps,

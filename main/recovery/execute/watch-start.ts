@@ -4,7 +4,7 @@ import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { StepEffect } from "../../engine/api/recovery";
 import type { ExecutionDeps } from "./live-run";
 
-/** Limits the check rate, because each check starts processes on the host. */
+/** The minimum interval between checks for a failed server start. Each check spawns processes on the host. */
 const checkEveryMs = 1_500;
 const maxSummaryLength = 600;
 
@@ -14,9 +14,10 @@ interface FailedStart {
 }
 
 /**
- * Returns a function that reports whether the server that a step started has exited, so that the step need not wait for its timeout.
- * `commandOutput` is null if the command's end was not seen. Unless the command itself failed, two checks in a row must agree: a script may
- * return a moment before the server's process exists.
+ * Creates a function that detects whether a newly started server has already exited, so that the start step can fail
+ * without waiting for its timeout. Unless the start command itself failed, two consecutive checks must agree, because a
+ * start script may return before the server process exists. `commandOutput` is null if the command was not seen to
+ * finish.
  */
 export function createStartFailureCheck(
   { performer, clock }: ExecutionDeps,
@@ -45,7 +46,9 @@ export function createStartFailureCheck(
   };
 }
 
-/** Picks the lines that name an error, or the first lines if none does. The step shows the whole output. */
+/**
+ * Summarizes a failed server's startup output: up to three lines that mention an error, or else the first three lines.
+ */
 function summarizeOutput(output: string): string {
   const lines = output
     .split("\n")

@@ -43,15 +43,18 @@ export function getNextSegmentPath(path: string): string {
 /** The latest record of each run in one journal file, with the position where the file ends. */
 export interface JournalSegment extends ChainReadResult {
   readonly runs: ReadonlyMap<string, RunRecord>;
-  /** The same runs in raw form, including keys that this version does not know. */
+  /** The raw JSON of each run, keyed by run ID. It includes keys that this version of Evenkeel does not know. */
   readonly stored: ReadonlyMap<string, unknown>;
-  /** Reading stopped at `corruptLine`, but that line is intact: a newer version wrote it. */
+  /**
+   * True if the line at `corruptLine` is unreadable because a newer version of Evenkeel wrote it, and not because it is
+   * damaged.
+   */
   readonly isNewer: boolean;
 }
 
 /**
- * Earlier versions let the journal grow without limit. Runs are parsed only from this many bytes at the end of a file,
- * but the whole hash chain is verified.
+ * Runs are parsed only from this many bytes at the end of a journal file, because files from old releases can be very
+ * large. The hash chain is still verified for the whole file.
  */
 const maxParsedBytes = 2 ** 25;
 
@@ -112,8 +115,8 @@ function renameLegacyKeys(_key: string, value: unknown): unknown {
 }
 
 /**
- * Parses a journal line. `run` is null if the line holds no run, which means that another program wrote it, even if its
- * digest is valid.
+ * Parses one journal line. `run` is null if the line is not a run record; such a line was not written by Evenkeel, even
+ * if its digest is valid.
  */
 function parseLine(body: Buffer): { readonly run: { readonly runId: string } | null; readonly format: number } {
   try {

@@ -50,11 +50,11 @@ export function openJournal(path: string, clock: Clock, segmentBytes = defaultSe
   const { stored, ...first } = openActiveSegment(path, before.head);
   let { handle, length, head, runs: latest } = first;
   /**
-   * The runs as read from disk, so that a later record of the same run preserves the keys that this version does not
-   * know.
+   * The runs as they were read from disk, both parsed and raw. They are used to preserve unknown keys, written by a
+   * newer version, when a run is saved again.
    */
   const found = { known: new Map([...before.runs, ...latest]), stored: new Map([...before.stored, ...stored]) };
-  /** The runs in the previous segment. */
+  /** The runs from the most recently closed journal file, keyed by run ID. */
   let earlier: ReadonlyMap<string, RunRecord> = before.runs;
   let broken = false;
   let isClosed = false;
@@ -85,7 +85,8 @@ export function openJournal(path: string, clock: Clock, segmentBytes = defaultSe
         [newHead, newLength] = [digest, newLength + line.length];
       }
       fsyncSync(newHandle);
-      // The file is already renamed if an earlier rotation failed between its two renames.
+      // Rename the active journal file to its segment name. It no longer exists if an earlier rotation failed after
+      // this rename.
       if (existsSync(path)) renameWithRetry(path, getNextSegmentPath(path));
       renameWithRetry(next, path);
       syncDirectory(dirname(path));
@@ -103,7 +104,8 @@ export function openJournal(path: string, clock: Clock, segmentBytes = defaultSe
   if (length > segmentBytes) rotateSegment();
   return {
     write: (run) => {
-      // A poll can finish after shutdown, and by then the file descriptor may have been reused for another file.
+      // Reject writes after the journal is closed. A poll can finish after shutdown, when the file descriptor may
+      // already belong to another file.
       if (isClosed) throw createWriteError(path, new Error("the journal is closed"));
       const { digest, line } = buildLine(head, run);
       try {
@@ -176,7 +178,8 @@ function openActiveSegment(path: string, follows: string | null): ActiveSegment 
       }
       const problem = checkSegment(path, segment, follows);
       if (problem !== null) throw new RecoveryError("journal", problem);
-      // Windows cannot truncate through a handle that appends.
+      // Remove a partly written last line. Truncate by path, because Windows cannot truncate a file through a handle
+      // opened for appending.
       if (segment.tornBytes > 0) truncateSync(path, segment.wholeBytes);
       return {
         handle,
@@ -268,10 +271,10 @@ export function readJournal(path: string): Journal {
 /** Removes a partial line, such as one left by a full disk, so that the rest of the journal stays readable. */
 function truncatePartialLine(path: string, handle: number, length: number): void {
   try {
-    // After a rotation that failed halfway, the path may name another file than the handle.
+    // Truncate only if the path still refers to the open file, which may not be true after a failed rotation.
     if (statSync(path).ino === fstatSync(handle).ino) truncateSync(path, length);
   } catch (error) {
-    // The torn line is the last one, so it is truncated the next time the journal is opened.
+    // Ignore I/O errors here. The partial line is removed the next time the journal is opened.
     if (!(error instanceof Error)) throw error;
   }
 }

@@ -1,8 +1,8 @@
 import type { RunRecord, RunState, RunStep } from "../../../contract/model/recovery";
 
 /**
- * The allowed state transitions of a run. A run leaves `in-doubt` only on evidence, and a finished run is never
- * executed again.
+ * The state transitions allowed for a recovery run. A run leaves `in-doubt` only when its outcome has been determined.
+ * A finished run can be undone but never executed again.
  */
 const allowedTransitions: Readonly<Record<RunState, readonly RunState[]>> = {
   planned: ["approved", "refused"],

@@ -24,12 +24,15 @@ export interface RunStoreDeps {
 
 /** Provides access to the runs in the journal. */
 export interface RunStore {
-  /** The runs that a previous process left open when it exited. */
+  /** The recovery runs that were still in progress when the previous Evenkeel process exited. */
   readonly left: readonly RunRecord[];
   readonly barred: Message | null;
   readonly allRuns: () => readonly RunRecord[];
   readonly listRawRuns: (clusterId: string) => readonly RunRecord[];
-  /** Adds the derived fields to a run: the current undo blocker and the manual rollback commands. */
+  /**
+   * Returns a copy of a run with two computed fields: why it cannot be undone right now, and the commands for a manual
+   * rollback.
+   */
   readonly presented: (run: RunRecord) => RunRecord;
   readonly listClusterRuns: (clusterId: string) => readonly RunRecord[];
   /** Writes a run to the journal, then emits it. */

@@ -11,7 +11,10 @@ export type LeaseResponse =
       readonly id: string;
       readonly ageMs: number;
       readonly holder: LeaseHolder;
-      /** A process of the run that was killed but has not exited. `ageMs` is the time since it started. */
+      /**
+       * Set if a killed process of the lease holder's run has not exited yet. `ageMs` is the time since that process
+       * started.
+       */
       readonly stuck: { readonly pid: number; readonly name: string; readonly ageMs: number } | null;
     }
   /** The host cannot store a lease. */
@@ -39,15 +42,18 @@ export interface LeaseDeps {
  * others for at most this time.
  */
 export const leaseTtlMs = 60_000;
-/** This interval allows three renewal attempts before the lease expires. */
+/** The interval between lease renewals. It allows three attempts before the lease expires. */
 const renewEveryMs = 15_000;
 /**
- * Two instances that race for a lease detect each other within this time. An older lease belongs to a run that is in
- * progress.
+ * A competing lease younger than this is treated as a race between two Evenkeel instances that are both acquiring it.
+ * An older one belongs to a recovery in progress.
  */
 const raceWindowMs = 3_000;
 const raceRetryMs = 200;
-/** A run that has just ended releases its leases within this time. */
+/**
+ * How long to wait for another run's lease to disappear before reporting a conflict. A run that has just ended releases
+ * its leases within this time.
+ */
 const releaseWaitMs = 1_500;
 /** How long to wait for a slow host once enough hosts have responded. */
 const graceMs = 1_000;
@@ -75,7 +81,8 @@ export function createLeases(deps: LeaseDeps): LeaseManager {
       const acquisition = { ...createAcquisition(deps, cluster, needed, holder), id };
       const until = deps.clock.monotonicMs() + leaseTtlMs;
       for (;;) {
-        // Retry hosts that are not connected yet. A host that reports the lease as expired never grants it again.
+        // Renew the lease on each host where it is not confirmed yet, including hosts that are still connecting. An
+        // expired lease cannot be renewed.
         const asked = acquisition.nodes.filter((node) => !acquisition.held.has(node));
         await Promise.all(asked.map((node) => sendLeaseRequest(deps, acquisition, node, "keep")));
         const isOver = [...acquisition.answers].some(
@@ -90,7 +97,8 @@ export function createLeases(deps: LeaseDeps): LeaseManager {
       return null;
     },
     rival: async ({ nodes }, holder, isOver) => {
-      // Renewing an unused lease ID acquires nothing, but the response identifies the current holder.
+      // To find the current lease holder without acquiring the lease, try to renew a new, unused lease ID. The host's
+      // response names the holder.
       const id = deps.newId();
       const asked = nodes.map(({ node }) => node).filter((node) => deps.awaySince(node) === null);
       const until = deps.clock.monotonicMs() + releaseWaitMs;
@@ -114,8 +122,8 @@ interface LeaseAcquisition {
   readonly nodes: readonly string[];
   readonly needed: ReadonlySet<string>;
   /**
-   * For each host that holds the lease, the time its last successful request was sent. The lease lasts at least its
-   * full lifetime from then.
+   * Maps each host that holds the lease to the time its last successful lease request was sent. The lease is valid for
+   * at least `leaseTtlMs` from that time.
    */
   readonly held: Map<string, LeaseTimestamp>;
   /** Every host that has granted the lease at any time. */
@@ -255,8 +263,8 @@ function startRenewing(deps: LeaseDeps, acquisition: LeaseAcquisition): Lease {
         (node) => !acquisition.granted.has(node) && !isLeaseExempt(deps, acquisition, node, pollStartedAt),
       );
       await Promise.all(unleasedNodes.map((node) => sendLeaseRequest(deps, acquisition, node, "take")));
-      // Ignore a very recent lease on a host that this run never held. Its owner is about to see this run's leases and
-      // back off.
+      // Look for a competing lease. Ignore a very recent one on a host that this run never held, because its owner will
+      // see this run's leases and back off.
       const [node, other] =
         findOldestRival(acquisition, (at, { ageMs }) => acquisition.granted.has(at) || ageMs >= raceWindowMs) ?? [];
       if (node !== undefined && other !== undefined) return describeLeaseHolder(deps, node, other);

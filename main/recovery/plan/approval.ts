@@ -4,10 +4,7 @@ import { describePlanChange, type PlanDraft, type PlanDraftResult } from "./plan
 import type { StepPerformer } from "../ports";
 import { RecoveryError } from "../recovery-error";
 
-/**
- * The fingerprint of the plan that was reviewed and the confirmation text, supplied by the user or by automatic
- * recovery.
- */
+/** The input that approves a recovery plan: the fingerprint of the reviewed plan and the typed confirmation text. */
 export interface PlanConfirmation {
   readonly fingerprint: string;
   readonly typed: string;
@@ -15,7 +12,10 @@ export interface PlanConfirmation {
 
 export interface PendingPlan {
   readonly draft: PlanDraft;
-  /** Plans again from fresh readings. The assumptions of the reviewed plan must still be true. */
+  /**
+   * Rebuilds the recovery plan from fresh readings. `restsOn` lists the assumptions of the reviewed plan, which must
+   * still be true.
+   */
   readonly again: (restsOn: readonly Condition[]) => Promise<PlanDraftResult>;
 }
 
@@ -33,8 +33,8 @@ export function assertPlanConfirmed(
 }
 
 /**
- * Throws if a node cannot record commands, because that node would refuse to run them. This is checked before the first
- * step, so that the run does not stop halfway.
+ * Throws RecoveryError if any host in the plan cannot write its command records, because that host would refuse to run
+ * commands. Checking before the first step avoids stopping halfway.
  */
 export async function assertCommandsRecordable(performer: StepPerformer, { plan }: PlanDraft): Promise<void> {
   const recordedSteps = new Map(plan.steps.filter(({ isRemembered }) => isRemembered).map((step) => [step.node, step]));

@@ -3,9 +3,12 @@ import type { PlanStep } from "../../../contract/model/recovery";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { Step } from "../../engine/api/recovery";
 
-/** A package upgrade can take a long time to download and unpack. */
+/**
+ * The timeout for a user's custom command. It is long because a package upgrade can take a long time to download and
+ * unpack.
+ */
 const commandTimeoutMs = 3_600_000;
-/** A large machine can spend many minutes on its memory test. */
+/** How long to wait for a host to reboot. A large machine can spend many minutes on its memory test. */
 const rebootTimeoutMs = 1_800_000;
 /** Matches a reboot command that is the last line, or that ends the last line after `&&` or `;`. */
 const trailingRebootPattern =
@@ -51,8 +54,8 @@ function allowAlreadyStarted(start: Step, stop: Step): Step {
 }
 
 /**
- * Builds the steps for a custom command. A trailing reboot becomes a separate step, because no command survives a
- * reboot.
+ * Builds the recovery steps for a user's custom command. A reboot at the end of the command becomes a separate step, so
+ * that Evenkeel can wait for the host to come back.
  */
 function buildCustomSteps(stop: Step, command: string): readonly Step[] {
   const found = trailingRebootPattern.exec(command);
@@ -76,16 +79,17 @@ export function listRebootBlockers(
 ): readonly Message[] {
   const nodes = [...new Set(steps.filter(({ reboots }) => reboots).map(({ node }) => node))];
   const rest = nodes.length > 0 ? command.replace(trailingRebootPattern, "") : command;
-  // Evenkeel would not wait for a reboot in the middle of the command, and an early `exit` would not skip the separate
-  // reboot step.
+  // Allow a reboot only at the very end of the command, because Evenkeel waits for the host only there. Also reject an
+  // `exit` that may return 0 before it, because the separate reboot step would still run.
   if (anyRebootPattern.test(rest) || (nodes.length > 0 && /\bexit\b(?! [1-9])/.test(rest)))
     return [createMessage("recovery/reboot-not-last")];
   return nodes.flatMap((node) => {
-    // After a reboot the server would start as leader again, before Evenkeel could check whether another server had
-    // taken over.
+    // Refuse to reboot the leader's host. The server would start as leader again before Evenkeel could check whether
+    // another server had taken over.
     if (steps.some((one) => one.node === node && one.undo.kind === "by" && (one.undo.endedBy ?? []).length > 0))
       return [createMessage("recovery/reboot-of-leader", { node })];
-    // The plan protects only the server that it stops, but a reboot would stop every server on the host.
+    // Refuse to reboot a host that runs several servers, because the plan's safety checks cover only the server that it
+    // stops.
     const servers = serversOn(node);
     return servers.length > 1
       ? [createMessage("recovery/reboot-takes-others", { node, servers: servers.join(", ") })]

@@ -20,8 +20,8 @@ export function findRunBlocker(runs: readonly RunRecord[], nowMs: number): Messa
 }
 
 /**
- * Like `findRunBlocker`, for a fence that the run `failoverRunId` deferred. It is part of that failover, so it waits
- * neither for the cooldown nor for the failover or an earlier attempt to be resolved.
+ * Returns the reason that the fencing deferred by a failover cannot start, or null. Only an unrelated unresolved run
+ * blocks it. The cooldown, the failover itself and earlier fencing attempts do not.
  */
 export function findDeferredFenceBlocker(runs: readonly RunRecord[], failoverRunId: string): Message | null {
   const others = runs.filter(({ runId, fencesFor }) => runId !== failoverRunId && fencesFor !== failoverRunId);
@@ -76,8 +76,8 @@ interface UndoableStep {
 }
 
 /**
- * Lists the steps that an undo would reverse, last step first. These are the steps after the last irreversible one that
- * took effect, even partly, and have not been undone yet.
+ * Lists the steps that undoing a run would reverse, newest first. Only steps that were sent after the last irreversible
+ * step, and that have not been undone yet, are included.
  */
 export function listStepsToUndo(
   run: RunRecord,
@@ -93,14 +93,17 @@ export function listStepsToUndo(
     .flatMap((one, index) => {
       const { undo } = one.step;
       if (index <= past || one.undoes !== null || !wasSent(one) || undo.kind !== "by" || undone.has(index)) return [];
-      // Skip a step whose result was already in place before it ran. An undo without postconditions always runs,
-      // because the earlier state could not be observed either.
+      // Do not undo a step whose result was already in place before it ran. The exception is an undo without
+      // postconditions, which always runs because the earlier state is unknown.
       return one.wasSo && undo.postconditions.length > 0 ? [] : [{ index, undo }];
     })
     .reverse();
 }
 
-/** Returns the preconditions for an immediate rollback, or for an undo that the operator attests is safe. */
+/**
+ * Returns the preconditions of an undo step, preferring its `atOnce` conditions if it has any. Used for an automatic
+ * rollback and for an undo that the operator has confirmed as safe.
+ */
 export function getRollbackPreconditions({ atOnce, preconditions }: UndoableStep["undo"]): Condition[] {
   return atOnce ?? preconditions;
 }
@@ -152,16 +155,16 @@ export function getManualRollback(run: RunRecord): RunRecord["byHand"] {
   const final = run.steps.find(({ step, state }) => step.takesBack && step.undo.kind === "none" && state !== "kept");
   if (!hasEnded || run.acknowledgement !== null || final === undefined || mustStayDown(run)) return null;
   const commands = listStepsToUndo(run, isConfirmedIrreversible)
-    // Omit undo commands with no observable effect, because what they reverse expires on its own. Also omit the start
-    // command of a restart, which is the failed step itself.
+    // Leave out undo commands that have no postconditions, because the changes they reverse expire on their own. Also
+    // leave out a command that is the same as the failed step.
     .filter(({ undo }) => undo.postconditions.length > 0 && undo.shown !== final.step.shown)
     .map(({ undo: { node, runsAs, shown } }) => ({ node, runsAs, shown }));
   return commands.length === 0 ? null : { isUnsent: !wasSent(final), commands };
 }
 
 /**
- * Returns the index of the step at which a run ended halfway, if its earlier steps should be rolled back. Returns null
- * otherwise, or if an operator has stopped or acknowledged the run.
+ * Returns the index of the step at which a run was interrupted, if the steps before it need to be rolled back. Returns
+ * null if no rollback is needed or an operator has stopped or acknowledged the run.
  */
 export function findInterruptedStep(run: RunRecord): number | null {
   const at = run.steps.findIndex(({ step, state }) => step.takesBack && (state === "skipped" || state === "broken"));
@@ -187,8 +190,8 @@ export function findUndoBlocker(run: RunRecord, runs: readonly RunRecord[], nowM
   if (final?.kind === "none") return final.reason;
   if (mustStayDown(run)) return createMessage("recovery/way-back-ended");
   if (listStepsToUndo(run).length === 0) return createMessage("recovery/undo-nothing");
-  // A server that has been down for over a day may need data that the others have discarded. The separate start
-  // recovery checks for that.
+  // Refuse to undo a run that ended over a day ago. A server that has been down that long may need data that the others
+  // have discarded, which only the regular start action checks.
   if (nowMs - (run.endedAt ?? run.approvedAt) > dayMs) return createMessage("recovery/undo-too-late");
   const later = runs.find((other) => other.approvedAt > run.approvedAt && other.steps.some(wasSent));
   return later === undefined ? null : createMessage("recovery/undo-later-run", { action: later.action });

@@ -26,7 +26,10 @@ import {
 import { getRollbackPreconditions, findFenceTime, listRecentRuns, listStepsToUndo, findUndoBlocker } from "./guards";
 import { wasSent } from "../journal/run-state";
 
-/** A plan together with the effects that it would send. It stays in the core; the UI receives only the plan. */
+/**
+ * A recovery plan together with the commands and API calls that it would send. The draft stays in the core process; the
+ * UI receives only the plan.
+ */
 export interface PlanDraft {
   readonly plan: Plan;
   readonly cluster: Cluster;
@@ -36,11 +39,17 @@ export interface PlanDraft {
 
 export type PlanDraftResult = { readonly draft: PlanDraft } | { readonly objections: readonly Message[] };
 
-/** A plan expires after this long, because the cluster state that it was based on is out of date. */
+/**
+ * How long a recovery plan can be approved after it is created. After that, the cluster state that it was based on is
+ * considered out of date.
+ */
 const planTtlMs = 15 * 60_000;
-/** An undo needs little time for verification, because its steps have already been verified individually. */
+/** The timeout for the final verification of an undo. It is short because each undo step has already been verified. */
 const undoVerifyMs = 60_000;
-/** After this many runs of one action on one target within a day, the confirmation text includes the run count. */
+/**
+ * Once an action has run this many times on the same target in 24 hours, another run needs a typed confirmation that
+ * includes the run count.
+ */
 export const dailyRunThreshold = 2;
 
 export interface PlanningDeps extends ObservationDeps {
@@ -68,8 +77,8 @@ export interface RecoveryPlanRequest {
 }
 
 /**
- * Polls the cluster and builds a plan from its current state, or returns the blockers. An unmet condition in `restsOn`
- * is reported before any other blocker.
+ * Polls the cluster and builds a recovery plan from its current state, or returns the reasons that the recovery is
+ * blocked. When replanning, `restsOn` holds the earlier plan's assumptions, which are checked first.
  */
 export function draftPlan(
   deps: PlanningDeps,
@@ -118,7 +127,8 @@ export function draftPlan(
       ...(deferredFences.length > 0 && { deferredFences: [...deferredFences] }),
       ...(plannedSteps.powersOff !== undefined && { powersOff: plannedSteps.powersOff }),
       ...(fencesFor !== undefined && { fencesFor }),
-      // A resumed rolling operation must use the same command as before, so the command cannot be edited.
+      // Offer an editable custom command only if the plan restarts a server and is not resuming a rolling operation,
+      // which must keep its original command.
       command: supportsCustomCommand(left) && leftOut.length === 0 ? command : null,
       ...(steps.some(({ turnOf }) => turnOf !== undefined) && { rolling: { leftOut: [...leftOut], command } }),
       ...(recovery.options !== undefined && { options }),
@@ -131,8 +141,8 @@ export function draftPlan(
 }
 
 /**
- * Raises the risk of starting a fenced member, because that discards the writes that only this member has. Only the
- * journal shows that it was fenced; the readings do not.
+ * Adds a data loss warning and raises the risk level if the plan starts a member that was fenced. Starting it discards
+ * any writes that only that member has. The fencing is looked up in the journal.
  */
 function addFenceWarning<S>(
   plannedSteps: PlannedSteps,
@@ -189,7 +199,8 @@ export async function draftUndo(
   const first = left[0];
   if (first === undefined) return { objections: [createMessage("recovery/undo-already")] };
   const unread = look.missing([...first.preconditions, ...first.awaited]);
-  // If the full preconditions cannot be confirmed, use the weaker set and require the operator to attest to the rest.
+  // If the undo's full preconditions cannot be confirmed, fall back to the smaller set used for automatic rollback. The
+  // operator must then confirm that the undo is safe.
   const needed = [...(unread === null ? first.preconditions : getRollbackPreconditions(first)), ...first.awaited];
   const unsafe = look.missing(needed);
   if (unsafe !== null) return { objections: [unread ?? unsafe] };
@@ -250,7 +261,10 @@ async function buildPlanDraft(
   return { draft: { plan, cluster, effects: steps.map(({ effect }) => effect), verifyWithinMs } };
 }
 
-/** Every plan passes here, so no engine can offer a stop or a start that was not checked on its host. Rollbacks are checked too. */
+/**
+ * Checks on each host, without changing anything, that a plan's shell commands and their rollback commands can run
+ * there. Returns the problems found.
+ */
 async function verifySteps({ performer }: PlanningDeps, steps: readonly Step[]): Promise<readonly Message[]> {
   const commands = steps
     .flatMap((step): readonly Operation[] => (step.undo.kind === "by" ? [step, step.undo] : [step]))
@@ -265,8 +279,8 @@ async function verifySteps({ performer }: PlanningDeps, steps: readonly Step[]):
 }
 
 /**
- * Flags the steps whose failure triggers a rollback: from a step that the run must not end on, through the next
- * irreversible step.
+ * Computes, for each step, whether its failure triggers a rollback. This is true from a step marked `takesBack` up to
+ * and including the next irreversible step.
  */
 function computeRollbackFlags(steps: readonly Step[]): readonly boolean[] {
   let isOpen = false;
@@ -337,8 +351,8 @@ function buildConfirmation(
   action: string,
   target: string,
 ): Confirmation {
-  // The confirmation text is a whole line so that it cannot be typed out of habit. The plan's warnings explain the
-  // risk.
+  // For the riskiest plans, the operator must type the cluster name, action and target, so that the confirmation cannot
+  // become a habit.
   const line = `${name}: ${action.split("/")[1] ?? action} ${target}`;
   if (recentRunCount >= dailyRunThreshold)
     return {

@@ -3,9 +3,8 @@ import type { AuthenticationType, Client } from "ssh2";
 type ProtocolHandler = (protocol: unknown, ...facts: readonly unknown[]) => void;
 
 /**
- * Intercepts the server's authentication responses, because ssh2 1.17.0 hides two things: the partial success of an
- * agent key (it reports the previous response instead), and PAM messages that have no prompts (it answers those rounds
- * itself).
+ * Intercepts SSH authentication responses to get two details that ssh2 1.17.0 hides: the partial success of an agent
+ * key, and the text of PAM messages that contain no prompt.
  */
 export function interceptAuthResponses(
   client: Client,

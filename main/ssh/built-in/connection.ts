@@ -44,8 +44,8 @@ export interface ConnectionDeps {
   /** Cancels the connection attempt when aborted. */
   readonly unwanted?: AbortSignal;
   /**
-   * If true, the login fails before prompting the user when there is an untried key or Kerberos ticket that only the
-   * system ssh client can use.
+   * If true, do not prompt for a password while there is an untried security key or Kerberos ticket. The login fails
+   * instead, so that it can be retried with the system ssh client.
    */
   readonly isLeaving?: boolean;
   /** Returns true if this computer has a Kerberos ticket. If omitted, no ticket is assumed. */
@@ -119,8 +119,8 @@ function closeWhenUnresponsive(
 }
 
 /**
- * Attributes an error that may call for a different SSH client to the target host, because the client is chosen per
- * target. The failing hop is added as a parameter.
+ * Rewrites a jump host's error to name the target host if switching SSH clients might fix it, because the client is
+ * chosen per target. The jump host's name is kept in the `hop` parameter.
  */
 function attributeToTarget(error: SshError, target: string): SshError {
   if (inferSystemSshNeed(error) === null && error.kind !== "no-common-algorithm") return error;
@@ -128,8 +128,8 @@ function attributeToTarget(error: SshError, target: string): SshError {
 }
 
 /**
- * Opens the stream to the next hop. The stream closes immediately when destroyed; on a raw ssh2 channel, the tunnelled
- * client would wait forever.
+ * Opens a forwarded TCP stream through a jump host to the next hop, and converts failures into connection errors for
+ * that hop.
  */
 async function dialThrough(previousHop: Client, hop: ResolvedLogin, loss: ConnectionLossNotifier): Promise<Duplex> {
   const target = { kind: "tcp", host: hop.hostName, port: hop.port } as const;
@@ -210,7 +210,8 @@ async function logIn(
       ...(stream === null ? { host: hop.hostName, port: hop.port } : { sock: stream }),
       username: hop.user,
       readyTimeout: 0,
-      // Servers other than OpenSSH may also support Unix socket forwarding, and they return an error if they do not.
+      // Allow OpenSSH extensions such as Unix socket forwarding with any SSH server. A server that lacks them returns
+      // an error.
       strictVendor: false,
       ...getKeepaliveOptions(deps.hostCount ?? 1),
       algorithms: { ...algorithms, serverHostKey: [...serverHostKey] as ServerHostKeyAlgorithm[] },

@@ -3,7 +3,7 @@ import type { Clock } from "../../clock";
 
 const intervalBoundsMs = { least: 5_000, most: 30_000 };
 /**
- * The target spacing between keepalives across all connections. At one every five seconds, keepalives for 2,000 hosts
+ * The target time between keepalives across all connections combined. Without this scaling, keepalives for 2,000 hosts
  * would cost more than polling them.
  */
 const keepaliveSpacingMs = 15;
@@ -11,10 +11,14 @@ const keepaliveSpacingMs = 15;
 const minUnansweredMs = 15_000;
 /** ssh2 closes a connection that has answered no keepalive for this long, regardless of its earlier response times. */
 const maxUnansweredMs = 60_000;
-/** The phi threshold. At 8, only one healthy connection in 100 million would be unresponsive for that long. */
+/**
+ * The suspicion level (phi) at which the failure detector declares a connection dead. A value of 8 means a false
+ * positive rate of 1 in 100 million.
+ */
 const phiThreshold = 8;
 /**
- * The minimum standard deviation. A TCP retransmission can take seconds, even on a connection that has never stalled.
+ * The minimum standard deviation of packet gaps that the failure detector assumes. It allows for TCP retransmissions,
+ * which can take seconds even on a stable connection.
  */
 const minDeviationMs = 2_400;
 const gapSampleCount = 20;
@@ -42,9 +46,9 @@ function computePhi(gapsMs: readonly number[], idleMs: number): number {
 }
 
 /**
- * Calls `giveUp` when a connection has been unresponsive for improbably long, given its history. That is 20 seconds for
- * a steady connection with 5-second keepalives. Idle time is counted in timer ticks, so that suspending this computer
- * causes no false alarms.
+ * Starts a failure detector that calls `giveUp` when a connection has been idle much longer than usual: 20 seconds for
+ * a steady connection with 5-second keepalives. Idle time is counted in timer ticks, so suspending this computer does
+ * not trigger it.
  */
 export function startFailureDetector(
   intervalMs: number,

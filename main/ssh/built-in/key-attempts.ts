@@ -13,7 +13,7 @@ import {
   runWithTimeoutPaused,
 } from "./login-context";
 
-/** Offers each certificate and key of a login once. */
+/** Creates the public key authentication attempts for one SSH login. Each certificate and key is offered once. */
 export function createKeyAttempts(login: ResolvedLogin, deps: LoginDeps, errors: LoginErrors) {
   const facts = { user: login.user };
   let certifiedUntilMs = Number.POSITIVE_INFINITY;

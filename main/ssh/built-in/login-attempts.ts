@@ -24,8 +24,8 @@ export interface LoginAttempts {
    */
   certifiedUntil(): number | null;
   /**
-   * Called when the connection closes. `isEndedByServer` means that the server closed it, so a password that was just sent
-   * counts as wrong.
+   * Called when the connection closes during login. If the server closed it (`isEndedByServer`), a password that was
+   * just sent counts as wrong.
    */
   over(isEndedByServer: boolean): void;
 }

@@ -27,9 +27,9 @@ export type AuthAttempts = AsyncGenerator<AnyAuthMethod, AuthResult, AuthResult>
 
 /** The errors of one login, shared by all its authentication methods. */
 export interface LoginErrors {
-  /** Ends the login. */
+  /** A fatal error that ends the login without trying further authentication methods. */
   failure: SshError | null;
-  /** Reported only if no other method succeeds. */
+  /** A non-fatal error, such as an unreadable key. It is reported only if no other authentication method succeeds. */
   problem: SshError | null;
 }
 

@@ -16,7 +16,10 @@ const maxPromptRounds = 12;
 const maxPromptLength = 1_000;
 const maxPromptsPerRound = 8;
 
-/** Only a prompt that matches this is answered with a password. Any other prompt is shown to the user verbatim. */
+/**
+ * Matches a keyboard-interactive prompt that asks for the account password. Any other prompt is shown to the user
+ * verbatim.
+ */
 const passwordPrompt = /^(?:\([^)]*\) )?(?:\S+@\S+'s )?password(?: for \S+)?: ?$/i;
 
 /** Runs password and keyboard-interactive authentication, and records which passwords the server accepted. */

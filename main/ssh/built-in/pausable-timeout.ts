@@ -5,7 +5,7 @@ export interface PausableTimeout {
   stop(): void;
 }
 
-/** Calls `spent` after `limitMs`, not counting the time spent paused. */
+/** Creates a timeout that calls `onTimeout` after `limitMs`, not counting the time spent paused. */
 export function createPausableTimeout(limitMs: number, onTimeout: () => void): PausableTimeout {
   let leftMs = limitMs;
   let startedAt = performance.now();

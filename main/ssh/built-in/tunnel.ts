@@ -6,7 +6,7 @@ import type { SshError } from "../ssh-error";
  * then for its reader, so it never closes on a dead connection. This wrapper closes immediately.
  */
 export class TunnelSocket extends Duplex {
-  /** The callback of the pending write, which the channel would never call if it closed first. */
+  /** The callback of the write in progress. It is stored so that it can be failed if the SSH channel closes first. */
   private written: ((error?: Error) => void) | null = null;
   private isGone = false;
 
@@ -44,10 +44,7 @@ export class TunnelSocket extends Duplex {
     this.channel.write(chunk, (error) => this.written?.(error ?? undefined));
   }
 
-  /**
-   * Sends buffered writes as one packet, because each packet costs an encryption and a system call here, and wakes sshd
-   * and the service on the host.
-   */
+  /** Combines buffered writes into one SSH packet, which saves encryption work and system calls on both ends. */
   override _writev(waiting: { readonly chunk: Buffer }[], done: (error?: Error | null) => void): void {
     this._write(Buffer.concat(waiting.map(({ chunk }) => chunk)), "binary", done);
   }

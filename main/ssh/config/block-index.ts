@@ -2,7 +2,10 @@
 import type { ConfigBlock } from "./ssh-config";
 
 interface BlockIndex {
-  /** Positions of the `Host` blocks that list only literal names, by name in lower case. */
+  /**
+   * Maps each lower-case host name to the positions of the `Host` blocks that name it. Blocks with wildcards or
+   * negations are not included.
+   */
   readonly byName: ReadonlyMap<string, readonly number[]>;
   /** Positions of the blocks that may apply to any host. */
   readonly general: readonly number[];
@@ -31,7 +34,7 @@ function getIndex(blocks: readonly ConfigBlock[]): BlockIndex {
   return index;
 }
 
-/** Returns, in their order, the blocks that can apply to a host of this name. */
+/** Returns the ssh_config blocks that may apply to the given host name, in file order. */
 export function selectBlocks(blocks: readonly ConfigBlock[], name: string): readonly ConfigBlock[] {
   const { byName, general } = getIndex(blocks);
   const positions = [...general, ...(byName.get(name.toLowerCase()) ?? [])].sort((one, other) => one - other);

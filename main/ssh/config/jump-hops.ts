@@ -19,7 +19,8 @@ function parseJumpHop(hop: string): Login | null {
   const host = parts?.[2] ?? parts?.[3];
   if (host === undefined) return null;
   const [, user = "", , , port = ""] = parts ?? [];
-  // These names are passed on a command line, so reject shell metacharacters as ssh does.
+  // Reject host and user names that start with `-` or contain shell metacharacters, as ssh does, because they are
+  // passed on a command line.
   if (host.startsWith("-") || /[\s\p{Cc}'"`$\\;&<>|(){},]/u.test(host)) return null;
   if (user.startsWith("-") || /[\p{Cc}'"`;&<>|(){}]/u.test(user)) return null;
   if (port !== "" && parseSshPort(port) === null) return null;

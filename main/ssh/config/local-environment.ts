@@ -1,4 +1,4 @@
-// Where OpenSSH looks for its files and its agent on this computer, and how paths may be written there.
+// Platform-specific locations of OpenSSH's files and agent on this computer.
 import { posix, win32 } from "node:path";
 
 /** The properties of the local computer that ssh_config can refer to. */
@@ -6,7 +6,7 @@ export interface LocalEnvironment {
   readonly homeDirectory: string;
   readonly user: string;
   readonly environment: Readonly<Record<string, string | undefined>>;
-  /** The default is the platform of this process. */
+  /** The operating system whose path conventions apply. Defaults to `process.platform`. */
   readonly platform?: NodeJS.Platform;
 }
 
@@ -31,24 +31,35 @@ export function expandHome(path: string, desktop: LocalEnvironment): string {
   return belowProgramData === undefined ? path : win32.join(getProgramData(desktop), belowProgramData);
 }
 
-/** Node would take these names for ordinary files on Windows, and create them. */
+/**
+ * Returns true if a path means the null device on Windows, such as `NUL` or `/dev/null`. Node would otherwise create an
+ * ordinary file with that name.
+ */
 export function isWindowsNullDevice(path: string, desktop: LocalEnvironment): boolean {
   return isWindows(desktop) && /^(?:(?:[\\/]{1,2}\.[\\/])?nul:?|\/dev\/null)$/i.test(path);
 }
 
-/** Windows does not set `SSH_AUTH_SOCK`; its OpenSSH agent always listens on the same named pipe. */
+/**
+ * Returns the default SSH agent socket: `SSH_AUTH_SOCK` if it is set, or else OpenSSH's fixed named pipe on Windows.
+ */
 export function getDefaultAgent(desktop: LocalEnvironment): string | null {
   const named = desktop.environment.SSH_AUTH_SOCK ?? "";
   if (named !== "") return named;
   return isWindows(desktop) ? "\\\\.\\pipe\\openssh-ssh-agent" : null;
 }
 
-/** Restores the prefix of a named pipe, because ssh_config reads `\\` as one backslash. */
+/**
+ * Restores the `\\.\pipe\` prefix of a Windows agent path, because ssh_config parsing turns `\\` into a single
+ * backslash.
+ */
 export function normaliseAgentPath(path: string, desktop: LocalEnvironment): string {
   return isWindows(desktop) ? path.replace(/^[\\/]{1,2}\.[\\/]pipe[\\/]/i, "\\\\.\\pipe\\") : path;
 }
 
-/** Notepad and PowerShell write a byte order mark, and PowerShell's `>` writes UTF-16. Elsewhere ssh rejects both. */
+/**
+ * Decodes the contents of an ssh_config file. On Windows, it accepts a byte order mark and UTF-16, which Notepad and
+ * PowerShell write. Elsewhere the file is read as plain UTF-8.
+ */
 export function decodeConfigText(bytes: Buffer, desktop: LocalEnvironment): string {
   if (!isWindows(desktop)) return bytes.toString("utf8");
   return bytes.toString(bytes[0] === 0xff && bytes[1] === 0xfe ? "utf16le" : "utf8").replace(/^\uFEFF/, "");

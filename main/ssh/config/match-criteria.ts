@@ -47,8 +47,8 @@ export interface MatchContext {
 }
 
 /**
- * Evaluates `Match` criteria. Returns a criterion's name if only ssh itself can evaluate it and all the other criteria
- * match.
+ * Returns whether a host satisfies the criteria of a `Match` line. If the result depends on a criterion that Evenkeel
+ * cannot evaluate, such as `exec`, returns that criterion's keyword instead.
  */
 export function evaluateMatchCriteria(
   criteria: readonly MatchCriterion[],

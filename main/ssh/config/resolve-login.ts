@@ -80,7 +80,7 @@ export function resolveLogin(config: SshConfig, login: Login): ResolvedLogin {
 }
 
 interface JumpContext {
-  /** The target and hops that are currently being resolved, as written. Used to detect ProxyJump loops. */
+  /** The target and jump hosts that are currently being resolved, used to detect ProxyJump loops. */
   readonly below: readonly string[];
   /**
    * True for every jump host after the first. It is reached through the previous hop, so its own proxy settings are
@@ -96,8 +96,8 @@ function resolveHop(config: SshConfig, login: Login, context: JumpContext): Reso
   const user = login.user ?? one("user") ?? desktop.user;
   const hostName = resolveHostName(found, login);
   const port = login.port ?? parseSshPort(one("port") ?? "") ?? 22;
-  // An earlier ProxyCommand disables ProxyJump even if it is `none`. An earlier `ProxyJump none` does not disable
-  // ProxyCommand.
+  // Find out whether ProxyJump or ProxyCommand was set first. As in OpenSSH, an earlier ProxyCommand disables ProxyJump
+  // even if it is `none`, but an earlier `ProxyJump none` does not disable ProxyCommand.
   const firstProxy = [...found.keys()].find((keyword) => keyword === "proxyjump" || keyword === "proxycommand");
   const jump = login.jump ?? (firstProxy === "proxyjump" ? one("proxyjump") : null);
   const isDirect = context.isCarried || jump === null || jump.toLowerCase() === "none";
@@ -154,16 +154,16 @@ function resolveHop(config: SshConfig, login: Login, context: JumpContext): Reso
 }
 
 /**
- * Lists the settings that ssh2 does not support. `GSSAPIAuthentication yes` alone does not count, because Debian's
- * default ssh_config sets it for every host. Nor does `SecurityKeyProvider`, which only selects how a security key is
- * accessed.
+ * Lists the ssh_config settings that require the system ssh client because ssh2 does not support them.
+ * `GSSAPIAuthentication yes` alone is not listed, because Debian sets it for every host. `SecurityKeyProvider` is not
+ * listed either, because it does not mean that a security key is used.
  */
 function listSystemSshNeeds(found: CollectedSettings["found"]): readonly (SystemSshRequirement | null)[] {
   const one = (keyword: string): string => found.get(keyword)?.[0]?.words[0] ?? "";
   const isGiven = (keyword: string): boolean => !["", "none"].includes(one(keyword).toLowerCase());
   const exchanges = one("kexalgorithms");
-  // A list that starts with +, - or ^ modifies OpenSSH's defaults, so it still includes algorithms that the built-in
-  // client supports.
+  // Detect a KexAlgorithms list that allows only post-quantum algorithms, which ssh2 lacks. A list that starts with +,
+  // - or ^ does not count, because it only modifies OpenSSH's defaults.
   const isPostQuantum = exchanges !== "" && exchanges.split(",").every((name) => /^(?:sntrup|mlkem)\d+/.test(name));
   const methods = one("preferredauthentications").toLowerCase().split(",");
   const isKerberosFirst = methods[0]?.startsWith("gssapi-") === true && isOn(one("gssapiauthentication"));
@@ -197,7 +197,7 @@ function parseStrictHostKeyChecking(value: string | null): ResolvedLogin["strict
 }
 
 const defaultConnectTimeoutMs = 10_000;
-/** Caps the timeout, because Node timers longer than about 24 days fire immediately. */
+/** The upper limit for ConnectTimeout. It is needed because Node timers longer than about 24 days fire immediately. */
 const maxConnectTimeoutMs = 86_400_000;
 
 /**
@@ -319,8 +319,8 @@ function flattenBlocks(blocks: readonly ConfigBlock[]): readonly ConfigBlock[] {
 }
 
 /**
- * Evaluates a block's condition. Returns a criterion's name if only ssh itself can evaluate it and the rest of the
- * condition matches.
+ * Returns whether a `Host` or `Match` block applies to a host. If that depends on a criterion that Evenkeel cannot
+ * evaluate, such as `Match exec`, returns its keyword instead.
  */
 function evaluateBlockCondition(condition: BlockCondition, candidate: MatchContext): boolean | SystemSshKeyword {
   switch (condition.kind) {

@@ -21,7 +21,8 @@ export type SystemSshRequirement =
       /** The line number, starting at 1. */
       readonly line: number;
       /**
-       * True if the setting concerns only one authentication method, so others may still work with the built-in client.
+       * True if this ssh_config setting affects only one authentication method, so the built-in client may still log in
+       * with another.
        */
       readonly hasOtherAuthMethods: boolean;
     }

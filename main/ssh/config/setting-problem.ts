@@ -28,7 +28,10 @@ const isNameList: ArgumentValidator = (words) =>
 /** Accepts anything. Used for values that only ssh can validate, such as algorithm names, which vary by version. */
 const acceptAny: ArgumentValidator = () => true;
 
-/** The validator for each keyword of OpenSSH up to 10.5, including those that distributions add. */
+/**
+ * Maps each ssh_config keyword to the validator for its arguments. Covers OpenSSH up to 10.5 and the keywords that
+ * distributions add.
+ */
 const validators = new Map<string, ArgumentValidator>(
   (
     [

@@ -31,8 +31,8 @@ export type BlockCondition =
   | { readonly kind: "match"; readonly criteria: readonly MatchCriterion[] };
 
 /**
- * An entry of a block. An Include applies only if its enclosing block does, and any blocks that it opens end with the
- * included file.
+ * One entry in an ssh_config block: a setting, an Include, or an invalid line. An Include applies only if its enclosing
+ * block does.
  */
 export type ConfigEntry = ConfigSetting | IncludeEntry | InvalidConfigEntry;
 export interface ConfigSetting {
@@ -46,12 +46,15 @@ interface IncludeEntry {
   readonly blocks: readonly ConfigBlock[];
 }
 /**
- * An invalid line or file. OpenSSH would then fail for every host; Evenkeel fails only for the hosts that the entry
- * could apply to.
+ * An invalid ssh_config line or file. OpenSSH would fail for every host, but Evenkeel fails only for the hosts that the
+ * entry could apply to.
  */
 export interface InvalidConfigEntry extends SettingProblem {
   readonly kind: "broken";
-  /** The keyword, if the problem is that it is unknown. `IgnoreUnknown` may suppress that problem. */
+  /**
+   * The unrecognized keyword, or null if the line is invalid for another reason. `IgnoreUnknown` can suppress the error
+   * for an unrecognized keyword.
+   */
   readonly unknown: string | null;
   /** The location of the problem. `line` is null if it concerns the whole file. */
   readonly at: { readonly file: string; readonly line: number | null };
@@ -94,8 +97,8 @@ export async function readSshConfig(path: string | null, desktop: LocalEnvironme
 }
 
 /**
- * Aborts reading a file and all files that include it. Otherwise a file that includes itself twice would be read 65,536
- * times.
+ * Thrown when Include directives nest too deeply. It aborts all the including files too, because a file that includes
+ * itself twice would otherwise be read 65,536 times.
  */
 class IncludeDepthError extends Error {
   constructor(readonly at: ConfigLocation) {
@@ -106,7 +109,10 @@ class IncludeDepthError extends Error {
 interface ReadContext {
   readonly desktop: LocalEnvironment;
   readonly depth: number;
-  /** If true, the file must not be writable by anyone except its owner or root. */
+  /**
+   * If true, the config file is rejected unless it is owned by the current user or root and is not writable by anyone
+   * else.
+   */
   readonly isOwned: boolean;
 }
 

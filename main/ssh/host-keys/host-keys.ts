@@ -91,10 +91,9 @@ interface HostLines {
 }
 
 /**
- * Checks a key against the host's known_hosts lines. A revoked line overrides everything. Any matching plain line
- * accepts the key; as in OpenSSH, lines without the port count if the host has none with it. If only other keys are
- * known, the key counts as changed even if its type is new, because an attacker without the old key would present a new
- * type.
+ * Checks a host key against the host's known_hosts lines. A revoked key is always rejected. As in OpenSSH, lines
+ * without a port are used if the host has none with its port. A key that differs from all known keys counts as changed
+ * even if it has another type, because an attacker could present a new type.
  */
 function evaluateHostKey({ own, portless }: HostLines, key: Buffer): HostKeyVerdict {
   const presented = key.toString("base64");
@@ -135,7 +134,7 @@ async function handleUnknownKey(
   const file = login.userKnownHostsFiles[0];
   if (file === undefined) return verdict;
   await addKnownHost(file, getHostKeyName(login), verdict.keyType, key.toString("base64"), login.hashKnownHosts);
-  // Verify against the file again, because that is what the next connection will read.
+  // Check the key against known_hosts again after adding it, to make sure that the next connection will accept it.
   return evaluateHostKey(await readHostLines(login), key);
 }
 

@@ -10,9 +10,8 @@ import { getErrorText, SshError } from "../ssh-error";
 export type HostVerifier = (key: Buffer, answer: (accepted: boolean) => void) => undefined;
 
 /**
- * Creates a verifier that passes exactly `true` for a verified key and exactly `false` otherwise, because ssh2 accepts
- * any result except `false`. ssh2 calls it again at every rekey, where the key is only compared with the one already
- * verified.
+ * Creates ssh2's host key verifier. It always answers with a strict boolean, because ssh2 accepts any value except
+ * `false`. On a rekey, the key is only compared with the one that was already verified.
  */
 export function createHostVerifier(
   hop: ResolvedLogin,

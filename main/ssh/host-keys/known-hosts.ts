@@ -9,7 +9,10 @@ import { getKeyType, readPublicKey } from "../keys/public-key";
 /** One line of a known_hosts file, with its host names and key. */
 export interface KnownHostLine {
   readonly marker: "plain" | "revoked" | "cert-authority";
-  /** The raw first field: a comma-separated list of patterns, or one hashed name. */
+  /**
+   * The first field of the known_hosts line, unparsed: a comma-separated list of host patterns, or one hashed host
+   * name.
+   */
   readonly names: string;
   readonly keyType: string;
   /** The key in base64. */
@@ -65,8 +68,8 @@ const markers: Readonly<Record<string, KnownHostLine["marker"]>> = {
 };
 
 /**
- * Splits off the line's marker, if any. A marker ends at a space, or at a tab if the line has no spaces. An unknown or
- * second marker invalidates the line.
+ * Splits the optional `@cert-authority` or `@revoked` marker from a known_hosts line. Returns null if the marker is
+ * unknown or there is more than one.
  */
 function splitMarker(line: string): { readonly marker: KnownHostLine["marker"]; readonly rest: string } | null {
   if (!line.startsWith("@")) return { marker: "plain", rest: line };
@@ -159,10 +162,7 @@ async function readKnownHostsText(file: string): Promise<string> {
   }
 }
 
-/**
- * Serializes this process's writes to each file. Conflicts with other programs are avoided by appending, and by
- * rereading the file before a rename.
- */
+/** The last queued write to each known_hosts file, used to run this process's writes one at a time. */
 const pendingWrites = new Map<string, Promise<unknown>>();
 
 function serializeWrite<T>(file: string, work: () => Promise<T>): Promise<T> {
@@ -174,8 +174,8 @@ function serializeWrite<T>(file: string, work: () => Promise<T>): Promise<T> {
 }
 
 /**
- * Appends one line and syncs it to disk. Existing lines are never rewritten, so concurrent appends by other programs
- * are safe. A missing final newline is added first.
+ * Appends a host key to a known_hosts file and syncs it to disk. Existing lines are never rewritten, so concurrent
+ * appends by other programs are safe.
  */
 export function addKnownHost(file: string, name: string, keyType: string, key: string, hashed: boolean): Promise<void> {
   return serializeWrite(file, async () => {
@@ -196,13 +196,13 @@ export function addKnownHost(file: string, name: string, keyType: string, key: s
   });
 }
 
-/** The number of attempts to rewrite a file that other programs keep changing. */
+/** The maximum number of attempts to rewrite a known_hosts file if another program changes it at the same time. */
 const rewriteAttempts = 5;
 
 /**
- * Removes the plain lines for a host, like `ssh-keygen -R`, and returns their line numbers. A line is removed whole
- * even if it lists several hosts or has a malformed key. All other lines are preserved byte for byte, and the original
- * file is saved as `<file>.old`.
+ * Removes a host's lines from a known_hosts file, like `ssh-keygen -R`, and returns their line numbers. `@revoked` and
+ * `@cert-authority` lines are kept. A line that lists several hosts is removed entirely. The original file is saved as
+ * `<file>.old`.
  */
 export function removeKnownHost(file: string, name: string): Promise<readonly number[]> {
   return serializeWrite(file, async () => {

@@ -12,7 +12,10 @@ const rsaSha512 = 4;
 /** OpenSSH's maximum agent message size. */
 const maxMessageBytes = 262_144;
 const listTimeoutMs = 5_000;
-/** Signing may wait for the user to confirm it or to touch a security key. */
+/**
+ * The timeout for an SSH agent to sign. It is long because the user may have to confirm the request or touch a security
+ * key.
+ */
 const signTimeoutMs = 60_000;
 
 export interface AgentKey {

@@ -8,10 +8,7 @@ export interface Argon2Cost {
   readonly lanes: number;
 }
 
-/**
- * The worker's source: the library followed by one call. An inline script avoids shipping a separate worker file with
- * the bundle.
- */
+/** The source code of the Argon2 worker thread. It is inlined so that the bundle needs no separate worker file. */
 const workerSource = `${library}
 const { parentPort, workerData } = require("node:worker_threads");
 module.exports[workerData.kind]({ ...workerData.options, outputType: "binary" }).then((key) => parentPort.postMessage(key));`;

@@ -24,7 +24,7 @@ export async function deriveBcryptKey(
       hash = await computeBlock(secret, sha512(hash));
       for (let at = 0; at < sum.length; at += 1) sum[at] = (sum[at] ?? 0) ^ (hash[at] ?? 0);
     }
-    // The output blocks are interleaved: each contributes one byte in every `blocks` bytes of the key.
+    // Interleave this block's bytes into the derived key, as bcrypt_pbkdf specifies, instead of appending them.
     for (const [at, byte] of sum.entries()) if (at * blocks + block < length) key[at * blocks + block] = byte;
     sum.fill(0);
   }

@@ -27,7 +27,10 @@ interface KeyFile {
   readonly problem: SshError | null;
 }
 
-/** A file named by CertificateFile. Its private key is stored elsewhere. */
+/**
+ * A user certificate loaded from a `CertificateFile` setting in ssh_config. Its private key is in a separate file or in
+ * the agent.
+ */
 interface CertificateFile {
   readonly path: string;
   readonly certificate: UserCertificate | null;

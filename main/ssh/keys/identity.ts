@@ -13,14 +13,17 @@ export interface SshIdentity {
   readonly from: string;
   /** The plain public key in SSH wire format. Empty if it can only be obtained through `reveal`. */
   readonly publicKey: Buffer;
-  /** Unlocks the key to get its public key. Set only if the file does not store the public key unencrypted. */
+  /**
+   * Unlocks an encrypted private key and returns its public key. Set only if the public key cannot be read without the
+   * passphrase.
+   */
   readonly reveal?: () => Promise<Buffer>;
   readonly certificate: UserCertificate | null;
   /** Returns the raw signature, without the algorithm name. `hash` applies only to RSA. Rejects if signing fails. */
   sign(data: Buffer, hash: Hash | null): Promise<Buffer>;
 }
 
-/** Presents one identity to ssh2 as an agent, which is how ssh2 supports asynchronous signing. */
+/** Wraps one SSH key as an ssh2 agent, because the agent interface is ssh2's only way to sign asynchronously. */
 export class IdentityAgent extends ssh2.BaseAgent<ParsedKey> {
   constructor(private readonly identity: SshIdentity) {
     super();
@@ -56,8 +59,8 @@ function chooseRsaHash(requestedHash: string | undefined): Hash {
 }
 
 /**
- * Returns the public key that ssh2 offers to the server: the plain key, or the certificate named by its signature
- * algorithm.
+ * Converts an identity into the key object that ssh2 offers to the server. For a certificate, the object carries the
+ * certificate's data and signature algorithm.
  */
 function toOfferedKey({ publicKey, certificate }: SshIdentity): ParsedKey | null {
   const line = `${getKeyType(publicKey)} ${publicKey.toString("base64")}`;

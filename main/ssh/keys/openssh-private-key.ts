@@ -5,7 +5,10 @@ import { getKeyType } from "./public-key";
 import { WireReader } from "./wire-format";
 
 const magic = "openssh-key-v1\0";
-/** More KDF rounds than this would take minutes. ssh-keygen uses 16 or 24 by default. */
+/**
+ * The maximum number of bcrypt rounds accepted in a key file, because more would take minutes. ssh-keygen uses 16 or 24
+ * by default.
+ */
 const maxKdfRounds = 5_000;
 
 interface Cipher {

@@ -18,9 +18,12 @@ export type KeyParseResult =
   | { readonly kind: "wrong-passphrase" }
   /** A FIDO key. The file holds only a handle, and the private key is on the device. */
   | { readonly kind: "hardware"; readonly keyType: string }
-  /** `what` is a message code, and the other entries are its parameters. */
+  /**
+   * The key's format or type is not supported. `facts.what` is a message code that says why, and the other entries are
+   * its parameters.
+   */
   | { readonly kind: "unsupported"; readonly facts: Readonly<Record<string, string>> & { readonly what: string } }
-  /** `problem` is a message code or the crypto library's error text. */
+  /** The key file is corrupt. `problem` is a message code or the crypto library's error text. */
   | { readonly kind: "broken"; readonly problem: string };
 
 interface Curve {

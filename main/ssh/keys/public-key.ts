@@ -50,8 +50,8 @@ function isWellFormedKey(key: Buffer): boolean {
 }
 
 /**
- * Validates the fields after the type name. A certificate is only checked superficially, because it never matches a
- * plain key.
+ * Validates the fields of an SSH public key that follow its type name. A certificate is only checked for being
+ * non-empty, because it never matches a plain key.
  */
 function hasValidFields(type: string, reader: WireReader): boolean {
   if (isCertificateType(type)) return reader.string().length > 0 && reader.rest().length > 0;
@@ -96,7 +96,7 @@ function isValidCurvePoint(type: string, reader: WireReader): boolean {
     });
     return true;
   } catch {
-    // The only remaining cause of an error is a point that is not on the curve.
+    // `createPublicKey` throws here only if the point is not on the curve.
     return false;
   }
 }

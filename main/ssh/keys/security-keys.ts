@@ -4,9 +4,9 @@ import { getKeyType } from "./public-key";
 import type { ResolvedLogin } from "../config/resolved-login";
 
 /**
- * Marks a login as requiring the system ssh client if the host or a jump host needs a FIDO security key. That is the
- * case if it is the first key in the config or the only key available. A security key among the default file names is
- * ignored if another key exists; if a host rejects that other key, the need is detected at login.
+ * Marks a login as requiring the system ssh client if the host or a jump host needs a FIDO security key. A security key
+ * counts as needed if it is the first key in the config or the only key available. Other cases are detected during
+ * login.
  */
 export async function detectSecurityKeyNeed(login: ResolvedLogin): Promise<ResolvedLogin> {
   if (login.needsSystemSsh !== null) return login;
@@ -59,7 +59,9 @@ async function isSecurityKeyFile(file: string): Promise<boolean | null> {
   return isSecurityKeyType(text.trimStart()) || (await readKeyFile(text, null)).kind === "hardware";
 }
 
-/** Returns null for an unreadable file. The error is reported later, by the login that uses the key. */
+/**
+ * Reads a key file, or returns null if it is unreadable. The error is reported later, by the login that uses the key.
+ */
 async function tryReadKeyText(file: string): Promise<string | null> {
   try {
     return await readKeyText(file);

@@ -11,9 +11,12 @@ export interface UserCertificate {
   readonly isForUsers: boolean;
   /** The accounts that the certificate is valid for. An empty list means any account. */
   readonly principals: readonly string[];
-  /** Milliseconds since the Unix epoch. */
+  /** The start of the certificate's validity period, in milliseconds since the Unix epoch. */
   readonly validAfter: number;
-  /** Milliseconds since the Unix epoch, or Infinity if the certificate never expires. */
+  /**
+   * The end of the certificate's validity period, in milliseconds since the Unix epoch, or Infinity if it never
+   * expires.
+   */
   readonly validBefore: number;
   readonly authority: string;
 }

@@ -15,9 +15,9 @@ export function buildShellCommand(runAs: string): Command {
 }
 
 /**
- * Builds a script that passes the channel's input to a shell of another account, and prints `nonce` when it is ready
- * for that input. The launcher stays alive as sudo's parent, because without a terminal sudo ties its cached
- * credentials to the parent process.
+ * Builds a script that starts a shell as another account on this SSH channel, and prints `nonce` when it is ready for
+ * input. The outer shell stays alive, because without a terminal sudo ties its cached credentials to the parent
+ * process.
  */
 export function buildAccountScript(
   runAs: string,
@@ -48,8 +48,8 @@ export interface ShellHandshake {
 const maxStderrLength = 2_000;
 
 /**
- * Sends a script and waits for its marker. On success the channel is paused, with all data after the marker unread. On
- * failure it is closed.
+ * Sends a script to a remote shell and waits until it prints its success marker. On success, the channel is paused with
+ * any data after the marker left unread. On failure, the channel is closed.
  */
 export function performShellHandshake(channel: ShellChannel, handshake: ShellHandshake): Promise<void> {
   const { node, script, nonce, deadlineMs, explain, password } = handshake;
@@ -84,8 +84,8 @@ export function performShellHandshake(channel: ShellChannel, handshake: ShellHan
       reject(error);
     }
     channel.on("data", onStdout).on("close", onClose);
-    // This listener stays attached, because an error while the channel is being handed to its next owner would
-    // otherwise be uncaught.
+    // This error listener is never removed, so that an error after the handshake cannot go uncaught before the caller
+    // attaches its own.
     channel.on("error", (error: Error) => fail(new SshError("link-lost", node, { problem: error.message })));
     channel.stderr.on("data", onStderr);
     channel.resume();

@@ -24,7 +24,7 @@ export interface AccountShells {
   read(runAs: string, script: string, limits: CommandLimits): Promise<CommandOutput>;
   /** Connects to a Unix socket as the account, through a relay that lives as long as the stream. */
   dial(path: string, relay: SocketRelay, deadlineMs: number): Promise<Duplex>;
-  /** Lets the next request try sudo again without waiting for the retry interval. */
+  /** Clears the cached sudo refusals, so that the next request tries sudo again immediately. */
   forgetRefusals(): void;
 }
 
@@ -54,7 +54,8 @@ export function createAccountShells(deps: AccountShellDeps): AccountShells {
   deps.connection.onLost((error) => workers.forEach((worker) => worker.close(error)));
 
   async function openSession(): Promise<ShellChannel> {
-    // The extra 1 is the session used by the login's own shell.
+    // Refuse to open another long-lived session if too few would remain for recovery commands. The `+ 1` counts the
+    // login account's own shell.
     if (heldSessions + 1 + reservedSessions >= sessions.places)
       throw new SshError("channel-refused", node, { problem: "ssh/sessions-reserved" });
     heldSessions += 1;
@@ -107,8 +108,8 @@ export function createAccountShells(deps: AccountShellDeps): AccountShells {
 
   async function startWorker(runAs: string): Promise<ShellWorker> {
     const channel = await openShellAs(runAs);
-    // A hung shell is not killed, because the login cannot signal another account's process. The shell exits on end of
-    // input once its blocked read returns.
+    // Do not try to kill this shell if it hangs, because the login account cannot signal another account's process. The
+    // shell exits on its own once its blocked read returns.
     const worker = createShellWorker(channel, { ...deps, onIdle: () => undefined, onAbandoned: () => undefined });
     channel.resume();
     workers.set(runAs, worker);

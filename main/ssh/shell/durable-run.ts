@@ -65,7 +65,10 @@ export function buildDurableQueryScript(
   );
 }
 
-/** Enough space for several command records. One record needs less than 64 KiB with any block size. */
+/**
+ * The size of the test file that checks for free disk space on a host. It covers several command records, each of which
+ * needs less than 64 KiB.
+ */
 const spaceCheckKib = 256;
 
 /** Builds a script that writes and deletes a test file, to detect a full disk before anything is changed. */

@@ -3,7 +3,8 @@ export class CappedBuffer {
   private readonly head: Buffer[] = [];
   private headBytes = 0;
   /**
-   * The tail's chunks, oldest first. They are concatenated only when read, because heavy output adds thousands of them.
+   * The most recent chunks of the stream, oldest first. They are joined only when the text is read, to avoid repeated
+   * copying.
    */
   private readonly tail: Buffer[] = [];
   private tailBytes = 0;

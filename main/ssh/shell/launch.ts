@@ -31,8 +31,8 @@ export function buildCommandLine(
 }
 
 /**
- * Builds the setup script that is sent once to a new shell worker. The shell prints its process identity after `mark`.
- * The `ek` function frames the output of another function without a subshell, so no process is forked.
+ * Builds the setup script for a new persistent shell. The script prints the shell's process identity after `mark`, and
+ * defines `ek`, a helper that wraps a function's output in start and end markers without forking.
  */
 export function buildWorkerPreamble(mark: string): string {
   return (
@@ -49,15 +49,14 @@ export function buildFunctionDefinition(name: string, script: string): string {
   return `${name}() {\n${script}\n}\n`;
 }
 
-/** Builds the line that runs a previously defined function in the worker and frames its output. */
+/** Builds the shell line that calls a previously defined function and wraps its output in start and end markers. */
 export function buildFramedCall(name: string, nonce: string): string {
   return `ek ${nonce} ${name}\n`;
 }
 
 /**
- * Builds a framed script that runs a command line in its own shell. Both stdout and stderr are framed, because login
- * scripts print to both. If `sudo` is set, the shell authenticates with sudo first, and the exit status is the one that
- * sudo returns.
+ * Builds a script that runs a command line in a subshell and wraps its stdout and stderr in markers, to separate them
+ * from the output of login scripts. If `sudo` is set, the script authenticates with sudo first.
  */
 export function buildFramedCommand(
   line: string,

@@ -66,8 +66,9 @@ ek_lease() {
 }`;
 
 /**
- * A shell function that runs after a lease is refused. It appends ` <pid> <born> <name>` to `$said` for a process that
- * was killed but has not exited. It reads only the process's `stat` and `status` files, which never block.
+ * A shell function that checks whether a conflicting lease is held by a process that was killed but cannot exit. If so,
+ * it appends the process's PID, start time and name to `$said`. It reads only the process's `stat` and `status` files,
+ * which never block.
  */
 export const stuckProcessShellFunction = `ek_stuck() {
   case $said in other*) ;; *) return ;; esac

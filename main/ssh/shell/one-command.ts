@@ -16,7 +16,10 @@ const graceAfterEndMarkMs = 300;
  * and its output is already unusable.
  */
 const floodBytes = 64 << 20;
-/** How long to wait after a channel closes, because a lost connection is reported slightly later. */
+/**
+ * How long to wait after a channel closes unexpectedly, to see whether the whole SSH connection was lost. That event
+ * arrives slightly later.
+ */
 const lossDetectionDelayMs = 50;
 
 export interface FramedScriptDeps {
@@ -29,8 +32,8 @@ export interface FramedScriptDeps {
 }
 
 /**
- * Runs one framed script on a newly opened shell channel. Always resolves. Without an end marker the result is never
- * `exited`, because the server can report exit code 0 for an interrupted command.
+ * Runs a script on a new shell channel and collects the output between its start and end markers. Never rejects. The
+ * exit code is trusted only if the end marker arrives, because sshd can report 0 for an interrupted command.
  */
 export function runFramedScript(
   channel: ShellChannel,

@@ -50,14 +50,11 @@ export function createSessionManager(
     readonly newNonce: () => string;
     /** Abandoned shells that may still be running on the node. */
     readonly abandoned: Set<ShellProcess>;
-    /**
-     * The backoff for attempts to kill abandoned shells. Like the shells, it belongs to the node and outlives any one
-     * connection.
-     */
+    /** The retry backoff for killing hung shells. It is kept per host, so it carries over to the next connection. */
     readonly endings: Backoff;
     /**
-     * Called if the server refuses new sessions although none is in use. It is still counting hung shells, and will do
-     * so until this connection closes.
+     * Called when hung shells occupy all the sessions that sshd allows. Those sessions are freed only by closing the
+     * connection.
      */
     readonly onExhausted: (error: SshError) => void;
   },
@@ -78,7 +75,7 @@ export function createSessionManager(
   }
 
   let isKilling = false;
-  /** Shells abandoned on this connection and not yet killed. Each still occupies a session. */
+  /** The hung shells on this connection that have not been killed yet. Each still occupies an SSH session. */
   const stuck = new Set<ShellProcess>();
   /** The channels that are open and in use. */
   const used = new Set<ShellChannel>();
@@ -192,8 +189,8 @@ export function createSessionManager(
         stuck.delete(shell);
       }
     } catch {
-      // No session was available. The error is ignored, because no caller is waiting. If the connection was lost, the
-      // next one retries without backoff.
+      // Ignore a failure to open a session, because this cleanup runs in the background. Back off before the next
+      // attempt, unless the connection was lost.
       if (!link.isLost) deps.endings.failed();
     } finally {
       stopListening();
@@ -207,7 +204,8 @@ export function createSessionManager(
     read: async (script, limits) => {
       const requestedAtMs = deps.clock.monotonicMs();
       try {
-        // The worker enforces the deadline itself, so an ordinary read needs one timer and no abort signal.
+        // Fast path: if the persistent shell is usable, send the script directly. The shell worker enforces the
+        // deadline itself.
         if (worker?.isUsable === true) return await worker.read(script, limits);
       } catch (error) {
         if (!(error instanceof RequestNotSentError)) throw error;

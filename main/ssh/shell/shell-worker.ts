@@ -8,8 +8,8 @@ import { SshError } from "../ssh-error";
 import type { ShellChannel } from "../transport";
 
 /**
- * The maximum output before the first response. No login banner is this long, and endless output would block all
- * requests until their deadlines.
+ * The maximum number of bytes that a remote shell may print before its first response. More than this indicates a login
+ * script that prints endlessly.
  */
 const maxStartupOutputBytes = 1 << 20;
 
@@ -24,7 +24,10 @@ const startupOutputTailLength = 1_000;
 
 /** A node's persistent shell. It runs requests one at a time, and none of them starts a process. */
 export interface ShellWorker {
-  /** Runs a script. The deadline includes time spent in the queue. Rejects with SshError or NeverSent. */
+  /**
+   * Runs a script in the persistent shell. The deadline includes time spent in the queue. Rejects with SshError or
+   * RequestNotSentError.
+   */
   read(script: string, limits: CommandLimits): Promise<CommandOutput>;
   readonly isUsable: boolean;
   /** True if no request is running or queued. */
@@ -43,12 +46,12 @@ interface ShellRequest {
 }
 
 /**
- * The maximum number of scripts cached as shell functions, which is more than a node normally needs. Beyond it,
- * function names are reused.
+ * The maximum number of scripts cached as shell functions in one remote shell. When it is reached, the cache is cleared
+ * and function names are reused.
  */
 const maxCachedScripts = 64;
 
-/** Creates a shell worker on a channel where the launcher has just been started. */
+/** Creates a worker that runs scripts in a persistent remote shell. `channel` must be a newly opened shell channel. */
 export function createShellWorker(
   channel: ShellChannel,
   deps: {
@@ -58,8 +61,8 @@ export function createShellWorker(
     /** Called when the last queued request has completed. */
     readonly onIdle: () => void;
     /**
-     * Called if the shell is abandoned during a read. It keeps running on the node until the read returns or it is
-     * killed.
+     * Called when a script times out and its shell is given up. The shell process stays on the host until the script
+     * returns or the process is killed.
      */
     readonly onAbandoned: (shell: ShellProcess) => void;
   },
@@ -159,10 +162,7 @@ export function createShellWorker(
     sendNext();
   }
 
-  /**
-   * Shuts down the worker, for example after a timeout leaves the stream in an unknown state. Requests that were not
-   * yet sent are rejected with `waiting`.
-   */
+  /** Closes the remote shell. The running request is rejected with `error`, and queued requests with `queuedError`. */
   function shutDown(error: SshError, queuedError: SshError | RequestNotSentError = error): void {
     if (ended !== null) return;
     ended = queuedError;

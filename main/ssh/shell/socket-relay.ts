@@ -1,9 +1,8 @@
 import { quoteShellArgs } from "../quote";
 
-// Each relay program takes the arguments ROOT PATH MARK, connects to the socket, prints the marker and then copies
-// bytes in both directions. For a container it calls chroot first, because /var/run is an absolute symlink that would
-// otherwise lead to the host's socket. It then switches to the socket's owner, the account that peer authentication
-// accepts.
+// A Perl program that relays bytes between its standard streams and a Unix socket; the Python one below does the same.
+// Its arguments are ROOT PATH MARK, and it prints MARK once connected. For a container, it first calls chroot so that
+// symlinks such as /var/run resolve inside it, then switches to the socket's owner for peer authentication.
 
 const perlRelay = String.raw`use Socket; my ($root, $path, $mark) = @ARGV;
 if ($root ne "/") { chroot($root) && chdir("/") or die "$!\n"; my @file = stat($path) or die "$!\n"; ($<, $>) = @file[4, 4]; }
@@ -35,8 +34,8 @@ while True:
 const relayPrograms = ["perl", "python3", "/usr/libexec/platform-python", "python"] as const;
 
 /**
- * Replaces a shell with a relay between its standard streams and a Unix socket. The script is one compound command, so the shell has read
- * all of it before the relay takes over the input.
+ * Builds a script that replaces the remote shell with a relay to a Unix socket. The script is one compound command, so
+ * the shell reads all of it before the relay takes over stdin.
  */
 export function buildRelayScript(
   root: string,

@@ -105,8 +105,7 @@ const sudoErrorPatterns: readonly (readonly [RegExp, SshErrorKind])[] = [
 ];
 
 /**
- * Returns true if a read-only command ran, so its sudo password was correct, and false if sudo rejected the password.
- * Returns null if the output shows neither.
+ * Determines from a command's output whether sudo accepted the password. Returns null if the output does not show this.
  */
 export function wasSudoPasswordAccepted({ ending, stderr }: CommandOutput): boolean | null {
   if (ending.kind !== "exited" && ending.kind !== "killed" && ending.kind !== "start-failed") return null;

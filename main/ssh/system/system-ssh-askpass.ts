@@ -24,8 +24,8 @@ esac
 export interface AskpassPrompt {
   readonly prompt: string;
   /**
-   * The kind of response needed. `none` is a notice, such as a request to touch a security key; ssh stops the helper
-   * itself afterwards.
+   * The kind of response that ssh expects. `none` means a notice that needs no response, such as a request to touch a
+   * security key.
    */
   readonly wants: "secret" | "confirm" | "none";
   /** Sends the response to the helper. Null declines the prompt. */

@@ -13,13 +13,13 @@ class MasterExitedError extends Error {}
 
 /** Opens channels through the control socket of an ssh master process, without starting a local process for each. */
 export interface ProxiedChannels {
-  /** Opens a session and starts `command` in it. Rejects with ChannelRefused. */
+  /** Opens a session and starts `command` in it. Rejects with ChannelRefusedError if the server refuses. */
   session(command: string): Promise<ShellChannel>;
-  /** Opens a forwarded TCP connection. Rejects with ChannelRefused. */
+  /** Opens a forwarded TCP connection. Rejects with ChannelRefusedError if the server refuses. */
   tcp(host: string, port: number): Promise<ShellChannel>;
-  /** Opens a forwarded Unix socket connection. Rejects with ChannelRefused. */
+  /** Opens a forwarded Unix socket connection. Rejects with ChannelRefusedError if the server refuses. */
   unixSocket(path: string): Promise<ShellChannel>;
-  /** Closes all channels. Called once the reason for the connection loss is known. */
+  /** Closes the control socket and all channels after the SSH connection has been lost. */
   abandon(): void;
 }
 
@@ -211,7 +211,7 @@ class ProxiedChannel extends Duplex implements ShellChannel {
   }
 
   override _write(chunk: Buffer, _encoding: BufferEncoding, done: (error?: Error | null) => void): void {
-    // Discard a write on a closing channel without an error, because the close event reports the end.
+    // Silently discard data written to a closing channel. The caller learns of the closure from the `close` event.
     if (this.isClosing) return done();
     const room = Math.min(this.remoteWindow, this.remotePacketBytes);
     if (room === 0) {

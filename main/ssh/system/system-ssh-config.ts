@@ -4,8 +4,8 @@ import type { ResolvedLogin } from "../config/resolved-login";
 import { SshError } from "../ssh-error";
 
 /**
- * Settings forced for the target and every jump host, overriding the user's config. They prevent the node from reaching
- * back to this computer or receiving a Kerberos ticket, prevent local ports and commands, and detect dead connections.
+ * The ssh options that override the user's config for the target and every jump host. They disable agent, X11 and
+ * Kerberos credential forwarding, tunnels and local commands, and turn on keepalives.
  */
 const forcedSettings = [
   "ForwardAgent no",
@@ -24,8 +24,8 @@ const forcedSettings = [
 ];
 
 /**
- * The characters allowed in a host name. Names are written to a config file, and ssh passes them on in a jump host's
- * command line.
+ * The characters allowed in a host name. The set is restricted because names are written to a config file and may
+ * appear in a jump host's command line.
  */
 const safeHostPattern = /^[A-Za-z0-9_.:%+[\]][A-Za-z0-9_.:%+[\]-]*$/;
 

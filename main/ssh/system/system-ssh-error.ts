@@ -160,15 +160,15 @@ function parsePresentedKey(stderr: string): { readonly keyType: string; readonly
 // Authenticated to 127.0.0.1 ([127.0.0.1]:2222) using "publickey".
 // Authenticated to db-1 (via proxy) using "keyboard-interactive".
 /**
- * Counts the successful password logins to a host in the retained stderr. Hosts are matched by name only, because ssh
- * prints no port for a host behind a proxy.
+ * Counts the successful password logins to a host in ssh's stderr. Hosts are matched by name only, because ssh prints
+ * no port for a host behind a proxy.
  */
 export function countAcceptedPasswords(stderr: string, hostName: string): number {
   const accepted = [...stderr.matchAll(/^Authenticated to (\S+) \(.*\) using "(?:password|keyboard-interactive)"/gm)];
   return accepted.filter(([, name = ""]) => name.toLowerCase() === hostName.toLowerCase()).length;
 }
 
-/** Counts the hops that have authenticated, according to the retained stderr. */
+/** Counts the hosts (jump hosts and target) that ssh has logged in to so far, based on its stderr. */
 export function countAuthenticatedHops(stderr: string): number {
   return [...stderr.matchAll(/^Authenticated to /gm)].length;
 }

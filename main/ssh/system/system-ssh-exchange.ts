@@ -23,7 +23,10 @@ export interface LoginPromptHandler {
    * otherwise continue with an empty response.
    */
   put(question: AskpassPrompt): Promise<void>;
-  /** Replaces a generic login failure with a more specific error, if the prompts reveal one. */
+  /**
+   * Turns a generic "login refused" error into a wrong-passphrase error if all the passphrase attempts for a key were
+   * used up.
+   */
   explain(error: SshError): SshError;
   /** Called when the login has succeeded. Marks the last password and passphrase as correct. */
   keep(): Promise<void>;
@@ -31,7 +34,10 @@ export interface LoginPromptHandler {
   close(): void;
 }
 
-/** Matches the NumberOfPasswordPrompts setting that is passed to ssh. */
+/**
+ * The number of passphrase attempts that ssh allows. It must match the NumberOfPasswordPrompts option that is passed to
+ * ssh.
+ */
 const passphraseAttempts = 2;
 
 export function createLoginPromptHandler(
@@ -41,8 +47,8 @@ export function createLoginPromptHandler(
 ): LoginPromptHandler {
   const counts = new Map<string, number>();
   /**
-   * The callback to call for the last passphrase if the login succeeds. Null if that passphrase has already been
-   * verified.
+   * The callback that marks the most recent passphrase as correct if the login succeeds. Null if the passphrase was
+   * already verified against the key file.
    */
   let lastPassphrase: Promise<SecretResultCallback | null> = Promise.resolve(null);
   const { secrets } = deps;

@@ -7,8 +7,8 @@ import { countAcceptedPasswords } from "./system-ssh-error";
 type PasswordPrompt = Extract<Parameters<Prompter["ask"]>[0], { kind: "password" }>;
 
 /**
- * Supplies the passwords for one login by the system ssh client. The same limit applies as for the built-in client: two
- * wrong passwords across the whole fleet.
+ * Supplies the passwords for one login by the system ssh client. As with the built-in client, attempts stop after two
+ * wrong passwords for an account across all hosts.
  */
 export interface LoginPasswordSource {
   /**
@@ -16,11 +16,14 @@ export interface LoginPasswordSource {
    */
   next(prompt: PasswordPrompt): Promise<string>;
   /**
-   * Records the result of the last password and releases the account's password lock. A success reported by ssh
-   * overrides `verdict`.
+   * Records whether the last password was accepted, and lets other logins for this account try theirs. If ssh's output
+   * shows a successful login, `verdict` is ignored.
    */
   settle(verdict: "accepted" | "refused" | "unknown"): void;
-  /** Called when the login has ended. A password lock that is acquired afterwards is released immediately. */
+  /**
+   * Called when the login has ended, so that it no longer blocks other logins that need to try a password for the same
+   * account.
+   */
   close(): void;
 }
 

@@ -116,7 +116,7 @@ kill -s KILL -- $groups
 `;
 
 export interface SshWatchdog {
-  /** Tells the watchdog to clean up, and resolves when it has finished. */
+  /** Makes the watchdog kill any remaining ssh processes and delete their files. Resolves when it has finished. */
   release(): Promise<void>;
 }
 
@@ -133,7 +133,7 @@ export async function startSshWatchdog(directory: string): Promise<SshWatchdog> 
   });
   await once(child, "spawn");
   const ended = once(child, "exit");
-  // The watchdog must not keep the core process alive, because its job is to wait for that process to exit.
+  // Do not let the watchdog keep this process alive, because the watchdog is waiting for this process to exit.
   child.unref();
   child.stdin.on("error", () => undefined);
   return {

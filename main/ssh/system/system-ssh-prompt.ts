@@ -13,8 +13,9 @@ export interface ParsedSshPrompt {
 const keyTypes: Readonly<Record<string, string>> = { ED25519: "ssh-ed25519", RSA: "ssh-rsa", ECDSA: "ecdsa-sha2" };
 
 /**
- * Parses a prompt from the OpenSSH client. Since 8.5, prompts from the server are prefixed with `(user@host)`, so they
- * cannot imitate the client's own. For example:
+ * Parses a prompt from the OpenSSH client. `repeatCount` is the number of times the same prompt has already appeared,
+ * and `authenticatedHops` is the number of hosts logged in to so far. Since OpenSSH 8.5, prompts from the server start
+ * with `(user@host)`, so they cannot imitate the client's own. For example:
  * ```
  * The authenticity of host '[db-1]:2222 ([10.0.0.5]:2222)' can't be established.
  * ED25519 key fingerprint is SHA256:goqxbKKnct94Q0WgXNVhBtEggEzQCwAGUql74W11EwE.
@@ -26,8 +27,6 @@ const keyTypes: Readonly<Record<string, string>> = { ED25519: "ssh-ed25519", RSA
  * (root@db-1) Verification code:
  * Enter PIN for ED25519-SK key /home/a/.ssh/id_ed25519_sk:
  * ```
- * `earlier` is the number of times this prompt has already appeared on the connection. `hopsThrough` is the number of
- * hops that have authenticated.
  */
 export function parseSshPrompt(
   prompt: string,
@@ -60,8 +59,8 @@ export function parseSshPrompt(
         ? title
         : undefined;
   const hop = userAtHost === undefined ? null : findPromptHop(userAtHost, login, authenticatedHops);
-  // A password prompt that matches no hop comes from another ssh, such as one run by a ProxyCommand. It is shown as a
-  // generic prompt and does not count as a password attempt.
+  // Treat this as a password prompt only if it names the target or a jump host. Otherwise it may come from another ssh,
+  // such as a ProxyCommand, and is shown as a generic prompt.
   if (hop !== null) return createSecretPrompt({ kind: "password", node: hop.host, user: hop.user, attempt });
   return createSecretPrompt({
     kind: "prompts",

@@ -30,7 +30,10 @@ export const sshMessageTypes = {
   failure: 100,
 } as const;
 
-/** Far larger than any packet that the channels allow, so a longer packet indicates a protocol error. */
+/**
+ * The maximum accepted packet size on the control socket. Valid packets are much smaller, so a larger one indicates a
+ * protocol error.
+ */
 const maxPacketBytes = 512 * 1024;
 
 /** Splits a byte stream into the length-prefixed packets of either protocol. */

@@ -77,7 +77,10 @@ export function createSystemSsh(deps: SystemSshDeps): SystemSsh {
   let lastConnection = 0;
   const runningMasters = new Set<Promise<void>>();
 
-  /** Returns the runtime, preparing it on first use. A failure is not cached, because ssh may be installed later. */
+  /**
+   * Returns the working directory and watchdog for the system ssh client, creating them on first use. A failure is not
+   * cached, because ssh may be installed later.
+   */
   async function ensureRuntime(): Promise<SshRuntime | SshMessageParams> {
     runtime ??= prepareRuntime(deps);
     const found = await runtime;
@@ -168,7 +171,7 @@ function isProcessAlive(pid: number): boolean {
     process.kill(pid, 0);
     return true;
   } catch (error) {
-    // EPERM means that the process exists and belongs to another user, as does its directory.
+    // Only ESRCH means that the process is gone. EPERM means that it exists but belongs to another user.
     return (error as NodeJS.ErrnoException).code !== "ESRCH";
   }
 }
@@ -320,7 +323,8 @@ function createConnection(
         (late) => late.close(),
         (resolve, reject) =>
           void channels.session(shellLauncherCommand).then(resolve, (error: unknown) => {
-            // Any other error means that the connection was lost, which the loss listener reports.
+            // Report only a refused channel here. Any other error means that the connection was lost, which
+            // `awaitWhileConnected` reports.
             if (error instanceof ChannelRefusedError)
               reject(new SshError("channel-refused", node, { problem: error.message }));
           }),

@@ -8,7 +8,7 @@ export interface Arc {
 export interface OwnerArcs {
   readonly owner: string;
   readonly slotCount: number;
-  /** The index of the fill pattern used for this owner. */
+  /** The index of the colour and hatching used for this node's arcs in the ring chart. */
   readonly look: number;
   readonly arcs: readonly Arc[];
 }

@@ -34,7 +34,7 @@ export function computeMemberPositions({ members, links }: TopologyGroup): reado
   });
 }
 
-/** Returns up to `most` items with the most severe levels, in their original order. */
+/** Returns up to `maxCount` items with the most severe health levels, in their original order. */
 export function takeMostSevere<T>(
   all: readonly T[],
   maxCount: number,

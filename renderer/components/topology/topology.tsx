@@ -12,9 +12,12 @@ const heights = { bare: 36, line: 17 };
 /** The space between columns for a link and its lag label, as a fraction of the box width. */
 const columnGapRatio = 0.7;
 const gap = 14;
-/** A source with more replicas than this is laid out vertically. */
+/** The topology diagram switches to a vertical layout if a primary has more replicas than this. */
 const maxHorizontalReplicas = 5;
-/** Above these limits, only the least healthy groups and members are drawn. The server table lists all of them. */
+/**
+ * The maximum number of replication groups in the topology diagram. If there are more, only the least healthy are
+ * drawn.
+ */
 const maxGroups = 24;
 const maxMembersPerGroup = 12;
 

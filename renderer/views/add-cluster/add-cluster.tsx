@@ -14,8 +14,8 @@ import { FoundClusters } from "./found-clusters";
  */
 export function AddCluster({ isOpen, close }: { readonly isOpen: boolean; readonly close: () => void }): ReactElement {
   const { t } = useTranslator();
-  // Render closed first. The lazily loaded dialog may be open on its first render, but it saves the focus only when it
-  // changes from closed to open.
+  // Delay opening the dialog by one render. Mantine records which element to refocus only when a modal changes from
+  // closed to open, and this lazily loaded one could otherwise mount already open.
   const isShown = useDeferredValue(isOpen, false);
   return (
     <Modal

@@ -64,7 +64,10 @@ function DiscoveryDialog({ clusterId }: { readonly clusterId: string }): ReactEl
   );
 }
 
-/** The codes of findings about unmonitored members, cached because a page may show hundreds of findings. */
+/**
+ * The codes of the findings that report an unmonitored member. They are fetched once and cached, because a page may
+ * show hundreds of findings.
+ */
 let unmonitoredCodes: Promise<readonly string[]> | null = null;
 
 async function readUnmonitoredCodes(): Promise<readonly string[]> {

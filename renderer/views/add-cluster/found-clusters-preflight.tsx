@@ -4,7 +4,9 @@ import { useStore } from "../../state/store";
 
 const PreflightNotice = lazy(async () => ({ default: (await import("../cluster/preflight")).PreflightNotice }));
 
-/** Clusters added in this window whose preflight result has not been dismissed. */
+/**
+ * The IDs of newly added clusters whose recovery preflight check result is still shown, until the user dismisses it.
+ */
 const useAddedClusters = create<{ readonly clusterIds: readonly string[] }>(() => ({ clusterIds: [] }));
 
 export function startPreflightNotice(clusterId: string): void {
@@ -16,8 +18,8 @@ function dismiss(clusterId: string): void {
 }
 
 /**
- * Shows the preflight results of newly added clusters on the fleet page. It stays mounted on other pages so that each
- * check runs only once.
+ * Shows, on the fleet page, whether recoveries would work on each newly added cluster. On other pages the component is
+ * hidden but stays mounted, so that each check runs only once.
  */
 export function AddedClusterNotices(): ReactElement | null {
   const clusterIds = useAddedClusters((state) => state.clusterIds);

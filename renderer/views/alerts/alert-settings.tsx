@@ -8,8 +8,8 @@ import { unwrapReply } from "../../state/store";
 import { ChannelForm } from "./channel-form";
 
 /**
- * The page polls the channel status because another process may be sending the alerts, and its events do not arrive
- * here.
+ * How often the settings page reloads the status of the alert channels. It must poll, because the alerts may be sent by
+ * another Evenkeel process whose events do not reach this window.
  */
 const refreshIntervalMs = 5_000;
 const maxDropsShown = 3;

@@ -43,7 +43,7 @@ export const BalanceChart = memo(function BalanceChart(props: BalanceChartProps)
   const format = (value: number): string => formatCompactValue(value, unit, language);
   if (bars.length > maxBars) return <Histogram {...props} top={top} />;
   const maxLetters = Math.max(4, Math.floor(80 / bars.length));
-  // Returns true if the dot for the predicted value would overlap the bar's label.
+  // Returns true if the dot that marks a server's value after rebalancing would overlap the label above its bar.
   const coversLabel = ({ value, after }: ShareBar): boolean =>
     value !== null && after !== null && after > value && (after - value) / top < 0.09;
   const drawBar = ({ x, y, width, height: barHeight, index }: BarShapeProps): ReactElement => {

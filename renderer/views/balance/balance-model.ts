@@ -15,10 +15,13 @@ export interface ShareBar {
   readonly isOutside: boolean;
 }
 
-/** Above this number, the bars would be too thin, so a histogram is shown instead. */
+/**
+ * The maximum number of bars in the balance chart. With more servers the bars would be too thin, so a histogram is
+ * shown instead.
+ */
 export const maxBars = 60;
 
-/** Builds one bar for each member to which the measure applies, grouped by rack. */
+/** Builds the bars of the balance chart: one per server that the metric applies to, sorted by rack. */
 export function listBars(balance: Balance): readonly ShareBar[] {
   const { above, below } = findOutliers(balance);
   const outside = new Set([...above, ...below]);
@@ -44,7 +47,10 @@ export function rankBars(balance: Balance, bars: readonly ShareBar[]): readonly 
   return bars.toSorted((one, other) => distance(other) - distance(one));
 }
 
-/** Picks the measure to show first: the most skewed one, else one with a limit, else one that has values. */
+/**
+ * Picks the balance metric that the Balance tab shows first. Prefers the most severely imbalanced metric, then one that
+ * has a limit, then any that has values.
+ */
 export function pickMeasure(balances: readonly Balance[]): Balance | undefined {
   const skewed = balances.filter(({ verdict }) => verdict === "skewed");
   return (
@@ -72,8 +78,8 @@ export function countBins(bars: readonly ShareBar[], top: number, count: number)
 }
 
 /**
- * Returns the shortest time that a plan can take, which is that of the server that sends or receives the most. Null if a
- * size is unknown.
+ * Estimates the minimum duration of a rebalance from the server that sends or receives the most bytes. Returns null if
+ * the size of any move is unknown.
  */
 export function estimateDurationMs({ moves }: BalancePlan, bytesPerSecond: number): number | null {
   const transferred = new Map<string, number>();
@@ -85,26 +91,29 @@ export function estimateDurationMs({ moves }: BalancePlan, bytesPerSecond: numbe
   return 1_000 * Math.max(1, Math.ceil(Math.max(0, ...transferred.values()) / bytesPerSecond));
 }
 
-/** Returns the finished share of a transfer, from 0 to 1; null if it was not measured. */
+/** Returns the fraction of a data transfer that has completed, from 0 to 1, or null if its progress is unknown. */
 export function computeMovedShare({ leftBytes, totalBytes, first }: MoveProgress): number | null {
   const wholeBytes = totalBytes ?? first?.leftBytes ?? 0;
   return leftBytes === null || wholeBytes === 0 ? null : Math.max(0, 1 - leftBytes / wholeBytes);
 }
 
-/** Whether a run moves data in steps of its own. HDFS's balancers outlive the run that starts them. */
+/**
+ * Returns true for a Kafka or Redis Cluster rebalance, which moves data in the run's own steps. HDFS is excluded
+ * because its balancer keeps running after the run that starts it has ended.
+ */
 export function isRebalanceRun({ action }: Pick<RunRecord, "action">): boolean {
   return /^kafka\/(?:spread-partitions|empty-broker|relieve-broker)$|^redis-cluster\/rebalance-/.test(action);
 }
 
-/** Returns null if the size of a move is unknown. */
+/** Returns the total bytes that a rebalancing plan moves, or null if the size of any move is unknown. */
 export function sumPlanBytes({ moves }: BalancePlan): number | null {
   const sizes = moves.map(({ bytes }) => readNumber(bytes));
   return sizes.includes(null) ? null : sizes.reduce<number>((sum, size) => sum + (size ?? 0), 0);
 }
 
 /**
- * Returns the preview that covers all the data that a plan's recovery copies. One recovery can even out several measures,
- * and the preview of Kafka's leaders leaves out the copies of followers.
+ * Each balance metric has its own estimate for a rebalancing action. Returns the estimate for this action that moves
+ * the most bytes, because the others are partial. For example, the estimate for Kafka leaders omits follower replicas.
  */
 export function findFullPlan(plan: BalancePlan, balances: readonly Balance[]): BalancePlan {
   return balances

@@ -178,7 +178,7 @@ interface DurationNoteProps {
   readonly values: OptionValues;
 }
 
-/** Shows the shortest time that the plan takes at the selected bandwidth or throttle. */
+/** Shows the estimated minimum duration of a rebalance at the selected bandwidth limit. */
 function DurationNote({
   plan,
   offer: { targets, options = [] },

@@ -22,7 +22,8 @@ export function RunningMoves({ assessment }: { readonly assessment: Assessment }
   const runs = Object.values(useStore((state) => state.runs))
     .filter((one) => one.clusterId === clusterId)
     .sort((one, other) => other.approvedAt - one.approvedAt);
-  // Resuming removes the throttle first. That run must not hide the paused one.
+  // Find the latest run, ignoring runs that remove a Kafka throttle. Such a run is the first stage of resuming a paused
+  // rebalance, which must stay visible.
   const last = runs.find(({ action }) => action !== removeThrottleAction);
   const isShown =
     isNow && last !== undefined && isRebalanceRun(last) && ["approved", "running", "stopped"].includes(last.state);
@@ -43,7 +44,10 @@ export function RunningMoves({ assessment }: { readonly assessment: Assessment }
 
 const removeThrottleAction = "kafka/remove-throttle";
 
-/** Returns the recovery that resumes a paused run, or null if there is none now. Kafka's old throttle must go first. */
+/**
+ * Returns the action that resumes a paused rebalance: the same action again if it is available, or else removing the
+ * leftover Kafka throttle that blocks it. Returns null if neither is available.
+ */
 function findResumeStep({ action, target }: RunRecord, { recoveries }: Assessment): RecoveryChoice | null {
   const isOpen = (wanted: RecoveryChoice): boolean =>
     recoveries.some(

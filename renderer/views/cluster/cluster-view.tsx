@@ -41,7 +41,7 @@ interface ClusterViewProps {
   readonly page: ClusterTab;
   readonly wanted: RecoveryChoice | null;
   readonly metric: string | null;
-  /** The viewed timestamp, or null for the live view. */
+  /** The past time that the user is viewing, or null for live data. */
   readonly atMs: number | null;
 }
 

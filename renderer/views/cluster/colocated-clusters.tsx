@@ -16,7 +16,7 @@ function useNeighbours(clusterId: string): readonly Neighbour<ClusterSummary>[] 
   return own === undefined ? [] : findNeighbours(own, fleet?.values() ?? []);
 }
 
-/** Shows the failures elsewhere on the platform that probably explain this cluster's problems. */
+/** Shows an alert for each failed related cluster or unreachable host that probably causes this cluster's problems. */
 export const LikelyCauses = memo(function LikelyCauses({ clusterId }: { readonly clusterId: string }): ReactElement {
   const platform = usePlatformOf(clusterId);
   const causes = useRootCauses(platform === undefined ? [] : [platform]).filter(({ affected }) =>

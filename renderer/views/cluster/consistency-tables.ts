@@ -2,7 +2,10 @@ import type { Assessment } from "../../../contract/model/assessment";
 import type { DetailTableData, MemberAgreement } from "../../../contract/model/consistency";
 import type { ObservedMetric } from "../../../contract/model/metric";
 
-/** Sorts agreement tables: disagreements first, then unknown results, then agreements. */
+/**
+ * Sorts the consistency checks: first those on which members disagree, then those with an unknown result, then those
+ * that pass.
+ */
 export function sortByVerdict(tables: readonly MemberAgreement[]): readonly MemberAgreement[] {
   const order = ["broken", "unknown", "holds"];
   return tables.toSorted((one, other) => order.indexOf(one.verdict) - order.indexOf(other.verdict));

@@ -25,8 +25,8 @@ export function EventList({ clusterId, all, show, showLogs }: EventListProps): R
   const [isExpanded, setExpanded] = useState(false);
   if (all.length === 0) return <p className="dim small">{t("ui/happened-nothing")}</p>;
   const newest = all.toReversed();
-  // Always show the latest leader change, which the events that follow a failover would otherwise push out of the
-  // collapsed list.
+  // Keep the latest leader change in the collapsed event list. The events that follow a failover would otherwise push
+  // it out.
   const lastTakeover = newest.find(({ kind }) => kind === "leads");
   const few = newest.filter((one, at) => at < collapsedEventCount || one === lastTakeover);
   const shown = isExpanded ? newest : few;
@@ -88,10 +88,12 @@ function EventIcon({ happening }: { readonly happening: TimelineEvent }): ReactE
   return happening.kind === "run" ? <IconUser size={16} aria-hidden /> : <IconCrown size={16} aria-hidden />;
 }
 
-/** Shows how long a finding lasted. It is described as finished only if its end was observed. */
+/**
+ * Shows how long a finding lasted. Adds "so far" if it is ongoing, or "at least" if monitoring stopped before it ended.
+ */
 function FindingDuration({ fromMs, untilMs, end, times }: Extract<TimelineEvent, { kind: "finding" }>): ReactElement {
   const { t, language } = useTranslator();
-  // An ongoing finding shows the same live age as the incident card.
+  // For an ongoing finding, show the time since it began, updated every second.
   const age = useBriefAge(fromMs);
   const length = end === "lasts" ? age : formatUnit(Math.max(1_000, untilMs - fromMs), "duration", language);
   return (

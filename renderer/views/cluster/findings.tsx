@@ -65,8 +65,8 @@ function WorstFinding({ finding, assessment }: FindingProps): ReactElement {
   const { said, has, t } = useTranslator();
   const isNow = useViewedTime().atMs === undefined && !assessment.isOld;
   const shown = selectTopActions(finding, assessment.findings, assessment.recoveries);
-  // List the down members separately, because the headline describes the impact and often names the affected servers,
-  // not the failed ones.
+  // Collect the members that are down, to name them under the finding's headline. The headline often names only the
+  // affected servers and not the failed ones.
   const all = finding.subject.kind === "member" ? [] : listDownMembers(assessment.findings);
   const down = Object.values(finding.facts).includes(all.join(", ")) ? [] : all;
   const best = shown.find(({ objections }) => objections.length === 0);
@@ -100,8 +100,8 @@ function FindingAge({ sinceMs }: { readonly sinceMs: number }): ReactElement {
 }
 
 /**
- * Lists a finding's consequences in the order in which they were detected. Findings with the same code are collapsed
- * into the first.
+ * Lists the other findings that a finding caused, in the order in which they were detected. Findings of the same type
+ * are shown once, with a count.
  */
 function ConsequenceChain({ links }: { readonly links: readonly Finding[] }): ReactElement | null {
   const { said, has, t } = useTranslator();

@@ -16,12 +16,12 @@ import { Timeline } from "./timeline";
 import { selectWorkloadMetric } from "./timeline-model";
 import { FailureImpactCard } from "./failure-impact-card";
 
-/** No recoveries are offered while the data is stale. */
+/** An empty list that replaces the available recovery actions while the cluster's data is stale. */
 const noRecoveries: Assessment["recoveries"] = [];
 
 interface OverviewProps {
   readonly assessment: Assessment;
-  /** The viewed timestamp, or null for the live view. */
+  /** The past time that the user is viewing, or null for live data. */
   readonly atMs: number | null;
 }
 
@@ -46,8 +46,8 @@ export function Overview({ assessment, atMs }: OverviewProps): ReactElement {
 }
 
 /**
- * Builds the verdict for a cluster without findings. It mentions any findings that are suppressed because of
- * maintenance.
+ * Builds the status banner content for a cluster with no findings. The banner mentions any findings that are suppressed
+ * because a host is in maintenance.
  */
 function describeHealthy({ level, members, setAside }: Assessment): AspectVerdict {
   const detail =

@@ -34,7 +34,7 @@ export function PreflightCard({ clusterId }: { readonly clusterId: string }): Re
 
 interface ReportProps {
   readonly clusterId: string;
-  /** An existing result to show instead of running the check. */
+  /** The result of an earlier preflight check. If it is given, the check is not run again. */
   readonly result?: RequestReply<"preflight:run">;
 }
 

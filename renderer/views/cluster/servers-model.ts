@@ -13,7 +13,6 @@ export interface ServerRow {
   readonly silent: Message | null;
 }
 
-/** Builds one table row per member. */
 export function buildServerRows({ members, nodes }: Assessment): readonly ServerRow[] {
   return members.map(({ member, node, level, role, figures }) => {
     const hostMetrics = nodes.find((one) => one.node === node)?.figures ?? [];
@@ -34,7 +33,9 @@ function getMissingReason(figure: ObservedMetric | undefined): Message | null {
 
 const isHostMetric = (name: string): boolean => name.startsWith("linux/");
 
-/** Lists all available columns in their original order, with engine metrics before host metrics. */
+/**
+ * Lists the metric names that can be columns of the server table, with database or service metrics before host metrics.
+ */
 export function listColumns(rows: readonly ServerRow[]): readonly string[] {
   return [...new Set(rows.flatMap(({ figures }) => [...figures.keys()]))]
     .filter((name) => !Object.values(limitMetricNames).some((limit) => name.endsWith(limit)))

@@ -36,8 +36,8 @@ export function ServersPage({ assessment }: { readonly assessment: Assessment })
 }
 
 /**
- * Shows a host's reachability and SSH client. If no connection is open, the client is labelled as that of the last
- * attempt.
+ * A table row showing whether a host is reachable and which SSH client connects to it. For a disconnected host, it
+ * shows the client used in the last attempt.
  */
 const HostRow = memo(function HostRow(props: Omit<NodeView, "figures"> & { readonly clusterId: string }): ReactElement {
   const { t, said } = useTranslator();

@@ -18,7 +18,10 @@ export interface WorkloadMetric {
 
 /** Workload metrics in order of preference: a request rate, then a count of connections or containers, then CPU. */
 const workloadPatterns = [/\.(?:commandRate|requests|commits|messages)$/, /\.(?:connections|containers)$/, /\.cpu$/];
-/** One history request carries at most 200 series. */
+/**
+ * The maximum number of series summed for the workload chart. A history request is limited to 200 series, and the
+ * health level uses one.
+ */
 const maxLoadSeries = 199;
 
 /**
@@ -93,7 +96,7 @@ export interface TimelineMarker {
 
 export interface PositionedMarker extends TimelineMarker {
   readonly x: number;
-  /** The marker's label and the side of the line on which it is drawn. Null if there is no room for a label. */
+  /** The marker's label, and whether it is drawn left or right of the marker. Null if there is no room for a label. */
   readonly name: { readonly text: string; readonly side: "left" | "right" } | null;
 }
 
@@ -104,8 +107,8 @@ const maxLabelLength = 44;
 const maxMarkers = 24;
 
 /**
- * Positions the markers from left to right. The most severe get labels first, and no label overlaps another label or a
- * labelled marker.
+ * Computes the x position and label placement of each event marker on the timeline. The most severe events get labels
+ * first, and a label that would overlap another is omitted.
  */
 export function positionMarkers(
   marks: readonly TimelineMarker[],

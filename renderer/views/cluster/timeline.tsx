@@ -35,7 +35,7 @@ interface TimelineProps {
   readonly clusterId: string;
   /** The cluster's workload metric, or null if the engine has none. */
   readonly load: WorkloadMetric | null;
-  /** The viewed timestamp, or null for the live view. */
+  /** The past time that the user is viewing, or null for live data. */
   readonly atMs: number | null;
 }
 
@@ -152,7 +152,8 @@ function TimelineChart({ history, whole, load, marks, atMs, choose }: TimelineCh
   const maxValue = Math.max(...points.map(({ value }) => value), 0) * 1.1 || 1;
   const y = (value: number): number => bottom - (value / maxValue) * (bottom - top);
   const now = points.at(-1);
-  // Round counts, because the mean of a time step can be fractional.
+  // Formats a workload value. Counts are rounded to whole numbers, because averaging over a time step can produce
+  // fractions.
   const formatValue = (value: number): string =>
     formatUnit(load?.unit === "count" ? Math.round(value) : value, load?.unit ?? "count", language);
   return (

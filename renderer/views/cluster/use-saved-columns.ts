@@ -1,8 +1,8 @@
 import { useCallback, useMemo, useState } from "react";
 
 /**
- * Returns the user's column selection for an engine (saved in local storage) or the default columns, and a setter. The
- * array keeps its identity while the selection is unchanged.
+ * Returns the server table columns that the user chose for this engine, or the defaults, and a function that saves a
+ * new choice to localStorage.
  */
 export function useSavedColumns(
   engine: string,

@@ -6,13 +6,16 @@ import { useEvidence } from "../../components/evidence-drawer";
 import { MetricValueText } from "../../components/metric-value-text";
 import { sortByVerdict, findMostCommonValue } from "../cluster/consistency-tables";
 
-/** With more servers than this, each check shows a count instead of one column per server. */
+/**
+ * The maximum number of per-server columns in the agreement table. With more servers, each row shows only how many
+ * agree.
+ */
 const maxColumns = 8;
 const maxExceptions = 12;
 
 /**
- * Compares the values that the servers report for each check. It shows no health level, because agreement does not
- * prove that the data is intact.
+ * A table that shows, for each consistency check, whether all servers report the same value. It shows no overall health
+ * level, because matching values do not prove that the data is intact.
  */
 export const AgreementTable = memo(function AgreementTable({
   tables,

@@ -12,7 +12,10 @@ export interface PartitionMapLine {
   readonly partitionCount: number;
 }
 
-/** Splits the topics that match the filter into lines of `perLine` partitions, least healthy topic first. */
+/**
+ * Builds the rows of the Kafka partition map for the topics that match the search text. Each row holds up to `perLine`
+ * partitions, and the least healthy topics come first.
+ */
 export function layOutTopics({ topics }: PartitionMap, text: string, perLine: number): readonly PartitionMapLine[] {
   return topics
     .filter(({ topic }) => text === "" || matchesSearch(text, [topic]))

@@ -11,13 +11,16 @@ interface FirstStepsProps {
   readonly importButton: Ref<HTMLButtonElement>;
 }
 
-/** The fleet page before any cluster is saved: the two ways to begin, and the supported engines. */
+/**
+ * The welcome page shown while no cluster has been added. It offers "Add a cluster" and "Import hosts", and lists the
+ * supported engines.
+ */
 export function FirstSteps({ addCluster, importHosts, importButton }: FirstStepsProps): ReactElement {
   const { t, has } = useTranslator();
   const isCoreRunning = useStore((state) => state.isCoreRunning);
   const [engines, setEngines] = useState<readonly string[]>([]);
   useEffect(() => {
-    // A core that is not running has its own banner, and the list is read again when it starts.
+    // Load the supported engines only while the core process is running. This effect runs again when the core starts.
     if (isCoreRunning)
       void request("about:read", undefined).then(
         (reply) => reply.ok && setEngines(reply.value.engines.map(({ engine }) => engine)),

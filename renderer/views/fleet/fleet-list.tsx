@@ -16,7 +16,10 @@ import { matchesSearch, type FleetStatusGroups } from "./fleet-model";
 
 interface FleetListProps {
   readonly parts: FleetStatusGroups;
-  /** Clusters already shown as incident cards. The list includes them only while a text filter is set. */
+  /**
+   * The critical clusters that are already shown as cards above the list. The list omits them unless the user is
+   * filtering by text.
+   */
   readonly cards: readonly ClusterSummary[];
 }
 
@@ -87,7 +90,7 @@ export function FleetList({ parts, cards }: FleetListProps): ReactElement {
               {t(`ui/${aspect}`)}
             </span>
           ))}
-          {/* The 24-hour strip always ends at the present, so historical views omit it. */}
+          {/* Historical views omit the "Health, 24 h" column, because it always shows the 24 hours up to now. */}
           {isNow ? <span role="columnheader">{t("ui/health-day")}</span> : <span role="cell" />}
           {["ui/spare", "ui/hosts"].map((code) => (
             <span key={code} role="columnheader" className="right" title={t(`${code}-help`)}>
@@ -195,7 +198,8 @@ function ClusterStatusCell({
 }): ReactElement | null {
   const { t, said, has } = useTranslator();
   const { worstFinding, takenAt } = cluster;
-  // In a very large fleet, healthy clusters are polled minutes apart.
+  // True if this cluster is polled only every few minutes, as healthy clusters are in a very large fleet. The row then
+  // also shows the time of the last poll.
   const isPolledRarely = cluster.staleAfterMs > 120_000;
   if (takenAt === null) return <span className="dim">{t("ui/never")}</span>;
   const text = worstFinding === null ? t(`ui/level.${cluster.level}`) : said(getFindingMessage(worstFinding, has));

@@ -31,7 +31,10 @@ export function sortClustersBySeverity<T extends SortableCluster>(fleet: readonl
 
 type ClusterId = Pick<ClusterSummary, "clusterId">;
 
-/** Gathers the IDs of a platform's clusters at the position of its first one. Every other cluster stands alone. */
+/**
+ * Groups cluster IDs by platform (a set of related clusters) for the sidebar. Each group takes the position of its
+ * first cluster. A cluster without a platform forms a group of one.
+ */
 export function gatherPlatforms(
   clusters: readonly ClusterId[],
   platforms: readonly Platform<ClusterId>[],

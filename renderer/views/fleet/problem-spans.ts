@@ -6,15 +6,15 @@ export interface ProblemSpan {
   readonly cluster: ClusterSummary;
   readonly span: LevelSpan;
   /**
-   * How the problem ended. `unseen` means that monitoring stopped or had a gap; `changed` means that another problem
-   * level followed.
+   * How the problem ended: `over` (resolved), `changed` (another unhealthy level followed), `lasts` (still ongoing) or
+   * `unseen` (monitoring stopped first).
    */
   readonly end: "over" | "changed" | "lasts" | "unseen";
 }
 
 const problemLevels = ["critical", "degraded", "unknown"];
 
-/** Lists the critical, degraded and unknown spans that ended after `sinceMs`, newest first. */
+/** Lists the periods since `sinceMs` in which a cluster's health was critical, degraded or unknown, newest first. */
 export function listProblemsSince(
   fleet: readonly ClusterSummary[],
   days: Readonly<Record<string, DailyHealth>>,

@@ -24,7 +24,8 @@ export function SinceLastVisit({ fleet }: { readonly fleet: readonly ClusterSumm
     days,
   );
   if (lastVisitMs === null) return null;
-  // Hide brief "unknown" spans, which occur while a critical finding waits for a second poll to confirm it.
+  // Hide periods of unknown health that last under 10 seconds and lead into another problem. They occur while a
+  // critical finding waits for a second poll to confirm it.
   const problems = listProblemsSince(fleet, { ...days, ...exact }, lastVisitMs).filter(
     ({ span, end }) => span.level !== "unknown" || end !== "changed" || span.untilMs - span.fromMs >= 10_000,
   );

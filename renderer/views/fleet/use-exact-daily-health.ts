@@ -3,8 +3,9 @@ import { request } from "../../api";
 import type { DailyHealth } from "../../state/daily-health";
 
 /**
- * Returns 24-hour health histories with exact times from the event history, matching reports and receipts (the metric
- * history rounds to minutes). A cluster is omitted until its events have loaded. Reloads whenever `days` changes.
+ * Returns each cluster's health over the last 24 hours with exact start and end times, read from the event history. The
+ * times in `days` come from the metric history and are rounded to minutes. A cluster is omitted until its events have
+ * loaded.
  */
 export function useExactDailyHealth(
   clusterIds: readonly string[],

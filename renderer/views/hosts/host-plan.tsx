@@ -18,11 +18,14 @@ export interface HostPlanSelection {
 
 interface Props extends HostPlanSelection {
   readonly node: string;
-  /** Called with the reason why the plan did not complete, or with null. */
+  /** Closes the host maintenance plan. Receives the error message if the plan failed to complete, or null otherwise. */
   readonly close: (problem: Message | null) => void;
 }
 
-/** Shows the plans of all clusters on a host for review and a single approval. */
+/**
+ * Shows the actions that prepare a host for maintenance or restore it afterwards, for all clusters on the host. The
+ * operator approves them together.
+ */
 export function HostPlanView({ node, plan, way, close }: Props): ReactElement {
   const { t, said } = useTranslator();
   const [typed, setTyped] = useState("");

@@ -51,7 +51,10 @@ export function HostView({ node }: { readonly node: string }): ReactElement {
 
 interface HostStopImpactProps {
   readonly node: string;
-  /** Renders the button that requests a combined plan for all clusters on the host. */
+  /**
+   * Renders the button that plans either preparing the host for maintenance (`away`) or restoring it afterwards
+   * (`back`).
+   */
   readonly buttonOf: (way: HostPlanSelection["way"]) => ReactElement;
 }
 

@@ -15,8 +15,8 @@ export interface HostRow extends Pick<HostSummary, "cpu" | "memory" | "disk" | "
 }
 
 /**
- * Builds one row per host across all clusters. A stale cluster contributes no metrics and makes an otherwise healthy
- * host "unknown".
+ * Builds one table row per host across all clusters. Metrics from a cluster with stale data are ignored, and its
+ * otherwise healthy hosts get the health level "unknown".
  */
 export function listHosts(fleet: readonly ClusterSummary[], staleIds: ReadonlySet<string>): readonly HostRow[] {
   const rows = new Map<string, HostRow>();

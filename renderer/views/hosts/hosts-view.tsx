@@ -12,7 +12,10 @@ import { Timestamp } from "../../components/time";
 import { navigate, useStore } from "../../state/store";
 import { listHosts, type HostRow } from "./hosts-model";
 
-/** Updates are throttled because a large fleet sends many per second, and each would re-sort the whole list. */
+/**
+ * The minimum time between redraws of the host list. A large fleet sends many updates per second, and each would
+ * re-sort the whole list.
+ */
 const redrawMs = 2_000;
 
 /** Lists the hosts of all clusters with their roles, resource usage and maintenance status. */

@@ -18,7 +18,8 @@ interface ImportColumnsProps {
 export function ImportColumns({ columns, change }: ImportColumnsProps): ReactElement | null {
   const { t } = useTranslator();
   if (columns.length === 0) return null;
-  // A meaning can belong to only one column, so the column that had it is set to "ignore".
+  // Assigns a field, such as address or SSH user, to a column of the imported table. Any other column that had this
+  // field is set to "ignore".
   const choose = (changed: number, chosen: ColumnMeaning): void =>
     change(
       columns.map(({ meaning }, index) => ({

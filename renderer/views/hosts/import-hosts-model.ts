@@ -5,7 +5,7 @@ export interface ImportChangeCounts {
   readonly added: number;
   readonly changed: number;
   readonly removed: number;
-  /** Includes hosts that are no longer in the file but are retained. */
+  /** The number of unchanged hosts, including those that are no longer in the imported file but will not be removed. */
   readonly unchanged: number;
   readonly total: number;
 }

@@ -63,9 +63,13 @@ function ImportForm(): ReactElement {
     if (work === null) chooser.current?.focus({ preventScroll: true });
   }, [work]);
 
-  /** Chooses and previews a file. If `columns` is given, rereads the current file with those column meanings. */
+  /**
+   * Opens the file dialog and previews the hosts in the chosen file. If `columns` is given, rereads the current file
+   * with that column mapping instead.
+   */
   async function choose(columns?: readonly ColumnChoice[]): Promise<void> {
-    // Skip the loading state for a column change, so that the focus stays on that column.
+    // Show the loading state only when a file is being chosen. When a column mapping changes, it would take the focus
+    // away from that column's drop-down.
     if (columns === undefined) setWork("reading");
     setRefusal(null);
     const selectedFormat = format === "" ? null : (format as ImportFormat);

@@ -8,8 +8,8 @@ export interface LogFilter {
 }
 
 /**
- * Returns true for a Java stack frame in the unfiltered view. These are hidden because a daemon that has lost a peer
- * can log forty per second, burying the other lines.
+ * Returns true if a log line is a Java stack frame that should be hidden, which applies only while no filter is set. A
+ * daemon that has lost a peer can log forty such lines per second.
  */
 export function isHiddenStackFrame({ text, explanation }: LogLine, filter: LogFilter): boolean {
   if (filter.member !== null || filter.text !== "" || filter.onlyExplained || explanation !== null) return false;
@@ -33,8 +33,8 @@ export function filterLogLines(lines: readonly LogLine[], filter: LogFilter): re
 /** Merges newly fetched log lines into the loaded logs. */
 export function appendLogs(known: Logs, update: Logs): Logs {
   const lines = [...known.lines, ...update.lines];
-  // Members respond at different times, so a new line may be older than an existing one. The stable sort keeps each
-  // log's own order.
+  // Sort by timestamp again, because one member's new lines may be older than another member's existing lines. Lines
+  // with equal timestamps keep their order.
   if (update.lines.length > 0) lines.sort((one, other) => (one.at ?? 0) - (other.at ?? 0));
   return {
     takenAt: update.takenAt,
@@ -61,7 +61,7 @@ export function listNonLiveMembers({ sources }: Logs): readonly string[] {
   return sources.filter(({ reason, cursor }) => reason === null && cursor === null).map(({ member }) => member);
 }
 
-/** Counts the lines that are newer than `newest`. Returns null if so many have arrived that `newest` was dropped. */
+/** Counts the log lines that arrived after the line `newest`. Returns null if that line is no longer in the buffer. */
 export function countNewLines(newest: LogLine | undefined, lines: readonly LogLine[]): number | null {
   if (newest === undefined) return 0;
   const index = lines.indexOf(newest);

@@ -13,7 +13,7 @@ export interface LogsState {
   readonly logs: Logs | null;
   readonly isReading: boolean;
   readonly readAgain: () => void;
-  /** The number of full loads so far. */
+  /** How many times the logs have been fully loaded. The log list uses it as a React key to reset after a reload. */
   readonly readings: number;
 }
 

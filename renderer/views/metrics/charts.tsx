@@ -33,7 +33,10 @@ interface ChartsProps {
   readonly setServers: (servers: readonly string[] | null) => void;
 }
 
-/** The metric charts and their controls. The props stay the same across ordinary polls, which avoids re-rendering. */
+/**
+ * The charts on the Metrics tab, with the server, time range, zoom and export controls. Memoised so that it does not
+ * re-render on every poll.
+ */
 export const MetricCharts = memo(function MetricCharts({ clusterId, specs, ...picker }: ChartsProps): ReactElement {
   const { t, said } = useTranslator();
   const label = useMetricLabel();

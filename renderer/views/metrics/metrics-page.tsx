@@ -12,7 +12,7 @@ import { matchesSearch } from "../fleet/fleet-model";
 import { MetricCharts } from "./charts";
 import { pickKeyMetrics, summarizeMetric } from "./key-metrics";
 
-/** The number of charts is limited because more would take too long to render between polls. */
+/** The maximum number of charts shown at once on the Metrics tab. More would take too long to render between polls. */
 const maxCharts = 4;
 const groups = ["cluster", "servers", "hosts", "balance"] as const;
 

@@ -2,14 +2,21 @@ import type { ClusterHosts, Platform } from "../../../contract/logic/platform";
 
 export interface DiagramCell {
   readonly clusterId: string;
-  /** 0 for a cluster that relies on no other. A cluster stands to the right of everything that it relies on. */
+  /**
+   * The cluster's column in the dependency diagram. A cluster without dependencies is in column 0; any other is to the
+   * right of all clusters that it depends on.
+   */
   readonly column: number;
   readonly row: number;
 }
 
-/** Places the clusters on a grid. A column that an arrow crosses leaves its first row free for that arrow. */
+/**
+ * Assigns each cluster a column and row in the dependency diagram. If an arrow passes through a column, the first row
+ * of that column is left empty for the arrow.
+ */
 export function layOutPlatform({ clusters, dependencies }: Platform<ClusterHosts>): readonly DiagramCell[] {
-  // The engines' dependencies form no cycle, so the recursion ends.
+  // Returns the length of a cluster's longest dependency chain. The recursion ends because dependencies between engines
+  // have no cycles.
   const getDepth = (clusterId: string): number =>
     Math.max(0, ...dependencies.filter(({ from }) => from === clusterId).map(({ on }) => 1 + getDepth(on)));
   const columns = clusters.map(({ clusterId }) => getDepth(clusterId));

@@ -7,7 +7,10 @@ import { usePlatformOf, useRootCauses } from "../../state/use-platforms";
 import { HostTable } from "../hosts/hosts-view";
 import { PlatformDiagram } from "./platform-diagram";
 
-/** The page of the platform that a cluster belongs to: root causes, dependencies and hosts. */
+/**
+ * The page for a group of related clusters (a platform). It shows the likely root causes of failures, a dependency
+ * diagram and the hosts.
+ */
 export function PlatformView({ clusterId }: { readonly clusterId: string }): ReactElement {
   const { t } = useTranslator();
   const fleet = useStore((state) => state.fleet);

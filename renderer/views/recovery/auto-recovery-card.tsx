@@ -24,7 +24,8 @@ function NoticeChoice(props: {
 }): ReactElement {
   const { t } = useTranslator();
   const { clusterId, onChanged } = props;
-  // The command line can set a value that is not among the choices.
+  // Add the current cancellation delay to the drop-down, because the CLI can set a value that is not one of the
+  // presets.
   const choices = [...new Set([...noticeChoicesSeconds, props.seconds])].sort((one, other) => one - other);
   const change = (seconds: number): void =>
     void unwrapReply(request("automatic:set-notice", { clusterId, seconds })).then((now) => now && onChanged(now));
@@ -54,13 +55,15 @@ export function AutoRecoveryCard({ assessment }: { readonly assessment: Assessme
   const [kindToConfirm, setKindToConfirm] = useState<AutoRecoveryKind>("fail-over");
   const allow = (kind: AutoRecoveryKind, mode: (typeof autoRecoveryModes)[number] | null): void =>
     void unwrapReply(request("automatic:allow", { clusterId, kind, mode })).then((now) => now && setAutomation(now));
-  // Reload whenever the pending recovery changes, because the same response contains the log.
+  // Load the automatic recovery settings and log. Reload them whenever a recovery is scheduled, started or cancelled,
+  // because that adds a log entry.
   useEffect(
     () => void unwrapReply(request("automatic:read", { clusterId })).then(setAutomation),
     [clusterId, upcoming],
   );
   const kinds = autoRecoveryKinds.filter((kind) =>
-    // A permission stays visible after its fencing command is removed, so that it can be withdrawn.
+    // Show the power-off setting if a fencing command is configured or the setting is already enabled. The user can
+    // then still turn it off after removing the command.
     kind === "power-off"
       ? automation?.allowed[kind] !== undefined || recoveries.some(({ canPowerOff }) => canPowerOff !== undefined)
       : recoveries.some(({ byItself }) => byItself?.kind === kind),

@@ -10,7 +10,10 @@ interface CustomCommandFieldProps {
   readonly draw: () => void;
 }
 
-/** A field for a custom command, such as an upgrade, that runs on each host while the plan has its server stopped. */
+/**
+ * An input for a custom command, such as a package upgrade. A rolling restart runs it on each host while that host's
+ * server is stopped.
+ */
 export function CustomCommandField({ command, typed, type, draw }: CustomCommandFieldProps): ReactElement {
   const { t } = useTranslator();
   return (

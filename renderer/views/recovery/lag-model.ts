@@ -8,8 +8,9 @@ export interface ReplicationLag {
 }
 
 /**
- * Returns a member's byte lag metric followed by its time lag, or nothing if there is no byte lag. Uncharted times are
- * excluded: Redis reports the time since the last contact with the master, which grows while there are no writes.
+ * Returns a member's replication lag metrics: the lag in bytes, then the lag in time. Returns an empty list if there is
+ * no byte lag. Redis's time value is excluded, because it measures the time since the last contact with the master and
+ * grows while there are no writes.
  */
 export function selectLagMetrics(figures: readonly NamedMetric[]): readonly NamedMetric[] {
   const bytes = figures.find(
@@ -26,8 +27,8 @@ export function getCurrentLag(figures: readonly NamedMetric[]): ReplicationLag |
 }
 
 /**
- * Returns the last lag recorded at or before `untilMs`, from the history of the `selectLagMetrics` metrics. Lag is recorded
- * only while there is a leader.
+ * Returns a replica's last recorded replication lag at or before `untilMs`, or null if there is none. The first
+ * argument holds the history of its byte lag and time lag.
  */
 export function findLastKnownLag(
   [bytes, time]: MetricHistory["series"],
@@ -36,14 +37,14 @@ export function findLastKnownLag(
   const last = bytes?.points.findLast(({ atMs }) => atMs <= untilMs);
   if (last === undefined) return null;
   const step = time?.points.find(({ atMs }) => atMs === last.atMs);
-  // Use the step's maximum, because the mean would understate a growing lag. If the step includes a time lag of 0 s,
-  // use that, since it may coincide with the peak byte lag.
+  // Use the highest lag in the sampling interval, because the mean would understate a growing lag. If the time lag was
+  // 0 s at any point in the interval, pass 0 s, because the peak byte lag may have occurred then.
   return { ...createLag(last.high, step?.low === 0 ? 0 : step?.high), atMs: last.atMs };
 }
 
 /**
- * Builds a lag value. A time lag of 0 s with bytes outstanding becomes unknown, because a standby reports 0 s once it
- * has replayed all that it received.
+ * Combines a replica's byte lag and time lag. If the time lag is 0 s but bytes are outstanding, the time is treated as
+ * unknown: a standby reports 0 s once it has replayed everything that it received.
  */
 function createLag(bytes: number, ms: number | undefined): ReplicationLag {
   return { bytes, ms: ms === undefined || (ms === 0 && bytes > 0) ? null : ms };

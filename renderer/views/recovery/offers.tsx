@@ -65,7 +65,10 @@ function isOfferAvailable({ objections, targets }: RecoveryOffer): boolean {
   return objections.length === 0 && targets.some((target) => target.objections.length === 0);
 }
 
-/** Maps each recovery to the target that would resolve the most severe finding it can currently fix. */
+/**
+ * Chooses a default target for each available recovery action: the target that fixes the most severe finding. Returns a
+ * map from action to target.
+ */
 function suggestTargets(
   findings: Assessment["findings"],
   recoveries: Assessment["recoveries"],
@@ -131,7 +134,10 @@ export function RiskText({ risk }: { readonly risk: Risk }): ReactElement {
   );
 }
 
-/** Lets the operator change an option that blocks the recovery at its default, such as a balancer's threshold. */
+/**
+ * Shows option inputs for a recovery that is blocked only by an option's default value, such as a balancer threshold,
+ * so that the operator can change the value and plan it.
+ */
 function UnblockingOptions({ offer, isBlocked, draw }: Omit<OfferProps, "suggested">): ReactElement | null {
   const [values, setValues] = useState<OptionValues>({});
   const { objections, targets, options = [] } = offer;

@@ -3,17 +3,21 @@ import { findPlannedRun, listIncidents, wasRunningAt, type Incident } from "../.
 import type { RunRecord } from "../../../contract/model/recovery";
 
 /**
- * Returns the incident in progress at `atMs`, as reports define it, or null if there was none or the cluster was not
+ * Returns the incident that was in progress at `atMs`, or null if there was none or the cluster was not being
  * monitored.
  */
 export function findOutageAt(past: Pick<EventHistory, "episodes">, atMs: number): Incident | null {
-  // An ongoing incident extends beyond its last reading.
+  // Returns true if the incident includes `atMs`. An ongoing incident has no end time yet, so it includes any time
+  // after its start.
   const coversTime = ({ fromMs, untilMs, end }: Incident): boolean =>
     fromMs <= atMs && (end === "lasts" || untilMs > atMs);
   return listIncidents(past, []).find(coversTime) ?? null;
 }
 
-/** Returns the outage that a run ended or caused, and whether reports count it as planned. */
+/**
+ * Returns the outage that was in progress when a recovery run was approved, or else one that began during the run.
+ * `isPlanned` is true if planned work, such as a switchover, caused it.
+ */
 export function findOutage(
   past: Pick<EventHistory, "episodes">,
   run: RunRecord,

@@ -9,7 +9,7 @@ import { CommandBlock } from "../../components/command-block";
 /** Lists a plan's steps. Each step expands to show its exact command and its checks. */
 export function PlanSteps({ steps }: { readonly steps: readonly PlanStep[] }): ReactElement {
   const { t } = useTranslator();
-  // Expand the first step as an example, unless its command is long.
+  // The indexes of the expanded plan steps. The first step starts expanded unless its command is long.
   const [open, setOpen] = useState<ReadonlySet<number>>(() => new Set(hasShortCommand(steps[0]) ? [0] : []));
   const areAllOpen = open.size === steps.length;
   return (
@@ -135,7 +135,7 @@ function UndoDetails({ undo }: Pick<PlanStep, "undo">): ReactElement {
   );
 }
 
-/** Shows the host, SSH login and account for a command, because they are easy to confuse. */
+/** Shows where a recovery command runs: the host, the account that runs it, and the SSH login used to connect. */
 export function CommandLocation({
   node,
   reachedAs,

@@ -56,7 +56,8 @@ export function RunReceipt({ run, assessment }: ReceiptProps): ReactElement {
   const timeline = useRunTimeline(run, assessment);
   const lag = useCandidateLagText(assessment, run, run.approvedAt);
   const took = formatUnit(Math.max(0, (run.endedAt ?? run.approvedAt) - run.approvedAt), "duration", language);
-  // The plan's first goal is the most important one, so use it as the headline. A rollback gave up that goal.
+  // Choose the summary's headline: "Rolled back" if the run was undone, or otherwise the plan's first goal, which is
+  // its most important.
   const isUndone = run.state === "undone";
   const [outcome = t("ui/run.done"), ...alsoSeen] = isUndone
     ? [t("ui/rolled-back", { act: title(run) })]
@@ -131,7 +132,8 @@ function useRunTimeline(
 ): { readonly downFor: string | null; readonly lines: readonly TimelineEntry[] } {
   const { t, said, language } = useTranslator();
   const { title } = useActionLabels();
-  // For a recent run, load only the last hour, which refreshes more often than the full day.
+  // For a run from the last 30 minutes, load one hour of events instead of a day, because the shorter history is
+  // refreshed more often.
   const isRecent = useClock((now) => now - run.approvedAt < hourMs / 2);
   const past = useEventHistory(clusterId, isRecent ? hourMs : dayMs);
   const outage = past === null ? null : findOutage(past, run);
@@ -201,8 +203,8 @@ function useOutageCause(past: EventHistory | null, outage: TimeInterval | null):
 }
 
 /**
- * Selects the steps for the timeline. For a long run, only irreversible and failed steps are included; the full list
- * appears below.
+ * Selects the recovery steps to show in the run's timeline. A long run shows only its irreversible and failed steps, if
+ * it has any.
  */
 function selectKeySteps(steps: readonly RunStep[]): readonly RunStep[] {
   const keySteps = steps.filter(({ step, state }) => state === "broken" || (step.changes && step.undo.kind === "none"));
@@ -237,7 +239,8 @@ function NextSteps({
   const { t, said, has } = useTranslator();
   const { title } = useActionLabels();
   const { findings, recoveries } = assessment;
-  // Ignore findings from before the last step, because they include the problem that the run just fixed.
+  // List the remaining findings only if the cluster has been polled since the run's last step. Older findings still
+  // include the problem that the run fixed.
   const left = isReadSince ? listRootFindings(findings) : [];
   const planNext = (wanted: RecoveryChoice): Promise<void> =>
     planAfterAcknowledging(run, wanted, t("ui/acknowledged-by-next", { act: title(wanted) }));

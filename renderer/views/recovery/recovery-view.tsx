@@ -23,7 +23,10 @@ import { RunView } from "./run-view";
 
 interface RecoveryViewProps {
   readonly assessment: Assessment;
-  /** The recovery that another page asked to plan, or null. */
+  /**
+   * The recovery action to plan as soon as the tab opens, if the user came from a button on another page. Null
+   * otherwise.
+   */
   readonly wanted: RecoveryChoice | null;
 }
 

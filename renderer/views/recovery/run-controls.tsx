@@ -10,7 +10,10 @@ import { unwrapReply, storeRun } from "../../state/store";
 export const activeRunStates: readonly RunRecord["state"][] = ["approved", "running", "verifying", "undoing"];
 const finishedRunStates: readonly RunRecord["state"][] = ["done", "failed", "stopped"];
 
-/** Plans the rollback of a run, or its remaining steps. */
+/**
+ * A callback that creates a plan either to roll back a recovery run (`undo`) or to continue it on the remaining servers
+ * (`rest`).
+ */
 export type PlanFollowUp = (run: RunRecord, what: "undo" | "rest") => Promise<void>;
 
 interface RunControlsProps {
@@ -65,7 +68,10 @@ export function RunControls({ run, planAfter }: RunControlsProps): ReactElement 
   );
 }
 
-/** A button that continues a rolling operation. It also acknowledges the run, which the next run requires. */
+/**
+ * A button that continues a rolling operation on the remaining servers. It first acknowledges the interrupted run,
+ * because no new run can start until then.
+ */
 function ContinueButton({ run, planAfter }: RunControlsProps): ReactElement | null {
   const { t } = useTranslator();
   const turns = getRollingProgress(run);
@@ -93,8 +99,8 @@ interface AcknowledgeProps {
 }
 
 /**
- * An acknowledgement form shown above a new plan, because the runner refuses the plan while a recent run is
- * unacknowledged.
+ * A form for acknowledging the previous recovery run, shown above a new plan. The new plan cannot run until that is
+ * done.
  */
 export function AcknowledgePreviousRun({ run }: { readonly run: RunRecord }): ReactElement {
   const { t } = useTranslator();

@@ -117,7 +117,8 @@ function NoResponseNotice({
   const isUnreachable = nodes.some((one) => one.node === node && one.reachability.state !== "reachable");
   const isLate = useClock((now) => step.state === "sent" && now - (step.startedAt ?? now) > slowResponseMs);
   if (step.state !== "sent") return null;
-  // Show an early notice, because detecting a lost connection takes twenty seconds or more.
+  // If the host still counts as reachable but the step is slow, show a "no result yet" notice. Detecting a lost
+  // connection takes twenty seconds or more.
   if (!isUnreachable)
     return isLate && step.reason === null ? (
       <p className="dim" role="status">

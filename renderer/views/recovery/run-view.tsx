@@ -19,7 +19,7 @@ interface RunViewProps {
   readonly planAfter: PlanFollowUp;
 }
 
-/** Shows a run: live progress while it is active, and a receipt once it has been verified. */
+/** Shows a recovery run: its steps and their progress, or a summary once it has completed or been rolled back. */
 export function RunView({ run, assessment, planAfter }: RunViewProps): ReactElement {
   const { t } = useTranslator();
   const { title } = useActionLabels();

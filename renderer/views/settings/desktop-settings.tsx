@@ -11,7 +11,7 @@ interface DesktopSettingsProps {
   readonly change: (changed: Partial<Preferences>) => void;
 }
 
-/** The settings that decide when Evenkeel runs: after its window is closed, and from login. */
+/** The "Keep monitoring in the background" and "Start at login" switches on the Settings page. */
 export function DesktopSettings({ preferences, change }: DesktopSettingsProps): ReactElement {
   const { t } = useTranslator();
   const [desktop, setDesktop] = useState<DesktopState | null>(null);

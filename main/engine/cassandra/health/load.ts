@@ -7,8 +7,8 @@ import type { CassandraSnapshot, CassandraNode } from "../snapshot";
 const maxPendingTasksPerThread = 15;
 const maxPendingCompactions = 100;
 /**
- * This heap usage is above the point at which CMS and G1 start collecting with Cassandra's settings, so garbage
- * collection would run continuously.
+ * The heap is reported as full above this usage after garbage collection. With Cassandra's settings, CMS and G1 collect
+ * continuously at this level.
  */
 const fullHeapShare = 0.85;
 const gcPauseThresholds = { watch: 0.1, degraded: 0.3 };
@@ -34,7 +34,8 @@ export const loadRules: readonly HealthRule<CassandraSnapshot>[] = [
     const before = node.previous;
     if (inbound.kind !== "value" || outbound.kind !== "value") return null;
     if (before?.inbound.kind !== "value" || before.outbound.kind !== "value") return null;
-    // Messages to a down node are stored as hints and do not indicate a problem on the sender.
+    // Count dropped messages only for peers that are up. Messages to a down peer are stored as hints and are not the
+    // sender's fault.
     const isUp = (address: string): boolean => places.find(({ told }) => told.address === address)?.state === "up";
     const sumIncrease = (
       now: readonly { address: string; count: number }[],

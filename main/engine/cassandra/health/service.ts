@@ -92,14 +92,16 @@ export const serviceRules: readonly HealthRule<CassandraSnapshot>[] = [
       ),
   },
   {
-    // A stale peer entry matters because drivers get the list of nodes from whichever node they connect to.
+    // Detects a node whose peer list still contains a removed node. Drivers that connect to this node receive the
+    // outdated list.
     code: "cassandra/StalePeer",
     level: "watch",
     find: ({ nodes, places }) => {
       const known = new Set([...places.map(({ told }) => told.address), ...nodes.map(({ address }) => address)]);
       return nodes.filter(isServing).flatMap(({ member, readings: { peers }, views }): readonly Detection[] => {
         if (peers.kind !== "value" || places.length === 0) return [];
-        // A node that has just joined is not in every list yet.
+        // A peer is stale only if it is both missing from the ring and not seen as up, because a node that has just
+        // joined is not listed everywhere yet.
         const stale = peers.value.filter(({ address }) => !known.has(address) && views.get(address) !== "up");
         const facts = { member, addresses: stale.map(({ address }) => address).join(", ") };
         return stale.length === 0

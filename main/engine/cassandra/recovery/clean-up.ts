@@ -6,9 +6,12 @@ import { checks, conditions, listNodetoolBlockers } from "./conditions";
 import { buildNodetoolCommand } from "./nodetool";
 import { listSkippedNodeWarnings, listRingNodes } from "./whole-ring";
 
-/** The only target of a cleanup is the whole ring. */
+/** The target name of the cleanup action, which always runs on all nodes. */
 const allNodesTarget = "all";
-/** A cleanup reads every SSTable once and is throttled to the compaction throughput. */
+/**
+ * The timeout for `nodetool cleanup` on one node. It is long because a cleanup reads every SSTable at the throttled
+ * compaction rate.
+ */
 const cleanupTimeoutMs = 24 * 3_600_000;
 
 /**
@@ -42,8 +45,8 @@ export const cleanUp: RecoveryAction<CassandraSnapshot> = {
       steps,
       warnings: [createMessage("cassandra/warning.clean-up"), ...listSkippedNodeWarnings(snapshot)],
       assumptions: listRoleAssumptions("cassandra", snapshot.nodes),
-      // The goal checks only the last step. Each earlier step was already verified, and its log lines may have been
-      // rotated away by the end.
+      // At the end of the run, verify only the last node's cleanup. Earlier nodes were verified after their own steps,
+      // and their logs may have rotated since.
       goal: steps.at(-1)?.postconditions ?? [],
       objections: listRingNodes(snapshot).flatMap(({ readings: { cleanups } }) =>
         cleanups.kind === "value" ? [] : [cleanups.reason],
@@ -66,7 +69,8 @@ function buildCleanupStep(target: CassandraNode, newestTableAt: number): Step {
     effect: { kind: "run", command: buildNodetoolCommand(target, "cleanup") },
     changes: true,
     deadlineMs: cleanupTimeoutMs,
-    // Require a stable ring, so that rows being streamed to a new owner are not removed from the old owner.
+    // Clean up only while all nodes are up and none is joining or leaving, so that rows still being streamed to a new
+    // owner are not deleted.
     preconditions: [conditions.allUp()],
     postconditions: [conditions.cleaned({ member, after, newestTableAt })],
     undo: { kind: "none", reason: createMessage("cassandra/no-undo.cleaned", { member }) },

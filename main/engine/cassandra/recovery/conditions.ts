@@ -14,10 +14,12 @@ import {
 } from "./level-tolerance";
 import { checkRingStable } from "./whole-ring";
 
-/** The parameters of the condition that a new repair has completed. */
+/** The parameters for checking that a node has completed a new repair of the given token subranges. */
 interface RepairParams extends MemberParams {
   readonly keyspace: string;
-  /** The start time of the latest earlier repair, by the node's clock, or 0 if there was none. */
+  /**
+   * Only repairs that started after this time (by the node's clock) count. It is 0 if the node had no earlier repair.
+   */
   readonly after: number;
   /** The token subranges in Cassandra's notation, separated by spaces. */
   readonly subranges: string;
@@ -32,10 +34,12 @@ export const {
   ...createProcessChecks("cassandra", findNode),
   ...ringChecks,
   othersUp: (now, facts: MemberParams): Message | null => ringChecks.othersUp(now, facts) ?? checkGossipRead(now),
-  /** Passes when the node responds to CQL. Nothing more can be verified for a started node if gossip cannot be read. */
+  /**
+   * Passes when the node responds to CQL in the normal state. Used to verify a node's start if gossip cannot be read.
+   */
   answers: (now, { member }: MemberParams) =>
     findNode(now, member)?.memberState.kind === "normal" ? null : createMessage("cassandra/does-not-serve", { member }),
-  /** Passes when the process is running. The node serves requests only after it has joined the ring. */
+  /** Passes when the node's process is running, even if the node has not joined the ring yet. */
   runs: (now, { member }: MemberParams) => {
     const liveness = findNode(now, member)?.liveness;
     return liveness?.kind === "value" && liveness.value.kind === "running"

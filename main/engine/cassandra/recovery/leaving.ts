@@ -4,7 +4,7 @@ import { getReplicationFactor } from "../ring";
 import { listClientKeyspaces, type CassandraSnapshot, type RingMember, type DistributedKeyspace } from "../snapshot";
 import type { NodeIdentityParams } from "./ring-checks";
 
-/** Streaming a full disk can take days. */
+/** The timeout for streaming a node's data when it leaves or is replaced. Streaming a full disk can take days. */
 export const streamingTimeoutMs = 7 * 24 * 3_600_000;
 
 export const getNodeIdentity = ({ name, told }: RingMember): NodeIdentityParams => ({
@@ -28,7 +28,10 @@ export function listKeyspacesShortOfNodes(
   );
 }
 
-/** Warns about keyspaces with a single replica, because the dead node's part of their data is lost. */
+/**
+ * Returns a data loss warning if any keyspace has a replication factor of 1, because the dead node held the only copy
+ * of some of its rows.
+ */
 export function listDataLossWarnings(snapshot: CassandraSnapshot, member: string): readonly Message[] {
   const keyspaces = listClientKeyspaces(snapshot)
     .filter(({ replication }) => getReplicationFactor(replication) === 1)
@@ -78,7 +81,7 @@ function getFreeBytes({ places }: CassandraSnapshot, member: string): number | n
   return storage?.kind === "value" ? (storage.value.directories[0]?.availableBytes ?? null) : null;
 }
 
-/** Warns about members whose free disk space is unknown, because it cannot be assumed to be sufficient. */
+/** Returns a warning that names the members whose free disk space could not be read, or nothing if there are none. */
 export function listUnknownSpaceWarnings(members: readonly string[]): readonly Message[] {
   return members.length === 0 ? [] : [createMessage("cassandra/warning.room-unread", { members: members.join(", ") })];
 }

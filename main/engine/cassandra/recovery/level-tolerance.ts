@@ -15,14 +15,15 @@ export interface LevelTolerance {
   readonly level: ConsistencyLevel;
   /** True for a quorum level, which most clients use. */
   readonly isMajority: boolean;
-  /** True if any single node can be lost when all nodes are up. */
+  /** True if a fully healthy ring can lose any one node and still satisfy this consistency level. */
   readonly maySpare: boolean;
   /** Returns true if some rows would be unavailable without this member, or are already unavailable. */
   refusesWithout(member: string): boolean;
 }
 
 /**
- * Caches the result per snapshot, because it is needed for every node on every poll and requires a scan of the ring.
+ * Caches the consistency level tolerances of each snapshot. Computing them scans the whole ring, and they are needed
+ * for every node on every poll.
  */
 const toleranceCache = new WeakMap<CassandraSnapshot, readonly LevelTolerance[]>();
 
@@ -58,8 +59,8 @@ function buildLevelTolerance(
 }
 
 /**
- * Returns the tolerances at the consistency level that the operator chose. Keyspaces with a single replica are skipped
- * and get a warning instead, because they cannot satisfy any level during a restart.
+ * Lists each keyspace's fault tolerance at the consistency level that the operator chose. Skips keyspaces with one
+ * replica, which cannot stay available during a restart and are reported in a warning instead.
  */
 export function listTolerancesAtLevel(now: CassandraSnapshot, chosen: string): readonly LevelTolerance[] {
   return getLevelTolerances(now).filter(
@@ -73,7 +74,7 @@ export function formatKeyspaceLevels(levels: readonly LevelTolerance[]): string 
   return levels.map(({ keyspace, level }) => `${keyspace.name} ${formatConsistencyLevel(level)}`).join(", ");
 }
 
-/** Describes the keyspaces that have so few replicas that some rows lose quorum whenever any node is down. */
+/** Returns a comma-separated list of the keyspaces that have too few replicas to keep quorum when one node is down. */
 export function describeIntolerantKeyspaces(now: CassandraSnapshot): string {
   return formatKeyspaceLevels(getLevelTolerances(now).filter(({ isMajority, maySpare }) => isMajority && !maySpare));
 }

@@ -4,8 +4,8 @@ import { parseServiceControl } from "../../shared/service-control";
 import type { CassandraNode } from "../snapshot";
 
 /**
- * Passes the JMX port explicitly and verifies the host ID. Without `-p`, nodetool uses its installation's port, which
- * may belong to another node on the same host.
+ * Shell prelude that defines `nodetool` with an explicit JMX port and exits unless the expected host ID responds there.
+ * The default port may belong to another Cassandra node on the same host.
  */
 const verifyNodeScript = `id=$1 program=$2 port=$4; shift 4
 nodetool() { "$program" -p "$port" "$@"; }
@@ -13,8 +13,8 @@ info=$(nodetool info 2>&1)
 case $info in *"ID "*": $id"*) ;; *) echo "JMX port $port did not answer as node $id, so nothing was sent: $info" >&2; exit 1;; esac`;
 
 /**
- * Builds a command that confirms the node's host ID and then runs a script in which `nodetool` addresses that node.
- * `words` become the script's arguments.
+ * Builds a command that verifies the node's host ID and then runs `script` with `args`. Inside the script, `nodetool`
+ * connects to that node.
  */
 export function buildNodetoolScript(
   { memberConfig, local }: CassandraNode,

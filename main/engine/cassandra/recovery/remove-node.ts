@@ -89,8 +89,8 @@ function listBlockers(snapshot: CassandraSnapshot, place: RingMember): readonly 
 }
 
 /**
- * Waits until the node is marked down, then removes it. Cassandra considers a node alive for about ten seconds after it
- * exits and refuses to remove it during that time (5.0).
+ * Shell script that waits until the node is marked down, then runs `nodetool removenode`. Cassandra 5.0 refuses to
+ * remove a node for about ten seconds after it exits.
  */
 const removeScript = `tries=30
 until nodetool status | grep -qE "^D.* $1 " || [ "$tries" = 0 ]; do tries=$((tries - 1)); sleep 2; done

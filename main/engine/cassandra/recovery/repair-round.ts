@@ -15,17 +15,20 @@ export interface RepairSubrange extends TokenSpan {
  */
 const subrangeBytes = 4 * 2 ** 30;
 /**
- * Limits the subranges, because each is listed in the plan and starts a nodetool JVM. A ring with more tokens than this
- * gets one subrange per token.
+ * The maximum number of subranges in a repair, because each one starts a nodetool JVM and is listed in the plan. A ring
+ * with more tokens than this still gets one subrange per token.
  */
 const maxSubranges = 1_024;
-/** By default, a node keeps its repair records for this long. */
+/**
+ * An interrupted repair can be resumed for at most this long, because a node keeps its repair records for three days by
+ * default.
+ */
 const maxRoundMs = 3 * 24 * 3_600_000;
 const minRoundMs = 3_600_000;
 
 /**
- * Lists all subranges that have more than one replica. The target count is a power of two, so that the boundaries stay
- * stable when the data grows slightly.
+ * Splits the ring into the subranges to repair, omitting those with only one replica. The count is rounded up to a
+ * power of two, so that the boundaries do not change when the data grows slightly.
  */
 export function listSubrangesToRepair(
   { ring, places, keyspaces }: CassandraSnapshot,
@@ -43,8 +46,8 @@ export function listSubrangesToRepair(
 }
 
 /**
- * Returns the subranges that the current repair round has not yet covered, regardless of who started the round. After a
- * completed round, returns all subranges.
+ * Returns the subranges that are still to be repaired, so that an interrupted keyspace repair can resume. If the last
+ * repair finished, returns all subranges.
  */
 export function listRemainingSubranges(
   snapshot: CassandraSnapshot,
@@ -55,16 +58,16 @@ export function listRemainingSubranges(
     const left = open.filter((one) => !ranges.some((range) => isSpanWithin(one, range)));
     return left.length === 0 ? all : left;
   }, all);
-  // If the first subrange is still open, the records are the expiring tail of a finished round and not an interrupted
-  // round, so start again.
+  // Repair everything again if the first subrange has no repair record. In that case the remaining records come from a
+  // finished repair whose oldest records have expired.
   const [first] = snapshot.nodes.flatMap(({ member }) => all.find(({ by }) => by.member === member) ?? []);
   return first !== undefined && rest.includes(first) ? all : rest;
 }
 
 /**
- * Lists the full repairs that count towards the current round, oldest first. A repair is ignored if it predates a
- * node's start (the node may have missed writes or joined since), a table's creation (even under a dropped table's
- * name) or a replication factor increase, or if its rows are soon due for repair again.
+ * Lists the recent full repairs that need not be repeated when a keyspace repair resumes, oldest first. A repair must
+ * be newer than every node's start and every table's creation, and must have covered the current number of replicas.
+ * Repairs that are soon due again are left out.
  */
 function listCurrentRoundRepairs(snapshot: CassandraSnapshot, keyspace: string): readonly Repair[] {
   const tables = snapshot.tables.filter((table) => table.keyspace === keyspace);

@@ -10,11 +10,11 @@ import { buildNodetoolScript } from "./nodetool";
 import { listRemainingSubranges, listSubrangesToRepair, type RepairSubrange } from "./repair-round";
 import { listRingNodes } from "./whole-ring";
 
-/** A large node may need a day for its subranges, plus the pauses between them. */
+/** The timeout for one repair step. Repairing a large node can take a day, plus the pauses between subranges. */
 const repairTimeoutMs = 2 * 24 * 3_600_000;
 /**
- * The approximate number of steps in a plan, with at least one per node. A run can be stopped only between steps, but
- * the journal stores all steps at every step.
+ * A repair is split into about this many steps, with at least one per node. More steps let the operator stop sooner,
+ * but enlarge the journal, which stores the whole plan after each step.
  */
 const targetStepCount = 48;
 const minSubrangesPerStep = 4;
@@ -77,16 +77,16 @@ export const repairKeyspace: RecoveryAction<CassandraSnapshot> = {
         createMessage("cassandra/warning.repair-load", { keyspace }),
       ],
       assumptions: listRoleAssumptions("cassandra", snapshot.nodes),
-      // The goal checks only the last step. Each earlier step was already verified, and its repair records may have
-      // expired by the end.
+      // At the end of the run, verify only the last repair step. Earlier steps were verified when they finished, and
+      // their repair records may have expired since.
       goal: steps.at(-1)?.postconditions ?? [],
     };
   },
 };
 
 /**
- * After each subrange, the script sleeps for a quarter of the time that the repair took, so that busier nodes get
- * longer to catch up on compactions.
+ * Shell script that repairs the subranges one by one. After each, it sleeps for a quarter of the repair's duration so
+ * that compactions can catch up.
  */
 const repairScript = `keyspace=$1; shift
 while [ $# -gt 0 ]; do

@@ -74,10 +74,12 @@ function listBlockers(snapshot: CassandraSnapshot, node: CassandraNode): readonl
   const place = findRingMember(snapshot, member);
   if (place === null || isRemoved(snapshot, node)) return [createMessage("cassandra/has-no-tokens", { member })];
   const control = parseServiceControl(memberConfig.settings.control);
-  // A systemd system unit is required, because the replace option is passed through a drop-in file.
+  // Automatic replacement requires a systemd system unit, because the `replace_address_first_boot` option is passed in
+  // a drop-in file.
   const isUnit = control?.kind === "systemd" && control.user === undefined;
   const reasons = [
-    // Check the whole ring, because the node's address may have moved to another host that is serving.
+    // Confirm with the other nodes that this node is down, because its address may have moved to another host that is
+    // serving.
     checks.isDown(snapshot, getNodeIdentity(place)),
     checks.othersUp(snapshot, { member }),
     checks.copiedElsewhere(snapshot, { member }),
@@ -95,9 +97,9 @@ function buildReplaceOption({ address }: CassandraNode): string {
 }
 
 /**
- * Starts the unit once with the replace option in JAVA_TOOL_OPTIONS, then waits for the client port, which opens only
- * after streaming finishes. Fails if the process exits first. It checks the sub-state and start time, because a unit
- * generated from an init script stays `active` without a process, and a restart by systemd runs without the option.
+ * Shell script that starts the systemd unit once with the replace option in JAVA_TOOL_OPTIONS. It then waits for the
+ * client port, which opens after streaming finishes. It fails if the process exits (an init-script unit would stay
+ * `active`) or if systemd restarts it (the option would be lost).
  */
 const startScript = `unit=$1 drop=/run/systemd/system/$1.d
 mkdir -p "$drop" && printf '[Service]\\nEnvironment="JAVA_TOOL_OPTIONS=%s"\\n' "$2" >"$drop/95-evenkeel-replace.conf" || exit 1

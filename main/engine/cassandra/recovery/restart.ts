@@ -99,8 +99,8 @@ function listBlockers(snapshot: CassandraSnapshot, node: CassandraNode): readonl
 }
 
 /**
- * Lists the blockers that prevent deleted rows from reappearing. A node that was down while a tombstone was written and
- * purged still has the row and would spread it to the other replicas.
+ * Lists the reasons not to start a node with its old data: it was removed from the ring, or it was down longer than
+ * `gc_grace_seconds`. Such a node would bring deleted rows back.
  */
 function listStaleDataBlockers(snapshot: CassandraSnapshot, node: CassandraNode): readonly Message[] {
   const { member } = node;
@@ -109,8 +109,8 @@ function listStaleDataBlockers(snapshot: CassandraSnapshot, node: CassandraNode)
   if (storage.kind === "value" && storage.value.isBarred) return [createMessage("cassandra/is-barred", { member })];
   const tooLong = findExcessiveDowntime(snapshot, node);
   if (tooLong === null) return [];
-  // After an outage of the whole ring, every node has been down too long and none can be replaced until the others are
-  // back. In that case the operator decides.
+  // Do not block the start after an outage of the whole ring. Every node has then been down too long and none can be
+  // replaced, so the operator must decide.
   const mayBeReplaced = checks.othersUp(snapshot, { member }) === null;
   return mayBeReplaced || hasServedFor(snapshot, tooLong.graceMs)
     ? [createMessage("cassandra/away-too-long", { ...tooLong })]

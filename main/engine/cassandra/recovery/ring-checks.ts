@@ -28,7 +28,7 @@ export interface TokenParams extends MemberParams {
 
 /** The parameters of the condition that a new cleanup has finished on every table. */
 export interface CleanupParams extends MemberParams {
-  /** The timestamp of the last cleanup in the node's log before this step. */
+  /** The timestamp of the node's last logged cleanup at planning time. Only later cleanups count. */
   readonly after: string;
   /** The creation time of the newest table at planning time. Tables created later have nothing to clean up. */
   readonly newestTableAt: number;
@@ -40,8 +40,8 @@ export function findRingMemberByName({ places }: CassandraSnapshot, name: string
 }
 
 /**
- * Returns true if the node is stopped or unreachable. Any response on its port proves that it is running, even if the
- * host does not show its processes.
+ * Returns true if the node is stopped, or is unreachable and has sent no response at all. Even an error response on its
+ * port proves that it is running.
  */
 function mayBeDown({ memberState }: CassandraNode): boolean {
   return memberState.kind === "stopped" || (memberState.kind === "unseen" && !isServiceResponse(memberState.reason));
@@ -66,8 +66,8 @@ export const ringChecks = {
       : createMessage("cassandra/not-all-up", { members: unavailableNodes.map(({ name }) => name).join(", ") });
   },
   /**
-   * Passes if no node sees this node as up and its host, if reachable, shows no process. A node that is partitioned,
-   * hung or rejecting the login is still running.
+   * Passes if the node is really down: no peer sees it as up, and its host (if reachable) has no Cassandra process. A
+   * hung or partitioned node, or one that rejects the login, does not pass.
    */
   isDown: (now: CassandraSnapshot, { member, hostId }: NodeIdentityParams): Message | null => {
     const place = now.places.find(({ told }) => told.hostId === hostId);

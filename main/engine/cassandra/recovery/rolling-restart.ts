@@ -69,7 +69,8 @@ export const rollingRestartByRack: RecoveryAction<CassandraSnapshot> = {
     const steps = racks.flatMap((rack) =>
       rack.flatMap((node, at) => {
         const earlier = rack.slice(0, at).map(({ member }) => conditions.runs(member));
-        // Also wait for the very first node to serve, so that a startup problem does not spread to other nodes.
+        // Wait until the rack is serving after its last node has started. Do the same after the first node of the whole
+        // restart, so that a startup problem is caught early.
         const recoveredConditions =
           node === rack.at(-1) || node === racks[0]?.[0]
             ? [...rack.map(({ member }) => conditions.serves(member)), conditions.allUp()]
@@ -84,7 +85,8 @@ export const rollingRestartByRack: RecoveryAction<CassandraSnapshot> = {
         );
       }),
     );
-    // Check this only when planning and not on every poll, because it scans the whole ring for each rack.
+    // Check that the ring stays available without each rack. This scans the whole ring per rack, so it runs only at
+    // planning time.
     const objections = racks.flatMap(
       (rack) => checks.rackSpared(snapshot, { ...toMemberListParams(rack), level }) ?? [],
     );

@@ -5,20 +5,23 @@ import type { CassandraNode } from "../snapshot";
 import { conditions } from "./conditions";
 import { buildNodetoolCommand } from "./nodetool";
 
-/** A node replays its commit log before it serves requests, which takes minutes if the log is large. */
+/** The timeout for a node to start. Replaying a large commit log takes minutes. */
 export const startupTimeoutMs = 900_000;
 
-/** The stop timeout is long because draining flushes all memtables, which takes time on a slow disk. */
+/**
+ * Builders for the steps that stop, start and restart a Cassandra node. The stop timeout is long because draining
+ * flushes all memtables to disk.
+ */
 export const nodeSteps = createProcessSteps("cassandra", conditions, { stopMs: 600_000, startMs: startupTimeoutMs });
 
-/** Runs the command before `--then` and then, whether or not it succeeded, the command after `--then`. */
+/** Shell script that runs two commands separated by `--then`. The second runs even if the first fails. */
 const runInSequenceScript = `(first=1; for word; do [ -z "$first" ] || set --; first=; [ "$word" != --then ] || break; set -- "$@" "$word"; done; "$@")
 while [ "$1" != --then ]; do shift; done; shift; exec "$@"`;
 
 /**
- * Builds a step that drains the node (flushes its data and leaves gossip) and stops it. If nodetool cannot log in,
- * Cassandra's shutdown hook drains the node instead. The nodetool path comes from a discovered process, so nodetool
- * never runs with more privileges than the node's own account.
+ * Builds a step that runs `nodetool drain` and then stops the node. If nodetool fails, Cassandra's shutdown hook drains
+ * the node instead. nodetool never runs with more privileges than the node's account, because its path comes from a
+ * discovered process.
  */
 function buildDrainAndStopStep(node: CassandraNode, preconditions: readonly Condition[]): Step {
   const stop = nodeSteps.stop(node, preconditions);

@@ -11,8 +11,8 @@ const getStorage = ({ readings: { storage } }: CassandraNode): NodeStorage | nul
   storage.kind === "value" ? storage.value : null;
 
 /**
- * Lists the reasons why a node cannot be started with empty data directories. Uses the storage probe, which runs only
- * for recoveries.
+ * Lists the disk and configuration problems that prevent restarting a node with empty data directories, such as too
+ * little free space.
  */
 export function listStorageBlockers(node: CassandraNode, neededBytes: number | null): readonly Message[] {
   const { member, memberConfig, readings } = node;
@@ -42,16 +42,16 @@ export function isFreeSpaceKnown(node: CassandraNode): boolean {
 }
 
 /**
- * Returns an unused suffix for renamed directories. Earlier suffixes may be taken, because a failed replacement also
- * leaves files behind.
+ * Returns the next unused suffix (`.kept-N`) for backing up the node's data directories. Earlier replacement attempts
+ * may have left backups behind.
  */
 export function getNextBackupSuffix(node: CassandraNode): string {
   return `.kept-${(getStorage(node)?.lastBackupNumber ?? 0) + 1}`;
 }
 
 /**
- * Renames all directories or none: if one rename fails, the earlier renames are reverted. An empty directory at the
- * destination is removed first.
+ * Shell script that renames all given directories, or reverts the renames if one fails. It first removes any empty
+ * directory at a destination.
  */
 const renameScript = `from=$1 to=$2 renamed=0; shift 2
 for one; do [ ! -e "$one$to" ] || rmdir "$one$to" || exit 1; done
@@ -97,8 +97,8 @@ export function buildMoveAsideSteps(node: CassandraNode, suffix: string): readon
 const replaceLineProgram = "$0 == word[1] { $0 = word[2]; found++ } { print } END { exit found != 1 }";
 
 /**
- * Removes the node from its own seed list until it has joined, because a seed does not bootstrap and Cassandra refuses
- * to start a replacement that is a seed. The other nodes' seed lists are unchanged.
+ * Surrounds the `join` steps with steps that remove the node from its own seed list and restore the list afterwards.
+ * Cassandra refuses to bootstrap a replacement node that lists itself as a seed.
  */
 export function wrapWithSeedRemoval(node: CassandraNode, join: readonly Step[]): readonly Step[] {
   const seeds = getStorage(node)?.seeds;
@@ -145,7 +145,7 @@ export function buildBlockStartupStep(node: CassandraNode): Step | undefined {
   return {
     ...common,
     title: createMessage("cassandra/step.bar", { member, file }),
-    // Avoid a duplicate, because an earlier failed removal may have added the line already.
+    // Append the line that blocks startup exactly once. An earlier failed removal may have added it already.
     effect: write("$0 != word[1] { print } END { print word[1] }"),
     changes: true,
     postconditions: [conditions.barred(member)],

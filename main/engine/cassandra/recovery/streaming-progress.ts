@@ -3,8 +3,8 @@ import type { CassandraSnapshot } from "../snapshot";
 import type { StreamSession } from "../streams";
 
 /**
- * Returns a message with the streaming progress, or `what` if nothing is streaming. Uses the larger of the senders' and
- * receivers' totals, because a joining node cannot be queried.
+ * Returns a message with the bytes streamed so far, or `fallback` if nothing is streaming. Uses the senders' or the
+ * receivers' total, whichever is larger, because a joining node cannot be queried.
  */
 export function describeStreamingProgress({ nodes }: CassandraSnapshot, fallback: Message): Message {
   const open = nodes.flatMap(({ readings: { streams } }) =>

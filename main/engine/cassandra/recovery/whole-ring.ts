@@ -2,8 +2,8 @@ import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { isServing, parseRingChange, type CassandraSnapshot, type CassandraNode } from "../snapshot";
 
 /**
- * Lists the nodes that cluster-wide actions apply to. A removed node may still be in the inventory and must not be
- * started with the others.
+ * Lists the monitored nodes that are in the token ring. This excludes removed nodes that are still in the inventory,
+ * which cluster-wide actions must not start.
  */
 export function listRingNodes({ nodes, places }: CassandraSnapshot): readonly CassandraNode[] {
   const placed = new Set(places.map(({ node }) => node));
@@ -22,13 +22,13 @@ export function listSkippedNodeWarnings(snapshot: CassandraSnapshot): readonly M
 
 interface TopologyChange {
   readonly member: string;
-  /** The message code of the node's role. */
+  /** The message code that describes the change, such as `cassandra/role.joining`. */
   readonly standing: string;
 }
 
 /**
- * Caches the result per snapshot, because it is needed for every node on every poll and scans every node's gossip
- * state.
+ * Caches the ongoing topology change of each snapshot. Finding it scans every node's gossip state, and it is needed for
+ * every node on every poll.
  */
 const topologyChangeCache = new WeakMap<CassandraSnapshot, TopologyChange | null>();
 

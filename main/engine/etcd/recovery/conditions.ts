@@ -68,7 +68,10 @@ export const {
       ? checkDefragmentSpace(own)
       : createMessage("etcd/defragment-room-unknown", { member });
   },
-  /** If the alarm were disarmed while a member is near its quota, the next write would raise it again. */
+  /**
+   * Passes if every member's database is safely below its quota. Otherwise the next write would raise the NOSPACE alarm
+   * again.
+   */
   roomEverywhere: (now) => {
     for (const own of now.members) {
       const [{ member, status }, quotaBytes] = [own, getQuotaBytes(own)];
@@ -93,8 +96,8 @@ export const {
       ? null
       : createMessage("etcd/not-added", { peerUrl }),
   /**
-   * The member is connected to every voter except the one being replaced. Its process has not restarted and no
-   * connection has dropped since planning.
+   * Passes if the member is connected to every voter except the one being replaced, and has neither restarted nor lost
+   * a peer connection since planning.
    */
   linksKept: (now, { member, without, pid, breaks }: StableLinksParams) => {
     const links = getPeerLinkState(now, member, without);
@@ -103,7 +106,7 @@ export const {
       ? null
       : createMessage("etcd/link-broke", { member, before: breaks, breaks: links.breaks });
   },
-  /** The member could lead, because it is itself connected to enough voters to form a quorum. */
+  /** Passes if the member is connected to enough voters to form a quorum, which it needs to become the leader. */
   reachesMajority: (now, { member }: MemberParams) => {
     const own = findEtcdMember(now, member);
     const needs = getQuorumSize(now);
@@ -122,8 +125,8 @@ export const {
       : null;
   },
   /**
-   * The member being removed as dead must have no connection to this member, because a connection proves that it is
-   * alive.
+   * Passes if `member` has no connection to the member `id` that is about to be removed. A connection would prove that
+   * it is still alive.
    */
   notLinked: (now, { member, id }: MemberParams & { readonly id: string }) => {
     const metrics = findEtcdMember(now, member)?.metrics;
@@ -175,9 +178,9 @@ function checkDataDirectory(
 }
 
 /**
- * etcd 3.4 accepts a new voter only if the member that handles the request has been connected to all other voters for
- * five seconds. It does not report connection age, but a connection that was up in two polls and did not drop in
- * between is at least as old as their interval.
+ * Returns a member's PID and peer disconnect counts, or a message if a peer connection is down. Equal results in two
+ * polls prove that the connections stayed up. This matters because etcd 3.4 adds a voter only after five seconds of
+ * stable connections.
  */
 export function getPeerLinkState(
   now: EtcdSnapshot,
@@ -209,10 +212,13 @@ export function isDefragmented({
   return dbBytes <= 1.5 * dbInUseBytes + spareBytes;
 }
 
-/** etcd preallocates its next WAL segment whenever it needs one. */
+/** The size of a WAL segment, which etcd may preallocate at any time and which therefore needs free disk space. */
 const walSegmentBytes = 64 << 20;
 
-/** Defragmenting temporarily writes a copy of the data in use next to the old file. */
+/**
+ * Estimates the free disk space needed to defragment a member, which temporarily writes a second copy of the data in
+ * use.
+ */
 function estimateDefragmentBytes({ memberState }: RespondingMember): number {
   return memberState.status.dbInUseBytes + walSegmentBytes;
 }
@@ -247,7 +253,8 @@ export function listLayoutAssumptions({ members }: EtcdSnapshot): readonly Messa
 /** Returns the reasons why a member cannot be stopped or started. */
 export function listEtcdControlBlockers(target: EtcdMember): readonly Message[] {
   const { control, configuredBy } = target.memberConfig.settings;
-  // If restarted with only its arguments, the member would lose its environment settings and bootstrap a new cluster.
+  // Block the restart if the member was configured by environment variables that were not recorded. Without them, it
+  // would bootstrap a new cluster.
   const found = parseServiceControl(control);
   const lacksVariables =
     found?.kind === "plain" && !Object.keys(found.environment ?? {}).some((name) => name.startsWith("ETCD_"));

@@ -25,8 +25,8 @@ export const rollingRestart: RecoveryAction<EtcdSnapshot> = {
     const risks = [
       checks.allInSync(snapshot),
       checks.majorityWithout(snapshot, { member: leader.member }),
-      // A member with divergent keys may fail to restart, and the cluster must not depend on it while another member is
-      // down.
+      // Require every member's data to be consistent. A member with divergent keys may fail to restart and cannot be
+      // relied on while another is down.
       ...snapshot.members.map(({ member }) => checks.soundKeys(snapshot, { member })),
     ];
     const blockers = risks.filter((one) => one !== null);
@@ -44,7 +44,7 @@ export const rollingRestart: RecoveryAction<EtcdSnapshot> = {
       memberSteps.stop(target, [
         conditions.allInSync(),
         conditions.majorityWithout(target.member),
-        // The member may have been elected in the meantime, even after transferring leadership.
+        // Never stop the current leader. The member may have been elected since the plan was made.
         conditions.anotherLeads(target.member),
       ]),
       memberSteps.start(target, [conditions.inSync(target.member), conditions.allInSync()]),

@@ -3,8 +3,8 @@ import { findActiveNameNode } from "../snapshot";
 import { each, type HdfsRule } from "./rules";
 
 /**
- * Rules that report the progress of running balancers. A balancer outlives the run that started it, and may have been
- * started outside Evenkeel.
+ * Health rules that report the progress of a running HDFS balancer or disk balancer, whether or not Evenkeel started
+ * it.
  */
 export const balancerRules: readonly HdfsRule[] = [
   {

@@ -1,16 +1,19 @@
 import { each } from "./rules";
 
 /**
- * The queue length is a single sample. The mean wait over the last ten seconds distinguishes a burst from sustained
- * overload.
+ * Warn if RPC calls wait at least this long in the NameNode's queue, averaged over ten seconds. The queue length alone
+ * cannot distinguish a burst from sustained overload.
  */
 const waitWatchMs = 100;
-/** Half of the default call queue capacity per handler. */
+/**
+ * The NameNode is reported as degraded if this many RPC calls per handler thread are queued. That is half of the
+ * default queue capacity.
+ */
 const waitingDegradedPerHandler = 50;
 
 /**
- * Checks only the client RPC port, because `dfs.namenode.handler.count` does not apply to the service ports for
- * DataNodes and failover controllers.
+ * Reports a NameNode whose RPC handler threads are overloaded. Only the client RPC port is checked, because
+ * `dfs.namenode.handler.count` does not apply to the service ports.
  */
 export const handlersBusyRule = each("hdfs/HandlersBusy", "watch", (daemon) => {
   if (daemon.kind !== "namenode" || daemon.answer.kind !== "value" || daemon.fencing.kind !== "value") return null;

@@ -1,8 +1,8 @@
 import { each } from "./rules";
 
 /**
- * A nearly full heap may just be due for garbage collection. It is reported only if it stays full while the JVM spends
- * significant time collecting.
+ * The fraction of the heap in use at which a NameNode's heap counts as nearly full. A warning also requires significant
+ * time in garbage collection, because a full heap may just be due for collection.
  */
 const fullRatio = 0.9;
 const pausedWatchRatio = 0.1;

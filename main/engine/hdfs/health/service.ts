@@ -12,7 +12,10 @@ import {
 } from "../snapshot";
 import { clusterSubject, each, createFileSystemRule, type HdfsRule, createDataNodeRule } from "./rules";
 
-/** Five times the default of dfs.namenode.checkpoint.txns, after which a checkpoint is due. */
+/**
+ * Warn if this many transactions have been written since the last checkpoint. It is five times the default of
+ * `dfs.namenode.checkpoint.txns`.
+ */
 const maxUncheckpointedTransactions = 5_000_000;
 
 /**
@@ -36,7 +39,8 @@ export const serviceRules: readonly HdfsRule[] = [
     },
   },
   {
-    // The NameNode counts the replicas of a stopped DataNode for ten minutes, and reports no missing block meanwhile.
+    // Reports blocks that may be unreadable because too many DataNodes are offline. The NameNode does not report them
+    // as missing yet, because it counts a stopped DataNode's replicas for ten more minutes.
     code: "hdfs/BlocksUnavailable",
     level: "critical",
     find: (snapshot) => {
@@ -82,7 +86,9 @@ export const serviceRules: readonly HdfsRule[] = [
   createUnmonitoredRule((snapshot: HdfsSnapshot) => {
     const listed = (getFileSystemView(snapshot)?.dataNodes ?? []).filter(({ isDead }) => !isDead);
     const unmatched = listed.filter((one) => findDataNodeMember(snapshot, one) === null);
-    // A DataNode that did not answer at discovery may be in the inventory under another name.
+    // Lists configured DataNodes that do not respond and whose names the NameNode does not list. They may be the
+    // NameNode's unmatched DataNodes under other names, so those are reported as unmonitored only if they outnumber
+    // these.
     const unread = snapshot.dataNodes.filter(
       ({ answer, memberConfig }) =>
         answer.kind !== "value" && !listed.some(({ name }) => name === memberConfig.settings.name),

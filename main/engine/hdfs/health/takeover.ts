@@ -28,7 +28,8 @@ export const takeoverRules: readonly HdfsRule[] = [
   {
     code: "hdfs/ZooKeeperQuorumLost",
     level: "degraded",
-    // A failover controller exits if it cannot re-establish its ZooKeeper session.
+    // Lost ZooKeeper quorum is treated as the cause of these findings, because a failover controller exits if it cannot
+    // re-establish its ZooKeeper session.
     explains: ["hdfs/NoZooKeeper", "hdfs/FailoverControllerStopped"],
     find: ({ controllers }) => {
       const out = listServersWithoutQuorum(controllers);

@@ -4,7 +4,7 @@ import { buildRpcOrCliEffect, createKerberosWrapper } from "../../shared/hadoop/
 import { getDaemonKind, buildRpcLogin, type HdfsMemberConfig } from "../settings";
 import type { HdfsSnapshot } from "../snapshot";
 
-/** Builds the equivalent of `hdfs dfsadmin` with these arguments, directed at this NameNode only. */
+/** Builds a recovery step's `hdfs dfsadmin` operation on one NameNode, as either a direct RPC or a command line. */
 export function buildDfsAdminEffect(
   memberConfig: HdfsMemberConfig,
   call: Pick<HadoopCall, "method" | "request">,

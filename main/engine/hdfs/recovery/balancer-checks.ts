@@ -25,8 +25,8 @@ export const balancerChecks = {
       ? null
       : createMessage("hdfs/no-balancer"),
   /**
-   * Also passes if nothing is left to move at the threshold `points`, because a short balancer run can finish before the
-   * next poll. Older runs have no `points`.
+   * Passes if the HDFS balancer is running, or if the cluster is already balanced to within `points` percent, because a
+   * short balancer run can finish between polls. Recovery runs saved by older versions have no `points`.
    */
   balancing: (now: HdfsSnapshot, { points }: { readonly points: number }): Message | null =>
     listRunningBalancers(now).length > 0 || estimateBytesToMove(now, points) === 0

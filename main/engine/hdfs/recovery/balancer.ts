@@ -22,7 +22,7 @@ const bandwidths: Readonly<Record<string, number>> = {
   "1 GiB/s": 1 << 30,
 };
 
-/** The range that Hadoop's balancer accepts. */
+/** The balancer's `-threshold` option, in percent, limited to the range that Hadoop accepts. */
 const thresholdOption: RecoveryOption = {
   name: "thresholdPercent",
   default: balanceThresholdPercent,
@@ -83,9 +83,11 @@ function listBalancerBlockers(snapshot: HdfsSnapshot, options?: OptionValues): r
     ...listCliBlockers("hdfs", active.memberConfig),
     checks.active(snapshot, active),
     checks.safeModeOff(snapshot, active),
-    // Re-replication of under-replicated blocks needs the same disks and network as the balancer.
+    // The balancer is not started while blocks are under-replicated, because it would compete with re-replication for
+    // disks and network.
     checks.blocksWhole(snapshot),
-    // Moved blocks are not deleted from their source until the upgrade is finalized.
+    // The balancer is not started during an unfinalized upgrade, because moved blocks would not be deleted from their
+    // source.
     getFileSystemView(snapshot)?.isUpgradeOpen === true ? createMessage("hdfs/UpgradeNotFinalized") : null,
     ...snapshot.nameNodes.map((one) => checks.noBalancer(snapshot, one)),
   ].filter((one) => one !== null);
@@ -111,8 +113,8 @@ function buildStartStep(
   bytesPerSecond: number,
   points: number,
 ): Step {
-  // With Kerberos the DataNodes' limit cannot be read, so a separate step could not be verified. The limit is set in
-  // this step instead.
+  // With Kerberos, the balancer bandwidth limit is set by the same command that starts the balancer. A separate step
+  // could not be verified, because the limit cannot be read from the DataNodes.
   const limitCommand = memberConfig.settings.kerberos
     ? `"$0" dfsadmin -setBalancerBandwidth ${bytesPerSecond} || exit 1\n`
     : "";
@@ -136,7 +138,10 @@ function buildStartStep(
   };
 }
 
-/** Stopping the balancer is safe at any time, because a replica is deleted only after it has been copied completely. */
+/**
+ * The recovery action that stops the HDFS balancer. This is safe at any time, because a replica is deleted only after
+ * it has been copied completely.
+ */
 export const stopBalancer: RecoveryAction<HdfsSnapshot> = {
   action: "hdfs/stop-balancer",
   risk: "R1",

@@ -11,10 +11,10 @@ import { conditions } from "./conditions";
 import { daemonSteps } from "./restart";
 
 /**
- * Bootstraps a standby NameNode and starts it only if the copy succeeded. Arguments: `$1` the account, `$2` the
- * configuration directory, `$3` the `hdfs` command, then the name directories up to `--`, then the start command. The
- * shared edits check is skipped: it fails with "Invalid log manifest" on any JournalNode restarted since the last
- * checkpoint, because of the unfinished segment left behind. This is safe because the NameNode reads only finalized
+ * A script that runs `hdfs namenode -bootstrapStandby` and starts the NameNode if that succeeds. Arguments: `$1` the
+ * account, `$2` the configuration directory, `$3` the `hdfs` command, the name directories, `--`, and the start
+ * command. The shared edits check is skipped, because it fails with "Invalid log manifest" if a JournalNode restarted
+ * since the last checkpoint and left an unfinished segment. Skipping it is safe: the NameNode reads only finalized
  * segments and refuses to start if one is missing.
  */
 const bootstrapScript = `account=$1 configuration=$2 tool=$3 now=$(date +%Y%m%d-%H%M%S); shift 3
@@ -37,8 +37,8 @@ export const bootstrapStandby: RecoveryAction<HdfsSnapshot> = {
   answers: ["hdfs/NoImage"],
   verifyWithinMs: 120_000,
 
-  // The metadata is copied from the active NameNode. Without one, the stopped NameNode's data may be the only copy
-  // left.
+  // Bootstrapping requires an active NameNode to copy the metadata from. Without one, the stopped NameNode's data may
+  // be the only copy left.
   objections: (snapshot) => (findActiveNameNode(snapshot) === null ? [createMessage("hdfs/no-one-active")] : []),
   targets: (snapshot) =>
     snapshot.nameNodes

@@ -8,7 +8,10 @@ import { conditions } from "./conditions";
 /** Limits the duration of fsck, because no other recovery can run on this cluster meanwhile. */
 const mostMs = 5 * 60_000;
 const mostLines = 100;
-/** Limits the namespace size, because the NameNode continues the fsck scan even after the client has timed out. */
+/**
+ * fsck is refused on a file system with more files than this, because the NameNode continues the scan even after the
+ * client has timed out.
+ */
 const maxFsckFiles = 5_000_000;
 
 /**
@@ -23,8 +26,8 @@ sums || ++lines <= ${mostLines} { print }
 END { exit !whole }'`;
 
 /**
- * Lists the files with missing, corrupt, under-replicated or misplaced blocks. JMX does not list the last two, and fsck
- * scans the entire namespace, so this runs only on request and never during polling.
+ * The recovery action that runs `hdfs fsck` to list files with missing, corrupt, under-replicated or misplaced blocks.
+ * It runs only on request, because fsck scans the entire namespace.
  */
 export const checkFiles: RecoveryAction<HdfsSnapshot> = {
   action: "hdfs/check-files",

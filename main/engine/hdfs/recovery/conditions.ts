@@ -53,15 +53,18 @@ export function readDataNodeExclusion(
   return partitionExcludeEntries(findNameNode(now, member)?.excluded ?? null, listDataNodeAliases(dataNode));
 }
 
-/** Fails if any NameNode could not be read, because it may be active. */
+/**
+ * Returns an error message if the state of any NameNode is unknown, because that NameNode may be active. Returns null
+ * otherwise.
+ */
 function checkNameNodesReadable({ nameNodes }: HdfsSnapshot): Message | null {
   const unreadable = nameNodes.filter(({ memberState }) => isUnknownState(memberState)).map(({ member }) => member);
   return unreadable.length === 0 ? null : createMessage("hdfs/not-all-seen", { members: unreadable.join(", ") });
 }
 
 /**
- * A manual transition does no fencing, so this check also fails for a hung or unmonitored NameNode, which may be
- * active.
+ * Returns an error message if any NameNode is unreadable, hung or unmonitored. Such a NameNode may still be active, and
+ * a manual state transition would not fence it.
  */
 function checkRolesKnown(now: HdfsSnapshot): Message | null {
   const hung = now.nameNodes.find(({ memberState }) => memberState.kind === "hung");
@@ -99,7 +102,10 @@ export const {
     findDaemon(now, member)?.memberState.kind === "standby" ? null : createMessage("hdfs/not-standby", { member }),
   observer: (now, { member }: MemberParams) =>
     findDaemon(now, member)?.memberState.kind === "observer" ? null : createMessage("hdfs/not-observer", { member }),
-  /** A NameNode that starts with missing blocks stays in safe mode. */
+  /**
+   * Passes if no block is missing and no counted replica is on an offline DataNode. A NameNode that starts with missing
+   * blocks stays in safe mode.
+   */
   noneMissing: (now): Message | null => {
     const view = getFileSystemView(now);
     if (view === null) return createMessage("hdfs/no-one-active");
@@ -120,8 +126,8 @@ export const {
     if (own !== theirs && own !== null && theirs !== null) return createMessage("hdfs/of-another-cluster", { member });
     const [reason] = listReadinessBlockers(now, nameNode);
     if (reason !== undefined || active === null) return reason ?? null;
-    // The two hosts must reach each other, because the standby's failover controller asks the active NameNode's
-    // controller to step down.
+    // Checks that the hosts of the standby and the active NameNode can reach each other. During a failover, the
+    // standby's failover controller must ask the other controller to step down.
     const silence = findContactLoss(now, nameNode, active);
     return silence === null ? null : createMessage("hdfs/unheard", { ...silence });
   },
@@ -147,21 +153,22 @@ export const {
     const daemon = findDaemon(now, member);
     const kind = daemon?.memberState.kind;
     const isRunning = kind === "running" || kind === "active" || kind === "standby" || kind === "observer";
-    // A JournalNode has no metrics until a NameNode writes to it. It counts as running, because that NameNode may be
-    // the next daemon to start.
+    // A JournalNode that is waiting for its first write counts as running. It reports no metrics until a NameNode
+    // writes to it, and that NameNode may not have been started yet.
     const isWaiting = daemon?.kind === "journalnode" && kind === "starting";
     return isRunning || isWaiting ? null : createMessage("hdfs/does-not-run", { member });
   },
   /**
-   * Passes if every block is fully replicated and no counted replica is on an offline DataNode, so one DataNode can
-   * safely be stopped.
+   * Passes if every block is fully replicated, so one DataNode can safely be stopped. Also fails if the NameNode still
+   * counts replicas on an offline DataNode.
    */
   blocksWhole: (now): Message | null => {
     const view = getFileSystemView(now);
     if (view === null) return createMessage("hdfs/no-one-active");
     const lowRedundancy = view.blocks.lowRedundancy + view.blocks.pending;
     const missing = view.blocks.missing + view.blocks.unreported;
-    // The NameNode keeps counting the replicas of an offline DataNode for ten minutes or more.
+    // Offline DataNodes are checked separately, because the NameNode's block counts include their replicas for ten
+    // minutes or more.
     const away = getOfflineDataNodes(now).counted;
     return missing + lowRedundancy + away.length === 0
       ? null
@@ -199,15 +206,18 @@ export const {
     const needs = getJournalQuorumSize(now) ?? 0;
     return has < needs ? createMessage("hdfs/journals-short", { has, needs }) : null;
   },
-  /** Without a JournalNode quorum, the active NameNode would shut down at its next write. */
+  /**
+   * Passes if a quorum of JournalNodes is in sync and writable. Without a quorum, the active NameNode shuts down at its
+   * next write.
+   */
   journalMajority: (now): Message | null => {
     const has = Math.min(listInSyncJournalNodes(now).length, countWritableJournals(now) ?? Infinity);
     const needs = getJournalQuorumSize(now) ?? 0;
     return has < needs ? createMessage("hdfs/journals-short", { has, needs }) : null;
   },
   /**
-   * Checks the NameNode's count of `rollEdits` calls. The segment number is unsuitable because it also advances
-   * automatically, even between planning and approval.
+   * Passes if the NameNode has received more than `after` `rollEdits` calls. The edit log segment number is not used,
+   * because it also advances automatically.
    */
   rolled: (now, { member, after }: MemberParams & { readonly after: number }): Message | null => {
     const answer = findNameNode(now, member)?.answer;
@@ -234,8 +244,9 @@ export const {
     const answer = dataNode?.kind === "datanode" ? dataNode.answer : null;
     if (answer?.kind !== "value") return createMessage("hdfs/not-reported", { member });
     const { blockReports, nameNodes } = answer.value;
-    // A NameNode that is down has no state and receives the block report when it returns. Before Hadoop 3.3.5 a
-    // DataNode reports no NameNode states, so the states reported by the NameNodes are used.
+    // Collects the NameNode states known to this DataNode, to count the NameNodes that need its block report. A
+    // NameNode that is down has no state and is not counted. Before Hadoop 3.3.5 a DataNode reports no states, so the
+    // NameNodes' own states are used.
     const reported = nameNodes.map(({ state }) => state).filter((state) => state !== "");
     const states = reported.length > 0 ? reported : now.nameNodes.map(({ memberState }) => memberState.kind);
     const reached = states.filter((state) => ["active", "standby", "observer"].includes(state)).length;

@@ -107,7 +107,8 @@ export function listRefreshBlockers(snapshot: HdfsSnapshot): readonly Message[] 
   const { nameNodes } = snapshot;
   const active = findActiveNameNode(snapshot);
   if (active === null) return [createMessage("hdfs/no-one-active")];
-  // An unmonitored NameNode would miss the change and put the DataNode back in service after the next failover.
+  // Every NameNode must be monitored. An unmonitored one would keep its old exclude file and return the DataNode to
+  // service after the next failover.
   const unmonitored = listUnmonitoredNameNodes(snapshot, false);
   return [
     ...unmonitored.map((name) => createMessage("hdfs/DaemonNotFound", { service: serviceNames.namenode, name })),
@@ -118,7 +119,10 @@ export function listRefreshBlockers(snapshot: HdfsSnapshot): readonly Message[] 
   ];
 }
 
-/** Each block of an erasure-coded group needs its own DataNode. A policy wider than the cluster cannot be in full use. */
+/**
+ * Refuses decommissioning if an erasure coding policy needs exactly as many DataNodes as are in service, because each
+ * block of a group needs its own DataNode. A policy that needs more is ignored, because it cannot be in full use.
+ */
 function checkErasureCoding(snapshot: HdfsSnapshot, servingCount: number): readonly Message[] {
   const widths = (getFileSystemView(snapshot)?.erasureCoding ?? []).map(({ data, parity }) => data + parity);
   return widths.includes(servingCount)
@@ -127,8 +131,8 @@ function checkErasureCoding(snapshot: HdfsSnapshot, servingCount: number): reado
 }
 
 /**
- * Decommissioning never finishes unless the remaining DataNodes have enough free space and are at least as many as the
- * replication factor.
+ * Lists the reasons why decommissioning a DataNode could never finish: fewer DataNodes would remain than the
+ * replication factor, or they have too little free space.
  */
 export function listCapacityBlockers({
   left,
@@ -173,7 +177,8 @@ function planExcludeChange(snapshot: HdfsSnapshot, target: string, change: Exclu
       name,
     ),
     assumptions: listRoleAssumptions("hdfs", nameNodes),
-    // The order is reversed because the first goal becomes the headline of the result.
+    // Lists the last step's postconditions first, because the first goal is shown as the headline of the recovery
+    // result.
     goal: steps.toReversed().flatMap(({ postconditions }) => postconditions),
   };
 }

@@ -19,8 +19,8 @@ import { checks, conditions } from "./conditions";
 const deadlineMs = 120_000;
 
 /**
- * The planner writes its plan to HDFS and prints the path. If there is nothing to move, it exits successfully without a
- * plan.
+ * A script that runs `hdfs diskbalancer -plan` and executes the plan file whose path that command prints. If there is
+ * nothing to move, the command succeeds without writing a plan.
  */
 const diskBalancerScript = `said=$("$0" "$@" 2>&1)
 printf '%s\\n' "$said" | tail -n 20
@@ -28,8 +28,8 @@ plan=$(printf '%s\\n' "$said" | grep -o '/system/diskbalancer/.*[.]plan[.]json' 
 [ "$plan" ] && exec "$0" diskbalancer -execute "$plan"`;
 
 /**
- * Lower than Evenkeel's threshold, because the planner counts space used by non-HDFS files as free and so sees smaller
- * differences.
+ * The threshold passed to `hdfs diskbalancer -plan`. It is half of Evenkeel's own, because that command counts space
+ * used by non-HDFS files as free and so sees smaller differences.
  */
 const planThresholdPercent = balanceThresholdPercent / 2;
 

@@ -15,7 +15,10 @@ import { isAutoFailoverEnabled } from "../takeover";
 import { buildManualFailoverSteps } from "./manual-failover";
 import { checks, conditions } from "./conditions";
 
-/** Allows for the ten-second timeouts between the two failover controllers and for a ZooKeeper session to expire. */
+/**
+ * The timeout of a failover step. It allows for the ten-second timeouts between the two failover controllers and for a
+ * ZooKeeper session to expire.
+ */
 const deadlineMs = 60_000;
 
 /**

@@ -16,8 +16,8 @@ const nameserviceLocalActions = [
 ].map((name) => `hdfs/${name}`);
 
 /**
- * Blocks recoveries that would change a running DataNode or JournalNode in a federated cluster, because those also
- * serve nameservices outside this snapshot.
+ * Wraps a recovery action so that, in a federated cluster, it refuses to change a running DataNode or JournalNode.
+ * Those daemons also serve other nameservices, whose health is not checked here.
  */
 export function limitInFederation(recovery: RecoveryAction<HdfsSnapshot>): RecoveryAction<HdfsSnapshot> {
   if (nameserviceLocalActions.includes(recovery.action)) return recovery;

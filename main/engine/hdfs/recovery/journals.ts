@@ -15,7 +15,7 @@ import {
 import { buildDfsAdminEffect } from "./admin";
 import { checks, conditions } from "./conditions";
 
-/** JournalNode metrics can be up to ten seconds old. */
+/** The timeout of a JournalNode recovery step. It allows for JournalNode metrics being up to ten seconds old. */
 const deadlineMs = 60_000;
 
 /**
@@ -106,7 +106,8 @@ export const reformatJournalNode: RecoveryAction<HdfsSnapshot> = {
     snapshot.journalNodes.some(isJournalUnformatted) ? [] : [createMessage("hdfs/no-journal-empty")],
   targets: (snapshot) =>
     snapshot.journalNodes.filter(isJournalUnformatted).map(({ member, memberConfig }) => {
-      // Kerberos requires the `hdfs` command, which cannot format a single JournalNode.
+      // A JournalNode cannot be reformatted if Kerberos is enabled. Only the `hdfs` command can authenticate then, and
+      // it cannot format a single JournalNode.
       if (memberConfig.settings.kerberos) return { target: member, objections: [createMessage("hdfs/needs-ticket")] };
       const reason =
         findRollEditsBlocker(snapshot, member) ??

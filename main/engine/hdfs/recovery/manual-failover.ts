@@ -23,8 +23,8 @@ export const makeActive: RecoveryAction<HdfsSnapshot> = {
   objections: (snapshot) => {
     if (listActiveNameNodes(snapshot).length > 0) return [createMessage("hdfs/one-is-active")];
     const unreadableBlocker = checks.noneActive(snapshot);
-    // With automatic failover, the ZooKeeper lock determines the active NameNode. A manual transition could conflict
-    // with it.
+    // Making a NameNode active manually is refused unless automatic failover is known to be disabled, because it could
+    // conflict with the ZooKeeper election.
     const automaticBlocker =
       isAutoFailoverEnabled(snapshot) === false ? null : createMessage("hdfs/controllers-decide");
     return [unreadableBlocker, automaticBlocker].filter((one) => one !== null);
@@ -86,8 +86,8 @@ export const forceActive: RecoveryAction<HdfsSnapshot> = {
       changes: true,
       undo: { kind: "by", ...forceOperation(buildTransitionToStandby(nameNode), "transitionToStandby") },
     };
-    // Keeps the failover controllers stopped. A controller in a restart loop because ZooKeeper is down appears stopped
-    // most of the time.
+    // Plans steps that prevent the failover controllers from restarting. A controller may appear stopped while it is
+    // really in a restart loop because ZooKeeper is down.
     const fencePlans = snapshot.daemons
       .filter(({ kind }) => kind === "zkfc")
       .map((one) => planMemberFencing("hdfs", one));
@@ -144,7 +144,7 @@ type Transition = "transitionToActive" | "transitionToStandby";
 function buildTransitionEffect({ memberConfig }: NameNode, method: Transition, isForced = false): StepEffect {
   const { kerberos, nameservice, nameNodeId } = memberConfig.settings;
   const args = ["haadmin", "-ns", nameservice, `-${method}`];
-  // With `--forcemanual` the command prompts for confirmation.
+  // Pipes `Y` to `hdfs haadmin`, because `--forcemanual` prompts for confirmation.
   if (kerberos && isForced)
     return buildCliEffect(memberConfig, [...args, "--forcemanual", nameNodeId], 'echo Y | "$0" "$@"');
   if (kerberos) return buildCliEffect(memberConfig, [...args, nameNodeId]);

@@ -48,7 +48,8 @@ function planRefreshNodes(snapshot: HdfsSnapshot): PlannedSteps {
       reason: createMessage("hdfs/no-undo.lists"),
     },
   }));
-  // A DataNode that was removed from the include file is rejected at its next heartbeat and shuts down.
+  // Requires every running DataNode to still be running after the refresh. A DataNode that was removed from the include
+  // file is rejected at its next heartbeat and shuts down.
   const stillRunning = snapshot.dataNodes
     .filter((one) => checks.runs(snapshot, one) === null)
     .map(({ member }) => conditions.runs(member));

@@ -24,7 +24,10 @@ import {
 import { checks, conditions } from "./conditions";
 import { buildNewSegmentStep, findRollEditsBlocker } from "./journals";
 
-/** A NameNode loads its entire fsimage before it responds, which takes minutes on a large file system. */
+/**
+ * The builders of the steps that stop, start and restart an HDFS daemon. The start timeout is ten minutes, because a
+ * NameNode loads its entire fsimage before it responds.
+ */
 export const daemonSteps = createProcessSteps("hdfs", conditions, { stopMs: 100_000, startMs: 600_000 });
 
 /** Restarts a running daemon, starts a stopped one, or kills and restarts a hung one. */
@@ -72,8 +75,9 @@ export const restartDaemon: RecoveryAction<HdfsSnapshot> = {
       ...(daemon.kind === "datanode" && active !== null ? [conditions.heard(target)] : []),
       ...(isRunning && daemon === active ? [conditions.safeModeOff(target)] : []),
     ];
-    // Rolls the edit log, or the JournalNode would receive no writes for up to two minutes. With Kerberos this is
-    // skipped for a JournalNode that is down, so that starting it does not depend on a ticket.
+    // After restarting a JournalNode, rolls the edit log so that it receives writes immediately instead of up to two
+    // minutes later. With Kerberos this is skipped if the JournalNode was down, so that starting it does not require a
+    // ticket.
     const segment =
       daemon.kind === "journalnode" &&
       active !== null &&
@@ -141,7 +145,7 @@ function listRestartBlockers(snapshot: HdfsSnapshot, daemon: HdfsDaemon): readon
     return [...controlBlockers, createMessage("hdfs/of-another-cluster", { member })];
   const needs = getJournalQuorumSize(snapshot) ?? 0;
   const has = countJournalNodes(snapshot) - listFailedJournalNodes(snapshot).length;
-  // Without a JournalNode quorum, the NameNode would shut down again.
+  // Refuses to start or restart a NameNode without a JournalNode quorum, because it would shut down again.
   if (daemon.kind === "namenode" && has < needs)
     return [...controlBlockers, createMessage("hdfs/journals-short", { has, needs })];
   if (memberState.kind === "stopped" || memberState.kind === "hung") return controlBlockers;
@@ -161,13 +165,14 @@ function findStopBlocker(snapshot: HdfsSnapshot, daemon: HdfsDaemon): Message | 
     case "secondarynamenode":
       return null;
     case "zkfc":
-      // Stopping the active NameNode's failover controller makes that NameNode lose the active role.
+      // Refuses to stop the active NameNode's failover controller, because that NameNode would lose the active role.
       if (active === null) return createMessage("hdfs/no-one-active");
       return findFailoverController(snapshot, active) === daemon
         ? createMessage("hdfs/controls-active", { member, active: active.member })
         : null;
     case "journalnode":
-      // The edit log must be rolled so that this JournalNode is in sync before the next one is restarted.
+      // A JournalNode may be stopped only if the edit log can be rolled afterwards, because that is how it gets back in
+      // sync.
       return findRollEditsBlocker(snapshot, member);
     case "datanode":
       return checks.blocksWhole(snapshot);
@@ -176,14 +181,17 @@ function findStopBlocker(snapshot: HdfsSnapshot, daemon: HdfsDaemon): Message | 
 
 const startOrder = ["journalnode", "namenode", "zkfc", "datanode", "secondarynamenode"];
 
-/** Sorts daemons that are down first, in dependency order, because a cluster-wide finding suggests the first target. */
+/**
+ * Returns a sort key that puts stopped and hung daemons first, in the order in which they must be started. The first
+ * daemon in that order is the one suggested for restart.
+ */
 function getStartPriority({ kind, memberState }: HdfsDaemon): number {
   return memberState.kind === "stopped" || memberState.kind === "hung" ? startOrder.indexOf(kind) : startOrder.length;
 }
 
 /**
- * The active NameNode's failover controller must start first. The first controller to run activates its own NameNode,
- * unaware of any NameNode that was forced active.
+ * Refuses to start another failover controller until the active NameNode's controller is running. The first controller
+ * to start activates its own NameNode, even if a different one was forced active.
  */
 function listStartOrderBlockers(snapshot: HdfsSnapshot, daemon: HdfsDaemon): readonly Message[] {
   const active = daemon.kind === "zkfc" ? findActiveNameNode(snapshot) : null;
@@ -194,8 +202,8 @@ function listStartOrderBlockers(snapshot: HdfsSnapshot, daemon: HdfsDaemon): rea
 }
 
 /**
- * Warns about other NameNodes that are unreadable or hung. One of them may have been forced active, so the operator
- * must decide.
+ * Lists the warnings for starting a failover controller while another NameNode is unreadable or hung. That NameNode may
+ * have been forced active, which would result in two active NameNodes.
  */
 function listUnreadablePeerWarnings(snapshot: HdfsSnapshot, daemon: HdfsDaemon): readonly Message[] {
   if (daemon.kind !== "zkfc" || findActiveNameNode(snapshot) !== null) return [];

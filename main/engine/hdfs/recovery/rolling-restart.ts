@@ -19,7 +19,7 @@ import { checks, conditions } from "./conditions";
 import { failover } from "./failover";
 import { daemonSteps, restartDaemon, listNameNodeWarnings } from "./restart";
 
-/** The action has a single target: all DataNodes. */
+/** The target name that stands for all DataNodes in the "restart all DataNodes" recovery. */
 const allDataNodesTarget = "all";
 
 /**
@@ -95,8 +95,8 @@ export const rollingRestart = createRollingRecovery<HdfsSnapshot>({
 });
 
 /**
- * Restarts a NameNode together with its failover controller, so that a resumed run never has to restart the controller
- * of an active NameNode.
+ * Builds the rolling restart steps for one standby NameNode and its failover controller. They are restarted together,
+ * so that resuming an interrupted restart never has to restart the controller of an active NameNode.
  */
 function buildStandbyTurn(snapshot: HdfsSnapshot, nameNode: NameNode): RollingTurn {
   const { member, memberState } = nameNode;

@@ -11,9 +11,9 @@ const deadlineMs = 30_000;
 const safeModeActions = { leave: 1, enter: 2 } as const;
 
 /**
- * Runs the equivalent of `hdfs dfsadmin -safemode leave` on every NameNode whose safe mode must be left manually,
- * including standbys, which cannot take over in safe mode. Safe mode that is waiting for block reports ends
- * automatically, and leaving it early can lose blocks.
+ * The recovery action that runs the equivalent of `hdfs dfsadmin -safemode leave`. It covers every NameNode that will
+ * not leave safe mode automatically, including standbys, which cannot take over in safe mode. It skips a NameNode that
+ * is waiting for block reports, because leaving safe mode early can lose blocks.
  */
 export const leaveSafeMode: RecoveryAction<HdfsSnapshot> = {
   action: "hdfs/leave-safe-mode",
@@ -31,7 +31,8 @@ export const leaveSafeMode: RecoveryAction<HdfsSnapshot> = {
 
   plan: (snapshot, target) => {
     const inSafeMode = snapshot.nameNodes.filter(needsManualLeave);
-    // The active NameNode goes first, because it accepts the writes.
+    // Takes the target NameNode (normally the active one) out of safe mode first, so that writes resume as early as
+    // possible.
     const members = [
       ...inSafeMode.filter((one) => one.member === target),
       ...inSafeMode.filter((one) => one.member !== target),
@@ -94,7 +95,8 @@ function listLeaveBlockers(snapshot: HdfsSnapshot, nameNode: NameNode): readonly
   const missing = (getFileSystemView(snapshot)?.blocks.missing ?? 0) + answer.value.blocks.unreported;
   const unfit = getHealthCheckError(nameNode.health);
   return [
-    // A NameNode that fails its health check would re-enter safe mode immediately.
+    // Refuses to leave safe mode if the NameNode fails its health check, because it would re-enter safe mode
+    // immediately.
     ...(unfit === null ? [] : [createMessage("hdfs/says-not-ready", { member, said: unfit })]),
     ...snapshot.nameNodes.flatMap((one) => checkFreeSpace(one) ?? []),
     ...(needsManualLeave(nameNode)
@@ -105,8 +107,9 @@ function listLeaveBlockers(snapshot: HdfsSnapshot, nameNode: NameNode): readonly
 }
 
 /**
- * A NameNode that is low on disk space re-enters safe mode within seconds. Uses the HA health check if it is available,
- * and otherwise the measured free space.
+ * Returns an error if a NameNode entered safe mode for lack of disk space and may still be short of it, because it
+ * would re-enter safe mode within seconds. Returns null if an HA health check result is available, which is checked
+ * separately.
  */
 function checkFreeSpace(nameNode: NameNode): Message | null {
   const { member, health, freeBytes, memberConfig } = nameNode;

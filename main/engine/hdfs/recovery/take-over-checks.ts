@@ -7,7 +7,10 @@ import { findActiveNameNode, findNameNode, type HdfsSnapshot } from "../snapshot
 export const takeOverChecks = {
   lost: (now: HdfsSnapshot, { member }: MemberParams): Message | null =>
     findLostNameNode(now)?.nameNode.member === member ? null : createMessage("hdfs/none-lost"),
-  /** If the NameNode still holds the lock, it is alive and its failover controller considers it healthy. */
+  /**
+   * Passes if the NameNode does not hold the ZooKeeper election lock. Holding the lock would prove that it is alive and
+   * that its failover controller considers it healthy.
+   */
   lockLeft: (now: HdfsSnapshot, { member }: MemberParams): Message | null => {
     const id = findNameNode(now, member)?.memberConfig.settings.nameNodeId;
     const holders = now.controllers.flatMap(({ servers }) =>

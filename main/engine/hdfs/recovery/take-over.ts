@@ -21,13 +21,16 @@ import { buildTransitionToActive } from "./manual-failover";
 import { checks, conditions } from "./conditions";
 import { daemonSteps } from "./restart";
 
-/** After a power failure, a failover controller spends a minute on timeouts before it tries its last fencing method. */
+/**
+ * The time allowed for automatic fencing before a manual takeover is permitted. After a power failure, a failover
+ * controller spends a minute on timeouts before it tries its last fencing method.
+ */
 const fencedWithinMs = 120_000;
 
 /**
- * Promotes a standby when the active NameNode's host is down and no automatic failover happens, because there are no
- * failover controllers or they cannot fence without that host. Evenkeel cannot prove that the host is off, so the
- * operator must confirm it. If the old NameNode is still running, the JournalNodes reject its writes.
+ * The recovery action that promotes a standby NameNode without fencing when the active NameNode's host is down and
+ * automatic failover has not happened. The operator must confirm that the host is off, because Evenkeel cannot prove
+ * it. If the old NameNode is still running, the JournalNodes reject its writes.
  */
 export const takeOver: RecoveryAction<HdfsSnapshot> = {
   action: "hdfs/take-over",
@@ -102,9 +105,9 @@ function listSurvivingControllers({ controllers }: HdfsSnapshot, lost: NameNode)
 }
 
 /**
- * Clears ZooKeeper's record of the last active NameNode, which the next lock holder would otherwise have to fence. A
- * normal election follows, and the lost NameNode later rejoins as a standby. Forcing the standby active instead would
- * let the returning NameNode take the role back.
+ * Builds the steps that trigger a new NameNode election without fencing: stop the failover controllers, clear
+ * ZooKeeper's record of the last active NameNode, and start them again. The failed NameNode later rejoins as a standby.
+ * Forcing the standby active instead would let the failed NameNode take the role back.
  */
 function buildReelectionSteps(snapshot: HdfsSnapshot, lost: NameNode, candidate: NameNode): readonly Step[] {
   const own = findFailoverController(snapshot, candidate);
@@ -128,7 +131,8 @@ function buildReelectionSteps(snapshot: HdfsSnapshot, lost: NameNode, candidate:
   return [
     ...left.flatMap((one) => daemonSteps.restart(one, safetyConditions, []).slice(0, -1)),
     formatZkStep,
-    // The first failover controller to start makes its own NameNode active.
+    // Starts the chosen standby's failover controller before the others, because the first controller to start makes
+    // its own NameNode active.
     daemonSteps.start(
       own,
       [conditions.runs(own.member), conditions.tookOver(candidate.member)],

@@ -11,8 +11,8 @@ const offsetsTopic = "__consumer_offsets";
 const internalTopics = [offsetsTopic, "__transaction_state"];
 
 /**
- * The size at which an offsets partition is reported as not compacted. A compacted partition holds only a few 100 MB
- * segments.
+ * A `__consumer_offsets` partition of this size is reported as not being compacted. A compacted partition holds only a
+ * few 100 MB segments.
  */
 const uncompactedWatchBytes = 5 * 2 ** 30;
 const uncompactedDegradedBytes = 50 * 2 ** 30;
@@ -57,8 +57,8 @@ export const serviceRules: readonly Rule[] = [
           ];
         }
         const address = layout?.brokers.find(({ id }) => id === nodeId)?.host ?? "";
-        // Report nothing if all brokers advertise loopback addresses, because Evenkeel is then reading through a
-        // listener meant for local use.
+        // Report a loopback address only if other brokers advertise real addresses. If all advertise loopback, Evenkeel
+        // is connected to a listener meant for local use.
         if (layout === null || !isLoopback(address) || layout.brokers.every(({ host }) => isLoopback(host))) return [];
         return [{ subject, facts: { member, address }, evidence: [layout.from.layout.evidence.id] }];
       });

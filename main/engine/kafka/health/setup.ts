@@ -49,7 +49,8 @@ export const setupRules: readonly Rule[] = [
   defineClusterRule("kafka/UpgradeNotFinalized", (snapshot) => {
     const reported = listServerVersions(snapshot);
     const [first] = reported;
-    // Require a version from every server, because a server that reports none may not be upgraded yet.
+    // Report an unfinalized upgrade only if every server reported its version. A server that did not may still run the
+    // old release.
     if (first === undefined || reported.length < snapshot.servers.length) return null;
     const { release, finalized } = first;
     if (finalized === null || finalized === release) return null;

@@ -76,7 +76,8 @@ function buildAbortStep(leader: KafkaServer, transaction: HangingTransaction): S
     producerEpoch,
     transactionResult: false,
     topics: [{ name: topic, partitionIndexes: [index] }],
-    // If no marker was ever written to the partition, the broker accepts any coordinator epoch.
+    // Send epoch 0 if the partition has no earlier transaction marker (epoch -1). The broker accepts any coordinator
+    // epoch in that case.
     coordinatorEpoch: Math.max(0, coordinatorEpoch),
   };
   return {

@@ -18,7 +18,7 @@ import {
 } from "../snapshot";
 import { checkZooKeeperController } from "./zookeeper-mode";
 
-/** The partitions being reassigned and their replicas, in the format of `formatPlacement`. */
+/** Condition parameters that give the expected replica brokers of a set of partitions, such as `orders-0:2,3`. */
 interface PlacementParams {
   readonly count: number;
   readonly placement: string;
@@ -99,8 +99,8 @@ export const {
     return count === 0 ? checkZooKeeperController(now) : createMessage("kafka/some-lacking", { count });
   },
   /**
-   * Ignores out-of-sync replicas on the given broker, because a broker being drained may be dead. Its replicas are
-   * recreated elsewhere.
+   * Passes if all replicas are in sync, apart from those on the given broker. Used when draining a broker, which may
+   * already be dead.
    */
   noneLackingElsewhere: (now, { member }: MemberParams) => {
     if (now.layout === null) return createMessage("kafka/partitions-untold");
@@ -119,7 +119,10 @@ export const {
     const count = listMisplacedPartitions(now, placement, ({ leader }) => leader >= 0 && leader !== nodeId).length;
     return count === 0 ? null : createMessage("kafka/still-leads", { member, count });
   },
-  /** Passes if an unclean election would still choose the broker that the placement names for each partition. */
+  /**
+   * Passes if each partition is still offline and an unclean election would still choose the replica that the plan
+   * expects.
+   */
   wouldLead: (now, { placement }: PlacementParams) => {
     if (now.layout === null) return createMessage("kafka/partitions-untold");
     const candidates = new Set(now.offline.map((one) => `${formatPartitionName(one)}:${one.copies[0]?.id}`));
@@ -130,10 +133,7 @@ export const {
     const count = listMisplacedPartitions(now, placement, ({ leader }) => leader >= 0).length;
     return count === 0 ? null : createMessage("kafka/still-offline", { count });
   },
-  /**
-   * Passes if the server is not about to return with its data: it is neither starting nor merely cut off from the
-   * controllers.
-   */
+  /** Fails if the server is running but fenced or not responding normally, because it may soon return with its data. */
   notComingBack: (now, { member }: MemberParams) =>
     ["fenced", "refusing", "silent"].includes(findServer(now, member)?.memberState.kind ?? "")
       ? createMessage("kafka/may-come-back", { member })
@@ -145,14 +145,12 @@ export const {
     return moving.value.size === 0 ? null : createMessage("kafka/moving-already", { count: moving.value.size });
   },
   /**
-   * Passes once the controllers have accepted the reassignment. While data is copied, the replicas to be removed are
-   * listed after the new ones.
+   * Passes once the controllers have accepted the reassignment: each partition's replica list starts with the target
+   * brokers. The old replicas remain at the end until copying finishes.
    */
   assigned: (now, { placement, count }: PlacementParams) =>
     checkPlacement(now, placement, count, ({ replicas }, wanted) => `${replicas.join(",")},`.startsWith(`${wanted},`)),
-  /**
-   * Passes when the replicas match the placement exactly. Kafka removes the old replicas once the new ones are in sync.
-   */
+  /** Passes when the reassignment is complete: each partition's replica list equals the target list. */
   placed: (now, { placement, count }: PlacementParams) =>
     checkPlacement(now, placement, count, ({ replicas }, wanted) => replicas.join(",") === wanted),
   /** Passes if every partition has a leader, because replicas are copied only from the leader. */
@@ -172,7 +170,7 @@ export const {
     if (found?.memberState.kind === "unsettled") return found.memberState.reason;
     return createMessage("kafka/transaction-not-hanging", { partition: wanted.partition });
   },
-  /** Passes when the partition's leader, the only broker that can report it, no longer lists the transaction. */
+  /** Passes when the partition's leader no longer lists the transaction as open. */
   transactionEnded: (now, wanted: TransactionParams) => {
     const { partition } = wanted;
     if (now.layout === null) return createMessage("kafka/partitions-untold");

@@ -5,7 +5,7 @@ import { listNonPreferredLeaders, findAdminBroker, type KafkaSnapshot } from "..
 import { conditions } from "./conditions";
 import { buildElectionStep } from "./steps";
 
-/** The only target: all partitions that are not led by their preferred replica. */
+/** The target name of the preferred leader election, which always covers all affected partitions. */
 const allPartitionsTarget = "all";
 
 /**

@@ -8,7 +8,10 @@ import { summarizePartitions } from "../name-lists";
 import { checks, conditions } from "./conditions";
 import { buildElectionCall, electionTimeoutMs } from "./steps";
 
-/** The target that selects all topics. `*` is not a valid topic name. */
+/**
+ * The target name that selects all topics for an unclean election. It cannot clash with a topic, because `*` is not a
+ * valid topic name.
+ */
 const allTopicsTarget = "*";
 
 /**
@@ -93,8 +96,8 @@ function listBlockers(snapshot: KafkaSnapshot, elected: readonly OfflinePartitio
 }
 
 /**
- * Builds the data loss warnings. The count is a lower bound, because writes after the old leader's last known offset
- * are unknown. An election is therefore never described as lossless.
+ * Builds warnings about how many messages an unclean election loses. The count is a lower bound, because writes after
+ * the old leader's last known offset are unknown. No election is reported as lossless.
  */
 function listDataLossWarnings(elected: readonly OfflinePartition[]): readonly Message[] {
   const countLostMessages = ({ knownEnd, copies: [candidate] }: OfflinePartition): number =>

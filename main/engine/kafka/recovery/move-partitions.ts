@@ -10,7 +10,7 @@ import { planBrokerDrain, planRebalance, isUneven, planBrokerOffload, type Rebal
 import { checks, conditions } from "./conditions";
 import { buildReassignmentPlan, reassignmentOptions } from "./moves";
 
-/** The only target of a rebalance: all partitions. */
+/** The target name of the rebalance action, which always covers all partitions. */
 export const allPartitionsTarget = "all";
 
 /**
@@ -113,7 +113,8 @@ function listReassignmentBlockers(snapshot: KafkaSnapshot): readonly Message[] {
 }
 
 /**
- * Lists only the blockers that are cheap to check. Rack and disk space constraints are checked when the plan is built.
+ * Lists the reasons why a broker cannot be drained. The expensive rack and disk space checks run later, when the plan
+ * is built.
  */
 function listDrainBlockers(
   snapshot: KafkaSnapshot,

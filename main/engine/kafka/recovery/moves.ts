@@ -14,11 +14,14 @@ import { buildRemoveThrottlesCall, buildSetThrottlesCall, buildThrottles } from 
 
 /** The replication throttle per broker and direction. The default is less than half of a 1 Gbit/s link. */
 const throttleOption: RecoveryOption = { name: "throttleMiBPerSecond", default: 50, min: 1, max: 10_240 };
-/** Kafka cannot pause a reassignment, so a run pauses between batches. Smaller batches pause sooner. */
+/**
+ * The option that sets how many partitions are reassigned at once. Kafka cannot pause a reassignment, so a run can
+ * pause only between batches.
+ */
 const batchOption: RecoveryOption = { name: "partitionsPerBatch", default: 50, min: 1, max: 50 };
 export const reassignmentOptions = [throttleOption, batchOption];
 const requestTimeoutMs = 60_000;
-/** At the throttled rate, a large partition may take a day to copy. */
+/** The timeout for copying one batch of partitions. A large partition may take a day at the throttled rate. */
 const copyTimeoutMs = 24 * 3_600_000;
 
 type Placement = Pick<PartitionPlacement, "topic" | "index" | "replicas">;
@@ -71,7 +74,7 @@ export function buildReassignmentPlan(
   };
 }
 
-/** A partition's new replicas. Null replicas cancel its reassignment. */
+/** The new replica list to request for a partition. A null list cancels the partition's running reassignment. */
 type Assignment = Omit<Placement, "replicas"> & { readonly replicas: readonly number[] | null };
 
 function buildReassignCall(by: KafkaServer, partitions: readonly Assignment[]): KafkaCall {
@@ -89,9 +92,9 @@ function buildReassignCall(by: KafkaServer, partitions: readonly Assignment[]): 
 }
 
 /**
- * Builds a reassignment step whose rollback cancels the move and then assigns the former replicas. Cancelling alone may
- * change the preferred leader. Assigning alone never finishes (4.4), because the new replica is then marked as both
- * adding and removing.
+ * Builds the step that submits a batch of partition moves. Its rollback cancels the moves and then reassigns the
+ * original replicas. Both are needed: cancelling may change the preferred leader, and reassigning without cancelling
+ * never finishes on Kafka 4.4.
  */
 function buildMoveStep(
   by: KafkaServer,
@@ -113,7 +116,8 @@ function buildMoveStep(
       node: by.node,
       effect: { kind: "calls", calls: [buildReassignCall(by, cancelled), buildReassignCall(by, batch)] },
       deadlineMs: copyTimeoutMs,
-      // Check the former brokers first, because a rollback to a broker that is down would wait for the whole timeout.
+      // Before rolling back, check that the original brokers are active and have disk space. Otherwise the rollback
+      // would hang until it times out.
       preconditions: [conditions.room(toPlacementParams(batch))],
       postconditions: [conditions.placed(toPlacementParams(batch))],
     },
@@ -132,8 +136,8 @@ function buildReorderStep(by: KafkaServer, batch: readonly PartitionMove[]): Ste
 }
 
 /**
- * Builds one step that submits a batch and one that waits for it. The wait changes nothing, so an operator can stop it
- * at any time. The preconditions are rechecked for each batch, because earlier batches may have taken days.
+ * Builds two steps for a batch of partition moves: one submits the batch, and one waits for the copy and can be stopped
+ * at any time. Leaders and disk space are rechecked for each batch, because earlier batches may have taken days.
  */
 function buildCopySteps(by: KafkaServer, batch: readonly PartitionMove[], complete: Condition): readonly Step[] {
   const { preconditions, ...move } = buildMoveStep(by, batch);
@@ -145,7 +149,7 @@ function buildCopySteps(by: KafkaServer, batch: readonly PartitionMove[], comple
         conditions.led(toPlacementParams(batch)),
         conditions.room(toPlacementParams(toTargetPlacements(batch))),
       ],
-      // Wait for this condition instead of failing, because a briefly lagging replica should not end the run.
+      // Wait for the replicas to be in sync instead of failing, so that a briefly lagging replica does not end the run.
       awaited: [complete],
     },
     {
@@ -162,8 +166,8 @@ function buildCopySteps(by: KafkaServer, batch: readonly PartitionMove[], comple
 }
 
 /**
- * Builds the steps that set and remove the throttle. A rollback also copies under the throttle, then removes it and
- * finally elects the former leaders.
+ * Builds the steps that set the replication throttle before a reassignment and remove it afterwards. A rollback sets
+ * the throttle again, and removes it and elects the original leaders at the end.
  */
 function buildThrottleSteps(
   by: KafkaServer,

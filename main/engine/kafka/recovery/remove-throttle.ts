@@ -7,7 +7,7 @@ import { groupThrottlesByBroker, listThrottles } from "../throttle";
 import { checks, conditions } from "./conditions";
 import { buildRemoveThrottlesCall, buildSetThrottlesCall } from "./throttles";
 
-/** The only target: all brokers and topics. */
+/** The target name of the throttle removal, which always covers all brokers and topics. */
 const allResourcesTarget = "all";
 const requestTimeoutMs = 60_000;
 

@@ -31,7 +31,8 @@ export const restartServer: RecoveryAction<KafkaSnapshot> = {
   plan: (snapshot, target) => {
     const server = findServer(snapshot, target);
     if (server === null) return emptyPlannedSteps;
-    // Without an active controller, a started server can only wait for the others, so require only that it runs.
+    // If there is no active controller, the restart succeeds as soon as the server is running. It cannot enter service
+    // until the quorum is back.
     const recoveredCondition =
       snapshot.quorum === null && !isControllerConfirmed(snapshot)
         ? conditions.runs(target)
@@ -51,8 +52,8 @@ export const restartServer: RecoveryAction<KafkaSnapshot> = {
 };
 
 /**
- * Returns true for a controller while the quorum is lost. Controllers are listed first because the first target is the
- * one suggested, and starting a broker would not restore the quorum.
+ * Returns true if the server is a controller and the quorum is lost. Such servers are suggested for restart first,
+ * because starting a broker would not restore the quorum.
  */
 function isNeededForQuorum({ quorum }: KafkaSnapshot, { memberConfig }: KafkaServer): boolean {
   return quorum === null && memberConfig.settings.controllerPort !== 0;

@@ -37,7 +37,8 @@ export const restoreLogDirectories: RecoveryAction<KafkaSnapshot> = {
     const unknown = paths.filter((path) => !onDisk.value.some((one) => one.path === path));
     const objections = [
       ...unknown.map((path) => createMessage("kafka/directory-unknown", { member, path })),
-      // Check all directories, because the broker reads them all at startup and does not start if one is unusable.
+      // Check every log directory, not only the failed ones, because one unusable directory prevents the broker from
+      // starting.
       ...onDisk.value.flatMap((one) => checkDirectoryUsable(server, clusterId, one) ?? []),
     ];
     if (objections.length > 0) return { ...emptyPlannedSteps, objections };
@@ -80,7 +81,7 @@ function listBlockers(snapshot: KafkaSnapshot, server: KafkaServer): readonly Me
   return [...listControlBlockers("kafka", server), ...risks.filter((one) => one !== null)];
 }
 
-/** Returns a blocker if the broker would not start with this directory, or would fill the wrong disk. */
+/** Returns a blocker if the log directory would prevent the broker from starting, or if its disk is not mounted. */
 function checkDirectoryUsable(
   { member, nodeId }: KafkaServer,
   clusterId: string,

@@ -19,7 +19,7 @@ import { formatShortList } from "../name-lists";
 import { checks, conditions } from "./conditions";
 import { buildElectionStep, rollingRestartSteps } from "./steps";
 
-/** The only target: all brokers and controllers. */
+/** The target name of the rolling restart, which always covers all brokers and controllers. */
 const allServersTarget = "all";
 
 /**
@@ -66,7 +66,8 @@ export const rollingRestartByRack: RecoveryAction<KafkaSnapshot> = {
       : [createMessage("kafka/no-shared-rack")],
   plan: (snapshot) => {
     const racks = groupServersByRack(snapshot);
-    // Check this only when planning and not on every poll, because it scans all partitions for each rack.
+    // Check that all partitions stay writable without each rack. This scans all partitions per rack, so it runs only at
+    // planning time.
     const objections = racks.flatMap((rack) =>
       rack.length > 1 ? (checks.rackSpared(snapshot, toMemberListParams(rack)) ?? []) : [],
     );
@@ -81,8 +82,8 @@ function buildPlan(snapshot: KafkaSnapshot, batches: readonly (readonly KafkaSer
   const unwatched = listUnmonitoredServerNames(snapshot);
   const leftOut =
     unwatched.length === 0 ? [] : [createMessage("kafka/warning.unwatched", { members: formatShortList(unwatched) })];
-  // Skip the final election in ZooKeeper mode. It must be sent to the controller, and which broker that will be is not
-  // yet known.
+  // End with a preferred leader election only in KRaft mode. In ZooKeeper mode the request must go to the controller,
+  // which is unknown until the restarts finish.
   const elects = !usesZooKeeper(snapshot);
   return {
     steps: [...batches.flatMap(buildBatchSteps), ...(elects ? [buildElectionStep(adminBroker, null)] : [])],
@@ -107,7 +108,8 @@ function buildBatchSteps(batch: readonly KafkaServer[], batchAt: number): readon
             ...batch.slice(0, at).map((one) => conditions.runs(one.member)),
           ]
         : [conditions.noneLacking(), conditions.majorityWithout(member), conditions.writesWithout(member)];
-    // Also wait for the very first server to serve, so that a startup problem does not spread to other servers.
+    // Wait for full recovery after the last server of each batch. Do the same after the first server of the whole
+    // restart, so that a startup problem is caught early.
     const postconditions = server === batch.at(-1) || batchAt + at === 0 ? allBack : [conditions.runs(member)];
     return tagMemberSteps(member, [
       rollingRestartSteps.stop(server, isSafe),

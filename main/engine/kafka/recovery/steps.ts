@@ -21,7 +21,7 @@ const electionTypes = { preferred: 0, unclean: 1 };
 
 type ElectionTargets = readonly Pick<Partition, "topic" | "index">[] | null;
 
-/** Builds an `ElectLeaders` request for the partitions in `of`, or for all partitions if `of` is null. */
+/** Builds an `ElectLeaders` request for the given partitions, or for all partitions if the list is null. */
 export function buildElectionCall(
   { memberConfig }: KafkaServer,
   of: ElectionTargets,

@@ -24,8 +24,8 @@ export function limitInZooKeeperMode(recovery: RecoveryAction<KafkaSnapshot>): R
   const findBlocker = (now: KafkaSnapshot): Message | null => {
     if (!usesZooKeeper(now)) return null;
     if (!zooKeeperModeActions.includes(recovery.action)) return createMessage("kafka/zookeeper-mode");
-    // There is no controller while all brokers are down. Starting a broker is still allowed if ZooKeeper is serving;
-    // stopping a broker is checked separately.
+    // Allow the restart action without a confirmed controller if ZooKeeper is serving, so that brokers can be started
+    // when all are down. Stopping a running broker has its own check.
     const isZooKeeperUp = now.servers.some(({ zooKeepers }) => zooKeepers.some(({ state }) => state === "serving"));
     return recovery.action === "kafka/restart-server" && isZooKeeperUp ? null : checkZooKeeperController(now);
   };

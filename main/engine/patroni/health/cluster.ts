@@ -14,8 +14,8 @@ import { isDcsDown, hasValidDcsCheck, assessDcs } from "../dcs";
 const flappingChangesPerDay = 3;
 const dayMs = 24 * 60 * 60_000;
 /**
- * The clock difference between the host and this computer that is tolerated before a member is reported as out of
- * contact with the DCS.
+ * The allowed clock skew between a member's host and this computer. It is added to ttl when deciding whether the
+ * member's last contact with the DCS is too old.
  */
 const clockToleranceMs = 60_000;
 

@@ -65,8 +65,8 @@ export const leadershipRules: readonly PatroniHealthRule[] = [
     (snapshot) => {
       const writableMembers = listWritableMembers(snapshot);
       if (writableMembers.length < 2) return null;
-      // A member whose Patroni uses a different DCS can be the leader there, so trust the leader key that most members
-      // see.
+      // Find the leader that most members report. A member that is connected to a different DCS may report itself as
+      // the leader.
       const majorityValue = findMajorityValue(
         snapshot.members.flatMap(({ cluster: view }) =>
           view.kind === "value" ? [getLeaderName(view.value) ?? ""] : [],
@@ -115,7 +115,8 @@ export const leadershipRules: readonly PatroniHealthRule[] = [
           evidence,
           cannotTell: createMessage("patroni/leader-not-kept-here", { leader: unmonitoredLeaders.join(", ") }),
         };
-      // An unreachable member may be the leader, and is the leader if the other members report it as such.
+      // Report the missing leader as unconfirmed if any member could not be read, because that member may be the
+      // leader.
       return missing.length === 0 && snapshot.members.length > 0
         ? { facts, evidence }
         : { facts, evidence, cannotTell: createMessage("patroni/not-all-seen", { members: joinMemberNames(missing) }) };

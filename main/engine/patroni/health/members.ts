@@ -63,8 +63,8 @@ export const memberRules: readonly PatroniHealthRule[] = [
   {
     code: "patroni/MemberPartlyRead",
     level: "unknown",
-    // A member with missing readings cannot be reported as healthy. The SQL reading is optional, because the login may
-    // be refused.
+    // Reports each failed probe of a responding member, so that the member is not shown as healthy. A failed SQL probe
+    // is not reported, because the PostgreSQL login is optional.
     find: (snapshot) =>
       listRespondingMembers(snapshot).flatMap(({ member, cluster: view, settings, liveness, postmaster, server }) => [
         ...[view, settings, liveness, postmaster].flatMap((reading) =>

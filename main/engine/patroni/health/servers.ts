@@ -3,9 +3,9 @@ import type { PatroniSnapshot } from "../snapshot";
 import type { PatroniHealthRule } from "./rule";
 
 /**
- * The generic PostgreSQL health rules. They need an SQL login, except that archiver failures also show in the process
- * title. An inactive slot alone is not reported, because Patroni keeps a slot for every member, including those that
- * stream from another replica.
+ * The generic PostgreSQL health rules for replication slots and workload. All of them need an SQL login, except the
+ * rule for archiver failures, which can also use the process title. A slot is not reported only for being inactive,
+ * because Patroni keeps a slot even for members that stream from another replica.
  */
 export const serverRules: readonly PatroniHealthRule[] = [
   ...createSlotRules("patroni", toPostgresqlServers),

@@ -61,7 +61,10 @@ export const {
     return target === null ? createMessage("patroni/is-not-replica", { member }) : checkMostAdvanced(now, target);
   },
   follows: (now, { member }: MemberParams) => checkFollowsLeader(now, member),
-  /** Also requires that Patroni is not paused, because a paused Patroni leaves PostgreSQL running when it stops. */
+  /**
+   * Passes if there is one leader, all other members stream from it, and Patroni is not paused. A paused Patroni would
+   * leave PostgreSQL running when it stops.
+   */
   allFollow: (now): Message | null => {
     const leader = findSoleLeader(now)?.member;
     if (leader === undefined) return createMessage("patroni/no-sole-leader");
@@ -114,7 +117,8 @@ export function checkStreamsFromLeader(now: PatroniSnapshot, target: PatroniMemb
 }
 
 /**
- * Checks the leader by name, because Patroni returns 200 even if it promoted a different member than the one requested.
+ * Passes if the given member is the only leader. A successful switchover response is not proof, because Patroni returns
+ * 200 even if it promoted a different member.
  */
 function checkIsLeader(now: PatroniSnapshot, member: string): Message | null {
   const leader = findSoleLeader(now);
@@ -192,9 +196,9 @@ export function checkOtherLeaderWritable(now: PatroniSnapshot, member: string): 
 }
 
 /**
- * Returns a blocker unless the other primary really replaced this member. A leader of a different DCS, a new empty
- * cluster in a wiped DCS, and a manual promotion during a pause do not count. In a two-member cluster, the other
- * member's report is the only evidence.
+ * Passes if another primary has replaced this member through a Patroni failover: most other members agree on the
+ * leader, its timeline is newer, and Patroni is not paused. This rules out a leader in a different DCS, a new empty
+ * cluster and a manual promotion. In a two-member cluster, the other member's report is enough.
  */
 function checkWasReplaced(now: PatroniSnapshot, member: string): Message | null {
   const reportingCount = now.members.filter(({ cluster }) => cluster.kind === "value").length;
@@ -237,7 +241,10 @@ function getWalProgress(member: PatroniMember): { readonly timeline: number; rea
   return bytes === null || timeline === null ? null : { timeline, bytes };
 }
 
-/** Lists the assumptions of every plan: each member's role and the leader's timeline. */
+/**
+ * Lists the conditions that every Patroni recovery plan expects to still be true when it starts: each member has the
+ * same role, and the leader has the same timeline.
+ */
 export function listTopologyConditions(snapshot: PatroniSnapshot): readonly Condition[] {
   const leader = findSoleLeader(snapshot);
   const timeline = leader === null ? null : getTimeline(leader);
@@ -259,8 +266,8 @@ export function listRestApiBlockers({ memberConfig, member, status }: PatroniMem
 }
 
 /**
- * Blocks an action on a replica that is still being created, because it would start a second copy into the same
- * directory.
+ * Blocks an action on a replica that Patroni is still creating, because the action would start a second base backup
+ * into the same data directory.
  */
 export function listReplicaCreationBlockers(target: PatroniMember): readonly Message[] {
   return isBeingCreated(target) ? [createMessage("patroni/being-created", { member: target.member })] : [];

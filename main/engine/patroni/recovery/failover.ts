@@ -21,8 +21,8 @@ import {
 import { buildFailoverStep } from "./steps";
 
 /**
- * Promotes the chosen replica when the cluster has no leader. In that case Patroni 3.0 does not check lag, timeline or
- * synchronous state.
+ * Promotes the chosen replica when the cluster has no leader. Without a leader, Patroni 3.0 does not check the
+ * replica's lag, timeline or synchronous state.
  */
 export const failoverAction: RecoveryAction<PatroniSnapshot> = {
   action: "patroni/failover",

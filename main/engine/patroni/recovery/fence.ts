@@ -18,8 +18,8 @@ import { markIrreversible, patroniProcessSteps } from "./steps";
 const killTimeoutMs = 30_000;
 
 /**
- * Fences a replaced leader whose Patroni is hung or stopped, as a watchdog would: kills PostgreSQL and leaves it down.
- * Nothing is rewound, so its unreplicated writes stay on its disk.
+ * Fences an old leader that still accepts writes after a failover because its Patroni is hung or stopped. Kills
+ * PostgreSQL and leaves it stopped, as a watchdog would. pg_rewind is not run, so unreplicated writes stay on disk.
  */
 export const fenceOldLeader: RecoveryAction<PatroniSnapshot> = {
   action: "patroni/fence-old-leader",
@@ -63,8 +63,9 @@ function listTargetBlockers(snapshot: PatroniSnapshot, target: PatroniMember): r
 }
 
 /**
- * Lists the uncertainties that the operator must accept before fencing. An unknown timeline is ignored for a frozen
- * server, which cannot report one and serves no clients.
+ * Lists the warnings to accept before fencing the old primary: too few members confirm the new leader, or the old
+ * primary's timeline is unknown. The second warning is skipped for a frozen server, which cannot report a timeline and
+ * serves no clients.
  */
 function listFencingRisks({ members }: PatroniSnapshot, target: PatroniMember, leader: string): readonly Message[] {
   const { member, postmaster } = target;
@@ -79,7 +80,7 @@ function listFencingRisks({ members }: PatroniSnapshot, target: PatroniMember, l
 }
 
 function buildKillServerStep({ member, node, memberConfig, memberState }: PatroniMember, pid: number): Step {
-  // A container's user need not exist on the host.
+  // If PostgreSQL runs in a container, kill it as root, because the container's user may not exist on the host.
   const isInContainer = findContainer(parseServiceControl(memberConfig.settings.control)) !== null;
   return {
     title: createMessage("patroni/step.killServer", { member, pid }),

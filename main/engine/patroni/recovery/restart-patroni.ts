@@ -37,8 +37,8 @@ export const restartPatroni: RecoveryAction<PatroniSnapshot> = {
     const { memberState, member } = target;
     const leader = findSoleLeader(snapshot);
     const isRunning = memberState.kind !== "stopped" && memberState.kind !== "hung";
-    // A member that was down may have diverged, which Patroni 3.0 does not always detect. Divergence has its own
-    // finding and recovery.
+    // A member that was down may have WAL that the leader lacks, and Patroni 3.0 does not always detect this. This plan
+    // only warns about it; a separate health check reports the divergence.
     const mayHaveDiverged = leader !== null && !isRunning;
     const goalConditions: readonly Condition[] =
       leader === null
@@ -51,7 +51,7 @@ export const restartPatroni: RecoveryAction<PatroniSnapshot> = {
         conditions.answers(member),
       ]),
       warnings: [
-        // A paused Patroni leaves PostgreSQL running when it exits.
+        // Warn that PostgreSQL stops together with Patroni. This does not apply while Patroni is paused.
         ...(isRunning && !isPaused(snapshot)
           ? [
               createMessage("patroni/warning.server-stops-too", { member }),
@@ -114,7 +114,8 @@ export const demoteSecondPrimary: RecoveryAction<PatroniSnapshot> = {
 function listTargetBlockers(snapshot: PatroniSnapshot, target: PatroniMember): readonly Message[] {
   const { member, memberState, takesWrites } = target;
   const controlBlockers = listControlBlockers("patroni", target);
-  // If a second primary's Patroni is restarted, the server is demoted and rewound and loses its unreplicated writes.
+  // Block the restart if this member may be a second primary. Patroni would demote and rewind it, which discards its
+  // unreplicated writes.
   const mayBeSecondPrimary = listWritableMembers(snapshot).some((writer) => writer !== target) && takesWrites !== false;
   const splitBrainBlockers = mayBeSecondPrimary
     ? [createMessage(takesWrites === true ? "patroni/two-primaries" : "patroni/may-take-writes", { member })]
@@ -133,7 +134,8 @@ function listTargetBlockers(snapshot: PatroniSnapshot, target: PatroniMember): r
       return [...controlBlockers, createMessage("patroni/is-the-leader", { member })];
     case "replica":
     case "serverless":
-      // In failsafe mode with the DCS down, the leader demotes itself if any member stops responding.
+      // Among other checks, block the restart while the DCS is down. In failsafe mode the leader would demote itself as
+      // soon as this member stopped responding.
       return [
         ...controlBlockers,
         ...listReplicaCreationBlockers(target),

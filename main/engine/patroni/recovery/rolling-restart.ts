@@ -38,7 +38,8 @@ export const patroniRollingRestart = createRollingRecovery<PatroniSnapshot>({
         buildRollingTurns(switchoverAction, snapshot, replicas),
         listControlBlockers("patroni", leader),
         ({ steps, goal }) => [
-          // A restarted replica needs one HA loop to become a candidate again, so wait for the preconditions.
+          // Wait for the switchover's preconditions instead of checking them once, because a restarted replica needs
+          // one Patroni HA loop to become a candidate again.
           ...steps.map((step) => ({
             ...step,
             preconditions: [],
@@ -53,8 +54,8 @@ export const patroniRollingRestart = createRollingRecovery<PatroniSnapshot>({
 });
 
 /**
- * Lists the replicas in restart order. The synchronous replica goes first, so that it is synchronous again and can take
- * over after the other replica has restarted.
+ * Lists the replicas in restart order, with the synchronous replica first. By the time the other replica has restarted,
+ * the first is synchronous again and can take over from the leader.
  */
 function listReplicasToRestart(snapshot: PatroniSnapshot): readonly PatroniMember[] {
   return snapshot.members

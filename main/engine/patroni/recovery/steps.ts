@@ -5,11 +5,14 @@ import { buildRestRequest } from "../settings";
 import { getTimeline, type RespondingMember, type PatroniMember } from "../snapshot";
 import { conditions } from "./conditions";
 
-/** Before it responds, Patroni 3.0 polls for the result for up to 20 seconds or twice loop_wait. */
+/**
+ * The timeout for a switchover or failover request. Patroni 3.0 waits for the result for up to 20 seconds, or twice
+ * loop_wait, before it responds.
+ */
 const leaderChangeTimeoutMs = 90_000;
 /**
- * Each member applies a setting in its next HA loop, and the leader picks a synchronous replica one loop later. A loop
- * can take 30 seconds.
+ * The timeout for a configuration change to take effect. This can take two Patroni HA loops of up to 30 seconds each:
+ * one to apply the setting and one to choose a synchronous replica.
  */
 const configChangeTimeoutMs = 90_000;
 const restartTimeoutMs = 120_000;
@@ -90,7 +93,8 @@ export function buildPauseStep(by: PatroniMember, paused: boolean): Step {
  * restores `quorum` (Patroni 4 and newer) instead of `true`.
  */
 export function buildSynchronousModeStep(by: PatroniMember, synchronous: boolean, before: ConfigValue): Step {
-  // Only the setting is checked, because the mode must be switched off precisely when no replica is synchronous.
+  // Check only that the setting is on, not that a synchronous replica exists. Otherwise synchronous mode could not be
+  // turned off when no replica is available.
   const on = { title: createMessage("patroni/step.synchronousOn"), shown: conditions.synchronousModeOn() };
   const off = { title: createMessage("patroni/step.synchronousOff"), shown: conditions.asynchronous() };
   return buildConfigToggleStep(by, "synchronous_mode", { wanted: synchronous, before }, { on, off });
@@ -135,7 +139,8 @@ function buildConfigToggleStep(
 }
 
 /**
- * Builds the reinitialize step. Patroni responds immediately, then deletes the member's data and copies the leader's.
+ * Builds the step that reinitializes a replica. Patroni responds immediately, then deletes the replica's data and
+ * copies the leader's data in the background.
  */
 export function buildReinitializeStep(target: RespondingMember, leader: PatroniMember): Step {
   const { member, node, memberConfig, memberState } = target;
@@ -156,8 +161,8 @@ export function buildReinitializeStep(target: RespondingMember, leader: PatroniM
 }
 
 /**
- * Builds the restart step. For a replica, the request includes the role, so Patroni rejects it if the member was
- * promoted in the meantime.
+ * Builds the step that restarts PostgreSQL through Patroni. The request for a replica includes its role, so that
+ * Patroni rejects the restart if the replica has since been promoted.
  */
 export function buildRestartServerStep(target: RespondingMember, postconditions: readonly Condition[]): Step {
   const { member, node, memberConfig, memberState } = target;

@@ -35,8 +35,8 @@ export const switchoverAction: RecoveryAction<PatroniSnapshot> = {
   objections: (snapshot) => {
     const leader = findSoleLeader(snapshot);
     if (leader === null) return [createMessage("patroni/no-sole-leader")];
-    // An unreachable member may be accepting writes without the leader key, and would remain a second primary after the
-    // switchover.
+    // Block the switchover if it is unknown whether some member accepts writes. Such a member could remain a second
+    // primary afterwards.
     const unknownMembers = listPossiblyWritableMembers(snapshot).map(({ member }) => member);
     return [
       ...listRestApiBlockers(leader),
@@ -66,7 +66,8 @@ export const switchoverAction: RecoveryAction<PatroniSnapshot> = {
       steps: [buildSwitchoverStep(leader, target)],
       warnings: [
         createMessage("patroni/warning.writes-stop", { leader: leader.member }),
-        // In synchronous mode the candidate already has every acknowledged commit.
+        // Warn that a network failure during the switchover can lose commits. This does not apply in synchronous mode,
+        // in which the candidate already has every acknowledged commit.
         ...(snapshot.settings?.isSynchronous === true
           ? []
           : [createMessage("patroni/warning.link-may-break", { member: target.member, leader: leader.member })]),
@@ -93,7 +94,7 @@ function listTargetBlockers(snapshot: PatroniSnapshot, target: PatroniMember): r
   return reason === null ? blockers : [...blockers, reason];
 }
 
-/** Patroni stores only one switchover request, so this switchover replaces a scheduled one. */
+/** Warns that this switchover cancels an already scheduled one, because Patroni stores only one switchover request. */
 function listScheduleWarnings({ view }: PatroniSnapshot): readonly Message[] {
   const planned = view?.scheduledSwitchover ?? null;
   return planned === null

@@ -19,7 +19,7 @@ function createSynchronousModeAction(action: string, wanted: boolean): RecoveryA
     action,
     risk: "R1",
     answers: [],
-    // The leader needs two HA loops to make a replica synchronous.
+    // How long to wait for the change to take effect. Patroni needs two HA loops to make a replica synchronous.
     verifyWithinMs: 90_000,
     objections: (snapshot) => {
       const leader = findSoleLeader(snapshot);

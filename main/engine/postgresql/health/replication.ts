@@ -174,8 +174,7 @@ export const replicationRules: readonly HealthRule<ServersSnapshot>[] = [
 ];
 
 /**
- * Returns true if the primary has too few synchronous standbys. That case has its own finding, which includes the
- * number of waiting commits.
+ * Returns true if fewer synchronous standbys are streaming from the primary than `synchronous_standby_names` requires.
  */
 function lacksSynchronousStandbys({ memberState, replication }: Server): boolean {
   if (memberState.kind !== "primary" || replication.kind !== "value") return false;
@@ -183,8 +182,8 @@ function lacksSynchronousStandbys({ memberState, replication }: Server): boolean
 }
 
 /**
- * Chooses the advice for paused replay. If the standby has reached a recovery target, resuming replay would promote it
- * to a second primary.
+ * Chooses the remedy message for a standby whose WAL replay is paused. If a recovery target is set, the message warns
+ * that resuming replay would promote the standby to a second primary.
  */
 function getResumeAdvice({ replay }: Server): Readonly<Record<string, string>> {
   const target = replay.kind === "value" ? replay.value.target : null;
@@ -198,8 +197,9 @@ function getReplayLagBytes({ memberState }: Server): number {
 }
 
 /**
- * Returns the replay lag beyond the configured apply delay. On an idle server the last transaction is old although
- * there is no lag, so lag counts only if WAL received by the previous poll is still not replayed.
+ * Returns how far WAL replay is behind, in milliseconds, after subtracting recovery_min_apply_delay. Returns 0 if all
+ * WAL received by the previous poll has been replayed, because an idle server's last transaction is old even without
+ * lag.
  */
 function getExcessReplayLagMs({ replay, replayStoodStill }: Server): number {
   return replay.kind !== "value" || !replayStoodStill ? 0 : (replay.value.lagMs ?? 0) - replay.value.delayMs;

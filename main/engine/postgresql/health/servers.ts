@@ -144,8 +144,8 @@ export const serverRules: readonly HealthRule<ServersSnapshot>[] = [
   {
     code: "postgresql/ServerPartlyRead",
     level: "unknown",
-    // A server with missing readings cannot be reported as healthy. For example, an unread slot may be filling the
-    // disk.
+    // Reports each probe that failed on a responding server, so that the server is not shown as healthy. For example, a
+    // slot that could not be read may be filling the disk.
     find: detectPerServer((server) =>
       server.state.kind !== "value"
         ? []
@@ -172,8 +172,8 @@ function isDown({ memberState }: Server): boolean {
 }
 
 /**
- * Describes the servers whose state is unknown. If a standby still streams from one of them, that proves the server is
- * running.
+ * Builds the message parameters that name the servers whose state is unknown. If a standby still streams from such a
+ * server, the message says that the server is running.
  */
 function describeUnknownServers(unknown: readonly Server[]): {
   readonly members: string;

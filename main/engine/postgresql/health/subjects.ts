@@ -6,14 +6,17 @@ import type { Server, ServersSnapshot } from "../snapshot";
 export const clusterSubject: FindingSubject = { kind: "cluster" };
 export const toMemberSubject = (server: Server): FindingSubject => ({ kind: "member", member: server.member });
 
-/** Creates a detector that evaluates each server separately. */
+/** Wraps a per-server health check in a function that runs it on every server in the snapshot. */
 export function detectPerServer<D extends TentativeDetection>(
   detect: (server: Server, snapshot: ServersSnapshot) => readonly D[],
 ): (snapshot: ServersSnapshot) => readonly D[] {
   return (snapshot) => snapshot.servers.flatMap((server) => detect(server, snapshot));
 }
 
-/** Returns the role that the server reports. If it refuses connections, standby.signal still identifies a standby. */
+/**
+ * Returns whether the server is a primary or a standby, or null if unknown. A server that refuses connections counts as
+ * a standby if it has a standby.signal file.
+ */
 function getServerRole({ memberState, liveness }: Server): PostgresqlServer["role"] {
   if (memberState.kind === "primary" || memberState.kind === "standby") return memberState.kind;
   return memberState.kind === "refusing" && liveness.kind === "value" && liveness.value.standbyMark !== null

@@ -11,8 +11,8 @@ import {
 import { compareTimelines } from "../timelines";
 
 /**
- * A paused or delayed standby is never chosen automatically, because promoting it would override the operator's
- * decision to hold it back.
+ * Returns true if the standby's WAL replay is paused or has an apply delay. Such a standby is never promoted
+ * automatically, because an operator deliberately keeps it behind.
  */
 export function isPausedOrDelayed(server: Server): boolean {
   return isReplayPaused(server) || isDelayed(server);
@@ -32,9 +32,9 @@ export function rankStandbys(snapshot: ServersSnapshot): ReturnType<typeof listS
 }
 
 /**
- * Finds a setting, such as max_connections, that is lower on the standby than on the primary. Replay pauses at that
- * point, and a promotion then shuts the standby down. If the primary's settings were never read, a paused standby is
- * compared with the other standbys.
+ * Returns an error message if a setting such as max_connections is lower on the standby than on the primary. Such a
+ * standby cannot replay all WAL, and shuts down if it is promoted. If the primary's settings are unknown, a paused
+ * standby is compared with the other standbys.
  */
 export function findTooLowSetting({ servers }: ServersSnapshot, server: Server): Message | null {
   if (server.memberState.kind !== "standby") return null;
@@ -59,7 +59,10 @@ export function findTooLowSetting({ servers }: ServersSnapshot, server: Server):
   return null;
 }
 
-/** Standbys that hold WAL beyond the point where the target's new timeline begins. They cannot follow it without a rewind. */
+/**
+ * Lists the standbys that have more WAL or a newer timeline than the promotion target. They would need pg_rewind before
+ * they could replicate from it.
+ */
 export function listStandbysAhead(snapshot: ServersSnapshot, target: Server): readonly Server[] {
   return listStandbys(snapshot).filter(
     (other) =>

@@ -49,7 +49,10 @@ export const {
       : createMessage("postgresql/not-the-one-primary", { member, primaries: primaries.join(", ") });
   },
   noPrimary: (now) => (listPrimaries(now).length === 0 ? null : createMessage("postgresql/a-primary-is-there")),
-  /** Stricter than `noPrimary`: every other server must be confirmed not to be a primary. */
+  /**
+   * Passes if every server other than this member is confirmed not to be a primary. An unreachable server fails the
+   * check.
+   */
   noOtherPrimary: (now, { member }: MemberParams) => checkNoOtherPrimary(now, member, []),
   /** Passes if the member is a stopped primary and no other server has been promoted in its place. */
   notReplaced: (now, { member }: MemberParams) => {
@@ -59,25 +62,28 @@ export const {
       : createMessage("postgresql/not-proven-stopped", { member });
   },
   /**
-   * Like `noOtherPrimary`, but ignores hosts that have been unreachable for a while. Otherwise the old primary could
-   * never be restarted.
+   * Passes if no other server is or may be a primary, ignoring hosts that have been unreachable for 15 seconds or more.
+   * Without that exception, a lost host would prevent the primary from ever being restarted.
    */
   noOtherPrimaryInReach: (now, { member }: MemberParams) => checkNoReachablePrimary(now, member),
-  /** Passes only if another primary is actually observed, which remains conclusive even if later readings fail. */
+  /** Passes if a server other than this member responds as a primary. A server whose role is unknown does not count. */
   anotherPrimary: (now, { member }: MemberParams) =>
     listPrimaries(now).some((server) => server.member !== member)
       ? null
       : createMessage("postgresql/no-other-primary-seen", { member }),
   /**
-   * Only a promotion creates a timeline, so a standby streaming on a later one proves that another primary exists, even
-   * on an unreachable host.
+   * Passes if a standby is streaming on a timeline later than the given one. That proves that another server was
+   * promoted, even if its host is unreachable.
    */
   laterTimeline: (now, { timeline }: TimelineParams) =>
     findStandbyOnLaterTimeline(now, timeline) === null
       ? createMessage("postgresql/no-later-timeline-seen", { timeline })
       : null,
   noLaterTimeline: (now, { timeline }: TimelineParams) => checkNoLaterTimeline(now, timeline),
-  /** Like `noOtherPrimary`, but ignores the unreachable servers that the operator has attested are powered off. */
+  /**
+   * Passes if no other server is or may be a primary, ignoring unreachable servers that the operator has confirmed are
+   * powered off.
+   */
   noOtherPrimaryAttested: (now, { member, attested }: MemberParams & { readonly attested: string }) =>
     checkNoOtherPrimary(now, member, attested.split(", ")),
   standby: (now, { member }: MemberParams) => checkIsStandby(now, member),
@@ -126,7 +132,10 @@ export const {
     const has = countSynchronousStandbys(server.replication.value);
     return has >= awaited.needs ? null : createMessage("postgresql/commits-wait", { member, ...awaited, has });
   },
-  /** A standby may stream from any server, which allows cascading replication. */
+  /**
+   * Passes if there is one primary and every other server is a streaming or delayed standby. A standby may stream from
+   * another standby.
+   */
   allStream: (now): Message | null => {
     const primary = findSolePrimary(now)?.member;
     if (primary === undefined) return createMessage("postgresql/no-sole-primary");
@@ -158,12 +167,16 @@ export const {
   },
   thisPrepared: (now, facts: PreparedTransactionParams & { readonly database: string }) => checkIsPrepared(now, facts),
   thisNotPrepared: (now, facts: PreparedTransactionParams) => checkNotPrepared(now, facts),
-  // Kept for journals from earlier versions, which identified a prepared transaction by name only.
+  // Passes if a prepared transaction with this name exists. Only recovery runs saved by older Evenkeel versions use
+  // this name-only check.
   prepared: (now, facts: PreparedNameParams & { readonly database: string }) => checkIsPrepared(now, facts),
   notPrepared: (now, facts: PreparedNameParams) => checkNotPrepared(now, facts),
   near: (now, { member, allowedBytes }: MemberParams & { readonly allowedBytes: number }) =>
     checkReplayLag(now, member, allowedBytes),
-  /** A standby with paused replay may fail to promote, which would leave the cluster without a primary. */
+  /**
+   * Passes if WAL replay is not paused on the standby. Promoting a paused standby may fail and leave the cluster
+   * without a primary.
+   */
   replays: (now, { member }: MemberParams) => {
     const server = findServer(now, member);
     if (server?.replay.kind !== "value")
@@ -171,12 +184,13 @@ export const {
     return isReplayPaused(server) ? createMessage("postgresql/replay-is-paused", { member }) : null;
   },
   /**
-   * A primary's shutdown waits for its standbys to receive all WAL, so only the receive lag matters here, not the
-   * replay lag.
+   * Passes if the standby has received all but `allowedBytes` of the primary's WAL, or is not streaming. Replay lag is
+   * ignored, because a primary's shutdown waits only until its standbys have received the WAL.
    */
   receivesClosely: (now, { member, allowedBytes }: MemberParams & { readonly allowedBytes: number }) =>
     checkReceiveLag(now, member, allowedBytes),
-  // Kept for journals from earlier versions, which compared against the primary's write position at planning time.
+  // Passes if the standby has received WAL up to the given position. Only recovery runs saved by older Evenkeel
+  // versions use this check.
   received: (now, { member, bytes }: MemberParams & { readonly bytes: number }) => {
     const received = getServerState(now, member)?.receiveBytes ?? null;
     if (received === null) return createMessage("postgresql/lag-unknown", { member });
@@ -201,8 +215,8 @@ export const {
 });
 
 /**
- * Lists the assumptions of every plan: each server's role, which standbys are streaming, and the primary's timeline and
- * system identifier.
+ * Lists the conditions that every PostgreSQL recovery plan expects to still be true when it starts: each server's role,
+ * which standbys are streaming, and the primary's timeline and system identifier.
  */
 export function listTopologyConditions(snapshot: ServersSnapshot): readonly Condition[] {
   const primary = findSolePrimary(snapshot);
@@ -260,7 +274,10 @@ function isSameTransaction(
   return transactionId === facts.transactionId && preparedAt === facts.preparedAt;
 }
 
-/** Lists the file-based start locks, whether Evenkeel or an operator created them. */
+/**
+ * Lists the recovery.conf files that prevent the server from starting, whether Evenkeel or an operator created them. A
+ * masked systemd unit is not included.
+ */
 function listFileLocks(server: Server | null): readonly StartLock[] {
   const locks = server?.liveness.kind === "value" ? server.liveness.value.locks : [];
   return locks.filter((lock) => lock !== "masked");
@@ -275,7 +292,8 @@ function checkReceivedAllWal(now: ServersSnapshot, member: string, old: Server |
     return old?.controlFile.reason ?? createMessage("postgresql/lag-unknown", { member });
   const { isShutDown, checkpointBytes } = old.controlFile.value;
   if (!isShutDown) return createMessage("postgresql/not-shut-down", { member: old.member });
-  // A standby that is this far past the shutdown checkpoint must have received WAL from a clone of the old primary.
+  // Fail if the standby has WAL far beyond the old primary's shutdown checkpoint. That WAL must have come from a clone
+  // of the old primary.
   if (received - checkpointBytes > maxCheckpointRecordBytes)
     return createMessage("postgresql/has-other-wal", { member });
   // The shutdown checkpoint is the last WAL record and starts at `checkpointBytes`, so the standby must be past that
@@ -348,7 +366,9 @@ export function mayBePrimary({ memberState }: Server): boolean {
   }
 }
 
-/** The operator can attest that a server is powered off only if its host is unreachable. */
+/**
+ * Returns true if the server's host is unreachable. Only then may the operator confirm that the server is powered off.
+ */
 export function canBeAttestedOff({ memberState, reachability }: Server): boolean {
   return memberState.kind === "unseen" && reachability.state !== "reachable";
 }
@@ -424,9 +444,10 @@ export function checkMostAdvanced(snapshot: ServersSnapshot, target: Server): Me
   const own = getReceivedWalPosition(target);
   if (own === null) return createMessage("postgresql/lag-unknown", { member: target.member });
   for (const other of listStandbys(snapshot)) {
-    // WAL positions from a different database cluster are not comparable.
+    // Skip a standby with a different system identifier, because its WAL positions are not comparable.
     if (checkSameIdentifier(target, other).length > 0) continue;
-    // Skip paused or delayed standbys. The plan warns about WAL that only they have, and gets the highest risk level.
+    // A paused or delayed standby does not block the promotion. If it has more WAL than the target, the failover plan
+    // warns about data loss instead.
     if (isPausedOrDelayed(other) && !isPausedOrDelayed(target)) continue;
     const later = compareTimelines(other, target);
     if (later > 0)

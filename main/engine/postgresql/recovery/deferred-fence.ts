@@ -11,8 +11,9 @@ import { lockReplacedPrimary } from "./start-lock";
 import { buildStopStep, markIrreversible } from "./steps";
 
 /**
- * Locks and stops a replaced primary whose host has returned. Only a later timeline on another server proves the
- * replacement, because an operator may have changed the roles by hand since the failover.
+ * Plans fencing an old primary whose host has come back after a failover: prevents the server from starting, then stops
+ * it. Refuses unless another server is on a later timeline, because an operator may have changed the roles manually
+ * since the failover.
  */
 export function planDeferredFence(snapshot: ServersSnapshot, member: string): PlannedSteps {
   const server = findServer(snapshot, member);

@@ -14,8 +14,8 @@ import { buildDropSlotStep, getSlotName, dropIdleSlot } from "./steps";
 import { emptyPlannedSteps } from "../../shared/member-process";
 
 /**
- * Drops an inactive replication slot that retains WAL. On the primary, the slot's consumer must then be resynchronized.
- * On a standby, the slot is left over from when that server was the primary.
+ * Drops an inactive replication slot to free the WAL that it retains. If the slot is on the primary, its consumer must
+ * be resynchronized afterwards. Slots left over on a former primary can be dropped too.
  */
 export const dropSlotAction: RecoveryAction<ServersSnapshot> = {
   action: "postgresql/drop-slot",
@@ -119,7 +119,8 @@ function listInactiveSlots(snapshot: ServersSnapshot): readonly ReplicationSlot[
 /** Blocks dropping a slot that a server is configured to use, or will use when it rejoins. */
 function listTargetBlockers(snapshot: ServersSnapshot, { name, walStatus }: ReplicationSlot): readonly Message[] {
   const user = snapshot.servers.find((server) => (getConfiguredSlot(server) ?? getSlotName(server)) === name);
-  // An invalidated slot is unusable, and its standby gets a new slot when it is rebuilt.
+  // Allow the drop if no server uses the slot or the slot is already invalidated. A standby gets a new slot when it is
+  // rebuilt.
   if (user === undefined || walStatus === "lost") return [];
   const code = user.memberState.kind === "standby" ? "postgresql/slot-has-standby" : "postgresql/slot-of-stopped";
   return [createMessage(code, { slot: name, member: user.member })];

@@ -11,7 +11,9 @@ import { lockRunningPrimary } from "./start-lock";
 import { markIrreversible, buildStopStep } from "./steps";
 import { planCommitsOnPrimary } from "./synchronous";
 
-/** Ends a split brain: locks one of several primaries against starting, then stops it. Its data directory is otherwise untouched. */
+/**
+ * Ends a split brain by stopping one of the primaries and preventing it from starting again. Its data is not changed.
+ */
 export const fencePrimary: RecoveryAction<ServersSnapshot> = {
   action: "postgresql/fence-primary",
   risk: "R2",
@@ -49,8 +51,8 @@ export const fencePrimary: RecoveryAction<ServersSnapshot> = {
       .map((standby) => standby.member);
     const risks = [
       ...(compareTimelines(target, survivor) < 0 ? [] : [createMessage("postgresql/warning.fences-newer", facts)]),
-      // If standbys still stream from the target, the later timeline may belong to a standby that was promoted by
-      // mistake.
+      // Warn if standbys still stream from the primary to be fenced, because the other primary may have been promoted
+      // by mistake.
       ...(followers.length === 0
         ? []
         : [createMessage("postgresql/warning.fences-followed", { ...facts, members: followers.join(", ") })]),

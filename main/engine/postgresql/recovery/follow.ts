@@ -17,8 +17,8 @@ import {
 const joinTimeoutMs = 60_000;
 
 /**
- * Lists the conditions that show a standby has rejoined. A delayed or paused standby is not required to stream, because
- * it requests WAL only after replaying what it already has.
+ * Lists the conditions that confirm that a standby replicates from the primary. A delayed or paused standby only has to
+ * be running, because it does not stream until it has replayed the WAL that it already has.
  */
 export function listJoinedConditions(standby: Server, primary: Server): readonly Condition[] {
   const { member } = standby;
@@ -27,7 +27,10 @@ export function listJoinedConditions(standby: Server, primary: Server): readonly
     : [conditions.streams({ member, primary: primary.member })];
 }
 
-/** Points a running standby at a primary and keeps its other settings. PostgreSQL 12 reads `primary_conninfo` only at start. */
+/**
+ * Builds the steps that point a running standby at a primary without changing its other settings. On PostgreSQL 12 the
+ * standby is restarted, because `primary_conninfo` is read only at startup.
+ */
 export function buildRepointSteps(standby: Server, primary: Server): readonly Step[] {
   const { member, node } = standby;
   const upstream = buildUpstream(primary, standby);
@@ -75,8 +78,8 @@ export function buildRepointSteps(standby: Server, primary: Server): readonly St
 export const appendSettingsScript = '{ echo; settings; } >>"$data/postgresql.auto.conf"';
 
 /**
- * Builds the effect that changes `primary_conninfo`. If it contains a password, the file is written directly, because
- * the server may log an ALTER SYSTEM statement.
+ * Builds the command that changes a standby's `primary_conninfo`. If the value contains a password,
+ * postgresql.auto.conf is written directly, because ALTER SYSTEM could put the password in the server log.
  */
 function buildRepointEffect(standby: Server, upstream: UpstreamConnection): StepEffect {
   const script = `${appendSettingsScript} && "$bin/pg_ctl" reload -D "$data"`;
@@ -93,8 +96,8 @@ function buildRepointEffect(standby: Server, upstream: UpstreamConnection): Step
 
 /** Makes a stopped server start as a standby. */
 export function buildMakeStandbyStep(server: Server, upstream: UpstreamConnection, slot: string): Step {
-  // PostgreSQL ignores the content of standby.signal, so a marker in it can show later polls that the settings were
-  // written.
+  // Write a marker into standby.signal, so that a later poll can verify that this step completed. PostgreSQL ignores
+  // the file's content.
   const mark = buildStandbyMarker(server, upstream.connection, slot);
   return {
     title: createMessage("postgresql/step.makeStandby", { member: server.member }),
@@ -114,11 +117,11 @@ export function buildMakeStandbyStep(server: Server, upstream: UpstreamConnectio
 }
 
 /**
- * Builds the marker that `makeStandby` writes. It always differs from the existing marker, so that a failed step cannot
- * look successful.
+ * Builds the text that is written to standby.signal as proof that the standby settings were saved. It always differs
+ * from the file's current content, so that a failed step cannot look successful.
  */
 export function buildStandbyMarker({ liveness }: Server, connection: string, slot: string): string {
-  // The marker is a single word, so that the shell's `read` returns it unchanged.
+  // Replace spaces and special characters, so that the shell's `read` returns the standby.signal marker unchanged.
   const mark = `${connection} ${slot}`.replace(/[^A-Za-z0-9_.:=-]+/g, "/");
   return liveness.kind === "value" && liveness.value.standbyMark === mark ? `${mark}/again` : mark;
 }

@@ -3,8 +3,8 @@ import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { ServersSnapshot } from "../snapshot";
 
 /**
- * Warns about other HA managers and raises the plan's risk. Evenkeel cannot detect whether they are paused, and they
- * may promote a different server while the primary is down.
+ * Warns if another HA manager, such as repmgr or Pacemaker, is running, and marks the plan as one that may lose data.
+ * That manager may promote a different server, and Evenkeel cannot detect whether it is paused.
  */
 export function assessHaManagerRisk({ servers }: ServersSnapshot): {
   readonly warnings: readonly Message[];

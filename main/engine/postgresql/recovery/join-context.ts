@@ -62,8 +62,9 @@ export function listFileAccessBlockers({ liveness, node }: Server): readonly Mes
 }
 
 /**
- * Lists the reasons why the server could not be started, so that they are found before it is stopped or its files are
- * changed. Evenkeel's own lock on a stopped server is not a blocker, because the plan removes it.
+ * Lists the reasons why the server could not be started, such as a masked systemd unit. They are checked before a plan
+ * stops the server or changes its files. Evenkeel's own fencing file on a stopped server does not count, because the
+ * plan removes it.
  */
 export function listStartBlockers({ liveness, member, node, memberConfig }: Server): readonly Message[] {
   const { control, archiveVariables: names } = memberConfig.settings;
@@ -91,8 +92,8 @@ export function listLostSlotBlockers(snapshot: ServersSnapshot, server: Server):
 }
 
 /**
- * Warns about an invalidated slot that is only a leftover, because the server now uses no slot or streams from another
- * standby.
+ * Warns if the primary has an invalidated slot named for this server that the server does not use, because it uses no
+ * slot or streams from another standby.
  */
 export function listLostSlotWarnings(snapshot: ServersSnapshot, server: Server): readonly Message[] {
   const lost = findLostSlot(snapshot, server);
@@ -124,9 +125,9 @@ function mayUseSlotOnPrimary(primary: Server, server: Server, { servers }: Serve
 }
 
 /**
- * Finds the server whose `primary_conninfo` the target will copy: the target itself, another standby, or the primary if
- * it was once a standby. The target is stopped by the time the secrets are needed, so it qualifies only if they can be
- * read from its files.
+ * Chooses the server whose `primary_conninfo` is copied to configure a new standby. Tries the target itself, then the
+ * other standbys, then the primary. The target qualifies only if its password can be read from its files, because it is
+ * stopped when the password is needed.
  */
 export function findConninfoSource(snapshot: ServersSnapshot, primary: Server, target?: Server): Server | undefined {
   const isUsable = (server: Server): boolean =>
@@ -135,7 +136,9 @@ export function findConninfoSource(snapshot: ServersSnapshot, primary: Server, t
   return [...(target === undefined ? [] : [target]), ...listStandbys(snapshot), primary].find(isUsable);
 }
 
-/** A delayed standby with WAL left to replay has no receiver, and needs no repair. */
+/**
+ * Blocks repairing a delayed standby that still has WAL to replay. It is normal for such a standby not to be streaming.
+ */
 export function listApplyDelayBlockers(server: Server): readonly Message[] {
   if (server.memberState.kind !== "standby" || !isDelayed(server)) return [];
   const { receiveBytes, replayBytes } = server.memberState.state;

@@ -34,9 +34,9 @@ export function wouldStartAsPrimary(server: Server): boolean {
 }
 
 /**
- * Finds the most recent primary, which is no longer serving, or returns null if it cannot be determined. Only a
- * promotion creates a timeline, so the former primary with the latest timeline is the most recent. The standbys'
- * upstream is used only if the timelines are inconclusive, because a standby may have missed a failover.
+ * Finds the server that was the primary before the outage, or returns null if that is unknown. This is the former
+ * primary with the latest timeline. If the timelines are inconclusive, the standbys' configured upstream is used; it is
+ * less reliable, because a standby may have missed a failover.
  */
 export function findFailedPrimary(snapshot: ServersSnapshot): Server | null {
   const followed = listDownUpstreams(snapshot);
@@ -45,7 +45,8 @@ export function findFailedPrimary(snapshot: ServersSnapshot): Server | null {
   );
   const newest = Math.max(...snapshot.servers.map((server) => findTimeline(server) ?? 0));
   const latest = down.filter((server) => wouldStartAsPrimary(server) && findTimeline(server) === newest);
-  // Standbys that follow an unknown address may have a primary that is not monitored. Before 12 an idle standby shows no address at all.
+  // Before PostgreSQL 12, a standby that is not streaming does not show its upstream address. Distinguish that case
+  // from standbys that point at an unknown address, which may be an unmonitored primary.
   const isAddressHidden = listStandbys(snapshot).every(
     (one) => isOlderThan(one, 12) && one.memberState.state.receiver === null,
   );
@@ -53,14 +54,15 @@ export function findFailedPrimary(snapshot: ServersSnapshot): Server | null {
     return findPrimaryAfterVipMove(snapshot);
   const isFollowedUnread = followed.some((server) => findTimeline(server) === null);
   const hasStandbyOnNewest = listStandbys(snapshot).some((standby) => findTimeline(standby) === newest);
-  // The unreadable server may also be on the newest timeline, and nothing indicates that the standbys missed a
-  // failover.
+  // If the standbys' only upstream has an unknown timeline and a standby is on the newest timeline, treat that upstream
+  // as the failed primary.
   if (isFollowedUnread && hasStandbyOnNewest && followed.length === 1) return followed[0] ?? null;
   if (latest.length === 1) return latest[0] ?? null;
   const isOutdated = (server: Server): boolean => (findTimeline(server) ?? newest) < newest;
   const current = followed.filter((server) => !isOutdated(server) && (latest.length === 0 || latest.includes(server)));
   if (current.length > 0 || latest.length > 0) return current.length === 1 ? (current[0] ?? null) : null;
-  // A later timeline exists that no readable server created, so an unreadable server must have created it.
+  // No server with a known timeline created the newest one. If exactly one down server has an unknown timeline, it must
+  // be the failed primary.
   const unread = down.filter((server) => findTimeline(server) === null);
   return unread.length === 1 ? (unread[0] ?? null) : null;
 }
@@ -74,8 +76,8 @@ function listDownUpstreams(snapshot: ServersSnapshot): readonly Server[] {
 }
 
 /**
- * Finds the failed primary when its virtual IP has moved to a standby's host, so that the standbys appear to point at a
- * standby. If none of them is streaming, the primary is the only down server that was not a standby.
+ * Finds the failed primary after its virtual IP has moved to a standby's host, which makes the standbys appear to point
+ * at a standby. If no standby is streaming, returns the only down server that was not a standby.
  */
 function findPrimaryAfterVipMove(snapshot: ServersSnapshot): Server | null {
   const { servers } = snapshot;
@@ -108,16 +110,16 @@ export function findStreamingStandby(snapshot: ServersSnapshot): StandbyServer |
 }
 
 /**
- * A busy primary sends WAL continuously. An idle one sends nothing until the standby pings it, after half of
- * wal_receiver_timeout.
+ * How long a standby can go without a message from a running primary. A busy primary sends WAL continuously. An idle
+ * one may send nothing for half of wal_receiver_timeout.
  */
 const busySilenceMs = 10_000;
 const idleSilenceMs = 35_000;
 
 /**
- * Finds a standby that recently received a message from a primary that Evenkeel cannot reach. The receiver's status
- * alone proves nothing, because it stays `streaming` for a minute after a power failure. A message received after the
- * host became unreachable counts as evidence for longer.
+ * Finds a standby that recently received a message from the unreachable primary, which shows that the primary is still
+ * running. The `streaming` status is not enough, because it persists for a minute after a power failure. A message
+ * counts for 10 seconds, or for 35 if it arrived after the host became unreachable.
  */
 export function findLiveReceiver(snapshot: ServersSnapshot, { reachability }: Server): StandbyServer | undefined {
   return listStandbys(snapshot).find((one) => {
@@ -129,7 +131,10 @@ export function findLiveReceiver(snapshot: ServersSnapshot, { reachability }: Se
   });
 }
 
-/** Whether a server streams from a running standby that `isSource` accepts. */
+/**
+ * Returns true if the server is a cascading standby: it streams from another running standby, and `isSource` returns
+ * true for that upstream.
+ */
 export function isCascading(
   snapshot: ServersSnapshot,
   server: StandbyServer,
@@ -140,8 +145,8 @@ export function isCascading(
 }
 
 /**
- * Returns true only if both standbys confirm the connection, because a virtual IP may have moved to the source's host
- * after the connection was opened.
+ * Returns true if this standby streams from another standby and that upstream lists it in pg_stat_replication. The
+ * configured address alone is not enough, because a virtual IP may have moved since the connection was opened.
  */
 function isStreamingFromStandby({ servers }: ServersSnapshot, { memberState, addresses }: StandbyServer): boolean {
   const source = findUpstreamServer(memberState.state, servers);

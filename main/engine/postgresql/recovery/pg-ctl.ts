@@ -8,9 +8,9 @@ import type { Server } from "../snapshot";
 import { buildServerCommand, isInContainer } from "../tools";
 
 /**
- * Starts a server with the options in postmaster.opts, as `pg_ctl restart` would, but never stops one. The file is read on the host because
- * it may hold a password. A relative -D is replaced, since the directory it was relative to is unknown. PGPORT counts only if neither the
- * options nor the configuration name a port.
+ * A shell script that starts a server with pg_ctl, reusing the options in postmaster.opts. It reads that file on the
+ * host, because the file may hold a password. A relative -D path is replaced with the known data directory. PGPORT
+ * applies only if neither the options nor the configuration set a port.
  */
 const startScript = String.raw`pg_ctl=$1 data=$2 config=$3 log=$4 seconds=$5; export PGPORT="$6"
 options=$(sed -n '1s/^[^"]*//p' "$data/postmaster.opts" 2>/dev/null)
@@ -25,7 +25,10 @@ export function buildPgCtlCommand(memberConfig: PostgresqlMemberConfig, ...words
   return buildServerCommand(memberConfig, [`${binDirectory}/pg_ctl`, ...words, "-D", dataDirectory], "running");
 }
 
-/** Describes a server without a service manager to the planner, which checks its program and files before anything is stopped. */
+/**
+ * Describes the pg_ctl start and stop commands and the files that they need, for a server without a service manager.
+ * The planner checks that these files exist before it stops the server.
+ */
 function describePgCtlControl({
   settings: { binDirectory, dataDirectory, configFile, logFile },
 }: PostgresqlMemberConfig): ServiceControl {
@@ -70,9 +73,9 @@ export function buildStopEffect({ memberConfig, liveness }: Server): StepEffect 
 }
 
 /**
- * Adds a fast shutdown to a container's stop command. An image without STOPSIGNAL gets SIGTERM, so PostgreSQL would
- * wait for its clients until the runtime kills it. The fast shutdown is requested after the runtime's stop has started,
- * because a restart policy would otherwise restart the container. It fails harmlessly if the server has already exited.
+ * Adds `pg_ctl stop -m fast` to a container's stop command. Without it, an image with no STOPSIGNAL gets SIGTERM, and
+ * PostgreSQL waits for its clients until it is killed. pg_ctl runs after the container stop has begun, so that a
+ * restart policy does not restart the container. Its failure is ignored, because the server may have exited already.
  */
 function addFastShutdown(memberConfig: PostgresqlMemberConfig, stop: StepEffect): StepEffect {
   const fast = buildPgCtlCommand(memberConfig, "stop", "-m", "fast", "-W");
@@ -81,7 +84,10 @@ function addFastShutdown(memberConfig: PostgresqlMemberConfig, stop: StepEffect)
   return { ...stop, command: { ...stop.command, argv: ["/bin/sh", "-c", script] } };
 }
 
-/** supervisor and runit also stop with SIGTERM. A following SIGINT turns the smart shutdown into a fast one. */
+/**
+ * Extends a supervisor or runit stop command to send SIGINT after two seconds, which requests a fast shutdown. Their
+ * own SIGTERM would make PostgreSQL wait for all clients to disconnect.
+ */
 function addSigint(stop: StepEffect, pid: number): StepEffect {
   if (stop.kind !== "run") return stop;
   const script = `${quoteShellArgs(stop.command.argv)} & sleep 2; kill -INT ${pid} 2>/dev/null; wait $!`;

@@ -63,7 +63,7 @@ export function warnOfDelay(standby: Server, primary: Server): readonly Message[
   ];
 }
 
-/** Unlogged tables are not replicated, so they are empty after a promotion. */
+/** Warns that the server's unlogged tables will be empty on the new primary, because they are not replicated. */
 export function warnOfUnloggedTables({ unlogged, member }: Server): readonly Message[] {
   if (unlogged.kind === "value")
     return unlogged.value.length === 0

@@ -44,7 +44,8 @@ export const rejoinAsStandby: RecoveryAction<ServersSnapshot> = {
       steps: [
         ...ensureSlot(primary, slot),
         buildMakeStandbyStep(target, upstream, slot),
-        // Removing the start lock is safe here, because the server can only start as a standby.
+        // Remove the fencing file that prevents startup. This is safe, because the server is now configured as a
+        // standby.
         ...unlockIfLocked(target, [
           conditions.setAsStandby({
             member: target.member,

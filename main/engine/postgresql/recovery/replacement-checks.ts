@@ -16,8 +16,8 @@ import { isOlderThan } from "../versions";
 export const maxCheckpointRecordBytes = 1 << 20;
 
 /**
- * Returns evidence that another server replaced the stopped primary, even if that server is now down too, or null if
- * there is none. Readings that are collected only during a recovery are used when available.
+ * Returns a message describing evidence that another server was promoted after this primary stopped, or null if there
+ * is none. It also detects a promoted server that has since gone down, using timeline history files if they were read.
  */
 export function findReplacementEvidence(snapshot: ServersSnapshot, lost: Server): Message | null {
   const others = snapshot.servers.filter((one) => one !== lost);
@@ -29,8 +29,9 @@ export function findReplacementEvidence(snapshot: ServersSnapshot, lost: Server)
 }
 
 /**
- * Like `findReplacementEvidence`, but also returns a reason if a required reading is missing, because a replacement cannot be ruled
- * out then. A single server cannot have been replaced.
+ * Passes if the stopped primary is confirmed not to have been replaced by another server. Fails if there is evidence of
+ * a promotion, or if its control file or any server's timeline history could not be read. A single-server cluster
+ * always passes.
  */
 export function checkNotReplaced(snapshot: ServersSnapshot, lost: Server): Message | null {
   if (snapshot.servers.length === 1) return null;
@@ -43,16 +44,16 @@ export function checkNotReplaced(snapshot: ServersSnapshot, lost: Server): Messa
 }
 
 /**
- * Checks the other server's timeline history. Only a promotion creates a timeline, and the promoted server and its
- * standbys keep the history file permanently.
+ * Returns a message if another server's timeline history shows that the stopped primary may have been replaced. History
+ * files are reliable evidence, because only a promotion creates one and it is never removed.
  */
 function checkTimelineHistory(other: Server, lost: Server): Message | null {
   if (other.latestTimeline.kind !== "value" || lost.latestTimeline.kind !== "value") return null;
   const [timeline, own] = [other.latestTimeline.value, lost.latestTimeline.value];
   const facts = { member: other.member, primary: lost.member };
   if (timeline > own) return createMessage("postgresql/knows-later-timeline", { ...facts, timeline });
-  // A replaced primary has an older timeline than its successor. If the timelines are equal, either server could have
-  // been the last primary.
+  // If another stopped server without standby.signal is on the same timeline, either server could have been the last
+  // primary.
   const mayHaveBeenPrimary = other.memberState.kind === "stopped" && !wasStandby(other);
   return mayHaveBeenPrimary && timeline === own ? createMessage("postgresql/either-was-primary", facts) : null;
 }
@@ -66,7 +67,8 @@ function checkStandbyUpstream(
   const { state } = memberState;
   const facts = { member, primary: lost.member };
   if (state.activity === null) return createMessage("postgresql/sessions-not-seen");
-  // Before 12 a standby without a receiver does not show its upstream. The history files of all members still show any promotion.
+  // Before PostgreSQL 12, a standby that is not streaming does not show its upstream, so check only its data. A
+  // promotion would still be detected from the timeline history files.
   if (isOlderThan(standby, 12) && state.receiver === null)
     return lost.controlFile.kind === "value" ? checkStandbyData(standby, lost, lost.controlFile.value) : null;
   if (state.primaryConnection === null) return createMessage("postgresql/connection-not-readable", { member });
@@ -74,7 +76,7 @@ function checkStandbyUpstream(
   if (upstream === lost && state.receiver?.status === "streaming")
     return createMessage("postgresql/standby-still-receives", facts);
   const hasNoUpstream = state.receiver === null && (isLogShippingStandby(state) || state.primaryConnection === "");
-  // The standby missed the failover from that server.
+  // An upstream on an older timeline is an earlier primary. It only means that this standby missed a previous failover.
   const isPredecessor = upstream !== null && compareTimelines(upstream, lost) < 0;
   if (upstream !== lost && upstream?.memberState.kind !== "standby" && !hasNoUpstream && !isPredecessor)
     return createMessage("postgresql/may-follow-another", { ...facts, upstream: formatUpstreamName(state, servers) });
@@ -89,7 +91,8 @@ function checkStandbyData(
   const { member, memberState } = standby;
   if (memberState.state.systemIdentifier !== systemIdentifier)
     return createMessage("postgresql/other-cluster", { member, primary: lost.member });
-  // This check needs a clean shutdown, because a crashed server's control file does not show where its WAL ends.
+  // Report a standby with WAL far beyond the primary's last checkpoint, but only after a clean shutdown. After a crash,
+  // pg_control does not show where the WAL ends.
   return isShutDown &&
     compareTimelines(standby, lost) >= 0 &&
     (getReceivedWalPosition(standby) ?? 0) - checkpointBytes > maxCheckpointRecordBytes

@@ -8,8 +8,8 @@ import { quoteSqlLiteral } from "./steps";
 import { emptyPlannedSteps } from "../../shared/member-process";
 
 /**
- * Applies the transaction manager's decision manually when the manager is unavailable. The wrong choice leaves the
- * participating systems inconsistent.
+ * The recovery action that commits a prepared transaction manually, for use when its transaction manager is
+ * unavailable. Committing against the manager's decision leaves the participating systems inconsistent.
  */
 export const commitPrepared = createResolveAction(
   "postgresql/commit-prepared",
@@ -68,7 +68,10 @@ function createResolveAction(
   };
 }
 
-/** A prepared transaction can be committed or rolled back only from a session in its own database. */
+/**
+ * Builds the step that runs COMMIT PREPARED or ROLLBACK PREPARED. It connects to the transaction's own database, as
+ * PostgreSQL requires.
+ */
 function buildResolveStep(
   action: ResolveActionId,
   sqlCommand: string,

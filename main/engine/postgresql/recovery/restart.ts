@@ -37,12 +37,14 @@ export const restartServerAction: RecoveryAction<ServersSnapshot> = {
     const roleConditions = isPrimary
       ? [conditions.solePrimary(member)]
       : [conditions.standby(member), ...(streamed ? [conditions.streams({ member, primary: primary.member })] : [])];
-    // Start the primary again only if no other server was promoted while it was stopped.
+    // Choose the conditions for starting the server again. A primary may start only if no other server was promoted
+    // while it was stopped.
     const startPreconditions = isPrimary
       ? getPrimaryRestartConditions(server).atOnce
       : [conditions.solePrimary(primary.member)];
     const haManagerRisk = isPrimary ? assessHaManagerRisk(snapshot) : { warnings: [] };
-    // Unless commits hang already, the restart is not over until the synchronous standbys are back.
+    // With synchronous replication, the restart succeeds only once the synchronous standbys have reconnected. Skip this
+    // check if commits were already blocked.
     const commits =
       getSynchronousRequirement(primary.memberState.state) !== null &&
       checks.commitsComplete(snapshot, { member: primary.member }) === null
@@ -51,7 +53,8 @@ export const restartServerAction: RecoveryAction<ServersSnapshot> = {
     return {
       steps: [
         ...(isPrimary ? [buildPreStopCheckpointStep(server)] : []),
-        // If the shutdown outlasts this step's deadline, the server is still started again once it has stopped.
+        // Stop the server. If the shutdown takes longer than this step's timeout, the rollback starts the server again
+        // once it has stopped.
         buildStopStep(
           server,
           isPrimary ? roleConditions : [...roleConditions, ...startPreconditions],

@@ -13,21 +13,25 @@ import { buildSettingsEffect } from "./upstream";
 const rewindTimeoutMs = 60 * 60_000;
 const baseBackupTimeoutMs = 12 * 60 * 60_000;
 
-/** pg_rewind and pg_basebackup both leave out postmaster.opts, from which the next start takes its options. */
+/**
+ * A shell snippet that saves the contents of postmaster.opts. The next start needs these options, and neither pg_rewind
+ * nor pg_basebackup keeps the file.
+ */
 const saveOptionsScript = 'options=$(cat "$data/postmaster.opts" 2>/dev/null)';
 
 /**
- * pg_rewind and pg_basebackup copy the primary's settings and leave no standby.signal. An empty signal file is created
- * first, so that an interrupted run cannot leave a server that starts as a second primary.
+ * A shell snippet that configures the server as a standby after pg_rewind or pg_basebackup, which copy the primary's
+ * settings. It creates standby.signal first, so that an interruption cannot leave a server that starts as a second
+ * primary.
  */
 const finishAsStandbyScript = `: >"$data/standby.signal" &&
 { [ -z "$options" ] || printf '%s\\n' "$options" >"$data/postmaster.opts"; } &&
 ${appendSettingsScript} && printf '%s\\n' "$mark" >"$data/standby.signal"`;
 
 /**
- * Builds the pg_rewind script. A crashed server must first recover in single-user mode, which the failover lock would
- * prevent, so the lock is removed and is restored on failure. standby.signal is not written after a failure, because it
- * also prevents single-user mode.
+ * Builds the shell script that runs pg_rewind. It first removes Evenkeel's recovery.conf fencing file, which would
+ * prevent crash recovery in single-user mode, and restores that file on failure. It does not create standby.signal on
+ * failure, because that would prevent single-user mode on the next attempt.
  */
 const buildRewindScript = (prepare: string): string => `source=$1 mark=$2; shift 2; lock=; ${saveOptionsScript}
 [ ! -e "$data/recovery.conf" ] || { read -r lock <"$data/recovery.conf"; rm "$data/recovery.conf"; } || exit 1
@@ -65,9 +69,10 @@ export function buildRewindStep(joinContext: JoinContext): Step {
 }
 
 /**
- * The old data is kept next to the data directory under an unused name, and is put back if the copy fails. A directory that cannot be
- * renamed, such as a mount point or a container's volume, keeps the old data inside; base backups skip names that begin with pgsql_tmp.
- * A WAL directory on another disk stays in use: its old files join the old data.
+ * A shell script that replaces a server's data with pg_basebackup. The old data directory is renamed first, and is
+ * restored if the copy fails. If it cannot be renamed, as with a mount point, the old data moves to a `pgsql_tmp.*`
+ * subdirectory, which base backups skip. A pg_wal directory on another disk stays in use, and its old files are saved
+ * with the old data.
  */
 const baseBackupScript = `suffix=$1 source=$2 slot=$3 mark=$4; ${saveOptionsScript}
 data=$(cd "$data" && pwd -P) && cd / || exit 1; use_secret
@@ -108,8 +113,8 @@ interface ResyncCommand {
 }
 
 /**
- * Builds a rewind or rebuild step. The marker is written last and proves that the step finished. The following start
- * step verifies the result.
+ * Builds the step that runs pg_rewind or pg_basebackup. The step counts as finished once its marker appears in
+ * standby.signal. Replication is verified later, when the server starts.
  */
 function buildResyncStep(
   title: MessageCode,
@@ -131,15 +136,19 @@ function buildResyncStep(
   };
 }
 
-/** The server keeps its own delay and does not inherit the one in the primary's files. */
+/**
+ * Returns the server's own recovery_min_apply_delay, so that it can be restored after the primary's configuration files
+ * are copied over.
+ */
 function findApplyDelay({ replay, storedSettings }: Server): string {
   if (replay.kind === "value") return String(replay.value.delayMs);
   return (storedSettings.kind === "value" ? storedSettings.value.applyDelay : null) ?? "0";
 }
 
 /**
- * pg_rewind reads the primary's files through SQL. It logs in as the replication user if that role may, because its credentials are known
- * to work. Otherwise it logs in as Evenkeel's database user, whose password must be in the passfile of the server's account.
+ * Chooses the database login for pg_rewind. It prefers the replication user if that role may read the primary's files,
+ * because its credentials are known to work. Otherwise it uses Evenkeel's database user, whose password must be in the
+ * passfile of the server's OS account.
  */
 export function chooseRewindLogin({ primary, upstream }: JoinContext): {
   readonly connection: string;

@@ -30,15 +30,18 @@ export function warnOfRewindLogin(joinContext: JoinContext): readonly Message[] 
   return describeRewindLogin(joinContext, "postgresql/warning.rewind-login");
 }
 
-/** A stopped server that was never read is assumed to be configured like the primary, unless its own files turn the setting on. */
+/**
+ * Returns true if the server has neither data checksums nor wal_log_hints, one of which pg_rewind needs. If the server
+ * was never queried and its files do not enable wal_log_hints, the primary's setting is assumed.
+ */
 function lacksHintLogging({ primary, target: { lastState, storedSettings } }: JoinContext): boolean {
   if (storedSettings.kind === "value" && storedSettings.value.logsHints) return false;
   return (lastState ?? primary.lastState)?.logsHints === false;
 }
 
 /**
- * Builds a message with the GRANT that lets the replication user run pg_rewind. A default installation has no password
- * for `postgres`, and the grant avoids creating a new role.
+ * Builds a message with the GRANT statement that lets the replication user run pg_rewind. This is needed on a default
+ * installation, where `postgres` has no password for remote logins.
  */
 function describeRewindLogin(
   joinContext: JoinContext,

@@ -74,8 +74,8 @@ function createResyncAction(
         steps: [
           ...(target.memberState.kind === "standby" ? [buildStopStep(target, isPrimary, isPrimary)] : []),
           ...ensureSlot(primary, slot),
-          // Until the first checkpoint after a promotion, pg_rewind 13 to 15 sees the old timeline on both servers and
-          // reports that no rewind is required.
+          // Run a checkpoint on the primary before pg_rewind. Without one after a promotion, pg_rewind 13 to 15 sees
+          // the old timeline on both servers and wrongly reports that no rewind is required.
           ...(isRewind ? [buildCheckpointStep(primary)] : []),
           isRewind ? buildRewindStep(joinContext) : buildBaseBackupStep(joinContext),
           buildStartStep(target, isPrimary, joined),
@@ -97,7 +97,10 @@ function createResyncAction(
   };
 }
 
-/** pg_basebackup refuses a tablespace directory that is not empty, and only the data directory is set aside. */
+/**
+ * Blocks a rebuild if the cluster has tablespaces outside the data directory. pg_basebackup needs those directories to
+ * be empty, and Evenkeel moves only the data directory out of the way.
+ */
 function checkTablespaces(snapshot: ServersSnapshot, { member }: Server): readonly Message[] {
   const tablespaces = findSolePrimary(snapshot)?.tablespaces;
   if (tablespaces?.kind !== "value" || tablespaces.value.length === 0) return [];
@@ -113,7 +116,7 @@ function listConninfoBlockers(snapshot: ServersSnapshot, server: Server): readon
 }
 
 /**
- * Blocks the action if another reachable server's role is unknown. That server may be the real primary, so no data
+ * Blocks a rewind or rebuild if any reachable server's role is unknown. That server may be the real primary, so no data
  * should be discarded yet.
  */
 function listSourceBlockers({ servers }: ServersSnapshot): readonly Message[] {

@@ -32,10 +32,9 @@ export function buildLockCommands(
 const lockText = `${failoverLockPrefix} this server is kept down while another takes over. Check which server is the primary before you remove this file.`;
 
 /**
- * Creates the recovery.conf start lock. The script fails if an unexpected postmaster is running, because one may have
- * started since the last poll. It checks again after writing the lock, in case a postmaster started in between. The
- * lock is synced to disk so that it survives a power failure. On a full disk the file may be empty, which works too. An
- * existing recovery.conf is left unchanged.
+ * A shell script that prevents a server from starting by creating recovery.conf, unless that file already exists. It
+ * fails if an unexpected postmaster is running, and checks this both before and after writing. The file is synced to
+ * disk so that it survives a power failure. An empty file, as written on a full disk, also prevents startup.
  */
 const lockScript = `cd "$1" || exit 1; set -C; text=$2 known=$3 made=
 runs() { pid=; read -r pid 2>/dev/null <postmaster.pid; pid=\${pid#-}
@@ -57,9 +56,9 @@ function buildScriptEffect({ memberConfig }: Server, script: string, ...words: r
 }
 
 /**
- * Builds a step that prevents a server from starting, whether through systemd, cron, a reboot or an operator. It needs
- * only the server's own OS account. `running` is the PID of a postmaster that a later step stops and that the lock does
- * not affect, or null if the server is already stopped.
+ * Builds a step that prevents a server from starting by any means, by writing recovery.conf as the server's OS account.
+ * `running` is the PID of a postmaster that is allowed to keep running until a later step stops it, or null if the
+ * server is stopped.
  */
 function buildLockStep(
   server: Server,
@@ -92,8 +91,8 @@ function buildLockStep(
 }
 
 /**
- * Builds the lock step for a primary that is down or unresponsive. The lock can be rolled back as long as no other
- * server has been promoted.
+ * Builds the step that prevents a down or unresponsive primary from starting again. It can be rolled back as long as no
+ * other server has been promoted.
  */
 export function lockFailedPrimary(lost: Server): Step {
   const { member, memberState } = lost;
@@ -108,7 +107,7 @@ export function lockFailedPrimary(lost: Server): Step {
     : buildLockStep(lost, null, [conditions.noPrimary(), conditions.stopped(member)], rollback);
 }
 
-/** Builds the lock step for a primary that the previous step stopped. */
+/** Builds the step that prevents a primary from starting again after a switchover has stopped it. */
 export function lockStoppedPrimary(primary: Server): Step {
   return buildLockStep(
     primary,
@@ -118,7 +117,10 @@ export function lockStoppedPrimary(primary: Server): Step {
   );
 }
 
-/** Builds the lock step for a running second primary, which the next step stops. */
+/**
+ * Builds the step that prevents a running second primary from starting again once it is stopped. This step does not
+ * stop it.
+ */
 export function lockRunningPrimary(primary: Server, preconditions: readonly Condition[]): Step {
   const { liveness, member } = primary;
   const pid = liveness.kind === "value" && liveness.value.kind === "running" ? liveness.value.pid : 0;
@@ -133,8 +135,8 @@ const lockAnyStateScript = `cd "$1" || exit 1; set -C
 sync recovery.conf`;
 
 /**
- * Builds the lock step for a replaced primary on a host that is booting. The step is the same whether the server is
- * stopped, starting or running, so that a start in the meantime does not invalidate the plan.
+ * Builds the step that prevents an old primary from starting when its host comes back after a failover. It works
+ * whether the server is stopped, starting or running, because the state can change while the host boots.
  */
 export function lockReplacedPrimary(server: Server, preconditions: readonly Condition[]): Step {
   return {
@@ -144,7 +146,9 @@ export function lockReplacedPrimary(server: Server, preconditions: readonly Cond
   };
 }
 
-/** Builds the step that removes the start lock from a stopped server. */
+/**
+ * Builds the step that lets a stopped server start again by removing the recovery.conf that Evenkeel wrote to fence it.
+ */
 export function buildUnlockStep(server: Server, preconditions: readonly Condition[]): Step {
   const { member, node } = server;
   return {
@@ -159,7 +163,7 @@ export function buildUnlockStep(server: Server, preconditions: readonly Conditio
   };
 }
 
-/** Builds an unlock step if the server has Evenkeel's failover lock. Other locks are reported as blockers instead. */
+/** Returns the step that removes Evenkeel's recovery.conf fencing file, or no steps if the server does not have one. */
 export function unlockIfLocked(server: Server, preconditions: readonly Condition[]): readonly Step[] {
   const { liveness } = server;
   return liveness.kind === "value" && liveness.value.locks.includes("own")

@@ -25,8 +25,8 @@ import { buildStartStep } from "./steps";
 import { planCommitsAfterStart } from "./synchronous";
 
 /**
- * The time allowed for crash recovery at startup. A longer wait would block a failover. The server continues recovering
- * after the timeout.
+ * How long to wait for a restarted primary to finish crash recovery. The limit exists because no failover can run
+ * during the wait. The server continues recovering after the timeout.
  */
 const crashRecoveryTimeoutMs = 180_000;
 
@@ -89,8 +89,8 @@ export const startPrimary: RecoveryAction<ServersSnapshot> = {
 };
 
 /**
- * Finds the last primary from the running standbys. If no standby is running, it is the only server whose files do not
- * mark it as a standby.
+ * Finds the server that was last the primary, or returns a message explaining why that is unknown. If no standby is
+ * running, it is the only server without standby.signal.
  */
 function findLastPrimary(snapshot: ServersSnapshot): Server | Message {
   if (listStandbys(snapshot).length > 0)
@@ -121,7 +121,8 @@ function listTargetBlockers(snapshot: ServersSnapshot, last: Server): readonly M
       ? [createMessage("postgresql/was-replaced", { member, node, back: buildLockCommands(memberConfig, "own").back })]
       : []),
     ...listStartBlockers(last),
-    // A runtime mask lasts until the next boot and is visible only through the service manager.
+    // Also block the start if the service manager reports the unit as masked. This catches `systemctl mask --runtime`,
+    // which the file check does not detect.
     ...(keeper.kind === "value" && keeper.value.isMasked && !locks.includes("masked")
       ? [createMessage("postgresql/kept-down", { member, node, back: masked.back })]
       : []),
@@ -130,8 +131,8 @@ function listTargetBlockers(snapshot: ServersSnapshot, last: Server): readonly M
 }
 
 /**
- * Lists the standbys that were streaming until the primary stopped, which have WAL past its last checkpoint. Other
- * standbys may have been broken for a long time.
+ * Lists the standbys that were streaming until the primary stopped, identified by having WAL past its last checkpoint.
+ * Only these are expected to reconnect, because the others may have been broken for a long time.
  */
 function listRecentStandbys(snapshot: ServersSnapshot, primary: Server): readonly Server[] {
   const { controlFile } = primary;

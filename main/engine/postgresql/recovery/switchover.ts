@@ -83,14 +83,15 @@ export const switchoverAction: RecoveryAction<ServersSnapshot> = {
             .filter(({ member }) => member !== target.member)
             .map(({ member }) => conditions.receivesClosely({ member, allowedBytes: maxSwitchoverLagBytes })),
         ]),
-        // The old primary stays locked against starting until it has been reconfigured as a standby.
+        // Prevent the old primary from starting until it has been reconfigured as a standby.
         lockStoppedPrimary(primary),
         buildPromoteStep(target, [
           conditions.stopped(primary.member),
-          // Another operator or an HA manager may have promoted a different standby as soon as the primary stopped.
+          // Check again that there is no other primary. Another operator or an HA manager may have promoted a standby
+          // as soon as the primary stopped.
           conditions.noOtherPrimary(target.member),
-          // If the replication link failed unnoticed, the target lacks the last WAL. The old primary is then started
-          // again.
+          // Promote only if the target has received all of the old primary's WAL. If it has not, the switchover is
+          // rolled back and the old primary is started again.
           conditions.receivedAll({ member: target.member, primary: primary.member }),
         ]),
         ...repointPlan.steps,
@@ -156,8 +157,8 @@ function listTargetBlockers(snapshot: ServersSnapshot, server: Server): readonly
     if (late !== null)
       reasons.push(createMessage("postgresql/stop-would-wait", { primary: primary.member, other }), late);
   }
-  // A standby that paused because its settings are lower than the primary's cannot be promoted, which would leave the
-  // cluster without a primary.
+  // Refuse a standby with paused replay. It may have paused because its settings are lower than the primary's, and
+  // promoting it would then fail.
   if (isReplayPaused(server)) reasons.push(createMessage("postgresql/replay-is-paused", { member }));
   if (isDelayed(server)) reasons.push(createMessage("postgresql/is-delayed", { member }));
   const names = [

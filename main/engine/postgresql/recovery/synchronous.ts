@@ -6,8 +6,8 @@ import { checks, conditions } from "./conditions";
 import { quoteSqlLiteral, buildSqlCall } from "./steps";
 
 /**
- * Returns a blocker if standbys with these names would not satisfy the target's `synchronous_standby_names`, so that
- * commits would hang after its promotion.
+ * Returns an error message if commits would hang on this server after its promotion, because too few of the given
+ * standby names match its `synchronous_standby_names`.
  */
 export function findSynchronousShortage({ state, member }: Server, names: readonly string[]): Message | null {
   const awaited = state.kind === "value" ? getSynchronousRequirement(state.value) : null;
@@ -25,8 +25,9 @@ function findAwaitedStandbys({ storedSettings, lastState }: Server): string {
 }
 
 /**
- * Requires commits to complete once a primary has started, or warns if the standbys with these names are too few for
- * that. The start is not refused, because the missing standbys may need the primary to recover.
+ * Plans the synchronous replication check for starting a primary. If enough of the named standbys match
+ * `synchronous_standby_names`, the plan verifies that commits complete. Otherwise it only warns, because the missing
+ * standbys may need the primary in order to recover.
  */
 export function planCommitsAfterStart(
   primary: Server,
@@ -76,7 +77,7 @@ export function warnOfAsynchronousCommits(old: Server, target: Server): readonly
 
 /**
  * Plans disabling synchronous replication if a failover leaves too few synchronous standbys, because writes would
- * otherwise stay blocked. The operator must approve this at the highest risk level.
+ * otherwise stay blocked. The plan is then marked as one that may lose data.
  */
 export function planDisablingSynchronous(
   target: Server,

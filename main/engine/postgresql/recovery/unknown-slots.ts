@@ -18,10 +18,7 @@ export function assessUnknownSlots(
   return { warnings: [createMessage("postgresql/warning.slots-of-others", facts)], risk: "R3" };
 }
 
-/**
- * Lists a server's slots from its data directory if it is stopped, or from SQL if it is running, as it is when a
- * failover is only being predicted.
- */
+/** Lists a server's replication slot names, from its data directory if it is stopped and from SQL if it is running. */
 function listSlotNames({ liveness, slots }: Server): readonly string[] {
   if (liveness.kind === "value" && liveness.value.kind === "not-running") return liveness.value.keptSlots;
   return slots.kind === "value" ? slots.value.map(({ name }) => name) : [];

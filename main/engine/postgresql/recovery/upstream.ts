@@ -26,8 +26,8 @@ export function findCurrentUpstream(server: Server): UpstreamConnection {
 }
 
 /**
- * Copies the connection string of `model` and points it at `primary`. If `name` is omitted, `application_name` is left
- * as it is.
+ * Builds a standby's connection string by copying that of `conninfoSource` and replacing the host and port with the
+ * primary's. If `name` is given, it replaces `application_name`.
  */
 export function buildUpstream(primary: Server, conninfoSource: Server, name?: string): UpstreamConnection {
   const options = new Map(parseConnection(readConnection(conninfoSource)));
@@ -43,7 +43,10 @@ export function buildUpstream(primary: Server, conninfoSource: Server, name?: st
   return { ...findCurrentUpstream(conninfoSource), connection };
 }
 
-/** Whether a script can take a server's secrets from that server's own files, also after it was stopped. */
+/**
+ * Returns true if the password in the server's `primary_conninfo` can be read from its own files while it is stopped.
+ * This works for the keyword form, but not for the URI form.
+ */
 export function canReadOwnSecrets(server: Server): boolean {
   return !isConnectionUri(readConnection(server) ?? "");
 }
@@ -63,10 +66,10 @@ settings() { IFS= read -r line; printf "%s %s'\n" "${"${line%?}"}" "$(printf '%s
 const noSecretsScript = "use_secret() { :; }; settings() { cat; }";
 
 /**
- * Builds an effect that runs a script to write a standby's settings. The script gets `$bin`, `$data` and two functions:
- * `settings` prints the lines for postgresql.auto.conf, and `use_secret` lets libpq programs log in. A server's own
- * password never leaves its host. A server without one, such as a former primary, gets another member's password on
- * standard input.
+ * Builds the command that runs a shell script to write a standby's settings. The script can use `$bin`, `$data`,
+ * `settings` (prints the lines for postgresql.auto.conf) and `use_secret` (exports PGPASSWORD). The replication
+ * password is read on the host if the server has its own. Otherwise another member's password is passed on standard
+ * input.
  */
 export function buildSettingsEffect(
   server: Server,

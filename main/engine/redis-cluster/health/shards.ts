@@ -108,16 +108,17 @@ export const shardNotServedRule: RedisClusterRule = {
 export function isShardMasterDown(snapshot: ClusterSnapshot, { master }: Shard): boolean {
   const node = findNodeById(snapshot, master.id);
   if (!hasUnreassignedSlots(snapshot, master)) return false;
-  // If peers are still linked to the node, it was polled at the wrong address or was only slow. A killed node loses its
-  // links immediately but is flagged as suspect only later.
+  // A master that looks down from its host counts as down only if its peers confirm it, because Evenkeel may have
+  // polled the wrong address or the node may be slow. Peers confirm by flagging the node or by losing their links to
+  // it; a killed node loses its links before it is flagged.
   if (node !== null && isServerDown(node))
     return master.failure !== "none" || (node.memberState.kind === "stopped" && !isLinkedToAnyPeer(snapshot, master));
   return master.failure === "agreed" && (node === null || isServerStateUnknown(node));
 }
 
 /**
- * Returns true if at least one of the master's slots is not claimed by another node. Other nodes may already own some
- * of them while a node's view is out of date.
+ * Returns true if at least one of the master's slots has not been taken over by another master. The master's slot list
+ * may come from a node whose view is out of date.
  */
 function hasUnreassignedSlots(snapshot: ClusterSnapshot, master: KnownNode): boolean {
   const others = listSlotOwningMasters(snapshot).flatMap(({ id, own }) => (id === master.id ? [] : own.ranges));

@@ -41,7 +41,8 @@ export const clusterDownRule: RedisClusterRule = {
         subject: clusterSubject,
         facts: { members: joinMemberNames(failing) },
         evidence: nodes.flatMap(listViewEvidence),
-        // The nodes that Evenkeel cannot reach may be the partition that is still serving.
+        // Mark the outage as unconfirmed if some nodes are unreachable, because those nodes may still be serving
+        // clients.
         ...(unreachable.length > 0 && {
           cannotTell: createMessage("redis-cluster/not-all-seen", { members: joinMemberNames(unreachable) }),
         }),
@@ -67,8 +68,8 @@ export const allNodesDownRule: RedisClusterRule = {
 };
 
 /**
- * Reports a node with `cluster_state:fail`. A node also reports that state when slots are unassigned, and for a few
- * seconds after a partition heals. The list of unreachable peers is empty in those cases.
+ * Reports a node with `cluster_state:fail` and lists the peers that it cannot reach. The list is empty if the cause is
+ * unassigned slots or a partition that healed a few seconds ago.
  */
 export const nodePartitionedRule: RedisClusterRule = {
   code: "redis-cluster/NodeCutOff",
@@ -128,8 +129,8 @@ export const slotConflictRule: RedisClusterRule = {
 };
 
 /**
- * Reports a node whose slot map differs from the reference view. Slots claimed by two masters are reported by
- * `slotConflictRule`.
+ * Reports a node whose slot map differs from that of the reference node (`snapshot.leading`). Slots claimed by two
+ * masters are reported by `slotConflictRule`.
  */
 export const slotMapMismatchRule: RedisClusterRule = {
   code: "redis-cluster/ViewsDiffer",

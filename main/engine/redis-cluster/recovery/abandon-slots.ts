@@ -119,9 +119,9 @@ function distributeLostSlots(
 }
 
 /**
- * Uses the same commands as redis-cli but bumps the epoch first, because other nodes override a claim whose epoch is
- * lower than the previous owner's. DELSLOTS is sent only for slots that have an owner in this node's view, because it
- * fails for the others.
+ * Builds the commands that make a master take over the given slots, as redis-cli does. The epoch is bumped first,
+ * because other nodes reject a claim with a lower epoch than the previous owner's. DELSLOTS is sent only for slots that
+ * this node sees as assigned, because it fails for unassigned slots.
  */
 function buildSlotTakeoverCalls(node: ClusterNode, ranges: readonly SlotRange[]) {
   const wanted = buildSlotOwnerTable([{ id: "wanted", ranges }]);

@@ -54,8 +54,8 @@ export const {
   near: (now, { member, allowedBytes }: MemberParams & { readonly allowedBytes: number }) =>
     checkClusterReplicaLag(now, member, allowedBytes),
   /**
-   * Passes if the member has served no additional full resync, which shows that none of its replicas had data that it
-   * lacks.
+   * Passes if the member's count of full resyncs served has not risen above `fullCopies`. A new full resync could mean
+   * that a replica had data that the member lacks.
    */
   wentOn: (now, { member, fullCopies }: MemberParams & { readonly fullCopies: number }) => {
     const node = findClusterNode(now, member);
@@ -117,7 +117,10 @@ export const {
   noneOpen: (now) => checkNoOpenSlots(now),
   mastersServe: (now) => checkAllMastersServing(now),
   joined: (now, { member }: MemberParams) => checkNodeJoined(now, member),
-  /** Members forget the node one at a time, and those that already have no longer report its state. */
+  /**
+   * Passes if the node is stopped and no member sees it as healthy. Members that have already run CLUSTER FORGET do not
+   * list the node and are ignored.
+   */
   dead: (now, { id, name }: KnownNodeParams) => {
     const heard = now.nodes.some(
       ({ nodes }) => nodes.kind === "value" && nodes.value.some((one) => one.id === id && one.failure === "none"),
@@ -165,7 +168,8 @@ export function checkClusterReplicaLag(now: ClusterSnapshot, member: string, all
   const bytes = node === null ? null : getMetricNumber(getClusterLagMetric(now, node));
   if (bytes === null) return createMessage("redis-cluster/lag-unknown", { member });
   if (bytes > allowedBytes) return createMessage("redis-cluster/too-far-behind", { member, bytes, allowedBytes });
-  // The master would pause its clients for ten seconds while it waits for a replica that receives nothing.
+  // Reject a replica that has stopped acknowledging replication. During a failover the master would pause its clients
+  // for ten seconds waiting for that replica.
   const own = node?.own;
   const master = findNodeById(now, own?.masterId ?? "");
   const unresponsive = (master === null ? [] : listReplicasWithStaleAck(master)).find(
@@ -177,9 +181,9 @@ export function checkClusterReplicaLag(now: ClusterSnapshot, member: string, all
 }
 
 /**
- * Masters refuse to vote for a second failover of a shard within twice the node timeout, but CLUSTER FAILOVER still
- * returns OK. Redis does not report the time of the last failover. Every failover makes the replicas reconnect, so a
- * younger connection is treated as a possible recent failover.
+ * Checks that the shard has not failed over within the last two node timeouts. During that time masters refuse to vote,
+ * although CLUSTER FAILOVER still returns OK. Redis does not report when the last failover happened, so the age of the
+ * replica's connection is used instead: every failover makes the replicas reconnect.
  */
 export function checkFailoverCooldown(now: ClusterSnapshot, member: string): Message | null {
   const node = findClusterNode(now, member);
@@ -210,8 +214,8 @@ export function checkMasterMajority(now: ClusterSnapshot): Message | null {
 }
 
 /**
- * Passes if no responding replica of the same master has a higher offset than this one, because the difference would be
- * lost.
+ * Checks that no other responding replica of the same master has a higher replication offset. Promoting a replica that
+ * is behind would lose the writes that it lacks.
  */
 export function checkHasHighestOffset(now: ClusterSnapshot, member: string): Message | null {
   const node = findClusterNode(now, member);
@@ -237,8 +241,8 @@ export function listFailedMasters(now: ClusterSnapshot): readonly string[] {
 }
 
 /**
- * Lists the replicas that may hold the data of a failed master. They either respond to Evenkeel or are reachable only
- * by the cluster. A replica that does not report its master is included.
+ * Lists the replicas that may still hold the data of a failed master. This includes replicas that only the other nodes
+ * can reach, and replicas whose master is unknown.
  */
 export function listSurvivingReplicas(now: ClusterSnapshot): readonly string[] {
   const lost = now.shards.filter((shard) => isShardMasterDown(now, shard));
@@ -317,7 +321,8 @@ function checkNodeJoined(now: ClusterSnapshot, member: string): Message | null {
     return createMessage("redis-cluster/not-seen-by-others", { member });
   if (node.own.role === "replica")
     return checkClusterReplication(now, member, getNodeNameById(now, node.own.masterId ?? ""));
-  // A former master keeps claiming its slots until it learns of the new owner.
+  // Fail if the node still claims slots that another master owns, as a former master does until it learns of the
+  // failover.
   const twice = findSlotConflicts(now).find(({ by }) => by.includes(node));
   return twice === undefined
     ? null
@@ -344,8 +349,8 @@ function containsAllSlots(owned: readonly SlotRange[], wanted: readonly SlotRang
 }
 
 /**
- * Fails for a monitored member unless its host confirms that it is stopped. For unmonitored nodes, only the cluster's
- * fail flag is available.
+ * Checks that the node's host confirms that it is stopped. A node that Evenkeel does not monitor always passes, because
+ * its host cannot be checked.
  */
 export function checkNodeStopped(now: ClusterSnapshot, id: string, name: string): Message | null {
   const node = findNodeById(now, id);
@@ -376,7 +381,10 @@ export function checkMemoryHeadroom(now: ClusterSnapshot, member: string, bytes:
     : null;
 }
 
-/** Returns the assumptions about a shard's master and replicas that every plan for that shard depends on. */
+/**
+ * Returns the conditions that a shard's master and replicas keep their current roles. Every recovery plan for the shard
+ * relies on them.
+ */
 export function buildShardAssumptions(now: ClusterSnapshot, masterId: string): readonly Condition[] {
   const master = findNodeById(now, masterId);
   const replicas = now.nodes.filter((node) => node.own?.masterId === masterId && isReplica(node));

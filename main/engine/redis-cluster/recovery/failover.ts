@@ -34,7 +34,10 @@ import {
 
 /** The maximum lag of the replica to promote. The master waits at most five seconds for it to catch up. */
 const maxFailoverLagBytes = 1 << 20;
-/** Redis aborts an unfinished manual failover after five seconds and reports that only in its log. */
+/**
+ * How long to wait for CLUSTER FAILOVER to take effect. Redis aborts an unfinished manual failover after five seconds
+ * and reports that only in its log.
+ */
 const failoverTimeoutMs = 20_000;
 
 /**
@@ -159,8 +162,9 @@ export const forcedFailoverAction: RecoveryAction<ClusterSnapshot> = {
 };
 
 /**
- * Promotes a replica without a vote, when too few masters are left to form a majority. Unresponsive masters must never
- * return as masters, so each must be confirmed down by its host or declared powered off by the operator.
+ * Promotes a replica with CLUSTER FAILOVER TAKEOVER, which needs no vote, when too few masters are left to form a
+ * majority. Each unresponsive master must be confirmed down by its host or declared powered off by the operator,
+ * because it must not return as a master.
  */
 export const takeoverAction: RecoveryAction<ClusterSnapshot> = {
   ...createEmergencyFailover("redis-cluster/takeover", "TAKEOVER"),
@@ -224,7 +228,8 @@ function createEmergencyFailover(
       if (replica === null || shard === undefined || copy === null) return emptyPlannedSteps;
       const master = findNodeById(snapshot, shard.master.id);
       const isProven = master !== null && isServerDown(master);
-      // If the old master restarts anyway, the other nodes demote it to a replica before it accepts writes.
+      // Fence the old master if it is confirmed down. If it restarts anyway, the other nodes demote it to a replica
+      // before it accepts writes.
       const down = isProven ? planMemberFencing("redis-cluster", master, { isDemotedByOthers: true }) : null;
       const taken = [
         conditions.master(target),
@@ -256,8 +261,8 @@ function createEmergencyFailover(
         assumptions: buildShardAssumptions(snapshot, shard.master.id),
         goal: [...taken, ...(isProven ? [conditions.replaced(master.member)] : []), ...(down?.goal ?? [])],
         ...(down !== null && { watchMs: down.watchMs }),
-        // Data may be lost: Redis would not promote this replica automatically, and the old master discards its
-        // unreplicated writes when it returns.
+        // Mark the plan as "may lose data" if the replica's data is stale, another replica could not be read, or
+        // fencing is unreliable. The old master discards its unreplicated writes when it returns.
         ...((copy.kind !== "current" || (down?.risk ?? leftOut.risk) === "R3") && { risk: "R3" }),
       };
     },

@@ -9,7 +9,8 @@ import { conditions, checkNodeStopped } from "./conditions";
 
 const commandTimeoutMs = 10_000;
 /**
- * CLUSTER FORGET bans a node for only one minute. Every member must forget it within that time, or gossip adds it back.
+ * The largest cluster in which Evenkeel removes a node. Every member must run CLUSTER FORGET within one minute, or
+ * gossip adds the node back.
  */
 const maxMembers = 30;
 

@@ -14,7 +14,10 @@ import {
 } from "../snapshot";
 import { conditions, checkIsClusterMaster, buildShardAssumptions } from "./conditions";
 
-/** The replica discards its data and performs a full resync. */
+/**
+ * How long to wait for a replica that was moved to another master. The replica discards its data and performs a full
+ * resync.
+ */
 const fullResyncTimeoutMs = 300_000;
 
 /** Reassigns a spare replica to a master that has no replica. */
@@ -87,7 +90,8 @@ function listMoveReplicaBlockers(snapshot: ClusterSnapshot, node: ClusterNode): 
   const master = findMasterWithoutReplica(snapshot);
   if (master !== null && node.own?.masterId === master.id)
     return [createMessage("redis-cluster/copies-it-already", { member: node.member, master: master.member })];
-  // A replica of a master without slots can always be moved.
+  // A replica can be moved if its shard has more than one replica eligible for failover, or if its master owns no
+  // slots.
   const spare = own === null || own.replicas.filter((one) => canAutoFailOver(snapshot, one)).length > 1;
   return [
     spare ? null : createMessage("redis-cluster/only-replica", { member: node.member }),

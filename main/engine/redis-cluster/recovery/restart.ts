@@ -129,7 +129,7 @@ function holdsOnlyCopyOfShard(snapshot: ClusterSnapshot, node: ClusterNode): boo
 /** Lists the replicas that would lose their data if this master started empty. */
 function listReplicasAtRisk(snapshot: ClusterSnapshot, node: ClusterNode): readonly string[] {
   if (!mayStartEmpty(node)) return [];
-  // The replication topology is unknown, so any node that is not known to be stopped may be a replica.
+  // If the cluster layout is unknown, treat every node that may be running as a replica of this master.
   if (snapshot.leading === null)
     return snapshot.nodes
       .filter((one) => one !== node && one.memberState.kind !== "stopped")
@@ -138,7 +138,10 @@ function listReplicasAtRisk(snapshot: ClusterSnapshot, node: ClusterNode): reado
   return replicas.filter(({ id }) => !isStopped(snapshot, id)).map((one) => getNodeName(snapshot, one));
 }
 
-/** An unreachable node does not count as stopped, because it may still be running. */
+/**
+ * Returns true if the node's host confirms that it is stopped. An unreachable node does not count, because it may still
+ * be running.
+ */
 function isStopped(snapshot: ClusterSnapshot, id: string): boolean {
   return findNodeById(snapshot, id)?.memberState.kind === "stopped";
 }
@@ -151,7 +154,7 @@ function listRestartBlockers(snapshot: ClusterSnapshot, node: ClusterNode): read
   const shard = snapshot.shards.find(({ master }) => master.id === node.id);
   const slots = countSlots(shard?.master.ranges ?? node.own?.ranges ?? []);
   const uncontrolled = listControlBlockers("redis-cluster", node);
-  // The node's CLUSTER NODES entry is unavailable, so it may own slots.
+  // Block the restart if the node's CLUSTER NODES output could not be read, because the node may own slots.
   if (!isServerDown(node) && node.own === null)
     return [createMessage("redis-cluster/not-told", { member: node.member })];
   if (slots === 0) return uncontrolled;

@@ -39,7 +39,8 @@ function buildMasterRestartStage(
 ): RollingTurn {
   const { member } = master;
   return buildLeaderTurn(member, failoverOptions, listControlBlockers("redis-cluster", master), ({ steps }) => [
-    // A replica that was just restarted gets no votes for twice the node timeout.
+    // Wait for the failover's preconditions instead of failing at once. Masters refuse to vote for a just-restarted
+    // replica for twice the node timeout.
     ...steps.map((step) => ({
       ...step,
       preconditions: [],

@@ -20,15 +20,17 @@ import { findContainer, buildToolCommand } from "../../shared/control/container"
 const commandTimeoutMs = 15_000;
 const fixTimeoutMs = 600_000;
 const chunkTimeoutMs = 600_000;
-/** Slots are moved in chunks. If the operator stops the run, the current chunk still finishes. */
+/**
+ * The maximum amount of data that one rebalance step moves. If the operator stops the rebalance, the current step still
+ * finishes.
+ */
 const chunkBytes = 256 << 20;
 const chunkSlots = 512;
 const maxChunks = 40;
 
 /**
- * Builds a `redis-cli --cluster` command, which runs on a cluster host and migrates keys in batches. The node must be
- * given by the address that its peers use. redis-cli tells masters to send keys to that exact address, and 127.0.0.1
- * would point at the sender itself.
+ * Builds a `redis-cli --cluster` command to run on a cluster host. It addresses the node as its peers do, not as
+ * 127.0.0.1, because redis-cli passes that address to other masters as the destination for migrated keys.
  */
 function buildClusterManagerCommand(
   node: ClusterNode,
@@ -37,8 +39,8 @@ function buildClusterManagerCommand(
   const { programDirectory, host, port, tls, certFile, keyFile } = node.memberConfig.settings;
   const address = node.own === null || node.own.host === "" ? `${host}:${port}` : `${node.own.host}:${node.own.port}`;
   const [verb = "", ...rest] = words;
-  // The command runs on the host, so it cannot use certificate files from this computer. Servers are identified only by
-  // address, without certificate verification.
+  // Pass a TLS client certificate only if its files are on the cluster host, where redis-cli runs. Server certificates
+  // are not verified (`--insecure`), because redis-cli connects by IP address.
   const files = tls && certFile.startsWith("host:") ? ["--cert", certFile.slice(5), "--key", keyFile.slice(5)] : [];
   const secured = tls ? ["--tls", "--insecure", ...files] : [];
   const program = `${programDirectory}/${getServerInfo(node)?.product === "Valkey" ? "valkey-cli" : "redis-cli"}`;
@@ -165,7 +167,10 @@ export const finishSlotMigrationAction: RecoveryAction<ClusterSnapshot> = {
   },
 };
 
-/** redis-cli connects to every node, replicas included, and gets no password from Evenkeel. */
+/**
+ * Fails if any node requires a password. `redis-cli --cluster` connects to every node, including replicas, and Evenkeel
+ * passes it no password.
+ */
 function checkNoLoginRequired({ nodes }: ClusterSnapshot, verb: "fix" | "rebalance"): Message | null {
   const locked = nodes.filter(({ requiresLogin }) => requiresLogin.kind === "value" && requiresLogin.value);
   return locked.length === 0

@@ -25,7 +25,10 @@ import { listReplicasWithStaleAck } from "../../shared/redis-server/replica-heal
 type Snapshot = ReplicationSnapshot;
 type WithMaster = MemberParams & { readonly master: string };
 
-/** Three times the master's ping interval. Without traffic, a link to a dead host stays up until `repl-timeout`. */
+/**
+ * A replication link that has been idle for this long is treated as dead. The value is three times the master's ping
+ * interval; Redis itself reports a link to a dead host as up until `repl-timeout`.
+ */
 const maxLinkIdleSeconds = 30;
 
 export const { conditions, checks, judges } = defineConditions<Snapshot>("redis-replication")({
@@ -68,7 +71,10 @@ export const { conditions, checks, judges } = defineConditions<Snapshot>("redis-
     const server = findServer(now, member);
     return server !== null && isFenced(server) ? null : createMessage("redis-replication/not-fenced", { member });
   },
-  /** `address` is empty for a master. */
+  /**
+   * Passes if the member's configuration file names `address` as its master. An empty `address` means that the file
+   * must name no master.
+   */
   savedMaster: (now, { member, address }: MemberParams & { readonly address: string }) => {
     const server = findServer(now, member);
     return server !== null && readSavedMaster(server) === address
@@ -87,7 +93,10 @@ function describeMasters(now: Snapshot): Message {
     : createMessage("redis-replication/masters-are", { members: joinMemberNames(masters) });
 }
 
-/** Sentinel would undo a role change or race it with a failover of its own. */
+/**
+ * Fails unless every running server confirms that no sentinel manages it. Sentinel would undo Evenkeel's role changes
+ * or start a competing failover.
+ */
 function checkNoSentinel({ servers }: Snapshot): Message | null {
   for (const { member, memberState, sentinelCount } of servers) {
     if (memberState.kind !== "serving") continue;
@@ -135,7 +144,10 @@ function checkLinkUp(now: Snapshot, facts: WithMaster): Message | null {
   return checkFollows(now, facts) ?? (isLinkUp ? null : createMessage("redis-replication/link-is-down", { ...facts }));
 }
 
-/** A replica that still receives data from a server that Evenkeel cannot read proves that a master is alive. */
+/**
+ * Fails if a replica is still receiving data from a master. That proves that the master is alive, even if Evenkeel
+ * cannot reach it.
+ */
 function checkNoLiveSource(now: Snapshot): Message | null {
   const receiver = listReplicas(now).find((replica) => {
     const state = getReplicaState(replica);
@@ -154,8 +166,8 @@ function checkNoLiveSource(now: Snapshot): Message | null {
 }
 
 /**
- * Replicas with a different replication ID cannot be compared by offset. The plan warns about them and raises its risk
- * level.
+ * Fails if another promotable replica has a higher offset than `member`. Replicas with a different replication ID are
+ * skipped, because their offsets are not comparable; the failover plan warns about them instead.
  */
 function checkMostAdvanced(now: Snapshot, member: string): Message | null {
   const server = findServer(now, member);

@@ -80,7 +80,8 @@ export const replicationFailoverAction: RecoveryAction<ReplicationSnapshot> = {
         objections: collectBlockers(checkEnoughFollowers(candidate, followers.length + existingFollowers.length)),
         warnings: collectBlockers(...cutOff.values()),
       },
-      // Replication is restored before any file is written, because a failed write ends the run.
+      // Point the replicas at the new master before editing any configuration file, because a failed edit aborts the
+      // remaining steps.
       ...followers.map((replica) => planRepoint(replica, candidate)),
       planSaveRole(candidate, null, [conditions.soleMaster(target)]),
       ...followers.map((replica) =>
@@ -103,19 +104,29 @@ export const replicationFailoverAction: RecoveryAction<ReplicationSnapshot> = {
   },
 };
 
-/** Chained replicas keep their current source, and a fenced server keeps its data until the operator rejoins it. */
+/**
+ * Returns true if a replica must be pointed at the new master after a failover. A replica of another replica keeps its
+ * source, and a fenced server is left alone until the operator rejoins it.
+ */
 function needsRepointing(snapshot: ReplicationSnapshot, replica: ReplicationServer): boolean {
   const source = findReplicationSource(snapshot, replica);
   return !isFenced(replica) && (source === null || getReplicaState(source) === null || isFenced(source));
 }
 
-/** The replicas may have missed an earlier failover, so a server that they do not follow may also be a master. */
+/**
+ * Returns true if a server that is down could come back as a master: a replica follows it, it is hung, or its
+ * configuration file is unreadable or names no master. Having no replicas does not rule that out, because they may have
+ * missed an earlier failover.
+ */
 function mayBeMaster(snapshot: ReplicationSnapshot, server: ReplicationServer): boolean {
   const isFollowed = listReplicas(snapshot).some((replica) => findReplicationSource(snapshot, replica) === server);
   return isFollowed || server.memberState.kind === "hung" || (readSavedMaster(server) ?? "") === "";
 }
 
-/** The configuration file fences a server across restarts and reboots. Stopping its service alone lasts only until the next boot. */
+/**
+ * Plans how to keep an old master from accepting writes again: it edits the configuration file and stops the service.
+ * The edit is needed because a stopped service starts again at the next boot.
+ */
 function planFence(server: ReplicationServer): PlanFragment & { readonly watchMs: number } {
   const saved = planSaveRole(server, fenceAddress, [
     conditions.noMaster(),

@@ -89,8 +89,9 @@ function planMasterFence(snapshot: ReplicationSnapshot, member: string): Planned
 }
 
 /**
- * Fences a replaced master whose host has returned. Redis does not number its masters, so the server is left to an
- * operator if it has more replicas than every other master: the roles may have been changed by hand since the failover.
+ * Plans the fencing of an old master whose host was unreachable during the failover and is back. Refuses if the server
+ * has more replicas than every other master, because an operator may have made it the master again and Redis has no
+ * epoch to compare.
  */
 function planDeferredFence(snapshot: ReplicationSnapshot, member: string): PlannedSteps {
   const server = findServer(snapshot, member);
@@ -110,7 +111,8 @@ function planDeferredFence(snapshot: ReplicationSnapshot, member: string): Plann
   if (!isStopped) return planMasterFence(snapshot, member);
   const assumptions = [conditions.master(successor.member)];
   const saved = planSaveRole(server, fenceAddress, assumptions);
-  // If the file cannot be edited, the server can be fenced only once it runs.
+  // Block the plan if the stopped server's configuration file cannot be edited. The server can then be fenced only
+  // after it starts.
   return {
     assumptions,
     ...joinPlanFragments(saved, { objections: saved.risk === undefined ? [] : (saved.warnings ?? []) }),
@@ -132,7 +134,10 @@ function describeMaster(server: ReplicationServer): Message {
   });
 }
 
-/** Makes a fenced, stopped or misdirected server a replica of the master. */
+/**
+ * Makes a server a replica of the current master. It applies to servers that are fenced, stopped or replicating from
+ * the wrong source.
+ */
 export const rejoinAction: RecoveryAction<ReplicationSnapshot> = {
   action: "redis-replication/rejoin",
   risk: "R2",
@@ -172,7 +177,8 @@ export const rejoinAction: RecoveryAction<ReplicationSnapshot> = {
 };
 
 /**
- * A failover disables a container's restart policy, and Evenkeel restores the policy only when it starts the container.
+ * Warns the operator to restore a fenced container's restart policy. A failover disables the policy, and Evenkeel
+ * restores it only if Evenkeel itself starts the container.
  */
 function describeRestartPolicy(server: ReplicationServer): readonly Message[] {
   const container = findContainer(getRedisServiceControl(server.memberConfig));

@@ -105,7 +105,8 @@ function planSingleRestart(server: ReplicationServer): PlannedSteps {
   const { member, saving } = server;
   const assumptions = listRoleAssumptions("redis-replication", [server]);
   const goal = [conditions.acceptsWrites(member)];
-  // SIGTERM saves a snapshot if save points are set. A hung server is killed and saves nothing.
+  // The data survives a restart only if AOF is enabled or RDB save points are set, in which case SIGTERM saves a
+  // snapshot. A hung server is killed and saves nothing.
   const savesData =
     getServerInfo(server)?.persistence?.usesAppendOnlyFile === true ||
     (saving?.kind === "value" && !saving.value.isOff);
@@ -148,7 +149,10 @@ function planReplicaRestart(
   };
 }
 
-/** A replica that starts as an empty master would empty its own replicas. */
+/**
+ * Blocks the restart of a replica that has replicas of its own if its role cannot be saved. It could start as an empty
+ * master and erase their data.
+ */
 function describeCascadeRisk(
   snapshot: ReplicationSnapshot,
   server: ReplicationServer,
@@ -190,7 +194,8 @@ export const replicationRollingRestartAction: RecoveryAction<ReplicationSnapshot
   ...baseRollingRestart,
   plan: (snapshot, target) => {
     const plan = baseRollingRestart.plan(snapshot, target);
-    // The old master would come back as a second master if its new role could not be saved.
+    // Block the rolling restart if the new roles cannot be saved to the configuration files, because the old master
+    // would restart as a second master.
     const causes = plan.warnings.filter(({ code }) => code.includes("/unsaved."));
     const unsaved = causes.length > 0 ? [createMessage("redis-replication/rolling-unsaved"), ...causes] : [];
     return {

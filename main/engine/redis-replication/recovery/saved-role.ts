@@ -15,8 +15,8 @@ export function readSavedMaster({ config }: ReplicationServer): string | null {
 }
 
 /**
- * Changes only the `replicaof` directive. CONFIG REWRITE would also save every other runtime setting, and needs a
- * running server.
+ * The awk script that replaces the `replicaof` directive in a configuration file. CONFIG REWRITE is avoided because it
+ * needs a running server and also saves every other runtime setting.
  */
 const replaceRoleAwkScript = `tolower($1) != "replicaof" && tolower($1) != "slaveof" { print }
 END { if (word[1] != "") print "replicaof", word[1], word[2] }`;

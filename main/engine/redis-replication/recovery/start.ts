@@ -32,7 +32,10 @@ export const serverSteps = createProcessSteps(
   redisServerTimeouts,
 );
 
-/** Allows for the short delay between a server saving its RDB file and closing its replica links at shutdown. */
+/**
+ * The tolerance when comparing the age of an RDB file with the time since the replicas lost their link. At shutdown,
+ * Redis saves the file shortly before it closes the links.
+ */
 const shutdownSlackSeconds = 2;
 
 function planStart(server: ReplicationServer, preconditions: readonly Condition[]): PlanFragment {
@@ -82,7 +85,8 @@ export function planStartAsReplica(
     },
     saved,
     planStart(server, isSoleMaster),
-    // A --replicaof option overrides the file.
+    // Also send REPLICAOF after the start, because a --replicaof command-line option would override the edited
+    // configuration file.
     planRepoint(server, master),
   );
 }
@@ -134,7 +138,10 @@ function isKnownReplica({ before }: ReplicationServer): boolean {
   return before?.info.replication?.role === "replica";
 }
 
-/** Whether the server has a file that it would load; null if unknown. With `appendonly yes`, Redis ignores the snapshot. */
+/**
+ * Returns whether the server has a data file to load at startup, or null if unknown. With `appendonly yes`, only the
+ * append-only file counts, because Redis ignores the RDB file.
+ */
 function hasDataFiles({ config }: ReplicationServer): boolean | null {
   if (config?.kind !== "value" || config.value.dataFiles === null) return null;
   const { hasAppendOnlyFile, snapshotAgeSeconds } = config.value.dataFiles;

@@ -10,7 +10,7 @@ import { conditions } from "./conditions";
 import { planRoleEdit, readSavedMaster } from "./saved-role";
 
 export const commandTimeoutMs = 20_000;
-/** The timeout is long because a full resync takes time in proportion to the dataset size. */
+/** How long to wait for a replica to sync with its master. A full resync of a large dataset can take minutes. */
 export const resyncTimeoutMs = 300_000;
 
 /** A partial plan that `joinPlanFragments` combines with others. */
@@ -39,9 +39,9 @@ export function getAnnouncedAddress({ memberConfig }: ReplicationServer): Addres
 }
 
 /**
- * Plans writing a server's role to its configuration file: a replica of `master`, or a master if `master` is null. If
- * that is impossible, the plan explains why and is marked as risking data loss, because the next restart would restore
- * the old role.
+ * Plans the step that saves a server's role in its configuration file: replica of `master`, or master if `master` is
+ * null. If the file cannot be written, returns a warning and marks the plan as "may lose data", because the next
+ * restart would restore the old role.
  */
 export function planSaveRole(
   server: ReplicationServer,
@@ -51,7 +51,8 @@ export function planSaveRole(
   const { member, node } = server;
   const address = master === null ? "" : formatAddress(master);
   const saved = conditions.savedMaster({ member, address });
-  // A replica whose file names no master got its role at runtime, or from a --replicaof option that overrides any edit.
+  // Warn if a running replica's configuration file names no master. The replica may have been started with --replicaof,
+  // which overrides any edit to the file.
   const warnings =
     getReplicaState(server) !== null && readSavedMaster(server) === ""
       ? [createMessage("redis-replication/warning.start-option", { member })]
@@ -67,8 +68,8 @@ export function planSaveRole(
   } as const;
   if ("kind" in edit)
     return { steps: [{ ...step, effect: edit, changes: true, postconditions: [saved] }], warnings, goal: [saved] };
-  // The SSH user cannot read the file, but the running server may be able to write it. The result can be verified only
-  // from the server's reply.
+  // Fall back to CONFIG REWRITE if the SSH user cannot read the configuration file. The server's reply is then the only
+  // confirmation that the role was saved.
   if (canRewriteConfig(server))
     return {
       steps: [{ ...step, effect: buildRedisCall(server, "CONFIG", "REWRITE"), changes: false, postconditions: [] }],
@@ -97,7 +98,10 @@ function describeManualSave(member: string, master: Address | null): Message {
       });
 }
 
-/** Points a server at the master. The goal waits for the link, so that one slow resync does not delay the other servers. */
+/**
+ * Plans a REPLICAOF step that points a server at the master. The replication link is awaited at the end of the
+ * recovery, so that one slow resync does not delay the other servers.
+ */
 export function planRepoint(server: ReplicationServer, master: ReplicationServer): PlanFragment {
   const facts = { member: server.member, master: master.member };
   const step: Step = {
@@ -139,7 +143,8 @@ export function checkCanFollow(replica: ReplicationServer, master: ReplicationSe
     master.announcedPing.kind !== "value" ||
     (isLoopback(getAnnouncedAddress(master).host) && replica.node !== master.node);
   if (isUnreachable) return createMessage("redis-replication/master-unreachable", facts);
-  // A running link proves that the replica has a password. Masters often have requirepass without masterauth.
+  // Detect a missing `masterauth`, which is common on a former master. A replica whose link is up evidently has the
+  // password.
   const lacksPassword =
     getReplicaState(replica)?.isLinkUp !== true &&
     hasDirective(master, "client-login") === true &&
@@ -148,7 +153,10 @@ export function checkCanFollow(replica: ReplicationServer, master: ReplicationSe
   return lacksPassword ? createMessage("redis-replication/masterauth-missing", facts) : null;
 }
 
-/** With `replica-read-only no`, a demoted or fenced master would go on acknowledging writes. */
+/**
+ * Fails if the server has `replica-read-only no`, at runtime or in its configuration file. Such a server would keep
+ * accepting writes after it is demoted or fenced.
+ */
 export function checkReadOnlyAsReplica({ member, config, isWritableAsReplica }: ReplicationServer): Message | null {
   const saved = config?.kind === "value" ? config.value.directives : new Map<string, string>();
   const isWritable =

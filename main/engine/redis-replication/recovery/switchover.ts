@@ -106,7 +106,10 @@ export const switchoverAction: RecoveryAction<ReplicationSnapshot> = {
   },
 };
 
-/** Proves that CONFIG REWRITE works before any role changes. */
+/**
+ * Builds a step that runs CONFIG REWRITE before the switchover, to verify that the server will be able to save its new
+ * role.
+ */
 function buildRewriteCheck(server: ReplicationServer, preconditions: readonly Condition[]): Step {
   const { member, node } = server;
   return {
@@ -122,8 +125,8 @@ function buildRewriteCheck(server: ReplicationServer, preconditions: readonly Co
 }
 
 /**
- * FAILOVER pauses writes, waits for the replica, and demotes the master before it promotes the replica. It needs the
- * replica's address exactly as INFO lists it. Returns null before Redis 6.2, or if NAT hides that address.
+ * Plans a switchover with the FAILOVER command, which pauses writes, waits for the replica to catch up and swaps the
+ * roles. Returns null before Redis 6.2, or if NAT hides the replica's address in INFO, which the command needs.
  */
 function planFailoverCommand(
   snapshot: ReplicationSnapshot,
@@ -151,7 +154,8 @@ function planFailoverCommand(
     preconditions,
     postconditions: [conditions.soleMaster(candidate.member), conditions.handedOver(master.member)],
     takesBack: true,
-    // TIMEOUT covers only the catch-up. A master that cannot connect to the replica stays paused until FAILOVER ABORT.
+    // Roll back with FAILOVER ABORT. The TIMEOUT option covers only the catch-up, so a master that cannot connect to
+    // the replica would otherwise stay paused.
     undo: {
       kind: "by",
       title: createMessage("redis-replication/step.abort", facts),
@@ -169,13 +173,16 @@ function planFailoverCommand(
         createMessage("redis-replication/warning.writes-paused", { master: master.member, pauseMs: catchUpTimeoutMs }),
       ],
     },
-    // Repoint the old master, because the address in INFO may differ from the announced one. The run cannot be rolled
-    // back after this step.
+    // Point the old master at the new master's announced address, because FAILOVER used the address from INFO, which
+    // may differ. The switchover cannot be rolled back after this step.
     planRepoint(master, candidate),
   );
 }
 
-/** If FAILOVER is unavailable, an unsatisfiable `min-replicas-to-write` blocks writes while replication continues. */
+/**
+ * Plans a switchover without the FAILOVER command. It blocks writes by setting `min-replicas-to-write` to an
+ * unreachable value, waits for the replica to catch up and then swaps the roles.
+ */
 function planWriteBlock(
   master: ReplicationServer,
   candidate: ReplicationServer,
@@ -232,7 +239,8 @@ function planWriteBlock(
       },
     },
   ];
-  // Lua scripts ignore min-replicas-to-write in Redis 5 and in early releases of 6.0.
+  // Mark the plan as "may lose data" on old versions, because Lua scripts ignore `min-replicas-to-write` in Redis 5 and
+  // early releases of 6.0.
   return canPauseWrites(master)
     ? { steps, warnings: [createMessage("redis-replication/warning.writes-rejected", { master: member })] }
     : { steps, warnings: [createMessage("redis-replication/warning.scripts-write", { master: member })], risk: "R3" };

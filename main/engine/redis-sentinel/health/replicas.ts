@@ -38,7 +38,8 @@ export const wrongMasterRule: SentinelRule = {
     const { told } = snapshot;
     const master = told === null ? null : findDataServerByAddress(snapshot, told.address);
     if (told === null || source === told.address || master === server) return null;
-    // If neither address matches a monitored server, they may be two names for the same server.
+    // Do not report the replica if its source and the advertised master resolve to the same member. If neither address
+    // is monitored, they may also be two names for one server.
     if (findDataServerByAddress(snapshot, source ?? "") === master) return null;
     if (isChainedReplica(snapshot, server)) return null;
     return {
@@ -77,7 +78,8 @@ export const noPromotableReplicaRule: SentinelRule = {
   level: "degraded",
   find: (snapshot) => {
     if (snapshot.data.some((one) => isPromotableReplica(snapshot, one))) return [];
-    // Only a sentinel can determine whether a disconnected replica is still eligible for promotion.
+    // If a replica is disconnected, an unreachable sentinel also makes this finding unconfirmed, because only a
+    // sentinel knows whether that replica can still be promoted.
     const requiredSentinels = listReplicas(snapshot).some(hasLostLink) ? snapshot.sentinels : [];
     const unreachable = [...snapshot.data, ...requiredSentinels].filter(isServerStateUnknown);
     return [

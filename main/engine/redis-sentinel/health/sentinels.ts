@@ -48,19 +48,23 @@ export const sentinelsDisagreeRule: SentinelRule = {
           says: told.map(({ one, says }) => `${one.member}: ${says}`).join(", "),
         },
         evidence: told.map(({ one }) => one.master.evidence.id),
-        // Disagreement is expected during a failover, because the sentinels learn of the new master one after another.
+        // Lower the severity during a failover, when the sentinels briefly disagree because they learn of the new
+        // master one at a time.
         ...(told.some(({ one }) => isFailoverInProgress(one)) && { level: "watch" }),
       },
     ];
   },
 };
 
-/** A sentinel discovers its peers within seconds of starting, from the messages that they publish on the master. */
+/**
+ * How long a newly started sentinel is given to discover its peers before missing peers are reported. Discovery
+ * normally takes a few seconds.
+ */
 const peerDiscoverySeconds = 30;
 
 /**
- * Reports a sentinel that does not know all its peers. Such sentinels cannot vote together, and nothing else reports
- * the problem. One cause is a duplicate ID, which makes each ignore the other's messages as its own.
+ * Reports a sentinel that has not discovered all other sentinels and therefore cannot vote with them. One cause is two
+ * sentinels with the same ID, which ignore each other's messages.
  */
 export const missingSentinelPeersRule: SentinelRule = {
   code: "redis-sentinel/SentinelsUnknown",
@@ -99,8 +103,8 @@ export function createMasterDownRule(
       const first = seen[0];
       if (first?.master.kind !== "value") return [];
       const master = findDataServerByAddress(snapshot, first.master.value.address);
-      // If the master responds to Evenkeel, the sentinels most likely cannot authenticate, because its password was
-      // changed without updating them.
+      // Suggest a different remedy if the master still responds to Evenkeel. The sentinels then most likely have an
+      // outdated password for it.
       const isServing = master !== null && getReplicationInfo(master)?.role === "master";
       const facts = {
         master: getServerNameByAddress(snapshot, first.master.value.address),
@@ -167,10 +171,9 @@ export const noQuorumRule: SentinelRule = {
 };
 
 /**
- * Chooses the remedy. If all sentinels are reachable and still too few, the quorum is higher than the number of
- * sentinels and must be lowered. The total also counts sentinels in the inventory and those known to peers, because a
- * newly started or reset sentinel knows none. For a single sentinel, the advice is always to add more and never to
- * lower the quorum.
+ * Chooses the remedy for a missing quorum. If there are at least two sentinels, all are reachable and the quorum still
+ * exceeds their number, it advises lowering the quorum. Otherwise it advises starting the stopped sentinels. The number
+ * of sentinels includes those in the inventory, because a newly started or reset sentinel knows no peers.
  */
 function buildQuorumRemedy(
   snapshot: SentinelSnapshot,

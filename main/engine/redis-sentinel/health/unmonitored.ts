@@ -22,7 +22,10 @@ function toUnmonitoredMember(address: string, evidence: string): UnmonitoredMemb
   return { name: address, address, evidence: [evidence] };
 }
 
-/** Members that are down are skipped here, because the GhostCounted finding reports them. */
+/**
+ * Returns true unless a sentinel flags the member as down. Members that are down are reported by `staleEntryRule`
+ * instead.
+ */
 function isUp({ flags }: { readonly flags: readonly string[] }): boolean {
   return !flags.includes("s_down");
 }
@@ -37,8 +40,8 @@ function listUnknownServers(snapshot: SentinelSnapshot, { master, replicas }: Se
 }
 
 /**
- * A sentinel may announce an address other than the stored one, so report only if more sentinels are listed than are
- * monitored.
+ * Lists the peers of a sentinel that Evenkeel does not monitor. The list is empty unless the sentinel knows more peers
+ * than are monitored, because a monitored sentinel may announce a different address.
  */
 function listUnknownSentinels(snapshot: SentinelSnapshot, { sentinels }: Sentinel): readonly UnmonitoredMember[] {
   const listed = sentinels.kind === "value" ? sentinels.value.filter(isUp) : [];
@@ -51,8 +54,8 @@ function listUnknownSentinels(snapshot: SentinelSnapshot, { sentinels }: Sentine
 }
 
 /**
- * Reads replicas from the server's INFO, because Sentinel takes up to ten seconds to list a new replica and never lists
- * a chained one.
+ * Lists a server's replicas that Evenkeel does not monitor. It uses the server's INFO output, because Sentinel takes up
+ * to ten seconds to list a new replica and never lists a chained one.
  */
 function listUnknownReplicas(snapshot: SentinelSnapshot, server: DataServer): readonly UnmonitoredMember[] {
   const listed = (getReplicationInfo(server)?.replicas ?? []).map(formatAddress);

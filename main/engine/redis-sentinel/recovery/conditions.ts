@@ -123,8 +123,8 @@ interface MemberCountParams {
 }
 
 /**
- * Passes if there is one master, all other data servers replicate from it, and every sentinel is connected to the
- * current process of each replica.
+ * Passes if there is exactly one master, all other data servers replicate from it, and every sentinel is connected to
+ * every replica. The sentinels must also agree on the master and have no failover in progress.
  */
 function checkDeploymentHealthy(now: SentinelSnapshot): Message | null {
   const master = findSoleMaster(now);
@@ -159,8 +159,8 @@ function checkIsSoleMaster(now: SentinelSnapshot, member: string): Message | nul
 }
 
 /**
- * Passes if every replica with the best priority is within the allowed lag. Sentinel compares priority before offset,
- * so it may promote any of them.
+ * Checks that every replica with the best (lowest) `replica-priority` is at most `allowedBytes` behind. Sentinel
+ * compares priority before offset, so it may promote any of them.
  */
 export function checkPreferredReplicaLag(now: SentinelSnapshot, allowedBytes: number): Message | null {
   const eligible = now.data.filter((one) => isPromotableReplica(now, one));
@@ -170,7 +170,7 @@ export function checkPreferredReplicaLag(now: SentinelSnapshot, allowedBytes: nu
     (one) =>
       getReplicaPriority(one) === lowest && (getMetricNumber(getReplicaLagMetric(now, one)) ?? Infinity) > allowedBytes,
   );
-  // Sentinel also accepts a replica whose link is down, and prefers it if its priority is better.
+  // A disconnected replica with a better priority also counts as behind, because Sentinel may still promote it.
   const behind = [...lagging, ...listSentinelCandidates(now).filter((one) => getReplicaPriority(one) < lowest)];
   return behind.length === 0
     ? null
@@ -178,8 +178,8 @@ export function checkPreferredReplicaLag(now: SentinelSnapshot, allowedBytes: nu
 }
 
 /**
- * Sentinel could promote a replica whose link has failed unnoticed, so every replica that it may choose must have
- * acknowledged data recently.
+ * Checks that every replica that Sentinel could promote has acknowledged replication in the last few seconds. Otherwise
+ * Sentinel might promote a replica whose link has failed unnoticed.
  */
 export function checkReplicaAcks(now: SentinelSnapshot): Message | null {
   const master = findSoleMaster(now);

@@ -6,7 +6,7 @@ import { getRedisLogin } from "../../shared/redis-server/settings";
 import { listActiveSentinels, type Sentinel, type SentinelSnapshot } from "../snapshot";
 import { conditions } from "./conditions";
 
-/** A write pause must end at least this long before `down-after-milliseconds`. */
+/** The safety margin by which `down-after-milliseconds` must exceed the length of a write pause. */
 const marginMs = 5_000;
 const raisedMs = 60_000;
 const deadlineMs = 20_000;
@@ -23,10 +23,10 @@ export interface DownAfterChange {
 }
 
 /**
- * A write pause also blocks the sentinels' PUBLISH and the PINGs queued behind it. If it outlasts
- * `down-after-milliseconds`, the sentinels start their own failover, so a value that is too low is raised for the
- * duration of the run. All commands are sent from the host of `asked`, so that losing the SSH connection to another
- * host cannot block the restore.
+ * Plans the steps that raise `down-after-milliseconds` before a write pause and restore it afterwards, if it is too
+ * low. The pause also blocks the sentinels' PUBLISH and PING commands, so they could start a failover of their own. All
+ * commands are sent from the host of `coordinator`, so that a lost SSH connection to another host cannot prevent the
+ * restore.
  */
 export function planDownAfterChange(
   snapshot: SentinelSnapshot,

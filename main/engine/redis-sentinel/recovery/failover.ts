@@ -36,24 +36,27 @@ import { planDownAfterChange } from "./down-after";
 
 /** The maximum lag of the replica to promote. Sentinel does not wait for it to catch up. */
 const maxFailoverLagBytes = 1 << 20;
-/** Sentinel demotes the old master about ten seconds after the promotion, and a full resync may follow. */
+/**
+ * How long to wait for a Sentinel failover to complete. Sentinel demotes the old master about ten seconds after the
+ * promotion, and a full resync may follow.
+ */
 const failoverTimeoutMs = 60_000;
 /**
  * The maximum total write pause. The pause expires even if Evenkeel exits or loses its connection to the master's host.
  */
 const holdMs = 25_000;
 /**
- * With writes paused, a replica catches up almost immediately. If it has not within this time, the failover is
- * cancelled.
+ * How long to wait for a replica to catch up while writes are paused, before the failover is cancelled. It normally
+ * catches up almost immediately.
  */
 const catchUpTimeoutMs = 10_000;
 /** The failover must start within this time, so that the write pause lasts until the promotion is complete. */
 const failoverStartWindowMs = 8_000;
 
 /**
- * Runs a planned failover through a sentinel, which chooses the new master by priority and offset. Sentinel does not
- * wait for the replica to catch up, and demotes the old master only about ten seconds later. This action therefore
- * pauses writes first and demotes the old master immediately. The pause expires on the server even if Evenkeel exits.
+ * Runs a planned failover with SENTINEL FAILOVER. To avoid losing writes, it first pauses writes on the master and then
+ * demotes that master right after the promotion. Sentinel alone does not wait for the replica to catch up, and leaves
+ * the old master writable for about ten seconds. The pause expires even if Evenkeel exits.
  */
 export const sentinelFailoverAction: RecoveryAction<SentinelSnapshot> = {
   action: "redis-sentinel/failover",
@@ -110,7 +113,8 @@ export const sentinelFailoverAction: RecoveryAction<SentinelSnapshot> = {
     const all = conditions.goodReplica({ allowedBytes: 0 });
     const isOnMasterHost = coordinator.node === master.node;
     const step = buildFailoverStep(coordinator);
-    // A pause that is renewed just before it expires adds to the total, so the two pauses share the limit.
+    // If the sentinel is on the master's host, writes are paused twice: for the catch-up and again for the failover.
+    // The first pause is then shorter, so that the total stays within `holdMs`.
     const firstHoldMs = isOnMasterHost ? catchUpTimeoutMs : holdMs;
     const downAfter = planDownAfterChange(snapshot, coordinator, holdMs, isSafe);
     return {
@@ -143,8 +147,8 @@ export const sentinelFailoverAction: RecoveryAction<SentinelSnapshot> = {
         },
         {
           ...step,
-          // If the sentinel is on the master's host, renew the pause together with the failover command, so the time
-          // spent on checks does not shorten it.
+          // If the sentinel is on the master's host, extend the write pause just before sending SENTINEL FAILOVER, so
+          // that time spent on checks does not shorten the pause.
           ...(isOnMasterHost && {
             effect: {
               kind: "calls",
@@ -158,14 +162,14 @@ export const sentinelFailoverAction: RecoveryAction<SentinelSnapshot> = {
         {
           title: createMessage("redis-sentinel/step.demote", { member: target }),
           node: master.node,
-          // Any replica works as the source, because all have the same data and the sentinels then repoint the old
-          // master at the new one.
+          // Make the old master a replica and end the write pause. It can follow any replica, because all have the same
+          // data and the sentinels then point it at the new master.
           effect: { kind: "calls", calls: [buildReplicaOfCommand(master, next), buildPauseCommand(master, 0)] },
           changes: true,
           deadlineMs: failoverTimeoutMs,
           preconditions: [conditions.anotherMaster(target)],
-          // The goal waits for the replication link, so that a slow resync does not delay restoring
-          // `down-after-milliseconds`.
+          // Check only that the old master is demoted. Its resync is awaited at the end of the recovery, so that a slow
+          // resync does not delay restoring `down-after-milliseconds`.
           postconditions: [conditions.replaced(target)],
           undo: { kind: "none", reason: createMessage("redis-sentinel/no-undo.promoted") },
         },
@@ -255,7 +259,8 @@ export const emergencyFailoverAction: RecoveryAction<SentinelSnapshot> = {
             conditions.noVotes(),
             conditions.calm(),
           ],
-          // Immediately after a hung master is killed, the sentinel may not consider any replica promotable yet.
+          // Wait until the sentinel considers a replica promotable, which can take a few seconds after a hung master is
+          // killed.
           awaited: [conditions.promotable(coordinator.member)],
           postconditions: [moved],
         },
@@ -278,10 +283,14 @@ export const emergencyFailoverAction: RecoveryAction<SentinelSnapshot> = {
   },
 };
 
-/** Sentinel compares priorities before offsets, so it may pass over a replica that has more data. */
+/**
+ * Warns if Sentinel may promote a replica that has less data than another replica. This can happen because Sentinel
+ * compares priority before offset.
+ */
 function warnOfReplicasAhead(snapshot: SentinelSnapshot): readonly Message[] {
   const candidates = listSentinelCandidates(snapshot);
-  // Sentinel skips its first choice if that replica's link has been down for too long.
+  // Check both Sentinel's first choice and the first replica that is still eligible, because Sentinel skips a replica
+  // whose link has been down for too long.
   const choices = new Set([candidates[0], candidates.find((one) => isPromotableReplica(snapshot, one))]);
   return candidates
     .filter((one) => choices.has(one))
@@ -310,8 +319,8 @@ function warnOfTooFewReplicas(snapshot: SentinelSnapshot): readonly Message[] {
 }
 
 /**
- * Requires two independent confirmations that the master is down: its host reports that, and no sentinel is in contact
- * with it.
+ * Returns the reasons why the master cannot be treated as down. Its host must confirm that it is stopped or hung, and
+ * no sentinel may be in contact with it.
  */
 function listMasterDownBlockers(snapshot: SentinelSnapshot, lost: DataServer): readonly Message[] {
   if (!isServerDown(lost)) return [createMessage("redis-sentinel/not-proven-stopped", { member: lost.member })];

@@ -14,19 +14,22 @@ import {
 } from "../snapshot";
 import { checkSentinelsAgree, conditions, checkSentinelsIdle } from "./conditions";
 
-/** The target of the action, which applies to all stale entries and not to one member. */
+/**
+ * The target name for the action that removes dead members. The action removes all of them at once, so it has no single
+ * member as its target.
+ */
 const allStaleEntriesTarget = "all that are dead";
 /**
- * The delay between resets. For a few seconds after a reset, a sentinel knows no peers and cannot take part in a
- * failover.
+ * The delay between running SENTINEL RESET on one sentinel and the next. For a few seconds after a reset, a sentinel
+ * knows no peers and cannot take part in a failover.
  */
 const resetIntervalMs = 30_000;
 const rediscoveryMs = 90_000;
 
 /**
- * Resets the sentinels one at a time to remove dead replicas and dead sentinels, which still count toward the majority.
- * A forgotten former master that returned would remain a second master, so dead servers are fenced first. A hung server
- * blocks the action, because it may resume.
+ * Removes dead replicas and sentinels by running SENTINEL RESET on one sentinel at a time. Dead data servers are fenced
+ * first, because the sentinels would no longer demote a removed server that returned as a master. A hung server blocks
+ * the action, because it may resume.
  */
 export const forgetStaleEntriesAction: RecoveryAction<SentinelSnapshot> = {
   action: "redis-sentinel/forget-dead",
@@ -49,8 +52,8 @@ export const forgetStaleEntriesAction: RecoveryAction<SentinelSnapshot> = {
       ...listDeadDataServers(snapshot)
         .filter(({ memberState }) => memberState.kind === "hung")
         .map(({ member }) => createMessage("redis-sentinel/not-proven-stopped", { member })),
-      // The time since a sentinel was reset can be determined only from its replica entries, so at least one replica is
-      // required.
+      // Require at least one running replica. Evenkeel spaces the resets by checking how long each sentinel has known
+      // its replicas.
       countServingReplicas(snapshot, master) === 0 && listActiveSentinels(snapshot).length > 1
         ? createMessage("redis-sentinel/nobody-copies", { master: master.member })
         : null,

@@ -59,7 +59,10 @@ export const repointReplicaAction: RecoveryAction<SentinelSnapshot> = {
   },
 };
 
-/** `address` is the master's address as the sentinels advertise it. */
+/**
+ * Builds the REPLICAOF step that makes a server replicate from `master`. `address` is the master's address as the
+ * sentinels advertise it.
+ */
 export function buildRepointStep(
   { member, node, memberConfig }: DataServer,
   master: DataServer,

@@ -102,8 +102,8 @@ export const startMemberAction: RecoveryAction<SentinelSnapshot> = {
 };
 
 /**
- * A data server that was down may start as a second master. The sentinels demote it only after about ten seconds, and
- * writes accepted in that time are lost, so the plan repoints it immediately.
+ * Plans a REPLICAOF step to run right after a data server is started, in case it starts as a second master. The
+ * sentinels would demote it only after about ten seconds, and writes accepted until then would be lost.
  */
 function planDemotionAfterStart(
   snapshot: SentinelSnapshot,

@@ -39,7 +39,8 @@ function buildSaveRoleStep({ member, node, memberConfig }: DataServer): Step {
     title: createMessage("redis-sentinel/step.keepRole", { member }),
     node,
     effect: { kind: "redis", login: getRedisLogin(memberConfig), command: ["CONFIG", "REWRITE"] },
-    // No probe reads the file, so only the command's reply confirms success.
+    // The result of CONFIG REWRITE is not verified, because no probe reads the configuration file. The command's reply
+    // is the only confirmation.
     changes: false,
     deadlineMs: 10_000,
     preconditions: [conditions.demoted(member)],

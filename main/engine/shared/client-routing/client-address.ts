@@ -1,4 +1,5 @@
-// The result of comparing the server at the client address with the leader.
+// The kind of server that the client address (a virtual IP, proxy or DNS name) currently leads to. `stranger` is a
+// server that is not a known member.
 import type { EvidenceId } from "../../../../contract/model/metric";
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { isTimeoutReason } from "../../../probe/probe";
@@ -15,18 +16,21 @@ import {
 type RouteOutcome =
   | { readonly kind: "leader" | "read-only" | "stranger" }
   | { readonly kind: "replica"; readonly server: string }
-  /** `unchecked` means that the attempt proves nothing about the route, for example because the login was rejected. */
+  /**
+   * `unreachable`: the connection to the client address failed. `unchecked`: the test was inconclusive, for example
+   * because the login was rejected.
+   */
   | { readonly kind: "unreachable" | "unchecked"; readonly reason: Message };
 
-/** One host's connection to the client address. */
+/** The result of connecting to the client address from one host. */
 type RouteAttempt = RouteOutcome & { readonly address: string; readonly node: string; readonly evidence: EvidenceId };
 
 /** Connection failures that would also affect an application. */
 const deadRouteCodes = ["ssh/dial-refused", "wire/connection-lost", "wire/garbled", "wire/shutting-down"];
 
 /**
- * Returns an empty list unless there is exactly one leader. No route can be correct in that case, and the engine's own
- * findings report it.
+ * Lists each host's result of connecting to the client address. The list is empty unless there is exactly one leader,
+ * because other findings report a missing or duplicate leader.
  */
 function listAttempts(members: readonly RoutedMember[]): readonly RouteAttempt[] {
   const leader = findRoutedLeader(members);
@@ -37,7 +41,8 @@ function listAttempts(members: readonly RoutedMember[]): readonly RouteAttempt[]
     const attempt = { address, node, evidence: answer.evidence.id };
     if (answer.kind !== "value") {
       const { reason } = answer;
-      // A timeout counts against the route only if the host responded to another probe in the same poll.
+      // Treat a timeout as an unreachable client address only if the testing host itself responded to another probe in
+      // this poll.
       const isDead =
         deadRouteCodes.includes(reason.code) || (isTimeoutReason(reason) && hostAddresses?.kind === "value");
       return [{ ...attempt, kind: isDead ? "unreachable" : "unchecked", reason }];
@@ -51,7 +56,7 @@ function listAttempts(members: readonly RoutedMember[]): readonly RouteAttempt[]
   });
 }
 
-/** Returns at most one detection, because a finding about the whole cluster is identified by its code. */
+/** Combines all client address tests with the given outcome into a single cluster-wide finding. */
 function detectOutcome(members: readonly RoutedMember[], kind: RouteOutcome["kind"]): readonly Detection[] {
   const attempts = listAttempts(members);
   const matching = attempts.filter((attempt) => attempt.kind === kind);
@@ -115,7 +120,9 @@ export function createClientAddressRules<S>(engine: RoutedEngine): readonly Heal
   ];
 }
 
-/** Returns null if clients reach a writable leader, otherwise what they reach instead. */
+/**
+ * Returns null if the client address leads to the writable leader, or otherwise a message that describes the problem.
+ */
 export function checkClientsReachLeader(engine: RoutedEngine, members: readonly RoutedMember[]): Message | null {
   // Skip the check if the operator has removed the client address.
   if (members.every(({ clientAddress }) => clientAddress === null)) return null;

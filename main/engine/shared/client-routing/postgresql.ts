@@ -3,7 +3,10 @@ import { ParseError, type Probe, type Reading } from "../../../probe/probe";
 import type { RoutedMember, ServerIdentity } from "./routing";
 import type { RoutingSettings } from "./settings";
 
-/** Any role may run this. A physical replica has its primary's system identifier, so the start time tells the servers apart. */
+/**
+ * Identifies a PostgreSQL server by its start time, because a physical replica shares its primary's system identifier.
+ * The query needs no special privileges.
+ */
 const identityStatement = `SELECT round(extract(epoch FROM pg_postmaster_start_time()) * 1000) AS started_at,
  current_setting('transaction_read_only') = 'off' AS accepts_writes`;
 

@@ -4,8 +4,9 @@ import { findUncheckedReason } from "./client-address";
 import { findRoutedLeader, qualifyMessageCode, type RoutedEngine, type RoutedMember } from "./routing";
 
 /**
- * `promotion`: the target becomes the leader. `attested-promotion`: the same, while hosts that may still run a leader are unreachable.
- * `election`: the engine chooses the leader and announces it to its clients.
+ * How a recovery changes the leader. `promotion`: Evenkeel promotes the target. `attested-promotion`: it does so
+ * although an unreachable host may still run the old leader. `election`: the engine chooses the leader and informs its
+ * clients.
  */
 export type LeaderChange = "promotion" | "attested-promotion" | "election";
 
@@ -23,8 +24,8 @@ export function addClientRouting(
   const commands = candidate === undefined ? null : planCommands(engine, members, candidate, change.kind, first);
   const address = members.find(({ clientAddress }) => clientAddress !== null)?.clientAddress?.text;
   const movesClients = commands !== null && commands.after.length > 0;
-  // While a leader exists, the client address can be checked in advance. A plan whose goal cannot be checked would end
-  // in doubt.
+  // Block the plan if the client address cannot be checked now, because the result of the recovery could not be
+  // verified either.
   const unchecked = findUncheckedReason(members);
   const [poweredOff, ...alsoOff] = change.kind === "attested-promotion" ? (listHostsToPowerOff(members) ?? []) : [];
   return {
@@ -108,7 +109,7 @@ function planCommands(
       title,
       node: on.node,
       effect: { kind: "run", command: { argv: ["env", ...variables, "/bin/sh", "-ec", script], runAs: "root" } },
-      // The command's effect cannot be observed, so its exit code determines success.
+      // Evenkeel cannot observe what the operator's command changes, so only its exit code determines success.
       changes: false,
       deadlineMs: commandDeadlineMs,
       preconditions,
@@ -117,7 +118,8 @@ function planCommands(
     };
     return [step];
   };
-  // The candidate comes last, so that the other hosts release a virtual IP before the candidate takes it.
+  // Run the operator's commands on the new leader last, so that the other hosts release a virtual IP before it takes
+  // the address.
   const reachable = [...members.filter((one) => one.isReachable && one !== candidate), candidate];
   const unreachable = members.filter(({ isReachable }) => !isReachable);
   const fences = (kind === "attested-promotion" ? unreachable : []).flatMap(({ node, settings }) =>
@@ -143,7 +145,7 @@ function planCommands(
   return { before: [...fences, ...before], after, warnings: skipped };
 }
 
-/** Returns null if the member is the only leader. */
+/** Returns null if the member is the only leader, or otherwise a message saying that it is not. */
 export function checkLeadsAlone(
   engine: RoutedEngine,
   members: readonly RoutedMember[],

@@ -2,12 +2,15 @@ import type { MessageCode } from "../../../../contract/i18n/message";
 import type { Reading } from "../../../probe/probe";
 import type { RoutingSettings } from "./settings";
 
-/** Engines in which one server takes all writes. The clients of the other engines find their servers through the protocol. */
+/**
+ * The engines that support a client address (a virtual IP, proxy or DNS name), because one server takes all their
+ * writes. Clients of other engines find servers through the protocol.
+ */
 export type RoutedEngine = "postgresql" | "patroni" | "redis-replication" | "redis-sentinel";
 
-/** The identity that a server reports, which is the same over any route. */
+/** Identifies a server regardless of whether it was reached directly or through a proxy or virtual IP. */
 export interface ServerIdentity {
-  /** Differs between servers, and between two starts of one server. */
+  /** An ID that is unique to the server and changes when the server restarts. */
   readonly instanceId: string;
   readonly acceptsWrites: boolean;
 }
@@ -19,9 +22,12 @@ export interface RoutedMember {
   readonly settings: RoutingSettings;
   /** The address at which the other members reach this one. */
   readonly serverHost: string;
-  /** Null if the server did not respond on its direct address. */
+  /** The server's identity and role, read over a direct connection; null if it did not respond. */
   readonly server: { readonly instanceId: string; readonly isLeader: boolean } | null;
-  /** Null if the member has no client address. */
+  /**
+   * The configured client address and the identity of the server that responded there; null if no client address is
+   * set.
+   */
   readonly clientAddress: { readonly text: string; readonly answer: Reading<ServerIdentity> } | null;
   /** The IP addresses of the member's host; null if the member has no client address. */
   readonly hostAddresses: Reading<readonly string[]> | null;
@@ -34,7 +40,7 @@ export type RoutedSnapshot<S> = S & { readonly clientRouting: readonly RoutedMem
 /** Returns the only member that leads, or null if none or several do. */
 export function findRoutedLeader(members: readonly RoutedMember[]): RoutedMember | null {
   const leaders = members.filter(({ server }) => server?.isLeader === true);
-  // An inventory may list one server under two addresses.
+  // Count distinct instance IDs, because the inventory may list one server under two addresses.
   return new Set(leaders.map(({ server }) => server?.instanceId)).size === 1 ? (leaders[0] ?? null) : null;
 }
 
@@ -44,7 +50,7 @@ type MessageName<C = MessageCode> = C extends `postgresql/${infer Name}`
     : never
   : never;
 
-/** Returns the engine's own code for a message that all routed engines share. */
+/** Adds the engine's prefix to the name of a shared client routing message, giving its full message code. */
 export function qualifyMessageCode<N extends MessageName>(engine: RoutedEngine, name: N): `${RoutedEngine}/${N}` {
   return `${engine}/${name}`;
 }

@@ -1,35 +1,46 @@
 import type { SettingFields, MemberConfig } from "../../api/member";
 
-/** How applications reach the leader. Discovery never fills these in. */
+/**
+ * Settings for the address that applications use to reach the leader. The operator must enter them, because they are
+ * not discovered.
+ */
 export const clientAddressSettings = {
   /** A virtual IP, proxy or DNS name. This member's host connects to it in every poll. */
   clientHost: { kind: "text", default: "" },
-  /** 0 for the port of the member's own server. */
+  /** The port at the client address; 0 means the same port as the member's server. */
   clientPort: { kind: "number", default: 0 },
-  /** Empty for the account that Evenkeel uses on the member itself. */
+  /** The user for logging in at the client address; empty means the user that Evenkeel uses for the member. */
   clientUser: { kind: "text", default: "" },
   clientTls: { kind: "flag", default: false },
 } as const satisfies SettingFields;
 
 export const clientDatabaseSettings = {
-  /** A pooler offers only the databases that it lists. Empty for the member's own setting. */
+  /**
+   * The database to use at the client address, because a connection pooler may offer only some. Empty means the
+   * member's own database setting.
+   */
   clientDatabase: { kind: "text", default: "" },
 } as const satisfies SettingFields;
 
-/** Shell commands that become steps of a promotion. */
+/** Settings for the operator's shell commands that run before and after a replica is promoted. */
 export const promotionCommandSettings = {
-  /** Runs on this member's host before any other change. */
+  /** A command that runs on this member's host before a promotion changes anything. */
   beforePromotionCommand: { kind: "text", default: "" },
-  /** Runs on this member's host when the new leader accepts writes. */
+  /** A command that runs on this member's host once the new leader accepts writes. */
   afterPromotionCommand: { kind: "text", default: "" },
 } as const satisfies SettingFields;
 
 export const fenceSettings = {
-  /** Powers this member's host off. It runs on the candidate's host, because this one is unreachable by then. */
+  /**
+   * A command that powers off this member's host if it is unreachable during a failover. It runs on the new leader's
+   * host.
+   */
   fenceCommand: { kind: "text", default: "" },
 } as const satisfies SettingFields;
 
-/** Every routed engine has a client address; its adapter declares which of the other settings it supports. */
+/**
+ * A member's client routing settings. The client address settings are always present; the others depend on the engine.
+ */
 export type RoutingSettings = MemberConfig<typeof clientAddressSettings>["settings"] &
   Partial<
     MemberConfig<typeof clientDatabaseSettings & typeof promotionCommandSettings & typeof fenceSettings>["settings"]

@@ -17,12 +17,12 @@ import {
 } from "./routing";
 import { clientAddressSettings, type RoutingSettings } from "./settings";
 
-/** What client routing needs to know about an engine. */
+/** The engine-specific functions and settings needed to check the client address and run promotion commands. */
 export interface RoutingAdapter<F extends SettingFields, P extends Probes> {
   readonly engine: RoutedEngine;
   /** The settings that the engine offers in addition to the client address. */
   readonly settings: SettingFields;
-  /** The recoveries that change the leader, by action. */
+  /** Maps the ID of each recovery that changes the leader to the kind of leader change. */
   readonly leaderChanges: Readonly<Record<string, LeaderChange>>;
   /** Returns the address of the member's data server, or null if the member has none. */
   locateServer(memberConfig: MemberConfig<F>): { readonly host: string; readonly port: number } | null;
@@ -37,7 +37,10 @@ export interface RoutingAdapter<F extends SettingFields, P extends Probes> {
   ): Probe<ServerIdentity>;
 }
 
-/** A recovery polls between its steps, and a dead address delays each of these polls by this long. */
+/**
+ * The timeout for connecting to the client address. It is short, because an unreachable address delays every poll
+ * between recovery steps.
+ */
 const connectDeadlineMs = 3_000;
 
 const routersScript = `for p in /proc/[0-9]*; do name=; read -r name <"$p/comm"
@@ -144,7 +147,7 @@ function describeMember<F extends SettingFields, P extends Probes>(
   const server = adapter.locateServer(memberConfig);
   if (server === null) return null;
   const target = findTarget(adapter, memberConfig);
-  // `createProbes` added these probes to the engine's own.
+  // The cast is safe because `createProbes` added the routing probes to the engine's own probes.
   const own = readings as unknown as Readings<Required<RoutingProbes>>;
   return {
     member: memberConfig.member,

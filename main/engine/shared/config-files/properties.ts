@@ -2,8 +2,9 @@ import { parseLines } from "dot-properties";
 import { quoteShellArgs } from "../../../ssh/quote";
 
 /**
- * Prints the entries whose key matches, exactly as they are written. Continuation lines are joined before the key is tested, so a line
- * inside a secret is never mistaken for an entry. As in java.util.Properties, a comment is not continued and a lone CR ends a line.
+ * An awk program that prints the wanted entries of a Java properties file unchanged. It joins continuation lines first,
+ * so a line inside a secret is never mistaken for an entry. As in java.util.Properties, comments are not continued and
+ * a lone CR ends a line.
  */
 const filterProgram = String.raw`
 function finish(  key) {
@@ -31,7 +32,10 @@ export function buildPropertiesFilter(label: string, keys: readonly string[]): s
   return quoteShellArgs(["awk", "-v", `label=${label} `, "-v", `wanted=${wanted}`, filterProgram]);
 }
 
-/** Parses the lines that the filter with this label printed. Values are trimmed, as Kafka and ZooKeeper trim them; the last entry wins. */
+/**
+ * Parses the output of `buildPropertiesFilter` for one label. Values are trimmed, as in Kafka and ZooKeeper. If a key
+ * is repeated, the last value is used.
+ */
 export function parseFilteredProperties(label: string, output: string): ReadonlyMap<string, string> {
   const entries = parseLines(selectLabelledLines(label, output)).filter((line) => typeof line !== "string");
   return new Map(entries.map(([key = "", value = ""]) => [key, value.trim()]));

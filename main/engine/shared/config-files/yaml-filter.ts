@@ -4,11 +4,10 @@ import { quoteShellArgs } from "../../../ssh/quote";
 const withheldPlaceholder = "withheld";
 
 /**
- * Copies the structure of a YAML file and replaces its content: a key is printed only if it is listed, and a scalar only if it is the
- * value of a wanted key. Comments and tags are dropped and anchors are renamed. Whatever the scanner does not recognize is therefore
- * withheld. The first pass finds the anchors that wanted keys refer to.
- *
- * `parent` is the column of the enclosing key or dash. `mode` is the scalar that continues from the previous line.
+ * An awk program that copies a YAML file's structure but masks all keys and values except the wanted ones, so that
+ * secrets stay on the host. Comments and tags are dropped, and anchors are renamed. Its first pass finds the anchors
+ * that wanted keys refer to. `parent` is the column of the enclosing key or dash, and `mode` is the kind of scalar
+ * continued from the previous line.
  */
 const filterProgram = String.raw`
 function take(count,  text) { text = substr(rest, 1, count); rest = substr(rest, count + 1); return text }
@@ -81,9 +80,12 @@ END {
 }`;
 
 export interface YamlKeys {
-  /** The keys whose scalar or list values may leave the host, at any depth. Credentials in a URL are removed. */
+  /** The YAML keys whose values are read from the host, at any depth. Credentials in a URL are removed. */
   readonly values: readonly string[];
-  /** The parent keys of `values`, and keys for which only their presence matters. */
+  /**
+   * The YAML keys whose names are kept but whose values are masked: the parents of `values`, and keys that only need to
+   * be detected.
+   */
   readonly sections: readonly string[];
 }
 

@@ -5,7 +5,7 @@ export interface YamlSettings {
   /** False if a file is not valid YAML; it then contributes no settings. */
   readonly isValid: boolean;
   has(...path: readonly string[]): boolean;
-  /** Null if the key is absent or empty. */
+  /** Returns the scalar at the key path, or null if the key is absent or empty. */
   text(...path: readonly string[]): string | null;
   /**
    * Returns all scalars at the path, also searching inside lists along the path. A single scalar is returned as a
@@ -14,7 +14,10 @@ export interface YamlSettings {
   list(...path: readonly string[]): readonly string[];
 }
 
-/** Parses what the YAML filter with this label printed. A line `LABEL-next` separates files; later files override earlier ones key by key. */
+/**
+ * Parses the output of `buildYamlFilter` for one label. The output may contain several files, separated by a
+ * `LABEL-next` line. Later files override earlier ones key by key.
+ */
 export function parseFilteredYaml(label: string, output: string): YamlSettings {
   const files = output.split(`${label}-next\n`).map((part) => parseFile(selectLabelledLines(label, part)));
   const find = (path: readonly string[]): readonly unknown[] =>
@@ -32,14 +35,17 @@ export function parseFilteredYaml(label: string, output: string): YamlSettings {
   };
 }
 
-/** Scalars stay text, so that a name such as `007` or `no` is not converted. Duplicate keys are accepted, as the servers accept them. */
+/**
+ * Parses one YAML file, returning undefined if it is invalid. Scalars stay strings, so a name such as `007` or `no` is
+ * not converted. Duplicate keys are allowed, because the servers allow them.
+ */
 function parseFile(text: string): unknown {
   const document = parseDocument(text, { schema: "failsafe", merge: true, uniqueKeys: false });
   if (document.errors.length > 0) return undefined;
   try {
     return document.toJS() ?? {};
   } catch (error) {
-    // An alias without an anchor, or a merge of something that is not a map. The caller reports the file as invalid.
+    // Conversion throws on an alias without an anchor or on merging a non-map. Treat the file as invalid.
     if (error instanceof Error) return undefined;
     throw error;
   }

@@ -4,8 +4,8 @@ import { getStartArguments } from "./launch-commands";
 import { findUnitManager, isGeneralPurposeUnit } from "./systemd";
 
 /**
- * Lists the reasons why a server cannot be stopped or started that follow from its control method alone, without
- * querying the host.
+ * Lists the reasons why a server cannot be stopped or started, based only on its stored start method. The host is not
+ * queried.
  */
 export function findControlBlockers(control: ServiceControl, node: string): readonly Message[] {
   switch (control.kind) {
@@ -28,7 +28,8 @@ export function findControlBlockers(control: ServiceControl, node: string): read
       const [program, ...words] = getStartArguments(control);
       if (control.isRedacted) return [createMessage("control/arguments-withheld", { node, program })];
       if (control.workingDirectory === "") return [createMessage("control/surroundings-unread", { node, program })];
-      // Earlier releases stored no environment, and Hadoop's scripts pass the class path in it.
+      // Detect a Java server whose class path is unknown. Hadoop's scripts pass it in the environment, which earlier
+      // Evenkeel releases did not store.
       const lacksClassPath =
         control.environment === undefined &&
         /(^|\/)java$/.test(program) &&

@@ -4,10 +4,16 @@ import type { Container, SystemdUnit } from "../service-control";
 import { buildRuntimeCommand, getRuntimeArgv } from "./container";
 import { buildSystemctlCommand, buildUnitScript } from "./systemd";
 
-/** The runtime's default of ten seconds would kill a server in the middle of its shutdown checkpoint. */
+/**
+ * How long to wait for a container to stop. The default of ten seconds would kill a server during its shutdown
+ * checkpoint.
+ */
 const stopSeconds = "90";
 
-/** A failed assertion makes systemd refuse every start, at boot too. Unlike masking, a drop-in works wherever the unit file is. */
+/**
+ * Returns a shell assignment that sets `$fence` to the path of the systemd drop-in that prevents a unit from starting.
+ * A drop-in is used because masking does not work for every unit file location.
+ */
 function locateFence({ user }: SystemdUnit): string {
   return `fence="${user === undefined ? "/etc" : "$HOME/.config"}/systemd/${user === undefined ? "system" : "user"}/$1.d/evenkeel-fence.conf"`;
 }
@@ -21,7 +27,7 @@ function chainRuntimeCommands(container: Container, ...calls: readonly (readonly
   return { ...buildRuntimeCommand(container), argv: ["/bin/sh", "-c", script] };
 }
 
-/** Starts the container and lifts a fence, if there is one. */
+/** Builds the command that starts a container, first undoing any fencing that prevents it from starting. */
 export function startContainer(container: Container): Command {
   const { unit, name, restartPolicy } = container;
   if (unit !== undefined) {
@@ -43,7 +49,10 @@ function killInUnit(container: Container): string {
   return `ctl stop --no-block "$1"; ${quoteShellArgs([...getRuntimeArgv(container), "kill", container.name])}; ctl stop "$1"`;
 }
 
-/** Stops the container so that neither its restart policy nor a reboot starts it. `startContainer` reverses this. */
+/**
+ * Builds the command that stops a container and prevents its restart policy or a reboot from starting it again.
+ * `startContainer` reverses this.
+ */
 export function fenceContainer(container: Container, isHung: boolean): Command {
   const { unit, name } = container;
   if (unit !== undefined) {
@@ -62,7 +71,10 @@ export function fenceContainer(container: Container, isHung: boolean): Command {
     : stopContainer(container, isHung);
 }
 
-/** False if something outside the runtime may still start the fenced container at boot, such as `docker compose up` in a unit. */
+/**
+ * Returns true if a fenced container stays stopped after a reboot. A Compose container may not, because `docker compose
+ * up` can run at boot.
+ */
 export function fenceSurvivesReboot(container: Container): boolean {
   if (container.unit !== undefined) return true;
   return container.composeProject === "" && (container.restartPolicy === "no" || container.canUpdatePolicy);

@@ -59,7 +59,10 @@ export function toDialAddress(
 
 const noRuntimeScript = 'echo "$1 must run in a container that Docker and Podman do not list." >&2; exit 1';
 
-/** Returns true for the placeholder command that `buildToolCommand` builds if the container runtime is unknown. */
+/**
+ * Returns true if the command is the always-failing placeholder that `buildToolCommand` builds when the container
+ * runtime is unknown.
+ */
 export function lacksRuntime({ argv }: Command): boolean {
   return argv.includes(noRuntimeScript);
 }
@@ -77,7 +80,8 @@ export function buildToolCommand(
   const container = findContainer(control);
   if (container === null) return { argv, runAs: account };
   const { name, user, image, mounts, networkMode, isRemovedOnStop, unit } = container;
-  // Without a known runtime the command fails and says why; it must never run on the host instead.
+  // If the container runtime is unknown, return a command that fails with an explanation. The tool must never run
+  // directly on the host.
   if (container.runtime === "other") return { argv: ["/bin/sh", "-c", noRuntimeScript, "sh", argv[0]] };
   if (state === "running") return buildRuntimeCommand(container, "exec", "-i", "-u", user, name, ...argv);
   const volumes =
@@ -91,7 +95,7 @@ export function buildToolCommand(
       : ["--volumes-from", name];
   const network = networkMode === "" || networkMode === "default" ? [] : ["--network", networkMode];
   const [program, ...args] = argv;
-  // No tool creates device nodes, and a runtime that is itself confined cannot grant that capability.
+  // Drop the MKNOD capability, because no tool needs it and a confined container runtime cannot grant it.
   const options = ["--rm", "-i", "--cap-drop", "MKNOD", "-u", user, ...network, ...volumes, "--entrypoint", program];
   return buildRuntimeCommand(container, "run", ...options, image, ...args);
 }

@@ -7,7 +7,10 @@ import type { HostProcess } from "../../api/discovery";
 /** Whether sudo lets the login user run a command. `asks` means that sudo requires a password first. */
 export type SudoPermission = "yes" | "asks" | "no";
 
-/** `sudo -v` refuses an account without any rule before it asks for a password, which `sudo -l` does not. */
+/**
+ * A shell function that prints whether sudo allows a command: `yes`, `no`, or `asks` if a password is needed. It also
+ * runs `sudo -v`, which rejects an account without sudo rules before asking for a password.
+ */
 const sudoCheckFunction = `may() { said=$(sudo -n -l "$@" 2>&1) && { echo yes; return; }
  case $said in *"password is required"*) said=$(sudo -n -v 2>&1);; *"command not found"*) echo yes; return;; esac
  case $said in *"password is required"*) echo asks;; *) echo no;; esac; }
@@ -29,10 +32,10 @@ async function checkPermissions(access: NodeAccess, commands: readonly Command[]
   const lines = commands.map((command) =>
     needsSudo(command) ? `may ${quoteShellArgs(["-u", command.runAs ?? "root", "--", ...command.argv])}` : "echo yes",
   );
-  // The script is passed on stdin because an argument holds 128 KiB at most.
+  // Pass the script on stdin, because a single argument is limited to 128 KiB.
   const stdin = [sudoCheckFunction, ...lines.map((line) => `${line} </dev/null`), ""].join("\n");
   const results = (await access.run({ argv: ["/bin/sh", "-s"], stdin }, permissionLimits)).stdout.split("\n");
-  // If the check gave no result, running the command will show whether it is allowed.
+  // Treat a missing result as `asks`, so that the caller tries sudo to find out whether the command is allowed.
   return commands.map((_, at) => (["yes", "no"] as const).find((known) => known === results[at]) ?? "asks");
 }
 
@@ -92,9 +95,8 @@ export async function runIfAllowed(
 }
 
 /**
- * Runs a read-only command as `account` if sudo allows it, and otherwise as the login user. In the latter case,
- * `problem` contains the missing sudoers line; report it only if the command could not read what it needed. Throws
- * SshError.
+ * Runs a read-only command as `account` through sudo, or as the login user if sudo does not allow it. After such a
+ * fallback, `problem` names the missing sudoers line; report it only if the output is incomplete. Throws SshError.
  */
 export async function runElevated(
   access: NodeAccess,
@@ -108,7 +110,10 @@ export async function runElevated(
   return { output: await access.run({ argv }, limits), problem: describeMissingRights(access, [command]) };
 }
 
-/** Returns the path by which the host reaches a file that the running process knows as `path`. */
+/**
+ * Converts a path as a running process sees it, possibly relative or inside a container, to a path that works on the
+ * host.
+ */
 export function toProcessFilePath({ root = "", workingDirectory, pid }: HostProcess, path: string): string {
   if (path === "") return "";
   if (path.startsWith("/")) return `${root}${path}`;

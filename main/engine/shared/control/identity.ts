@@ -3,8 +3,8 @@ import { findDirectControl, type ServiceControl } from "../service-control";
 import { isGeneralPurposeUnit } from "./systemd";
 
 /**
- * Builds a shell test, using only builtins, that succeeds if the process at the /proc path `directory` (such as `$p`)
- * is in the member's unit or container. Returns null if the control method does not identify processes that way.
+ * Builds a shell test that succeeds if the process at the /proc path `directory` belongs to the member's systemd unit
+ * or container. Returns null if neither can identify the member. The test uses only builtins.
  */
 export function buildProcessOwnerTest(control: ServiceControl | null, directory: string): string | null {
   const direct = findDirectControl(control);
@@ -18,18 +18,22 @@ export function buildProcessOwnerTest(control: ServiceControl | null, directory:
   if (direct?.kind !== "container") return null;
   const { id, mountMarks, unit, runtime } = direct.container;
   const byId = id === "" ? [] : ["cgroup", "mountinfo"].map((file) => has(file, `*${quoteShellArgs([id])}*`));
-  // Compose, a unit or a kubelet recreates the container under another ID, with the same volumes.
+  // Also match the container by its volumes, because Compose, systemd or Kubernetes can recreate it with a new ID.
   const byMounts = mountMarks.map((mark) => has("mountinfo", `*${quoteShellArgs([` ${mark} `])}*`)).join(" && ");
   if (byMounts !== "") return `{ ${[...byId, `{ ${byMounts}; }`].join(" || ")}; }`;
   const keepsId = id !== "" && unit === undefined && runtime !== "other" && control?.kind !== "managed";
   return keepsId ? `{ ${byId.join(" || ")}; }` : null;
 }
 
-/** Lists the fragments that the member's command line must contain. The shell reads that line without its separators. */
+/**
+ * Lists the strings that identify the member's process in /proc/PID/cmdline. Arguments are joined without separators,
+ * because the shell drops the NUL bytes when it reads that file.
+ */
 export function listCommandFragments(control: ServiceControl | null): readonly string[] {
   const direct = findDirectControl(control);
   if (direct?.kind !== "plain" && direct?.kind !== "script") return [];
   if (direct.match !== undefined) return direct.match;
-  // Another tool may start the server with other arguments, so they count only if they distinguish two servers.
+  // Match on the full command line only if Evenkeel starts the server itself or must tell two servers apart, because
+  // another tool may start it with different arguments.
   return direct.kind === "plain" && (direct === control || direct.hasTwin) ? [direct.argv.join("")] : [];
 }

@@ -3,8 +3,8 @@ import type { Container } from "../service-control";
 import { buildRuntimeCommand } from "./container";
 
 /**
- * The result of inspecting a container. The query selects specific fields so that the environment and the arguments
- * stay on the host.
+ * The result of `docker inspect` or `podman inspect`. The container's environment and arguments are not read, because
+ * they may contain secrets.
  */
 export interface ContainerInspection extends Pick<
   Container,
@@ -20,9 +20,9 @@ export interface ContainerInspection extends Pick<
   | "ports"
 > {
   readonly pid: number;
-  /** `running`, `exited`, `restarting` and so on. */
+  /** The container's state, such as `running`, `exited` or `restarting`. */
   readonly status: string;
-  /** The unit that Podman names in its label. */
+  /** The systemd unit that runs the container, from its PODMAN_SYSTEMD_UNIT label. */
   readonly systemdUnit: string;
   readonly isPod: boolean;
   readonly isSwarmTask: boolean;
@@ -59,7 +59,7 @@ const asFields = (value: unknown): Fields => (typeof value === "object" && value
 const asList = (value: unknown): readonly Fields[] => Object.values(asFields(value)).map(asFields);
 const asText = (value: unknown): string => (typeof value === "string" ? value : "");
 
-/** Returns null if the text is not valid output of `buildInspectCommand`. */
+/** Parses the output of `buildInspectCommand`. Returns null if it is not valid. */
 export function parseInspection(text: string): ContainerInspection | null {
   let values: unknown;
   try {

@@ -11,14 +11,15 @@ export function getStartArguments(control: LaunchedControl): Command["argv"] {
 }
 
 /**
- * A foreground process is watched for this many tenths of a second, long enough to catch a bad option or a missing
- * file.
+ * How long to watch a newly started foreground process, in tenths of a second. This catches an immediate exit caused by
+ * a bad option or a missing file.
  */
 const startWatchDeciseconds = "15";
 
 /**
- * Sets `$at` to the prefix of this member's state files: `.out` (first output), `.rc` (exit code), `.from` (size of the output file
- * before the start) and `.env` (withheld variables). They are in memory and only the account can read them.
+ * A shell snippet that sets `$at` to the account's private state directory in /dev/shm. Each member has the files
+ * `.out` (startup output), `.rc` (exit code), `.from` (log size before the start) and `.env` (saved environment
+ * variables) there.
  */
 const locateStateScript = `given=$PATH; PATH=/usr/sbin:/usr/bin:/sbin:/bin; at=/dev/shm/evenkeel.$(id -u)`;
 const createStateScript = `${locateStateScript}
@@ -28,8 +29,8 @@ const printOutputScript = `head -c 4096 "$at.out" 2>/dev/null; from=$(cat "$at.f
 if [ -r "$log" ]; then [ "$(wc -c <"$log")" -gt "\${from:-0}" ] || from=0; tail -c "+$((from + 1))" "$log" | head -c 4096; fi`;
 
 /**
- * This script runs in its own session. Output beyond the first 16 KiB is discarded unless the server had an output
- * file.
+ * A shell script that runs the server in a detached session and records its exit code. Output goes to the server's
+ * output file; without one, only the first 16 KiB is kept.
  */
 const detachedScript = `at=$1 log=$2 given=$3; shift 3
 run() { (PATH=$given; exec "$@") </dev/null 2>&1; echo $? >"$at.rc"; }
@@ -65,7 +66,8 @@ function buildScriptCommand(
   const variables = Object.entries(environment).map(([name, value]) => `${name}=${value}`);
   const shell = ["/bin/sh", "-c", script, "sh", getStateFileName(control), ...words] as const;
   if (variables.length === 0) return { argv: shell, runAs: account };
-  // An environment without PATH is incomplete, because the server overwrote it with its process title.
+  // Replace the whole environment (`env -i`) only if the recorded one has PATH. Otherwise it is incomplete, because the
+  // server overwrote it with its process title.
   return { argv: ["env", ...("PATH" in environment ? ["-i"] : []), ...variables, ...shell], runAs: account };
 }
 
@@ -80,11 +82,17 @@ export function buildLaunchCommand(control: LaunchedControl, account: string): C
   return buildScriptCommand(control, account, startScript, ...options, detachedScript, ...getStartArguments(control));
 }
 
-/** Saves the variables named in `$3` from process `$2`, so that their values reach the next start without leaving the host. */
+/**
+ * A shell snippet that saves the environment variables named in `$3` from process `$2` on the host, so that the next
+ * start can reuse their values.
+ */
 const saveVariablesScript = `${createStateScript}
 (umask 077; tr '\\n\\0' ' \\n' <"/proc/$2/environ" | grep -E "^($3)=" >"$at.new"; mv "$at.new" "$at.env") || exit; PATH=$given`;
 
-/** Builds the command that stops the process, or that runs `kill` instead for a process that hangs. */
+/**
+ * Builds the command that stops a process with its stop script or SIGTERM. For a hung process, pass the command to run
+ * instead as `kill`.
+ */
 export function buildTerminateCommand(
   control: LaunchedControl,
   account: string,
@@ -122,21 +130,28 @@ for program in "$5" "$6"; do [ "$program" ] || continue
 done
 shift 6; for file; do [ -r "$file" ] || echo "file $file"; done; echo checked`;
 
-/** Builds the read-only check, run as the server's account, of everything that a start needs. */
+/**
+ * Builds a read-only command that checks, as the server's account, that the programs, directories and files needed to
+ * start the server are accessible.
+ */
 export function buildLaunchCheckCommand(control: LaunchedControl, account: string, pid: number): Command {
   const [program, ...words] = getStartArguments(control);
   const stopProgram = control.kind === "script" ? (control.stop?.[0] ?? "") : "";
   const configurations = words.flatMap(
     (word) => /^(?:--?config(?:[-_]file)?=)?([^-=:][^=:]*\.(?:conf|cfg|ya?ml|properties))$/.exec(word)?.[1] ?? [],
   );
-  // A vendor's script may resolve a bare file name against a directory of its own.
+  // For a start script, skip configuration files given without a directory, because the script may look for them
+  // elsewhere.
   const named = configurations.filter((path) => control.kind === "plain" || path.includes("/"));
   const files = [...new Set([...(control.files ?? []), ...named])];
   const options = [control.workingDirectory, control.outputFile ?? "", String(pid), program, stopProgram];
   return buildScriptCommand(control, account, checkScript, ...options, ...files);
 }
 
-/** Builds the query that prints `failed` and the first output if the started process has exited. */
+/**
+ * Builds a command that checks whether a server that Evenkeel just started has exited. If so, the command prints
+ * `failed`, followed by the server's startup output.
+ */
 export function buildLaunchStatusCommand(control: LaunchedControl, account: string): Command {
   const fragments = listCommandFragments({
     ...control,

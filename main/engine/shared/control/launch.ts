@@ -6,7 +6,7 @@ import type { LaunchContext, ServiceControl } from "../service-control";
 type Environment = Readonly<Record<string, string>>;
 
 interface LaunchOptions {
-  /** Replaces the process's current directory, for servers that change it after they start. */
+  /** The directory to start the server in. Set it if the server changes its working directory after startup. */
   readonly workingDirectory?: string;
   /** Adapts the process's environment, for example to remove what the script itself adds. */
   readonly environment?: (found: Environment) => Environment;
@@ -14,7 +14,7 @@ interface LaunchOptions {
   readonly files?: readonly string[];
   /** Fragments of the server's command line that distinguish it from other processes of the same name. */
   readonly match?: readonly string[];
-  /** The file that receives the server's first output. */
+  /** The file that receives the server's standard output, including startup errors. */
   readonly outputFile?: string;
 }
 
@@ -22,11 +22,14 @@ export interface ScriptOptions extends LaunchOptions {
   readonly start: Command["argv"];
   /** The stop command. If it is absent, the process is stopped with SIGTERM. */
   readonly stop?: Command["argv"];
-  /** The script does not return while the server runs. */
+  /** Set if the start script stays in the foreground while the server runs. */
   readonly foreground?: true;
 }
 
-/** Controls a process through the vendor's script, unless a service manager, a container or a cluster manager controls it. */
+/**
+ * Returns a control method that starts and stops the process with the vendor's scripts. If a service manager, container
+ * or cluster manager already controls the process, that method is returned instead.
+ */
 export function createScriptControl(process: HostProcess, options: ScriptOptions): ServiceControl {
   if (process.service.kind !== "plain") return process.service;
   const start = redactArguments(options.start);
@@ -42,8 +45,8 @@ export function createScriptControl(process: HostProcess, options: ScriptOptions
 }
 
 /**
- * Replaces the recorded arguments of a process that has no service manager, for servers that overwrite their arguments
- * with a process title.
+ * Returns a control method that starts the process with the given arguments, for servers that overwrite their own
+ * arguments with a process title. A process under a service manager keeps its method.
  */
 export function createPlainControl(
   process: HostProcess,

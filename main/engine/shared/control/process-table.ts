@@ -9,8 +9,8 @@ export interface ProcessRow {
 }
 
 /**
- * Prints one row for each process, using builtins only. Prints `hidden` under `hidepid`.
- * systemd tracks processes in its named hierarchy if it uses one, and otherwise in the unified one.
+ * A shell script that prints one row per process, using only builtins. It prints `hidden` if /proc is mounted with
+ * `hidepid`. The cgroup comes from the `name=systemd` hierarchy if there is one, otherwise from the unified hierarchy.
  */
 export const processTableScript = `[ -r /proc/1/stat ] || echo hidden
 for p in /proc/[0-9]*; do
@@ -66,8 +66,8 @@ const logWriterPattern = /^(tee|cat|tail|logger|rotatelogs|cronolog|svlogd|multi
 const serverNamePattern = /^((redis|valkey)-(server|sentinel)|etcd|java|postgres|postmaster)$/;
 
 /**
- * Lists the processes of a unit or container that would be stopped with the server and are not part of it.
- * `serverPid` is 0 if the server's process is not known; the first process below the wrapper scripts then counts as the server.
+ * Lists the unrelated processes that would also be killed by stopping the server's unit or container. If `serverPid` is
+ * 0 (unknown), the first process that is not a wrapper script is taken to be the server.
  */
 export function findUnrelatedProcesses(
   group: readonly ProcessRow[],
@@ -80,11 +80,13 @@ export function findUnrelatedProcesses(
     candidates.find(({ name, isWorker }) => !isWorker && !wrapperPattern.test(name) && !logWriterPattern.test(name));
   if (server === undefined) return [];
   const own = new Set([...listAncestors(group, server.pid), ...listProcessTree(group, server.pid)]);
-  // Patroni detaches the postmaster that it starts, so the postmaster is not its descendant.
+  // Count PostgreSQL as part of a Patroni server, although Patroni detaches the postmaster so that it is not a child
+  // process.
   if (/^(patroni|python)/.test(server.name))
     for (const { pid, name } of group)
       if (/^post(gres|master)$/.test(name)) for (const row of listProcessTree(group, pid)) own.add(row);
-  // A script that runs `server-a & exec server-b` leaves one server as the child of the other.
+  // Detects a second server that is the parent or child of this one, as left by a script that runs `server-a & exec
+  // server-b`.
   const isSecondServer = (row: ProcessRow): boolean =>
     row.name === server.name &&
     serverNamePattern.test(row.name) &&

@@ -11,8 +11,8 @@ import { buildShowUnitCommand } from "./systemd";
 const limits: CommandLimits = { deadlineMs: 15_000, maxBytes: 8 << 10 };
 
 /**
- * Returns the first output of a server that the effect started `elapsedMs` ago and that has exited since.
- * Returns null if the server runs, if that cannot be determined, or if the effect is not a start. Throws SshError.
+ * Returns the startup output of a server that a recovery step started `elapsedMs` ago and that has since exited.
+ * Returns null if the server is running, its state is unknown, or the step is not a start. Throws SshError.
  */
 export async function readStartFailure(
   access: NodeAccess,
@@ -21,7 +21,8 @@ export async function readStartFailure(
 ): Promise<string | null> {
   if (effect.kind !== "run" || effect.controls?.act !== "start") return null;
   const control = parseServiceControl(effect.controls.control);
-  // Use a relative time, because the host's clock may differ from this computer's.
+  // Select the log entries by their age instead of a timestamp, because the host's clock may differ from this
+  // computer's.
   const seconds = Math.ceil(elapsedMs / 1_000) + 1;
   switch (control?.kind) {
     case "systemd":
@@ -39,7 +40,7 @@ export async function readStartFailure(
       if (!/\s(BACKOFF|EXITED|FATAL)\b/.test(await runSupervisorctl("status", control.program))) return null;
       return `${await runSupervisorctl("tail", control.program, "stdout")}${await runSupervisorctl("tail", control.program, "stderr")}`;
     }
-    // `sv start` and the operator's commands report a failure by their exit code.
+    // No check is needed for these methods, because their start command reports a failure through its exit code.
     case "runit":
     case "commands":
     case "managed":

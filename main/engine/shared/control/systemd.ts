@@ -1,7 +1,7 @@
 import type { Command } from "../../../ssh/access";
 import type { ExternalManager, SystemdUnit } from "../service-control";
 
-/** Builds a `systemctl` command that changes the unit. */
+/** Builds a `systemctl` command that runs as root or, for a user unit, as the unit's owner. */
 export function buildSystemctlCommand({ user }: SystemdUnit, ...args: readonly string[]): Command {
   if (user === undefined) return { argv: ["systemctl", ...args], runAs: "root" };
   return {
@@ -10,13 +10,16 @@ export function buildSystemctlCommand({ user }: SystemdUnit, ...args: readonly s
   };
 }
 
-/** Builds the query for a unit's properties. Any account may query the system manager. */
+/** Builds a `systemctl show` command for a unit's properties. For a system unit, it runs without sudo. */
 export function buildShowUnitCommand(unit: SystemdUnit, properties: readonly string[]): Command {
   const command = buildSystemctlCommand(unit, "show", unit.unit, ...properties.flatMap((name) => ["-p", name]));
   return unit.user === undefined ? { argv: command.argv } : command;
 }
 
-/** Builds a shell script with the unit in `$1`, in which `ctl` calls the unit's manager. */
+/**
+ * Builds a command that runs a shell script for a unit. In the script, `$1` is the unit name and `ctl` stands for
+ * `systemctl` or `systemctl --user`.
+ */
 export function buildUnitScript(unit: SystemdUnit, script: string, ...args: readonly string[]): Command {
   const { user } = unit;
   const ctl = user === undefined ? "systemctl" : `XDG_RUNTIME_DIR=/run/user/${user.uid} systemctl --user`;
@@ -42,7 +45,10 @@ export function findUnitManager(unit: string): ExternalManager | null {
   return /^(kubelet|k3s(-agent)?|rke2-(server|agent))\.service$/.test(unit) ? "Kubernetes" : null;
 }
 
-/** Pacemaker adds this drop-in to every unit that it starts as a resource. */
+/**
+ * Returns true if the unit is managed by Pacemaker, which adds the drop-in 50-pacemaker.conf to every unit that it
+ * starts.
+ */
 export function hasPacemakerDropIn(dropInPaths: string): boolean {
   return dropInPaths.includes("/50-pacemaker.conf");
 }

@@ -12,7 +12,10 @@ import { hasPacemakerDropIn, buildUnitScript } from "./systemd";
 export const pathAbsentFunction = `absent() { [ ! -e "$1" ] || return 1; up=$1
  while up=\${up%/*}; [ "$up" ] && [ ! -e "$up" ]; do :; done; [ -x "$up/" ]; }`;
 
-/** The arguments of ExecStart may hold secrets, so only the names of missing files leave the host. */
+/**
+ * A shell script that checks whether a systemd unit can be stopped and started. From ExecStart it prints only the paths
+ * of missing files, because the arguments may contain secrets.
+ */
 const unitCheckScript = `${pathAbsentFunction}; set -f
 ctl show "$1" -p LoadState -p ActiveState -p SubState -p MainPID -p RefuseManualStart -p RefuseManualStop -p DropInPaths -p Transient || exit
 value() { ctl show "$1" -p "$2" | sed "s/^$2=//"; }
@@ -30,7 +33,10 @@ for word in $(value "$1" ExecStart); do case $word in
  /*.conf|/*.cfg|/*.yml|/*.yaml|/*.properties|--config*=/*) [ "$2" ] && absent "/\${word#*/}" && echo "file /\${word#*/}";;
 esac; done; exit 0`;
 
-/** `checksFiles` is false for a unit that runs a container, whose arguments name paths inside the container. */
+/**
+ * Builds the command that checks whether a systemd unit can be stopped and started. Set `checksFiles` to false if the
+ * unit runs a container, because its arguments are paths inside the container.
+ */
 export function buildUnitCheckCommand(unit: SystemdUnit, checksFiles: boolean): Command {
   const command = buildUnitScript(unit, unitCheckScript, checksFiles ? "files" : "");
   return unit.user === undefined ? { argv: command.argv } : command;
@@ -42,13 +48,16 @@ export interface ControlIntent {
   readonly account: string;
   /** The process ID; 0 if the plan does not specify one. */
   readonly pid: number;
-  /** The plan stops, kills or fences the server. */
+  /** True if the plan stops, kills or fences the server. */
   readonly stops: boolean;
   /** True if the plan starts the server, or stops a working server that must be able to start again. */
   readonly needsStart: boolean;
 }
 
-/** Converts the `program`, `directory`, `file`, `unwritable` and `account` lines of a check into blockers. */
+/**
+ * Parses the output of a pre-start check into one message per missing program, directory, file or account, or
+ * unwritable path.
+ */
 export function listMissingPrerequisites(text: string, node: string): readonly Message[] {
   const lines = [...new Set(text.split("\n"))];
   return lines.flatMap((line) => {
@@ -83,7 +92,8 @@ export function evaluateUnitCheck(
   if (table !== null) {
     const group = listUnitProcesses(table, unit, user?.uid);
     const bystanders = findUnrelatedProcesses(group, Number(shown.get("MainPID")), pid);
-    // `systemctl restart` stops the unit too.
+    // Block the plan if stopping the unit would kill unrelated processes. This also applies to starting a
+    // `RemainAfterExit` unit, which requires `systemctl restart`.
     if ((stops || remainsActive) && bystanders.length > 0)
       objections.push(createMessage("control/unit-shared", { ...facts, processes: formatProcessList(bystanders) }));
     if (stops && table.some((row) => row.pid === pid) && !group.some((row) => row.pid === pid))

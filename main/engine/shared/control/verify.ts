@@ -40,8 +40,8 @@ class VerificationAborted extends Error {
 }
 
 /**
- * Checks on one host, without changing anything, that the login user may run a plan's commands and that each stop and
- * start can work. Returns the blockers. Throws SshError.
+ * Checks that a recovery plan can run on one host: the login user may run its commands, and each stop and start can
+ * work. Changes nothing, and returns the problems found. Throws SshError.
  */
 export async function verifyEffects(access: NodeAccess, effects: readonly StepEffect[]): Promise<readonly Message[]> {
   const { node } = access;
@@ -62,7 +62,8 @@ export async function verifyEffects(access: NodeAccess, effects: readonly StepEf
   });
   const known = members.flatMap(({ control, intent }) => (control === null ? [] : [{ control, intent }]));
   if (known.length < members.length) return [createMessage("control/unknown", { node })];
-  // A problem that only prevents a start must not block the fencing of a failed primary.
+  // Skip start-related checks if the plan only stops the server, so that they cannot block the fencing of a failed
+  // primary.
   const staticBlockers = known.flatMap(({ control, intent }) =>
     intent.needsStart || control.kind === "managed" || control.kind === "systemd"
       ? findControlBlockers(control, node)
@@ -80,7 +81,7 @@ export async function verifyEffects(access: NodeAccess, effects: readonly StepEf
   ];
   const forbidden = await findForbiddenCommands(access, commands);
   if (forbidden.length > 0) {
-    // The checks below need privileges too, so report all missing sudo rules at once.
+    // Also test the commands used for verification, so that all missing sudo rules are reported at once.
     const checks = known.flatMap(({ control, intent }) => listPrivilegedChecks(control, intent));
     return [describeMissingRights(access, [...forbidden, ...(await findForbiddenCommands(access, checks))])];
   }
@@ -217,14 +218,15 @@ async function verifyContainer(
   const facts = { node, name };
   const objections = unit === undefined ? [] : [...(await verifyUnit(access, unit, intent, false))];
   const output = await runCheckCommand(access, buildInspectCommand(container, name));
-  // A unit recreates its container at each start.
+  // A missing container is not a problem if a systemd unit runs it, because the unit recreates it at each start.
   if (/no such (container|object)/i.test(output.stderr))
     return unit === undefined ? [createMessage("control/container-missing", facts)] : objections;
   const now = parseInspection(requireSuccessOutput(access, output));
   if (now === null) return [createMessage("control/check-failed", { node, said: output.stdout.slice(0, 200) })];
   if (unit === undefined && now.isRemovedOnStop && needsStart)
     objections.push(createMessage("control/container-removed", facts));
-  // A fence sets the policy to `no`, and a start restores the stored one.
+  // Block the plan if the restart policy has changed since discovery, because starting the container would restore the
+  // old one. The value `no` is allowed, because fencing sets it.
   if (needsStart && now.restartPolicy !== "no" && now.restartPolicy !== restartPolicy)
     objections.push(createMessage("control/container-changed", facts));
   if (stops && needsStart && now.isRemovedOnStop && unit !== undefined && container.mountMarks.length === 0)
@@ -240,7 +242,8 @@ async function verifyContainer(
         createMessage("control/container-shared", { ...facts, processes: formatProcessList(bystanders) }),
       );
   }
-  // The runtime would create a missing source as an empty directory, and the server would start without its data.
+  // Check that the host path of each mount exists. Otherwise the runtime would create an empty directory, and the
+  // server would start without its data.
   const sources = now.mounts.map(({ source }) => source).filter((source) => source.startsWith("/"));
   return [...objections, ...(await findMissingPaths(access, intent, "file", sources))];
 }
@@ -252,7 +255,7 @@ async function verifyLaunch(
 ): Promise<readonly Message[]> {
   const { node, account, pid, stops, needsStart } = intent;
   const [program] = getStartArguments(control);
-  // `kill 0` would signal the whole process group.
+  // Refuse to stop a process with an unknown PID by signal, because `kill 0` would signal the whole process group.
   if (stops && pid === 0 && (control.kind === "plain" || control.stop === null))
     return [createMessage("control/pid-unknown", { node, program })];
   if (!needsStart) return [];
@@ -291,8 +294,8 @@ async function verifyOutsideUnit(
   const manager = findUnitManager(unit.unit);
   if (manager !== null) return [createMessage("control/managed", { node, manager })];
   if (isGeneralPurposeUnit(unit.unit)) return [];
-  // If the cgroup names come from another system's systemd, the unit does not exist on this host and the query returns
-  // nothing.
+  // Read the unit's main PID. The result is empty if the cgroup belongs to another system's systemd, such as that of a
+  // container's host.
   const mainPid = Number(
     parseKeyValueLines((await runCheckCommand(access, buildShowUnitCommand(unit, ["MainPID"]))).stdout).get("MainPID"),
   );
@@ -308,7 +311,10 @@ async function verifyOutsideUnit(
     : [createMessage("control/now-in-unit", facts)];
 }
 
-/** supervisor and runit signal only their own child. If that is a shell that did not `exec` the server, the server outlives the stop. */
+/**
+ * Checks that the server is a direct child of supervisord or runsv, which signal only their own child. A server started
+ * by a shell without `exec` would survive the stop.
+ */
 async function verifyDirectChild(
   access: NodeAccess,
   manager: "supervisord" | "runsv",

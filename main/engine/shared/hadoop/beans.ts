@@ -14,14 +14,17 @@ export interface JmxBeans {
 }
 
 /**
- * Fetches all Hadoop beans in one request per poll, because the daemon logs every request. The JVM's own beans are
- * excluded: the flight recorder bean alone is 200 kB.
+ * Builds the HTTP request that fetches all of a daemon's Hadoop JMX beans at once, because the daemon logs every
+ * request. The JVM's own beans are excluded because of their size: the flight recorder bean alone is 200 kB.
  */
 export function buildJmxRequest(login: HttpLogin): HttpCall {
   return { kind: "http", login, method: "GET", path: "/jmx?qry=Hadoop:*" };
 }
 
-/** Hadoop writes a bare NaN for an average of no samples, which is not JSON. */
+/**
+ * Matches `NaN` and `Infinity` values in a JMX response. Hadoop writes them, for example for an average of no samples,
+ * although they are not valid JSON.
+ */
 const nonFinite = /(" ?: ?)-?(?:NaN|Infinity)(?=\s*[,}])/g;
 
 /**
@@ -52,8 +55,8 @@ export function parseJmxBeans(what: string, text: string): JmxBeans {
 export interface DaemonLoad {
   readonly heapRatio: number | null;
   /**
-   * RPC counts summed over all ports, with the times of the slowest port. Null if the daemon reports no RPC metrics,
-   * like a formerly active ResourceManager in Hadoop 3.4.
+   * The daemon's RPC metrics. Counts are summed over all ports, and times are those of the slowest port. Null if the
+   * daemon reports none, as a ResourceManager does after becoming standby in Hadoop 3.4.
    */
   readonly calls: {
     readonly waiting: number | null;
@@ -65,7 +68,10 @@ export interface DaemonLoad {
   } | null;
 }
 
-/** Returns null while the daemon is starting. */
+/**
+ * Reads a Hadoop daemon's heap usage and RPC metrics from its JMX beans. Returns null if the daemon is still starting
+ * and has no JVM metrics yet.
+ */
 export function readDaemonLoad({ bean, beansLike }: JmxBeans): DaemonLoad | null {
   const [memory, ports] = [bean("JvmMetrics"), beansLike("RpcActivityForPort")];
   if (memory === null) return null;

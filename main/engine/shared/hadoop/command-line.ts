@@ -5,7 +5,10 @@ import { buildToolCommand } from "../control/container";
 import { parseServiceControl } from "../service-control";
 import type { HadoopEngine } from "./messages";
 
-/** A daemon on whose host the `hdfs` or `yarn` command is run, using the daemon's account and configuration. */
+/**
+ * The settings needed to run the `hdfs` or `yarn` command on a daemon's host, with that daemon's account and
+ * configuration.
+ */
 export interface CliMemberConfig {
   readonly member: string;
   readonly node: string;
@@ -23,8 +26,8 @@ export function listCliBlockers(engine: HadoopEngine, { member, settings }: CliM
 }
 
 /**
- * Runs the `hdfs` or `yarn` command. If `script` is given, it runs instead, with the command as `$0` and `words` as its
- * arguments.
+ * Builds a recovery step's operation that runs the `hdfs` or `yarn` command with `args`. If `script` is given, that
+ * shell script runs instead, and receives the command as `$0` and `args` as its arguments.
  */
 export function buildCliEffect({ settings }: CliMemberConfig, args: readonly string[], script?: string): StepEffect {
   const { tool, account, configurationDirectory } = settings;
@@ -34,7 +37,8 @@ export function buildCliEffect({ settings }: CliMemberConfig, args: readonly str
 }
 
 /**
- * Uses the RPC, which avoids starting a JVM, unless the cluster uses Kerberos, which requires the command-line tool.
+ * Returns the direct RPC call, which avoids starting a JVM. If the cluster uses Kerberos, returns the equivalent `hdfs`
+ * or `yarn` command instead, because only that can authenticate.
  */
 export function buildRpcOrCliEffect(
   memberConfig: CliMemberConfig,
@@ -44,13 +48,13 @@ export function buildRpcOrCliEffect(
   return memberConfig.settings.kerberos ? buildCliEffect(memberConfig, args) : call;
 }
 
-/** Allows for starting a JVM and requesting a service ticket. */
+/** The timeout for testing a Kerberos ticket. It allows for starting a JVM and requesting a service ticket. */
 const ticketCheckTimeoutMs = 120_000;
 
 /**
- * Returns a wrapper that adds Kerberos ticket checks to a recovery. The plan names each account whose ticket it uses
- * and tests those tickets first, so that a missing ticket does not fail the run halfway. `trial` returns the arguments
- * of a read-only command that requires a ticket.
+ * Returns a function that adds Kerberos ticket checks to the start of a recovery plan, so that a missing ticket does
+ * not fail the recovery halfway. `buildTestArgs` returns the arguments of a read-only Hadoop command that requires a
+ * ticket.
  */
 export function createKerberosWrapper<S, T extends CliMemberConfig>(
   engine: HadoopEngine,

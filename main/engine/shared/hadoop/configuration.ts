@@ -1,15 +1,21 @@
 import { XMLParser } from "fast-xml-parser";
 
-/** The settings of a daemon as Hadoop's own Configuration class resolves them; a setting that no file has is null. */
+/**
+ * A Hadoop daemon's configuration, resolved in the same way as by Hadoop's Configuration class. `setting` returns null
+ * for a property that no file sets.
+ */
 export interface HadoopConfiguration {
   setting(name: string): string | null;
-  /** Files and includes that could not be read. If there are any, a null setting does not prove that the default applies. */
+  /**
+   * The configuration files that could not be read. If there are any, a property that appears unset may be set in one
+   * of them.
+   */
   readonly unread: readonly string[];
 }
 
 /**
- * Deprecated names that Hadoop still accepts (see HdfsConfiguration, YarnConfiguration and Configuration) for the
- * settings that Evenkeel reads.
+ * Maps deprecated Hadoop property names, which Hadoop still accepts, to their current names. Only properties that
+ * Evenkeel reads are listed.
  */
 export const deprecatedKeys: ReadonlyMap<string, string> = new Map([
   ["fs.default.name", "fs.defaultFS"],
@@ -35,12 +41,13 @@ export interface SubstitutionVariables {
   readonly environment?: ReadonlyMap<string, string>;
 }
 
-/** The same limit as in Hadoop's Configuration class. */
+/** The maximum number of `${...}` substitutions in one property value, as in Hadoop's Configuration class. */
 const maxSubstitutions = 20;
 
 /**
- * Reads properties in file order: a later value wins unless the earlier one is final. Text outside the elements is ignored, except for
- * the `unread FILE` lines of the site filter.
+ * Parses Hadoop configuration XML. A later value overrides an earlier one unless the earlier one is final. Lines of the
+ * form `unread FILE` name files that could not be read; other text outside elements is ignored. Both of these forms are
+ * accepted:
  * ```
  * <property><name>dfs.nameservices</name><value>lab</value></property>
  * <property name="dfs.replication" value="2" final="true"/>
@@ -65,7 +72,7 @@ export function parseConfiguration(text: string, variables: SubstitutionVariable
   return { setting, unread };
 }
 
-/** Hadoop accepts booleans and enum values in any letter case. */
+/** Compares a Hadoop setting with an expected value, ignoring case as Hadoop does for booleans and enums. */
 export function equalsIgnoreCase(value: string | null, word: string): boolean {
   return value?.toLowerCase() === word.toLowerCase();
 }
@@ -86,7 +93,10 @@ function expandVariables(
   return value;
 }
 
-/** `env.NAME-default` applies if the variable is unset, `env.NAME:-default` also if it is empty. */
+/**
+ * Resolves a `${...}` reference to a system property or environment variable. With `env.NAME-default` the default
+ * applies if the variable is unset; with `env.NAME:-default` it also applies if the variable is empty.
+ */
 function resolveVariable(name: string, { properties, environment }: SubstitutionVariables): string | undefined {
   const [, variable, operator, fallback] = /^env\.(\w+)(?:(:?-)(.*))?$/.exec(name) ?? [];
   if (variable === undefined) return properties?.get(name);

@@ -3,7 +3,10 @@ import { ValueUnavailableError, ParseError, type Probe } from "../../../probe/pr
 import { parseAddresses } from "../host-addresses";
 import type { HadoopEngine } from "./messages";
 
-/** Limits the work, because the shell reads the connection table one line at a time. */
+/**
+ * The maximum number of lines read from /proc/net/tcp and /proc/net/tcp6, because the shell reads them slowly, one line
+ * at a time.
+ */
 const maxTableLines = 8_000;
 
 /**
@@ -20,8 +23,8 @@ export function createConnectionsProbe(engine: HadoopEngine, port: number): Prob
 }
 
 /**
- * Addresses are hexadecimal, in four-byte groups in host byte order. An IPv4 address may be mapped into an IPv6
- * address.
+ * Returns the remote IP addresses in the TCP connection script's output. They are printed as in /proc/net/tcp:
+ * hexadecimal four-byte groups in host byte order, with IPv4 possibly mapped into IPv6.
  * ```
  * to 0000000000000000FFFF0000850512C6
  * read 41
@@ -31,8 +34,8 @@ function parseConnections(engine: HadoopEngine, text: string): readonly string[]
   const lines = /^read (\d+)$/m.exec(text)?.[1];
   if (lines === undefined) throw new ParseError("the host's connections", text);
   const found = new Set([...text.matchAll(/^to ([0-9A-F]+)$/gm)].map(([, hex = ""]) => decodeHexAddress(hex)));
-  // Every table has a header, so zero lines means that it was unreadable. A partial read can prove that a connection
-  // exists, but not that none does.
+  // True if the kernel's TCP tables were read in full, which is required to conclude that there is no connection. Zero
+  // lines means that they were unreadable, because each has a header line.
   const isComplete = Number(lines) > 0 && Number(lines) < maxTableLines;
   if (found.size === 0 && !isComplete) throw new ValueUnavailableError(createMessage(`${engine}/connections-unread`));
   return [...found];

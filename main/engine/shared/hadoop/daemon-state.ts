@@ -29,7 +29,10 @@ export interface DaemonStatus<Site> {
 
 const roles = ["active", "standby", "observer"] as const;
 
-/** `state` is the HA role that the daemon reports, in Hadoop's spelling, or null if it reports none. */
+/**
+ * Classifies a Hadoop daemon as active, standby, observer, starting, running or not serving. `state` is the HA role
+ * that the daemon reports, or null if it reports none.
+ */
 export function getDaemonState(
   engine: HadoopEngine,
   member: string,

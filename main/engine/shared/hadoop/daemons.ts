@@ -31,7 +31,10 @@ export interface HadoopDaemon {
   readonly problems: readonly Message[];
 }
 
-/** Every setting that discovery reads, as shell patterns. No other property leaves the host. */
+/**
+ * Shell patterns for the Hadoop properties that discovery reads. All others are filtered out on the host, because the
+ * files may contain secrets.
+ */
 const settingPatterns = [
   ...deprecatedKeys.keys(),
   "fs.defaultFS",
@@ -69,8 +72,8 @@ const settingPatterns = [
 ];
 
 /**
- * Prints the daemon's configuration directory and the selected settings in it. Cloudera Manager gives each process its
- * own directory.
+ * A script that finds a Hadoop daemon's configuration directory and prints it, followed by the properties that
+ * discovery needs. It runs per process, because Cloudera Manager gives each process its own directory.
  */
 const readConfigScript = `
 pid=$1 home=$2 engine=$3 root=$4 directory=$5 daemon=$6 common=$7
@@ -95,7 +98,10 @@ done
 exit 0
 `.trim();
 
-/** The defaults that are paths and refer to other settings. */
+/**
+ * Hadoop's default values for the directory properties, as XML. They are parsed before the site files, which can
+ * override them.
+ */
 const defaultPathsXml = `<property name="hadoop.tmp.dir" value="/tmp/hadoop-\${user.name}"/>
 <property name="dfs.namenode.name.dir" value="\${hadoop.tmp.dir}/dfs/name"/>
 <property name="dfs.datanode.data.dir" value="\${hadoop.tmp.dir}/dfs/data"/>
@@ -176,8 +182,8 @@ async function readDaemon(engine: HadoopEngine, access: NodeAccess, process: Hos
 }
 
 /**
- * Maps a daemon's RPC and web ports to the address and ports at which its host can reach them, for example through
- * container port publishing.
+ * Translates a daemon's RPC and web addresses to those reachable from its host. They differ if the daemon runs in a
+ * container.
  */
 export function mapPorts<L extends { readonly host: string; readonly port: number; readonly httpPort: number }>(
   process: HostProcess,
@@ -186,7 +192,8 @@ export function mapPorts<L extends { readonly host: string; readonly port: numbe
   const { host, port, httpPort } = listening;
   const [rpc, web] = [mapAddress(process, host, port), mapAddress(process, host, httpPort)];
   if (httpPort === 0) return { ...listening, ...rpc };
-  // Both ports share one host setting, so published ports are used only if both are published on the same address.
+  // Uses a container's published ports only if the RPC and web ports are published on the same address, because a
+  // member has only one `host` setting.
   if (rpc.host === web.host) return { ...listening, ...rpc, httpPort: web.port };
   return { ...listening, host: findContainer(process.service)?.address || host };
 }

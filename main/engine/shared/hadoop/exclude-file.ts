@@ -7,8 +7,8 @@ import { buildRewriteFileArgv } from "../rewrite-file";
 import type { HadoopEngine } from "./messages";
 
 /**
- * Reads the entries of the exclude file, which lists the workers to decommission. The master reflects a change only
- * after it reloads the file.
+ * Creates a probe that reads a Hadoop exclude file, which lists the DataNodes or NodeManagers to decommission. The file
+ * may contain edits that the NameNode or ResourceManager has not reloaded yet.
  */
 export function createExcludeFileProbe(engine: HadoopEngine, path: string): Probe<readonly string[]> {
   const file = quoteShellArgs([path]);
@@ -17,7 +17,8 @@ export function createExcludeFileProbe(engine: HadoopEngine, path: string): Prob
 }
 
 /**
- * A line may contain several names, followed by a comment.
+ * Returns the host names in a Hadoop exclude file. Each input line has the prefix `line` and may contain several names
+ * and a comment.
  * ```
  * line h3:9866 h4 # bad disks
  * ```
@@ -32,7 +33,10 @@ function parseExcludeFile(engine: HadoopEngine, text: string): readonly string[]
   );
 }
 
-/** Identifies a worker by the name written into a master's exclude file. */
+/**
+ * Identifies one exclude file entry: `member` is the NameNode or ResourceManager that has the file, and `name` is the
+ * excluded worker node.
+ */
 export interface ExcludeEntryParams extends MemberParams {
   readonly name: string;
 }
@@ -43,7 +47,10 @@ export interface ExcludeFileEntries {
   readonly others: string;
 }
 
-/** `ways` lists all names that the file may use for the worker. Returns null if the file could not be read. */
+/**
+ * Splits the entries of an exclude file into those that match any of one worker node's names and all the others.
+ * Returns null if the file could not be read.
+ */
 export function partitionExcludeEntries(
   excluded: Reading<readonly string[]> | null,
   ways: readonly string[],
@@ -84,7 +91,10 @@ export function createExcludeFileChecks<S>(
         : createMessage(`${engine}/not-in-list`, { member, name }),
     notExcluded: (now: S, { member, name }: ExcludeEntryParams): Message | null =>
       getEntries(now, { member, name })?.own.length === 0 ? null : createMessage(`${engine}/in-list`, { member, name }),
-    /** Any other entry that was added or removed would take effect together with the intended change. */
+    /**
+     * Passes if the exclude file's entries for all other nodes are unchanged since planning. Reloading the file would
+     * apply any such change as well.
+     */
     othersKept: (now: S, { member, name, others }: ExcludeEntryParams & { readonly others: string }): Message | null =>
       getEntries(now, { member, name })?.others === others
         ? null
@@ -148,7 +158,10 @@ const removeNamesProgram = `{
   if (left || !found) print
 }`;
 
-/** Splits fields on the same whitespace characters that Hadoop accepts between names. */
+/**
+ * Builds the command that rewrites an exclude file with an awk program. The program finds `names` in the array `named`,
+ * and fields are split on the whitespace characters that Hadoop accepts.
+ */
 function buildRewriteCommand(file: string, program: string, names: readonly string[]): readonly [string, ...string[]] {
   return buildRewriteFileArgv(
     file,

@@ -15,7 +15,10 @@ export interface UnmonitoredDaemon {
 
 type AnyDaemon = DaemonStatus<ProcessMember["memberConfig"]>;
 
-/** Creates the health rules common to all Hadoop daemons. `getTlsEndpoint` returns a daemon's display name. */
+/**
+ * Creates the health rules common to all Hadoop daemons: hung, restarting repeatedly, and unreadable. `getServiceName`
+ * returns a daemon's display name.
+ */
 export function createDaemonRules<S, D extends AnyDaemon>(
   engine: HadoopEngine,
   listDaemons: (snapshot: S) => readonly D[],
@@ -86,7 +89,10 @@ export function createDaemonPartlyReadRule<S, D extends AnyDaemon>(
   );
 }
 
-/** Before Hadoop 3.3, a standby ResourceManager redirects requests for its metrics. This is not an error. */
+/**
+ * Returns true if a probe failed only because a standby ResourceManager redirected it to the active one. This is normal
+ * before Hadoop 3.3.
+ */
 function isStandbyRedirect({ memberState }: AnyDaemon, reading: Reading<unknown>): boolean {
   return (
     memberState.kind === "standby" && reading.kind === "not-there" && reading.reason.code === "yarn/only-active-tells"

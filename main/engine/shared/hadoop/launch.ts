@@ -7,22 +7,24 @@ import type { ServiceControl } from "../service-control";
 export interface HadoopScripts {
   readonly configurationDirectory: string;
   readonly isHadoop2: boolean;
-  /** `bin/hdfs` or `bin/yarn`; empty if there is none. */
+  /** The path of the `hdfs` or `yarn` command; empty if it was not found. */
   readonly tool: string;
-  /** `sbin/hadoop-daemon.sh` or `sbin/yarn-daemon.sh`; empty if there is none. */
+  /** The path of `hadoop-daemon.sh` or `yarn-daemon.sh`; empty if it was not found. */
   readonly daemonScript: string;
   /** The variables that hadoop-env.sh and yarn-env.sh assign. */
   readonly assigned: readonly string[];
 }
 
 /**
- * Determines how to restart a daemon. One that Hadoop's scripts started is restarted through them, so that stop-dfs.sh
- * finds a correct PID file. Any other manually started daemon is restarted with its original arguments and environment.
+ * Determines how to stop and start a Hadoop daemon. If Hadoop's own scripts started it, they are used again, so that
+ * the PID file stays correct for stop-dfs.sh. Any other manually started daemon is restarted with its original
+ * arguments and environment.
  */
 export function findHadoopControl(process: HostProcess, scripts: HadoopScripts): ServiceControl {
   const { configurationDirectory, isHadoop2, tool, daemonScript } = scripts;
   const command = process.argv.find((word) => word.startsWith("-Dproc_"))?.slice("-Dproc_".length) ?? "";
-  // A process running in the foreground logs to hadoop.log, without the command in the file name.
+  // Detects a process started by Hadoop's daemon scripts from its log file name, which then contains the command, such
+  // as `-namenode-`. A foreground process logs to hadoop.log.
   const isDaemon = command !== "" && findSystemProperty(process, "hadoop.log.file")?.includes(`-${command}-`) === true;
   const program = isHadoop2 ? daemonScript : tool;
   if (!isDaemon || program === "" || configurationDirectory === "") return process.service;
@@ -35,8 +37,9 @@ export function findHadoopControl(process: HostProcess, scripts: HadoopScripts):
 }
 
 /**
- * Removes what the scripts added to the environment. Otherwise they would skip hadoop-env.sh, or append its options a second time,
- * and a Java agent that is loaded twice fails on its own port.
+ * Returns a daemon's environment without the variables and options that Hadoop's start scripts added. Otherwise a
+ * restart would skip hadoop-env.sh or append its options twice, and a Java agent that is loaded twice cannot bind its
+ * port.
  */
 function restoreEnvironment(
   found: Readonly<Record<string, string>>,

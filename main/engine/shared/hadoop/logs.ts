@@ -9,7 +9,8 @@ interface LogSettings extends SettingFields {
 }
 
 /**
- * Hadoop logs use the host's local time, without a time zone:
+ * The log sources and timestamp parser for Hadoop daemons. Timestamps are in the host's local time, without a time
+ * zone:
  * ```
  * 2026-12-17 17:06:37,641 INFO org.apache.hadoop.ha.NodeFencer: ====== Beginning Service Fencing Process... ======
  * ```

@@ -18,7 +18,10 @@ interface RefreshPreview {
   readonly warnings: readonly Message[];
 }
 
-/** Predicts what happens when a master reloads its current exclude file. */
+/**
+ * Predicts which worker nodes are decommissioned or recommissioned when a NameNode or ResourceManager reloads its
+ * exclude file (`refreshNodes`).
+ */
 export function previewNodeRefresh(
   engine: HadoopEngine,
   list: readonly string[],
@@ -33,7 +36,8 @@ export function previewNodeRefresh(
     .filter((one) => one.isOnlyExcluded && !isNamed(one))
     .map(({ name }) => name)
     .toSorted();
-  // Hadoop resolves host names, so an unrecognized entry may be an alias of any worker.
+  // Finds exclude file entries that match no known worker node. Such an entry may be a DNS alias of any worker, so no
+  // worker is then certain to return to service.
   const unknownNames = list.filter((name) => !workers.some(({ ways }) => ways.includes(name)));
   return {
     leaving,
@@ -49,8 +53,8 @@ export function previewNodeRefresh(
 }
 
 /**
- * A master reloads the entire file, so earlier edits that are still pending would take effect together with the
- * intended change.
+ * Returns an error if reloading the exclude file would also decommission or recommission nodes other than `targetName`,
+ * because of earlier edits that were never applied.
  */
 export function listPendingChangeBlockers(
   engine: HadoopEngine,

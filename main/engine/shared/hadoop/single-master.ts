@@ -9,6 +9,6 @@ export function addTopologyParam<S>(rule: HealthRule<S>, isSingle: (snapshot: S)
     rule
       .find(snapshot)
       .map((seen) => (isSingle(snapshot) ? { ...seen, facts: { ...seen.facts, ...singleMasterParams } } : seen));
-  // Only the parameters change, so the findings keep the rule's own kind.
+  // The type assertion is safe because the wrapper changes only the message parameters of each finding.
   return { ...rule, find } as HealthRule<S>;
 }

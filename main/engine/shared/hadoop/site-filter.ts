@@ -1,7 +1,7 @@
 /**
- * Shell functions that print selected properties of Hadoop's site files. The files contain object store keys and
- * directory passwords, so no other property may leave the host. Only shell builtins are used, because regular polling
- * also runs these functions. They are defined in the node's persistent shell, hence the `hx_` prefix.
+ * This file builds shell functions that print selected properties of Hadoop's *-site.xml files. Filtering happens on
+ * the host, because the files contain object store keys and passwords. The functions use only shell builtins, because
+ * they run during regular polling. The `hx_` prefix avoids name clashes in the host's persistent shell.
  */
 
 /** Strips the arguments from fencing commands, because power switch tools take passwords as arguments. */
@@ -27,7 +27,10 @@ const redactFencingScript = `hx_fence() {
   done
 }`;
 
-/** Properties that a printed value refers to are printed in the next pass. */
+/**
+ * Builds the shell function that prints a Hadoop property if its name matches `patterns`. Properties that its value
+ * refers to with `${...}` are printed in the next pass over the files.
+ */
 const buildPrintScript = (patterns: readonly string[]): string => `hx_print() {
   hx_name=\${hx_name#"\${hx_name%%[![:space:]]*}"}; hx_name=\${hx_name%%[[:space:]]*}
   case $hx_name in ${patterns.join("|")}) ;; *) case $hx_refs in *" $hx_name "*) ;; *) return 0;; esac;; esac
@@ -49,14 +52,17 @@ const readAttributeScript = `hx_attr() {
   done
 }`;
 
-/** `$1` is the plain text. `$2` is its XML form, if that is different. */
+/**
+ * A shell function that appends XML text to the name, value or final flag of the current property. `$1` is the plain
+ * text, and `$2` is its XML form if that differs.
+ */
 const addTextScript = `hx_text() {
   case $hx_in in name) hx_name=$hx_name$1;; final) hx_final=$hx_final$1;; value) hx_value=$hx_value\${2-$1} hx_plain=$hx_plain$1;; esac
 }`;
 
 /**
- * Arguments: the file, its include depth and the rest of the current line. The line is passed in because reading an
- * included file overwrites it.
+ * A shell function that handles one XML tag and follows includes. Its arguments are the file, the include depth and the
+ * rest of the current line, which it restores after reading an included file.
  */
 const handleTagScript = `hx_element() {
   if [ "$hx_skip" ]; then case $hx_tag in /*include*) hx_skip=;; esac; return 0; fi
@@ -105,8 +111,9 @@ const scanFileScript = `hx_file() {
 }`;
 
 /**
- * Defines `hx_read ROOT FILE...`, which follows includes and prints the properties whose names match the shell `patterns`, and
- * `unread FILE` for each file that it cannot read. ROOT is put before absolute includes. Afterwards `$hx_refs` lists the variables used.
+ * Returns shell code that defines `hx_read ROOT FILE...`. That function prints the Hadoop properties whose names match
+ * `patterns`, and `unread FILE` for each file that it cannot read. It follows includes, prefixing absolute paths with
+ * ROOT, and leaves the referenced variable names in `$hx_refs`.
  */
 export function defineSiteFilter(patterns: readonly string[]): string {
   return `hx_nl='

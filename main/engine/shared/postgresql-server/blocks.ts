@@ -22,8 +22,8 @@ export interface BlockAccessDelta {
 }
 
 /**
- * Returns the change between two readings. Returns null if a reading is missing, the server restarted, or the counters
- * were reset.
+ * Returns the buffer cache accesses between two readings. Returns null if a reading is missing, the server restarted,
+ * or the counters were reset.
  */
 export function computeBlockDelta(
   before: Reading<BlockCounters>,

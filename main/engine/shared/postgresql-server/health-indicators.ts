@@ -1,7 +1,10 @@
 import type { PostgresRow } from "../../../probe/parse/rows";
 import { readWriteProgress, writeProgressColumns, type WriteProgress } from "./stalls";
 
-/** Indicators of problems that degrade a server or prevent it from accepting writes. */
+/**
+ * Values that reveal serious PostgreSQL problems: approaching ID wraparound, checksum failures, read-only mode and
+ * stalled writes.
+ */
 export interface HealthIndicators extends WriteProgress {
   /** The age of the oldest unfrozen transaction ID, or null if it is not reported. */
   readonly oldestTransactionAge: number | null;
@@ -13,14 +16,20 @@ export interface HealthIndicators extends WriteProgress {
   readonly startsReadOnly: boolean;
 }
 
-/** SQL columns that can be added to any SELECT. Checksum failures are not counted before PostgreSQL 12. */
+/**
+ * SQL select-list columns that return the fields of `HealthIndicators`. The checksum failure count is null before
+ * PostgreSQL 12.
+ */
 export const healthIndicatorColumns = `(SELECT max(age(datfrozenxid)) FROM pg_database) AS transaction_age,
  (SELECT max(mxid_age(datminmxid)) FROM pg_database) AS multixact_age,
  (SELECT sum((to_jsonb(s) ->> 'checksum_failures')::bigint) FROM pg_stat_database s) AS checksum_failures,
  current_setting('default_transaction_read_only') = 'on' AS starts_read_only,
  ${writeProgressColumns}`;
 
-/** Parses the `healthIndicatorColumns` of a row. Older recordings may lack some of the columns. */
+/**
+ * Parses transaction ID age, checksum failures and the other `healthIndicatorColumns` from a row. Missing columns are
+ * tolerated, because older recorded test fixtures lack some of them.
+ */
 export function parseHealthIndicators(row: PostgresRow): HealthIndicators {
   const number = (column: string): number | null => (row.has(column) ? row.numberOrNull(column) : null);
   return {

@@ -23,7 +23,10 @@ const connectionsDegradedRatio = 0.95;
 const wraparoundWatchAge = 1_000_000_000;
 const wraparoundCriticalAge = 1_600_000_000;
 
-/** The input of the health rules that the PostgreSQL and Patroni engines share. */
+/**
+ * The data about one PostgreSQL server that the shared health rules evaluate. Both the PostgreSQL and Patroni engines
+ * provide it.
+ */
 export interface PostgresqlServer extends ServerSlotUsage {
   readonly member: string;
   /** The server's role, or null if it is unknown. */
@@ -111,7 +114,7 @@ function buildSlotSubject(
   return { subject: { kind: "object", object: name, member }, evidence: [slots.evidence.id] };
 }
 
-/** Creates a detector that evaluates each replication slot of each server. */
+/** Wraps a per-slot health check in a function that runs it on every replication slot of every server. */
 export function detectPerSlot<S>(
   getServers: ServerSelector<S>,
   detect: (server: PostgresqlServer, slot: ReplicationSlot, snapshot: S) => PartialDetection | null,
@@ -156,8 +159,8 @@ function detectWalFillingDisk(
 
 /**
  * Returns true if the server refuses connections because it has reached max_connections or only reserved slots remain.
- * Per-role and per-database limits use the same error code but do not affect other clients, so the message text is
- * checked too. A non-English message is not recognized, and the server's state is then unknown.
+ * The error text is checked as well as the code, because per-role and per-database limits use the same code. Only
+ * English error text is recognized.
  */
 export function isOutOfConnections(work: Reading<unknown>): boolean {
   if (work.kind === "value" || work.reason.code !== "wire/too-many-clients") return false;
@@ -191,7 +194,8 @@ export function createWorkloadRules<S>(engine: PostgresqlEngine, getServers: Ser
     {
       code: `${engine}/PreparedTransactionOld`,
       level: "watch",
-      // Report only on the primary. Standbys have the same prepared transactions but cannot resolve them.
+      // Report old prepared transactions only on the primary. Standbys list them too, but cannot commit or roll them
+      // back.
       find: (snapshot) =>
         getServers(snapshot)
           .filter(({ role }) => role === "primary")
@@ -271,7 +275,8 @@ function detectArchivingFailure(
         ? { waiting: `${engine}/archiving.unmeasured` }
         : { waiting: `${engine}/archiving.waiting`, waitingBytes }),
     },
-    // PostgreSQL retries a failed file within a minute, so a recent failure is less severe.
+    // Use a lower severity if archiving succeeded in the last five minutes, because PostgreSQL retries a failed file
+    // within a minute.
     level: (sinceArchivedMs ?? Infinity) >= archivingDegradedMs ? "degraded" : "watch",
     by: archiving.evidence,
   };

@@ -31,8 +31,8 @@ export interface ArchivingStatus {
 }
 
 /**
- * A WAL file name consists of the timeline and the two halves of the position. The query uses the name to compute where
- * the last archived file ends.
+ * SQL that returns the WAL archiver's status and backlog. The backlog is the current WAL position minus the end of the
+ * last archived file, which is decoded from that file's name.
  */
 const archivingSql = `SELECT current_setting('archive_mode') AS mode, last_failed_wal,
  coalesce(current_setting('archive_command', true), '') || coalesce(current_setting('archive_library', true), '') <> '' AS has_command,
@@ -45,7 +45,10 @@ const archivingSql = `SELECT current_setting('archive_mode') AS mode, last_faile
 FROM pg_stat_archiver`;
 const archivingIntervalMs = 30_000;
 
-/** `[{"mode":"on","last_failed_wal":"000000010000000000000005","failing":"t","since_archived_ms":null,"waiting_bytes":null}]` */
+/**
+ * Parses the result of `archivingSql`, for example:
+ * `[{"mode":"on","last_failed_wal":"000000010000000000000005","failing":"t","since_archived_ms":null,"waiting_bytes":null}]`
+ */
 function parseArchiving(text: string): ArchivingStatus {
   const row = parseRows("the archiving", text)[0];
   if (row === undefined) throw new ParseError("the archiving has no row", text);
@@ -77,8 +80,9 @@ export interface ReplicationSlot {
 }
 
 /**
- * Version-specific columns are read through to_jsonb, so the query works on every version. Before PostgreSQL 13, slots
- * are never invalidated and have no wal_status.
+ * SQL that lists the replication slots and the WAL that each retains. Columns that older versions lack are read through
+ * to_jsonb, so that it works on every version. Before PostgreSQL 13, slots have no wal_status and are never
+ * invalidated.
  */
 const slotsSql = `SELECT slot_name, slot_type, active, pg_wal_lsn_diff(w.lsn, restart_lsn) AS retained_bytes,
  coalesce(to_jsonb(s) ->> 'wal_status', CASE WHEN restart_lsn IS NOT NULL THEN 'reserved' END) AS wal_status,
@@ -93,7 +97,7 @@ function parseSlots(text: string): readonly ReplicationSlot[] {
     isActive: row.flag("active"),
     walStatus: row.textOrNull("wal_status"),
     retainedBytes: row.numberOrNull("retained_bytes"),
-    // Older recordings and versions before PostgreSQL 17 lack this value.
+    // The `synced` column is missing before PostgreSQL 17 and in older recorded test fixtures.
     isSynced: row.has("synced") && row.textOrNull("synced") === "true",
     bytesUntilLost: row.numberOrNull("safe_wal_size"),
   }));
@@ -101,7 +105,10 @@ function parseSlots(text: string): readonly ReplicationSlot[] {
 
 export interface PreparedTransaction {
   readonly gid: string;
-  /** Together with `preparedAt`, distinguishes this transaction from a later one with the same name. */
+  /**
+   * The transaction ID. Together with `preparedAt`, it distinguishes this prepared transaction from a later one with
+   * the same name.
+   */
   readonly transactionId: string;
   readonly preparedAt: number;
   readonly owner: string;
@@ -111,7 +118,10 @@ export interface PreparedTransaction {
   readonly lockedCount: number;
 }
 
-/** A prepared transaction has no process, so pg_locks lists its locks under the virtual transaction `-1/<xid>`. */
+/**
+ * SQL that lists the prepared transactions and counts their relation locks. A prepared transaction has no process, so
+ * pg_locks lists its locks under the virtual transaction `-1/<xid>`.
+ */
 const preparedTransactionsSql = `SELECT gid, transaction, round(extract(epoch FROM prepared) * 1000) AS prepared_at, owner, database,
  round(extract(epoch FROM clock_timestamp() - prepared) * 1000) AS age_ms,
  (SELECT count(*) FROM pg_locks l WHERE l.virtualtransaction = '-1/' || p.transaction AND l.locktype = 'relation') AS locked
@@ -129,10 +139,16 @@ function parsePreparedTransactions(text: string): readonly PreparedTransaction[]
   }));
 }
 
-/** Slots are also sampled once a minute for their growth rate, because a rate over a few seconds is too noisy. */
+/**
+ * The interval between the replication slot samples that are used to compute WAL growth. A rate over a few seconds
+ * would be too noisy.
+ */
 const slotsIntervalMs = 60_000;
 
-/** No shell builtin reports free space, so this script starts df. It runs only once a minute. */
+/**
+ * A shell script that prints the free space on the pg_wal file system with `df`, or `closed` if the data directory is
+ * unreadable.
+ */
 const walDiskScript = `[ -x "$1" ] || { echo closed; exit; }
 df -Pk "$1/pg_wal/."`;
 const walDiskIntervalMs = 60_000;
@@ -143,8 +159,8 @@ export interface WalDiskSpace {
 }
 
 /**
- * Creates the parser for the df output. The script prints `closed` if the data directory is unreadable, because pg_wal
- * could then be a link to an unknown disk.
+ * Creates a parser that returns the free space for pg_wal from `df` output. The output `closed` means that the data
+ * directory is unreadable, so the free space is reported as unknown.
  */
 function createWalDiskParser(engine: PostgresqlEngine): (text: string) => WalDiskSpace {
   return (text) => {
@@ -186,7 +202,8 @@ export function createServerProbes(
     slots: sql(slotsSql, parseSlots),
     slotsEachMinute: sql(slotsSql, parseSlots, slotsIntervalMs),
     walDisk: {
-      // Using the account's persistent shell avoids a sudo call, and its entry in the host's log, every minute.
+      // If another OS account is needed, run `df` in that account's persistent shell. A separate sudo call would add a
+      // line to the host's log every minute.
       ask:
         fileAccount === ""
           ? { kind: "run", command: { argv } }

@@ -49,7 +49,7 @@ export function estimateMsUntilSlotLost(
     : (Math.max(0, bytesUntilLost) / bytesPerSecond) * 1000;
 }
 
-/** A consumer that lags by this much is treated like a disconnected one. */
+/** If a slot retains at least this much WAL, the disk space forecast treats its consumer as disconnected. */
 const laggingConsumerBytes = 1 << 30;
 
 /**
@@ -71,8 +71,9 @@ export interface DiskFullForecast {
 }
 
 /**
- * Predicts when a slot will fill the disk. Returns null if its consumer is keeping up, it is not growing, it is or will
- * first be invalidated, or its growth or the free space is unknown.
+ * Predicts when the WAL retained by a slot will fill the disk. Returns null if there is no such risk: the consumer is
+ * keeping up, the slot is not growing, or the slot would be invalidated first. Also returns null if the growth or the
+ * free space is unknown.
  */
 export function forecastDiskFull(server: ServerSlotUsage, slot: ReplicationSlot): DiskFullForecast | null {
   const bytesPerSecond = getLaggingSlotGrowth(server, slot);
@@ -83,8 +84,8 @@ export function forecastDiskFull(server: ServerSlotUsage, slot: ReplicationSlot)
 }
 
 /**
- * Returns the growth of a slot that has no size limit if the free disk space could not be read. Returns null for every
- * other slot.
+ * Detects a growing slot that has no size limit while the free disk space is unknown. Returns the growth rate and the
+ * reason why the free space could not be read, or null for any other slot.
  */
 export function findUnconfirmedDiskRisk(
   server: ServerSlotUsage,

@@ -3,20 +3,21 @@ import type { DialTarget } from "../../../ssh/access";
 import { quoteShellArgs } from "../../../ssh/quote";
 
 /**
- * Builds the target for a server's Unix socket on the host. The socket is opened as `peerAccount`, or as the SSH
- * account if that is empty.
+ * Builds the connection target for a PostgreSQL server's Unix socket. The socket is opened as the OS account
+ * `peerAccount`, or as the SSH account if that is empty.
  */
 export function buildSocketTarget(directory: string, port: number, peerAccount: string): DialTarget {
   const path = `${directory}/.s.PGSQL.${port}`;
   if (peerAccount === "") return { kind: "socket", path };
-  // The first line of the socket's lock file is the postmaster's process ID.
+  // Build a command that checks whether the postmaster is running, using the PID on the first line of the socket's lock
+  // file.
   const locate = `pid=; read -r pid <${quoteShellArgs([`${path}.lock`])}; [ -z "$pid" ] || [ ! -e "/proc/$pid" ] || echo /`;
   return { kind: "socket", path, relay: { runAs: peerAccount, locate } };
 }
 
 /**
- * Builds the target for the socket of a server in a container. The server's PID changes at each start, so it is found
- * by its data directory on the host.
+ * Builds the connection target for the Unix socket of a server in a container, which is reached through
+ * /proc/<pid>/root. The process is found by its data directory, because its PID changes at each start.
  */
 export function buildContainerSocketTarget(directory: string, port: number, hostDataDirectory: string): DialTarget {
   const locate = `for p in /proc/[0-9]*; do name=; read -r name <"$p/comm"; case $name in postgres|postmaster) ;; *) continue ;; esac

@@ -1,15 +1,20 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import { ValueUnavailableError, ParseError } from "../../../probe/probe";
 
-/** What a server would load at its next start, apart from command-line options. */
+/**
+ * The parsed contents of a Redis configuration file, and the data files that the server would load at its next start.
+ */
 export interface ConfigFile {
-  /** The last value of each requested directive. Passwords are replaced by `set`, or are empty if there is none. */
+  /**
+   * The last value of each requested directive. A password is never included: its value is the word `set` if one is
+   * configured, and empty otherwise.
+   */
   readonly directives: ReadonlyMap<string, string>;
   /** The files, main or included, that contain a `replicaof` directive. */
   readonly roleFiles: readonly string[];
-  /** The files that the OS user running the probe can replace. */
+  /** The configuration files, main or included, that the OS user who read them is allowed to overwrite. */
   readonly writableFiles: readonly string[];
-  /** Null if the data directory cannot be read. */
+  /** The RDB and append-only files found in the data directory. Null if that directory cannot be read. */
   readonly dataFiles: {
     /** The age of the RDB file, or null if there is none. */
     readonly snapshotAgeSeconds: number | null;
@@ -18,8 +23,9 @@ export interface ConfigFile {
 }
 
 /**
- * Scans the configuration file and follows `include`, which accepts wildcards since Redis 7. Passwords are masked on
- * the host. Redis 7 keeps its append-only files in a directory with a manifest; older versions have one file.
+ * Shell script that prints selected directives from a Redis configuration file and its `include` files, with passwords
+ * masked. It also reports which RDB and append-only files exist. It handles the wildcard includes and the multi-file
+ * AOF of Redis 7.
  */
 const configScanScript = String.raw`data=$2 names=$3
 scan() {
@@ -57,6 +63,7 @@ export function buildConfigFileCommand(
 }
 
 /**
+ * Parses the output of the script that scans a Redis configuration file, such as:
  * ```
  * writable /etc/redis/redis.conf
  * set client-login set

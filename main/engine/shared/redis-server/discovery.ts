@@ -58,7 +58,10 @@ export function findRedisServers(
     });
 }
 
-/** Reports the servers that `findRedisServers` leaves out: those with only a Unix socket, or with `set-proc-title no`. */
+/**
+ * Returns a warning for each Redis server whose process title shows no TCP address, so that it cannot be discovered.
+ * Such a server has only a Unix socket or runs with `set-proc-title no`.
+ */
 export function reportServersWithoutAddress(node: string, processes: readonly HostProcess[]): readonly Message[] {
   return processes
     .filter(({ name }) => sentinelProcessNames.includes(name))
@@ -88,9 +91,9 @@ export function buildDiscoveryCall(
 }
 
 /**
- * Detects whether the server requires TLS and which credentials it accepts. Tries those that the user supplied, then
- * the certificate named in the server's configuration file if the SSH user can read it. Throws the error of the last
- * attempt.
+ * Detects whether the server requires TLS and which credentials it accepts. It tries the user's settings first. If a
+ * client certificate is required, it tries the certificate named in the server's configuration file. Throws the last
+ * error if every attempt fails.
  */
 export function detectConnectionOptions(
   access: NodeAccess,
@@ -106,8 +109,8 @@ export function detectConnectionOptions(
 }
 
 /**
- * Several engines inspect the same server during one discovery. They share one login attempt, because two
- * authentication failures block all further attempts.
+ * Caches the login attempt for each server during one discovery, so that all Redis engines share it. Separate attempts
+ * could reach the limit of two authentication failures, after which Evenkeel stops trying.
  */
 const logins = new WeakMap<DiscoveryContext, Map<string, Promise<RedisServerProcess>>>();
 
@@ -135,9 +138,9 @@ async function logIn(
 }
 
 /**
- * Finds the server's own TLS certificate, which Evenkeel can also use as a client certificate. Redis overwrites its
- * command line, so the script searches the working directory and the usual package locations for the configuration file
- * with the matching `tls-port`.
+ * Shell script that finds the server's own TLS certificate and key, which Evenkeel can use as a client certificate. It
+ * searches the working directory and the usual package locations for the configuration file with the matching
+ * `tls-port`, because Redis overwrites its command line.
  */
 const certificateScript = `
 port=$1 here=$2
@@ -218,7 +221,8 @@ export async function inspectRedisServer(
 }
 
 /**
- * Returns null if the setting cannot be queried: CONFIG may be renamed or forbidden, and Sentinel does not support it.
+ * Reads one setting with CONFIG GET. Returns null if the command is renamed or forbidden, or if the server is a
+ * sentinel, which does not support it.
  */
 export async function readSetting(
   ask: DiscoveryContext,
@@ -250,7 +254,11 @@ export async function listLocalAddresses(ask: DiscoveryContext): Promise<readonl
   return [...ask.addresses, ...containers];
 }
 
-/** ACL GETUSER returns only hashes. Redis 5 has no users, so its `requirepass` is the password that this session already sent. */
+/**
+ * Returns whether the server's default user requires a password, or null if unknown. It uses ACL GETUSER, which exposes
+ * only password hashes. Redis 5 has no ACLs, so `requirepass` is read instead; that reveals only the password that
+ * Evenkeel has already sent.
+ */
 async function requiresPassword(
   ask: DiscoveryContext,
   found: RedisServerProcess,
@@ -264,8 +272,8 @@ async function requiresPassword(
 }
 
 /**
- * Returns null if a server refuses an optional query or is unreachable from this host. Recovery actions repeat the
- * check and are blocked if necessary.
+ * Runs a discovery query whose result is optional. Returns null instead of throwing if the server refuses the query or
+ * is unreachable. Programming errors (TypeError) are rethrown.
  */
 export async function tryOptionalQuery<T>(query: () => Promise<T>): Promise<T | null> {
   try {

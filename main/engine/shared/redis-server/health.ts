@@ -116,7 +116,8 @@ function detectHung({ member, memberState }: RedisServer): ServerDetection | nul
 }
 
 /**
- * Once a script has run for `busy-reply-threshold` (five seconds by default), the server replies BUSY to every client.
+ * Detects a server that is blocked by a script. After `busy-reply-threshold` (five seconds by default), such a server
+ * replies BUSY to every client.
  */
 function detectBusyScript({ member, memberState }: RedisServer): ServerDetection | null {
   const isBusy = memberState.kind === "refusing" && String(memberState.reason.facts.problem).startsWith("BUSY");
@@ -144,7 +145,7 @@ function detectLoading(server: RedisServer): ServerDetection | null {
   return getServerInfo(server)?.persistence?.isLoading === true ? { facts: { member: server.member } } : null;
 }
 
-/** A replica reports its link as down until the full sync has finished. */
+/** Detects a replica that is performing a full resync. Redis reports its link as down until the resync finishes. */
 function detectFullSyncInProgress(server: RedisServer): ServerDetection | null {
   const replication = getReplicationInfo(server);
   return replication?.role === "replica" && isFullSyncInProgress(replication)
@@ -157,8 +158,8 @@ export function isFullSyncInProgress({ isLinkUp, isSyncing }: Replica): boolean 
 }
 
 /**
- * After a persistence error, a master rejects writes (MISCONF) if `stop-writes-on-bgsave-error` is enabled and save
- * points are set. A cache without persistence can also report such an error, from a fork for a replica's sync.
+ * Detects a failed RDB save, AOF write or AOF rewrite. The failure is critical if the master rejects writes (MISCONF)
+ * as a result. It is minor on a cache without persistence, where only a save for a replica's sync can have failed.
  */
 export function detectPersistenceFailure(engine: string, server: RedisServer): ServerDetection | null {
   const persistence = getServerInfo(server)?.persistence ?? null;
@@ -169,7 +170,8 @@ export function detectPersistenceFailure(engine: string, server: RedisServer): S
     ...(persistence.rewriteWorked ? [] : ["AOF rewrite"]),
   ];
   if (failing.length === 0) return null;
-  // A failed AOF rewrite does not block writes, and a replica always applies what its master sends.
+  // Determine whether the failure blocks writes. It does so only on a master, after a failed AOF write, or after a
+  // failed RDB save with `stop-writes-on-bgsave-error` enabled.
   const saving = server.saving?.kind === "value" ? server.saving.value : { isOff: false, stopsWrites: true };
   const isRefusing =
     getReplicationInfo(server)?.role !== "replica" &&
@@ -187,9 +189,9 @@ export function detectPersistenceFailure(engine: string, server: RedisServer): S
 }
 
 /**
- * A master rejects writes (NOREPLICAS) if fewer than `min-replicas-to-write` replicas have acknowledged within
- * `min-replicas-max-lag`. INFO reports the count only if both are set, so a count of 0 is always too few. If the
- * required number is unreadable or was read before it was set, any count above 0 is accepted.
+ * Detects a master that rejects writes (NOREPLICAS) because it has fewer healthy replicas than `min-replicas-to-write`.
+ * INFO reports the healthy count only if that setting is active. At least one replica is therefore required, even if
+ * the setting is unreadable or was last read as 0.
  */
 export function detectTooFewReplicas(server: RedisServer): ServerDetection | null {
   const replication = getReplicationInfo(server);
@@ -205,12 +207,13 @@ function detectMemoryNearLimit(server: RedisServer): ServerDetection | null {
   const memory = info?.memory ?? null;
   if (info === null || memory === null || memory.mostBytes === 0) return null;
   const ratio = memory.usedBytes / memory.mostBytes;
-  // Full memory is normal for a cache that evicts keys. A separate rule reports the evictions.
+  // Report high memory usage only if the server cannot evict keys. Full memory is normal for a cache, and a separate
+  // rule reports evictions.
   const evictsNothing =
     memory.policy === "noeviction" || (memory.policy.startsWith("volatile-") && info.expiringKeyCount === 0);
   if (ratio < memoryWatchRatio || !evictsNothing) return null;
   const facts = { member: server.member, usedBytes: memory.usedBytes, mostBytes: memory.mostBytes, ratio };
-  // A replica applies its master's writes regardless of its own memory limit.
+  // Only a master rejects writes at its memory limit. A replica applies its master's writes regardless.
   const isRefusing = ratio >= 1 && info.replication?.role === "master";
   return { facts, level: isRefusing ? "critical" : ratio >= memoryDegradedRatio ? "degraded" : "watch" };
 }

@@ -1,4 +1,7 @@
-/** The settings that decide which server starts, which data it loads and who can reach it, with their default values. */
+/**
+ * The Redis settings that must be the same after a restart, with their default values. They determine the server's
+ * port, data files, memory limit and cluster mode.
+ */
 const launchSettingDefaults: Readonly<Record<string, readonly string[]>> = {
   port: ["6379"],
   bind: ["", "* -::*"],
@@ -21,7 +24,7 @@ export const checkedDirectives = Object.keys(launchSettingDefaults);
 interface LaunchEvidence {
   readonly configFile: string;
   readonly saved: ReadonlyMap<string, string>;
-  /** The running values. A value is null if CONFIG GET does not return it. */
+  /** The current value of each setting, from CONFIG GET. A value is null if the server does not return it. */
   readonly running: ReadonlyMap<string, string | null>;
   readonly dataDirectory: string;
   readonly requiresPassword: boolean;
@@ -29,10 +32,16 @@ interface LaunchEvidence {
 
 type Launch =
   | { readonly options: readonly string[]; readonly workingDirectory: string }
-  /** Settings that the file lacks and that cannot be passed as options. */
+  /**
+   * The start command cannot be rebuilt: these settings are missing from the configuration file and cannot be passed on
+   * the command line.
+   */
   | { readonly missing: readonly string[] };
 
-/** Finds the directory and the options with which the configuration file starts the same server again. */
+/**
+ * Rebuilds the command-line options and working directory of a manually started server by comparing its running
+ * settings with its configuration file.
+ */
 export function reconstructLaunch(evidence: LaunchEvidence): Launch {
   const { saved, running, dataDirectory, requiresPassword } = evidence;
   const differing = checkedDirectives.filter((name) =>
@@ -56,8 +65,8 @@ export function reconstructLaunch(evidence: LaunchEvidence): Launch {
 }
 
 function differsFromSaved(name: string, saved: string | undefined, running: string | null): boolean {
-  // Skip a saved maxmemory, because the file writes sizes with units. Skip "appendonly no", because that option would
-  // make the server ignore an AOF that is enabled later.
+  // Ignore two differences. A `maxmemory` in the file may use units, so it cannot be compared as text. Passing
+  // `--appendonly no` would make the server ignore an AOF that is enabled later.
   if (running === null || (name === "maxmemory" && saved !== undefined) || (name === "appendonly" && running === "no"))
     return false;
   const expected = saved === undefined ? (launchSettingDefaults[name] ?? []) : [saved];
@@ -65,8 +74,8 @@ function differsFromSaved(name: string, saved: string | undefined, running: stri
 }
 
 /**
- * Redis changes to `dir` while it reads the file, so a relative `dir` depends on the start directory. Returns null if
- * no candidate resolves to the data directory.
+ * Finds the directory from which the server must be started so that a relative `dir` setting resolves to its data
+ * directory. Returns null if none is found.
  */
 function findStartDirectory({ configFile, saved, dataDirectory }: LaunchEvidence): string | null {
   const dir = saved.get("dir") ?? ".";

@@ -24,8 +24,8 @@ interface ServiceControlResult {
 }
 
 /**
- * Redis overwrites its command line, so the start command of a manually started server is rebuilt from its
- * configuration file and running settings.
+ * Determines how to stop and start a Redis server. For a manually started server, the start command is rebuilt from its
+ * configuration file and running settings, because Redis overwrites its command line.
  */
 export async function findRedisServiceControl(
   access: NodeAccess,

@@ -8,22 +8,25 @@ import { findContainer } from "../control/container";
 import { buildProcessOwnerTest } from "../control/identity";
 import { findDirectControl } from "../service-control";
 
-/** NSpid lists one number for each PID namespace that the process is in. */
+/**
+ * Shell test that succeeds if a process runs directly on the host and not in a container. Such a process has only one
+ * number in the NSpid line of its /proc status file.
+ */
 const isOnHostScript = `{ inner=; while read -r field _ inner; do [ "$field" = NSpid: ] && break; inner=; done <"$d/status"; [ -z "$inner" ]; }`;
 
 /**
- * Builds a script, using only shell builtins, that sets `found` to the stat line of the process serving the port. The
- * process in the PID file is checked first, so the others are scanned only if something is wrong. A server shows its
- * address in its title (`/usr/bin/redis-server 0.0.0.0:6379 [cluster]`). Background save processes have the same name
- * but a different title, and zombies are skipped. If the process of the PID file or service serves another port, the
- * member is running but its configured port is wrong.
+ * Builds a shell script that finds the Redis process for the member's port and stores its /proc stat line in `found`.
+ * It matches the port in the process title (`/usr/bin/redis-server 0.0.0.0:6379 [cluster]`) and skips background saves
+ * and zombies. The process in the PID file is checked first, so a full scan is rarely needed. The script sets
+ * `elsewhere` if the member's process serves a different port. It uses only shell builtins.
  */
 function buildProcessSearchScript(memberConfig: RedisServerConfig): string {
   const pidFile = maySharePidFile(memberConfig) ? "" : memberConfig.settings.pidFile;
   const port = findInternalPort(memberConfig);
   const control = getRedisServiceControl(memberConfig);
   const owns = buildProcessOwnerTest(control, "$d");
-  // Containers on a bridge network can all use the same port, and a manually started server on the host may use it too.
+  // Consider only processes in the member's own container, or outside any container for a manually started server.
+  // Containers and the host can all use the same port number.
   const filter =
     findContainer(control) !== null
       ? (owns ?? ":")
@@ -47,8 +50,9 @@ done 2>/dev/null`;
 }
 
 /**
- * Manually started servers on one host often share a PID file, by default or through a copied configuration, so the
- * file may name another server. The file is still used if the configured port differs from the discovered one.
+ * Returns true if the server's PID file may belong to another server, so that it must be ignored. Manually started
+ * servers on one host often share the default PID file or a copied configuration. Returns false if the configured port
+ * differs from the discovered one.
  */
 function maySharePidFile(memberConfig: RedisServerConfig): boolean {
   const { pidFile, port } = memberConfig.settings;

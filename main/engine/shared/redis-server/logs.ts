@@ -12,7 +12,7 @@ export function listRedisLogSources(memberConfig: RedisServerConfig): readonly L
 const months = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
 
 /**
- * Redis logs the host's local time without a time zone:
+ * Extracts the timestamp from a Redis log line. Redis logs the host's local time without a time zone:
  * ```
  * 80:M 23 Nov 2026 21:54:59.675 # Configuration change detected. Reconfiguring myself as a replica of c3d37c…
  * ```

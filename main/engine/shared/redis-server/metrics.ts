@@ -14,7 +14,7 @@ import {
 import { anomalyThresholds } from "../anomaly-thresholds";
 import { getCounterIncrease, getServerInfo, getReplicationInfo, type RedisEngine, type RedisServer } from "./server";
 
-/** Builds a metric from the server's INFO output. `otherwise` is the reason to show if the value is missing. */
+/** Builds a metric from a value in the server's INFO output. `missingReason` is shown if the value is absent. */
 export function buildInfoMetric(
   server: RedisServer,
   unit: MetricUnit,

@@ -5,11 +5,14 @@ import { getReplicationInfo, type RedisEngine, type RedisServer } from "./server
 
 type Detected = Omit<Detection, "subject" | "evidence">;
 
-/** A fraction of the replication backlog. If the lag exceeds the whole backlog, the next disconnect forces a full resync. */
+/**
+ * Replica lag is reported once it exceeds this fraction of the replication backlog. If the lag exceeds the whole
+ * backlog, the next disconnect forces a full resync.
+ */
 const lagWatchBacklogRatio = 0.1;
 /**
- * Twice the interval at which an idle master pings its replicas (`repl-ping-replica-period`). The timer runs slightly
- * late and the age is reported in whole seconds, so a healthy replica sometimes reports 11.
+ * A replica is reported as lagging if it has received nothing from its master for this long. The value is twice the
+ * master's ping interval (`repl-ping-replica-period`), because a healthy replica sometimes reports 11 seconds.
  */
 const lagWatchSeconds = 20;
 
@@ -31,10 +34,16 @@ export function detectLag(engine: RedisEngine, server: RedisServer, lagBytes: nu
   };
 }
 
-/** A healthy replica sends an acknowledgement every second. */
+/**
+ * A replica whose last acknowledgement is older than this is treated as unresponsive. A healthy replica acknowledges
+ * every second.
+ */
 const maxAckAgeSeconds = 2;
 
-/** A link counts as up until `repl-timeout`, a minute by default, so only a recent acknowledgement shows that data flows. */
+/**
+ * Lists a master's replicas that have not acknowledged data in the last few seconds. Redis still reports their links as
+ * up until `repl-timeout`, which is one minute by default.
+ */
 export function listReplicasWithStaleAck(master: RedisServer): readonly ConnectedReplica[] {
   const replicas = getReplicationInfo(master)?.replicas ?? [];
   return replicas.filter(({ state, lagSeconds }) => state === "online" && lagSeconds > maxAckAgeSeconds);

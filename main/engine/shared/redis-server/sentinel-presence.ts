@@ -1,7 +1,10 @@
 import { isArrayReply, parseSuccessReply } from "../../../probe/parse/redis-reply";
 import { ParseError } from "../../../probe/probe";
 
-/** Every sentinel subscribes to this channel on every server that it manages. */
+/**
+ * The command that counts the sentinels managing a server. Each sentinel subscribes to the `__sentinel__:hello` channel
+ * on every server that it manages.
+ */
 export const countSentinelsCommand = ["PUBSUB", "NUMSUB", "__sentinel__:hello"] as const;
 
 /** Parses a reply such as `["__sentinel__:hello",3]`. */

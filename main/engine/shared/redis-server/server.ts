@@ -30,7 +30,7 @@ export interface RedisServer extends ReplacedMember {
   readonly replicasNeeded: Reading<number> | null;
   /** The RDB save settings. Null for a sentinel. */
   readonly saving: Reading<RdbSaveSettings> | null;
-  /** The previous INFO reading, which may come from an earlier process. Null if there is none. */
+  /** The server's INFO output from the previous poll, possibly from before a restart. Null if there is none. */
   readonly before: { readonly info: RedisInfo; readonly takenAt: number } | null;
 }
 
@@ -98,8 +98,8 @@ export interface RdbSaveSettings {
 }
 
 /**
- * One glob matches both `save` and `stop-writes-on-bgsave-error`, because CONFIG GET on older servers accepts only one
- * pattern.
+ * Creates the probe that reads `save` and `stop-writes-on-bgsave-error`. One glob pattern matches both names, because
+ * CONFIG GET on older servers accepts only one pattern.
  */
 export function createRdbSettingsProbe(memberConfig: RedisServerConfig): Probe<RdbSaveSettings> {
   return createRedisCommandProbe(memberConfig, ["CONFIG", "GET", "s[at][vo][ep]*"], parseRdbSettings, configIntervalMs);
@@ -121,7 +121,10 @@ export interface ServerReadings {
   readonly previous?: Readings<{ readonly [N in keyof ServerProbes]: ServerProbes[N] }>;
 }
 
-/** `hearers` lists the members that have been in contact with this server since the previous poll. */
+/**
+ * Builds a server's state from its probe readings. `peersInContact` lists the members that have communicated with the
+ * server since the previous poll, which shows that it is not hung.
+ */
 export function buildRedisServer(
   engine: RedisEngine,
   { memberConfig, reachability, readings, previous }: ServerReadings,

@@ -17,7 +17,9 @@ export const redisServerSettings = {
   /** The service that starts and stops the server, for example `systemd:redis-server.service`. Empty if unknown. */
   control: { kind: "text", default: "" },
   pidFile: { kind: "text", default: "" },
-  /** Empty if the server logs to its service's journal. */
+  /**
+   * The path of the server's log file. Empty if the server logs to its service manager, such as the systemd journal.
+   */
   logFile: { kind: "text", default: "" },
   dataDirectory: { kind: "text", default: "" },
   /** True if /proc is mounted with `hidepid`, in which case the process check runs with sudo. */
@@ -32,7 +34,7 @@ export function getRedisLogin({ settings }: RedisServerConfig): RedisLogin {
   const { host, port, user } = settings;
   const tls = getTlsOptions(settings);
   return {
-    // Sentinels use a separate credential, because their password often differs from that of the data servers.
+    // Look up the password for a sentinel separately, because it often differs from that of the data servers.
     ...("kind" in settings && settings.kind === "sentinel" && { service: "Redis Sentinel" }),
     target: { kind: "tcp", host, port },
     user,
@@ -40,12 +42,18 @@ export function getRedisLogin({ settings }: RedisServerConfig): RedisLogin {
   };
 }
 
-/** Returns null if the service is unknown, in which case the server cannot be started or stopped. */
+/**
+ * Returns how to start and stop the server, for example through a systemd unit or a container. Returns null if that is
+ * unknown.
+ */
 export function getRedisServiceControl({ settings }: RedisServerConfig): ServiceControl | null {
   return parseServiceControl(settings.control);
 }
 
-/** The port inside the server's container, which may differ from the published one. */
+/**
+ * Returns the port on which the server process listens. For a container, this may differ from the port published on the
+ * host.
+ */
 export function findInternalPort(memberConfig: RedisServerConfig): number {
   const { port } = memberConfig.settings;
   return (
@@ -54,8 +62,8 @@ export function findInternalPort(memberConfig: RedisServerConfig): number {
 }
 
 /**
- * Earlier releases stored `/` as the start directory of a manually started server. With `dir ./`, the server would
- * start there without its data.
+ * Repairs a start command saved by an earlier Evenkeel release, which used `/` as the working directory of a manually
+ * started server. With `dir ./`, the server would start there without its data, so the data directory is used instead.
  */
 export function migrateLegacyStartCommand<S extends RedisServerConfig>(memberConfig: S): S {
   const control = getRedisServiceControl(memberConfig);

@@ -3,15 +3,12 @@ import type { MemberParams } from "../conditions";
 import { createProcessChecks } from "../member-process";
 import { getServerInfo, getReplicationInfo, type RedisEngine, type RedisServer } from "./server";
 
-/**
- * The timeouts are long because a server saves its data on shutdown and loads it on startup, which takes time for a
- * large dataset.
- */
+/** How long to wait for a Redis server to stop and to start. Saving or loading a large dataset can take minutes. */
 export const redisServerTimeouts = { stopMs: 120_000, startMs: 120_000 };
 
 /**
- * INFO shows only whether an append-only file is in use, so a server is assumed to possibly start empty unless a
- * reading shows one.
+ * Returns true if the server might restart without its data. That is assumed unless its last INFO output shows AOF
+ * enabled, because INFO does not show whether RDB snapshots are configured.
  */
 export function mayStartEmpty(server: RedisServer): boolean {
   const lastInfo = getServerInfo(server) ?? server.before?.info ?? null;

@@ -11,8 +11,8 @@ export interface ReplicationChainLink {
 const maxHops = 4;
 
 /**
- * Finds the nearest server with a connected sentinel, starting at `server` and following its masters. Sentinel takes up
- * to ten seconds to learn of a new replica and never learns of a chained one, yet both belong to its deployment.
+ * Returns the first server that a sentinel is connected to, checking `server` and then its chain of masters. The
+ * masters are checked because Sentinel takes up to ten seconds to find a new replica and never finds a chained one.
  */
 export async function findSentinelManagedServer(
   ask: DiscoveryContext,

@@ -1,7 +1,10 @@
 import { compareVersion, type VersionSupport } from "../versions";
 import { getServerInfo, isServerDown, type RedisServer } from "./server";
 
-/** CLIENT PAUSE WRITE, CLIENT UNPAUSE and FAILOVER arrived in Redis 6.2. Valkey's numbering starts at 7.2. */
+/**
+ * Returns true if the server supports CLIENT PAUSE WRITE, CLIENT UNPAUSE and FAILOVER, which need Redis 6.2 or later.
+ * Every Valkey version qualifies, because its numbering starts at 7.2.
+ */
 export function canPauseWrites(server: RedisServer): boolean {
   return (compareVersion(getServerInfo(server)?.version ?? "", "6.2") ?? -1) >= 0;
 }
@@ -11,7 +14,10 @@ const products = {
   Valkey: { reads: ["7.2", "9"], recovers: ["7.2", "9"] },
 } as const;
 
-/** `startAction` starts a stopped server, which works the same on every version. */
+/**
+ * Declares which Redis and Valkey versions Evenkeel can monitor and recover. Starting a stopped server (`startAction`)
+ * and restarting a server that is down are allowed on any version.
+ */
 export function createRedisVersionSupport<S>(
   listServers: (snapshot: S) => readonly RedisServer[],
   startAction: string,

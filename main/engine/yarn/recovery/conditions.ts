@@ -55,8 +55,8 @@ export const {
       : createMessage("yarn/not-the-one-active", { member, active: active.join(", ") });
   },
   /**
-   * Passes if another ResourceManager is in the election and can take over. It recovers the applications from the state
-   * store.
+   * Passes if a standby ResourceManager other than this member is connected to ZooKeeper and so can take over
+   * automatically.
    */
   succeeded: (now, { member }: MemberParams): Message | null =>
     listFailoverCandidates(now).some((one) => one.member !== member) ? null : createMessage("yarn/no-heir", { member }),

@@ -24,7 +24,7 @@ import { checks, conditions, readNodeManagerExclusion } from "./conditions";
 const deadlineMs = 30_000;
 /** Running containers get this long to finish. After that they are killed and restarted on other nodes. */
 export const decommissionTimeoutSeconds = 3_600;
-/** The protocol's value for graceful decommissioning, which lets running containers finish. */
+/** The value of `DecommissionType.GRACEFUL` in YARN's `refreshNodes` RPC. It lets running containers finish. */
 const gracefulDecommissionType = 2;
 
 const { start } = createProcessSteps("yarn", conditions, { stopMs: 100_000, startMs: 120_000 });
@@ -77,8 +77,8 @@ export function listRefreshBlockers(snapshot: YarnSnapshot): readonly Message[] 
   const { resourceManagers } = snapshot;
   const active = findActiveResourceManager(snapshot);
   if (active === null) return [createMessage("yarn/no-one-active")];
-  // An unmonitored ResourceManager would miss the change and put the NodeManager back in service after the next
-  // failover.
+  // Every ResourceManager must be monitored. An unmonitored one would keep its old exclude file and return the
+  // NodeManager to service after the next failover.
   const unmonitored = listUnmonitoredResourceManagers(snapshot);
   return [
     ...unmonitored.map((name) => createMessage("yarn/DaemonNotFound", { service: serviceNames.resourcemanager, name })),
@@ -86,8 +86,8 @@ export function listRefreshBlockers(snapshot: YarnSnapshot): readonly Message[] 
     ...resourceManagers
       .filter(({ memberConfig }) => memberConfig.settings.excludeFile === "")
       .map(({ member }) => createMessage("yarn/no-exclude-file", { member })),
-    // YARN chooses the file format by its extension. A plain-text line in an XML file would prevent the next
-    // ResourceManager from becoming active.
+    // Refuses to edit an exclude file whose name ends in .xml. YARN parses it as XML, so adding a plain-text line would
+    // prevent the next ResourceManager from becoming active.
     ...resourceManagers
       .filter(({ memberConfig }) => /\.xml$/i.test(memberConfig.settings.excludeFile))
       .map(({ member, memberConfig }) =>
@@ -101,7 +101,10 @@ function listDecommissionBlockers(snapshot: YarnSnapshot, target: ListedNodeMana
   return isOneLeft ? [] : [createMessage("yarn/nowhere-else")];
 }
 
-/** A decommissioned NodeManager has shut down, so Evenkeel must be able to start it. */
+/**
+ * Lists the reasons why a NodeManager cannot be returned to service. A fully decommissioned NodeManager has shut down,
+ * so Evenkeel must be able to start it.
+ */
 function listRecommissionBlockers(snapshot: YarnSnapshot, target: ListedNodeManager): readonly Message[] {
   if (target.state === "DECOMMISSIONING") return [];
   const found = findNodeManagerMember(snapshot, target);

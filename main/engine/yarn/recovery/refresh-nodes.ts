@@ -60,7 +60,8 @@ function planRefreshNodes(snapshot: YarnSnapshot): PlannedSteps {
     postconditions,
     undo: { kind: "none", reason: createMessage("yarn/no-undo.lists") },
   };
-  // The goal verifies that these nodes stay in service, because the include file may reject nodes unexpectedly.
+  // The NodeManagers that should remain in service. They are checked after the refresh, because the include file is
+  // reloaded too and may reject them.
   const staying = listed.filter(({ host, state }) => state === "RUNNING" && !leaving.includes(host));
   const isOneLeft = returning.length + staying.length > 0;
   return {

@@ -17,7 +17,10 @@ import {
 } from "../snapshot";
 import { checks, conditions } from "./conditions";
 
-/** A ResourceManager that becomes active must first recover all applications. */
+/**
+ * The builders of the steps that stop, start and restart a YARN daemon. The start timeout allows for a ResourceManager
+ * to recover all applications.
+ */
 const daemonSteps = createProcessSteps("yarn", conditions, { stopMs: 100_000, startMs: 120_000 });
 
 /** Restarts a running daemon, starts a stopped one, or kills and restarts a hung one. */
@@ -94,7 +97,10 @@ function findStopBlocker(snapshot: YarnSnapshot, daemon: YarnDaemon): Message | 
   return hasStateStore(active) ? null : checks.noApplications(snapshot, { member });
 }
 
-/** Without a state store, restarting the active ResourceManager kills every running application. */
+/**
+ * Returns true if the ResourceManager persists application state. If it does not, restarting it kills every running
+ * application.
+ */
 export function hasStateStore({ info }: NonNullable<ReturnType<typeof findActiveResourceManager>>): boolean {
   return info.kind === "value" && info.value.keepsApplications;
 }

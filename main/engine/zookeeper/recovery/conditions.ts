@@ -38,7 +38,8 @@ export const {
       : createMessage("zookeeper/does-not-run", { member }),
   emptied: (now, { member }: MemberParams) => {
     const disk = findServer(now, member)?.disk;
-    // A stopped container's configuration may be unreadable even though its data directory is readable.
+    // Passes if the data directory is readable and has no epoch file. An unreadable configuration file is tolerated,
+    // because that is normal for a stopped container.
     return disk?.kind === "value" &&
       disk.value.currentEpoch === null &&
       disk.value.closed.every((name) => name === "configuration")
@@ -58,9 +59,9 @@ function isServingWithQuorum(now: EnsembleSnapshot, member: string): boolean {
 }
 
 /**
- * Lists the reasons why starting these servers could put two different server lists into effect. A start is safe if the
- * server's file matches the running list or is an older dynamic version of it. Otherwise every server's file must be
- * readable and contain the same new list.
+ * Lists the reasons why starting these ZooKeeper servers could leave the ensemble with two different server lists. A
+ * start is safe if the server's configuration matches the running list or is an older dynamic version of it. Otherwise
+ * all servers' configuration files must be readable and list the same members.
  */
 export function listMembershipBlockers(
   snapshot: EnsembleSnapshot,
@@ -70,8 +71,8 @@ export function listMembershipBlockers(
   const duplicates = findDuplicateIdServers(snapshot);
   if (duplicates.some((server) => started.includes(server)))
     return [createMessage("zookeeper/id-twice", { members: duplicates.map(({ member }) => member).join(", ") })];
-  // A server whose running list differs from the majority's is allowed only if it is being restarted, which fixes it if
-  // its file is correct.
+  // Refuses if a server that is not being restarted runs with a different server list from the majority. Restarting
+  // that server itself is allowed, because it then loads the list from its configuration file.
   if (astray.some((name) => !started.some(({ member }) => member === name)))
     return [createMessage("zookeeper/lists-differ")];
   const unread = started.filter(
@@ -90,16 +91,16 @@ export function listMembershipBlockers(
     const lists = files.map(({ server, list }) => `${server.member}: ${formatServerList(list)}`).join("; ");
     return [createMessage("zookeeper/files-differ", { lists })];
   }
-  // If no server reports a running list, a start is no riskier than the host's next reboot. It is allowed, and the plan
-  // warns about unreadable files.
+  // Unreadable configuration files block the start only if a running server reports its server list. Otherwise starting
+  // is no riskier than a host reboot, so the plan only warns about them.
   return activeList === null
     ? []
     : listUnreadableConfigs(servers).map((member) => createMessage("zookeeper/file-not-read", { member }));
 }
 
 /**
- * The official Docker image writes its configuration inside the container, where it cannot be read or edited while the
- * container is stopped.
+ * Returns true if the server is stopped and its configuration file is inside its container, where it cannot be read.
+ * The official Docker image stores the file there.
  */
 function isConfigInStoppedContainer({ memberConfig: { settings }, memberState }: ZookeeperServer): boolean {
   return (
@@ -112,8 +113,8 @@ function listUnreadableConfigs(servers: readonly ZookeeperServer[]): readonly st
 }
 
 /**
- * Lists warnings about configuration files that a restart puts into effect: those changed since the last start,
- * outdated or unreadable.
+ * Lists the warnings to show before restarting servers whose configuration file has changed since startup, is outdated,
+ * or cannot be read.
  */
 export function listConfigChangeWarnings(snapshot: EnsembleSnapshot, members: readonly string[]): readonly Message[] {
   const leader = findLeader(snapshot);

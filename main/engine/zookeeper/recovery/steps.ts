@@ -9,8 +9,8 @@ import { conditions } from "./conditions";
 export const serverSteps = createProcessSteps("zookeeper", conditions);
 
 /**
- * Returns the name of the directory that preserves a server's old data until an operator deletes it. The name includes
- * the last epoch.
+ * Returns the name of the directory to which a server's old data is moved before a resync. The name includes the
+ * server's epoch and PID.
  */
 export function getBackupDirectoryName(server: ZookeeperServer): string {
   const epoch = server.disk.kind === "value" ? (server.disk.value.currentEpoch ?? 0) : 0;
@@ -19,7 +19,10 @@ export function getBackupDirectoryName(server: ZookeeperServer): string {
   return `version-2.kept-epoch-${epoch}-${pid}`;
 }
 
-/** Renames the `version-2` directories in place. No data is deleted. */
+/**
+ * Builds the step that backs up a stopped ZooKeeper server's data by renaming its `version-2` directories. No data is
+ * deleted.
+ */
 export function buildDataBackupStep(server: ZookeeperServer): Step {
   const { member, node, memberConfig } = server;
   const { dataDirectory, dataLogDirectory, account } = memberConfig.settings;

@@ -14,8 +14,8 @@ const topicNameFields = { topics: { name: {} } };
 const partitionLeaderFields = { topics: { name: {}, partitions: { partitionIndex: {}, leaderId: {} } } };
 
 /**
- * Lists all items of a kind, then sends `request` for them, because some Kafka requests report only on items that are
- * named explicitly. Returns the response to `request`.
+ * Sends a Kafka request for every topic, group, partition or transaction that the selector matches. The items are
+ * listed first, because these requests report only on items that are named explicitly.
  */
 export async function queryAllItems(
   session: KafkaSession,
@@ -65,20 +65,20 @@ async function queryAllGroups(
   kind: "all" | "classic" | "consumer",
 ): Promise<KafkaFields> {
   const groups = getListField(await ask("ListGroups", {}), "groups")
-    // Brokers that support only classic groups do not report a group type.
+    // Filter the consumer groups by type. Older brokers report no type, so their groups count as classic.
     .filter(
       ({ groupType }) => kind === "all" || ((groupType as string | undefined) ?? "classic").toLowerCase() === kind,
     )
     .map(({ groupId }) => groupId);
-  // Skip the request if there are no groups, because a broker without groups of the newer type may not support it.
+  // Skip the request if no group matched, because an older broker may not support ConsumerGroupDescribe.
   if (groups.length === 0) return { groups: [] };
   if (request === "OffsetFetch") return fetchOffsets(ask, groups);
   return ask(request, request === "DescribeGroups" ? { groups } : { groupIds: groups });
 }
 
 /**
- * Fetches the committed offsets of the groups. Before version 8 (Kafka 3.0), OffsetFetch takes a single group and the
- * list is dropped, so each group is then fetched separately.
+ * Fetches the committed offsets of consumer groups. Brokers before Kafka 3.0 (OffsetFetch version 8) accept only one
+ * group per request, so they are queried once per group.
  */
 async function fetchOffsets(ask: SendRequest, groups: readonly unknown[]): Promise<KafkaFields> {
   // Use at most version 9, because later versions identify topics by ID and the rest of Evenkeel uses names.
@@ -92,9 +92,12 @@ async function fetchOffsets(ask: SendRequest, groups: readonly unknown[]): Promi
 }
 
 const noLeaderId = -1;
-/** The special replica ID that makes a follower respond too, with its own log end offset. */
+/**
+ * The special ListOffsets replica ID that lets a follower return its own log end offset. Normally only the leader
+ * responds.
+ */
 const debuggingReplicaId = -2;
-/** The maximum number of pages to fetch, at 2,000 partitions per page. */
+/** The maximum number of DescribeTopicPartitions pages to fetch, at 2,000 partitions per page. */
 const maxPages = 100;
 
 async function queryOfflinePartitions(
@@ -133,9 +136,9 @@ function buildEndOffsetsRequest(topics: readonly KafkaFields[], leader: number, 
 }
 
 /**
- * Returns the partitions whose last stable offset is behind the end offset, in the format that `DescribeProducers`
- * expects. The end offsets were fetched first, so ordinary writes do not cause a match. Partitions with an error
- * (offset -1) are excluded.
+ * Returns the partitions in which an open transaction blocks read_committed consumers: those whose last stable offset
+ * is behind the end offset. Partitions that returned an error are excluded. The result is the topic list for a
+ * `DescribeProducers` request.
  */
 function findBlockedPartitions(ends: KafkaFields, readable: KafkaFields): readonly KafkaFields[] {
   const offsets = new Map(

@@ -21,9 +21,9 @@ export interface AuthenticatedSession {
 }
 
 /**
- * Opens a session and authenticates with the strongest mechanism that both sides support and that accepts the user.
- * Each attempt uses a new connection, because the broker disconnects after a failed login or an unsupported mechanism.
- * PLAIN is used only if the broker offers nothing else and `mayTell` is true.
+ * Opens a Kafka session and logs in, trying the SASL mechanisms from strongest to weakest. Each attempt uses a new
+ * connection, because the broker disconnects after a failure. PLAIN is used only if the broker offers no SCRAM
+ * mechanism and `allowPlain` is true.
  */
 export async function openAuthenticatedSession(
   open: () => Promise<KafkaSession>,

@@ -13,8 +13,8 @@ export interface ScramClient {
 }
 
 /**
- * The accepted range of iteration counts. Fewer would let an eavesdropper crack the password, and more would only waste
- * the client's CPU.
+ * The accepted range for the SCRAM iteration count that the server sends. A lower count would help an eavesdropper
+ * crack the password, and a higher one would waste CPU time.
  */
 const minIterations = 4_096;
 const maxIterations = 1_000_000;
@@ -33,7 +33,7 @@ export function createScramClient(hash: ScramHash, user: string, password: strin
         throw new Error(`an answer to another login: ${serverFirst}`);
       if (!(count >= minIterations && count <= maxIterations)) throw new Error(`${rounds} rounds of hashing`);
       const bytes = createHash(hash).digest().length;
-      // The RFC requires the password to be normalized, but Kafka uses its bytes unchanged.
+      // Hash the password without SASLprep normalization. RFC 5802 requires it, but Kafka does not apply it.
       const salted = await promisify(pbkdf2)(password, Buffer.from(salt, "base64"), count, bytes, hash);
       const clientKey = computeHmac(salted, "Client Key");
       const last = `c=biws,r=${joint}`;

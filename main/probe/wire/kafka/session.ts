@@ -25,7 +25,7 @@ export interface KafkaSession {
   /** Like `ask`, but resolves with the selected response fields as JSON text. */
   tell(request: KafkaRequest, body: KafkaFields, wanted: FieldSelection, maxBytes: number): Promise<string>;
   readonly isUsable: () => boolean;
-  /** Closes the session after a timeout, and rejects all pending requests with a `silent` error. */
+  /** Closes the session because a request timed out, and rejects all pending requests with a timeout error. */
   silence(deadlineMs: number): void;
   drop(): void;
 }
@@ -47,8 +47,8 @@ interface VersionRange {
 }
 
 /**
- * Opens a session on the stream and asks the server which API versions it supports. `gone` is called once when the
- * session ends.
+ * Opens a Kafka session on the stream and queries which API versions the server supports. `onClosed` is called once
+ * when the session ends.
  */
 export async function openKafkaSession(
   stream: Duplex,
@@ -95,7 +95,7 @@ interface KafkaConnection extends Omit<KafkaSession, "ask" | "tell"> {
 }
 
 function createConnection(stream: Duplex, about: ServiceIdentity, onClosed: () => void): KafkaConnection {
-  // The server responds in request order, but correlation IDs are still verified.
+  // The pending requests, oldest first. Kafka responds in the same order.
   const waiting: Pending[] = [];
   let answered = 0;
   let usable = true;
@@ -110,7 +110,8 @@ function createConnection(stream: Duplex, about: ServiceIdentity, onClosed: () =
     for (const pending of others) pending.lost(affectsOnlyFirst ? new WireError("interrupted", { ...about }) : error);
   };
   const contained = guardStream(stream, about);
-  // Allow four extra bytes for the length prefix.
+  // Sets the size limit for the next response: that of the oldest pending request, plus four bytes for the length
+  // prefix.
   const awaitNext = (): void => contained.await((waiting[0]?.maxBytes ?? maxHandshakeBytes) + 4);
   const take = createFrameSplitter((frame) => {
     const pending = waiting[0];
@@ -126,7 +127,8 @@ function createConnection(stream: Duplex, about: ServiceIdentity, onClosed: () =
   return {
     send: (request, version, body, maxBytes, read) =>
       new Promise((answer, lost) => {
-        if (!usable) return lost(new WireError("connection-lost", { ...about, problem: "the connection had just closed" }));
+        if (!usable)
+          return lost(new WireError("connection-lost", { ...about, problem: "the connection had just closed" }));
         const frame = encodeRequest(request, version, answered + waiting.length + 1, body);
         waiting.push({
           maxBytes,

@@ -104,14 +104,15 @@ export async function sendWithMetadataFallback(
 interface LoginDeps {
   readonly passwords: PasswordSource;
   /**
-   * The endpoints that have accepted a SCRAM login. They are never sent the plain password, because a later request for
-   * it may come from an impostor.
+   * The brokers that have accepted a SCRAM login. SASL PLAIN is never used with them afterwards, so that an impostor
+   * cannot obtain the password by a downgrade.
    */
   readonly scrammed: Set<string>;
 }
 
 /**
- * A session is replaced after this fraction of its lifetime. Its pending requests then have `drainTimeoutMs` to finish.
+ * A Kafka session is replaced after this fraction of its SASL session lifetime. Its pending requests then have
+ * `drainTimeoutMs` to finish.
  */
 const sessionRenewalFraction = 0.8;
 const drainTimeoutMs = 60_000;
@@ -125,8 +126,8 @@ async function connectAndLogIn(
 ): Promise<KafkaSession> {
   const about = { service: "Kafka", node: access.node };
   const { target, user = "" } = login;
-  // Tracks the login stage. A connection that closes between login attempts must not evict the shared session, and one
-  // that opens after the timeout is dropped.
+  // The progress of the login. `onClosed` is called only in the "open" stage, because failed login attempts also close
+  // their connections. A connection that opens after the timeout ("given up") is dropped.
   let stage: "opening" | "open" | "given up" = "opening";
   let current: KafkaSession | null = null;
   const connectSession = async (): Promise<KafkaSession> => {
@@ -167,7 +168,7 @@ async function connectAndLogIn(
     if (lifetimeMs > 0) setTimeout(() => retireSession(session, onClosed), lifetimeMs * sessionRenewalFraction).unref();
     return markOpen(session);
   } catch (error) {
-    // A broker that offers no usable mechanism has not checked the password.
+    // Mark the password as wrong only if the broker checked it. It did not if it offered no usable SASL mechanism.
     if (error instanceof WireError && error.kind === "login-refused" && !("offered" in error.facts)) isRight = false;
     throw error;
   } finally {

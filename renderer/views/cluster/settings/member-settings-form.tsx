@@ -89,8 +89,8 @@ export function MemberSettingsForm({ clusterId, engine }: Props): ReactElement {
 }
 
 /**
- * Records an edit, or drops it if it equals the saved value, so that saving for all members does not overwrite their
- * own values.
+ * Adds an edited setting to the pending changes, or removes it if the value equals the saved one. Only real changes are
+ * sent, so "Apply to all members" leaves the members' other settings alone.
  */
 function applySettingEdit(
   now: SettingsChange,

@@ -16,7 +16,7 @@ export function RenameOrRemoveForm({ clusterId, name, close }: Props): ReactElem
   const [next, setNext] = useState(name);
   const [typed, setTyped] = useState("");
   const rename = async (): Promise<void> => {
-    // The result is undefined on success and null on failure.
+    // Close the dialog if the rename succeeded. `unwrapReply` returns null only on failure.
     if ((await unwrapReply(request("cluster:rename", { clusterId, name: next.trim() }))) !== null) close();
   };
   const remove = async (): Promise<void> => {
