@@ -7,7 +7,7 @@ import { PromptDialog } from "./components/prompt-dialog";
 import { PendingRecoveryAlerts } from "./components/pending-recovery-alerts";
 import { SideBar } from "./side-bar";
 import type { Route } from "./state/route";
-import { acknowledgeDamage, useStore } from "./state/store";
+import { acknowledgeCorruptFile, useStore } from "./state/store";
 import { resolveCssVariables, theme } from "./style/theme";
 import { FleetView } from "./views/fleet/fleet-view";
 import { AddedClusterNotices } from "./views/add-cluster/found-clusters-preflight";
@@ -114,7 +114,7 @@ function GlobalNotices(): ReactElement {
         <Alert key={damageId} color="red" title={t(isNewer ? "store/newer.title" : "ui/damage")}>
           <Text size="sm">{said(sentence)}</Text>
           {!isNewer && (
-            <Button variant="default" mt="xs" onClick={() => void acknowledgeDamage(damageId)}>
+            <Button variant="default" mt="xs" onClick={() => void acknowledgeCorruptFile(damageId)}>
               {t("ui/damage.seen")}
             </Button>
           )}

@@ -1,7 +1,7 @@
 import "./draw";
 import { startVisitTracking } from "./state/last-visit";
-import { initializeStore, startSavingFleet } from "./state/store";
+import { initializeStore, startSavingClusterStates } from "./state/store";
 
 startVisitTracking();
-startSavingFleet();
+startSavingClusterStates();
 void initializeStore();

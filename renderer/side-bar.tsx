@@ -1,15 +1,15 @@
 import { IconBellOff, IconLayoutList, IconSearch, IconServer2, IconSettings, IconStack2 } from "@tabler/icons-react";
 import { memo, useMemo, type ReactElement } from "react";
 import type { ClusterSummary } from "../contract/model/assessment";
-import { modifierKey } from "./search/modifier-key";
+import { modifierKeyLabel } from "./search/modifier-key";
 import { useNotificationResult } from "./state/notification-result";
 import { openSearch } from "./search/shortcuts";
 import { useTranslator } from "./i18n/translator";
-import { LevelIcon, useIsStale, useCurrentLevel } from "./components/level-icon";
-import { useBriefAge } from "./components/time";
+import { LevelIcon, useIsStale, useCurrentHealthLevel } from "./components/level-icon";
+import { useElapsedTimeText } from "./components/time";
 import { navigate, useStore } from "./state/store";
 import { usePlatforms } from "./state/use-platforms";
-import { gatherPlatforms, groupByEnvironment, type EnvironmentGroup } from "./views/fleet/fleet-model";
+import { groupClusterIdsByPlatform, groupByEnvironment, type EnvironmentGroup } from "./views/fleet/fleet-model";
 
 type SidebarCluster = Pick<ClusterSummary, "clusterId" | "environment" | "level" | "name">;
 
@@ -36,7 +36,7 @@ export function SideBar(): ReactElement {
         <span className="grow left cut" title={t("ui/find-or-do")}>
           {t("ui/find-or-do")}
         </span>
-        <kbd>{modifierKey} K</kbd>
+        <kbd>{modifierKeyLabel} K</kbd>
       </button>
       <button
         type="button"
@@ -62,7 +62,7 @@ export function SideBar(): ReactElement {
             {(groups.length > 1 || environment !== null) && (
               <div className="side-head">{t(`ui/environment.${environment ?? "none"}`)}</div>
             )}
-            {gatherPlatforms(clusters, platforms).map((ids) => {
+            {groupClusterIdsByPlatform(clusters, platforms).map((ids) => {
               const links = ids.map((id) => <ClusterLink key={id} clusterId={id} isCurrent={current === id} />);
               const [clusterId = ""] = ids;
               return ids.length === 1 ? (
@@ -148,7 +148,7 @@ function ClusterLinkButton({
   readonly cluster: ClusterSummary;
   readonly isCurrent: boolean;
 }): ReactElement {
-  const level = useCurrentLevel(cluster);
+  const level = useCurrentHealthLevel(cluster);
   const since = useIsStale(cluster) ? undefined : cluster.worstFinding?.firstSeenAt;
   return (
     <button
@@ -165,5 +165,5 @@ function ClusterLinkButton({
 }
 
 function ProblemAge({ atMs }: { readonly atMs: number }): ReactElement {
-  return <span className="since">{useBriefAge(atMs)}</span>;
+  return <span className="since">{useElapsedTimeText(atMs)}</span>;
 }

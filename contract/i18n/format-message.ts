@@ -1,6 +1,6 @@
 import { IntlMessageFormat } from "intl-messageformat";
 import { metricUnitSchema } from "../model/metric";
-import { formatUnit, messageFormats } from "./format";
+import { formatValueWithUnit, messageFormats } from "./format";
 import type { Catalogue, MessageParam, Language, Message } from "./message";
 
 /** A parameter can be a message code whose template has placeholders of its own. Deeper nesting is not expanded. */
@@ -99,7 +99,7 @@ function formatMessageParam(
   facts: Message["facts"],
 ): string {
   const unit = format === "unit" ? metricUnitSchema.safeParse(facts["unit"]).data : undefined;
-  if (unit !== undefined) return formatUnit(fact, unit, language);
+  if (unit !== undefined) return formatValueWithUnit(fact, unit, language);
   const formatted = format === undefined ? undefined : messageFormats[format];
   return typeof fact === "number" && formatted !== undefined ? formatted(fact, language) : String(fact);
 }

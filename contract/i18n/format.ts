@@ -112,7 +112,7 @@ export const messageFormats: Readonly<Record<string, (value: number, language: L
 };
 
 /** Formats a value for display according to its unit. */
-export function formatUnit(value: string | number | boolean, unit: MetricUnit, language: Language): string {
+export function formatValueWithUnit(value: string | number | boolean, unit: MetricUnit, language: Language): string {
   if (typeof value === "boolean") return language === "en" ? (value ? "yes" : "no") : value ? "是" : "否";
   if (typeof value === "string") return value;
   switch (unit) {

@@ -1,12 +1,12 @@
 import { z } from "zod";
 import type { EventName, RequestName } from "./channel-names";
-import { channelSchema, channelStatusSchema } from "../model/alerts";
+import { alertChannelSchema, alertChannelStatusSchema } from "../model/alerts";
 import { assessmentSchema, clusterSummarySchema } from "../model/assessment";
 import {
   autoRecoveryKindSchema,
   autoRecoveryModeSchema,
   autoRecoveryStatusSchema,
-  noticeSecondsSchema,
+  autoRecoveryDelaySecondsSchema,
   scheduledRecoverySchema,
 } from "../model/automatic";
 import { serviceCertificateSchema, serviceEndpointSchema } from "../model/certificates";
@@ -15,10 +15,10 @@ import { desktopStateSchema, notificationResultSchema } from "../model/desktop";
 import { evidenceDetailSchema } from "../model/metric";
 import { healthLevelSchema } from "../model/health";
 import { historyRequestSchema, metricHistorySchema } from "../model/metric-history";
-import { hostKeysSchema, stoppedPasswordSchema } from "../model/host-keys";
-import { columnChoiceSchema, importFormatSchema, importOutcomeSchema, importPreviewSchema } from "../model/hosts";
+import { hostKeysSchema, suspendedPasswordLoginSchema } from "../model/host-keys";
+import { importColumnMappingSchema, importFormatSchema, importOutcomeSchema, importPreviewSchema } from "../model/hosts";
 import {
-  addressHostsSchema,
+  addressToHostMapSchema,
   promptResponseSchema,
   clusterNameSchema,
   discoveredClusterSchema,
@@ -32,14 +32,14 @@ import {
   nodeSchema,
   userPromptSchema,
   rediscoverySchema,
-  serviceAccessSchema,
+  serviceCredentialsSchema,
 } from "../model/inventory";
 import { logCursorSchema, logsSchema } from "../model/logs";
-import { hostPlanSchema, maintenanceSchema } from "../model/maintenance";
+import { hostMaintenancePlanSchema, maintenanceSchema } from "../model/maintenance";
 import { eventHistoryRequestSchema, eventHistorySchema } from "../model/event-history";
 import { preferencesSchema } from "../model/preferences";
 import { preflightSchema } from "../model/preflight";
-import { optionValuesSchema, planResponseSchema, runRecordSchema } from "../model/recovery";
+import { recoveryOptionValuesSchema, planResponseSchema, runRecordSchema } from "../model/recovery";
 import { reportFormatSchema } from "../model/report";
 import { savedSecretsSchema, secretNameSchema } from "../model/secrets";
 import { catalogueSchema, languageSchema, messageSchema } from "../i18n/message";
@@ -68,7 +68,7 @@ function defineRequest<T extends z.ZodType, G extends z.ZodType>(
 }
 
 /** Every request that the renderer can send to the core, with its input and output schemas. There is no other API. */
-export const requests = {
+export const ipcRequests = {
   "about:read": defineRequest(
     voidSchema,
     z.object({ version: z.string(), electron: z.string(), engines: z.array(engineDescriptionSchema) }),
@@ -81,13 +81,13 @@ export const requests = {
   /** Shows a test system notification. The `notification:settled` event reports whether it was shown. */
   "desktop:test-notification": defineRequest(voidSchema, voidSchema),
 
-  "alerts:list": defineRequest(voidSchema, z.array(channelStatusSchema)),
+  "alerts:list": defineRequest(voidSchema, z.array(alertChannelStatusSchema)),
   /** Saves an alert channel. Fails if a channel with the same name exists, unless `replace` is set. */
   "alerts:save": defineRequest(
-    z.object({ channel: channelSchema.strict(), replace: z.boolean() }).strict(),
-    z.array(channelStatusSchema),
+    z.object({ channel: alertChannelSchema.strict(), replace: z.boolean() }).strict(),
+    z.array(alertChannelStatusSchema),
   ),
-  "alerts:remove": defineRequest(channelName, z.array(channelStatusSchema)),
+  "alerts:remove": defineRequest(channelName, z.array(alertChannelStatusSchema)),
   "alerts:test": defineRequest(channelName, z.object({ problem: messageSchema.nullable() })),
 
   "damage:read": defineRequest(voidSchema, z.array(corruptFileSchema)),
@@ -192,7 +192,7 @@ export const requests = {
     z
       .object({
         format: importFormatSchema.nullable(),
-        columns: z.array(columnChoiceSchema).max(200).optional(),
+        columns: z.array(importColumnMappingSchema).max(200).optional(),
         /** If true, the previously previewed file is read again and no file dialog is shown. */
         isSameFile: z.boolean().optional(),
       })
@@ -209,8 +209,8 @@ export const requests = {
       .object({
         discoveryId: z.string().max(64),
         login: loginSchema.strict(),
-        service: serviceAccessSchema.strict().optional(),
-        addressHosts: addressHostsSchema.optional(),
+        service: serviceCredentialsSchema.strict().optional(),
+        addressHosts: addressToHostMapSchema.optional(),
       })
       .strict(),
     discoverySchema,
@@ -224,8 +224,8 @@ export const requests = {
         discoveryId: z.string().max(64),
         clusterId: z.string().max(64),
         logins: z.array(loginSchema.strict()).max(200).optional(),
-        service: serviceAccessSchema.strict().optional(),
-        addressHosts: addressHostsSchema.optional(),
+        service: serviceCredentialsSchema.strict().optional(),
+        addressHosts: addressToHostMapSchema.optional(),
       })
       .strict(),
     rediscoverySchema,
@@ -271,7 +271,7 @@ export const requests = {
       .strict(),
     z.array(nodeSchema),
   ),
-  "logins:stopped": defineRequest(voidSchema, z.array(stoppedPasswordSchema)),
+  "logins:stopped": defineRequest(voidSchema, z.array(suspendedPasswordLoginSchema)),
   /** Re-enables prompts for passwords and passphrases at the user's request. */
   "logins:ask-again": defineRequest(voidSchema, voidSchema),
   "secrets:read": defineRequest(voidSchema, savedSecretsSchema),
@@ -293,7 +293,7 @@ export const requests = {
         target: z.string().max(255),
         /** An operator-supplied command, run as root on each host while its server is stopped. */
         command: z.string().max(4_000).optional(),
-        options: optionValuesSchema.optional(),
+        options: recoveryOptionValuesSchema.optional(),
       })
       .strict(),
     planResponseSchema,
@@ -341,7 +341,7 @@ export const requests = {
    */
   "maintenance:plan": defineRequest(
     z.object({ node: z.string().max(255), way: z.enum(["away", "back"]) }).strict(),
-    hostPlanSchema,
+    hostMaintenancePlanSchema,
   ),
   /**
    * Runs a host maintenance plan and, when it finishes, returns the failure reason or null. If the plan moved roles off
@@ -367,7 +367,7 @@ export const requests = {
    * not affected.
    */
   "automatic:set-notice": defineRequest(
-    z.object({ clusterId: z.string().max(64), seconds: noticeSecondsSchema }).strict(),
+    z.object({ clusterId: z.string().max(64), seconds: autoRecoveryDelaySecondsSchema }).strict(),
     autoRecoveryStatusSchema,
   ),
   /**
@@ -407,11 +407,11 @@ export const requests = {
 } as const satisfies Record<RequestName, { takes: z.ZodType; gives: z.ZodType }>;
 
 /** Every event that the core pushes to the renderer. */
-export const events = {
+export const ipcEvents = {
   /** Carries all cluster summaries after a user has added, removed or changed a cluster. */
   "fleet:changed": z.array(clusterSummarySchema),
   /** An alert channel started or stopped failing, or dropped alerts. */
-  "alerts:changed": channelStatusSchema,
+  "alerts:changed": alertChannelStatusSchema,
   "cluster:changed": clusterSummarySchema,
   "run:changed": runRecordSchema,
   /** Carries the current list of hosts in maintenance. */
@@ -449,9 +449,9 @@ export const events = {
 } as const satisfies Record<EventName, z.ZodType>;
 
 export type { EventName, RequestName };
-export type RequestInput<N extends RequestName> = z.input<(typeof requests)[N]["takes"]>;
-export type RequestOutput<N extends RequestName> = z.output<(typeof requests)[N]["gives"]>;
-export type EventPayload<N extends EventName> = z.output<(typeof events)[N]>;
+export type RequestInput<N extends RequestName> = z.input<(typeof ipcRequests)[N]["takes"]>;
+export type RequestOutput<N extends RequestName> = z.output<(typeof ipcRequests)[N]["gives"]>;
+export type EventPayload<N extends EventName> = z.output<(typeof ipcEvents)[N]>;
 
 /**
  * Electron IPC preserves only an error's message, so failures are returned as values. `sentence` is the message for the

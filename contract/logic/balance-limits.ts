@@ -8,7 +8,7 @@ export interface BalanceLimits {
   readonly high: number | null;
 }
 
-export function readNumber(figure: ObservedMetric | undefined): number | null {
+export function getNumericMetricValue(figure: ObservedMetric | undefined): number | null {
   return figure?.state === "known" && typeof figure.value === "number" && Number.isFinite(figure.value)
     ? figure.value
     : null;
@@ -18,9 +18,9 @@ export function readNumber(figure: ObservedMetric | undefined): number | null {
  * Computes the mean amount per member and the allowed range for a balance measure, such as disk usage. Returns null if
  * any member's amount is missing, because the mean would be misleading.
  */
-export function computeLimits({ shares, tolerance, limits }: Balance): BalanceLimits | null {
+export function computeBalanceLimits({ shares, tolerance, limits }: Balance): BalanceLimits | null {
   if (limits !== undefined) return limits;
-  const values = shares.flatMap(({ amount }) => readNumber(amount) ?? []);
+  const values = shares.flatMap(({ amount }) => getNumericMetricValue(amount) ?? []);
   if (values.length === 0 || shares.some(({ amount }) => amount.state === "missing")) return null;
   const mean = values.reduce((sum, value) => sum + value, 0) / values.length;
   return { mean, low: null, high: tolerance === null ? null : mean * tolerance };
@@ -30,11 +30,11 @@ export function computeLimits({ shares, tolerance, limits }: Balance): BalanceLi
  * Returns the members whose amount is above or below the allowed range, farthest first. Both lists are empty unless the
  * balance verdict is `skewed`.
  */
-export function findOutliers(balance: Balance): { readonly above: string[]; readonly below: string[] } {
-  const limits = balance.verdict === "skewed" ? computeLimits(balance) : null;
+export function findImbalancedMembers(balance: Balance): { readonly above: string[]; readonly below: string[] } {
+  const limits = balance.verdict === "skewed" ? computeBalanceLimits(balance) : null;
   const sorted = balance.shares
     .flatMap(({ member, amount }) => {
-      const value = readNumber(amount);
+      const value = getNumericMetricValue(amount);
       return value === null ? [] : [{ member, value }];
     })
     .sort((one, other) => other.value - one.value);
@@ -51,18 +51,18 @@ export function findOutliers(balance: Balance): { readonly above: string[]; read
  * Predicts each member's amount after the rebalancing plan has run. Returns an empty map if there is no plan or its
  * effect is unknown.
  */
-export function predictShares({ shares, plan, unit }: Balance): ReadonlyMap<string, number> {
+export function predictRebalancedAmounts({ shares, plan, unit }: Balance): ReadonlyMap<string, number> {
   if (plan === null) return new Map();
   if (unit !== "count" && unit !== "bytes")
     return new Map(shares.flatMap(({ member, after }) => (after === undefined ? [] : [[member, after] as const])));
   const predicted = new Map(
     shares.flatMap(({ member, amount }) => {
-      const value = readNumber(amount);
+      const value = getNumericMetricValue(amount);
       return value === null ? [] : [[member, value] as const];
     }),
   );
   for (const { from, to, count, bytes } of plan.moves) {
-    const moved = unit === "count" ? count : readNumber(bytes);
+    const moved = unit === "count" ? count : getNumericMetricValue(bytes);
     const source = predicted.get(from);
     if (moved === null || source === undefined) return new Map();
     predicted.set(from, source - moved);

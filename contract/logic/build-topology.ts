@@ -16,7 +16,7 @@ export function isLeaderRole(role: string): boolean {
 }
 
 /** Returns true for recoveries that make their target the leader, such as a failover or switchover. */
-export function isHandoverAction(action: string): boolean {
+export function isLeaderChangeAction(action: string): boolean {
   return /\/(?:failover|switchover|forced-failover|takeover|move-leader)$/.test(action);
 }
 
@@ -103,7 +103,7 @@ function findOnlyLeader({ members }: TopologyInput): string | null {
  * returned; engines list it first.
  */
 function findSuccessors({ recoveries, members }: TopologyInput): ReadonlySet<string> {
-  const offers = recoveries.filter(({ action, objections }) => isHandoverAction(action) && objections.length === 0);
+  const offers = recoveries.filter(({ action, objections }) => isLeaderChangeAction(action) && objections.length === 0);
   const leaders = new Set(
     members.flatMap(({ member, role }) =>
       role.state === "known" && leaderRolePattern.test(String(role.value)) ? [member] : [],
@@ -122,9 +122,9 @@ function groupConnectedMembers(
 ): readonly (readonly string[])[] {
   const groupByMember = new Map(members.map((member) => [member, member]));
   for (const { from, to } of links) {
-    const [kept, given] = [groupByMember.get(from), groupByMember.get(to)];
+    const [sourceGroup, targetGroup] = [groupByMember.get(from), groupByMember.get(to)];
     for (const [member, group] of groupByMember)
-      if (group === given && kept !== undefined) groupByMember.set(member, kept);
+      if (group === targetGroup && sourceGroup !== undefined) groupByMember.set(member, sourceGroup);
   }
   return [...new Set(groupByMember.values())].map((group) =>
     members.filter((member) => groupByMember.get(member) === group),

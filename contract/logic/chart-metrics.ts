@@ -1,10 +1,10 @@
 import type { Assessment } from "../model/assessment";
-import { readNumber } from "./balance-limits";
+import { getNumericMetricValue } from "./balance-limits";
 import type { ObservedMetric, MetricUnit } from "../model/metric";
 import type { NamedMetric } from "../model/health";
 import { buildSeriesId } from "../model/metric-history";
 
-export interface MetricLine {
+export interface MetricChartLine {
   /** The name of the member, host or table row that this chart line represents; empty for a cluster-wide value. */
   readonly subject: string;
   readonly series: string;
@@ -18,7 +18,7 @@ export interface ChartMetric {
   readonly labels: readonly string[];
   readonly group: "cluster" | "servers" | "hosts" | "balance";
   readonly unit: MetricUnit;
-  readonly lines: readonly MetricLine[];
+  readonly lines: readonly MetricChartLine[];
   /**
    * The capacity limit to draw on the chart, such as the connection limit; the lowest is used if members differ. Null
    * if there is no limit.
@@ -73,7 +73,7 @@ export function listClusterMetrics({ consistency }: Pick<Assessment, "consistenc
 }
 
 /** Every metric of a cluster that has a stored history. */
-export function listMetrics(assessment: Assessment): readonly ChartMetric[] {
+export function listChartMetrics(assessment: Assessment): readonly ChartMetric[] {
   const members = assessment.members.map(({ member, figures }) => ({ subject: member, figures }));
   const hosts = assessment.nodes.map(({ node, figures }) => ({ subject: node, figures }));
   return [
@@ -141,7 +141,7 @@ function collectMetrics(
     const unit = findUnit(all) ?? knownUnits[name];
     if (unit === undefined || Object.values(limitNames).includes(short)) return [];
     const limits = (byName.get(`${prefix}figure.${limitNames[short] ?? ""}`) ?? [])
-      .flatMap(({ figure }) => readNumber(figure) ?? [])
+      .flatMap(({ figure }) => getNumericMetricValue(figure) ?? [])
       .filter((limit) => limit > 0);
     return [
       {

@@ -3,10 +3,10 @@ import type { RunRecord } from "../model/recovery";
 import {
   listFindingSpans,
   listLoggedEvents,
-  listTakeovers,
+  listLeaderChanges,
   type TimelineEvent,
   type LoggedEvent,
-  type Takeover,
+  type LeaderChangeEvent,
 } from "./timeline";
 import { isLeaderRole } from "./build-topology";
 
@@ -34,7 +34,7 @@ export const maxLogDelayMs = 5_000;
 
 /** Collects the events that explain a takeover, excluding those that belong to an earlier takeover. */
 export function explainTakeover(
-  takeover: Takeover,
+  takeover: LeaderChangeEvent,
   past: Pick<EventHistory, "episodes">,
   runs: readonly RunRecord[],
 ): TakeoverExplanation {
@@ -42,7 +42,7 @@ export function explainTakeover(
   const endedMs = takeover.unwatchedFromMs ?? untilMs - (takeover.before?.gapMs ?? 0);
   const afterMs = Math.max(
     endedMs - causeLookbackMs,
-    ...listTakeovers(past)
+    ...listLeaderChanges(past)
       .map(({ fromMs }) => fromMs)
       .filter((atMs) => atMs < endedMs),
   );
@@ -73,7 +73,7 @@ export function explainTakeover(
  * stopped are preferred, because an earlier follower restart logs the same text.
  */
 function findFirstDetection(
-  takeover: Takeover,
+  takeover: LeaderChangeEvent,
   past: Pick<EventHistory, "episodes">,
   afterMs: number,
   endedMs: number,

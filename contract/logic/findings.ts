@@ -6,13 +6,13 @@ import type { Message } from "../i18n/message";
  * Returns the root-cause findings (those not caused by another finding), worst first. If findings cause each other in a
  * cycle, the first one counts as the root.
  */
-export function listRootFindings(findings: readonly Finding[]): readonly Finding[] {
+export function listRootCauseFindings(findings: readonly Finding[]): readonly Finding[] {
   const shown = findings.filter((one) => one.explainedBy === null);
-  const covered = new Set(shown.flatMap((one) => [one, ...listConsequences(one, findings)]));
+  const covered = new Set(shown.flatMap((one) => [one, ...listFindingsCausedBy(one, findings)]));
   for (const one of findings) {
     if (covered.has(one)) continue;
     shown.push(one);
-    for (const other of [one, ...listConsequences(one, findings)]) covered.add(other);
+    for (const other of [one, ...listFindingsCausedBy(one, findings)]) covered.add(other);
   }
   const possibleOutage = findPossibleOutage(shown);
   const getRank = (one: Finding): number => (one.level === "critical" ? 0 : one === possibleOutage ? 1 : 2);
@@ -30,7 +30,7 @@ export function findPossibleOutage(findings: readonly Finding[]): Finding | unde
 }
 
 /** Returns all findings that are caused by the given finding, directly or indirectly. */
-export function listConsequences(finding: Finding, findings: readonly Finding[]): readonly Finding[] {
+export function listFindingsCausedBy(finding: Finding, findings: readonly Finding[]): readonly Finding[] {
   const reached = new Set([finding]);
   // Iterating a Set also visits items added during the iteration, each only once.
   for (const above of reached) for (const one of findings) if (isDirectConsequence(one, above)) reached.add(one);
@@ -41,13 +41,13 @@ export function listConsequences(finding: Finding, findings: readonly Finding[])
  * Returns the consequences of a finding in the order in which they were first seen. Within one poll, a stopped server
  * comes before its effects on other servers.
  */
-export function listConsequenceChain(finding: Finding, findings: readonly Finding[]): readonly Finding[] {
+export function listCausedFindingsInOrder(finding: Finding, findings: readonly Finding[]): readonly Finding[] {
   const getRank = ({ code, subject, explainedBy: above }: Finding): number => {
     if (subject.kind !== "member") return 3;
     if (!/(?:Stopped|Hung)$/.test(code)) return 2;
     return above === finding.code ? 0 : 1;
   };
-  return listConsequences(finding, findings).toSorted(
+  return listFindingsCausedBy(finding, findings).toSorted(
     (one, other) => one.firstSeenAt - other.firstSeenAt || getRank(one) - getRank(other),
   );
 }
@@ -78,7 +78,7 @@ const seenOnceCode = "assess/seen-once";
  * Returns true if a finding became critical in the last poll and is not yet confirmed. A single poll can be wrong, so a
  * second one follows at once.
  */
-export function isSeenOnce({ reason }: Pick<Finding, "reason">): boolean {
+export function isAwaitingConfirmation({ reason }: Pick<Finding, "reason">): boolean {
   return reason?.code === `${seenOnceCode}.reason`;
 }
 
@@ -97,7 +97,7 @@ function isFirstTimeout({ reason }: Finding): boolean {
 export function shouldPollAgain(findings: readonly Finding[], before: readonly Finding[]): boolean {
   const timedOutBefore = new Set(before.filter(isFirstTimeout).map(({ subject }) => JSON.stringify(subject)));
   return findings.some(
-    (one) => isSeenOnce(one) || (isFirstTimeout(one) && !timedOutBefore.has(JSON.stringify(one.subject))),
+    (one) => isAwaitingConfirmation(one) || (isFirstTimeout(one) && !timedOutBefore.has(JSON.stringify(one.subject))),
   );
 }
 
@@ -111,7 +111,7 @@ export function getFindingMessage(
   part: "title" | "meaning" | "remedy" = "title",
 ): Message {
   const { code, facts, level } = finding;
-  if (isSeenOnce(finding))
+  if (isAwaitingConfirmation(finding))
     return { code: part === "title" ? seenOnceCode : `${seenOnceCode}.${part}`, facts: { ...facts, seenOnce: code } };
   const messageCode = level === "unknown" && has(`${code}.doubt`) ? `${code}.doubt` : code;
   return { code: part === "title" ? messageCode : `${messageCode}.${part}`, facts };

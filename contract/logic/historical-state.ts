@@ -1,5 +1,5 @@
 import type { Finding, HealthLevel } from "../model/health";
-import type { EventEpisode, EventHistory } from "../model/event-history";
+import type { EventInterval, EventHistory } from "../model/event-history";
 
 /** What Evenkeel knew about a cluster at a point in time. */
 export interface HistoricalState {
@@ -31,6 +31,6 @@ export function getHistoricalState(
  * Returns true if the episode was active at `atMs`. `untilMs` is exclusive if the episode was seen to end, inclusive if
  * monitoring stopped first, and ignored if the episode is ongoing.
  */
-function wasActiveAt({ fromMs, untilMs, end }: EventEpisode, atMs: number): boolean {
+function wasActiveAt({ fromMs, untilMs, end }: EventInterval, atMs: number): boolean {
   return fromMs <= atMs && (end === "lasts" || (end === "over" ? atMs < untilMs : atMs <= untilMs));
 }

@@ -1,7 +1,7 @@
 import type { Assessment } from "../model/assessment";
 import type { HealthLevel, MemberView } from "../model/health";
 import { compareSeverity, isStale, getMostSevereLevel } from "./level";
-import type { Risk } from "../model/recovery";
+import type { RecoveryRiskLevel } from "../model/recovery";
 import { createMessage, type Message } from "../i18n/message";
 
 /** The impact of stopping one host on one cluster that has servers on that host. */
@@ -18,7 +18,7 @@ export interface HostShutdownImpact {
   /** The worst level among `members`. */
   readonly level: HealthLevel;
   /** The recoveries to run before stopping the host, to move each leader role to another host. */
-  readonly first: readonly { readonly action: string; readonly target: string; readonly risk: Risk }[];
+  readonly first: readonly { readonly action: string; readonly target: string; readonly risk: RecoveryRiskLevel }[];
 }
 
 /**

@@ -3,7 +3,7 @@ import { isStale } from "./level";
 
 export type ClusterHosts = Pick<ClusterSummary, "clusterId" | "engine" | "nodes" | "aliases" | "dependencies">;
 
-export interface Dependency {
+export interface ClusterDependency {
   readonly from: string;
   readonly on: string;
   /**
@@ -14,9 +14,9 @@ export interface Dependency {
 }
 
 /** Clusters of different engines that share hosts or depend on each other. */
-export interface Platform<T> {
+export interface RelatedClusterGroup<T> {
   readonly clusters: readonly T[];
-  readonly dependencies: readonly Dependency[];
+  readonly dependencies: readonly ClusterDependency[];
 }
 
 /**
@@ -28,7 +28,7 @@ function isSameHost(one: string, other: string): boolean {
   return short === long || (/^[a-z][^.]*$/.test(short) && long.startsWith(`${short}.`));
 }
 
-function findDependency(from: ClusterHosts, on: ClusterHosts): Dependency | null {
+function findDependency(from: ClusterHosts, on: ClusterHosts): ClusterDependency | null {
   const hosts = from.dependencies?.find(({ engine }) => engine === on.engine)?.hosts;
   if (hosts === undefined) return null;
   const isConfigured = hosts.length > 0;
@@ -42,15 +42,15 @@ function findDependency(from: ClusterHosts, on: ClusterHosts): Dependency | null
  * Groups clusters of different engines that share hosts or depend on each other, such as Kafka and its ZooKeeper.
  * Standalone clusters are omitted.
  */
-export function findPlatforms<T extends ClusterHosts>(fleet: readonly T[]): readonly Platform<T>[] {
+export function groupRelatedClusters<T extends ClusterHosts>(fleet: readonly T[]): readonly RelatedClusterGroup<T>[] {
   const dependencies = fleet
     .filter((from) => (from.dependencies?.length ?? 0) > 0)
     .flatMap((from) => fleet.flatMap((on) => findDependency(from, on) ?? []));
   const groups = new Map(fleet.map((cluster) => [cluster.clusterId, new Set([cluster])]));
   const join = (one: string, other: string): void => {
-    const [kept, merged] = [groups.get(one), groups.get(other)];
-    if (kept === undefined || merged === undefined || kept === merged) return;
-    for (const cluster of merged) groups.set(cluster.clusterId, kept.add(cluster));
+    const [targetGroup, merged] = [groups.get(one), groups.get(other)];
+    if (targetGroup === undefined || merged === undefined || targetGroup === merged) return;
+    for (const cluster of merged) groups.set(cluster.clusterId, targetGroup.add(cluster));
   };
   const firstOnHost = new Map<string, string>();
   for (const { clusterId, nodes } of fleet)
@@ -79,7 +79,7 @@ type ClusterState = Pick<ClusterSummary, "clusterId" | "level" | "hosts" | "take
  * then critical clusters whose own dependencies are not critical. Clusters with stale readings are ignored.
  */
 export function findRootCauses(
-  { clusters, dependencies }: Platform<ClusterState>,
+  { clusters, dependencies }: RelatedClusterGroup<ClusterState>,
   nowMs: number,
 ): readonly RootCause[] {
   const troubled = clusters.filter((one) => !isStale(one, nowMs) && one.level !== "ok" && one.level !== "watch");
@@ -113,17 +113,17 @@ export function findRootCauses(
   return [hosts, ...roots].filter(({ affected }) => affected.length > 0);
 }
 
-export interface Neighbour<T> {
+export interface RelatedCluster<T> {
   readonly cluster: T;
   readonly sharedHosts: readonly string[];
   readonly relation: "dependency" | "dependent" | "none";
 }
 
 /** Lists the clusters that share a host or a dependency with a cluster, with those that it relies on first. */
-export function findNeighbours<T extends ClusterHosts>(own: ClusterHosts, fleet: Iterable<T>): readonly Neighbour<T>[] {
+export function findRelatedClusters<T extends ClusterHosts>(own: ClusterHosts, fleet: Iterable<T>): readonly RelatedCluster<T>[] {
   const hosts = new Set(own.nodes);
   return [...fleet]
-    .flatMap((cluster): readonly Neighbour<T>[] => {
+    .flatMap((cluster): readonly RelatedCluster<T>[] => {
       if (cluster.clusterId === own.clusterId) return [];
       const sharedHosts = cluster.nodes.filter((node) => hosts.has(node));
       const relation = findDependency(own, cluster)

@@ -1,12 +1,12 @@
 import { createMessage, type Message } from "../i18n/message";
-import type { OptionValues, RecoveryOffer, RecoveryOption } from "../model/recovery";
+import type { RecoveryOptionValues, RecoveryOffer, RecoveryOption } from "../model/recovery";
 
-export function getOptionValue(option: RecoveryOption, values: OptionValues = {}): number {
+export function getOptionValue(option: RecoveryOption, values: RecoveryOptionValues = {}): number {
   return values[option.name] ?? option.default;
 }
 
 /** Validates the option values for a recovery, and returns a message for each unknown option or out-of-range value. */
-export function listOptionProblems(options: readonly RecoveryOption[], values: OptionValues): readonly Message[] {
+export function listOptionProblems(options: readonly RecoveryOption[], values: RecoveryOptionValues): readonly Message[] {
   return Object.entries(values).flatMap(([name, value]) => {
     const option = options.find((one) => one.name === name);
     if (option === undefined)
@@ -22,9 +22,9 @@ export function listOptionProblems(options: readonly RecoveryOption[], values: O
  * Lists the reasons why a recovery cannot run. A reason that depends on an option the user has changed is omitted,
  * because it is evaluated again during planning.
  */
-export function listOfferBlockers(
+export function listBlockersForOptions(
   { objections, options = [] }: RecoveryOffer,
-  values?: OptionValues,
+  values?: RecoveryOptionValues,
 ): readonly Message[] {
   const changed = options.filter((option) => getOptionValue(option, values) !== option.default);
   return objections.filter(({ code }) => !changed.some(({ decides }) => decides === code));

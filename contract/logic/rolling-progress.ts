@@ -1,7 +1,7 @@
 import type { RunRecord } from "../model/recovery";
 
 /** The progress of a rolling operation, including the earlier runs that it resumed. */
-export interface RollingProgress {
+export interface RollingOperationProgress {
   /** The members for which every step succeeded. */
   readonly done: readonly string[];
   readonly left: readonly string[];
@@ -11,7 +11,7 @@ export interface RollingProgress {
  * Returns the progress of a rolling run that ended after some but not all members were processed; null for any other
  * run.
  */
-export function getRollingProgress({ rolling, steps, endedAt }: RunRecord): RollingProgress | null {
+export function getRollingProgress({ rolling, steps, endedAt }: RunRecord): RollingOperationProgress | null {
   if (rolling === undefined || endedAt === null) return null;
   const listStepMembers = (some: typeof steps): readonly string[] => [
     ...new Set(some.flatMap(({ step }) => step.turnOf ?? [])),

@@ -1,10 +1,10 @@
 import type { Assessment } from "../model/assessment";
-import { listConsequences } from "./findings";
+import { listFindingsCausedBy } from "./findings";
 import type { Finding } from "../model/health";
 import type { Plan, RecoveryOffer } from "../model/recovery";
 import { createMessage, type Message } from "../i18n/message";
-import { isHandoverAction } from "./build-topology";
-import { listOfferBlockers } from "./recovery-options";
+import { isLeaderChangeAction } from "./build-topology";
+import { listBlockersForOptions } from "./recovery-options";
 
 /** A recovery suggested for a finding, with its target and anything that blocks it. */
 export interface SuggestedAction {
@@ -25,7 +25,7 @@ export function listSuggestedActions(
   recoveries: readonly RecoveryOffer[],
 ): readonly SuggestedAction[] {
   if (finding.level === "unknown") return [];
-  const relatedFindings = [finding, ...listConsequences(finding, findings)].filter(({ level }) => level !== "unknown");
+  const relatedFindings = [finding, ...listFindingsCausedBy(finding, findings)].filter(({ level }) => level !== "unknown");
   // Suggests each recovery once. Recoveries that fix the finding itself come before those that fix the findings it
   // causes.
   const offered = new Map<string, SuggestedAction>();
@@ -48,7 +48,7 @@ const maxBlockedActions = 2;
  * Selects the few recoveries to suggest next to a finding. A recovery that may lose data is omitted if a safer one
  * exists for the same server. If any recovery can run, blocked ones are included only if they fix the finding itself.
  */
-export function selectTopActions(
+export function selectTopSuggestedActions(
   finding: Finding,
   findings: readonly Finding[],
   recoveries: readonly RecoveryOffer[],
@@ -89,7 +89,7 @@ function chooseTarget(offer: RecoveryOffer, finding: Finding, findings: readonly
   if (finding.subject.kind === "cluster" || finding.subject.kind === "node") return pick(targets);
   const own = pick(findOwnTargets(offer, finding));
   // Do not fall back to an unrelated target if the recovery may lose data or could fail over the wrong shard.
-  if (own !== undefined || risk === "R3" || (isHandoverAction(action) && finding.subject.kind === "object")) return own;
+  if (own !== undefined || risk === "R3" || (isLeaderChangeAction(action) && finding.subject.kind === "object")) return own;
   const affectedTargets = new Set(
     findings.flatMap(({ code, subject }) =>
       code === finding.code && "member" in subject ? ["object" in subject ? subject.object : subject.member] : [],
@@ -110,8 +110,8 @@ function findOwnTargets({ action, targets }: RecoveryOffer, { subject, facts }: 
     // Recoveries target a whole keyspace, so the table `shop.orders` matches the target `shop`.
     ({ target }) => object?.startsWith(`${target}.`) === true,
     // If the leader has the problem, choose a target that takes over its role.
-    ({ relieves }) => isHandoverAction(action) && relieves === member,
-    ({ target }) => isHandoverAction(action) && replicas.includes(target),
+    ({ relieves }) => isLeaderChangeAction(action) && relieves === member,
+    ({ target }) => isLeaderChangeAction(action) && replicas.includes(target),
     ({ target }) => target.split(", ").includes(member),
   ];
   return tests.map((test) => targets.filter(test)).find(({ length }) => length > 0) ?? [];
@@ -127,7 +127,7 @@ export function findNewPlanBlockers(
 ): readonly Message[] {
   const offer = recoveries.find((one) => one.action === action);
   if (offer === undefined || undoes !== null || takenAt <= madeAt) return [];
-  const blockers = listOfferBlockers(offer, options);
+  const blockers = listBlockersForOptions(offer, options);
   if (blockers.length > 0) return blockers;
   return (
     offer.targets.find((one) => one.target === target)?.objections ?? [

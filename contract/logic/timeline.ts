@@ -1,20 +1,20 @@
-import { listRootFindings } from "./findings";
+import { listRootCauseFindings } from "./findings";
 import type { Finding, HealthLevel } from "../model/health";
 import { compareSeverity } from "./level";
-import type { EventEpisode, EventHistory, TimeInterval, HistoryEvent } from "../model/event-history";
+import type { EventInterval, EventHistory, TimeInterval, HistoryEvent } from "../model/event-history";
 import type { RunRecord } from "../model/recovery";
 import { isLeaderRole } from "./build-topology";
 
 /** A finding from its first occurrence to its last. If it clears briefly and returns, it still counts as one span. */
-export interface FindingSpan extends TimeInterval {
+export interface FindingTimeSpan extends TimeInterval {
   /** The finding at its most severe level. */
   readonly finding: Finding;
-  readonly end: EventEpisode["end"];
+  readonly end: EventInterval["end"];
   /** How many times the finding was raised during the span. */
   readonly times: number;
 }
 
-export interface Takeover {
+export interface LeaderChangeEvent {
   readonly kind: "leads";
   readonly fromMs: number;
   readonly member: string;
@@ -36,9 +36,9 @@ export type LoggedEvent = Extract<HistoryEvent, { kind: "log" }> & { readonly fr
 
 /** An event on a cluster's timeline. */
 export type TimelineEvent =
-  | ({ readonly kind: "finding" } & FindingSpan)
+  | ({ readonly kind: "finding" } & FindingTimeSpan)
   /** A member took over the leader role. */
-  | Takeover
+  | LeaderChangeEvent
   | LoggedEvent
   | { readonly kind: "run"; readonly fromMs: number; readonly run: RunRecord };
 
@@ -47,8 +47,8 @@ const spanMergeGapMs = 60_000;
 const minUnconfirmedMs = 60_000;
 
 /** Merges repeated occurrences of each finding into continuous time spans, sorted by start time. */
-export function listFindingSpans({ episodes }: Pick<EventHistory, "episodes">): readonly FindingSpan[] {
-  const spans = new Map<string, FindingSpan[]>();
+export function listFindingSpans({ episodes }: Pick<EventHistory, "episodes">): readonly FindingTimeSpan[] {
+  const spans = new Map<string, FindingTimeSpan[]>();
   for (const { told, ...episode } of episodes) {
     if (told.kind !== "finding") continue;
     const { finding } = told;
@@ -63,7 +63,7 @@ export function listFindingSpans({ episodes }: Pick<EventHistory, "episodes">): 
   return [...spans.values()].flat().sort((one, other) => one.fromMs - other.fromMs);
 }
 
-function mergeSpans(one: FindingSpan, next: FindingSpan): FindingSpan {
+function mergeSpans(one: FindingTimeSpan, next: FindingTimeSpan): FindingTimeSpan {
   const isWorse = compareSeverity(next.finding.level, one.finding.level) < 0;
   return {
     fromMs: one.fromMs,
@@ -89,7 +89,7 @@ export function buildEventTimeline(
     .filter(({ finding, fromMs, untilMs }) => finding.level !== "unknown" || untilMs - fromMs >= minUnconfirmedMs)
     .map((span): TimelineEvent => ({ kind: "finding", ...span }));
   const done = runs.map((run): TimelineEvent => ({ kind: "run", fromMs: run.approvedAt, run }));
-  return [...found, ...listTakeovers(past), ...done, ...listLoggedProblems(past)].sort(
+  return [...found, ...listLeaderChanges(past), ...done, ...listLoggedProblems(past)].sort(
     (one, other) => one.fromMs - other.fromMs,
   );
 }
@@ -117,11 +117,11 @@ function listLoggedProblems(past: Pick<EventHistory, "episodes">): readonly Logg
  * Finds findings that cause each other in a cycle, and returns the code of one per cycle so that the timeline shows it.
  * Only one finding per code is examined, because there may be thousands.
  */
-function findCyclicRootCodes(spans: readonly FindingSpan[]): ReadonlySet<string> {
+function findCyclicRootCodes(spans: readonly FindingTimeSpan[]): ReadonlySet<string> {
   const kinds = new Map<string, Finding>();
   for (const { finding } of spans)
     if (finding.explainedBy === null || !kinds.has(finding.code)) kinds.set(finding.code, finding);
-  return new Set(listRootFindings([...kinds.values()]).flatMap((one) => (one.explainedBy === null ? [] : [one.code])));
+  return new Set(listRootCauseFindings([...kinds.values()]).flatMap((one) => (one.explainedBy === null ? [] : [one.code])));
 }
 
 /** A leader that lost its role longer ago than this is not considered the direct predecessor. */
@@ -131,10 +131,10 @@ const pollSkewMs = 15_000;
 
 /** Finds the member whose leadership ended shortly before `atMs`. Returns null if there is none or more than one. */
 function findPreviousLeader(
-  leads: ReadonlyMap<string, EventEpisode>,
+  leads: ReadonlyMap<string, EventInterval>,
   atMs: number,
-  resumed: ReadonlySet<EventEpisode>,
-): Takeover["before"] {
+  resumed: ReadonlySet<EventInterval>,
+): LeaderChangeEvent["before"] {
   const ended = [...leads].filter(
     ([, { end, untilMs }]) => end === "over" && untilMs <= atMs + pollSkewMs && untilMs > atMs - maxLeaderGapMs,
   );
@@ -147,9 +147,9 @@ function findPreviousLeader(
  * Finds the periods in a role that ended only because the member was temporarily unreadable, meaning that it came back
  * with the same role.
  */
-function findResumedRoles(episodes: readonly EventEpisode[]): ReadonlySet<EventEpisode> {
-  const last = new Map<string, { readonly episode: EventEpisode; readonly role: string }>();
-  const resumed = new Set<EventEpisode>();
+function findResumedRoles(episodes: readonly EventInterval[]): ReadonlySet<EventInterval> {
+  const last = new Map<string, { readonly episode: EventInterval; readonly role: string }>();
+  const resumed = new Set<EventInterval>();
   for (const episode of episodes) {
     if (episode.told.kind !== "role") continue;
     const { member, role } = episode.told;
@@ -161,12 +161,12 @@ function findResumedRoles(episodes: readonly EventEpisode[]): ReadonlySet<EventE
 }
 
 /** Lists the times at which a member changed from another role to a leader role. */
-export function listTakeovers({ episodes }: Pick<EventHistory, "episodes">): readonly Takeover[] {
-  const roles = new Map<string, EventEpisode & { readonly role: string }>();
+export function listLeaderChanges({ episodes }: Pick<EventHistory, "episodes">): readonly LeaderChangeEvent[] {
+  const roles = new Map<string, EventInterval & { readonly role: string }>();
   /** Each member's latest period as leader, kept until another member takes over from it. */
-  const leads = new Map<string, EventEpisode>();
+  const leads = new Map<string, EventInterval>();
   const resumed = findResumedRoles(episodes);
-  return episodes.flatMap((episode): readonly Takeover[] => {
+  return episodes.flatMap((episode): readonly LeaderChangeEvent[] => {
     const { fromMs, told } = episode;
     if (told.kind !== "role") return [];
     const { member, role } = told;

@@ -1,16 +1,16 @@
 import { listSuggestedActions } from "./suggested-actions";
 import type { Assessment } from "../model/assessment";
 import type { Balance } from "../model/balance";
-import { findOutliers } from "./balance-limits";
+import { findImbalancedMembers } from "./balance-limits";
 import type { DetailTableData } from "../model/consistency";
 import { listDownMembers, getFindingMessage } from "./findings";
 import type { Finding, HealthLevel } from "../model/health";
 import { compareSeverity, getMostSevereLevel } from "./level";
 import { createMessage, type Message } from "../i18n/message";
-import { applyStaleness, type ClusterStatus } from "../model/status";
+import { markStaleStatusUnknown, type ClusterStatus } from "../model/status";
 
 /** The summary shown at the top of the Balance or Consistency view. */
-export interface AspectVerdict {
+export interface BalanceOrConsistencyVerdict {
   readonly level: HealthLevel;
   /** The main result: a message, or a finding that `getVerdictHeadline` converts to a message. */
   readonly headline: Message | Finding;
@@ -24,7 +24,7 @@ export interface AspectVerdict {
 type VerdictInput = Pick<Assessment, "level" | "members" | "findings" | "balances" | "consistency" | "recoveries">;
 
 /** Returns the status of a cluster at the time of its last poll. */
-export function assessStatus(assessment: VerdictInput): ClusterStatus {
+export function getStatusAtLastPoll(assessment: VerdictInput): ClusterStatus {
   return {
     health: assessment.level,
     balance: evaluateBalance(assessment).level,
@@ -33,11 +33,11 @@ export function assessStatus(assessment: VerdictInput): ClusterStatus {
 }
 
 /** The status of a cluster at `nowMs`. Stale readings are never "ok". */
-export function assessStatusNow(assessment: Assessment, nowMs: number): ClusterStatus {
-  return applyStaleness(assessStatus(assessment), assessment, nowMs);
+export function getCurrentClusterStatus(assessment: Assessment, nowMs: number): ClusterStatus {
+  return markStaleStatusUnknown(getStatusAtLastPoll(assessment), assessment, nowMs);
 }
 
-export function getVerdictHeadline({ headline }: AspectVerdict, has: (code: string) => boolean): Message {
+export function getVerdictHeadline({ headline }: BalanceOrConsistencyVerdict, has: (code: string) => boolean): Message {
   return "level" in headline ? getFindingMessage(headline, has) : headline;
 }
 
@@ -65,7 +65,7 @@ const dataFindings = new RegExp(
  * Returns true if a detail table describes the state of data replicas, as opposed to activity such as slow calls or
  * consumer groups.
  */
-export function describesReplicas({ name }: Pick<DetailTableData, "name">): boolean {
+export function isReplicaStateTable({ name }: Pick<DetailTableData, "name">): boolean {
   return /\/table\.(?:replicas|roles|raft|partitions|lostFiles|shards|openSlots|hints|repairs)$|^(?:hdfs|zookeeper)\/table\.transactions$/.test(
     name,
   );
@@ -75,10 +75,10 @@ interface Concern {
   readonly level: HealthLevel;
   readonly headline: Message | Finding;
   readonly details?: readonly Message[];
-  readonly action?: AspectVerdict["action"];
+  readonly action?: BalanceOrConsistencyVerdict["action"];
 }
 
-export function evaluateBalance(assessment: VerdictInput): AspectVerdict {
+export function evaluateBalance(assessment: VerdictInput): BalanceOrConsistencyVerdict {
   const { balances } = assessment;
   const findings = selectFindings(assessment, placementFindings);
   const concerns = [
@@ -103,7 +103,7 @@ export function evaluateBalance(assessment: VerdictInput): AspectVerdict {
  * Returns the health level of a balance measure, such as disk usage per server. Returns null if all values were read
  * but there is no limit to compare them with.
  */
-export function rateBalance(balance: Balance): HealthLevel | null {
+export function getBalanceHealthLevel(balance: Balance): HealthLevel | null {
   if (balance.verdict === "skewed") return balance.goal === "must" || balance.plan !== null ? "degraded" : "watch";
   if (findUnreadShares(balance).length > 0) return "unknown";
   return balance.verdict === "balanced" ? "ok" : null;
@@ -112,14 +112,14 @@ export function rateBalance(balance: Balance): HealthLevel | null {
 function findImbalance(balance: Balance, { recoveries }: VerdictInput): readonly Concern[] {
   if (balance.verdict !== "skewed") return [];
   const { measure, plan, shares } = balance;
-  const { above, below } = findOutliers(balance);
+  const { above, below } = findImbalancedMembers(balance);
   const offer = recoveries.find(({ action }) => action === plan?.action);
   const target = offer?.targets.find((one) => one.target === plan?.target);
   const blockers = [...(offer?.objections ?? []), ...(target?.objections ?? [])];
   const count = above.length + below.length;
   return [
     {
-      level: rateBalance(balance) ?? "watch",
+      level: getBalanceHealthLevel(balance) ?? "watch",
       headline:
         count === 0
           ? createMessage("report/verdict.uneven", { measure })
@@ -160,7 +160,7 @@ function findUnreadShares({ measure, shares, verdict }: Balance): readonly Conce
   ];
 }
 
-export function evaluateConsistency(assessment: VerdictInput): AspectVerdict {
+export function evaluateConsistency(assessment: VerdictInput): BalanceOrConsistencyVerdict {
   const { witnesses, tables, maps, states = [] } = assessment.consistency;
   // Collect the members that reported no value. If they are known to be down, their findings are included to explain
   // the gaps and suggest a recovery.
@@ -196,7 +196,7 @@ export function evaluateConsistency(assessment: VerdictInput): AspectVerdict {
       const details = [createMessage("report/verdict.differs", { claim, members: name(false) })];
       return [{ level: "degraded", headline: createMessage("report/verdict.disagree"), details }];
     }),
-    ...[...tables.filter(describesReplicas), ...maps]
+    ...[...tables.filter(isReplicaStateTable), ...maps]
       .filter(({ complete }) => !complete)
       .map(({ name }) => unknown(createMessage("report/verdict.partly-read", { what: name }))),
     // Consistency is unknown if a server's role could not be read, because that server may be a second leader.
@@ -246,7 +246,7 @@ function combineConcerns(
   concerns: readonly Concern[],
   findings: readonly Finding[],
   [headline, detail]: readonly [Message, Message],
-): AspectVerdict {
+): BalanceOrConsistencyVerdict {
   const sorted = concerns.toSorted((one, other) => compareSeverity(one.level, other.level));
   const [worst] = sorted;
   if (worst === undefined) return { level: "ok", headline, details: [detail], findings, action: null };

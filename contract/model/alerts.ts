@@ -2,7 +2,7 @@ import { z } from "zod";
 import { environmentSchema } from "./inventory";
 import { messageSchema } from "../i18n/message";
 
-export const channelKinds = [
+export const alertChannelKinds = [
   "webhook",
   "email",
   "slack",
@@ -12,24 +12,24 @@ export const channelKinds = [
   "pagerduty",
   "alertmanager",
 ] as const;
-const channelKindSchema = z.enum(channelKinds);
-export type ChannelKind = z.infer<typeof channelKindSchema>;
+const channelKindSchema = z.enum(alertChannelKinds);
+export type AlertChannelKind = z.infer<typeof channelKindSchema>;
 
 /** The levels that a channel can use as its minimum, most severe first. */
 export const alertLevels = ["critical", "degraded", "unknown", "watch"] as const;
 export const alertLevelSchema = z.enum(alertLevels);
 
 /** The alert channel fields that may contain secrets. `key` is the signing secret, or PagerDuty's routing key. */
-export const secretFields = ["url", "key", "proxy"] as const;
-export const secretFieldSchema = z.enum(secretFields);
+export const alertChannelSecretFields = ["url", "key", "proxy"] as const;
+export const secretFieldSchema = z.enum(alertChannelSecretFields);
 export type SecretField = z.infer<typeof secretFieldSchema>;
 
 /** Placeholder for a secret that is saved in the operating system's key storage. */
-export const keyStorageMarker = "key-storage";
+export const savedSecretPlaceholder = "key-storage";
 
 /** The secrets that each kind of channel needs. A proxy is always optional. */
 export const channelSecretRequirements: Readonly<
-  Record<ChannelKind, Record<"url" | "key", "required" | "optional" | "unused">>
+  Record<AlertChannelKind, Record<"url" | "key", "required" | "optional" | "unused">>
 > = {
   webhook: { url: "required", key: "optional" },
   email: { url: "required", key: "unused" },
@@ -50,7 +50,7 @@ export const channelNameSchema = z.string().regex(/^[\p{L}\p{N}][\p{L}\p{N} ._-]
  */
 const secretSourceSchema = z.string().max(4096);
 
-export const channelSchema = z.object({
+export const alertChannelSchema = z.object({
   name: channelNameSchema,
   kind: channelKindSchema,
   url: secretSourceSchema,
@@ -68,9 +68,9 @@ export const channelSchema = z.object({
   /** The interval between heartbeat messages; 0 disables them. */
   heartbeatMinutes: z.number().int().min(0).max(10_080),
 });
-export type Channel = z.infer<typeof channelSchema>;
+export type AlertChannel = z.infer<typeof alertChannelSchema>;
 
-export const channelDefaults = {
+export const alertChannelDefaults = {
   url: "",
   key: "",
   proxy: "",
@@ -81,12 +81,12 @@ export const channelDefaults = {
   environments: [],
   ignoresQuietHours: false,
   heartbeatMinutes: 0,
-} as const satisfies Omit<Channel, "name" | "kind">;
+} as const satisfies Omit<AlertChannel, "name" | "kind">;
 
 const deliveryFailureSchema = z.object({ at: z.number(), reason: messageSchema });
 
-export const channelStatusSchema = z.object({
-  channel: channelSchema,
+export const alertChannelStatusSchema = z.object({
+  channel: alertChannelSchema,
   queuedCount: z.number(),
   lastDeliveredAt: z.number().nullable(),
   /** Why the last delivery attempt failed; null if it succeeded or none was made. */
@@ -94,4 +94,4 @@ export const channelStatusSchema = z.object({
   /** Alerts that could not be delivered and were dropped, newest first. */
   dropped: z.array(deliveryFailureSchema.extend({ title: z.string(), count: z.number() })),
 });
-export type ChannelStatus = z.infer<typeof channelStatusSchema>;
+export type AlertChannelStatus = z.infer<typeof alertChannelStatusSchema>;

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { autoRecoveryPolicySchema } from "./automatic";
-import { balanceSchema, moveProgressSchema } from "./balance";
+import { balanceSchema, dataMoveProgressSchema } from "./balance";
 import { consistencySchema } from "./consistency";
 import { evidenceSchema } from "./metric";
 import { findingSchema, healthLevelSchema, memberViewSchema, nodeViewSchema } from "./health";
@@ -34,7 +34,7 @@ export const assessmentSchema = z.object({
   setAside: z.array(findingSchema).default([]),
   balances: z.array(balanceSchema),
   /** The data transfers in progress, such as a Kafka reassignment; absent if the engine does not report transfers. */
-  moves: z.array(moveProgressSchema).optional(),
+  moves: z.array(dataMoveProgressSchema).optional(),
   consistency: consistencySchema,
   tolerances: z.array(faultToleranceSchema),
   /** The predicted impact of losing each running server, if it can be predicted. */

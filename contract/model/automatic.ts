@@ -19,9 +19,9 @@ export type AutoRecoveryPolicy = z.infer<typeof autoRecoveryPolicySchema>;
  * The allowed range of the delay between announcing an automatic recovery and starting it, during which the operator
  * can cancel. Even with the shortest delay, one more poll must confirm the problem.
  */
-export const noticeBoundsSeconds = { least: 3, most: 600 } as const;
-export const defaultNoticeSeconds = 30;
-export const noticeSecondsSchema = z.number().int().min(noticeBoundsSeconds.least).max(noticeBoundsSeconds.most);
+export const autoRecoveryDelayBoundsSeconds = { least: 3, most: 600 } as const;
+export const defaultAutoRecoveryDelaySeconds = 30;
+export const autoRecoveryDelaySecondsSchema = z.number().int().min(autoRecoveryDelayBoundsSeconds.least).max(autoRecoveryDelayBoundsSeconds.most);
 
 /** The kind of a recovery that can start automatically, and the findings that trigger it. */
 export const autoRecoveryTriggerSchema = z.object({
@@ -60,7 +60,7 @@ export type AutoRecoveryRecord = z.infer<typeof autoRecoveryRecordSchema>;
 
 export const autoRecoveryStatusSchema = z.object({
   allowed: autoRecoveryPolicySchema,
-  noticeSeconds: noticeSecondsSchema.default(defaultNoticeSeconds),
+  noticeSeconds: autoRecoveryDelaySecondsSchema.default(defaultAutoRecoveryDelaySeconds),
   upcoming: scheduledRecoverySchema.nullable(),
   /** The most recent log entries, newest first. */
   records: z.array(autoRecoveryRecordSchema),

@@ -85,10 +85,10 @@ const dataMoveSchema = z.object({
 });
 export type DataMove = z.infer<typeof dataMoveSchema>;
 
-export const moveProgressSchema = dataMoveSchema.extend({
+export const dataMoveProgressSchema = dataMoveSchema.extend({
   /** The first measurement of this transfer; null until there is one. */
   first: z.object({ atMs: z.number(), leftBytes: z.number() }).nullable(),
   /** The time left at the mean rate since the first measurement; null until data has been seen to move. */
   leftMs: z.number().nullable(),
 });
-export type MoveProgress = z.infer<typeof moveProgressSchema>;
+export type DataMoveProgress = z.infer<typeof dataMoveProgressSchema>;

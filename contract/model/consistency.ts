@@ -13,7 +13,7 @@ const memberAgreementSchema = z.object({
   verdict: z.enum(["holds", "broken", "unknown"]),
   witnesses: z.array(z.object({ member: z.string(), says: observedMetricSchema, agrees: z.boolean().nullable() })),
 });
-export type MemberAgreement = z.infer<typeof memberAgreementSchema>;
+export type MemberValueComparison = z.infer<typeof memberAgreementSchema>;
 
 /**
  * A table of similar items, such as replicas with their lag, slots or in-doubt transactions. An empty table means that
@@ -63,7 +63,7 @@ const dataStatesSchema = z.object({
   of: z.enum(["partitions", "blocks"]),
   counts: z.array(z.object({ state: z.string(), level: healthLevelSchema, count: observedMetricSchema })),
 });
-export type DataStates = z.infer<typeof dataStatesSchema>;
+export type PartitionOrBlockStateCounts = z.infer<typeof dataStatesSchema>;
 
 /** Kafka partition states, worst first. Stored partition maps refer to them by index, so the order must not change. */
 export const partitionStates = ["offline", "below-min-isr", "under-replicated", "in-sync"] as const;

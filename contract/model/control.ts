@@ -43,8 +43,8 @@ const launchShape = {
   umask: z.string().optional(),
   maxOpenFiles: z.number().int().optional(),
 };
-export const launchContextSchema = z.object(launchShape);
-export type LaunchContext = z.infer<typeof launchContextSchema>;
+export const processLaunchContextSchema = z.object(launchShape);
+export type ProcessLaunchContext = z.infer<typeof processLaunchContextSchema>;
 
 const containerSchema = z.object({
   /** `other`: the runtime is neither Docker nor Podman, or it could not be queried. */
@@ -76,7 +76,7 @@ const containerSchema = z.object({
 export type Container = z.infer<typeof containerSchema>;
 
 const externalManagerSchema = z.enum(["Kubernetes", "Pacemaker", "Ambari", "Cloudera Manager", "Docker Swarm"]);
-export type ExternalManager = z.infer<typeof externalManagerSchema>;
+export type ExternalOrchestrator = z.infer<typeof externalManagerSchema>;
 
 const directControlSchema = z.discriminatedUnion("kind", [
   systemdUnitSchema.extend({ kind: z.literal("systemd") }),
@@ -99,7 +99,7 @@ const directControlSchema = z.discriminatedUnion("kind", [
  * A method of starting and stopping a process that Evenkeel can detect and use itself: a service manager, a script, a
  * container or a plain command.
  */
-export type DirectControl = z.infer<typeof directControlSchema>;
+export type DirectProcessControl = z.infer<typeof directControlSchema>;
 
 const managedControlSchema = z.object({
   kind: z.literal("managed"),

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { findingSchema, healthLevelSchema } from "./health";
-import { logExplanationSchema } from "./logs";
+import { logPatternMatchSchema } from "./logs";
 import { messageSchema } from "../i18n/message";
 
 /** One recorded fact about a cluster: its level, a finding, a member's role or a log line. */
@@ -15,7 +15,7 @@ export const historyEventSchema = z.discriminatedUnion("kind", [
    * A log line that matches a known pattern. At most one line per pattern is stored per minute, or per second for lines
    * about the loss of a leader.
    */
-  logExplanationSchema.extend({
+  logPatternMatchSchema.extend({
     kind: z.literal("log"),
     member: z.string(),
     atMs: z.number(),
@@ -25,7 +25,7 @@ export const historyEventSchema = z.discriminatedUnion("kind", [
 export type HistoryEvent = z.infer<typeof historyEventSchema>;
 
 /** The interval during which an event was active, by this computer's clock. */
-export const eventEpisodeSchema = z.object({
+export const eventIntervalSchema = z.object({
   fromMs: z.number(),
   /**
    * When the event ended: the time of the first poll that no longer showed it. If the end was not observed, this is the
@@ -39,7 +39,7 @@ export const eventEpisodeSchema = z.object({
   end: z.enum(["over", "unwatched", "lasts"]),
   told: historyEventSchema,
 });
-export type EventEpisode = z.infer<typeof eventEpisodeSchema>;
+export type EventInterval = z.infer<typeof eventIntervalSchema>;
 
 export const timeIntervalSchema = z.object({ fromMs: z.number(), untilMs: z.number() });
 /** A time interval, by this computer's clock. */
@@ -51,7 +51,7 @@ export const eventHistorySchema = z.object({
   untilMs: z.number(),
   watched: z.array(timeIntervalSchema),
   /** The recorded events with their time intervals, sorted by start time. */
-  episodes: z.array(eventEpisodeSchema),
+  episodes: z.array(eventIntervalSchema),
   /** If the result was truncated, events before this time are missing. Null if the result is complete. */
   missingBeforeMs: z.number().nullable(),
   /** Why the event history is not being stored; null if it is. */

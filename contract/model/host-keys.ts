@@ -30,4 +30,4 @@ export const hostKeyRecordSchema = z.object({
 export type HostKeyRecord = z.infer<typeof hostKeyRecordSchema>;
 
 /** An account whose password logins are suspended until the user re-enables them. */
-export const stoppedPasswordSchema = z.object({ user: z.string(), refusals: z.number() });
+export const suspendedPasswordLoginSchema = z.object({ user: z.string(), refusals: z.number() });

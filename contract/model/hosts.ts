@@ -26,18 +26,18 @@ export const importFormats = [
 export const importFormatSchema = z.enum(importFormats);
 export type ImportFormat = z.infer<typeof importFormatSchema>;
 
-export const columnMeanings = ["name", "address", "user", "port", "key", "jump", "groups", "ignore"] as const;
-const columnMeaningSchema = z.enum(columnMeanings);
-export type ColumnMeaning = z.infer<typeof columnMeaningSchema>;
+export const hostImportColumnTypes = ["name", "address", "user", "port", "key", "jump", "groups", "ignore"] as const;
+const columnMeaningSchema = z.enum(hostImportColumnTypes);
+export type HostImportColumnType = z.infer<typeof columnMeaningSchema>;
 
 /**
  * The meaning that the operator assigned to a table column. The column is identified by its heading or its 1-based
  * number.
  */
-export const columnChoiceSchema = z
+export const importColumnMappingSchema = z
   .object({ column: z.string().min(1).max(100), meaning: columnMeaningSchema })
   .strict();
-export type ColumnChoice = z.infer<typeof columnChoiceSchema>;
+export type ImportColumnMapping = z.infer<typeof importColumnMappingSchema>;
 
 /** How a column was interpreted. `example` is its first value, or empty for a password column. */
 const importColumnSchema = z.object({ heading: z.string(), meaning: columnMeaningSchema, example: z.string() });
@@ -58,7 +58,7 @@ const hostChangeSchema = z.object({
   before: z.string().nullable(),
   after: z.string().nullable(),
 });
-export type HostChange = z.infer<typeof hostChangeSchema>;
+export type ImportedHostChange = z.infer<typeof hostChangeSchema>;
 
 const removedHostSchema = z.object({
   host: importedHostSchema,

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { autoRecoveryPolicySchema, noticeSecondsSchema } from "./automatic";
+import { autoRecoveryPolicySchema, autoRecoveryDelaySecondsSchema } from "./automatic";
 import { findingCodeSchema } from "./health";
 import { escapeInvisibleChars } from "../logic/escape-invisible";
 import { messageSchema } from "../i18n/message";
@@ -11,9 +11,9 @@ import { messageSchema } from "../i18n/message";
 const nameSchema = z.string().overwrite(escapeInvisibleChars);
 export const clusterNameSchema = nameSchema.min(1).max(80);
 
-export const transports = ["auto", "built-in", "system"] as const;
-export const transportSchema = z.enum(transports);
-export type Transport = z.infer<typeof transportSchema>;
+export const sshClientTypes = ["auto", "built-in", "system"] as const;
+export const sshClientTypeSchema = z.enum(sshClientTypes);
+export type Transport = z.infer<typeof sshClientTypeSchema>;
 
 /** The SSH login settings that the user entered for a host. Omitted fields come from ssh_config and its defaults. */
 export const loginSchema = z.object({
@@ -26,7 +26,7 @@ export const loginSchema = z.object({
    * `auto`, the default, uses the built-in client unless the host's configuration needs a feature that only the system
    * `ssh` has.
    */
-  transport: transportSchema.optional(),
+  transport: sshClientTypeSchema.optional(),
   /** Jump hosts in ProxyJump syntax, such as `ops@bastion:2222,inner`. */
   jump: z.string().min(1).max(1024).optional(),
 });
@@ -38,7 +38,7 @@ export type Login = z.infer<typeof loginSchema>;
 export const loginChangeSchema = z.object({
   user: loginSchema.shape.user.unwrap().nullable().optional(),
   port: loginSchema.shape.port.unwrap().nullable().optional(),
-  transport: transportSchema.optional(),
+  transport: sshClientTypeSchema.optional(),
 });
 export type LoginChange = z.infer<typeof loginChangeSchema>;
 
@@ -46,12 +46,12 @@ export type LoginChange = z.infer<typeof loginChangeSchema>;
  * The credentials that discovery uses to connect to a cluster's services. File paths are local unless prefixed with
  * `host:`.
  */
-export const serviceAccessSchema = z.object({
+export const serviceCredentialsSchema = z.object({
   user: z.string().max(255),
   certFile: z.string().max(4096),
   keyFile: z.string().max(4096),
 });
-export type ServiceAccess = z.infer<typeof serviceAccessSchema>;
+export type ServiceAccess = z.infer<typeof serviceCredentialsSchema>;
 
 export const settingValueSchema = z.union([z.string(), z.number(), z.boolean()]);
 export type SettingValue = z.infer<typeof settingValueSchema>;
@@ -91,7 +91,7 @@ export const clusterSchema = z.object({
   /** The recoveries that may start automatically; absent means none. */
   automatic: autoRecoveryPolicySchema.optional(),
   /** The delay between announcing an automatic recovery and starting it; absent means the default. */
-  noticeSeconds: noticeSecondsSchema.optional(),
+  noticeSeconds: autoRecoveryDelaySecondsSchema.optional(),
 });
 export type Cluster = z.infer<typeof clusterSchema>;
 
@@ -128,8 +128,8 @@ export type DiscoveredCluster = z.infer<typeof discoveredClusterSchema>;
 const unresolvedAddressSchema = z.object({ address: z.string(), reportedBy: z.string() });
 
 /** Maps an address reported by a cluster member to the SSH host that the operator assigned to it. */
-export const addressHostsSchema = z.record(z.string().min(1).max(255), loginSchema.shape.host);
-export type AddressHosts = z.infer<typeof addressHostsSchema>;
+export const addressToHostMapSchema = z.record(z.string().min(1).max(255), loginSchema.shape.host);
+export type AddressToHostMap = z.infer<typeof addressToHostMapSchema>;
 
 export const discoverySchema = z.object({
   discoveryId: z.string(),

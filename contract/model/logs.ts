@@ -2,7 +2,7 @@ import { z } from "zod";
 import { healthLevelSchema } from "./health";
 import { messageSchema } from "../i18n/message";
 
-export const logExplanationSchema = z.object({
+export const logPatternMatchSchema = z.object({
   code: z.string(),
   level: healthLevelSchema,
   /** Set if the line shows that the member has detected the loss of the leader. */
@@ -17,7 +17,7 @@ const logLineSchema = z.object({
   at: z.number().nullable(),
   text: z.string(),
   /** The known pattern that the line matches, whose message gives the meaning and the remedy; null if none matches. */
-  explanation: logExplanationSchema.nullable(),
+  explanation: logPatternMatchSchema.nullable(),
 });
 export type LogLine = z.infer<typeof logLineSchema>;
 

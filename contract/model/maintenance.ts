@@ -19,16 +19,16 @@ export type Maintenance = z.infer<typeof maintenanceSchema>;
  * The recovery plans that move roles off a host before maintenance, or restore them afterwards, in execution order.
  * They cover all clusters on the host.
  */
-export const hostPlanSchema = z.object({
+export const hostMaintenancePlanSchema = z.object({
   hostPlanId: z.string(),
   parts: z.array(z.object({ name: z.string(), plan: planSchema })),
   /** The reasons why the host's maintenance plans cannot run. If there are any, none of the plans can be approved. */
   objections: z.array(z.object({ name: z.string(), reason: messageSchema })),
 });
-export type HostPlan = z.infer<typeof hostPlanSchema>;
+export type HostMaintenancePlan = z.infer<typeof hostMaintenancePlanSchema>;
 
 /** A server whose role differs from its role before maintenance, and the action that would restore it. */
-export interface ChangedMember {
+export interface MemberRoleChange {
   readonly clusterId: string;
   readonly name: string;
   readonly member: string;
@@ -42,13 +42,13 @@ export interface ChangedMember {
  * Lists the servers whose roles have changed since maintenance started. Returns null if no roles were recorded or a
  * cluster has not been polled.
  */
-export function listChangedMembers(
+export function listMemberRoleChanges(
   { roles }: Maintenance,
   assessments: readonly Assessment[],
-): readonly ChangedMember[] | null {
+): readonly MemberRoleChange[] | null {
   const isRead = roles.every(({ clusterId }) => assessments.some((one) => one.clusterId === clusterId));
   if (roles.length === 0 || !isRead) return null;
-  return roles.flatMap(({ clusterId, member, role: before }): readonly ChangedMember[] => {
+  return roles.flatMap(({ clusterId, member, role: before }): readonly MemberRoleChange[] => {
     const assessment = assessments.find((one) => one.clusterId === clusterId);
     const own = assessment?.members.find((one) => one.member === member);
     if (assessment === undefined || own === undefined) return [];
@@ -74,7 +74,7 @@ export function isStoppedRole(role: string | null): boolean {
 }
 
 /** Finds the recovery that starts or rejoins a stopped server, or that gives a running server its leader role back. */
-function findRestoreAction({ recoveries }: Assessment, member: string, needsStart: boolean): ChangedMember["act"] {
+function findRestoreAction({ recoveries }: Assessment, member: string, needsStart: boolean): MemberRoleChange["act"] {
   const possible = recoveries
     .filter(({ objections }) => objections.length === 0)
     .flatMap(({ action, byItself, targets }) =>

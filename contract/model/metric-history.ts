@@ -6,12 +6,12 @@ import { messageSchema } from "../i18n/message";
  * Identifies what a stored time series measures: a member or host metric, the skew of a balance measure, or the
  * cluster's health level. The `no-successor` series is 1 while a leader has no failover candidate.
  */
-export type SeriesSource =
+export type TimeSeriesSource =
   | { readonly kind: "member" | "node"; readonly name: string; readonly figure: string }
   | { readonly kind: "skew"; readonly measure: string }
   | { readonly kind: "level" | "no-successor" };
 
-export function buildSeriesId(of: SeriesSource): string {
+export function buildSeriesId(of: TimeSeriesSource): string {
   switch (of.kind) {
     case "member":
     case "node":
@@ -28,7 +28,7 @@ export function buildSeriesId(of: SeriesSource): string {
  * Levels are stored as their index in this list. If a time step contains several levels, the one with the highest index
  * is shown.
  */
-export const levelsByRank: readonly HealthLevel[] = ["ok", "watch", "unknown", "degraded", "critical"];
+export const healthLevelsBestFirst: readonly HealthLevel[] = ["ok", "watch", "unknown", "degraded", "critical"];
 
 /**
  * The minimum, mean and maximum of a metric in the time bucket that starts at `atMs`. A bucket without readings has no
@@ -38,7 +38,7 @@ const historyPointSchema = z.object({ atMs: z.number(), low: z.number(), mean: z
 export type HistoryPoint = z.infer<typeof historyPointSchema>;
 
 /** The mean of a metric over one 24-hour period, counted back from now. The latest period is 0 days ago. */
-export interface DayMean {
+export interface DailyMetricMean {
   readonly daysAgo: number;
   readonly mean: number;
   /** The fraction of the day for which there are readings, from 0 to 1. */
@@ -49,7 +49,7 @@ export interface DayMean {
  * The lowest and highest per-minute mean within one hour. Each mean excludes the minute's highest reading, which may be
  * a random spike.
  */
-export interface HourRange {
+export interface HourlyMetricRange {
   readonly atMs: number;
   readonly low: number;
   readonly high: number;

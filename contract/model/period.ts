@@ -1,18 +1,18 @@
 import { z } from "zod";
-import { listConsequenceChain, listRootFindings } from "../logic/findings";
+import { listCausedFindingsInOrder, listRootCauseFindings } from "../logic/findings";
 import { findingSchema, healthLevelSchema, type HealthLevel } from "./health";
 import {
-  eventEpisodeSchema,
+  eventIntervalSchema,
   timeIntervalSchema,
-  type EventEpisode,
+  type EventInterval,
   type EventHistory,
   type TimeInterval,
 } from "./event-history";
 import { runRecordSchema, type RunRecord } from "./recovery";
-import { listFindingSpans, listTakeovers } from "../logic/timeline";
-import { isHandoverAction } from "../logic/build-topology";
+import { listFindingSpans, listLeaderChanges } from "../logic/timeline";
+import { isLeaderChangeAction } from "../logic/build-topology";
 
-const endSchema = eventEpisodeSchema.shape.end;
+const endSchema = eventIntervalSchema.shape.end;
 
 /** An interval in which a cluster was critical, with its cause and the recoveries that ran. */
 export const incidentSchema = timeIntervalSchema.extend({
@@ -73,7 +73,7 @@ const incidentGraceMs = 60_000;
 
 /** Returns the incidents in an event history in chronological order. */
 export function listIncidents(past: Pick<EventHistory, "episodes">, runs: readonly RunRecord[]): Incident[] {
-  const criticalIntervals: (TimeInterval & { readonly end: EventEpisode["end"]; readonly criticalMs: number })[] = [];
+  const criticalIntervals: (TimeInterval & { readonly end: EventInterval["end"]; readonly criticalMs: number })[] = [];
   for (const { told, fromMs, untilMs, end } of past.episodes) {
     if (told.kind !== "level" || told.level !== "critical") continue;
     const last = criticalIntervals.at(-1);
@@ -88,18 +88,18 @@ export function listIncidents(past: Pick<EventHistory, "episodes">, runs: readon
         criticalMs: last.criticalMs + criticalMs,
       };
   }
-  const courses = listFindingSpans(past);
-  const leads = listTakeovers(past);
+  const findingSpans = listFindingSpans(past);
+  const leads = listLeaderChanges(past);
   return criticalIntervals.map((interval) => {
-    const findings = courses.filter((one) => overlaps(one, interval)).map(({ finding }) => finding);
-    const cause = listRootFindings(findings).find(({ level }) => level === "critical") ?? null;
+    const findings = findingSpans.filter((one) => overlaps(one, interval)).map(({ finding }) => finding);
+    const cause = listRootCauseFindings(findings).find(({ level }) => level === "critical") ?? null;
     return {
       ...interval,
       cause,
       consequences:
-        cause === null ? [] : listConsequenceChain(cause, findings).filter(({ level }) => level !== "unknown"),
+        cause === null ? [] : listCausedFindingsInOrder(cause, findings).filter(({ level }) => level !== "unknown"),
       takeovers: leads.filter(({ fromMs }) => isWithinIncident(interval, fromMs)).map(({ kind: _kind, ...one }) => one),
-      runs: runs.filter((run) => isWithinIncident(interval, run.approvedAt) || wasRunningAt(run, interval.fromMs)),
+      runs: runs.filter((run) => isWithinIncident(interval, run.approvedAt) || wasRecoveryRunningAt(run, interval.fromMs)),
     };
   });
 }
@@ -111,7 +111,7 @@ export function summarizePeriod(past: EventHistory, runs: readonly RunRecord[]):
   const levelMs: Record<HealthLevel, number> = { ok: 0, watch: 0, degraded: 0, critical: 0, unknown: 0 };
   for (const one of past.episodes) if (one.told.kind === "level") levelMs[one.told.level] += getOverlapMs(one);
   const outages = listIncidents(past, runs).map((one) => clipIncident(past, one));
-  const planned = outages.filter((one) => findPlannedRun(past, one) !== undefined);
+  const planned = outages.filter((one) => findPlannedOutageRun(past, one) !== undefined);
   const incidents = outages.filter((one) => !planned.includes(one));
   const possibleOutages = listPossibleOutages(past);
   const causes = new Set(outages.map(({ cause }) => cause));
@@ -129,7 +129,7 @@ export function summarizePeriod(past: EventHistory, runs: readonly RunRecord[]):
       told.kind === "level" ? [{ fromMs, untilMs, level: told.level }] : [],
     ),
     between: {
-      takeovers: listTakeovers(past)
+      takeovers: listLeaderChanges(past)
         .filter(({ fromMs }) => isOutsideIncidents(fromMs))
         .map(({ kind: _kind, ...one }) => one),
       runs: runs.filter(
@@ -159,7 +159,7 @@ const pollDelayMs = 30_000;
  */
 const maxRunMs = 6 * 3_600_000;
 
-export function wasRunningAt(
+export function wasRecoveryRunningAt(
   { approvedAt, endedAt }: Pick<RunRecord, "approvedAt" | "endedAt">,
   atMs: number,
 ): boolean {
@@ -171,7 +171,7 @@ export function wasRunningAt(
  * before the outage, the run must have succeeded, and the outage must have ended with it. A failover of an already
  * unhealthy cluster does not count.
  */
-export function findPlannedRun({ episodes }: Pick<EventHistory, "episodes">, outage: Incident): RunRecord | undefined {
+export function findPlannedOutageRun({ episodes }: Pick<EventHistory, "episodes">, outage: Incident): RunRecord | undefined {
   return outage.runs.find(({ action, state, isAutomatic, approvedAt, endedAt }) => {
     if (state !== "done" || isAutomatic === true || endedAt === null || approvedAt > outage.fromMs) return false;
     if (outage.end !== "over" || outage.untilMs > endedAt + pollDelayMs) return false;
@@ -180,7 +180,7 @@ export function findPlannedRun({ episodes }: Pick<EventHistory, "episodes">, out
     const wasHealthy = before?.kind === "level" && (before.level === "ok" || before.level === "watch");
     return (
       wasHealthy &&
-      (isHandoverAction(action) || /^(?:postgresql|patroni)\/restart-server$|\/move-leadership$/.test(action))
+      (isLeaderChangeAction(action) || /^(?:postgresql|patroni)\/restart-server$|\/move-leadership$/.test(action))
     );
   });
 }
@@ -212,7 +212,7 @@ function listPossibleOutages({ episodes }: EventHistory): readonly TimeInterval[
  * Returns the worst health level during a reporting period. If there was no confirmed problem but the cluster was
  * unmonitored or unreadable most of the time, returns `unknown`.
  */
-export function getPeriodLevel(period: PeriodSummary): HealthLevel {
+export function getWorstLevelInPeriod(period: PeriodSummary): HealthLevel {
   const { incidents, levelMs, watchedMs } = period;
   if (incidents.length > 0) return "critical";
   if (levelMs.degraded > 0) return "degraded";

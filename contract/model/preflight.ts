@@ -35,14 +35,14 @@ export const preflightSchema = z.object({
 });
 export type Preflight = z.infer<typeof preflightSchema>;
 
-export function countByStatus({ recoveries }: Preflight): Record<"wouldWork" | "blocked" | "notChecked", number> {
+export function countPreflightResults({ recoveries }: Preflight): Record<"wouldWork" | "blocked" | "notChecked", number> {
   const count = (...statuses: PreflightStatus[]): number =>
     recoveries.filter(({ status }) => statuses.includes(status)).length;
   return { wouldWork: count("would-work"), blocked: count("blocked", "partly"), notChecked: count("not-checked") };
 }
 
 /** Groups the preflight results of a recovery by blocking reason, listing the targets that each reason blocks. */
-export function groupBlockers({ checks }: PreflightRecovery) {
+export function groupPreflightBlockers({ checks }: PreflightRecovery) {
   const groups = new Map<string, { blocker: PreflightCheck["blockers"][number]; targets: Set<string> }>();
   for (const { target, blockers } of checks)
     for (const blocker of blockers) {
@@ -53,7 +53,7 @@ export function groupBlockers({ checks }: PreflightRecovery) {
 }
 
 /** Lists the targets for which the recovery passed every preflight check. */
-export function listWorkingTargets({ checks }: PreflightRecovery): readonly string[] {
+export function listTargetsPassingPreflight({ checks }: PreflightRecovery): readonly string[] {
   const blocked = new Set(checks.filter(({ blockers }) => blockers.length > 0).map(({ target }) => target));
   return [...new Set(checks.map(({ target }) => target))].filter((target) => !blocked.has(target));
 }

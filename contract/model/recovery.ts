@@ -8,7 +8,7 @@ import { messageSchema } from "../i18n/message";
  * may lose data.
  */
 const riskSchema = z.enum(["R0", "R1", "R2", "R3"]);
-export type Risk = z.infer<typeof riskSchema>;
+export type RecoveryRiskLevel = z.infer<typeof riskSchema>;
 
 /** A whole number that the operator can choose for a recovery. Its label is the message `recovery/option.<name>`. */
 const recoveryOptionSchema = z.object({
@@ -25,8 +25,8 @@ const recoveryOptionSchema = z.object({
 export type RecoveryOption = z.infer<typeof recoveryOptionSchema>;
 
 /** The chosen values by option name. An option that is absent has its default. */
-export const optionValuesSchema = z.record(z.string().max(64), z.number());
-export type OptionValues = Readonly<z.infer<typeof optionValuesSchema>>;
+export const recoveryOptionValuesSchema = z.record(z.string().max(64), z.number());
+export type RecoveryOptionValues = Readonly<z.infer<typeof recoveryOptionValuesSchema>>;
 
 /** The current availability of a recovery: its possible targets and anything that blocks it. */
 export const recoveryOfferSchema = z.object({
@@ -110,7 +110,7 @@ const undoSchema = z.discriminatedUnion("kind", [
     unlessSaid: z.string().nullable().default(null),
   }),
 ]);
-export type PlanUndo = z.infer<typeof undoSchema>;
+export type PlanStepRollback = z.infer<typeof undoSchema>;
 
 export const planStepSchema = z.object({
   ...operationShape,
@@ -138,7 +138,7 @@ const confirmationSchema = z.discriminatedUnion("kind", [
   z.object({ kind: z.literal("click") }),
   z.object({ kind: z.literal("type"), text: z.string() }),
 ]);
-export type Confirmation = z.infer<typeof confirmationSchema>;
+export type PlanConfirmationMethod = z.infer<typeof confirmationSchema>;
 
 /** The state that a later run needs in order to resume a rolling operation. */
 const rollingStateSchema = z.object({
@@ -178,7 +178,7 @@ export const planSchema = z.object({
    */
   command: z.string().nullable().default(null),
   /** The option values that the plan was requested with. */
-  options: optionValuesSchema.optional(),
+  options: recoveryOptionValuesSchema.optional(),
   rolling: rollingStateSchema.optional(),
   ...deferredFenceShape,
   /**

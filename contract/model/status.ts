@@ -1,14 +1,14 @@
 import { z } from "zod";
 import { healthLevelSchema } from "./health";
-import { getCurrentLevel, type PollFreshness } from "../logic/level";
+import { getLevelWithStaleness, type PollFreshness } from "../logic/level";
 
-export const statusAspects = ["health", "balance", "consistency"] as const;
-export type StatusAspect = (typeof statusAspects)[number];
+export const clusterStatusCategories = ["health", "balance", "consistency"] as const;
+export type ClusterStatusCategory = (typeof clusterStatusCategories)[number];
 
 /**
  * The health, balance and consistency levels of a cluster, as shown in the tabs, the fleet page, reports and the CLI.
  */
-export const clusterStatusSchema = z.record(z.enum(statusAspects), healthLevelSchema);
+export const clusterStatusSchema = z.record(z.enum(clusterStatusCategories), healthLevelSchema);
 export type ClusterStatus = z.infer<typeof clusterStatusSchema>;
 
 export const unknownStatus: ClusterStatus = { health: "unknown", balance: "unknown", consistency: "unknown" };
@@ -17,8 +17,8 @@ export const unknownStatus: ClusterStatus = { health: "unknown", balance: "unkno
  * Changes each `ok` level of a cluster status to `unknown` if the last poll is stale. Degraded and critical levels are
  * kept.
  */
-export function applyStaleness(status: ClusterStatus, seen: PollFreshness, nowMs: number): ClusterStatus {
-  const age = (aspect: StatusAspect): ClusterStatus[StatusAspect] =>
-    getCurrentLevel({ takenAt: seen.takenAt, staleAfterMs: seen.staleAfterMs, level: status[aspect] }, nowMs);
+export function markStaleStatusUnknown(status: ClusterStatus, seen: PollFreshness, nowMs: number): ClusterStatus {
+  const age = (aspect: ClusterStatusCategory): ClusterStatus[ClusterStatusCategory] =>
+    getLevelWithStaleness({ takenAt: seen.takenAt, staleAfterMs: seen.staleAfterMs, level: status[aspect] }, nowMs);
   return { health: age("health"), balance: age("balance"), consistency: age("consistency") };
 }

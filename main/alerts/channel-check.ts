@@ -2,9 +2,9 @@
 import { z } from "zod";
 import {
   channelSecretRequirements,
-  keyStorageMarker,
-  secretFields,
-  type Channel,
+  savedSecretPlaceholder,
+  alertChannelSecretFields,
+  type AlertChannel,
   type SecretField,
 } from "../../contract/model/alerts";
 import { createMessage, type Message } from "../../contract/i18n/message";
@@ -14,8 +14,8 @@ export type SecretSource =
   | { readonly from: "key-storage" }
   | { readonly from: "literal"; readonly value: string };
 
-export function parseSource(text: string): SecretSource {
-  if (text === keyStorageMarker) return { from: "key-storage" };
+export function parseSecretSource(text: string): SecretSource {
+  if (text === savedSecretPlaceholder) return { from: "key-storage" };
   const [, from, name = ""] = /^(env|file|credential):(.*)$/s.exec(text) ?? [];
   return from === "env" || from === "file" || from === "credential" ? { from, name } : { from: "literal", value: text };
 }
@@ -24,8 +24,8 @@ export function parseSource(text: string): SecretSource {
  * Returns true if the value must not be written to disk in plain text. The path of a webhook or chat bot URL counts as
  * a secret, because it contains the token.
  */
-export function isLiteralSecret(channel: Channel, field: SecretField): boolean {
-  const source = parseSource(channel[field]);
+export function isLiteralSecret(channel: AlertChannel, field: SecretField): boolean {
+  const source = parseSecretSource(channel[field]);
   if (source.from !== "literal" || source.value === "") return false;
   if (field === "key" || !URL.canParse(source.value)) return true;
   const { username, password, search } = new URL(source.value);
@@ -37,7 +37,7 @@ export function isLiteralSecret(channel: Channel, field: SecretField): boolean {
  * Validates the value of a secret. Returns an error message that does not quote the value, or null if the value is
  * valid.
  */
-export function checkSecretValue({ kind }: Channel, field: SecretField, value: string): Message | null {
+export function checkSecretValue({ kind }: AlertChannel, field: SecretField, value: string): Message | null {
   if (field === "key" || value === "") return null;
   const schemes = field === "url" && kind === "email" ? ["smtp", "smtps"] : ["http", "https"];
   const url = URL.canParse(value) ? new URL(value) : null;
@@ -50,9 +50,9 @@ export function checkSecretValue({ kind }: Channel, field: SecretField, value: s
 const addressSchema = z.string().regex(/^[^\s<>,;"@]+@[^\s<>,;"@]+$/);
 
 /** Returns why the channel cannot be saved, or null. */
-export function checkChannel(channel: Channel): Message | null {
+export function validateAlertChannel(channel: AlertChannel): Message | null {
   const { kind } = channel;
-  for (const field of secretFields) {
+  for (const field of alertChannelSecretFields) {
     const need = field === "proxy" ? "optional" : channelSecretRequirements[kind][field];
     if (channel[field] === "" && need === "required") return createMessage("alerts/field-required", { field, kind });
     if (channel[field] !== "" && need === "unused") return createMessage("alerts/field-unused", { field, kind });
@@ -71,8 +71,8 @@ export function checkChannel(channel: Channel): Message | null {
 
 const namePatterns = { env: /^[A-Za-z_]\w*$/, credential: /^[\w][\w.-]*$/, file: /^(?:\/|[A-Za-z]:[\\/]|\\\\)/ };
 
-function checkSource(channel: Channel, field: SecretField): Message | null {
-  const source = parseSource(channel[field]);
+function checkSource(channel: AlertChannel, field: SecretField): Message | null {
+  const source = parseSecretSource(channel[field]);
   if (source.from === "literal") return checkSecretValue(channel, field, source.value);
   if (source.from === "key-storage" || namePatterns[source.from].test(source.name)) return null;
   return createMessage("alerts/source-invalid", { field });

@@ -1,18 +1,18 @@
 import { isDeepStrictEqual } from "node:util";
-import type { Channel, ChannelStatus } from "../../contract/model/alerts";
+import type { AlertChannel, AlertChannelStatus } from "../../contract/model/alerts";
 import type { Cluster } from "../../contract/model/inventory";
 import { createMessage } from "../../contract/i18n/message";
-import { enqueue, recordDelivery, selectBatch } from "./queue";
+import { enqueueAlertEvent, recordDelivery, selectNextAlertBatch } from "./queue";
 import { resolveSecrets, type SecretReaders } from "./secrets";
 import { alertServices } from "./services/registry";
 import type { DeliveryResult } from "./services/service";
-import { createEvent, findQueue, updateQueue, type AlertEvent, type AlertState } from "./state";
-import { coversCluster, pruneAlertState, trackPoll, type ClusterPoll } from "./track";
+import { createAlertEvent, getChannelQueue, updateChannelQueue, type AlertEvent, type AlertState } from "./state";
+import { isClusterInChannelScope, pruneAlertState, updateAlertsFromPoll, type AlertPollInput } from "./track";
 import type { AlertTranslator } from "./text";
 
-export interface DispatcherDeps extends SecretReaders {
+export interface AlertDispatcherDeps extends SecretReaders {
   readonly stored: { read(): AlertState; write(state: AlertState): Promise<void> };
-  readChannels(): readonly Channel[];
+  readChannels(): readonly AlertChannel[];
   readClusters(): readonly Cluster[];
   getAlertTranslator(): AlertTranslator;
   nowMs(): number;
@@ -24,12 +24,12 @@ export interface DispatcherDeps extends SecretReaders {
    */
   claimSending(): boolean;
   /** Called when a channel starts failing, stops failing or drops alerts. */
-  statusChanged(status: ChannelStatus): void;
+  statusChanged(status: AlertChannelStatus): void;
   storeFailed(this: void, error: unknown): void;
 }
 
-export interface Dispatcher {
-  notePoll(poll: Omit<ClusterPoll, "channels" | "wording">): void;
+export interface AlertDispatcher {
+  notePoll(poll: Omit<AlertPollInput, "channels" | "wording">): void;
   /**
    * Queues a notification about an automatic recovery. Mutes, quiet hours and minimum levels do not suppress it,
    * because the cluster is being changed.
@@ -40,8 +40,8 @@ export interface Dispatcher {
   ): void;
   /** Sends the messages that are due, and resolves when the receivers have responded. Call it about once a second. */
   tick(): Promise<void>;
-  sendTest(channel: Channel): Promise<DeliveryResult>;
-  readStatus(channel: Channel): ChannelStatus;
+  sendTest(channel: AlertChannel): Promise<DeliveryResult>;
+  readStatus(channel: AlertChannel): AlertChannelStatus;
   /**
    * Resolves when the state has been written to disk. A message that is still in flight stays queued and is sent again
    * at the next start.
@@ -49,7 +49,7 @@ export interface Dispatcher {
   close(): Promise<void>;
 }
 
-export function createDispatcher(deps: DispatcherDeps): Dispatcher {
+export function createAlertDispatcher(deps: AlertDispatcherDeps): AlertDispatcher {
   /**
    * Null until this process becomes the sender. The in-memory state is authoritative, so alerts are still sent when the
    * disk is full.
@@ -77,14 +77,14 @@ export function createDispatcher(deps: DispatcherDeps): Dispatcher {
     const title = deps.getAlertTranslator().format(createMessage(`alerts/${type}`, facts));
     const nowMs = deps.nowMs();
     const blank = { clusterId: "", cluster: "", engine: "", environment: null, code: "", remedy: "" };
-    return createEvent(
+    return createAlertEvent(
       { ...blank, key: type, subject: deps.hostName, level: "watch", title, startedAt: nowMs },
       type,
       nowMs,
     );
   }
 
-  async function send(channel: Channel, events: readonly AlertEvent[]): Promise<DeliveryResult> {
+  async function send(channel: AlertChannel, events: readonly AlertEvent[]): Promise<DeliveryResult> {
     const resolved = await resolveSecrets(channel, deps);
     if ("problem" in resolved) return { outcome: "failed", reason: resolved.problem };
     const active = readState().active.filter(({ channels }) => channels.includes(channel.name));
@@ -92,8 +92,8 @@ export function createDispatcher(deps: DispatcherDeps): Dispatcher {
     return alertServices[channel.kind].send(message);
   }
 
-  function readStatus(channel: Channel): ChannelStatus {
-    const { events, lastDeliveredAt, failure, dropped } = findQueue(readState(), channel.name);
+  function readStatus(channel: AlertChannel): AlertChannelStatus {
+    const { events, lastDeliveredAt, failure, dropped } = getChannelQueue(readState(), channel.name);
     return { channel, queuedCount: events.length, lastDeliveredAt, failure, dropped };
   }
 
@@ -101,54 +101,54 @@ export function createDispatcher(deps: DispatcherDeps): Dispatcher {
    * Returns the still-firing alerts to resend, for services such as Alertmanager that expire an alert unless it is
    * repeated. Returns none until the repeat interval has elapsed.
    */
-  function listRepeats(channel: Channel, nowMs: number): readonly AlertEvent[] {
+  function listRepeats(channel: AlertChannel, nowMs: number): readonly AlertEvent[] {
     const { repeatEveryMs = Infinity } = alertServices[channel.kind];
     const isDue = Math.abs(nowMs - (repeatedAt.get(channel.name) ?? 0)) >= repeatEveryMs;
-    if (!isDue || findQueue(readState(), channel.name).events.length > 0) return [];
+    if (!isDue || getChannelQueue(readState(), channel.name).events.length > 0) return [];
     repeatedAt.set(channel.name, nowMs);
     const active = readState().active.filter(({ channels }) => channels.includes(channel.name));
-    return active.map((alert) => createEvent(alert, "firing", nowMs));
+    return active.map((alert) => createAlertEvent(alert, "firing", nowMs));
   }
 
-  async function sendNextBatch(channel: Channel): Promise<void> {
+  async function sendNextBatch(channel: AlertChannel): Promise<void> {
     const service = alertServices[channel.kind];
-    const batch = selectBatch(findQueue(readState(), channel.name), service, deps.nowMs());
+    const batch = selectNextAlertBatch(getChannelQueue(readState(), channel.name), service, deps.nowMs());
     const events = batch.length > 0 ? batch : listRepeats(channel, deps.nowMs());
     if (events.length === 0) return;
     const before = readStatus(channel);
     const delivery = await send(channel, events);
     updateState((now) =>
-      updateQueue(now, channel.name, (queue) => recordDelivery(queue, batch, delivery, service, deps.nowMs())),
+      updateChannelQueue(now, channel.name, (queue) => recordDelivery(queue, batch, delivery, service, deps.nowMs())),
     );
     const after = readStatus(channel);
     if (!isDeepStrictEqual([before.failure?.reason, before.dropped], [after.failure?.reason, after.dropped]))
       deps.statusChanged(after);
   }
 
-  function addHeartbeat(before: AlertState, { name, heartbeatMinutes }: Channel): AlertState {
-    const { lastHeartbeatAt, events } = findQueue(before, name);
+  function addHeartbeat(before: AlertState, { name, heartbeatMinutes }: AlertChannel): AlertState {
+    const { lastHeartbeatAt, events } = getChannelQueue(before, name);
     const isDue = heartbeatMinutes > 0 && Math.abs(deps.nowMs() - (lastHeartbeatAt ?? 0)) >= heartbeatMinutes * 60_000;
     if (!isDue || events.some(({ type }) => type === "heartbeat")) return before;
-    const queued = enqueue(before, name, createSystemEvent("heartbeat"));
-    return updateQueue(queued, name, (queue) => ({ ...queue, lastHeartbeatAt: deps.nowMs() }));
+    const queued = enqueueAlertEvent(before, name, createSystemEvent("heartbeat"));
+    return updateChannelQueue(queued, name, (queue) => ({ ...queue, lastHeartbeatAt: deps.nowMs() }));
   }
 
   return {
     notePoll: (poll) =>
       updateState((before) =>
-        trackPoll(before, { ...poll, channels: deps.readChannels(), wording: deps.getAlertTranslator() }),
+        updateAlertsFromPoll(before, { ...poll, channels: deps.readChannels(), wording: deps.getAlertTranslator() }),
       ),
     noteRecovery: (cluster, { code, text, hasFailed }) => {
       const { clusterId, name, engine, environment = null } = cluster;
       const about = { clusterId, cluster: name, engine, environment, code, subject: "", title: text, remedy: "" };
       const level = hasFailed ? "critical" : "watch";
-      const event = createEvent(
+      const event = createAlertEvent(
         { ...about, key: `${clusterId} ${code}`, level, startedAt: deps.nowMs() },
         "recovery",
         deps.nowMs(),
       );
-      const channels = deps.readChannels().filter((channel) => coversCluster(channel, cluster));
-      updateState((before) => channels.reduce((next, channel) => enqueue(next, channel.name, event), before));
+      const channels = deps.readChannels().filter((channel) => isClusterInChannelScope(channel, cluster));
+      updateState((before) => channels.reduce((next, channel) => enqueueAlertEvent(next, channel.name, event), before));
     },
     tick: async () => {
       const channels = deps.readChannels();

@@ -1,12 +1,12 @@
 // Exports the state of all clusters in the Prometheus text format, version 0.0.4.
-import type { ChannelStatus } from "../../contract/model/alerts";
+import type { AlertChannelStatus } from "../../contract/model/alerts";
 import type { Assessment, ClusterSummary } from "../../contract/model/assessment";
 import type { MetricUnit } from "../../contract/model/metric";
 import { healthLevelSchema, type MemberView } from "../../contract/model/health";
-import { isStale, getCurrentLevel } from "../../contract/logic/level";
-import { assessStatusNow } from "../../contract/logic/verdicts";
+import { isStale, getLevelWithStaleness } from "../../contract/logic/level";
+import { getCurrentClusterStatus } from "../../contract/logic/verdicts";
 
-export interface ClusterSample {
+export interface ClusterMetricsSource {
   readonly summary: ClusterSummary;
   /** The cluster's latest assessment, or null before the first poll. */
   readonly assessment: Assessment | null;
@@ -32,9 +32,9 @@ const helpTexts = {
 type MetricName = keyof typeof helpTexts;
 type Sample = readonly [name: MetricName, labels: Readonly<Record<string, string>>, value: number | boolean];
 
-export function formatMetrics(
-  clusters: readonly ClusterSample[],
-  channels: readonly ChannelStatus[],
+export function formatPrometheusMetrics(
+  clusters: readonly ClusterMetricsSource[],
+  channels: readonly AlertChannelStatus[],
   nowMs: number,
 ): string {
   const samples: readonly Sample[] = [
@@ -72,8 +72,8 @@ function formatLabels(labels: Sample[1]): string {
 }
 
 /** Returns the samples of one cluster. A missing or stale value is omitted, never reported as zero. */
-function sampleCluster({ summary, assessment }: ClusterSample, nowMs: number): readonly Sample[] {
-  const current = getCurrentLevel(summary, nowMs);
+function sampleCluster({ summary, assessment }: ClusterMetricsSource, nowMs: number): readonly Sample[] {
+  const current = getLevelWithStaleness(summary, nowMs);
   const always: readonly Sample[] = [
     ...healthLevelSchema.options.map((level): Sample => ["cluster_level", { level }, level === current]),
     ["cluster_muted", {}, summary.mute !== null],
@@ -81,7 +81,7 @@ function sampleCluster({ summary, assessment }: ClusterSample, nowMs: number): r
   if (assessment === null) return always;
   const polled: readonly Sample[] = [
     ...always,
-    ...Object.entries(assessStatusNow(assessment, nowMs)).map(([aspect, level]): Sample => [
+    ...Object.entries(getCurrentClusterStatus(assessment, nowMs)).map(([aspect, level]): Sample => [
       "cluster_status",
       { aspect, level },
       1,

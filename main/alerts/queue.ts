@@ -1,7 +1,7 @@
 // Decides what each channel sends next, and updates the channel's queue after each delivery attempt.
 import { createMessage, type Message } from "../../contract/i18n/message";
 import type { DeliveryResult, AlertService } from "./services/service";
-import { updateQueue, type AlertEvent, type AlertState, type ChannelQueue } from "./state";
+import { updateChannelQueue, type AlertEvent, type AlertState, type ChannelQueue } from "./state";
 
 /**
  * Alerts raised within this many milliseconds are sent as one message. A single host failure can raise alerts in
@@ -16,8 +16,8 @@ const maxAgeMs = 24 * 3_600_000;
 const maxQueuedEvents = 2_000;
 const maxDroppedRecords = 20;
 
-export function enqueue(state: AlertState, channel: string, event: AlertEvent): AlertState {
-  return updateQueue(state, channel, (queue) => {
+export function enqueueAlertEvent(state: AlertState, channel: string, event: AlertEvent): AlertState {
+  return updateChannelQueue(state, channel, (queue) => {
     const hasCapacity = queue.events.length < maxQueuedEvents;
     const trimmedQueue = hasCapacity
       ? queue
@@ -27,7 +27,7 @@ export function enqueue(state: AlertState, channel: string, event: AlertEvent): 
 }
 
 /** Returns the events for the next message, or an empty list if no message is due yet. */
-export function selectBatch(queue: ChannelQueue, service: AlertService, nowMs: number): readonly AlertEvent[] {
+export function selectNextAlertBatch(queue: ChannelQueue, service: AlertService, nowMs: number): readonly AlertEvent[] {
   const [first] = queue.events;
   // Returns true if the time `untilMs` is still in the future. A time more than `maxWaitMs` ahead is ignored, because
   // it means that the clock was set back.

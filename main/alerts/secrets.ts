@@ -1,8 +1,8 @@
 import { join } from "node:path";
-import { secretFields, type Channel, type SecretField } from "../../contract/model/alerts";
+import { alertChannelSecretFields, type AlertChannel, type SecretField } from "../../contract/model/alerts";
 import { createMessage, type Message } from "../../contract/i18n/message";
 import { readFileBytes } from "../files/regular-file";
-import { checkSecretValue, parseSource, type SecretSource } from "./channel-check";
+import { checkSecretValue, parseSecretSource, type SecretSource } from "./channel-check";
 import { readErrorCode } from "./services/http";
 
 export interface SecretReaders {
@@ -20,12 +20,12 @@ type SecretResolution = { readonly secrets: Readonly<Record<SecretField, string>
  * Reads a channel's URL, key and proxy from their configured sources. They are read for every delivery attempt, so a
  * corrected file takes effect without a restart.
  */
-export async function resolveSecrets(channel: Channel, readers: SecretReaders): Promise<SecretResolution> {
+export async function resolveSecrets(channel: AlertChannel, readers: SecretReaders): Promise<SecretResolution> {
   const secrets = { url: "", key: "", proxy: "" };
-  for (const field of secretFields.filter((one) => channel[one] !== "")) {
+  for (const field of alertChannelSecretFields.filter((one) => channel[one] !== "")) {
     const source = channel[field];
     try {
-      secrets[field] = (await readSource(parseSource(source), channel.name, field, readers))?.trim() ?? "";
+      secrets[field] = (await readSource(parseSecretSource(source), channel.name, field, readers))?.trim() ?? "";
     } catch (error) {
       return { problem: createMessage("alerts/secret-unreadable", { field, source, code: readErrorCode(error) }) };
     }

@@ -1,7 +1,7 @@
 // The alerting state stored on disk. Active alerts and queues share one file, so a crash cannot mark an alert as sent
 // without queueing it.
 import { z } from "zod";
-import { alertLevelSchema, channelStatusSchema } from "../../contract/model/alerts";
+import { alertLevelSchema, alertChannelStatusSchema } from "../../contract/model/alerts";
 import { environmentSchema } from "../../contract/model/inventory";
 
 const alertSchema = z.object({
@@ -42,7 +42,7 @@ const activeAlertSchema = alertSchema.extend({
 });
 export type ActiveAlert = z.infer<typeof activeAlertSchema>;
 
-const queueSchema = channelStatusSchema.pick({ lastDeliveredAt: true, failure: true, dropped: true }).extend({
+const queueSchema = alertChannelStatusSchema.pick({ lastDeliveredAt: true, failure: true, dropped: true }).extend({
   channel: z.string(),
   events: z.array(eventSchema),
   /**
@@ -61,7 +61,7 @@ export type AlertState = z.infer<typeof alertStateSchema>;
 
 export const emptyAlertState: AlertState = { active: [], queues: [] };
 
-export function findQueue({ queues }: AlertState, channel: string): ChannelQueue {
+export function getChannelQueue({ queues }: AlertState, channel: string): ChannelQueue {
   const empty = { events: [], retriedCount: 0, failedAttempts: 0, notBefore: 0, dropped: [] };
   return (
     queues.find((queue) => queue.channel === channel) ?? {
@@ -74,16 +74,16 @@ export function findQueue({ queues }: AlertState, channel: string): ChannelQueue
   );
 }
 
-export function updateQueue(
+export function updateChannelQueue(
   state: AlertState,
   channel: string,
   change: (queue: ChannelQueue) => ChannelQueue,
 ): AlertState {
   const others = state.queues.filter((queue) => queue.channel !== channel);
-  return { ...state, queues: [...others, change(findQueue(state, channel))] };
+  return { ...state, queues: [...others, change(getChannelQueue(state, channel))] };
 }
 
-export function createEvent(alert: Alert, type: AlertEvent["type"], at: number): AlertEvent {
+export function createAlertEvent(alert: Alert, type: AlertEvent["type"], at: number): AlertEvent {
   // Parse with `alertSchema` to strip the extra tracking fields of an `ActiveAlert`, such as its channel list.
   return { ...alertSchema.parse(alert), type, at, id: `${alert.key} ${type} ${at}` };
 }

@@ -14,7 +14,7 @@ const maxLineBytes = 900;
 const omissionBytes = 120;
 
 /** Formats an event as a single line, so that text from a host cannot inject extra lines or mail headers. */
-export function formatHeadline(event: AlertEvent, wording: AlertTranslator): string {
+export function formatAlertHeadline(event: AlertEvent, wording: AlertTranslator): string {
   const { type, level, cluster, title } = event;
   const label = wording.format(createMessage(`alerts/label.${type === "firing" ? level : type}`));
   const line = cluster === "" ? `[${label}] ${title}` : `[${label}] ${cluster}: ${title}`;
@@ -27,7 +27,7 @@ export function listNotifiableEvents(events: readonly AlertEvent[]): readonly Al
 }
 
 /** Sorts events: recovery notifications first, then firing alerts by level, then the rest. */
-export function rankEvents(events: readonly AlertEvent[]): readonly AlertEvent[] {
+export function sortEventsByUrgency(events: readonly AlertEvent[]): readonly AlertEvent[] {
   const rank = ({ type, level }: AlertEvent): number => {
     if (type === "recovery") return -1;
     return type === "firing" ? alertLevels.indexOf(level) : alertLevels.length;
@@ -47,10 +47,10 @@ export function formatAlertText(
 ): string {
   const lines = new Map<AlertEvent, string>();
   let freeBytes = maxBytes - omissionBytes;
-  for (const event of rankEvents(events)) {
+  for (const event of sortEventsByUrgency(events)) {
     const showsRemedy = events.length === 1 && event.type === "firing" && event.remedy !== "";
     const remedy = showsRemedy ? `\n${truncateBytes(event.remedy.replace(/\s+/g, " "), maxLineBytes)}` : "";
-    const line = truncateBytes(escape(formatHeadline(event, wording) + remedy), maxBytes - omissionBytes - 1);
+    const line = truncateBytes(escape(formatAlertHeadline(event, wording) + remedy), maxBytes - omissionBytes - 1);
     freeBytes -= Buffer.byteLength(line) + 1;
     if (freeBytes < 0) break;
     lines.set(event, line);

@@ -1,17 +1,17 @@
 // Compares successive assessments to decide when alerts fire and resolve.
-import { alertLevels, type Channel } from "../../contract/model/alerts";
+import { alertLevels, type AlertChannel } from "../../contract/model/alerts";
 import type { Assessment } from "../../contract/model/assessment";
-import { isSeenOnce, getFindingMessage, listRootFindings } from "../../contract/logic/findings";
+import { isAwaitingConfirmation, getFindingMessage, listRootCauseFindings } from "../../contract/logic/findings";
 import type { Finding, FindingSubject } from "../../contract/model/health";
 import type { Cluster } from "../../contract/model/inventory";
-import { enqueue } from "./queue";
+import { enqueueAlertEvent } from "./queue";
 import type { AlertTranslator } from "./text";
-import { createEvent, type ActiveAlert, type Alert, type AlertEvent, type AlertState } from "./state";
+import { createAlertEvent, type ActiveAlert, type Alert, type AlertEvent, type AlertState } from "./state";
 
-export interface ClusterPoll {
+export interface AlertPollInput {
   readonly cluster: Cluster;
   readonly assessment: Assessment;
-  readonly channels: readonly Channel[];
+  readonly channels: readonly AlertChannel[];
   readonly isMuted: boolean;
   readonly isQuiet: boolean;
   readonly wording: AlertTranslator;
@@ -24,22 +24,22 @@ export interface ClusterPoll {
 const confirmAfterMs = { critical: 0, degraded: 15_000, unknown: 30_000, watch: 60_000 } as const;
 const clearPollsToResolve = 2;
 
-export function coversCluster({ clusterIds, environments }: Channel, { clusterId, environment }: Cluster): boolean {
+export function isClusterInChannelScope({ clusterIds, environments }: AlertChannel, { clusterId, environment }: Cluster): boolean {
   if (clusterIds.length > 0 && !clusterIds.includes(clusterId)) return false;
   return environments.length === 0 || (environment !== undefined && environments.includes(environment));
 }
 
 /** Returns the alert state updated with one poll of a cluster. */
-export function trackPoll(state: AlertState, poll: ClusterPoll): AlertState {
+export function updateAlertsFromPoll(state: AlertState, poll: AlertPollInput): AlertState {
   const { cluster, assessment } = poll;
   // Skip the poll if a finding has been seen only once: the next poll will confirm or dismiss it, and it may be masking
   // other findings.
-  if (assessment.staleAfterMs <= 0 || assessment.findings.some(isSeenOnce)) return state;
+  if (assessment.staleAfterMs <= 0 || assessment.findings.some(isAwaitingConfirmation)) return state;
   const confirmed = listConfirmedAlerts(poll);
   const known = state.active.filter(({ clusterId }) => clusterId === cluster.clusterId);
   const events: (readonly [channel: string, event: AlertEvent])[] = [];
   const emit = (channels: readonly string[], alert: Alert, type: AlertEvent["type"]): void =>
-    void events.push(...channels.map((channel) => [channel, createEvent(alert, type, assessment.takenAt)] as const));
+    void events.push(...channels.map((channel) => [channel, createAlertEvent(alert, type, assessment.takenAt)] as const));
   const unreachableNodes = listUnreachableHosts(assessment);
 
   const lasting = known.flatMap((alert): readonly ActiveAlert[] => {
@@ -70,7 +70,7 @@ export function trackPoll(state: AlertState, poll: ClusterPoll): AlertState {
 
   const others = state.active.filter((alert) => !known.includes(alert));
   const active = [...others, ...lasting, ...firing].sort((one, other) => one.key.localeCompare(other.key));
-  return events.reduce((next, [channel, event]) => enqueue(next, channel, event), { ...state, active });
+  return events.reduce((next, [channel, event]) => enqueueAlertEvent(next, channel, event), { ...state, active });
 }
 
 /** Withdraws the alerts of removed clusters, and discards the state of removed channels. */
@@ -88,7 +88,7 @@ export function pruneAlertState(
     queues: state.queues.filter(({ channel }) => channels.has(channel)),
   };
   for (const alert of active.filter(({ clusterId }) => !clusterIds.has(clusterId)))
-    for (const channel of alert.channels) next = enqueue(next, channel, createEvent(alert, "withdrawn", nowMs));
+    for (const channel of alert.channels) next = enqueueAlertEvent(next, channel, createAlertEvent(alert, "withdrawn", nowMs));
   return next;
 }
 
@@ -96,13 +96,13 @@ export function pruneAlertState(
  * Returns true if the alert should be sent on this channel. An alert suppressed by a mute or by quiet hours is sent
  * when they end, if it is still firing.
  */
-function isDue(channel: Channel, { level }: Alert, { cluster, isMuted, isQuiet }: ClusterPoll): boolean {
+function isDue(channel: AlertChannel, { level }: Alert, { cluster, isMuted, isQuiet }: AlertPollInput): boolean {
   if (isMuted || (isQuiet && !channel.ignoresQuietHours)) return false;
-  return coversCluster(channel, cluster) && alertLevels.indexOf(level) <= alertLevels.indexOf(channel.minLevel);
+  return isClusterInChannelScope(channel, cluster) && alertLevels.indexOf(level) <= alertLevels.indexOf(channel.minLevel);
 }
 
-function listConfirmedAlerts({ cluster, assessment, wording }: ClusterPoll): readonly Alert[] {
-  const roots = listRootFindings(assessment.findings);
+function listConfirmedAlerts({ cluster, assessment, wording }: AlertPollInput): readonly Alert[] {
+  const roots = listRootCauseFindings(assessment.findings);
   // Normally only root causes raise alerts. If no root cause is critical, the critical findings also raise alerts, so
   // that critical-only channels are notified.
   const hasCriticalRoot = roots.some(({ level }) => level === "critical");

@@ -1,20 +1,20 @@
 import type { FindingSubject } from "../../contract/model/health";
 import type { MessageParam } from "../../contract/i18n/message";
-import type { Detection, HealthRule } from "../engine/api/rules";
+import type { DetectedProblem, HealthRule } from "../engine/api/rules";
 import {
   exceedsBaseline,
   computeMedian,
-  getTypicalRange,
-  getOutlierAllowance,
+  getRangeWithoutOutliers,
+  getMaxOutlierCount,
   mergeValueRanges,
   type ValueRange,
 } from "./baseline";
 import {
   smoothingSampleCount,
-  listWatchedMetrics,
+  listAnomalyCheckedMetrics,
   appendMetricSamples,
   type PolledMetrics,
-  type RecentSamples,
+  type RecentMetricSamples,
   type WatchedMetric,
 } from "./watched-metrics";
 
@@ -22,7 +22,7 @@ import {
 export interface AnomalyHistory {
   /** The baseline for this time of day; null or absent if there is too little history. */
   readonly usual: ReadonlyMap<string, ValueRange | null>;
-  readonly last: RecentSamples;
+  readonly last: RecentMetricSamples;
 }
 
 /**
@@ -43,8 +43,8 @@ interface MetricAnomaly {
 }
 
 export interface AnomalyDetections {
-  readonly alone: readonly Detection[];
-  readonly together: readonly Detection[];
+  readonly alone: readonly DetectedProblem[];
+  readonly together: readonly DetectedProblem[];
 }
 
 /**
@@ -67,7 +67,7 @@ export function detectAnomalies(
   const alone = new Map<string, MetricAnomaly[]>();
   for (const group of groupSmoothedMetrics(now, before)) {
     const risen = group.filter((one) => one.own !== null && isAnomalous(one, one.own));
-    if (risen.length > Math.max(1, getOutlierAllowance(group.length)))
+    if (risen.length > Math.max(1, getMaxOutlierCount(group.length)))
       together.push(describeGroupRise(risen, group.length));
     else
       for (const anomaly of findIndividualAnomalies(group)) {
@@ -90,7 +90,7 @@ function groupSmoothedMetrics(
 ): readonly (readonly SmoothedMetric[])[] {
   const seen = appendMetricSamples(last, now);
   const byName = new Map<string, SmoothedMetric[]>();
-  for (const of of listWatchedMetrics(now)) {
+  for (const of of listAnomalyCheckedMetrics(now)) {
     const readings = seen.get(of.series) ?? [];
     if (readings.length < smoothingSampleCount) continue;
     const group = byName.get(of.name) ?? [];
@@ -114,7 +114,7 @@ function findIndividualAnomalies(group: readonly SmoothedMetric[]): readonly Met
   return [...new Set(group.map(({ of }) => of.kind))].flatMap((kind) => {
     const alike = group.filter(({ of }) => of.kind === kind);
     const peers =
-      alike.length < minPeerCount ? null : getTypicalRange(alike.map(({ value }) => ({ low: value, high: value })));
+      alike.length < minPeerCount ? null : getRangeWithoutOutliers(alike.map(({ value }) => ({ low: value, high: value })));
     return alike.flatMap((one) => {
       const past = peers === null ? combinedBaseline : one.own;
       const compared = [peers, past].flatMap((range) => range ?? []);
@@ -147,7 +147,7 @@ function getRatioToBaseline({ of, value }: SmoothedMetric, { high }: ValueRange)
  * Converts the worst anomaly in a list to a finding. Server metrics rank above host metrics, because they affect
  * clients directly.
  */
-function reportWorstAnomaly(anomaly: readonly MetricAnomaly[], subject?: FindingSubject): readonly Detection[] {
+function reportWorstAnomaly(anomaly: readonly MetricAnomaly[], subject?: FindingSubject): readonly DetectedProblem[] {
   const isOfHost = ({ one }: MetricAnomaly): number => Number(one.of.subject.kind === "node");
   const [worst, next] = anomaly.toSorted((a, b) => isOfHost(a) - isOfHost(b) || b.times - a.times);
   if (worst?.one.of.figure.state !== "known") return [];

@@ -1,6 +1,6 @@
 import type { Assessment } from "../../contract/model/assessment";
 import type { Evidence } from "../../contract/model/metric";
-import { isSeenOnce } from "../../contract/logic/findings";
+import { isAwaitingConfirmation } from "../../contract/logic/findings";
 import { buildSeriesId } from "../../contract/model/metric-history";
 import type {
   Finding,
@@ -14,7 +14,7 @@ import type { Cluster } from "../../contract/model/inventory";
 import { getMostSevereLevel } from "../../contract/logic/level";
 import type { RecoveryOffer } from "../../contract/model/recovery";
 import { createMessage } from "../../contract/i18n/message";
-import type { TentativeDetection, HealthRule } from "../engine/api/rules";
+import type { PossiblyUnconfirmedProblem, HealthRule } from "../engine/api/rules";
 import type { Engine } from "../engine/api/engine";
 import type { EngineMember, MemberReadings, SettingFields } from "../engine/api/member";
 import type { Probes } from "../probe/probe";
@@ -22,8 +22,8 @@ import { certificateRules } from "./certificates";
 import { suppressMaintenanceFindings, type MaintenanceByHost } from "./maintenance";
 import { capacityRules, type DailyMeansBySeries } from "./capacity-forecast";
 import { detectAnomalies, anomalyRules, type AnomalyHistory } from "./anomalies";
-import { trackMoves } from "./move-progress";
-import { readinessRules } from "./readiness";
+import { trackDataMoveProgress } from "./move-progress";
+import { lostRedundancyRules } from "./readiness";
 import { findThroughputDrops, throughputRules } from "./throughput-drops";
 
 export interface AssessmentInput<
@@ -101,7 +101,7 @@ export function buildAssessment<
   const readinessFindings =
     unhealthyHosts.size > 0
       ? []
-      : evaluateRules(readinessRules, { now: ifGone, before: input.previous?.ifGone ?? [], days });
+      : evaluateRules(lostRedundancyRules, { now: ifGone, before: input.previous?.ifGone ?? [], days });
   const found = linkFindingCauses(
     [...engine.health, ...host.health, ...anomalyRules] as readonly HealthRule<unknown>[],
     [...ruleFindings, ...anomalyFindings, ...drops, ...readinessFindings],
@@ -137,7 +137,7 @@ export function buildAssessment<
     findings: [...findings],
     setAside: [...setAside],
     balances: [...engine.balance(snapshot)],
-    ...(engine.moves && { moves: trackMoves(engine.moves(snapshot), input.previous?.moves ?? [], takenAt) }),
+    ...(engine.moves && { moves: trackDataMoveProgress(engine.moves(snapshot), input.previous?.moves ?? [], takenAt) }),
     consistency: engine.consistency(snapshot),
     tolerances: [...engine.tolerance(snapshot)],
     ifGone,
@@ -178,7 +178,7 @@ function groupCoLocatedMembers(entries: readonly EngineMember[]): readonly Reado
 
 function evaluateRules<S>(rules: readonly HealthRule<S>[], snapshot: S): readonly Finding[] {
   return rules.flatMap((rule) =>
-    rule.find(snapshot).map((seen: TentativeDetection): Finding => {
+    rule.find(snapshot).map((seen: PossiblyUnconfirmedProblem): Finding => {
       const facts = { ...seen.facts };
       const level = seen.level ?? rule.level;
       return {
@@ -233,14 +233,14 @@ function findPreviousFinding(previous: Assessment | null, finding: Finding): Fin
 
 function requireSecondPoll(previous: Assessment | null, finding: Finding): Finding {
   const before = findPreviousFinding(previous, finding);
-  const isNew = before === undefined || (before.level !== "critical" && !isSeenOnce(before));
+  const isNew = before === undefined || (before.level !== "critical" && !isAwaitingConfirmation(before));
   return finding.level === "critical" && isNew
     ? { ...finding, level: "unknown", reason: createMessage("assess/seen-once.reason") }
     : finding;
 }
 
 function blockUntilConfirmed(offer: RecoveryOffer, findings: readonly Finding[]): RecoveryOffer {
-  const isUnconfirmed = findings.some((finding) => isSeenOnce(finding) && offer.answers.includes(finding.code));
+  const isUnconfirmed = findings.some((finding) => isAwaitingConfirmation(finding) && offer.answers.includes(finding.code));
   return isUnconfirmed
     ? { ...offer, objections: [createMessage("assess/seen-once.reason"), ...offer.objections] }
     : offer;

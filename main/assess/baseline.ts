@@ -1,4 +1,4 @@
-import type { HourRange } from "../../contract/model/metric-history";
+import type { HourlyMetricRange } from "../../contract/model/metric-history";
 
 export interface ValueRange {
   readonly low: number;
@@ -17,7 +17,7 @@ const anomalyFactor = 1.5;
  * Computes a metric's normal range for this time of day, excluding outlier days. It uses only the same weekday if
  * history covers that weekday twice, and all days otherwise. Returns null if there is too little history.
  */
-export function computeBaseline(hours: readonly HourRange[], nowMs: number): ValueRange | null {
+export function computeBaseline(hours: readonly HourlyMetricRange[], nowMs: number): ValueRange | null {
   const byDaysAgo = new Map<number, ValueRange>();
   for (const hour of hours) {
     const hoursAgo = Math.floor(nowMs / hourMs) - Math.floor(hour.atMs / hourMs);
@@ -28,21 +28,21 @@ export function computeBaseline(hours: readonly HourRange[], nowMs: number): Val
     byDaysAgo.set(daysAgo, mergeValueRanges([hour, byDaysAgo.get(daysAgo) ?? hour]));
   }
   const weekdays = [...byDaysAgo].filter(([daysAgo]) => daysAgo % 7 === 0).map(([, range]) => range);
-  if (weekdays.length >= minSameWeekdays) return getTypicalRange(weekdays);
+  if (weekdays.length >= minSameWeekdays) return getRangeWithoutOutliers(weekdays);
   return byDaysAgo.size < minBaselineDays
     ? null
-    : mergeValueRanges([getTypicalRange([...byDaysAgo.values()]), ...weekdays]);
+    : mergeValueRanges([getRangeWithoutOutliers([...byDaysAgo.values()]), ...weekdays]);
 }
 
 /** Returns how many samples may be discarded as outliers: a quarter, or none if there are fewer than four. */
-export function getOutlierAllowance(count: number): number {
+export function getMaxOutlierCount(count: number): number {
   return count < 4 ? 0 : Math.ceil(count / 4);
 }
 
 /** Returns the range that covers all samples except the highest outliers. */
-export function getTypicalRange(ranges: readonly ValueRange[]): ValueRange {
+export function getRangeWithoutOutliers(ranges: readonly ValueRange[]): ValueRange {
   const byHigh = ranges.toSorted((one, other) => one.high - other.high);
-  return mergeValueRanges(byHigh.slice(0, byHigh.length - getOutlierAllowance(byHigh.length)));
+  return mergeValueRanges(byHigh.slice(0, byHigh.length - getMaxOutlierCount(byHigh.length)));
 }
 
 export function mergeValueRanges(ranges: readonly ValueRange[]): ValueRange {

@@ -1,5 +1,5 @@
-import type { DayMean } from "../../contract/model/metric-history";
-import type { Detection, HealthRule } from "../engine/api/rules";
+import type { DailyMetricMean } from "../../contract/model/metric-history";
+import type { DetectedProblem, HealthRule } from "../engine/api/rules";
 import { selectMetrics, type WatchedMetric, type ClusterMetrics } from "./watched-metrics";
 
 const dayMs = 86_400_000;
@@ -14,7 +14,7 @@ const urgentWithinMs = 2 * dayMs;
 const minDayCoverage = 0.5;
 
 /** The daily means of each series over the last few days. */
-export type DailyMeansBySeries = ReadonlyMap<string, readonly DayMean[]>;
+export type DailyMeansBySeries = ReadonlyMap<string, readonly DailyMetricMean[]>;
 
 export interface CapacityForecast {
   readonly perDay: number;
@@ -31,7 +31,7 @@ export interface CapacityForecast {
  * which a single unusual day does not affect. Returns null if growth is not steady or the capacity will not fill within
  * 30 days.
  */
-export function forecastCapacity(days: readonly DayMean[], usedRatio: number): CapacityForecast | null {
+export function forecastCapacity(days: readonly DailyMetricMean[], usedRatio: number): CapacityForecast | null {
   const means = days
     .filter(({ coverage }) => coverage >= minDayCoverage)
     .toSorted((one, other) => other.daysAgo - one.daysAgo);
@@ -53,7 +53,7 @@ export function forecastCapacity(days: readonly DayMean[], usedRatio: number): C
  * Returns true if at least half of the recent growth was freed again, which suggests regular cleanup and not steady
  * growth.
  */
-function isCleanedUp(means: readonly DayMean[]): boolean {
+function isCleanedUp(means: readonly DailyMetricMean[]): boolean {
   const steps = means.slice(1).map(({ mean }, at) => mean - (means[at]?.mean ?? mean));
   const total = (sign: 1 | -1): number => steps.reduce((sum, one) => sum + Math.max(0, sign * one), 0);
   return total(-1) >= total(1) / 2;
@@ -67,7 +67,7 @@ export function listCapacityMetrics(shown: ClusterMetrics): readonly WatchedMetr
 interface CapacityWarning {
   readonly of: WatchedMetric;
   readonly inMs: number;
-  readonly detection: Detection;
+  readonly detection: DetectedProblem;
 }
 
 function listCapacityWarnings(shown: ClusterMetrics, days: DailyMeansBySeries): readonly CapacityWarning[] {
@@ -82,12 +82,12 @@ function listCapacityWarnings(shown: ClusterMetrics, days: DailyMeansBySeries): 
   });
 }
 
-export interface CapacityInput {
+export interface CapacityForecastInput {
   readonly shown: ClusterMetrics;
   readonly days: DailyMeansBySeries;
 }
 
-export const capacityRules: readonly HealthRule<CapacityInput>[] = [
+export const capacityRules: readonly HealthRule<CapacityForecastInput>[] = [
   {
     code: "assess/DiskFilling",
     level: "watch",

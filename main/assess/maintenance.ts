@@ -9,7 +9,7 @@ export function getActiveMaintenance(all: readonly Maintenance[], nowMs: number)
   return new Map(all.filter(({ untilMs }) => untilMs > nowMs).map((one) => [one.node, one]));
 }
 
-export interface SuppressionResult {
+export interface MaintenanceSuppressionResult {
   readonly findings: readonly Finding[];
   readonly setAside: readonly Finding[];
 }
@@ -23,7 +23,7 @@ export function suppressMaintenanceFindings(
   findings: readonly Finding[],
   maintained: MaintenanceByHost,
   getMemberNode: (member: string) => string | undefined,
-): SuppressionResult {
+): MaintenanceSuppressionResult {
   if (maintained.size === 0) return { findings, setAside: [] };
   const getSubjectHost = (subject: FindingSubject): string | undefined =>
     subject.kind === "cluster" ? undefined : subject.kind === "node" ? subject.node : getMemberNode(subject.member);

@@ -1,4 +1,4 @@
-import type { DayMean } from "../../contract/model/metric-history";
+import type { DailyMetricMean } from "../../contract/model/metric-history";
 import { listIrreplaceableMembers, type FailureImpact } from "../../contract/model/tolerance";
 import type { HealthRule } from "../engine/api/rules";
 
@@ -9,7 +9,7 @@ import type { HealthRule } from "../engine/api/rules";
 const maxRestartFraction = 0.1;
 const minDayCoverage = 0.5;
 
-export interface ReadinessInput {
+export interface LostRedundancyInput {
   readonly now: readonly FailureImpact[];
   /**
    * The predicted failure impacts from the previous poll. A missing failover candidate is reported only if both polls
@@ -17,14 +17,14 @@ export interface ReadinessInput {
    */
   readonly before: readonly FailureImpact[];
   /** The fraction of each day during which some member had no failover candidate. */
-  readonly days: readonly DayMean[];
+  readonly days: readonly DailyMetricMean[];
 }
 
 /**
  * Detects redundancy that was lost since yesterday without any failure, such as a replica that was removed, paused or
  * excluded from failover.
  */
-export const readinessRules: readonly HealthRule<ReadinessInput>[] = [
+export const lostRedundancyRules: readonly HealthRule<LostRedundancyInput>[] = [
   {
     code: "assess/NoSuccessor",
     level: "watch",

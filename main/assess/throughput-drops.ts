@@ -1,6 +1,6 @@
-import type { Detection, HealthRule } from "../engine/api/rules";
+import type { DetectedProblem, HealthRule } from "../engine/api/rules";
 import type { AnomalyHistory } from "./anomalies";
-import { listThroughput, throughputWindowMinutes, appendMetricSamples, type PolledMetrics } from "./watched-metrics";
+import { listThroughputMetrics, throughputWindowMinutes, appendMetricSamples, type PolledMetrics } from "./watched-metrics";
 
 /**
  * Throughput drops are not reported if the normal rate is below this, because such traffic is mostly monitoring and
@@ -13,8 +13,8 @@ const maxBaselineFraction = 0.25;
  * Detects cluster throughput that stays far below normal for this time of day. The rates of all servers are summed,
  * because a failover only moves traffic between them. Every server must have both a recent rate and a baseline.
  */
-export function findThroughputDrops(now: PolledMetrics, { usual, last }: AnomalyHistory): readonly Detection[] {
-  const all = listThroughput(now).filter(({ figure }) => figure.state !== "none");
+export function findThroughputDrops(now: PolledMetrics, { usual, last }: AnomalyHistory): readonly DetectedProblem[] {
+  const all = listThroughputMetrics(now).filter(({ figure }) => figure.state !== "none");
   const [first] = all;
   if (first === undefined || all.some(({ series }) => usual.get(series) == null)) return [];
   const baselineRate = all.reduce((sum, { series }) => sum + (usual.get(series)?.low ?? 0), 0);
@@ -28,6 +28,6 @@ export function findThroughputDrops(now: PolledMetrics, { usual, last }: Anomaly
   return [{ subject: { kind: "cluster" }, facts: { figure: first.name, rate, usual: baselineRate }, evidence }];
 }
 
-export const throughputRules: readonly HealthRule<readonly Detection[]>[] = [
+export const throughputRules: readonly HealthRule<readonly DetectedProblem[]>[] = [
   { code: "assess/ThroughputDropped", level: "watch", find: (drops) => drops },
 ];

@@ -36,12 +36,12 @@ export interface WatchedMetric {
 }
 
 /** Returns the metrics for which the engine sets an anomaly threshold. Higher values are worse. */
-export function listWatchedMetrics(shown: ClusterMetrics): readonly WatchedMetric[] {
+export function listAnomalyCheckedMetrics(shown: ClusterMetrics): readonly WatchedMetric[] {
   return selectMetrics(shown, ({ notableRise }) => notableRise !== undefined);
 }
 
 /** Returns each server's throughput metric. Lower values are worse. */
-export function listThroughput({ members }: ClusterMetrics): readonly WatchedMetric[] {
+export function listThroughputMetrics({ members }: ClusterMetrics): readonly WatchedMetric[] {
   return selectMetrics({ members, nodes: [] }, ({ name }) => /\/figure\.(?:commandRate|requests|messages)$/.test(name));
 }
 
@@ -80,7 +80,7 @@ interface MetricSample {
 }
 
 /** The recent readings of each watched metric by series, oldest first. */
-export type RecentSamples = ReadonlyMap<string, readonly MetricSample[]>;
+export type RecentMetricSamples = ReadonlyMap<string, readonly MetricSample[]>;
 
 export const smoothingSampleCount = 5;
 /** A throughput drop must last for this many one-minute samples: the current minute and the five before it. */
@@ -95,10 +95,10 @@ const maxSampleGapMs = 600_000;
  * Adds the current poll's values to the recent samples of each metric. If a metric could not be read, its samples are
  * discarded. A cached reading is added only once.
  */
-export function appendMetricSamples(before: RecentSamples, now: PolledMetrics): RecentSamples {
+export function appendMetricSamples(before: RecentMetricSamples, now: PolledMetrics): RecentMetricSamples {
   const takenAt = new Map(now.evidence.map((one) => [one.id, one.takenAt]));
   const last = new Map<string, readonly MetricSample[]>();
-  for (const { series, figure } of listWatchedMetrics(now)) {
+  for (const { series, figure } of listAnomalyCheckedMetrics(now)) {
     if (figure.state !== "known" || typeof figure.value !== "number") continue;
     const atMs = takenAt.get(figure.evidence) ?? NaN;
     const earlier = before.get(series) ?? [];
@@ -107,7 +107,7 @@ export function appendMetricSamples(before: RecentSamples, now: PolledMetrics): 
     last.set(series, sinceMs === 0 ? earlier : [...retained, { takenAt: atMs, value: figure.value }]);
   }
   // A drop must last for minutes, so only the highest throughput reading of each minute is stored.
-  for (const { series, figure } of listThroughput(now)) {
+  for (const { series, figure } of listThroughputMetrics(now)) {
     if (figure.state !== "known" || typeof figure.value !== "number") continue;
     const minuteMs = Math.floor((takenAt.get(figure.evidence) ?? NaN) / 60_000) * 60_000;
     const earlier = before.get(series) ?? [];

@@ -1,15 +1,15 @@
 import {
   alertLevels,
-  channelDefaults,
-  channelKinds,
+  alertChannelDefaults,
+  alertChannelKinds,
   channelNameSchema,
-  type Channel,
-  type ChannelStatus,
+  type AlertChannel,
+  type AlertChannelStatus,
 } from "../../contract/model/alerts";
 import { environments } from "../../contract/model/inventory";
 import { createMessage } from "../../contract/i18n/message";
 import {
-  requestCore,
+  sendCoreRequest,
   parseChoice,
   resolveClusterId,
   failCommand,
@@ -29,7 +29,7 @@ const channelOptions: readonly OptionName[] = [
  * Converts the options of `alerts add` and `alerts change` into alert channel fields. The value `all` clears a filter,
  * and an empty string clears a secret.
  */
-async function readChannelOptions(context: CommandContext, options: Options): Promise<Partial<Channel>> {
+async function readChannelOptions(context: CommandContext, options: Options): Promise<Partial<AlertChannel>> {
   const { url, key, proxy, from, to, level, cluster, environment, heartbeat, "quiet-hours": quietHours } = options;
   const withoutAll = (values: readonly string[]): readonly string[] => (values.join() === "all" ? [] : values);
   return {
@@ -55,25 +55,25 @@ async function readChannelOptions(context: CommandContext, options: Options): Pr
   };
 }
 
-async function saveChannel(context: CommandContext, channel: Channel, replace: boolean): Promise<number> {
-  await requestCore(context, "alerts:save", { channel, replace });
+async function saveChannel(context: CommandContext, channel: AlertChannel, replace: boolean): Promise<number> {
+  await sendCoreRequest(context, "alerts:save", { channel, replace });
   context.deps.out(context.translate(createMessage("alerts/saved", { name: channel.name })));
   return 0;
 }
 
-function printStatus({ deps, translate }: CommandContext, status: ChannelStatus): void {
+function printStatus({ deps, translate }: CommandContext, status: AlertChannelStatus): void {
   const { channel, failure, queuedCount, lastDeliveredAt: at, dropped } = status;
   const delivery =
     at === null ? createMessage("alerts/status.unused") : createMessage("alerts/status.delivered", { at });
   deps.out([channel.name, channel.kind, channel.minLevel, translate(delivery)].join("\t"));
-  if (failure !== null) deps.out(`  ${describeFailure(translate, status, queuedCount)}`);
+  if (failure !== null) deps.out(`  ${describeChannelFailure(translate, status, queuedCount)}`);
   for (const { reason, ...facts } of dropped)
     deps.out(`  ${translate(createMessage("alerts/status.dropped", facts))} ${translate(reason)}`);
 }
 
-export function describeFailure(
+export function describeChannelFailure(
   translate: CommandContext["translate"],
-  { channel, failure }: ChannelStatus,
+  { channel, failure }: AlertChannelStatus,
   count: number,
 ): string {
   if (failure === null) return translate(createMessage("alerts/status.working", { name: channel.name }));
@@ -88,7 +88,7 @@ export const alertCommands: readonly CoreCommand[] = [
     examples: ["alerts"],
     access: "read",
     run: async (context) => {
-      const statuses = await requestCore(context, "alerts:list", undefined);
+      const statuses = await sendCoreRequest(context, "alerts:list", undefined);
       const channels = statuses.map(({ channel, queuedCount, lastDeliveredAt, failure, dropped }) => ({
         ...channel,
         queuedCount,
@@ -115,7 +115,7 @@ export const alertCommands: readonly CoreCommand[] = [
     createsDirectory: true,
     run: async (context, [name = "", kind = ""], options) => {
       if (!channelNameSchema.safeParse(name).success) rejectInvalidValue("<name>", name, "cli/expected.channel-name");
-      const channel = { ...channelDefaults, name, kind: parseChoice("<kind>", kind, channelKinds) };
+      const channel = { ...alertChannelDefaults, name, kind: parseChoice("<kind>", kind, alertChannelKinds) };
       return saveChannel(context, { ...channel, ...(await readChannelOptions(context, options)) }, false);
     },
   },
@@ -126,7 +126,7 @@ export const alertCommands: readonly CoreCommand[] = [
     examples: ["alerts change ops --environment production --heartbeat 1d"],
     access: "read",
     run: async (context, [name = ""], options) => {
-      const found = (await requestCore(context, "alerts:list", undefined)).find(({ channel }) => channel.name === name);
+      const found = (await sendCoreRequest(context, "alerts:list", undefined)).find(({ channel }) => channel.name === name);
       const { channel } = found ?? failCommand(context, createMessage("alerts/channel-unknown", { name }));
       return saveChannel(context, { ...channel, ...(await readChannelOptions(context, options)) }, true);
     },
@@ -138,7 +138,7 @@ export const alertCommands: readonly CoreCommand[] = [
     examples: ["alerts test ops"],
     access: "read",
     run: async (context, [name = ""]) => {
-      const { problem } = await requestCore(context, "alerts:test", { name });
+      const { problem } = await sendCoreRequest(context, "alerts:test", { name });
       context.data({ isDelivered: problem === null, problem: problem && toJsonMessage(context, problem) });
       context.deps.out(context.translate(problem ?? createMessage("alerts/test-delivered", { name })));
       return problem === null ? 0 : 2;
@@ -151,7 +151,7 @@ export const alertCommands: readonly CoreCommand[] = [
     examples: ["alerts remove ops"],
     access: "read",
     run: async (context, [name = ""]) => {
-      await requestCore(context, "alerts:remove", { name });
+      await sendCoreRequest(context, "alerts:remove", { name });
       context.deps.out(context.translate(createMessage("alerts/removed", { name })));
       return 0;
     },

@@ -1,18 +1,18 @@
 import type { RequestReply } from "../../contract/ipc/channels";
 import type { Plan, RunRecord } from "../../contract/model/recovery";
 import { createMessage, type Message } from "../../contract/i18n/message";
-import { requestCore, failCommand, UsageError, type CommandContext } from "./context";
+import { sendCoreRequest, failCommand, UsageError, type CommandContext } from "./context";
 import type { OptionName, Options } from "./definition";
 import { toJsonMessage, toOneLine } from "./output";
-import { findClusterBlockers } from "./read-runs";
+import { findClusterRecoveryBlockers } from "./read-runs";
 import {
   formatRunHeadline,
-  formatNextSteps,
+  formatRunFollowUpHints,
   formatPlan,
   formatStep,
-  shortenId,
-  toPlanData,
-  toRunData,
+  shortenRunId,
+  toPlanJson,
+  toRunJson,
 } from "./run-text";
 
 export const approvalOptions: readonly OptionName[] = ["dry-run", "fingerprint", "confirm", "yes", "reason"];
@@ -33,14 +33,14 @@ export function checkApprovalOptions(options: Options): void {
 export function reportRefusal(context: CommandContext, reasons: readonly Message[], plan: Plan | null = null): number {
   const { deps, translate } = context;
   const blockers = reasons.map((one) => toJsonMessage(context, one));
-  context.data({ outcome: "refused", plan: plan && toPlanData(context, plan), run: null, blockers });
+  context.data({ outcome: "refused", plan: plan && toPlanJson(context, plan), run: null, blockers });
   deps.out(translate(createMessage("cli/refused")));
   for (const line of blockers.flatMap(({ text }) => text.split("\n"))) deps.out(`  ${line}`);
   return exitCodes.nothingSent;
 }
 
 /** Prints a plan, obtains approval, follows the run to its end and returns the exit code for its outcome. */
-export async function approvePlan(
+export async function approveAndRunPlan(
   context: CommandContext,
   cluster: string,
   reply: RequestReply<"recovery:plan">,
@@ -51,14 +51,14 @@ export async function approvePlan(
     return reply.kind === "refused" ? reportRefusal(context, [reply.sentence]) : failCommand(context, reply.sentence);
   if (reply.value.state === "refused") return reportRefusal(context, reply.value.objections);
   const { plan } = reply.value;
-  const blockers = await findClusterBlockers(context, plan.clusterId, plan.undoes);
+  const blockers = await findClusterRecoveryBlockers(context, plan.clusterId, plan.undoes);
   if (blockers.length > 0 && !options["dry-run"]) return reportRefusal(context, blockers, plan);
   // With --json, standard output is reserved for the result, so the plan is shown on standard error.
   const show = isJson ? deps.err : deps.out;
   if (!(isJson && options["dry-run"])) formatPlan(translate, plan, cluster).forEach((line) => show(line));
   if (options["dry-run"]) {
     if (blockers.length > 0) return reportRefusal(context, blockers, plan);
-    context.data({ outcome: "planned", plan: toPlanData(context, plan), run: null, blockers: [] });
+    context.data({ outcome: "planned", plan: toPlanJson(context, plan), run: null, blockers: [] });
     deps.out(translate(createMessage("cli/dry-run", { fingerprint: plan.fingerprint })));
     return 0;
   }
@@ -79,9 +79,9 @@ export async function approvePlan(
         ? reportRefusal(context, [started.sentence], plan)
         : failCommand(context, started.sentence);
     const run = await follower.waitForEnd(started.value);
-    context.data({ outcome: run.state, plan: toPlanData(context, plan), run: toRunData(context, run), blockers: [] });
-    for (const line of [formatRunHeadline(translate, run), ...formatNextSteps(translate, run)]) deps.out(line);
-    return chooseExitCode(run, plan.undoes === null ? "done" : "undone");
+    context.data({ outcome: run.state, plan: toPlanJson(context, plan), run: toRunJson(context, run), blockers: [] });
+    for (const line of [formatRunHeadline(translate, run), ...formatRunFollowUpHints(translate, run)]) deps.out(line);
+    return getRunExitCode(run, plan.undoes === null ? "done" : "undone");
   } finally {
     follower.close();
   }
@@ -91,7 +91,7 @@ export async function approvePlan(
  * Returns the exit code for a run. A rolled-back run (`undone`) counts as a success only if the operator requested the
  * rollback.
  */
-export function chooseExitCode({ state }: RunRecord, goal: "done" | "undone"): number {
+export function getRunExitCode({ state }: RunRecord, goal: "done" | "undone"): number {
   if (state === goal) return exitCodes.verified;
   if (state === "refused") return exitCodes.nothingSent;
   return state === "failed" || state === "stopped" || state === "undone" ? exitCodes.notAchieved : exitCodes.unknown;
@@ -157,7 +157,7 @@ function followRuns(context: CommandContext, { clusterId }: Plan, show: (line: s
 
   async function waitForEnd(started: RunRecord): Promise<RunRecord> {
     const { runId } = started;
-    const id = shortenId(runId);
+    const id = shortenRunId(runId);
     show(translate(createMessage("cli/run.started", { id })));
     let shown = started;
     let isStopRequested = false;
@@ -196,7 +196,7 @@ function followRuns(context: CommandContext, { clusterId }: Plan, show: (line: s
 }
 
 /** Fails the command unless this process, or the process it is connected to, can write the journal. */
-export async function requireJournal(context: CommandContext): Promise<void> {
-  const { barred } = await requestCore(context, "recovery:journal", undefined);
+export async function requireWritableJournal(context: CommandContext): Promise<void> {
+  const { barred } = await sendCoreRequest(context, "recovery:journal", undefined);
   if (barred !== null) failCommand(context, barred);
 }

@@ -1,13 +1,13 @@
 import {
   autoRecoveryKinds,
   autoRecoveryModes,
-  noticeBoundsSeconds,
-  noticeSecondsSchema,
+  autoRecoveryDelayBoundsSeconds,
+  autoRecoveryDelaySecondsSchema,
 } from "../../contract/model/automatic";
 import type { SettingValue } from "../../contract/model/inventory";
 import { createMessage } from "../../contract/i18n/message";
 import type { MemberSetting, SettingsChange } from "../../contract/model/settings";
-import { requestCore, parseChoice, rejectInvalidValue, resolveClusterId, failCommand, UsageError } from "./context";
+import { sendCoreRequest, parseChoice, rejectInvalidValue, resolveClusterId, failCommand, UsageError } from "./context";
 import type { CoreCommand } from "./definition";
 import { toJsonMessage } from "./output";
 
@@ -21,9 +21,9 @@ export const listCommand: CoreCommand = {
   access: "read",
   run: async (context, _args, options) => {
     if (options["damage-seen"])
-      for (const { damageId } of await requestCore(context, "damage:read", undefined))
-        await requestCore(context, "damage:acknowledge", { damageId });
-    const fleet = await requestCore(context, "fleet:read", undefined);
+      for (const { damageId } of await sendCoreRequest(context, "damage:read", undefined))
+        await sendCoreRequest(context, "damage:acknowledge", { damageId });
+    const fleet = await sendCoreRequest(context, "fleet:read", undefined);
     const clusters = fleet.map(({ clusterId, name, engine, environment, memberCount, nodes }) => {
       return { clusterId, name, engine, environment, memberCount, hosts: nodes };
     });
@@ -56,7 +56,7 @@ export const settingsCommand: CoreCommand = {
   run: async (context, [cluster = "", ...words], options) => {
     const { deps, translate } = context;
     const clusterId = await resolveClusterId(context, cluster);
-    const stored = await requestCore(context, "settings:read", { clusterId });
+    const stored = await sendCoreRequest(context, "settings:read", { clusterId });
     const all = stored.map(({ member }) => member);
     const named = words.filter((word) => !word.includes("="));
     const members = named.length > 0 ? named : all;
@@ -69,7 +69,7 @@ export const settingsCommand: CoreCommand = {
         .map(([name, text]): readonly [string, SettingValue] => [name, parseSetting(fields.get(name), text)]),
     ]);
     const isChange = Object.keys(change).length > 0;
-    const now = isChange ? await requestCore(context, "settings:change", { clusterId, members, change }) : stored;
+    const now = isChange ? await sendCoreRequest(context, "settings:change", { clusterId, members, change }) : stored;
     for (const member of named) parseChoice("MEMBER", member, all);
     const rows = now
       .filter(({ member }) => members.includes(member))
@@ -86,11 +86,11 @@ export const settingsCommand: CoreCommand = {
 };
 
 function parseNoticeSeconds(value: string): number {
-  const { data } = noticeSecondsSchema.safeParse(/^\d+$/.test(value) ? Number(value) : NaN);
-  return data ?? rejectInvalidValue("notice", value, `${noticeBoundsSeconds.least}..${noticeBoundsSeconds.most}`);
+  const { data } = autoRecoveryDelaySecondsSchema.safeParse(/^\d+$/.test(value) ? Number(value) : NaN);
+  return data ?? rejectInvalidValue("notice", value, `${autoRecoveryDelayBoundsSeconds.least}..${autoRecoveryDelayBoundsSeconds.most}`);
 }
 
-export const automaticCommand: CoreCommand = {
+export const autoRecoveryCommand: CoreCommand = {
   name: "automatic",
   arguments: "<cluster> [kind=mode...]",
   options: [],
@@ -107,10 +107,10 @@ export const automaticCommand: CoreCommand = {
         mode: parseChoice(kind, mode, [...autoRecoveryModes, "off"]),
       }));
     const clusterId = await resolveClusterId(context, cluster);
-    for (const seconds of notices) await requestCore(context, "automatic:set-notice", { clusterId, seconds });
+    for (const seconds of notices) await sendCoreRequest(context, "automatic:set-notice", { clusterId, seconds });
     for (const { kind, mode } of changes)
-      await requestCore(context, "automatic:allow", { clusterId, kind, mode: mode === "off" ? null : mode });
-    const { allowed, noticeSeconds } = await requestCore(context, "automatic:read", { clusterId });
+      await sendCoreRequest(context, "automatic:allow", { clusterId, kind, mode: mode === "off" ? null : mode });
+    const { allowed, noticeSeconds } = await sendCoreRequest(context, "automatic:read", { clusterId });
     const modes = autoRecoveryKinds.map((kind) => [kind, allowed[kind] ?? "off"] as const);
     context.data({ automatic: Object.fromEntries(modes), noticeSeconds });
     for (const row of [...modes, ["notice", noticeSeconds]]) context.deps.out(row.join("\t"));
@@ -129,13 +129,13 @@ export const preferencesCommand: CoreCommand = {
   examples: ["preferences", "preferences read-only=off automatic=on"],
   access: "read",
   run: async (context, words) => {
-    let preferences = await requestCore(context, "preferences:read", undefined);
+    let preferences = await sendCoreRequest(context, "preferences:read", undefined);
     for (const [name, value] of words.map(splitAssignment)) {
       const isReadOnly = parseChoice("NAME", name, ["read-only", "automatic"]) === "read-only";
       const isOn = parseChoice(name, value, ["on", "off"]) === "on";
       preferences = { ...preferences, ...(isReadOnly ? { readOnly: isOn } : { automaticOff: !isOn }) };
     }
-    if (words.length > 0) await requestCore(context, "preferences:write", preferences);
+    if (words.length > 0) await sendCoreRequest(context, "preferences:write", preferences);
     const switches = { "read-only": preferences.readOnly, automatic: preferences.automaticOff !== true };
     const rows = Object.entries(switches).map(([name, isOn]) => [name, isOn ? "on" : "off"] as const);
     context.data({ preferences: Object.fromEntries(rows) });
@@ -155,7 +155,7 @@ export const certificatesCommand: CoreCommand = {
     if (fingerprints.length > 0 && reason === "")
       throw new UsageError([createMessage("cli/option-needs", { name: "--accept-certificate", other: "--reason" })]);
     const clusterId = await resolveClusterId(context, name);
-    const seen = await requestCore(context, "certificates:read", { clusterId });
+    const seen = await sendCoreRequest(context, "certificates:read", { clusterId });
     const accepted = seen.flatMap(({ node, service, target, known, presented }) =>
       known !== null && presented !== null && fingerprints.includes(presented.fingerprint)
         ? [{ node, service, target, oldFingerprint: known.fingerprint, newFingerprint: presented.fingerprint }]
@@ -167,7 +167,7 @@ export const certificatesCommand: CoreCommand = {
     const now =
       accepted.length === 0
         ? seen
-        : await requestCore(context, "certificates:accept", { clusterId, typed: name, reason, accepted });
+        : await sendCoreRequest(context, "certificates:accept", { clusterId, typed: name, reason, accepted });
     context.data({
       certificates: now.map((one) => ({ ...one, problem: one.problem && toJsonMessage(context, one.problem) })),
     });
@@ -197,7 +197,7 @@ export const renameCommand: CoreCommand = {
   examples: ["rename orders orders-eu"],
   access: "read",
   run: async (context, [before = "", name = ""]) => {
-    await requestCore(context, "cluster:rename", { clusterId: await resolveClusterId(context, before), name });
+    await sendCoreRequest(context, "cluster:rename", { clusterId: await resolveClusterId(context, before), name });
     context.deps.out(context.translate(createMessage("cli/renamed", { before, name })));
     return 0;
   },
@@ -210,7 +210,7 @@ export const removeCommand: CoreCommand = {
   examples: ["remove orders"],
   access: "read",
   run: async (context, [name = ""]) => {
-    await requestCore(context, "cluster:forget", { clusterId: await resolveClusterId(context, name) });
+    await sendCoreRequest(context, "cluster:forget", { clusterId: await resolveClusterId(context, name) });
     context.deps.out(context.translate(createMessage("cli/removed", { name })));
     return 0;
   },

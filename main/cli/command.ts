@@ -6,9 +6,9 @@ import { getUserFacingMessage } from "../core/ipc/dispatch";
 import { createCore } from "../core/core";
 import type { Core } from "../core/ipc/port";
 import { findNewerFormatFile } from "../store/newer-data";
-import { noKeyStorage } from "../store/secrets";
-import { requestCore, failCommand, CommandAborted, UsageError, type CommandDeps, type CommandOutput } from "./context";
-import type { ChosenFiles, CoreCommand, Options } from "./definition";
+import { unavailableKeyStorage } from "../store/secrets";
+import { sendCoreRequest, failCommand, CommandAborted, UsageError, type CommandDeps, type CommandOutput } from "./context";
+import type { FileDialogPaths, CoreCommand, Options } from "./definition";
 import { createOutput } from "./output";
 import { findCommand, parseCommandLine, splitArguments, type SplitArguments } from "./parse";
 import { createPromptHandler } from "./prompts";
@@ -64,7 +64,7 @@ async function runWithCore(
 ): Promise<number> {
   const { deps, translate } = output;
   const directory = options.data ?? deps.standardDirectory;
-  const files: ChosenFiles = { savePath: null, openPath: null };
+  const files: FileDialogPaths = { savePath: null, openPath: null };
   const core = await openCore(output, command, options, directory, files).catch((error: unknown) => {
     if (error instanceof CommandAborted) throw error;
     return failCommand(
@@ -74,7 +74,7 @@ async function runWithCore(
   });
   const context = { ...output, core, directory, files };
   try {
-    for (const damage of await requestCore(context, "damage:read", undefined)) deps.err(translate(damage.sentence));
+    for (const damage of await sendCoreRequest(context, "damage:read", undefined)) deps.err(translate(damage.sentence));
     return await command.run(context, args, options);
   } finally {
     await core.close();
@@ -86,7 +86,7 @@ async function openCore(
   command: CoreCommand,
   options: Options,
   directory: string,
-  files: ChosenFiles,
+  files: FileDialogPaths,
 ): Promise<Core> {
   const { deps } = output;
   if (options.data !== undefined && !command.createsDirectory && isMissing(directory))
@@ -105,7 +105,7 @@ async function openCore(
     version: deps.version,
     electron: "none",
     shell: {
-      keyStorage: noKeyStorage,
+      keyStorage: unavailableKeyStorage,
       chooseSavePath: () => Promise.resolve(files.savePath),
       chooseOpenPath: () => Promise.resolve(files.openPath),
       printPdf: deps.printPdf ?? null,

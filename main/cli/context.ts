@@ -66,7 +66,7 @@ export interface CommandContext extends CommandOutput {
   readonly directory: string;
 }
 
-export async function requestCore<N extends RequestName>(
+export async function sendCoreRequest<N extends RequestName>(
   context: CommandContext,
   name: N,
   argument: RequestInput<N>,
@@ -111,12 +111,12 @@ export function parseChoice<T extends string>(name: string, value: string, choic
 }
 
 export async function resolveClusterId(context: CommandContext, name: string): Promise<string> {
-  const fleet = await requestCore(context, "fleet:read", undefined);
+  const fleet = await sendCoreRequest(context, "fleet:read", undefined);
   const cluster = fleet.find((one) => one.name === name || one.clusterId === name);
   if (cluster !== undefined) return cluster.clusterId;
   // The cluster may be unknown because inventory.json was corrupt and has not been rewritten yet. If so, mention the
   // corruption in the error.
-  const corruption = (await requestCore(context, "damage:read", undefined)).find(
+  const corruption = (await sendCoreRequest(context, "damage:read", undefined)).find(
     ({ file }) => file === "inventory.json" && !existsSync(join(context.directory, file)),
   );
   const names = fleet.map((one) => one.name);
@@ -126,8 +126,8 @@ export async function resolveClusterId(context: CommandContext, name: string): P
 
 export async function fetchFreshAssessment(context: CommandContext, name: string): Promise<Assessment> {
   const clusterId = await resolveClusterId(context, name);
-  await requestCore(context, "cluster:refresh", { clusterId });
-  const assessment = await requestCore(context, "cluster:read", { clusterId });
+  await sendCoreRequest(context, "cluster:refresh", { clusterId });
+  const assessment = await sendCoreRequest(context, "cluster:read", { clusterId });
   return assessment ?? failCommand(context, createMessage("request/nothing-read-yet", { cluster: name }));
 }
 

@@ -114,10 +114,10 @@ type CommandHandler<C> = (context: C, args: readonly string[], options: Options)
  * - `recover`: connects to the running app or `watch`, or else starts a core that locks the journal.
  * - `plan`: like `recover`, but a core that it starts takes no lock and can only build plans.
  */
-export type DataAccess = "read" | "watch" | "recover" | "plan";
+export type CommandAccessMode = "read" | "watch" | "recover" | "plan";
 
 export interface CoreCommand extends CommandHelp {
-  readonly access: DataAccess;
+  readonly access: CommandAccessMode;
   /**
    * Set if the command may create a new data directory. Other commands fail if the `--data` directory does not exist.
    */
@@ -127,11 +127,11 @@ export interface CoreCommand extends CommandHelp {
    * not block.
    */
   readonly promptsForSecrets?: true;
-  readonly run: CommandHandler<CommandContext & { readonly files: ChosenFiles }>;
+  readonly run: CommandHandler<CommandContext & { readonly files: FileDialogPaths }>;
 }
 
 /** File paths from the command line, used wherever the desktop app would show an Open or Save dialog. */
-export interface ChosenFiles {
+export interface FileDialogPaths {
   savePath: string | null;
   openPath: string | null;
 }

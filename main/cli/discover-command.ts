@@ -1,13 +1,13 @@
 import { randomUUID } from "node:crypto";
 import type {
-  AddressHosts,
+  AddressToHostMap,
   Discovery,
   DiscoveryProgress,
   MemberChange,
   ServiceAccess,
 } from "../../contract/model/inventory";
 import { createMessage } from "../../contract/i18n/message";
-import { requestCore, resolveClusterId, failCommand, type CommandContext } from "./context";
+import { sendCoreRequest, resolveClusterId, failCommand, type CommandContext } from "./context";
 import type { CoreCommand, Options } from "./definition";
 import { toJsonMessage } from "./output";
 
@@ -33,18 +33,18 @@ async function rediscoverCluster(context: CommandContext, name: string, options:
   const { add = [], remove = [], user, "dry-run": isDryRun = false } = options;
   const service = toServiceAccess(options);
   const discoveryId = randomUUID();
-  const addressHosts = parseHostFor(context, options["host-for"] ?? []);
+  const addressHosts = parseAddressHostPairs(context, options["host-for"] ?? []);
   printAttemptedHosts(context, discoveryId);
-  const found = await requestCore(context, "discovery:again", {
+  const found = await sendCoreRequest(context, "discovery:again", {
     discoveryId,
     clusterId: await resolveClusterId(context, name),
     logins: add.map((host) => ({ host, ...(user && { user }) })),
     addressHosts,
     ...(Object.values(service).some((value) => value !== "") && { service }),
   });
-  printProblems(context, found);
+  printDiscoveryProblems(context, found);
   const hasChanges = remove.length > 0 || found.changes.some(({ kind }) => kind === "added" || kind === "updated");
-  if (!isDryRun) await requestCore(context, "discovery:apply", { discoveryId, remove: [...remove] });
+  if (!isDryRun) await sendCoreRequest(context, "discovery:apply", { discoveryId, remove: [...remove] });
   const problems = found.problems.map((one) => toJsonMessage(context, one));
   context.data({ changes: found.changes, removed: remove, problems, isApplied: !isDryRun });
   for (const change of found.changes) printChange(context, change, remove.includes(change.member));
@@ -68,7 +68,7 @@ function printChange(
  * Parses `--host-for ADDRESS=HOST` values into a map from address to SSH host. Fails the command if a value is
  * malformed.
  */
-export function parseHostFor(context: CommandContext, values: readonly string[]): AddressHosts {
+export function parseAddressHostPairs(context: CommandContext, values: readonly string[]): AddressToHostMap {
   const pairs = values.map((value) => {
     const [, address, host] = /^([^=\s]+)=([^=\s]+)$/.exec(value) ?? [];
     if (address !== undefined && host !== undefined) return [address, host] as const;
@@ -90,7 +90,7 @@ export function printAttemptedHosts({ core, deps, translate }: CommandContext, d
   });
 }
 
-export function printProblems({ deps, translate }: CommandContext, found: Omit<Discovery, "clusters">): void {
+export function printDiscoveryProblems({ deps, translate }: CommandContext, found: Omit<Discovery, "clusters">): void {
   const hints = found.unresolved.map(({ address }) => createMessage("discover/host-for-hint", { address }));
   for (const line of [...found.notes, ...found.problems, ...hints, ...found.survey]) deps.err(translate(line));
 }

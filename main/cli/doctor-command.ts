@@ -1,12 +1,12 @@
 import {
-  countByStatus,
-  groupBlockers,
-  listWorkingTargets,
+  countPreflightResults,
+  groupPreflightBlockers,
+  listTargetsPassingPreflight,
   type PreflightRecovery,
 } from "../../contract/model/preflight";
 import { createMessage } from "../../contract/i18n/message";
 import { readPasswordFile } from "../core/credentials/password-file";
-import { requestCore, resolveClusterId, type CommandContext } from "./context";
+import { sendCoreRequest, resolveClusterId, type CommandContext } from "./context";
 import type { CoreCommand } from "./definition";
 import { toJsonMessage } from "./output";
 
@@ -26,8 +26,8 @@ export const doctorCommand: CoreCommand = {
  */
 async function runDoctor(context: CommandContext, name: string): Promise<number> {
   const { deps, translate } = context;
-  const preflight = await requestCore(context, "preflight:run", { clusterId: await resolveClusterId(context, name) });
-  const counts = countByStatus(preflight);
+  const preflight = await sendCoreRequest(context, "preflight:run", { clusterId: await resolveClusterId(context, name) });
+  const counts = countPreflightResults(preflight);
   // Validate the password file even if this run needed no password, because `evenkeel watch` refuses to start if the
   // file is unusable.
   const passwords = await readPasswordFile(process.env);
@@ -41,8 +41,8 @@ async function runDoctor(context: CommandContext, name: string): Promise<number>
     recoveries: preflight.recoveries.map((recovery) => ({
       action: recovery.action,
       status: recovery.status,
-      targets: listWorkingTargets(recovery),
-      blockers: groupBlockers(recovery).map(({ blocker, targets }) => ({
+      targets: listTargetsPassingPreflight(recovery),
+      blockers: groupPreflightBlockers(recovery).map(({ blocker, targets }) => ({
         ...toJsonMessage(context, blocker),
         targets,
       })),
@@ -66,7 +66,7 @@ export async function printPreflightSummary(context: CommandContext, clusterId: 
   const reply = await core.handle("preflight:run", { clusterId });
   if (!reply.ok) return deps.err(translate(reply.sentence));
   const { name, recoveries, problems } = reply.value;
-  deps.err(translate(createMessage("discover/preflight.summary", { name, ...countByStatus(reply.value) })));
+  deps.err(translate(createMessage("discover/preflight.summary", { name, ...countPreflightResults(reply.value) })));
   const blocked = recoveries.filter(({ status }) => status === "blocked" || status === "partly");
   for (const line of [...problems.map(translate), ...blocked.flatMap((one) => formatRecovery(context, one))])
     deps.err(line);
@@ -74,14 +74,14 @@ export async function printPreflightSummary(context: CommandContext, clusterId: 
 
 function formatRecovery({ translate }: CommandContext, recovery: PreflightRecovery): readonly string[] {
   const { action, status, checks, reasons } = recovery;
-  const working = listWorkingTargets(recovery);
+  const working = listTargetsPassingPreflight(recovery);
   const scenarios = new Set(checks.flatMap(({ scenario }) => (scenario === null ? [] : [translate(scenario)])));
   const details = [
     ...(working.length > 0
       ? [translate(createMessage("discover/preflight.planned-for", { targets: working.join(", ") }))]
       : []),
     ...scenarios,
-    ...groupBlockers(recovery).map(({ blocker, targets }) => `[${targets.join(", ")}] ${translate(blocker)}`),
+    ...groupPreflightBlockers(recovery).map(({ blocker, targets }) => `[${targets.join(", ")}] ${translate(blocker)}`),
     ...reasons.map(translate),
   ];
   const title = `${translate(createMessage(`discover/preflight.${status}`))}\t${action}`;

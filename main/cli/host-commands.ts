@@ -1,11 +1,11 @@
 import { randomUUID } from "node:crypto";
 import { resolve } from "node:path";
-import { columnMeanings, importFormatSchema, type ColumnChoice, type ImportProblem } from "../../contract/model/hosts";
+import { hostImportColumnTypes, importFormatSchema, type ImportColumnMapping, type ImportProblem } from "../../contract/model/hosts";
 import { loginSchema, type Login, type LoginChange, type Transport } from "../../contract/model/inventory";
 import { createMessage } from "../../contract/i18n/message";
 import { escapeInvisibleChars } from "../../contract/logic/escape-invisible";
 import {
-  requestCore,
+  sendCoreRequest,
   parseChoice,
   rejectInvalidValue,
   resolveClusterId,
@@ -15,7 +15,7 @@ import {
 } from "./context";
 import type { CoreCommand } from "./definition";
 import { describeImportFormat, formatImportDiff } from "./import-diff";
-import { parseHostFor, printAttemptedHosts, printProblems, toServiceAccess } from "./discover-command";
+import { parseAddressHostPairs, printAttemptedHosts, printDiscoveryProblems, toServiceAccess } from "./discover-command";
 import { printPreflightSummary } from "./doctor-command";
 import { toJsonMessage } from "./output";
 
@@ -39,12 +39,12 @@ export const addCommand: CoreCommand = {
       ...(port && { port: parsePort(context, port) }),
       ...(transport !== "auto" && { transport }),
     };
-    const addressHosts = parseHostFor(context, options["host-for"] ?? []);
+    const addressHosts = parseAddressHostPairs(context, options["host-for"] ?? []);
     const discoveryId = randomUUID();
     printAttemptedHosts(context, discoveryId);
     const service = toServiceAccess(options);
-    const found = await requestCore(context, "discovery:start", { discoveryId, login, service, addressHosts });
-    printProblems(context, found);
+    const found = await sendCoreRequest(context, "discovery:start", { discoveryId, login, service, addressHosts });
+    printDiscoveryProblems(context, found);
     // Fail if no cluster was found. If a service was detected but could not be queried, report that error instead of
     // "nothing found".
     if (found.clusters.length === 0)
@@ -52,7 +52,7 @@ export const addCommand: CoreCommand = {
     const added: { clusterId: string; name: string; engine: string; members: string[] }[] = [];
     for (const [index, cluster] of found.clusters.entries()) {
       const kept = name === undefined ? cluster.suggestedName : index === 0 ? name : `${name}-${index + 1}`;
-      const { clusterId } = await requestCore(context, "discovery:keep", { name: kept, cluster });
+      const { clusterId } = await sendCoreRequest(context, "discovery:keep", { name: kept, cluster });
       const members = cluster.members.map(({ member }) => member);
       added.push({ clusterId, name: kept, engine: cluster.engine, members });
       deps.out(translate(createMessage("cli/added", { name: kept, members: members.join(", ") })));
@@ -95,10 +95,10 @@ export const loginCommand: CoreCommand = {
       ...(port !== undefined && { port: port === "" ? null : parsePort(context, port) }),
       ...(transport !== undefined && { transport: parseTransport(context, transport) }),
     };
-    const stored = await requestCore(context, "logins:read", { clusterId });
+    const stored = await sendCoreRequest(context, "logins:read", { clusterId });
     const nodes = host === undefined ? stored.map(({ node }) => node) : [host];
     const isChange = Object.keys(change).length > 0;
-    const now = isChange ? await requestCore(context, "logins:change", { clusterId, nodes, change }) : stored;
+    const now = isChange ? await sendCoreRequest(context, "logins:change", { clusterId, nodes, change }) : stored;
     const logins = now.map(({ node, login }) => ({
       node,
       host: login.host,
@@ -118,10 +118,10 @@ export const loginCommand: CoreCommand = {
 };
 
 /** Parses a `--column` value of the form COLUMN=MEANING. Throws UsageError if the value is invalid. */
-function parseColumnChoice(text: string): ColumnChoice {
+function parseColumnChoice(text: string): ImportColumnMapping {
   const [, column, meaning] = /^(.{1,100})=(.*)$/.exec(text) ?? [];
   if (column === undefined || meaning === undefined) return rejectInvalidValue("--column", text, "cli/expected.column");
-  return { column, meaning: parseChoice("--column", meaning, columnMeanings) };
+  return { column, meaning: parseChoice("--column", meaning, hostImportColumnTypes) };
 }
 
 export const importCommand: CoreCommand = {
@@ -141,7 +141,7 @@ export const importCommand: CoreCommand = {
     const columns = (options.column ?? []).map(parseColumnChoice);
     context.files.openPath = resolve(path);
     const preview =
-      (await requestCore(context, "hosts:preview-import", { format, columns })) ??
+      (await sendCoreRequest(context, "hosts:preview-import", { format, columns })) ??
       failCommand(context, createMessage("cli/no-file", { path }));
     const { added, changed, gone, unreadable, notTaken, unchangedCount, importId } = preview;
     for (const line of formatImportDiff(preview, translate)) deps.out(line);
@@ -151,7 +151,7 @@ export const importCommand: CoreCommand = {
     if (isApplied)
       deps.out(
         translate(
-          createMessage("cli/imported", { ...(await requestCore(context, "hosts:accept-import", { importId })) }),
+          createMessage("cli/imported", { ...(await sendCoreRequest(context, "hosts:accept-import", { importId })) }),
         ),
       );
     else if (changeCount > 0) deps.out(translate(createMessage("cli/import-waits")));

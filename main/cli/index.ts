@@ -2,15 +2,15 @@
 import { createElectronClient } from "../core/ipc/electron-client";
 import type { MessageToCore } from "../core/ipc/process-protocol";
 import { findDataDirectory } from "../store/data-directory";
-import { openRelayedStreams, watchStreams } from "./output-relay";
-import { allowsColour, openErrorOutput, openInput, trapSignals } from "./terminal";
+import { openRelayedStreams, watchStreamErrors } from "./output-relay";
+import { allowsColour, openErrorOutput, openPromptInput, trapSignals } from "./terminal";
 import { version } from "../../package.json";
 
 /** The port to Electron's main process, which renders PDFs. Defined only if the installed app runs the command. */
 const port = process.parentPort as typeof process.parentPort | undefined;
 const relay = process.env.EVENKEEL_RELAY ?? "";
 const { stdout, stderr, flush } =
-  port !== undefined && relay !== "" ? openRelayedStreams(port) : watchStreams(process.stdout, openErrorOutput());
+  port !== undefined && relay !== "" ? openRelayedStreams(port) : watchStreamErrors(process.stdout, openErrorOutput());
 
 /**
  * Reports an uncaught error and exits with code 3 (UNKNOWN). Node's default code, 1, would mean WARNING to a monitoring
@@ -51,7 +51,7 @@ async function main(): Promise<void> {
       }),
     printPdf: shell === undefined ? null : (html) => shell.ask("print-pdf", html),
     hasColour: allowsColour(process.env, relay === "terminal" || process.stdout.isTTY),
-    input: openInput(port === undefined, stderr),
+    input: openPromptInput(port === undefined, stderr),
     trapSignals,
   });
   process.exit((await flush()) ? exitCode : 3);

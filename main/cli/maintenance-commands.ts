@@ -1,10 +1,10 @@
 import { assessHostStop, getHostStopVerdict, type HostStopVerdict } from "../../contract/logic/host-stop";
 import { createMessage } from "../../contract/i18n/message";
-import { requestCore, fetchFreshAssessment, failCommand, UsageError } from "./context";
+import { sendCoreRequest, fetchFreshAssessment, failCommand, UsageError } from "./context";
 import type { CoreCommand } from "./definition";
 import { parseDurationMs } from "./duration";
 import { toJsonMessage } from "./output";
-import { pluginStatusNames } from "./status-commands";
+import { nagiosStatusNames } from "./status-commands";
 import { suggestCorrections } from "./suggest";
 
 /**
@@ -29,7 +29,7 @@ export const mayStopCommand: CoreCommand = {
   access: "read",
   run: async (context, [node = ""]) => {
     const { deps, translate } = context;
-    const fleet = await requestCore(context, "fleet:read", undefined);
+    const fleet = await sendCoreRequest(context, "fleet:read", undefined);
     // Poll all clusters in parallel, so that the first result is not stale when the last one arrives.
     const assessments = await Promise.all(
       fleet
@@ -46,7 +46,7 @@ export const mayStopCommand: CoreCommand = {
     }
     const stops = assessHostStop(assessments, node, Math.max(...assessments.map(({ takenAt }) => takenAt)));
     const verdict = getHostStopVerdict(stops);
-    const status = pluginStatusNames[verdictExitCodes[verdict]] ?? "";
+    const status = nagiosStatusNames[verdictExitCodes[verdict]] ?? "";
     context.data({
       status,
       host: node,
@@ -84,17 +84,17 @@ export const maintenanceCommand: CoreCommand = {
     if (node === undefined) {
       if (end || reason !== "" || options.for !== undefined)
         throw new UsageError([createMessage("cli/missing-argument", { name: "HOST" })]);
-    } else if (end) await requestCore(context, "maintenance:end", { node });
+    } else if (end) await sendCoreRequest(context, "maintenance:end", { node });
     else {
       const forMs = parseDurationMs("--for", options.for ?? "1h", maxMaintenanceDays, "cli/expected.duration");
       if (reason === "") throw new UsageError([createMessage("cli/missing-option", { name: "--reason" })]);
       // Poll the host's clusters first, to record the roles that should be restored after the maintenance.
-      const fleet = await requestCore(context, "fleet:read", undefined);
+      const fleet = await sendCoreRequest(context, "fleet:read", undefined);
       const affectedClusters = fleet.filter(({ nodes }) => nodes.includes(node));
       await Promise.all(affectedClusters.map(({ clusterId }) => fetchFreshAssessment(context, clusterId)));
-      await requestCore(context, "maintenance:begin", { node, forMs, reason });
+      await sendCoreRequest(context, "maintenance:begin", { node, forMs, reason });
     }
-    const all = await requestCore(context, "maintenance:list", undefined);
+    const all = await sendCoreRequest(context, "maintenance:list", undefined);
     context.data({ maintenance: all.map((one) => ({ host: one.node, untilMs: one.untilMs, reason: one.reason })) });
     for (const one of all)
       deps.out(

@@ -1,12 +1,12 @@
 import { Writable } from "node:stream";
 
 /** A message from the CLI process that asks Electron's main process to write or flush its standard output and error. */
-export type RelayRequest =
+export type OutputRelayRequest =
   | { readonly kind: "output"; readonly stream: "stdout" | "stderr"; readonly bytes: Uint8Array }
   | { readonly kind: "flush" };
 
 /** The response to `flush`. `isOutputLost` is true if standard output could not be written. */
-export interface RelayResponse {
+export interface OutputFlushResponse {
   readonly kind: "flushed";
   readonly isOutputLost: boolean;
 }
@@ -21,7 +21,7 @@ export interface OutputStreams {
 /**
  * Attaches write-error handlers to standard output and standard error, and returns the streams with a `flush` function.
  */
-export function watchStreams(stdout: Writable, stderr: Writable): OutputStreams {
+export function watchStreamErrors(stdout: Writable, stderr: Writable): OutputStreams {
   let isOutputLost = false;
   // Ignore a closed pipe or terminal (such as `| head`), which must not abort a recovery. Any other write error, such
   // as a full disk, makes the command fail.
@@ -37,7 +37,7 @@ export function watchStreams(stdout: Writable, stderr: Writable): OutputStreams 
  * `stdio: "pipe"` it discards what is still unread when the process exits.
  */
 export function openRelayedStreams(port: typeof process.parentPort): OutputStreams {
-  const send = (request: RelayRequest): void => port.postMessage(request);
+  const send = (request: OutputRelayRequest): void => port.postMessage(request);
   const open = (stream: "stdout" | "stderr"): Writable =>
     new Writable({
       write: (chunk: Buffer, _encoding, done) => {
@@ -48,7 +48,7 @@ export function openRelayedStreams(port: typeof process.parentPort): OutputStrea
     });
   const flush = (): Promise<boolean> =>
     new Promise((resolve) => {
-      port.on("message", ({ data }: { data: RelayResponse | { readonly kind: "shell-answer" } }) => {
+      port.on("message", ({ data }: { data: OutputFlushResponse | { readonly kind: "shell-answer" } }) => {
         if (data.kind === "flushed") resolve(!data.isOutputLost);
       });
       send({ kind: "flush" });

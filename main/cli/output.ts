@@ -92,21 +92,21 @@ export function printTable({ deps, styled }: CommandOutput, rows: readonly (read
     row.map((cell) => toOneLine(typeof cell === "string" ? cell : cell.text).replaceAll("\t", " ")),
   );
   const widths = (texts[0] ?? []).map((_heading, column) =>
-    texts.reduce((widest, row) => Math.max(widest, measureWidth(row[column] ?? "")), 0),
+    texts.reduce((widest, row) => Math.max(widest, measureTerminalWidth(row[column] ?? "")), 0),
   );
   for (const [index, row] of rows.entries()) {
     const cells = row.map((cell, column) => {
       const text = texts[index]?.[column] ?? "";
       const shown =
         typeof cell === "string" || !deps.hasColour ? text : `\u001b[${ansiColours[cell.level]}m${text}\u001b[0m`;
-      return shown + " ".repeat((widths[column] ?? 0) - measureWidth(text));
+      return shown + " ".repeat((widths[column] ?? 0) - measureTerminalWidth(text));
     });
     styled(cells.join("  ").trimEnd());
   }
 }
 
 /** Returns the width of a text in terminal columns. East Asian wide and full-width characters take two columns. */
-export function measureWidth(text: string): number {
+export function measureTerminalWidth(text: string): number {
   const wide = text.match(/[\u1100-\u115f\u2e80-\ua4cf\uac00-\ud7a3\uf900-\ufaff\ufe30-\ufe6f\uff00-\uff60]/g);
   return text.length + (wide?.length ?? 0);
 }

@@ -9,7 +9,7 @@ import {
   type OptionName,
   type Options,
 } from "./definition";
-import { hasMessage, measureWidth } from "./output";
+import { hasMessage, measureTerminalWidth } from "./output";
 import { suggestCorrections } from "./suggest";
 
 export type ParsedCommandLine =
@@ -142,7 +142,7 @@ function buildProgram(
     .configureHelp({
       showGlobalOptions: true,
       helpWidth: 110,
-      displayWidth: measureWidth,
+      displayWidth: measureTerminalWidth,
       styleTitle: (title) => (titles[title] === undefined ? title : text(`cli/title.${titles[title]}`)),
       subcommandTerm: (command) => `${command.name()} ${command.usage().replace(/ ?\[OPTIONS\]$/, "")}`.trim(),
     })

@@ -1,6 +1,6 @@
 import type { PromptResponse, UserPrompt } from "../../contract/model/inventory";
 import { createMessage, type Message } from "../../contract/i18n/message";
-import { listSecretNames } from "../core/credentials/saved-secrets";
+import { listSecretNamesForPrompt } from "../core/credentials/saved-secrets";
 import type { Core } from "../core/ipc/port";
 import type { PromptInput, CommandOutput } from "./context";
 import { toOneLine } from "./output";
@@ -80,6 +80,6 @@ function describePrompt(question: Exclude<SecretPrompt, { kind: "prompts" }>): M
 /** Returns true if the desktop app has saved the requested secret. The CLI cannot decrypt saved secrets. */
 async function isSecretSaved(core: Core, question: UserPrompt): Promise<boolean> {
   const reply = await core.handle("secrets:read", undefined);
-  const names = listSecretNames(question).map((name) => JSON.stringify(name));
+  const names = listSecretNamesForPrompt(question).map((name) => JSON.stringify(name));
   return reply.ok && reply.value.kept.some(({ name }) => names.includes(JSON.stringify(name)));
 }

@@ -5,7 +5,7 @@ import { createServer } from "node:http";
 import { resolve } from "node:path";
 import type { RequestOutput, RequestName, RequestInput } from "../../contract/ipc/channels";
 import { createMessage } from "../../contract/i18n/message";
-import { formatMetrics } from "../alerts/prometheus";
+import { formatPrometheusMetrics } from "../alerts/prometheus";
 import { failCommand, rejectInvalidValue, type CommandContext } from "./context";
 import type { Options } from "./definition";
 import { retryWhileInUse } from "../files/file-in-use";
@@ -44,7 +44,7 @@ async function collectMetrics({ core, translate }: CommandContext): Promise<stri
       assessment: await request("cluster:read", { clusterId: summary.clusterId }),
     })),
   );
-  return formatMetrics(clusters, await request("alerts:list", undefined), Date.now());
+  return formatPrometheusMetrics(clusters, await request("alerts:list", undefined), Date.now());
 }
 
 function describeError(error: unknown): string {

@@ -1,11 +1,11 @@
 import type { RunRecord } from "../../contract/model/recovery";
 import { createMessage, type Message } from "../../contract/i18n/message";
-import { getManualRollback, findRunBlocker, findUndoBlocker } from "../recovery/plan/guards";
+import { getManualRollbackCommands, findNewRunBlocker, findUndoBlocker } from "../recovery/plan/guards";
 import { isRunUnresolved } from "../recovery/journal/run-state";
 import { closeInterruptedRuns } from "../recovery/execute/resolve-run";
-import { requestCore, failCommand, type CommandContext } from "./context";
+import { sendCoreRequest, failCommand, type CommandContext } from "./context";
 import { isJournalInUse } from "./remote-core";
-import { shortenId } from "./run-text";
+import { shortenRunId } from "./run-text";
 
 /**
  * Returns a cluster's runs, oldest first. A run recorded as running is reported as interrupted if no process holds the
@@ -14,7 +14,7 @@ import { shortenId } from "./run-text";
 export async function readRuns(context: CommandContext, clusterId: string): Promise<readonly RunRecord[]> {
   // Check the lock both before and after reading, because a run may start or end in between.
   const wasInUse = isJournalInUse(context.directory);
-  const stored = await requestCore(context, "recovery:runs", { clusterId });
+  const stored = await sendCoreRequest(context, "recovery:runs", { clusterId });
   const nowMs = Date.now();
   const interruptedRuns = wasInUse || isJournalInUse(context.directory) ? [] : closeInterruptedRuns(stored, nowMs);
   const runs = stored.map((run) => interruptedRuns.find(({ runId }) => runId === run.runId) ?? run);
@@ -23,12 +23,12 @@ export async function readRuns(context: CommandContext, clusterId: string): Prom
   return runs.map((run) => ({
     ...run,
     undoObstacle: findUndoBlocker(run, runs, nowMs),
-    byHand: getManualRollback(run),
+    byHand: getManualRollbackCommands(run),
   }));
 }
 
 export async function readAllRuns(context: CommandContext): Promise<readonly RunRecord[]> {
-  const fleet = await requestCore(context, "fleet:read", undefined);
+  const fleet = await sendCoreRequest(context, "fleet:read", undefined);
   const runs = await Promise.all(fleet.map(({ clusterId }) => readRuns(context, clusterId)));
   return runs.flat().toSorted((one, other) => one.approvedAt - other.approvedAt);
 }
@@ -38,7 +38,7 @@ export async function findRun(context: CommandContext, id: string): Promise<RunR
   const [run, another] = (await readAllRuns(context)).filter(({ runId }) => id !== "" && runId.startsWith(id));
   if (another !== undefined) return failCommand(context, createMessage("cli/run-ambiguous", { id }));
   if (run !== undefined) return run;
-  const { problem } = await requestCore(context, "recovery:journal", undefined);
+  const { problem } = await sendCoreRequest(context, "recovery:journal", undefined);
   return failCommand(context, createMessage("cli/run-unknown", { id }), ...(problem === null ? [] : [problem]));
 }
 
@@ -46,17 +46,17 @@ export async function findRun(context: CommandContext, id: string): Promise<RunR
  * Returns the reasons why no recovery can start on this cluster (read-only mode, or an earlier run that blocks it),
  * with the CLI command to run next. The run being rolled back (`undoes`) is ignored.
  */
-export async function findClusterBlockers(
+export async function findClusterRecoveryBlockers(
   context: CommandContext,
   clusterId: string,
   undoes: string | null = null,
 ): Promise<readonly Message[]> {
-  if ((await requestCore(context, "preferences:read", undefined)).readOnly) return [createMessage("cli/read-only")];
+  if ((await sendCoreRequest(context, "preferences:read", undefined)).readOnly) return [createMessage("cli/read-only")];
   const nowMs = Date.now();
   const others = (await readRuns(context, clusterId)).filter(({ runId }) => runId !== undoes);
   return others.flatMap((run) => {
-    const reason = findRunBlocker([run], nowMs);
+    const reason = findNewRunBlocker([run], nowMs);
     const hint = isRunUnresolved(run) ? "cli/next.show" : "cli/next.acknowledge";
-    return reason === null ? [] : [reason, createMessage(hint, { id: shortenId(run.runId) })];
+    return reason === null ? [] : [reason, createMessage(hint, { id: shortenRunId(run.runId) })];
   });
 }

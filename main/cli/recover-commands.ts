@@ -1,12 +1,12 @@
 import type { Assessment } from "../../contract/model/assessment";
 import type { RecoveryOffer } from "../../contract/model/recovery";
 import { createMessage, type Message } from "../../contract/i18n/message";
-import { approvalOptions, approvePlan, checkApprovalOptions, reportRefusal, requireJournal } from "./approve-plan";
+import { approvalOptions, approveAndRunPlan, checkApprovalOptions, reportRefusal, requireWritableJournal } from "./approve-plan";
 import { fetchFreshAssessment, failCommand, rejectInvalidValue, UsageError, type CommandContext } from "./context";
 import type { CoreCommand, Options } from "./definition";
 import { printTable, toJsonMessage } from "./output";
-import { findClusterBlockers } from "./read-runs";
-import { shortenAction } from "./run-text";
+import { findClusterRecoveryBlockers } from "./read-runs";
+import { stripEnginePrefix } from "./run-text";
 import { suggestCorrections } from "./suggest";
 
 /**
@@ -19,9 +19,9 @@ const shortcutActions = {
 } as const;
 type Shortcut = keyof typeof shortcutActions;
 
-export function findShortcutOffer(offers: readonly RecoveryOffer[], shortcut: Shortcut): RecoveryOffer | undefined {
+export function findFailoverOrSwitchover(offers: readonly RecoveryOffer[], shortcut: Shortcut): RecoveryOffer | undefined {
   return shortcutActions[shortcut]
-    .flatMap((name) => offers.filter(({ action }) => shortenAction(action) === name))
+    .flatMap((name) => offers.filter(({ action }) => stripEnginePrefix(action) === name))
     .find(({ risk }) => shortcut === "failover" || risk !== "R3");
 }
 
@@ -30,7 +30,7 @@ export function findShortcutOffer(offers: readonly RecoveryOffer[], shortcut: Sh
  * several targets, it picks the first (the best) only if `canChooseBest` is set and all would replace the same leader.
  * Otherwise it throws UsageError.
  */
-export function chooseTarget(offer: RecoveryOffer, canChooseBest: boolean): string | readonly Message[] {
+export function chooseRecoveryTarget(offer: RecoveryOffer, canChooseBest: boolean): string | readonly Message[] {
   if (offer.objections.length > 0) return offer.objections;
   const possible = offer.targets.filter(({ objections }) => objections.length === 0);
   const [best] = possible;
@@ -53,11 +53,11 @@ async function recover(
   isShortcut: boolean,
 ): Promise<number> {
   checkApprovalOptions(options);
-  await requireJournal(context);
+  await requireWritableJournal(context);
   const assessment = await fetchFreshAssessment(context, cluster);
   const offer = findOffer(assessment);
   const skipsPrompt = options.yes === true || options.confirm !== undefined;
-  const chosen = target ?? chooseTarget(offer, isShortcut && (!skipsPrompt || options.fingerprint !== undefined));
+  const chosen = target ?? chooseRecoveryTarget(offer, isShortcut && (!skipsPrompt || options.fingerprint !== undefined));
   if (typeof chosen !== "string") return reportRefusal(context, chosen);
   const { clusterId, name } = assessment;
   const { command } = options;
@@ -69,7 +69,7 @@ async function recover(
       ...reply.value.objections,
       createMessage("cli/targets", { targets: targets.join(", ") }),
     ]);
-  return approvePlan(context, name, reply, options);
+  return approveAndRunPlan(context, name, reply, options);
 }
 
 function defineShortcutCommand(name: Shortcut, examples: readonly string[]): CoreCommand {
@@ -82,7 +82,7 @@ function defineShortcutCommand(name: Shortcut, examples: readonly string[]): Cor
     promptsForSecrets: true,
     run: (context, args, options) => {
       const findOffer = ({ recoveries, name: cluster }: Assessment): RecoveryOffer =>
-        findShortcutOffer(recoveries, name) ??
+        findFailoverOrSwitchover(recoveries, name) ??
         failCommand(context, createMessage("cli/no-shortcut", { shortcut: name, cluster }));
       return recover(context, args, options, findOffer, true);
     },
@@ -108,9 +108,9 @@ export const recoverCommand: CoreCommand = {
   promptsForSecrets: true,
   run: (context, [cluster, action = "", target], options) => {
     const findOffer = ({ recoveries, name }: Assessment): RecoveryOffer => {
-      const offer = recoveries.find((one) => one.action === action || shortenAction(one.action) === action);
+      const offer = recoveries.find((one) => one.action === action || stripEnginePrefix(one.action) === action);
       if (offer !== undefined) return offer;
-      const names = recoveries.map((one) => shortenAction(one.action));
+      const names = recoveries.map((one) => stripEnginePrefix(one.action));
       const [hint] = suggestCorrections(action, names);
       if (hint === undefined && names.length > 0) return rejectInvalidValue("ACTION", action, names);
       throw new UsageError([createMessage("cli/unknown-action", { action, cluster: name }), ...(hint ? [hint] : [])]);
@@ -129,10 +129,10 @@ export const actionsCommand: CoreCommand = {
   run: async (context, [cluster = ""]) => {
     const { deps, translate } = context;
     const { clusterId, name, recoveries } = await fetchFreshAssessment(context, cluster);
-    const blockers = await findClusterBlockers(context, clusterId);
+    const blockers = await findClusterRecoveryBlockers(context, clusterId);
     const rows = recoveries.flatMap(listTargets).map((row) => ({
       ...row,
-      name: shortenAction(row.action),
+      name: stripEnginePrefix(row.action),
       title: translate({ code: row.action, facts: {} }),
       isAvailable: row.blockers.length === 0 && blockers.length === 0,
       blockers: row.blockers.map((one) => toJsonMessage(context, one)),

@@ -1,5 +1,5 @@
 import {
-  automaticCommand,
+  autoRecoveryCommand,
   certificatesCommand,
   listCommand,
   preferencesCommand,
@@ -38,7 +38,7 @@ export const commandRegistry: readonly CommandDefinition[] = [
   ...runsCommands,
   mayStopCommand,
   maintenanceCommand,
-  automaticCommand,
+  autoRecoveryCommand,
   ...alertCommands,
   addCommand,
   discoverCommand,

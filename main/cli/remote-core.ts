@@ -6,12 +6,12 @@ import { setTimeout as pause } from "node:timers/promises";
 import type { EventName, RequestFailure, RequestReply, RequestName, RequestInput } from "../../contract/ipc/channels";
 import { createMessage } from "../../contract/i18n/message";
 import {
-  controlFile,
+  controlSocketInfoFile,
   controlFileSchema,
   controlMessageSchema,
   parseJson,
-  receiveLines,
-  sendLine,
+  receiveJsonLines,
+  sendJsonLine,
 } from "../core/ipc/control-protocol";
 import type { Core, CoreListener } from "../core/ipc/port";
 import { isLockHeld } from "../store/lock";
@@ -36,7 +36,7 @@ export function isJournalInUse(directory: string): boolean {
 export async function connectToRunningCore(directory: string): Promise<Core | null> {
   for (let attempt = 0; attempt < connectAttempts && isJournalInUse(directory); attempt += 1) {
     try {
-      const control = parseJson(readFileSync(join(directory, controlFile), "utf8"), controlFileSchema);
+      const control = parseJson(readFileSync(join(directory, controlSocketInfoFile), "utf8"), controlFileSchema);
       if (control === null) return null;
       const socket = connect(control.address);
       await once(socket, "connect");
@@ -66,7 +66,7 @@ function createRemoteCore(socket: Socket, token: string): Core {
   const waiting = new Map<number, (reply: unknown) => void>();
   const listeners = new Set<CoreListener>();
   let lastId = 0;
-  receiveLines(socket, controlMessageSchema, (message) => {
+  receiveJsonLines(socket, controlMessageSchema, (message) => {
     if ("event" in message)
       return listeners.forEach((listener) => listener(message.event as EventName, message.payload as never));
     waiting.get(message.id)?.(message.reply);
@@ -82,7 +82,7 @@ function createRemoteCore(socket: Socket, token: string): Core {
         if (!socket.writable) return resolve(connectionLost);
         lastId += 1;
         waiting.set(lastId, (reply) => resolve(reply as RequestReply<N>));
-        sendLine(socket, { token, id: lastId, name, argument });
+        sendJsonLine(socket, { token, id: lastId, name, argument });
       }),
     // Power events are not forwarded, because the other process detects system sleep itself.
     power: () => undefined,

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { reportFormatSchema, type ReportFormat } from "../../contract/model/report";
 import { createMessage } from "../../contract/i18n/message";
-import { requestCore, fetchFreshAssessment, parseChoice, UsageError, type CommandContext } from "./context";
+import { sendCoreRequest, fetchFreshAssessment, parseChoice, UsageError, type CommandContext } from "./context";
 import type { CoreCommand } from "./definition";
 import { parseDurationMs } from "./duration";
 
@@ -14,7 +14,7 @@ const maxPeriodDays = 400;
  * Infers the report format from the longest matching file extension, so `x.figures.csv` is not treated as `csv`.
  * Defaults to HTML.
  */
-export function inferFormat(path: string): ReportFormat {
+export function inferReportFormat(path: string): ReportFormat {
   const name = path.toLowerCase().replace(/\.markdown$/, ".md");
   const matching = reportFormatSchema.options.filter((format) => name.endsWith(`.${format}`));
   return matching.toSorted((one, other) => other.length - one.length)[0] ?? "html";
@@ -22,7 +22,7 @@ export function inferFormat(path: string): ReportFormat {
 
 /** Polls all clusters and ignores failures, so that one unreachable cluster does not prevent the report. */
 async function refreshAll(context: CommandContext): Promise<null> {
-  const fleet = await requestCore(context, "fleet:read", undefined);
+  const fleet = await sendCoreRequest(context, "fleet:read", undefined);
   await Promise.all(fleet.map(({ clusterId }) => context.core.handle("cluster:refresh", { clusterId })));
   return null;
 }
@@ -36,7 +36,7 @@ export const reportCommand: CoreCommand = {
   run: async (context, [name], options) => {
     const { deps, translate, language, files } = context;
     const { out, since = "1d" } = options;
-    const defaultFormat = out === "-" && options.json ? "json" : inferFormat(out ?? "");
+    const defaultFormat = out === "-" && options.json ? "json" : inferReportFormat(out ?? "");
     const format = parseChoice("--format", options.format ?? defaultFormat, reportFormatSchema.options);
     const schemaVersion = parseChoice("--schema", options.schema ?? "2", ["1", "2"]) === "1" ? 1 : 2;
     if (options.schema !== undefined && format !== "json")
@@ -55,7 +55,7 @@ export const reportCommand: CoreCommand = {
       const isAnonymous = options.anonymous === true;
       const hasEvidence = options.evidence === true;
       const exportRequest = { clusterId, format, language, periodMs, isAnonymous, hasEvidence, schemaVersion } as const;
-      await requestCore(context, "report:export", exportRequest);
+      await sendCoreRequest(context, "report:export", exportRequest);
       if (scratch !== null) deps.write?.(readFileSync(files.savePath));
       else {
         context.data({ path, format });

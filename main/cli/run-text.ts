@@ -10,7 +10,7 @@ import { hasMessage, toJsonMessage } from "./output";
 
 type MessageFormatter = CommandOutput["translate"];
 
-export const runLevels: Readonly<Record<RunState, HealthLevel>> = {
+export const healthLevelByRunState: Readonly<Record<RunState, HealthLevel>> = {
   planned: "watch",
   approved: "watch",
   running: "watch",
@@ -24,12 +24,12 @@ export const runLevels: Readonly<Record<RunState, HealthLevel>> = {
   "in-doubt": "unknown",
 };
 
-export function shortenId(runId: string): string {
+export function shortenRunId(runId: string): string {
   return runId.slice(0, 8);
 }
 
 /** Removes the engine prefix from an action: `postgresql/failover` becomes `failover`. */
-export function shortenAction(action: string): string {
+export function stripEnginePrefix(action: string): string {
   return action.slice(action.indexOf("/") + 1);
 }
 
@@ -106,7 +106,7 @@ export function formatStep(
 }
 
 export function formatRunHeadline(translate: MessageFormatter, run: RunRecord): string {
-  const facts = { id: shortenId(run.runId), title: describeAction(translate, run), state: `cli/run.${run.state}` };
+  const facts = { id: shortenRunId(run.runId), title: describeAction(translate, run), state: `cli/run.${run.state}` };
   const headline = `${run.clusterName}: ${translate(createMessage("cli/run.headline", facts))}`;
   return run.verdict === null ? headline : joinSentences(headline, translate(run.verdict));
 }
@@ -115,8 +115,8 @@ export function formatRunHeadline(translate: MessageFormatter, run: RunRecord): 
  * Returns the hints printed after a recovery run: the `evenkeel runs` commands that apply next, and any shell commands
  * needed to restore a stopped or fenced server manually.
  */
-export function formatNextSteps(translate: MessageFormatter, run: RunRecord): readonly string[] {
-  const id = shortenId(run.runId);
+export function formatRunFollowUpHints(translate: MessageFormatter, run: RunRecord): readonly string[] {
+  const id = shortenRunId(run.runId);
   const hints: readonly (readonly [boolean, MessageCode])[] = [
     [run.state === "in-doubt", "cli/next.resolve"],
     [run.endedAt !== null && run.undoObstacle === null, "cli/next.undo"],
@@ -146,7 +146,7 @@ export function formatRun(translate: MessageFormatter, run: RunRecord): readonly
     ...formatCommand(translate, one.step),
     ...(one.output ? indent(one.output.trimEnd(), "     > ") : []),
   ]);
-  const next = formatNextSteps(translate, run);
+  const next = formatRunFollowUpHints(translate, run);
   return [
     formatRunHeadline(translate, run),
     ...(run.isAutomatic ? [`  ${translate(createMessage("cli/run.automatic"))}`] : []),
@@ -159,11 +159,11 @@ export function formatRun(translate: MessageFormatter, run: RunRecord): readonly
 }
 
 /** Returns true if the run is in progress, or if it did not succeed and has not been acknowledged. */
-export function needsAttention(run: RunRecord): boolean {
+export function doesRunNeedAttention(run: RunRecord): boolean {
   return isRunUnresolved(run) || (run.needsAcknowledgement && run.state !== "done" && run.state !== "undone");
 }
 
-function toStepData(output: CommandOutput, step: PlanStep): object {
+function toStepJson(output: CommandOutput, step: PlanStep): object {
   const { node, reachedAs, runsAs, shown, changes, undo } = step;
   return {
     title: toJsonMessage(output, step.title),
@@ -177,7 +177,7 @@ function toStepData(output: CommandOutput, step: PlanStep): object {
   };
 }
 
-export function toPlanData(output: CommandOutput, plan: Plan): object {
+export function toPlanJson(output: CommandOutput, plan: Plan): object {
   const { action, target, risk, undoes, fingerprint, confirmation } = plan;
   const list = (items: readonly Message[]): readonly object[] => items.map((one) => toJsonMessage(output, one));
   return {
@@ -187,11 +187,11 @@ export function toPlanData(output: CommandOutput, plan: Plan): object {
     assumptions: list(plan.assumptions),
     goal: list(plan.goal),
     warnings: list(plan.warnings),
-    steps: plan.steps.map((step) => toStepData(output, step)),
+    steps: plan.steps.map((step) => toStepJson(output, step)),
   };
 }
 
-export function toRunSummary(output: CommandOutput, run: RunRecord): object {
+export function toRunSummaryJson(output: CommandOutput, run: RunRecord): object {
   const { runId, clusterName, action, target, risk, state, operator, reason, approvedAt, endedAt, verdict } = run;
   return {
     ...{ runId, cluster: clusterName, action, target, risk, state, operator, reason, approvedAt, endedAt },
@@ -202,14 +202,14 @@ export function toRunSummary(output: CommandOutput, run: RunRecord): object {
   };
 }
 
-export function toRunData(output: CommandOutput, run: RunRecord): object {
+export function toRunJson(output: CommandOutput, run: RunRecord): object {
   return {
-    ...toRunSummary(output, run),
+    ...toRunSummaryJson(output, run),
     fingerprint: run.fingerprint,
     undoBlocker: run.undoObstacle && toJsonMessage(output, run.undoObstacle),
     events: run.acts.map(({ kind, operator, at, note }) => ({ kind, operator, at, note })),
     steps: run.steps.map(({ step, reason, state, undoes, startedAt, endedAt, output: printed }) => ({
-      ...toStepData(output, step),
+      ...toStepJson(output, step),
       ...{ state, undoes, startedAt, endedAt, output: printed },
       reason: reason && toJsonMessage(output, reason),
     })),

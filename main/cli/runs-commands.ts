@@ -1,21 +1,21 @@
-import { formatUnit } from "../../contract/i18n/format";
+import { formatValueWithUnit } from "../../contract/i18n/format";
 import type { RunRecord } from "../../contract/model/recovery";
 import { createMessage } from "../../contract/i18n/message";
 import { isUndoing } from "../recovery/journal/run-state";
-import { approvalOptions, approvePlan, checkApprovalOptions, chooseExitCode, requireJournal } from "./approve-plan";
-import { requestCore, resolveClusterId, rejectInvalidValue, type CommandContext } from "./context";
+import { approvalOptions, approveAndRunPlan, checkApprovalOptions, getRunExitCode, requireWritableJournal } from "./approve-plan";
+import { sendCoreRequest, resolveClusterId, rejectInvalidValue, type CommandContext } from "./context";
 import type { CoreCommand } from "./definition";
 import { printTable } from "./output";
 import { findRun, readAllRuns, readRuns } from "./read-runs";
 import {
   describeAction,
   formatRunHeadline,
-  formatNextSteps,
+  formatRunFollowUpHints,
   formatRun,
-  runLevels,
-  shortenId,
-  toRunData,
-  toRunSummary,
+  healthLevelByRunState,
+  shortenRunId,
+  toRunJson,
+  toRunSummaryJson,
 } from "./run-text";
 
 const listRuns: CoreCommand["run"] = async (context, [cluster], { limit = "20" }) => {
@@ -25,13 +25,13 @@ const listRuns: CoreCommand["run"] = async (context, [cluster], { limit = "20" }
     ? readAllRuns(context)
     : readRuns(context, await resolveClusterId(context, cluster)));
   const runs = all.toReversed().slice(0, Number(limit));
-  context.data({ runs: runs.map((run) => toRunSummary(context, run)), total: all.length });
+  context.data({ runs: runs.map((run) => toRunSummaryJson(context, run)), total: all.length });
   const columns = ["id", "started", "cluster", "state", "operator", "what"] as const;
   const rows = runs.map((run) => [
-    shortenId(run.runId),
-    formatUnit(run.approvedAt, "instant", language),
+    shortenRunId(run.runId),
+    formatValueWithUnit(run.approvedAt, "instant", language),
     run.clusterName,
-    { text: run.needsAcknowledgement ? `${run.state}*` : run.state, level: runLevels[run.state] },
+    { text: run.needsAcknowledgement ? `${run.state}*` : run.state, level: healthLevelByRunState[run.state] },
     run.operator,
     describeAction(translate, run),
   ]);
@@ -40,15 +40,15 @@ const listRuns: CoreCommand["run"] = async (context, [cluster], { limit = "20" }
   if (runs.some((run) => run.needsAcknowledgement)) deps.out(translate(createMessage("cli/runs.unacknowledged")));
   if (all.length > runs.length)
     deps.err(translate(createMessage("cli/runs.more", { count: all.length - runs.length })));
-  const { problem } = await requestCore(context, "recovery:journal", undefined);
+  const { problem } = await sendCoreRequest(context, "recovery:journal", undefined);
   if (problem !== null) deps.err(translate(problem));
   else if (rows.length === 0) deps.out(translate(createMessage("cli/runs.none")));
   return problem === null ? 0 : 3;
 };
 
 function printOutcome(context: CommandContext, run: RunRecord): void {
-  context.data({ run: toRunData(context, run) });
-  for (const line of [formatRunHeadline(context.translate, run), ...formatNextSteps(context.translate, run)])
+  context.data({ run: toRunJson(context, run) });
+  for (const line of [formatRunHeadline(context.translate, run), ...formatRunFollowUpHints(context.translate, run)])
     context.deps.out(line);
 }
 
@@ -62,12 +62,12 @@ function defineFollowUpCommand(name: string, request: "recovery:plan-undo" | "re
     promptsForSecrets: true,
     run: async (context, [id = ""], options) => {
       checkApprovalOptions(options);
-      await requireJournal(context);
+      await requireWritableJournal(context);
       const { runId, clusterId, clusterName } = await findRun(context, id);
       // Poll the cluster before planning, because planning is refused if the latest readings predate this computer's
       // last sleep.
-      await requestCore(context, "cluster:refresh", { clusterId });
-      return approvePlan(context, clusterName, await context.core.handle(request, { runId }), options);
+      await sendCoreRequest(context, "cluster:refresh", { clusterId });
+      return approveAndRunPlan(context, clusterName, await context.core.handle(request, { runId }), options);
     },
   };
 }
@@ -85,7 +85,7 @@ export const runsCommands: readonly CoreCommand[] = [
     access: "read",
     run: async (context, [id = ""]) => {
       const run = await findRun(context, id);
-      context.data({ run: toRunData(context, run) });
+      context.data({ run: toRunJson(context, run) });
       for (const line of formatRun(context.translate, run)) context.deps.out(line);
       return 0;
     },
@@ -97,10 +97,10 @@ export const runsCommands: readonly CoreCommand[] = [
     examples: ["runs stop 3f9c2a71"],
     access: "recover",
     run: async (context, [id = ""]) => {
-      await requireJournal(context);
+      await requireWritableJournal(context);
       const { runId } = await findRun(context, id);
-      context.data({ run: toRunData(context, await requestCore(context, "recovery:stop", { runId })) });
-      context.deps.out(context.translate(createMessage("cli/run.stop-asked", { id: shortenId(runId) })));
+      context.data({ run: toRunJson(context, await sendCoreRequest(context, "recovery:stop", { runId })) });
+      context.deps.out(context.translate(createMessage("cli/run.stop-asked", { id: shortenRunId(runId) })));
       return 0;
     },
   },
@@ -115,8 +115,8 @@ export const runsCommands: readonly CoreCommand[] = [
       if (options.note?.trim() === "") rejectInvalidValue("--note", options.note, "cli/expected.text");
       const { runId, verdict, state } = await findRun(context, id);
       const note = options.note ?? translate(verdict ?? createMessage(`cli/run.${state}`)).slice(0, 2_000);
-      context.data({ run: toRunData(context, await requestCore(context, "recovery:acknowledge", { runId, note })) });
-      deps.out(translate(createMessage("cli/run.acknowledged", { id: shortenId(runId) })));
+      context.data({ run: toRunJson(context, await sendCoreRequest(context, "recovery:acknowledge", { runId, note })) });
+      deps.out(translate(createMessage("cli/run.acknowledged", { id: shortenRunId(runId) })));
       return 0;
     },
   },
@@ -129,10 +129,10 @@ export const runsCommands: readonly CoreCommand[] = [
     promptsForSecrets: true,
     run: async (context, [id = ""]) => {
       const { runId } = await findRun(context, id);
-      const run = await requestCore(context, "recovery:resolve", { runId });
+      const run = await sendCoreRequest(context, "recovery:resolve", { runId });
       printOutcome(context, run);
       const wasUndoRequested = isUndoing(run) && run.acts.some(({ kind }) => kind === "undo-approved");
-      return chooseExitCode(run, wasUndoRequested ? "undone" : "done");
+      return getRunExitCode(run, wasUndoRequested ? "undone" : "done");
     },
   },
   defineFollowUpCommand("runs undo", "recovery:plan-undo"),

@@ -1,18 +1,18 @@
 import type { Assessment, ClusterSummary } from "../../contract/model/assessment";
-import { getFindingMessage, listRootFindings } from "../../contract/logic/findings";
+import { getFindingMessage, listRootCauseFindings } from "../../contract/logic/findings";
 import type { Finding, HealthLevel } from "../../contract/model/health";
 import { compareSeverity, getMostSevereLevel } from "../../contract/logic/level";
 import type { RunRecord } from "../../contract/model/recovery";
 import { createMessage } from "../../contract/i18n/message";
-import { statusAspects } from "../../contract/model/status";
-import { assessStatus, evaluateBalance, evaluateConsistency, getVerdictHeadline } from "../../contract/logic/verdicts";
-import { requestCore, resolveClusterId, failCommand, joinSentences, type CommandContext } from "./context";
+import { clusterStatusCategories } from "../../contract/model/status";
+import { getStatusAtLastPoll, evaluateBalance, evaluateConsistency, getVerdictHeadline } from "../../contract/logic/verdicts";
+import { sendCoreRequest, resolveClusterId, failCommand, joinSentences, type CommandContext } from "./context";
 import type { CoreCommand } from "./definition";
 import { hasMessage, printTable, toJsonMessage, type TableCell } from "./output";
 import { readRuns } from "./read-runs";
-import { formatRunHeadline, needsAttention, shortenId, toRunSummary } from "./run-text";
+import { formatRunHeadline, doesRunNeedAttention, shortenRunId, toRunSummaryJson } from "./run-text";
 
-/** The monitoring-plugin exit code for each health level. `pluginStatusNames` lists the status name for each code. */
+/** The monitoring-plugin exit code for each health level. `nagiosStatusNames` lists the status name for each code. */
 const pluginExitCodes: Readonly<Record<HealthLevel, number>> = {
   ok: 0,
   watch: 1,
@@ -20,7 +20,7 @@ const pluginExitCodes: Readonly<Record<HealthLevel, number>> = {
   critical: 2,
   unknown: 3,
 };
-export const pluginStatusNames: readonly string[] = ["OK", "WARNING", "CRITICAL", "UNKNOWN"];
+export const nagiosStatusNames: readonly string[] = ["OK", "WARNING", "CRITICAL", "UNKNOWN"];
 
 interface PolledCluster {
   readonly row: ClusterSummary;
@@ -33,19 +33,19 @@ interface PolledCluster {
 async function pollClusters(context: CommandContext, name: string | undefined): Promise<readonly PolledCluster[]> {
   const requestedId = name === undefined ? null : await resolveClusterId(context, name);
   const readRows = async (): Promise<readonly ClusterSummary[]> =>
-    (await requestCore(context, "fleet:read", undefined)).filter(
+    (await sendCoreRequest(context, "fleet:read", undefined)).filter(
       ({ clusterId }) => requestedId === null || clusterId === requestedId,
     );
   const ids = new Set((await readRows()).map(({ clusterId }) => clusterId));
-  await Promise.all([...ids].map((clusterId) => requestCore(context, "cluster:refresh", { clusterId })));
+  await Promise.all([...ids].map((clusterId) => sendCoreRequest(context, "cluster:refresh", { clusterId })));
   const polled = (await readRows())
     .filter(({ clusterId }) => ids.has(clusterId))
     .map(async (row) => ({
       row,
       assessment:
-        (await requestCore(context, "cluster:read", { clusterId: row.clusterId })) ??
+        (await sendCoreRequest(context, "cluster:read", { clusterId: row.clusterId })) ??
         failCommand(context, createMessage("request/nothing-read-yet", { cluster: row.name })),
-      openRuns: (await readRuns(context, row.clusterId)).filter(needsAttention),
+      openRuns: (await readRuns(context, row.clusterId)).filter(doesRunNeedAttention),
     }));
   return (await Promise.all(polled)).toSorted((one, other) => compareSeverity(one.row.level, other.row.level));
 }
@@ -63,7 +63,7 @@ function describeFinding({ translate }: CommandContext, finding: Finding): strin
 
 function summariseAssessment(context: CommandContext, { name, findings, members, unknowns }: Assessment): string {
   const { translate } = context;
-  const [worst] = listRootFindings(findings);
+  const [worst] = listRootCauseFindings(findings);
   const text = worst
     ? describeFinding(context, worst)
     : translate(createMessage("cli/all-well", { name, count: members.length }));
@@ -76,13 +76,13 @@ function summariseAssessment(context: CommandContext, { name, findings, members,
  */
 function formatOpenRuns({ translate }: CommandContext, { openRuns }: PolledCluster): readonly string[] {
   return openRuns.map((run) => {
-    const hint = translate(createMessage("cli/next.show", { id: shortenId(run.runId) }));
+    const hint = translate(createMessage("cli/next.show", { id: shortenRunId(run.runId) }));
     return `[${run.state}] ${joinSentences(formatRunHeadline(translate, run), hint)}`;
   });
 }
 
 function formatDetails(context: CommandContext, polled: PolledCluster): readonly string[] {
-  const findings = listRootFindings(polled.assessment.findings);
+  const findings = listRootCauseFindings(polled.assessment.findings);
   return [
     ...findings.map((one) => `[${one.level}] ${describeFinding(context, one)}`),
     ...formatOpenRuns(context, polled),
@@ -92,19 +92,19 @@ function formatDetails(context: CommandContext, polled: PolledCluster): readonly
 function toClusterData(context: CommandContext, { row, assessment, openRuns }: PolledCluster): object {
   const { clusterId, name, engine, environment, tolerates, takenAt } = row;
   return {
-    ...{ clusterId, name, engine, environment, ...assessStatus(assessment), tolerates, takenAt },
+    ...{ clusterId, name, engine, environment, ...getStatusAtLastPoll(assessment), tolerates, takenAt },
     hosts: row.nodes.length,
     hostsReachable: row.reachableNodeCount,
     members: assessment.members.map(({ member, node, level, role }) => ({
       ...{ member, node, level },
       role: role.state === "known" ? String(role.value).replace(/^.*\/role\./, "") : null,
     })),
-    findings: listRootFindings(assessment.findings).map((finding) => ({
+    findings: listRootCauseFindings(assessment.findings).map((finding) => ({
       ...toJsonMessage(context, getFindingMessage(finding, hasMessage)),
       ...{ code: finding.code, level: finding.level, subject: finding.subject },
       remedy: context.translate(finding.reason ?? getFindingMessage(finding, hasMessage, "remedy")),
     })),
-    openRuns: openRuns.map((run) => toRunSummary(context, run)),
+    openRuns: openRuns.map((run) => toRunSummaryJson(context, run)),
   };
 }
 
@@ -142,9 +142,9 @@ export const checkCommand: CoreCommand = {
     const [worst] = all;
     if (worst === undefined) return failCommand(context, createMessage("cli/no-clusters"));
     const exitCode = pluginExitCodes[getMostSevereLevel(all.map(({ row }) => row))];
-    const status = pluginStatusNames[exitCode] ?? "";
+    const status = nagiosStatusNames[exitCode] ?? "";
     context.data({ status, clusters: all.map((one) => toClusterData(context, one)) });
-    const counts = pluginStatusNames.map(
+    const counts = nagiosStatusNames.map(
       (_word, code) => all.filter(({ row }) => pluginExitCodes[row.level] === code).length,
     );
     const summariseCluster = ({ row, assessment }: PolledCluster): string =>
@@ -156,7 +156,7 @@ export const checkCommand: CoreCommand = {
             text: exitCode === 0 ? fleetText : joinSentences(fleetText, summariseCluster(worst)),
             metrics: [
               formatPerformanceValue("clusters", all.length),
-              ...pluginStatusNames.map((word, code) =>
+              ...nagiosStatusNames.map((word, code) =>
                 formatPerformanceValue(`clusters_${word.toLowerCase()}`, counts[code] ?? 0, all.length),
               ),
             ],
@@ -216,13 +216,13 @@ export const statusCommand: CoreCommand = {
       deps.out(translate(createMessage("cli/no-clusters")));
       return 0;
     }
-    const columns = ["cluster", "engine", ...statusAspects, "members", "tolerates", "finding"] as const;
+    const columns = ["cluster", "engine", ...clusterStatusCategories, "members", "tolerates", "finding"] as const;
     const rows = all.map(({ row, assessment }): readonly TableCell[] => {
-      const status = assessStatus(assessment);
+      const status = getStatusAtLastPoll(assessment);
       return [
         row.name,
         row.engine,
-        ...statusAspects.map((aspect) => ({ text: status[aspect], level: status[aspect] })),
+        ...clusterStatusCategories.map((aspect) => ({ text: status[aspect], level: status[aspect] })),
         String(row.memberCount),
         String(row.tolerates ?? "?"),
         row.worstFinding === null ? "-" : translate(getFindingMessage(row.worstFinding, hasMessage)),

@@ -39,7 +39,7 @@ export function openErrorOutput(): NodeJS.WriteStream {
  * Opens the input for prompts, which are written to `errors`. Electron's utility process has no standard input, so it
  * reads from the terminal directly.
  */
-export function openInput(hasStandardInput: boolean, errors: Writable): PromptInput {
+export function openPromptInput(hasStandardInput: boolean, errors: Writable): PromptInput {
   let opened: NodeJS.ReadStream | null | undefined;
   const open = (): NodeJS.ReadStream | null => {
     if (hasStandardInput) return process.stdin;

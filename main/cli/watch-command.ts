@@ -7,20 +7,20 @@ import type { HealthLevel } from "../../contract/model/health";
 import type { RunRecord } from "../../contract/model/recovery";
 import { createMessage } from "../../contract/i18n/message";
 import { readPasswordFile } from "../core/credentials/password-file";
-import { describeFailure } from "./alert-commands";
+import { describeChannelFailure } from "./alert-commands";
 import { publishMetrics } from "./publish-metrics";
-import { requireJournal } from "./approve-plan";
-import { requestCore, failCommand, type CommandContext } from "./context";
+import { requireWritableJournal } from "./approve-plan";
+import { sendCoreRequest, failCommand, type CommandContext } from "./context";
 import type { CoreCommand } from "./definition";
 import { hasMessage } from "./output";
 import { readAllRuns } from "./read-runs";
 import {
   describeAction,
   formatRunHeadline,
-  formatNextSteps,
+  formatRunFollowUpHints,
   formatStep,
-  needsAttention,
-  toRunSummary,
+  doesRunNeedAttention,
+  toRunSummaryJson,
 } from "./run-text";
 
 /**
@@ -43,10 +43,10 @@ export const watchCommand: CoreCommand = {
   run: async (context, _args, options) => {
     const { deps, translate } = context;
     const ended = (deps.untilEnded?.() ?? Promise.resolve()).then(() => true);
-    await requireJournal(context);
+    await requireWritableJournal(context);
     const names = new Map<string, string>();
     const readFleet = async (): Promise<void> => {
-      for (const { clusterId, name } of await requestCore(context, "fleet:read", undefined)) names.set(clusterId, name);
+      for (const { clusterId, name } of await sendCoreRequest(context, "fleet:read", undefined)) names.set(clusterId, name);
     };
     const passwords = await readPasswordFile(process.env);
     if ("problem" in passwords) failCommand(context, passwords.problem);
@@ -57,8 +57,8 @@ export const watchCommand: CoreCommand = {
       printEvent(context, "started", translate(createMessage("cli/watching", { count: names.size })), {
         clusters: names.size,
       });
-      printNotices(context, await requestCore(context, "damage:read", undefined));
-      for (const run of (await readAllRuns(context)).filter(needsAttention)) printUnfinishedRun(context, run);
+      printNotices(context, await sendCoreRequest(context, "damage:read", undefined));
+      for (const run of (await readAllRuns(context)).filter(doesRunNeedAttention)) printUnfinishedRun(context, run);
       while (names.size === 0 && !(await Promise.race([ended, pause(inventoryIntervalMs, false)]))) await readFleet();
       await ended;
     } finally {
@@ -86,10 +86,10 @@ function printNotices(context: CommandContext, notices: readonly CorruptFile[]):
  */
 function printUnfinishedRun(context: CommandContext, run: RunRecord): void {
   const { deps, translate } = context;
-  const details = { cluster: run.clusterName, run: toRunSummary(context, run) };
+  const details = { cluster: run.clusterName, run: toRunSummaryJson(context, run) };
   printEvent(context, "unfinished-run", `[urgent] ${formatRunHeadline(translate, run)}`, details);
   const steps = run.steps.map((step, index) => formatStep(translate, step, index));
-  for (const line of [...steps, ...formatNextSteps(translate, run).map((next) => `  ${next}`)]) deps.out(line);
+  for (const line of [...steps, ...formatRunFollowUpHints(translate, run).map((next) => `  ${next}`)]) deps.out(line);
 }
 
 /** Prints a line for each change that the core reports. Also updates `names`, which maps cluster IDs to names. */
@@ -125,14 +125,14 @@ function printChanges(context: CommandContext, names: Map<string, string>): void
     const { clusterName: cluster, state, endedAt, verdict, acts } = run;
     if (endedAt === null || acts.at(-1)?.kind === "acknowledged") return;
     const why = state === "done" || verdict === null ? "" : `: ${translate(verdict)}`;
-    const details = { cluster, run: toRunSummary(context, run) };
+    const details = { cluster, run: toRunSummaryJson(context, run) };
     printEvent(context, "run", `[${state}] ${cluster}: ${describeAction(translate, run)}${why}`, details);
   };
   const printUrgent = ({ isUrgent, title, body }: EventPayload<"alarm:raised">): void => {
     if (isUrgent === true) printEvent(context, "urgent", `[urgent] ${title}: ${body}`, { cluster: title });
   };
   const printChannel = (status: EventPayload<"alerts:changed">): void => {
-    const text = `[alerts] ${describeFailure(translate, status, status.queuedCount)}`;
+    const text = `[alerts] ${describeChannelFailure(translate, status, status.queuedCount)}`;
     printEvent(context, "alerts", text, { channel: status.channel.name, isFailing: status.failure !== null });
   };
   core.onEvent((name, payload) => {

@@ -1,14 +1,14 @@
 import type { ClusterSummary } from "../../contract/model/assessment";
 import type { Monitor } from "../monitor/monitor";
-import type { Runner } from "../recovery/runner";
-import type { LinkState } from "../ssh/access";
+import type { RecoveryRunner } from "../recovery/runner";
+import type { SshConnectionState } from "../ssh/access";
 
 type FleetRows = Iterable<Pick<ClusterSummary, "clusterId" | "nodes">>;
 
 interface ConnectionListenerDeps {
   readonly fleet: () => FleetRows;
   readonly monitor: Pick<Monitor, "hasten">;
-  readonly runner: Pick<Runner, "hostIsBack">;
+  readonly runner: Pick<RecoveryRunner, "hostIsBack">;
 }
 
 /**
@@ -19,7 +19,7 @@ export function createConnectionListener({
   fleet,
   monitor,
   runner,
-}: ConnectionListenerDeps): (node: string, link: Pick<LinkState, "state">) => void {
+}: ConnectionListenerDeps): (node: string, link: Pick<SshConnectionState, "state">) => void {
   const lost = new Set<string>();
   return (node, { state }) => {
     if (state === "broken" && !lost.has(node)) {

@@ -16,7 +16,7 @@ import { findClusterByAddress } from "./handlers/cluster";
 import { createHostKeyService } from "./credentials/host-keys";
 import { applyImportedLogin } from "./handlers/imports";
 import { createSavedSecretPrompter } from "./credentials/saved-secrets";
-import { createPasswordFilePrompter, listClusterNames } from "./credentials/password-file";
+import { createPasswordFilePrompter, listClusterNamesByAddress } from "./credentials/password-file";
 import { createPasswordCache } from "./credentials/passwords";
 import { createPromptQueue } from "./credentials/prompts";
 import { createServiceClient } from "../probe/wire/wire";
@@ -26,17 +26,17 @@ import { createSshAccess } from "../ssh/pool";
 import { createSessionSecrets } from "../ssh/session-secrets";
 import type { ResolvedLogin } from "../ssh/config/resolved-login";
 import { resolveLogin } from "../ssh/config/resolve-login";
-import { listConfigFiles, readSshConfig } from "../ssh/config/ssh-config";
+import { listSshConfigFiles, readSshConfig } from "../ssh/config/ssh-config";
 import { detectSecurityKeyNeed } from "../ssh/keys/security-keys";
 import { createSystemSsh } from "../ssh/system/system-ssh";
 import { openAuditLog } from "../store/audit-log";
-import { openDocument } from "../store/durable-file";
+import { openJsonDocument } from "../store/durable-file";
 import { createSecretVault } from "../store/secrets";
 import type { CoreContext } from "./context";
 import type { HandlerDeps } from "./handlers/handler-deps";
 
 /** The SSH and service connections, with the credentials that they need. */
-export interface Connections extends Pick<
+export interface ConnectionServices extends Pick<
   HandlerDeps,
   | "questions"
   | "vault"
@@ -62,7 +62,7 @@ const promptTimeoutMs = 60_000;
  * Creates the SSH and database connection pools and their credential stores. `onServiceDisconnect` is called with the
  * host name when a database closes a persistent connection.
  */
-export function createConnections(context: CoreContext, onServiceDisconnect: (node: string) => void): Connections {
+export function createConnectionServices(context: CoreContext, onServiceDisconnect: (node: string) => void): ConnectionServices {
   const { core, clock, care, operator, announce, getDataPath, inventory, hosts } = context;
   const questions = createPromptQueue({
     newId: randomUUID,
@@ -81,7 +81,7 @@ export function createConnections(context: CoreContext, onServiceDisconnect: (no
   const fromFile = createPasswordFilePrompter(
     questions,
     process.env,
-    (node, target) => listClusterNames(inventory.read(), node, target),
+    (node, target) => listClusterNamesByAddress(inventory.read(), node, target),
     (problem) => console.error(formatMessage(catalogues.en, "en", problem)),
   );
   const savedSecretPrompter = createSavedSecretPrompter(
@@ -107,7 +107,7 @@ export function createConnections(context: CoreContext, onServiceDisconnect: (no
     resolve: async (login) => detectSecurityKeyNeed(resolveLogin(await config(), login)),
     hasTicket: () => hasKerberosTicket(process.env),
     systemSsh: createSystemSsh({
-      configFiles: listConfigFiles(core.sshConfigPath, desktop),
+      configFiles: listSshConfigFiles(core.sshConfigPath, desktop),
       runtimeDirectory: process.env.XDG_RUNTIME_DIR ?? tmpdir(),
       environment: process.env,
       platform: process.platform,
@@ -123,7 +123,7 @@ export function createConnections(context: CoreContext, onServiceDisconnect: (no
   const certificates = createCertificateStore({
     clock,
     operator,
-    document: openDocument<KnownCertificate[]>(
+    document: openJsonDocument<KnownCertificate[]>(
       getDataPath("certificates.json"),
       z.array(knownCertificateSchema),
       [],

@@ -7,11 +7,11 @@ import type { CoreDeps } from "./ipc/port";
 import type { AnyEngine } from "../engine/api/engine";
 import { engines } from "../engine/registry";
 import { createUnknownEngine } from "../engine/unknown-engine";
-import { openLeaderMemory, withLastLeader, type LeaderMemory } from "./automatic/leader-memory";
-import { findDataBlocker, openDataDirectory, openStores } from "./stores";
+import { openLastLeaderStore, wrapEngineWithLastLeader, type LastLeaderStore } from "./automatic/leader-memory";
+import { findDataDirectoryBlocker, openDataDirectory, openStores } from "./stores";
 import type { Clock } from "../clock";
 
-export type Announce = <N extends EventName>(name: N, payload: EventPayload<N>) => void;
+export type EventPublisher = <N extends EventName>(name: N, payload: EventPayload<N>) => void;
 
 /**
  * The state shared by all core modules: startup options, the clock, the data stores and the function that publishes
@@ -23,24 +23,24 @@ export type CoreContext = ReturnType<typeof openStores> &
     readonly clock: Clock;
     /** The name of the local account, which the audit logs record. */
     readonly operator: string;
-    readonly announce: Announce;
+    readonly announce: EventPublisher;
     readonly getDataPath: (file: string) => string;
-    readonly findDataBlocker: () => ReturnType<typeof findDataBlocker>;
+    readonly findDataBlocker: () => ReturnType<typeof findDataDirectoryBlocker>;
     /** Looks up a saved cluster by ID. Returns null if there is none. */
     readonly findCluster: (clusterId: string) => Cluster | null;
-    readonly leaders: LeaderMemory;
+    readonly leaders: LastLeaderStore;
     readonly getEngineForCluster: (cluster: Cluster) => AnyEngine;
   };
 
 /** Opens the data directory and its stores. Throws if the directory is unusable. */
-export function openCoreContext(core: CoreDeps, announce: Announce): CoreContext {
+export function openCoreContext(core: CoreDeps, announce: EventPublisher): CoreContext {
   const clock = systemClock;
   const getDataPath = (file: string): string => join(core.userDataDirectory, file);
   const { damage, care } = openDataDirectory(core.userDataDirectory, clock, () =>
     announce("damage:changed", [...damage.unseen()]),
   );
   const stores = openStores(getDataPath, clock, care);
-  const leaders = openLeaderMemory({
+  const leaders = openLastLeaderStore({
     path: getDataPath("leaders.json"),
     care,
     listClusterIds: () => stores.inventory.read().map(({ clusterId }) => clusterId),
@@ -54,9 +54,9 @@ export function openCoreContext(core: CoreDeps, announce: Announce): CoreContext
     announce,
     getDataPath,
     leaders,
-    getEngineForCluster: (cluster) => withLastLeader(findEngine(cluster), () => leaders.findLeader(cluster.clusterId)),
+    getEngineForCluster: (cluster) => wrapEngineWithLastLeader(findEngine(cluster), () => leaders.findLeader(cluster.clusterId)),
     operator: userInfo().username,
-    findDataBlocker: () => findDataBlocker(core.userDataDirectory, stores, damage),
+    findDataBlocker: () => findDataDirectoryBlocker(core.userDataDirectory, stores, damage),
     findCluster: (clusterId) => stores.inventory.read().find((cluster) => cluster.clusterId === clusterId) ?? null,
   };
 }

@@ -1,9 +1,9 @@
 import { clusterChangeSchema } from "../../contract/model/settings";
-import { openCoreJournal } from "../recovery/journal/open-journal";
+import { openJournalWithLock } from "../recovery/journal/open-journal";
 import type { Core, CoreListener, CoreDeps } from "./ipc/port";
 import { dispatchRequest } from "./ipc/dispatch";
 import { startAlerting } from "./alerts/alerting";
-import { serveControl } from "./ipc/control-server";
+import { startControlServer } from "./ipc/control-server";
 import { createConnectionListener, pollHostClustersSoon } from "./connection-listener";
 import { createHandlers } from "./handlers/handlers";
 import { createStartupDelay } from "./startup-delay";
@@ -11,18 +11,18 @@ import { heartbeatIntervalMs, createFreshnessTracker } from "../recovery/execute
 import { openAuditLog } from "../store/audit-log";
 import { createNotifier } from "./alerts/notifier";
 import { startAutomaticRecovery } from "./automatic/start-automatic";
-import { createConnections } from "./connections";
+import { createConnectionServices } from "./connections";
 import { openCoreContext } from "./context";
-import { createFleet } from "./fleet";
+import { createFleetManager } from "./fleet";
 import { startMonitor } from "./start-monitor";
-import { startRunner } from "./start-runner";
+import { startRecoveryRunner } from "./start-runner";
 
 /** Creates the parts of the core in dependency order and connects them. Throws if the data directory is unusable. */
 export function createCore(deps: CoreDeps): Core & { readonly resumed: Promise<void> } {
   const listeners = new Set<CoreListener>();
   const context = openCoreContext(deps, (name, payload) => listeners.forEach((listener) => listener(name, payload)));
   const { clock, inventory, debugLog } = context;
-  const connections = createConnections(context, (node) => pollHostClustersSoon(fleet.listHosts(), monitor, node));
+  const connections = createConnectionServices(context, (node) => pollHostClustersSoon(fleet.listHosts(), monitor, node));
   const { access, vault } = connections;
   const alerting = startAlerting({ ...context, vault });
   const notifier = createNotifier(context, alerting);
@@ -50,8 +50,8 @@ export function createCore(deps: CoreDeps): Core & { readonly resumed: Promise<v
       fleet.publishCluster(assessment.clusterId);
     },
   });
-  const recovery = openCoreJournal(deps.userDataDirectory, deps.mayRecover, clock);
-  const runner = startRunner(context, connections, {
+  const recovery = openJournalWithLock(deps.userDataDirectory, deps.mayRecover, clock);
+  const runner = startRecoveryRunner(context, connections, {
     recovery,
     observer: monitor,
     trust,
@@ -60,7 +60,7 @@ export function createCore(deps: CoreDeps): Core & { readonly resumed: Promise<v
       if (run.endedAt !== null) watchFences(run.clusterId);
     },
   });
-  const fleet = createFleet({ ...context, access, monitor, runner, onPublished: notifier.noteFleet });
+  const fleet = createFleetManager({ ...context, access, monitor, runner, onPublished: notifier.noteFleet });
   if (deps.watch) access.onChange(createConnectionListener({ fleet: fleet.listHosts, monitor, runner }));
   const { byItself, fences } = startAutomaticRecovery(context, { access, runner, fleet, monitor, notifier });
   const log = openAuditLog(context.getDataPath("changes.log"), clusterChangeSchema);
@@ -115,7 +115,7 @@ export function createCore(deps: CoreDeps): Core & { readonly resumed: Promise<v
     },
   };
   const closeControl = recovery.isAlone
-    ? serveControl({
+    ? startControlServer({
         directory: deps.userDataDirectory,
         core,
         isWatching: deps.watch,

@@ -36,7 +36,7 @@ function parseHosts(addresses: string, node: string): readonly string[] {
 }
 
 /** Lists the services that a cluster relies on, according to the settings of its members. */
-export function listDependencies({ engine, members }: Cluster): NonNullable<ClusterSummary["dependencies"]> {
+export function listClusterDependencies({ engine, members }: Cluster): NonNullable<ClusterSummary["dependencies"]> {
   const hostsByEngine = new Map<string, Set<string>>();
   for (const member of members)
     for (const [service, addresses] of Object.entries(listMemberDependencies(engine, member)))

@@ -9,7 +9,7 @@ import type { ImportedHost } from "../../contract/model/hosts";
 import type { Mute } from "../../contract/model/mutes";
 import type { Clock } from "../clock";
 import type { Monitor } from "../monitor/monitor";
-import type { Runner } from "../recovery/runner";
+import type { RecoveryRunner } from "../recovery/runner";
 import type { SshAccess } from "../ssh/access";
 import type { JsonDocument } from "../store/durable-file";
 
@@ -17,7 +17,7 @@ import type { JsonDocument } from "../store/durable-file";
  * Manages the set of monitored clusters. It starts and stops polling, and builds the summary row that the UI shows for
  * each cluster.
  */
-export interface Fleet {
+export interface FleetManager {
   /** Registers a cluster's hosts and starts polling the cluster. */
   readonly startPolling: (cluster: Cluster) => void;
   readonly stopPolling: (clusterId: string) => void;
@@ -50,13 +50,13 @@ interface FleetDeps {
   readonly clock: Clock;
   readonly access: Pick<SshAccess, "know">;
   readonly monitor: Pick<Monitor, "add" | "remove" | "latest">;
-  readonly runner: Pick<Runner, "isUnderWay" | "openRun">;
+  readonly runner: Pick<RecoveryRunner, "isUnderWay" | "openRun">;
   readonly announce: <N extends EventName>(name: N, payload: EventPayload<N>) => void;
   /** Called with the summary rows of all clusters whenever an update is sent to the UI. */
   readonly onPublished: (rows: readonly ClusterSummary[]) => void;
 }
 
-export function createFleet(deps: FleetDeps): Fleet {
+export function createFleetManager(deps: FleetDeps): FleetManager {
   /** Maps each cluster ID to the serialized configuration that the cluster is being polled with. */
   const polled = new Map<string, string>();
   const serializeConfig = ({ name, members }: Cluster): string => JSON.stringify([name, members]);

@@ -13,10 +13,10 @@ import type redisCluster from "../engine/redis-cluster/messages.en.json";
 import type redisReplication from "../engine/redis-replication/messages.en.json";
 import type redisSentinel from "../engine/redis-sentinel/messages.en.json";
 import type clientRouting from "../engine/shared/client-routing/messages.en.json";
-import type { RoutedEngine } from "../engine/shared/client-routing/routing";
+import type { ClientRoutingEngineId } from "../engine/shared/client-routing/routing";
 import type control from "../engine/shared/control/messages.en.json";
 import type hadoop from "../engine/shared/hadoop/messages.en.json";
-import type { MemberEngine } from "../engine/shared/messages";
+import type { ServerEngineId } from "../engine/shared/messages";
 import type shared from "../engine/shared/messages.en.json";
 import type postgresqlServer from "../engine/shared/postgresql-server/messages.en.json";
 import type redisServer from "../engine/shared/redis-server/messages.en.json";
@@ -63,8 +63,8 @@ type OfEngines = typeof cassandra &
   typeof yarn &
   typeof zookeeper &
   typeof kafka &
-  Under<MemberEngine, typeof shared> &
-  Under<RoutedEngine, typeof clientRouting> &
+  Under<ServerEngineId, typeof shared> &
+  Under<ClientRoutingEngineId, typeof clientRouting> &
   Under<"hdfs" | "yarn", typeof hadoop> &
   Under<"patroni" | "postgresql", typeof postgresqlServer> &
   Under<"redis-cluster" | "redis-replication" | "redis-sentinel", typeof redisServer>;

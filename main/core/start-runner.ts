@@ -2,36 +2,36 @@ import { randomUUID } from "node:crypto";
 import { hostname } from "node:os";
 import { setTimeout as pause } from "node:timers/promises";
 import { createMessage } from "../../contract/i18n/message";
-import type { openCoreJournal } from "../recovery/journal/open-journal";
+import type { openJournalWithLock } from "../recovery/journal/open-journal";
 import { RequestError } from "./ipc/dispatch";
-import { createLeases } from "../recovery/lease/lease";
-import { createPerformer } from "../recovery/execute/perform";
+import { createLeaseManager } from "../recovery/lease/lease";
+import { createStepPerformer } from "../recovery/execute/perform";
 import { createLeaseTransport } from "../recovery/execute/perform-lease";
-import { createRunner } from "../recovery/runner";
+import { createRecoveryRunner } from "../recovery/runner";
 import { getNodeRoute } from "../ssh/config/route";
 import type { CoreContext } from "./context";
-import type { Connections } from "./connections";
-import type { Runner } from "../recovery/runner";
+import type { ConnectionServices } from "./connections";
+import type { RecoveryRunner } from "../recovery/runner";
 import type { RunRecord } from "../../contract/model/recovery";
 
-interface RunnerParts extends Pick<Parameters<typeof createRunner>[0], "observer" | "trust"> {
-  readonly recovery: ReturnType<typeof openCoreJournal>;
+interface RunnerStartOptions extends Pick<Parameters<typeof createRecoveryRunner>[0], "observer" | "trust"> {
+  readonly recovery: ReturnType<typeof openJournalWithLock>;
   readonly onRunChanged: (run: RunRecord) => void;
 }
 
 const pollEveryMs = 500;
 
 /** Connects the recovery runner to the journal, the hosts and the inventory. */
-export function startRunner(
+export function startRecoveryRunner(
   context: CoreContext,
-  { access, wire, resolve }: Connections,
-  { recovery, observer, trust, onRunChanged }: RunnerParts,
-): Runner {
+  { access, wire, resolve }: ConnectionServices,
+  { recovery, observer, trust, onRunChanged }: RunnerStartOptions,
+): RecoveryRunner {
   const { core, clock, operator, announce, getEngineForCluster, inventory, preferences, debugLog } = context;
-  return createRunner({
+  return createRecoveryRunner({
     journal: recovery.journal,
     observer,
-    performer: createPerformer({ access, wire, clock }),
+    performer: createStepPerformer({ access, wire, clock }),
     newId: randomUUID,
     clock,
     trust,
@@ -50,7 +50,7 @@ export function startRunner(
     },
     operator,
     desktop: hostname(),
-    leases: createLeases({
+    leases: createLeaseManager({
       ...createLeaseTransport(access),
       clock,
       newId: randomUUID,

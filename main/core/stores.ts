@@ -5,16 +5,16 @@ import { muteSchema, type Mute } from "../../contract/model/mutes";
 import { maintenanceSchema, type Maintenance } from "../../contract/model/maintenance";
 import { preferencesSchema, defaultPreferences } from "../../contract/model/preferences";
 import { reportBaselineSchema, type ReportBaseline } from "../../contract/model/report";
-import { createCorruptionLog, type CorruptionLog } from "../store/corruption-log";
-import { writeDirectoryFormat } from "../store/directory-format";
-import { checkFileFormat, formatMarkerFileName, findNewerFormatFile } from "../store/newer-data";
+import { createCorruptFileTracker, type CorruptFileTracker } from "../store/corruption-log";
+import { writeDataDirectoryVersion } from "../store/directory-format";
+import { findNewerFormatError, formatMarkerFileName, findNewerFormatFile } from "../store/newer-data";
 import { createDebugLog } from "../store/debug-log";
 import { createMetricHistoryStore } from "../store/metrics";
 import { createAssessmentHistoryStore } from "../store/assessments";
 import { createEventHistoryStore } from "../store/events";
-import { openDocument } from "../store/durable-file";
+import { openJsonDocument } from "../store/durable-file";
 import type { Clock } from "../clock";
-import type { DocumentOptions } from "../store/durable-file";
+import type { JsonDocumentOptions } from "../store/durable-file";
 import type { HandlerDeps } from "./handlers/handler-deps";
 
 /**
@@ -32,7 +32,7 @@ const assessmentHistoryMaxBytes = 512 * 2 ** 20;
 
 const debugLogMaxBytes = 5 * 2 ** 20;
 
-type CorruptionHandling = Omit<DocumentOptions<never>, "standIn">;
+type CorruptionHandling = Omit<JsonDocumentOptions<never>, "standIn">;
 
 type Stores = Pick<
   HandlerDeps,
@@ -53,10 +53,10 @@ export function openDataDirectory(
   directory: string,
   clock: Clock,
   noticesChanged: () => void,
-): { readonly damage: CorruptionLog; readonly care: CorruptionHandling } {
+): { readonly damage: CorruptFileTracker; readonly care: CorruptionHandling } {
   const newer = findNewerFormatFile(directory);
   if (newer !== null) throw newer;
-  const damage = createCorruptionLog(directory, noticesChanged);
+  const damage = createCorruptFileTracker(directory, noticesChanged);
   return {
     damage,
     care: {
@@ -66,7 +66,7 @@ export function openDataDirectory(
       beforeWrite: () => {
         const appeared = findNewerFormatFile(directory, { skipDatabases: true });
         if (appeared !== null) throw appeared;
-        writeDirectoryFormat(directory);
+        writeDataDirectoryVersion(directory);
       },
     },
   };
@@ -77,10 +77,10 @@ export function openDataDirectory(
  * the data, which blocks all recoveries. "fallback" means that a corrupt file has not been acknowledged, which blocks
  * automatic recoveries.
  */
-export function findDataBlocker(directory: string, stores: Stores, damage: CorruptionLog): "newer" | "fallback" | null {
+export function findDataDirectoryBlocker(directory: string, stores: Stores, damage: CorruptFileTracker): "newer" | "fallback" | null {
   // Read each settings file, because corruption or a newer format is detected only when a file is read.
   for (const document of [stores.inventory, stores.preferences, stores.hosts, stores.maintenance]) document.read();
-  const newer = checkFileFormat(directory, formatMarkerFileName);
+  const newer = findNewerFormatError(directory, formatMarkerFileName);
   if (newer !== null) damage.noteNewer(newer);
   const notices = damage.unseen();
   if (notices.some(({ isNewer }) => isNewer)) return "newer";
@@ -89,13 +89,13 @@ export function findDataBlocker(directory: string, stores: Stores, damage: Corru
 
 /** Opens the persistent stores, each in its own file. `at` returns the path for a file name. */
 export function openStores(at: (file: string) => string, clock: Clock, care: CorruptionHandling): Stores {
-  const inventory = openDocument<Cluster[]>(at("inventory.json"), z.array(clusterSchema), [], {
+  const inventory = openJsonDocument<Cluster[]>(at("inventory.json"), z.array(clusterSchema), [], {
     ...care,
     // If the inventory is restored from its backup, turn off automatic recovery for every cluster. The user may have
     // turned it off after the backup was made.
     standIn: (clusters) => clusters.map(({ automatic: _withdrawn, ...cluster }) => cluster),
   });
-  const preferences = openDocument(at("preferences.json"), preferencesSchema, defaultPreferences, {
+  const preferences = openJsonDocument(at("preferences.json"), preferencesSchema, defaultPreferences, {
     ...care,
     // If the preferences are restored from their backup, turn on read-only mode and turn off automatic recovery. The
     // user may have done either after the backup was made.
@@ -122,9 +122,9 @@ export function openStores(at: (file: string) => string, clock: Clock, care: Cor
     nowMs: () => clock.nowMs(),
     maxBytes: assessmentHistoryMaxBytes,
   });
-  const hosts = openDocument<ImportedHost[]>(at("hosts.json"), z.array(importedHostSchema), [], care);
-  const reported = openDocument<ReportBaseline[]>(at("reported.json"), z.array(reportBaselineSchema), [], care);
-  const mutes = openDocument<Mute[]>(at("mutes.json"), z.array(muteSchema), [], care);
-  const maintenance = openDocument<Maintenance[]>(at("maintenance.json"), z.array(maintenanceSchema), [], care);
+  const hosts = openJsonDocument<ImportedHost[]>(at("hosts.json"), z.array(importedHostSchema), [], care);
+  const reported = openJsonDocument<ReportBaseline[]>(at("reported.json"), z.array(reportBaselineSchema), [], care);
+  const mutes = openJsonDocument<Mute[]>(at("mutes.json"), z.array(muteSchema), [], care);
+  const maintenance = openJsonDocument<Maintenance[]>(at("maintenance.json"), z.array(maintenanceSchema), [], care);
   return { inventory, preferences, debugLog, history, past, knownThen, hosts, reported, mutes, maintenance };
 }

@@ -1,13 +1,13 @@
 import { listSuggestedActions } from "../../contract/logic/suggested-actions";
 import type { Assessment, ClusterSummary } from "../../contract/model/assessment";
-import { readNumber } from "../../contract/logic/balance-limits";
-import { listConsequenceChain, listRootFindings } from "../../contract/logic/findings";
+import { getNumericMetricValue } from "../../contract/logic/balance-limits";
+import { listCausedFindingsInOrder, listRootCauseFindings } from "../../contract/logic/findings";
 import type { Cluster } from "../../contract/model/inventory";
 import { getMostSevereLevel } from "../../contract/logic/level";
 import type { Mute } from "../../contract/model/mutes";
 import { listIrreplaceableMembers } from "../../contract/model/tolerance";
-import { assessStatus } from "../../contract/logic/verdicts";
-import { listDependencies, listHostAliases } from "./dependencies";
+import { getStatusAtLastPoll } from "../../contract/logic/verdicts";
+import { listClusterDependencies, listHostAliases } from "./dependencies";
 
 /** The maximum number of consequences of the worst finding that a cluster's card shows. */
 const maxConsequences = 3;
@@ -36,7 +36,7 @@ export function buildClusterSummary(
   mute: Mute | null = null,
 ): ClusterSummary {
   const findings = assessment?.findings ?? [];
-  const [worst = null, ...others] = listRootFindings(findings);
+  const [worst = null, ...others] = listRootCauseFindings(findings);
   const counted = assessment?.tolerances.filter(({ isAside }) => isAside !== true) ?? [];
   const known = counted.map(({ tolerates }) => tolerates);
   const act = worst === null ? undefined : listSuggestedActions(worst, findings, assessment?.recoveries ?? [])[0];
@@ -48,14 +48,14 @@ export function buildClusterSummary(
     memberCount: cluster.members.length,
     nodes: cluster.nodes.map(({ node }) => node),
     aliases: listHostAliases(cluster),
-    dependencies: listDependencies(cluster),
+    dependencies: listClusterDependencies(cluster),
     reachableNodeCount:
       assessment?.nodes.filter(({ reachability }) => reachability.state === "reachable").length ?? null,
     level: assessment?.level ?? "unknown",
-    ...(assessment !== null && { status: assessStatus(assessment), hosts: summarizeHosts(assessment) }),
+    ...(assessment !== null && { status: getStatusAtLastPoll(assessment), hosts: summarizeHosts(assessment) }),
     unknowns: assessment?.unknowns ?? 0,
     worstFinding: worst,
-    consequences: worst === null ? [] : listConsequenceChain(worst, findings).slice(0, maxConsequences),
+    consequences: worst === null ? [] : listCausedFindingsInOrder(worst, findings).slice(0, maxConsequences),
     otherFindings: others.slice(0, maxOtherFindings),
     act:
       act === undefined || act.target === null || act.objections.length > 0
@@ -74,7 +74,7 @@ export function buildClusterSummary(
 function summarizeHosts({ nodes, members }: Assessment): NonNullable<ClusterSummary["hosts"]> {
   return nodes.map(({ node, level, reachability, figures }) => {
     const own = members.filter((member) => member.node === node);
-    const read = (name: string): number | null => readNumber(figures.find((one) => one.name === name)?.figure);
+    const read = (name: string): number | null => getNumericMetricValue(figures.find((one) => one.name === name)?.figure);
     return {
       node,
       level: getMostSevereLevel([{ level }, ...own, { level: reachability.state === "reachable" ? "ok" : "unknown" }]),

@@ -1,19 +1,19 @@
 import type { Discovery, Login, Node } from "../../contract/model/inventory";
 import { createMessage, type Message } from "../../contract/i18n/message";
-import { groupClusters } from "./group";
+import { groupMembersIntoClusters } from "./group";
 import { resolveNames } from "./host";
-import { hasAddress, matchKnownHosts } from "./match-address";
+import { hasAddress, findHostsByAddress } from "./match-address";
 import {
   chooseDiscoveryTarget,
   connectToHost,
-  createDiscoveryWalk,
+  createDiscoveryState,
   findSearchedHost,
-  searchHost,
+  discoverMembersOnHost,
   type ConnectedHost,
   type DiscoveryDeps,
   type ReportedPeer,
   type DiscoveryTarget,
-  type DiscoveryWalk,
+  type DiscoveryState,
 } from "./walk";
 
 export type { DiscoveryDeps };
@@ -45,7 +45,7 @@ export async function discoverClusters(
   seed: Login,
   others: readonly Node[] = [],
 ): Promise<DiscoveryOutcome> {
-  const walk = createDiscoveryWalk();
+  const walk = createDiscoveryState();
   const failures: UnreachableAddress[] = [];
   const checked: ConnectedHost[] = [];
   const first = deps.findSshAlias(seed.host) ?? seed.host;
@@ -64,9 +64,9 @@ export async function discoverClusters(
     let searches = round.map((target) => visitHost(deps, walk, target, failures));
     if (round.length === 0) {
       const wanted = listUnresolved().map(({ names }) => names);
-      const matched = await matchKnownHosts(deps, walk, seed, wanted, checked);
+      const matched = await findHostsByAddress(deps, walk, seed, wanted, checked);
       if (matched.length === 0) break;
-      searches = matched.map((connected) => searchHost(deps, walk, connected));
+      searches = matched.map((connected) => discoverMembersOnHost(deps, walk, connected));
     }
     const targets = (await Promise.all(searches))
       .flat()
@@ -88,7 +88,7 @@ export async function discoverClusters(
   ];
   return {
     discoveryId,
-    clusters: groupClusters(walk),
+    clusters: groupMembersIntoClusters(walk),
     problems: [...new Map(problems.map((problem) => [JSON.stringify(problem), problem])).values()],
     tried: [...walk.tried].map(([node, isReached]) => ({ node, isReached })),
     unresolved: open.map(({ address, peer }) => ({ address, reportedBy: peer.by })),
@@ -105,7 +105,7 @@ function isAddressError({ code }: Message): boolean {
 
 async function visitHost(
   deps: DiscoveryDeps,
-  walk: DiscoveryWalk,
+  walk: DiscoveryState,
   target: DiscoveryTarget,
   failures: UnreachableAddress[],
 ): Promise<readonly ReportedPeer[]> {
@@ -117,7 +117,7 @@ async function visitHost(
       : createMessage("discover/asking-reported", { node, by: peer.by }),
   );
   const result = await connectToHost(deps, walk, target);
-  if (!("code" in result)) return searchHost(deps, walk, result);
+  if (!("code" in result)) return discoverMembersOnHost(deps, walk, result);
   deps.progress(result);
   // For a host that the operator specified or listed, report the login failure directly instead of searching other
   // hosts for its address.
@@ -136,7 +136,7 @@ async function visitHost(
 }
 
 /** Reports hosts that a member listed but on which no server was found, typically because the server is stopped. */
-function listMissingServers(deps: DiscoveryDeps, seed: Login, walk: DiscoveryWalk): readonly Message[] {
+function listMissingServers(deps: DiscoveryDeps, seed: Login, walk: DiscoveryState): readonly Message[] {
   const reported = walk.sighted
     .filter(({ seen }) => seen.members.length > 0)
     .flatMap(({ engine, node, seen }) =>

@@ -1,9 +1,9 @@
 import type { DiscoveredCluster, Member, Node } from "../../contract/model/inventory";
 import type { HostDiscoveryResult } from "../engine/api/discovery";
-import type { DiscoveryWalk } from "./walk";
+import type { DiscoveryState } from "./walk";
 
 /** Groups the discovered members into clusters. */
-export function groupClusters(walk: DiscoveryWalk): DiscoveredCluster[] {
+export function groupMembersIntoClusters(walk: DiscoveryState): DiscoveredCluster[] {
   return groupDiscoveredMembers(walk).flatMap(
     (discoveredMembers) => buildDiscoveredCluster(walk, discoveredMembers) ?? [],
   );
@@ -14,7 +14,7 @@ type DiscoveredMember = HostDiscoveryResult["members"][number] & { readonly engi
 /**
  * Groups members by their cluster keys first. Members that no cluster lists are then grouped by their configuration.
  */
-function groupDiscoveredMembers(walk: DiscoveryWalk): readonly (readonly DiscoveredMember[])[] {
+function groupDiscoveredMembers(walk: DiscoveryState): readonly (readonly DiscoveredMember[])[] {
   const all = walk.sighted.flatMap(({ engine, seen }) => seen.members.map((member) => ({ ...member, engine })));
   const byKey = mergeGroupsByKey(
     all.map((one) => [one]),
@@ -70,13 +70,13 @@ function mergeGroupsByKey(
   }, []);
 }
 
-function isSameHost({ hosts }: DiscoveryWalk, one: string, other: string): boolean {
+function isSameHost({ hosts }: DiscoveryState, one: string, other: string): boolean {
   const identity = hosts.get(one)?.identity ?? null;
   return one === other || (identity !== null && identity === hosts.get(other)?.identity);
 }
 
 function buildDiscoveredCluster(
-  walk: DiscoveryWalk,
+  walk: DiscoveryState,
   discoveredMembers: readonly DiscoveredMember[],
 ): DiscoveredCluster | null {
   const nodes = new Map<string, Node>();

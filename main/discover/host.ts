@@ -1,4 +1,4 @@
-import { addressesScript, parseAddresses } from "../engine/shared/host-addresses";
+import { listHostAddressesScript, parseAddresses } from "../engine/shared/host-addresses";
 import type { NodeAccess } from "../ssh/access";
 
 /** Identifies a host independently of the address at which it was reached. */
@@ -17,7 +17,7 @@ export interface HostIdentity {
 const hostScript = `boot=; read -r boot </proc/sys/kernel/random/boot_id; room=$(readlink /proc/self/ns/pid)
 [ -z "$boot" ] || [ -z "$room" ] || echo "host $boot $room"
 name=; read -r name </proc/sys/kernel/hostname; echo "name $name"
-${addressesScript}
+${listHostAddressesScript}
 exit 0`;
 
 /** Reads a host's identity, name and addresses. Throws SshError. */

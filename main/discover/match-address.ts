@@ -5,7 +5,7 @@ import {
   connectToHost,
   type ConnectedHost,
   type DiscoveryDeps,
-  type DiscoveryWalk,
+  type DiscoveryState,
 } from "./walk";
 
 type NamedHost = Pick<KnownHost, "alias" | "hostName">;
@@ -21,7 +21,7 @@ const maxConcurrentLogins = 3;
  * Ranks known hosts by similarity to the cluster's hosts: first names that differ only in their numbers, then the same
  * IPv4 /24 subnet.
  */
-export function rankCandidates(known: readonly NamedHost[], cluster: readonly NamedHost[]): readonly string[] {
+export function rankSimilarHosts(known: readonly NamedHost[], cluster: readonly NamedHost[]): readonly string[] {
   const stem = (name: string): string => (/^[\d.]+$|:/.test(name) ? name : name.replaceAll(/\d+/g, "#"));
   const subnet = (name: string): string => /^(\d+\.\d+\.\d+)\.\d+$/.exec(name)?.[1] ?? name;
   const score = (host: NamedHost): number =>
@@ -45,15 +45,15 @@ export function hasAddress({ host }: ConnectedHost, addresses: readonly string[]
  * Finds the hosts that own the addresses in `wanted`, by logging in to similarly named known hosts and reading their
  * addresses. `checked` caches the hosts that earlier calls logged in to.
  */
-export async function matchKnownHosts(
+export async function findHostsByAddress(
   deps: DiscoveryDeps,
-  walk: DiscoveryWalk,
+  walk: DiscoveryState,
   seed: Login,
   wanted: readonly (readonly string[])[],
   checked: ConnectedHost[],
 ): Promise<readonly ConnectedHost[]> {
   const cluster = [...walk.connections].map(([alias, { address }]) => ({ alias, hostName: address }));
-  const candidates = rankCandidates(deps.knownHosts ?? [], cluster).filter((alias) => !walk.tried.has(alias));
+  const candidates = rankSimilarHosts(deps.knownHosts ?? [], cluster).filter((alias) => !walk.tried.has(alias));
   for (;;) {
     const missing = wanted.filter((addresses) => !checked.some((one) => hasAddress(one, addresses)));
     const batch = candidates.splice(0, Math.min(maxConcurrentLogins, missing.length));

@@ -1,14 +1,14 @@
 import type { Message } from "../../contract/i18n/message";
-import { describeMissingRights, runIfAllowed } from "../engine/shared/control/host-access";
-import { buildRuntimeCommand } from "../engine/shared/control/container";
+import { describeMissingSudoRules, runIfSudoAllows } from "../engine/shared/control/host-access";
+import { buildContainerRuntimeCommand } from "../engine/shared/control/container";
 import {
   buildInspectCommand,
-  parseInspection,
+  parseContainerInspection,
   type ContainerInspection,
 } from "../engine/shared/control/inspect-container";
 import { listAncestors } from "../engine/shared/control/process-table";
 import { findCgroupUnit, isGeneralPurposeUnit } from "../engine/shared/control/systemd";
-import type { Container, ExternalManager, SystemdUnit } from "../engine/shared/service-control";
+import type { Container, ExternalOrchestrator, SystemdUnit } from "../engine/shared/service-control";
 import type { CommandLimits, NodeAccess } from "../ssh/access";
 import type { HostServiceInfo } from "./processes-control";
 import type { ListedProcess, ProcessListing } from "./processes-listing";
@@ -46,7 +46,7 @@ export async function inspectContainers(
   return { containers: new Map(entries), problems };
 }
 
-function findManager({ cgroups, all }: ListedProcess, inspection?: ContainerInspection): ExternalManager | null {
+function findManager({ cgroups, all }: ListedProcess, inspection?: ContainerInspection): ExternalOrchestrator | null {
   const isPod = [...cgroups, ...all("mount")].some((line) => /kubepods|\/pods\/[\w-]+\/(etc-hosts|volumes)/.test(line));
   if (isPod || inspection?.isPod === true) return "Kubernetes";
   if (inspection?.isSwarmTask === true) return "Docker Swarm";
@@ -77,13 +77,13 @@ async function inspectProcessContainer(
       : [{ runtime: name, runAs: owner.account, ownerUid: owner.uid }];
   for (const runtime of candidates) {
     const command = buildInspectCommand(runtime, process.containerId);
-    const output = await runIfAllowed(access, command, limits);
-    if (output === null) return describeMissingRights(access, [command]);
-    const inspection = parseInspection(output.stdout);
+    const output = await runIfSudoAllows(access, command, limits);
+    if (output === null) return describeMissingSudoRules(access, [command]);
+    const inspection = parseContainerInspection(output.stdout);
     if (inspection === null) continue;
     const help =
       name === "podman"
-        ? await access.run({ argv: buildRuntimeCommand(runtime, "update", "--help").argv }, limits)
+        ? await access.run({ argv: buildContainerRuntimeCommand(runtime, "update", "--help").argv }, limits)
         : null;
     return {
       runtime,

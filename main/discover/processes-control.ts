@@ -3,22 +3,22 @@ import { redactArguments, redactedMarker } from "../engine/shared/control/launch
 import { findUnrelatedProcesses, listAncestors, listUnitProcesses } from "../engine/shared/control/process-table";
 import {
   findCgroupUnit,
-  findUnitManager,
+  findOrchestratorForUnit,
   hasPacemakerDropIn,
   isGeneralPurposeUnit,
 } from "../engine/shared/control/systemd";
-import type { Container, DirectControl, ExternalManager, SystemdUnit } from "../engine/shared/service-control";
+import type { Container, DirectProcessControl, ExternalOrchestrator, SystemdUnit } from "../engine/shared/service-control";
 import type { ListedProcess, ProcessListing } from "./processes-listing";
 
 /** What systemd and the container runtimes report about the listed processes. */
 export interface HostServiceInfo {
-  /** The properties of each unit, keyed by `getUnitKey`. */
+  /** The properties of each unit, keyed by `getSystemdUnitKey`. */
   readonly units: ReadonlyMap<string, ReadonlyMap<string, string>>;
   /** The container of each process, keyed by PID. */
-  readonly containers: ReadonlyMap<number, { readonly container: Container; readonly manager: ExternalManager | null }>;
+  readonly containers: ReadonlyMap<number, { readonly container: Container; readonly manager: ExternalOrchestrator | null }>;
 }
 
-export function getUnitKey({ unit, user }: SystemdUnit): string {
+export function getSystemdUnitKey({ unit, user }: SystemdUnit): string {
   return `${user?.uid ?? "system"}/${unit}`;
 }
 
@@ -28,7 +28,7 @@ function listUnits({ cgroups, account }: ListedProcess): readonly SystemdUnit[] 
 }
 
 /** Returns the systemd unit in the process's cgroup. The unit may also run other programs; `isOwnUnit` checks that. */
-export function findUnit(process: ListedProcess): SystemdUnit | null {
+export function findProcessSystemdUnit(process: ListedProcess): SystemdUnit | null {
   return process.isInContainer ? null : (listUnits(process).find(({ unit }) => !isGeneralPurposeUnit(unit)) ?? null);
 }
 
@@ -73,10 +73,10 @@ function findOutputFile(process: ListedProcess): string {
 }
 
 function completeUnit(unit: SystemdUnit, { units }: HostServiceInfo): SystemdUnit {
-  return { ...unit, ...(units.get(getUnitKey(unit))?.get("RemainAfterExit") === "yes" && { remainsActive: true }) };
+  return { ...unit, ...(units.get(getSystemdUnitKey(unit))?.get("RemainAfterExit") === "yes" && { remainsActive: true }) };
 }
 
-function describeContainer(container: Container, serviceInfo: HostServiceInfo): DirectControl {
+function describeContainer(container: Container, serviceInfo: HostServiceInfo): DirectProcessControl {
   const { unit } = container;
   return {
     kind: "container",
@@ -84,7 +84,7 @@ function describeContainer(container: Container, serviceInfo: HostServiceInfo): 
   };
 }
 
-function findHostControl(process: ListedProcess, listing: ProcessListing, serviceInfo: HostServiceInfo): DirectControl {
+function findHostControl(process: ListedProcess, listing: ProcessListing, serviceInfo: HostServiceInfo): DirectProcessControl {
   if (isUnderCloudera(process)) return describeLaunch(process, listing);
   const supervised = (name: string): string | null =>
     process.lines.find((line) => line.startsWith(`SUPERVISOR_${name}_NAME=`))?.split("=")[1] ?? null;
@@ -97,7 +97,7 @@ function findHostControl(process: ListedProcess, listing: ProcessListing, servic
   // would stop all of its programs.
   if (process.one("keeper") === "supervisord") return { kind: "supervisor", program: process.one("supervised") };
   if (process.one("keeper") === "runsv") return { kind: "runit", directory: process.one("directory") };
-  const unit = findUnit(process);
+  const unit = findProcessSystemdUnit(process);
   return unit !== null && isOwnUnit(unit, process, listing, serviceInfo)
     ? { kind: "systemd", ...completeUnit(unit, serviceInfo) }
     : describeLaunch(process, listing);
@@ -111,10 +111,10 @@ function isOwnUnit(
   { units }: HostServiceInfo,
 ): boolean {
   const group = listUnitProcesses(table, unit.unit, unit.user?.uid);
-  return findUnrelatedProcesses(group, Number(units.get(getUnitKey(unit))?.get("MainPID") ?? 0), pid).length === 0;
+  return findUnrelatedProcesses(group, Number(units.get(getSystemdUnitKey(unit))?.get("MainPID") ?? 0), pid).length === 0;
 }
 
-function describeLaunch(process: ListedProcess, listing: ProcessListing): DirectControl {
+function describeLaunch(process: ListedProcess, listing: ProcessListing): DirectProcessControl {
   const { workingDirectory, environment, withheld, required, name } = process;
   const { argv, isRedacted } = redactArguments(process.argv);
   const outputFile = findOutputFile(process);
@@ -156,14 +156,14 @@ function findManager(
   process: ListedProcess,
   { table }: ProcessListing,
   { units }: HostServiceInfo,
-): ExternalManager | null {
+): ExternalOrchestrator | null {
   const own = listUnits(process);
-  const byUnit = own.map(({ unit }) => findUnitManager(unit)).find((manager) => manager !== null);
+  const byUnit = own.map(({ unit }) => findOrchestratorForUnit(unit)).find((manager) => manager !== null);
   if (byUnit !== undefined) return byUnit;
   if (isUnderCloudera(process)) return "Cloudera Manager";
   const isResource =
     process.withheld.includes("OCF_RESOURCE_INSTANCE") ||
-    own.some((unit) => hasPacemakerDropIn(units.get(getUnitKey(unit))?.get("DropInPaths") ?? "")) ||
+    own.some((unit) => hasPacemakerDropIn(units.get(getSystemdUnitKey(unit))?.get("DropInPaths") ?? "")) ||
     listAncestors(table, process.pid).some(({ name }) => name.startsWith("pacemaker"));
   if (isResource) return "Pacemaker";
   // Detect Ambari by its fixed installation directories, because it starts daemons through `su`, which moves them out

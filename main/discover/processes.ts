@@ -1,12 +1,12 @@
 import { createMessage, type Message } from "../../contract/i18n/message";
 import type { HostProcess } from "../engine/api/discovery";
-import { hasSucceeded, runElevated, runIfAllowed } from "../engine/shared/control/host-access";
+import { hasZeroExitCode, runElevated, runIfSudoAllows } from "../engine/shared/control/host-access";
 import { buildShowUnitCommand } from "../engine/shared/control/systemd";
 import type { Container, SystemdUnit } from "../engine/shared/service-control";
 import { parseKeyValueLines } from "../probe/parse/key-values";
 import type { CommandLimits, NodeAccess } from "../ssh/access";
 import { inspectContainers } from "./processes-containers";
-import { describeProcess, findUnit, getUnitKey, type HostServiceInfo } from "./processes-control";
+import { describeProcess, findProcessSystemdUnit, getSystemdUnitKey, type HostServiceInfo } from "./processes-control";
 import { listProcessesScript, parseProcessListing, type ProcessListing } from "./processes-listing";
 
 const limits: CommandLimits = { deadlineMs: 20_000, maxBytes: 8 << 20 };
@@ -48,12 +48,12 @@ async function readListing(
   const mayPrompt = closed.some(
     (process) =>
       process.isInContainer ||
-      findUnit(process) === null ||
+      findProcessSystemdUnit(process) === null ||
       process.argv.some((word) => /^[^/-][^=]*\.(conf|cfg|ya?ml|properties)$/.test(word)),
   );
-  const elevated = await runIfAllowed(access, { argv, runAs: "root" }, limits, mayPrompt);
+  const elevated = await runIfSudoAllows(access, { argv, runAs: "root" }, limits, mayPrompt);
   return {
-    listing: elevated !== null && hasSucceeded(elevated) ? parseProcessListing(elevated.stdout) : listing,
+    listing: elevated !== null && hasZeroExitCode(elevated) ? parseProcessListing(elevated.stdout) : listing,
     problems: [],
   };
 }
@@ -63,13 +63,13 @@ async function showUnits(
   { processes }: ProcessListing,
   containers: readonly { readonly container: Container }[],
 ): Promise<HostServiceInfo["units"]> {
-  const found = [...processes.map(findUnit), ...containers.map(({ container }) => container.unit ?? null)];
+  const found = [...processes.map(findProcessSystemdUnit), ...containers.map(({ container }) => container.unit ?? null)];
   const units = new Map(
-    found.filter((unit): unit is SystemdUnit => unit !== null).map((unit) => [getUnitKey(unit), unit]),
+    found.filter((unit): unit is SystemdUnit => unit !== null).map((unit) => [getSystemdUnitKey(unit), unit]),
   );
   const shown = [...units].map(async ([name, unit]) => {
     const command = buildShowUnitCommand(unit, ["MainPID", "RemainAfterExit", "DropInPaths"]);
-    return [name, parseKeyValueLines((await runIfAllowed(access, command, limits))?.stdout ?? "")] as const;
+    return [name, parseKeyValueLines((await runIfSudoAllows(access, command, limits))?.stdout ?? "")] as const;
   });
   return new Map(await Promise.all(shown));
 }

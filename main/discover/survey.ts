@@ -17,7 +17,7 @@ const commonPrograms = /^(?:\(?systemd.*|\(sd-pam\)|sshd.*|(?:ba|da|z)?sh|sort|s
 const maxListed = 40;
 
 /** Describes the programs and listening ports of a host on which no cluster was found. Throws SshError. */
-export async function surveyHost(access: NodeAccess): Promise<Message> {
+export async function describeHostProgramsAndPorts(access: NodeAccess): Promise<Message> {
   const { stdout } = await access.run(
     { argv: ["/bin/sh", "-c", surveyScript] },
     { deadlineMs: 15_000, maxBytes: 1 << 20 },

@@ -1,4 +1,4 @@
-import type { AddressHosts, KnownHost, Login, Node } from "../../contract/model/inventory";
+import type { AddressToHostMap, KnownHost, Login, Node } from "../../contract/model/inventory";
 import { createMessage, type Message } from "../../contract/i18n/message";
 import type { AnyEngine } from "../engine/api/engine";
 import type { DiscoveryContext, HostDiscoveryResult } from "../engine/api/discovery";
@@ -16,7 +16,7 @@ export interface DiscoveryDeps {
    * whether one of these hosts owns that address.
    */
   readonly knownHosts?: readonly Pick<KnownHost, "alias" | "hostName">[];
-  readonly addressHosts?: AddressHosts;
+  readonly addressHosts?: AddressToHostMap;
   readonly asks: (access: NodeAccess, address: string, host: HostIdentity) => DiscoveryContext;
   readonly describeReason: (error: unknown, node: string) => Message;
   readonly progress: (line: Message) => void;
@@ -44,7 +44,7 @@ export interface ConnectedHost {
 }
 
 /** The state of one discovery. The maps are keyed by node name, and two names may refer to the same host. */
-export interface DiscoveryWalk {
+export interface DiscoveryState {
   /** Whether the login succeeded, for every host that was tried. */
   readonly tried: Map<string, boolean>;
   /** The hosts that were searched for members. */
@@ -55,7 +55,7 @@ export interface DiscoveryWalk {
   readonly problems: Message[];
 }
 
-export function createDiscoveryWalk(): DiscoveryWalk {
+export function createDiscoveryState(): DiscoveryState {
   return { tried: new Map(), nodes: new Map(), hosts: new Map(), connections: new Map(), sighted: [], problems: [] };
 }
 
@@ -64,7 +64,7 @@ const userRefusals = /^ssh\/(?:login-|password-|account-unusable|certificate-oth
 /** Logs in and reads the host's addresses. Returns the reason if that fails. */
 export async function connectToHost(
   deps: DiscoveryDeps,
-  walk: DiscoveryWalk,
+  walk: DiscoveryState,
   target: DiscoveryTarget,
 ): Promise<ConnectedHost | Message> {
   const { node, fallback } = target;
@@ -86,9 +86,9 @@ export async function connectToHost(
 /**
  * Runs every engine's discovery on one host, and returns the other hosts that the discovered members report as peers.
  */
-export async function searchHost(
+export async function discoverMembersOnHost(
   deps: DiscoveryDeps,
-  walk: DiscoveryWalk,
+  walk: DiscoveryState,
   connected: ConnectedHost,
 ): Promise<readonly ReportedPeer[]> {
   const { access, address } = connected;
@@ -139,7 +139,7 @@ export function chooseDiscoveryTarget(deps: DiscoveryDeps, seed: Login, names: r
 
 /** Finds the already searched host that has one of these addresses. */
 export function findSearchedHost(
-  { hosts, connections }: DiscoveryWalk,
+  { hosts, connections }: DiscoveryState,
   addresses: readonly string[],
 ): string | undefined {
   return [...hosts].find(([node, host]) =>

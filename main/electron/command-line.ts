@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { isatty } from "node:tty";
 import { app, utilityProcess, type UtilityProcess } from "electron";
-import { watchStreams, type RelayRequest, type RelayResponse } from "../cli/output-relay";
+import { watchStreamErrors, type OutputRelayRequest, type OutputFlushResponse } from "../cli/output-relay";
 import type { MessageToCore, MessageToElectron } from "../core/ipc/process-protocol";
 import { printPdf } from "./print";
 
@@ -101,7 +101,7 @@ function terminateCommand({ pid }: UtilityProcess): void {
 }
 
 function servePdfRequests(child: UtilityProcess): void {
-  child.on("message", (message: MessageToElectron | RelayRequest) => {
+  child.on("message", (message: MessageToElectron | OutputRelayRequest) => {
     if (message.kind !== "ask-shell" || message.ask !== "print-pdf") return;
     const sendResponse = (answer: Extract<MessageToCore, { kind: "shell-answer" }>["answer"]): void =>
       child.postMessage({ kind: "shell-answer", id: message.id, answer } satisfies MessageToCore);
@@ -113,12 +113,12 @@ function servePdfRequests(child: UtilityProcess): void {
 }
 
 function writeRelayedOutput(child: UtilityProcess): void {
-  const streams = watchStreams(process.stdout, process.stderr);
-  child.on("message", (message: MessageToElectron | RelayRequest) => {
+  const streams = watchStreamErrors(process.stdout, process.stderr);
+  child.on("message", (message: MessageToElectron | OutputRelayRequest) => {
     if (message.kind === "output") streams[message.stream].write(message.bytes);
     if (message.kind === "flush")
       void streams
         .flush()
-        .then((isWritten) => child.postMessage({ kind: "flushed", isOutputLost: !isWritten } satisfies RelayResponse));
+        .then((isWritten) => child.postMessage({ kind: "flushed", isOutputLost: !isWritten } satisfies OutputFlushResponse));
   });
 }

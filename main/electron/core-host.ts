@@ -3,16 +3,16 @@ import { requestChannel } from "../../contract/ipc/channel-names";
 import type { RequestFailure, RequestReply, RequestName } from "../../contract/ipc/channels";
 import type { ElectronResponse, MessageToCore, MessageToElectron } from "../core/ipc/process-protocol";
 import type { CoreDeps } from "../core/ipc/port";
-import type { Desktop } from "./desktop";
-import { createFailure, validateIpcRequest, type IpcSender } from "./validate-request";
+import type { NativeUiController } from "./desktop";
+import { createIpcFailure, validateIpcRequest, type IpcSender } from "./validate-request";
 
-export interface CoreHostDeps {
+export interface CoreSupervisorDeps {
   readonly corePath: string;
   readonly core: Omit<CoreDeps, "shell">;
   /** The URL origin of the app's own page. IPC requests from any other origin are rejected. */
   readonly origin: string;
   readonly window: BrowserWindow;
-  readonly desktop: Desktop;
+  readonly desktop: NativeUiController;
 }
 
 /**
@@ -33,7 +33,7 @@ const heapGrowthFlag = "--js-flags=--heap-growing-percent=30";
 /**
  * Starts the core process and relays requests and events between it and the renderer, after validating each request.
  */
-export function startCoreHost(parts: CoreHostDeps): {
+export function startCoreProcess(deps: CoreSupervisorDeps): {
   readonly power: (state: "suspended" | "resumed") => void;
   /**
    * Resolves when the core has exited. The core normally flushes its data and releases its lock, but is killed if that
@@ -49,12 +49,12 @@ export function startCoreHost(parts: CoreHostDeps): {
   /** The error that prevented the core from starting. Null after a successful start. */
   let startupError: string | null = null;
 
-  const { window, desktop } = parts;
+  const { window, desktop } = deps;
   const postToCore = (message: MessageToCore): void => core?.postMessage(message);
   const createUnavailableFailure = (): RequestFailure =>
     startupError === null
-      ? createFailure("unavailable", "request/core-stopped", {})
-      : createFailure("unavailable", "request/core-not-started", { problem: startupError });
+      ? createIpcFailure("unavailable", "request/core-stopped", {})
+      : createIpcFailure("unavailable", "request/core-not-started", { problem: startupError });
 
   function sendCoreRequest(name: RequestName, argument: unknown): Promise<unknown> {
     if (core === null) return Promise.resolve(createUnavailableFailure());
@@ -71,7 +71,7 @@ export function startCoreHost(parts: CoreHostDeps): {
   }
 
   function start(): void {
-    const child = utilityProcess.fork(parts.corePath, [], { serviceName: "Evenkeel core", execArgv: [heapGrowthFlag] });
+    const child = utilityProcess.fork(deps.corePath, [], { serviceName: "Evenkeel core", execArgv: [heapGrowthFlag] });
     core = child;
     child.on("message", (message: MessageToElectron) => void handleCoreMessage(message));
     child.once("exit", () => {
@@ -85,7 +85,7 @@ export function startCoreHost(parts: CoreHostDeps): {
       setTimeout(() => !stopped && start(), restartMs);
       restartMs = Math.min(maxRestartMs, restartMs * 2);
     });
-    child.postMessage({ kind: "start", parts: parts.core } satisfies MessageToCore);
+    child.postMessage({ kind: "start", parts: deps.core } satisfies MessageToCore);
   }
 
   async function handleCoreMessage(message: MessageToElectron): Promise<void> {
@@ -131,7 +131,7 @@ export function startCoreHost(parts: CoreHostDeps): {
     url: senderFrame?.url ?? "",
   });
   ipcMain.handle(requestChannel, (event, name: unknown, argument: unknown) => {
-    const rejection = validateIpcRequest(parts.origin, getSender(event), name, argument);
+    const rejection = validateIpcRequest(deps.origin, getSender(event), name, argument);
     if (rejection !== null) return rejection;
     return sendCoreRequest(name as RequestName, argument);
   });

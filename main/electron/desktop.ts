@@ -9,8 +9,8 @@ import { version } from "../../package.json";
 import type { ElectronHandlers } from "../core/ipc/process-protocol";
 import { createFileDialogs } from "./file-dialogs";
 import { keyStorageHandlers } from "./key-storage";
-import { createTranslate } from "./labels";
-import { manageLifetime } from "./lifetime";
+import { createLabelTranslator } from "./labels";
+import { installQuitHandlers } from "./lifetime";
 import { buildMenu } from "./menu";
 import { showNotification } from "./notify";
 import { printPdf } from "./print";
@@ -18,7 +18,7 @@ import { readStartAtLogin, setStartAtLogin, wasStartedAtLogin } from "./start-at
 import { createTray } from "./tray";
 import type { WindowStore } from "./window-store";
 
-export interface Desktop {
+export interface NativeUiController {
   readonly handlers: ElectronHandlers;
   /** Shows the window and gives it the focus. */
   readonly open: () => void;
@@ -33,12 +33,12 @@ export interface Desktop {
 /** The states of a recovery run that is still executing. Quitting in these states requires confirmation. */
 const executingStates: readonly RunState[] = ["approved", "running", "verifying", "undoing"];
 
-export function createDesktop(window: BrowserWindow, store: WindowStore): Desktop {
+export function createNativeUiController(window: BrowserWindow, store: WindowStore): NativeUiController {
   let preferences = defaultPreferences;
   let hasClusters = false;
   let hasTrayStatus = false;
   const clusterNameByRun = new Map<string, string>();
-  const t = createTranslate(() => preferences.language);
+  const t = createLabelTranslator(() => preferences.language);
 
   function send(name: EventName, payload: unknown): void {
     if (!window.isDestroyed()) window.webContents.send(eventChannel, name, payload);
@@ -52,13 +52,13 @@ export function createDesktop(window: BrowserWindow, store: WindowStore): Deskto
   /**
    * Shows the window and flashes its taskbar entry. Does not take the focus, because the user may be typing elsewhere.
    */
-  function callAttention(): void {
+  function requestUserAttention(): void {
     if (window.isDestroyed() || window.isFocused()) return;
     if (!window.isVisible()) window.showInactive();
     window.flashFrame(true);
   }
 
-  const quit = manageLifetime({
+  const quit = installQuitHandlers({
     window,
     store,
     t,
@@ -92,7 +92,7 @@ export function createDesktop(window: BrowserWindow, store: WindowStore): Deskto
 
   function reportNotification(result: NotificationResult): void {
     send("notification:settled", result);
-    if (!result.isShown) callAttention();
+    if (!result.isShown) requestUserAttention();
   }
   /** Shows a notification even if the window has focus, because the user may be away or viewing another cluster. */
   function notifyUser(alarm: EventPayload<"alarm:raised">): void {
@@ -110,7 +110,7 @@ export function createDesktop(window: BrowserWindow, store: WindowStore): Deskto
     "cluster:changed": () => (hasClusters = true),
     // Show the window when a passphrase or host key prompt opens. Otherwise the prompt could time out while the window
     // is hidden.
-    "question:raised": callAttention,
+    "question:raised": requestUserAttention,
     "attention:changed": (status) => {
       hasTrayStatus = true;
       tray.show(status);

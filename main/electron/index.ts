@@ -4,12 +4,12 @@ import { version } from "../../package.json";
 import { findCliCommand } from "../cli/commands";
 import { findDataDirectory } from "../store/data-directory";
 import { findNewerFormatFile } from "../store/newer-data";
-import { switchToTemporaryUserData, exitOnNewerData } from "./newer-data";
+import { switchToTemporaryUserData, exitOnNewerDataFormat } from "./newer-data";
 import { runWithoutWindow } from "./command-line";
-import { startCoreHost } from "./core-host";
-import { createDesktop } from "./desktop";
+import { startCoreProcess } from "./core-host";
+import { createNativeUiController } from "./desktop";
 import { readLoginShellEnvironment } from "./login-shell";
-import { appOrigin, createWindow, lockSession, registerScheme } from "./window";
+import { appOrigin, createWindow, restrictRendererSession, registerAppUrlScheme } from "./window";
 import { openWindowStore } from "./window-store";
 
 /** The Electron entry point. It opens one window and starts one core process, and contains no application logic. */
@@ -20,7 +20,7 @@ const origin = (app.isPackaged ? undefined : process.env.ELECTRON_RENDERER_URL) 
 // Chromium's sandbox does not work as root, so the start script passes --no-sandbox in that case. An installed app
 // never passes it.
 if (!app.commandLine.hasSwitch("no-sandbox")) app.enableSandbox();
-registerScheme();
+registerAppUrlScheme();
 // Tests and the demo can override the data directory. An installed app always uses the user's default directory.
 if (!app.isPackaged && process.env.EVENKEEL_USER_DATA !== undefined)
   app.setPath("userData", process.env.EVENKEEL_USER_DATA);
@@ -34,22 +34,22 @@ const dataDirectory = app.getPath("userData");
 const newerDataError = findNewerFormatFile(dataDirectory);
 if (newerDataError !== null) switchToTemporaryUserData();
 if (command !== null) runWithoutWindow(join(buildDirectory, "main", "cli.cjs"), command, dataDirectory);
-else if (newerDataError !== null) void exitOnNewerData(newerDataError.sentence);
+else if (newerDataError !== null) void exitOnNewerDataFormat(newerDataError.sentence);
 else if (app.requestSingleInstanceLock())
   void Promise.all([app.whenReady(), importLoginShellEnvironment()]).then(startApp);
 else app.quit();
 
 function startApp(): void {
   app.on("window-all-closed", () => app.quit());
-  lockSession(join(buildDirectory, "renderer"));
+  restrictRendererSession(join(buildDirectory, "renderer"));
   // Windows attributes notifications by this ID. It must be the installer's `appId`.
   if (process.platform === "win32") app.setAppUserModelId("org.evenkeel.Evenkeel");
   const store = openWindowStore(dataDirectory);
   const window = createWindow(join(buildDirectory, "preload", "index.cjs"), store, origin);
-  const desktop = createDesktop(window, store);
+  const desktop = createNativeUiController(window, store);
   // Starting the app again, or a click on its Dock icon, only brings back the window. Arguments are ignored.
   app.on("second-instance", desktop.open).on("activate", desktop.open);
-  const coreHost = startCoreHost({
+  const coreHost = startCoreProcess({
     corePath: join(buildDirectory, "main", "core-process.cjs"),
     origin,
     window,

@@ -12,6 +12,6 @@ export type Translate = (code: LabelCode, facts?: Readonly<Record<string, string
  */
 const labels: Readonly<Record<Language, typeof en>> = { en, "zh-CN": zhCN };
 
-export function createTranslate(getLanguage: () => Language): Translate {
+export function createLabelTranslator(getLanguage: () => Language): Translate {
   return (code, facts = {}) => formatMessage(labels[getLanguage()], getLanguage(), { code, facts: { ...facts } });
 }

@@ -3,7 +3,7 @@ import { app, dialog, type BrowserWindow, type MessageBoxOptions } from "electro
 import type { Translate } from "./labels";
 import type { WindowStore } from "./window-store";
 
-export interface LifetimeDeps {
+export interface QuitHandlerDeps {
   readonly window: BrowserWindow;
   readonly store: WindowStore;
   readonly t: Translate;
@@ -19,7 +19,7 @@ export interface LifetimeDeps {
  * Decides whether closing the window quits the app or keeps it running in the background. Returns a quit function that
  * asks for confirmation during a recovery. `app.quit()` itself does not ask, because SIGTERM and logout also call it.
  */
-export function manageLifetime(deps: LifetimeDeps): () => void {
+export function installQuitHandlers(deps: QuitHandlerDeps): () => void {
   const { window, store, t } = deps;
   let isQuitting = false;
   let isDeciding = false;
@@ -86,7 +86,7 @@ export function manageLifetime(deps: LifetimeDeps): () => void {
   /**
    * Runs a close or quit handler unless one is already running, so that a second click does not open a second dialog.
    */
-  function decideOnce(decide: () => Promise<void>): void {
+  function runExclusively(decide: () => Promise<void>): void {
     if (isDeciding) return;
     isDeciding = true;
     // Defer the handler, because Electron ignores app.quit() during a close or quit event that was just cancelled.
@@ -103,13 +103,13 @@ export function manageLifetime(deps: LifetimeDeps): () => void {
     // and only emits `before-quit`.
     if (process.platform === "darwin" && !isQuitting && deps.listRecoveringClusters().length > 0) {
       event.preventDefault();
-      decideOnce(confirmAndQuit);
+      runExclusively(confirmAndQuit);
     } else isQuitting = true;
   });
   window.on("close", (event) => {
     if (isQuitting) return;
     event.preventDefault();
-    decideOnce(handleClose);
+    runExclusively(handleClose);
   });
-  return () => decideOnce(confirmAndQuit);
+  return () => runExclusively(confirmAndQuit);
 }

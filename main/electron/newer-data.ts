@@ -21,7 +21,7 @@ export function switchToTemporaryUserData(): void {
  * Shows why the app cannot open, then exits. Uses the system language, because the saved preference cannot be read from
  * a newer data format.
  */
-export async function exitOnNewerData(reason: Message): Promise<void> {
+export async function exitOnNewerDataFormat(reason: Message): Promise<void> {
   await app.whenReady();
   const [catalogue, language] = app.getLocale().startsWith("zh") ? ([zhCN, "zh-CN"] as const) : ([en, "en"] as const);
   const detail = formatMessage(catalogue, language, reason);

@@ -1,7 +1,7 @@
 import type { HealthLevel } from "../../contract/model/health";
 
 /** The icon's width and height in pixels. The operating system scales it down. */
-export const iconSize = 32;
+export const trayIconSizePx = 32;
 
 /** The colour of each health level, in the bitmap's blue, green, red order. */
 const colours: Readonly<Record<HealthLevel, readonly [number, number, number]>> = {
@@ -32,25 +32,25 @@ const glyphs: Readonly<Record<string, string>> = {
  * count is zero.
  */
 export function drawTrayIcon(level: HealthLevel, count: number): Buffer {
-  const pixels = Buffer.alloc(iconSize * iconSize * 4);
-  const centre = (iconSize - 1) / 2;
+  const pixels = Buffer.alloc(trayIconSizePx * trayIconSizePx * 4);
+  const centre = (trayIconSizePx - 1) / 2;
   const paint = (x: number, y: number, colour: readonly [number, number, number], opacity: number): void =>
     void pixels.set(
       [...colour.map((part) => Math.round(part * opacity)), Math.round(255 * opacity)],
-      (y * iconSize + x) * 4,
+      (y * trayIconSizePx + x) * 4,
     );
   const computeCoverage = (distance: number, radius: number): number =>
     Math.min(1, Math.max(0, radius - distance + 0.5));
-  for (let y = 0; y < iconSize; y += 1)
-    for (let x = 0; x < iconSize; x += 1) {
+  for (let y = 0; y < trayIconSizePx; y += 1)
+    for (let x = 0; x < trayIconSizePx; x += 1) {
       const distance = Math.hypot(x - centre, y - centre);
       const hole = count === 0 ? computeCoverage(distance, 9) : 0;
       paint(x, y, colours[level], computeCoverage(distance, 15) - hole);
     }
   const text = count === 0 ? "" : count > 9 ? "9+" : String(count);
   const dot = text.length > 1 ? 3 : 4;
-  const left = Math.round((iconSize - (text.length * 4 - 1) * dot) / 2);
-  const top = Math.round((iconSize - 5 * dot) / 2);
+  const left = Math.round((trayIconSizePx - (text.length * 4 - 1) * dot) / 2);
+  const top = Math.round((trayIconSizePx - 5 * dot) / 2);
   for (const [at, character] of text.split("").entries())
     for (const [dotIndex, isSet] of (glyphs[character] ?? "").split("").entries())
       for (let part = 0; isSet === "1" && part < dot * dot; part += 1)

@@ -1,7 +1,7 @@
 import { execFile } from "node:child_process";
 import { Menu, nativeImage, Tray } from "electron";
 import type { EventPayload } from "../../contract/ipc/channels";
-import { iconSize, drawTrayIcon } from "./tray-icon";
+import { trayIconSizePx, drawTrayIcon } from "./tray-icon";
 
 export type TrayStatus = EventPayload<"attention:changed">;
 
@@ -20,8 +20,8 @@ export function createTray(open: () => void, quit: () => void): AppTray {
       // points high.
       const scaleFactor = process.platform === "darwin" ? 2 : 1;
       const image = nativeImage.createFromBitmap(drawTrayIcon(level, count), {
-        width: iconSize,
-        height: iconSize,
+        width: trayIconSizePx,
+        height: trayIconSizePx,
         scaleFactor,
       });
       try {

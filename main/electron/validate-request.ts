@@ -1,4 +1,4 @@
-import { requests, type RequestFailure, type RequestName } from "../../contract/ipc/channels";
+import { ipcRequests, type RequestFailure, type RequestName } from "../../contract/ipc/channels";
 import { createMessage, type MessageCode } from "../../contract/i18n/message";
 
 /** The sender of an IPC request, as reported by Electron. */
@@ -33,9 +33,9 @@ export function validateIpcRequest(
 ): RequestFailure | null {
   if (!sender.isWindow || parseOrigin(sender.url) !== origin)
     return createRejection("", "the sender is not the window");
-  if (typeof name !== "string" || !Object.hasOwn(requests, name))
+  if (typeof name !== "string" || !Object.hasOwn(ipcRequests, name))
     return createRejection(typeof name === "string" ? name : typeof name, "no such request");
-  const checked = requests[name as RequestName].takes.safeParse(argument);
+  const checked = ipcRequests[name as RequestName].takes.safeParse(argument);
   if (checked.success) return null;
   return createRejection(
     name,
@@ -45,10 +45,10 @@ export function validateIpcRequest(
 
 function createRejection(request: string, problem: string): RequestFailure {
   const facts = { request: request.slice(0, 80), problem: problem.slice(0, 500) };
-  return createFailure("argument-refused", "request/argument-refused", facts);
+  return createIpcFailure("argument-refused", "request/argument-refused", facts);
 }
 
-export function createFailure(
+export function createIpcFailure(
   kind: RequestFailure["kind"],
   code: MessageCode,
   facts: Record<string, string>,

@@ -9,7 +9,7 @@ export const appScheme = "app";
 export const appOrigin = "app://evenkeel";
 
 /** Registers the app:// URL scheme that serves the renderer's files. Must be called before Electron's `ready` event. */
-export function registerScheme(): void {
+export function registerAppUrlScheme(): void {
   protocol.registerSchemesAsPrivileged([{ scheme: appScheme, privileges: { standard: true, secure: true } }]);
 }
 
@@ -42,7 +42,7 @@ const contentTypes: Readonly<Record<string, string>> = {
 const allowedPermission = "clipboard-sanitized-write";
 
 /** Restricts the session to serving the renderer's files, and denies all permissions except clipboard writes. */
-export function lockSession(rendererDirectory: string): void {
+export function restrictRendererSession(rendererDirectory: string): void {
   protocol.handle(appScheme, async (request) => {
     const path = resolveAssetPath(rendererDirectory, request.url);
     const type = path === null ? undefined : contentTypes[extname(path)];

@@ -65,7 +65,7 @@ const queuesByDirectory = new Map<string, DirectoryQueue>();
  * same directory run one at a time. Otherwise a hung mount could block all four threads that Node uses for file and DNS
  * calls.
  */
-export async function runFileOperation<T>(path: string, work: () => Promise<T>): Promise<T> {
+export async function runFileOperationWithTimeout<T>(path: string, work: () => Promise<T>): Promise<T> {
   const directory = dirname(path);
   const queue = queuesByDirectory.get(directory) ?? new DirectoryQueue();
   queuesByDirectory.set(directory, queue);

@@ -8,7 +8,7 @@ export const initialChainDigest = "0".repeat(64);
  * Builds one line of a hash-chained log and returns it with its digest. The line's JSON object holds the previous
  * line's digest, followed by the fields of `content`.
  */
-export function buildChainedLine(
+export function buildHashChainedLine(
   previous: string,
   content: object,
 ): { readonly digest: string; readonly line: Buffer } {
@@ -17,7 +17,7 @@ export function buildChainedLine(
   return { digest, line: Buffer.concat([Buffer.from(`${digest} `), body, Buffer.from("\n")]) };
 }
 
-export interface ChainPosition {
+export interface HashChainPosition {
   /**
    * The digest of the last complete line. Before the first line, this is the digest that the first line must refer to,
    * or null if that is unknown.
@@ -28,7 +28,7 @@ export interface ChainPosition {
   readonly wholeBytes: number;
 }
 
-export interface ChainReadResult extends ChainPosition {
+export interface HashChainReadResult extends HashChainPosition {
   /** The `previous` digest of the first line that was read, or null if no line was read. */
   readonly follows: string | null;
   /** The 1-based number of the first corrupt or modified line, or null if all lines are intact. */
@@ -39,7 +39,7 @@ export interface ChainReadResult extends ChainPosition {
   readonly isUnended: boolean;
 }
 
-export const chainStartPosition: ChainPosition = { head: null, lineCount: 0, wholeBytes: 0 };
+export const hashChainStartPosition: HashChainPosition = { head: null, lineCount: 0, wholeBytes: 0 };
 
 const chunkBytes = 2 ** 20;
 const maxLineBytes = 2 ** 28;
@@ -52,11 +52,11 @@ const maxLineBytes = 2 ** 28;
  * 5f0c…9a {"previous":"0000…00","wallMs":1790000000000,…}
  * ```
  */
-export function readChain(
+export function readHashChainedLog(
   path: string,
-  from: ChainPosition,
+  from: HashChainPosition,
   each: (body: Buffer, digest: string) => boolean,
-): ChainReadResult {
+): HashChainReadResult {
   const handle = openSync(path, "r");
   try {
     const chunk = Buffer.allocUnsafe(chunkBytes);
@@ -65,7 +65,7 @@ export function readChain(
     let rest: Buffer = Buffer.alloc(0);
     const isValidLine = (line: Buffer): boolean =>
       linksToPrevious(line, head) && computeDigest(line.subarray(65)) === line.toString("latin1", 0, 64);
-    const buildResult = (corruptLine: number | null): ChainReadResult => ({
+    const buildResult = (corruptLine: number | null): HashChainReadResult => ({
       head,
       lineCount,
       wholeBytes,

@@ -1,7 +1,7 @@
 import { constants, type Stats } from "node:fs";
 import { open, stat } from "node:fs/promises";
 import { devNull } from "node:os";
-import { runFileOperation } from "./directory-queue";
+import { runFileOperationWithTimeout } from "./directory-queue";
 
 export type FileReadResult =
   | { readonly kind: "read"; readonly bytes: Buffer; readonly about: Stats }
@@ -23,7 +23,7 @@ export function readRegularFile(path: string, maxBytes: number): Promise<FileRea
   const shared = pendingReads.get(key);
   if (shared !== undefined) return shared;
   const turn = { hasBegun: false };
-  const read = runFileOperation(path, () => {
+  const read = runFileOperationWithTimeout(path, () => {
     turn.hasBegun = true;
     pendingReads.delete(key);
     return readWithLimit(path, maxBytes);

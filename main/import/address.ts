@@ -35,12 +35,12 @@ export function isHostAddress(text: string): boolean {
 }
 
 /** Returns true if a line looks like a heading and not a host name: several words, or Chinese text. */
-export function isTitle(text: string): boolean {
+export function isHeadingLine(text: string): boolean {
   return /^[\p{L}\p{N} ]+[:：]?$/u.test(text) && /\p{sc=Han}| /u.test(text);
 }
 
 /** Parses `[ssh://][user@]host[:port]`, where the host may be an IPv6 address in brackets. Returns null for anything else. */
-export function parseAddress(cell: string): SshAddress | null {
+export function parseSshAddress(cell: string): SshAddress | null {
   if (cell.length > 400) return null;
   const text = normalizeCell(cell).replace(/^ssh:\/\//, "");
   const at = text.lastIndexOf("@");

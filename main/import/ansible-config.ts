@@ -1,7 +1,7 @@
 import { stat } from "node:fs/promises";
 import { homedir } from "node:os";
 import { dirname, isAbsolute, join } from "node:path";
-import { runFileOperation } from "../files/directory-queue";
+import { runFileOperationWithTimeout } from "../files/directory-queue";
 import { readFileBytes } from "../files/regular-file";
 import type { AnsibleValue, AnsibleVariables } from "./ansible-value";
 
@@ -108,7 +108,7 @@ function parseSettings(text: string): ReadonlyMap<string, Setting> {
 }
 
 function isExistingFile(path: string): Promise<boolean> {
-  return runFileOperation(path, () =>
+  return runFileOperationWithTimeout(path, () =>
     stat(path).then(
       (about) => about.isFile(),
       () => false,
@@ -119,5 +119,5 @@ function isExistingFile(path: string): Promise<boolean> {
 function isWorldWritable(directory: string): Promise<boolean> {
   // On Windows, Node reports this mode bit for every directory that is not read-only.
   if (process.platform === "win32") return Promise.resolve(false);
-  return runFileOperation(join(directory, "."), async () => ((await stat(directory)).mode & 0o002) !== 0);
+  return runFileOperationWithTimeout(join(directory, "."), async () => ((await stat(directory)).mode & 0o002) !== 0);
 }

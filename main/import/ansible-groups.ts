@@ -4,8 +4,8 @@ import { parse, TomlError } from "smol-toml";
 import { isRecord } from "../files/format-version";
 import {
   addChildGroup,
-  addHosts,
-  addProblem,
+  addHostsToGroup,
+  addInventoryProblem,
   getOrCreateGroup,
   setGroupVariable,
   type AnsibleInventory,
@@ -19,7 +19,7 @@ export function readAnsibleToml(text: string, file: string, inventory: AnsibleIn
     readGroups(parse(text), { file, line: null }, inventory);
   } catch (error) {
     if (!(error instanceof TomlError)) throw error;
-    addProblem(inventory, { file, line: error.line }, "import/toml-broken");
+    addInventoryProblem(inventory, { file, line: error.line }, "import/toml-broken");
   }
 }
 
@@ -27,7 +27,7 @@ export function readAnsibleToml(text: string, file: string, inventory: AnsibleIn
  * Reads the output of `ansible-inventory --list` or of an inventory script. Returns false, without changing the
  * inventory, if the text is in another format.
  */
-export function readAnsibleList(text: string, file: string, inventory: AnsibleInventory): boolean {
+export function readAnsibleJsonInventory(text: string, file: string, inventory: AnsibleInventory): boolean {
   if (!text.trimStart().startsWith("{")) return false;
   let json: unknown;
   try {
@@ -49,17 +49,17 @@ export function readAnsibleList(text: string, file: string, inventory: AnsibleIn
 function readGroups(groups: object, at: FilePosition, inventory: AnsibleInventory, hostVariables?: unknown): void {
   for (const [group, body] of listEntries(groups)) {
     getOrCreateGroup(inventory, group);
-    if (!isRecord(body) && !Array.isArray(body)) addProblem(inventory, at, "import/yaml-no-group", { group });
+    if (!isRecord(body) && !Array.isArray(body)) addInventoryProblem(inventory, at, "import/yaml-no-group", { group });
     for (const [section, content] of Array.isArray(body) ? [["hosts", body] as const] : listEntries(body)) {
       if (typeof content !== "object" || !["vars", "hosts", "children"].includes(section))
-        addProblem(inventory, at, "import/yaml-section", { section, group });
+        addInventoryProblem(inventory, at, "import/yaml-section", { section, group });
       else
         for (const [name, value] of listEntries(content)) {
           if (section === "vars") setGroupVariable(inventory, group, name, toValue(value, at), at);
           else if (section === "hosts")
             addHost(inventory, group, name, value ?? (isRecord(hostVariables) ? hostVariables[name] : null), at);
           else if (!addChildGroup(inventory, group, name))
-            addProblem(inventory, at, "import/group-in-itself", { group, child: name });
+            addInventoryProblem(inventory, at, "import/group-in-itself", { group, child: name });
         }
     }
   }
@@ -73,9 +73,9 @@ function addHost(
   at: FilePosition,
 ): void {
   const found = expandHostPattern(pattern);
-  if (found === null) return addProblem(inventory, at, "import/host-pattern-broken", { pattern });
+  if (found === null) return addInventoryProblem(inventory, at, "import/host-pattern-broken", { pattern });
   const values = listEntries(variables).map(([name, value]) => [name, toValue(value, at)] as const);
-  addHosts(inventory, group, { ...found, variables: new Map(values), at });
+  addHostsToGroup(inventory, group, { ...found, variables: new Map(values), at });
 }
 
 /** Returns the entries of a mapping. A list of names is treated as a mapping without values. */

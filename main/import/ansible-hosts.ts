@@ -1,7 +1,7 @@
 import type { MessageCode } from "../../contract/i18n/message";
 import type { ImportedHost, ImportProblem } from "../../contract/model/hosts";
 import { loginSchema, type Login } from "../../contract/model/inventory";
-import { createInventoryLookup, type FolderVariables, type AnsibleInventory } from "./ansible-inventory";
+import { createInventoryLookup, type GroupAndHostVars, type AnsibleInventory } from "./ansible-inventory";
 import type { AnsibleValue, AnsibleVariables } from "./ansible-value";
 import { formatHostNames, createImportProblem, type ParsedHosts, type FilePosition } from "./parse-result";
 import { readSshArguments, type SshArguments } from "./ssh-arguments";
@@ -23,7 +23,7 @@ const sshConnectionTypes = new Set(["ssh", "smart", "paramiko", "paramiko_ssh", 
  */
 export function resolveAnsibleHosts(
   inventory: AnsibleInventory,
-  folders: FolderVariables,
+  folders: GroupAndHostVars,
   file: string,
   /** Default values for variables that the inventory does not set. */
   defaults: AnsibleVariables = new Map(),
@@ -77,8 +77,8 @@ function resolveLogin(
       : readVariableText(names, defaults, unread);
   const connection = lookUp(["ansible_connection"]);
   if (connection !== null && !sshConnectionTypes.has(connection.text)) {
-    const said: HostProblem = { at: connection.at, code: "import/not-ssh", facts: { connection: connection.text } };
-    return { login: null, unread, notTaken: [said] };
+    const connectionProblem: HostProblem = { at: connection.at, code: "import/not-ssh", facts: { connection: connection.text } };
+    return { login: null, unread, notTaken: [connectionProblem] };
   }
   const host = lookUp(hostVariableNames);
   const user = lookUp(userVariableNames);
@@ -123,7 +123,7 @@ function resolveLogin(
     identityFile: keys[0] ?? null,
     jump: isJumpUnclear ? null : (jump?.replaceAll("%r", loginUser ?? "") ?? null),
   };
-  const login = isHostName(name) ? buildLogin(draft) : null;
+  const login = isHostName(name) ? buildValidatedSshLogin(draft) : null;
   if (!isHostName(name)) unread.push({ at, code: "import/name-wrong", facts: {} });
   else if (login === null)
     unread.push({
@@ -159,7 +159,7 @@ const jumpHopPattern =
  * Builds a login. Returns null if a field is invalid, such as a port out of range or a name with a leading hyphen,
  * which ssh would read as an option.
  */
-export function buildLogin({ host, user, port, identityFile, jump }: LoginDraft): Login | null {
+export function buildValidatedSshLogin({ host, user, port, identityFile, jump }: LoginDraft): Login | null {
   const isName = (text: string): boolean => /^[^\s\p{Cc}-][^\s\p{Cc}]*$/u.test(text);
   if (!isName(host) || (user !== null && !isName(user)) || (port !== null && !/^\s*\d+\s*$/.test(port))) return null;
   if (jump !== null && !jump.split(",").every((hop) => jumpHopPattern.test(hop))) return null;

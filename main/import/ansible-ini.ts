@@ -1,7 +1,7 @@
 import {
   addChildGroup,
-  addHosts,
-  addProblem,
+  addHostsToGroup,
+  addInventoryProblem,
   createAnsibleInventory,
   getOrCreateGroup,
   setGroupVariable,
@@ -50,26 +50,26 @@ export function readAnsibleIni(text: string, file: string, inventory = createAns
       group = section[1] ?? "";
       const found = parseSectionType(section[2]);
       // Report an unknown section type, such as `[db:foo]`. The lines of that section are not imported as hosts.
-      if (found === null) addProblem(inventory, at, "import/section-unknown", { section: section[2] ?? "" });
+      if (found === null) addInventoryProblem(inventory, at, "import/section-unknown", { section: section[2] ?? "" });
       state = found ?? "vars";
       getOrCreateGroup(inventory, group);
       if (state === "vars") pending.push({ name: group, state, at });
       else declared.add(group);
-    } else if (line.startsWith("[") && line.endsWith("]")) addProblem(inventory, at, "import/section-broken");
+    } else if (line.startsWith("[") && line.endsWith("]")) addInventoryProblem(inventory, at, "import/section-broken");
     else if (state === "hosts") readHost(inventory, group, line, at);
     else if (state === "vars") readVariable(inventory, group, line, at);
     else {
       const child = /^([^:\]\s]+)\s*(?:#.*)?$/.exec(line)?.[1];
-      if (child === undefined) addProblem(inventory, at, "import/group-name-broken");
+      if (child === undefined) addInventoryProblem(inventory, at, "import/group-name-broken");
       else {
         if (!addChildGroup(inventory, group, child))
-          addProblem(inventory, at, "import/group-in-itself", { group, child });
+          addInventoryProblem(inventory, at, "import/group-in-itself", { group, child });
         pending.push({ name: child, state, at });
       }
     }
   }
   for (const { name, state: asked, at } of pending)
-    if (!declared.has(name)) addProblem(inventory, at, `import/group-undeclared`, { group: name, asked });
+    if (!declared.has(name)) addInventoryProblem(inventory, at, `import/group-undeclared`, { group: name, asked });
   return inventory;
 }
 
@@ -80,7 +80,7 @@ function parseSectionType(written: string | undefined): SectionType | null {
 
 function readVariable(inventory: AnsibleInventory, group: string, line: string, at: FilePosition): void {
   const middle = line.indexOf("=");
-  if (middle < 0) addProblem(inventory, at, "import/variable-broken");
+  if (middle < 0) addInventoryProblem(inventory, at, "import/variable-broken");
   else {
     const value = parseIniValue(line.slice(middle + 1).trim(), at);
     setGroupVariable(inventory, group, line.slice(0, middle).trim(), value, at);
@@ -91,24 +91,24 @@ function readHost(inventory: AnsibleInventory, group: string, line: string, at: 
   const words = splitShellWords(line, true);
   const [written, ...assignments] = words ?? [];
   if (written === undefined) {
-    addProblem(inventory, at, "import/quote-open");
+    addInventoryProblem(inventory, at, "import/quote-open");
     return;
   }
   const found = expandHostPattern(written);
   const isBroken =
     found === null || (written.endsWith(":") && found.port === null) || written === "---" || /[,;]/.test(written);
   if (isBroken) {
-    addProblem(inventory, at, "import/host-pattern-broken", { pattern: written });
+    addInventoryProblem(inventory, at, "import/host-pattern-broken", { pattern: written });
     return;
   }
   const variables = new Map<string, AnsibleValue>();
   for (const assignment of assignments) {
     const middle = assignment.indexOf("=");
     if (middle < 0) {
-      addProblem(inventory, at, "import/assignment-broken", { host: written });
+      addInventoryProblem(inventory, at, "import/assignment-broken", { host: written });
       return;
     }
     variables.set(assignment.slice(0, middle), parseIniValue(assignment.slice(middle + 1), at));
   }
-  addHosts(inventory, group, { ...found, variables, at });
+  addHostsToGroup(inventory, group, { ...found, variables, at });
 }

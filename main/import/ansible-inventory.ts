@@ -45,7 +45,7 @@ export function createAnsibleInventory(): AnsibleInventory {
  * Records a parse problem in the inventory. Each problem counts toward the import size limit, because YAML aliases can
  * repeat a problem until memory runs out.
  */
-export function addProblem(
+export function addInventoryProblem(
   inventory: AnsibleInventory,
   at: FilePosition,
   code: MessageCode,
@@ -82,7 +82,7 @@ export function setGroupVariable(
     return;
   }
   const priority = value.kind === "plain" ? parseInteger(value.value) : null;
-  if (priority === null) addProblem(inventory, value.at, "import/priority-no-number", { group });
+  if (priority === null) addInventoryProblem(inventory, value.at, "import/priority-no-number", { group });
   else getOrCreateGroup(inventory, group).priority = priority;
 }
 
@@ -102,7 +102,7 @@ export interface InventoryHostEntry {
 }
 
 /** Adds hosts to a group. As in Ansible, a port after the name applies only the first time the host appears. */
-export function addHosts(
+export function addHostsToGroup(
   inventory: AnsibleInventory,
   group: string,
   { names, port, variables, at }: InventoryHostEntry,
@@ -157,7 +157,7 @@ export interface InventoryLookup {
   getHostVariables(host: string): AnsibleVariables;
 }
 
-export function createInventoryLookup(inventory: AnsibleInventory, folders: FolderVariables): InventoryLookup {
+export function createInventoryLookup(inventory: AnsibleInventory, folders: GroupAndHostVars): InventoryLookup {
   const { budget } = inventory;
   const parents = mapGroupParents(inventory);
   const depths = computeGroupDepths(inventory, parents);
@@ -248,7 +248,7 @@ function computeGroupDepths(
 }
 
 /** Variables from `group_vars/<name>` and `host_vars/<name>` next to the inventory. */
-export interface FolderVariables {
+export interface GroupAndHostVars {
   readonly group: (name: string) => AnsibleVariables;
   readonly host: (name: string) => AnsibleVariables;
 }

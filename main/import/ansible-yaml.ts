@@ -1,7 +1,7 @@
 import {
   addChildGroup,
-  addHosts,
-  addProblem,
+  addHostsToGroup,
+  addInventoryProblem,
   createAnsibleInventory,
   getOrCreateGroup,
   setGroupVariable,
@@ -32,12 +32,12 @@ export function readAnsibleYaml(text: string, file: string, inventory = createAn
     return inventory;
   }
   const groups = yaml.entries(yaml.root);
-  if (groups === null || groups.length === 0) addProblem(inventory, { file, line: null }, "import/yaml-no-groups");
+  if (groups === null || groups.length === 0) addInventoryProblem(inventory, { file, line: null }, "import/yaml-no-groups");
   else if (groups.some(({ key }) => key === "plugin"))
-    addProblem(inventory, { file, line: null }, "import/yaml-plugin");
+    addInventoryProblem(inventory, { file, line: null }, "import/yaml-plugin");
   else
     for (const { key, keyNode, value } of groups)
-      if (key === null) addProblem(inventory, yaml.getNodePosition(keyNode), "import/yaml-key-no-text");
+      if (key === null) addInventoryProblem(inventory, yaml.getNodePosition(keyNode), "import/yaml-key-no-text");
       else readGroup(inventory, yaml, key, value, keyNode, 0);
   return inventory;
 }
@@ -60,7 +60,7 @@ function readGroup(
   const sections = yaml.entries(body);
   const isEmpty = isNullNode(yaml, body);
   if ((sections === null && !isEmpty) || depth > maxGroupDepth) {
-    addProblem(inventory, at, "import/yaml-no-group", { group: name });
+    addInventoryProblem(inventory, at, "import/yaml-no-group", { group: name });
     return null;
   }
   getOrCreateGroup(inventory, name);
@@ -68,13 +68,13 @@ function readGroup(
     if (isNullNode(yaml, value)) continue;
     const entries = yaml.entries(value) ?? readSingleName(yaml, value, key);
     if (entries === null || (key !== "vars" && key !== "children" && key !== "hosts"))
-      addProblem(inventory, yaml.getNodePosition(sectionKey), "import/yaml-section", {
+      addInventoryProblem(inventory, yaml.getNodePosition(sectionKey), "import/yaml-section", {
         section: key ?? "?",
         group: name,
       });
     else
       for (const entry of entries) {
-        if (entry.key === null) addProblem(inventory, yaml.getNodePosition(entry.keyNode), "import/yaml-key-no-text");
+        if (entry.key === null) addInventoryProblem(inventory, yaml.getNodePosition(entry.keyNode), "import/yaml-key-no-text");
         else if (key === "vars") setGroupVariable(inventory, name, entry.key, yaml.value(entry.value), at);
         else if (key === "hosts") readHost(inventory, yaml, name, entry.key, entry.value, entry.keyNode);
         else readChild(inventory, yaml, name, { ...entry, key: entry.key }, depth);
@@ -108,7 +108,7 @@ function readChild(
 ): void {
   const child = readGroup(inventory, yaml, key, value, keyNode, depth + 1);
   if (child !== null && !addChildGroup(inventory, group, child))
-    addProblem(inventory, yaml.getNodePosition(keyNode), "import/group-in-itself", { group, child });
+    addInventoryProblem(inventory, yaml.getNodePosition(keyNode), "import/group-in-itself", { group, child });
 }
 
 function readHost(
@@ -122,12 +122,12 @@ function readHost(
   const at = yaml.getNodePosition(keyNode);
   const found = expandHostPattern(written);
   const entries = isNullNode(yaml, body) ? [] : yaml.entries(body);
-  if (found === null) addProblem(inventory, at, "import/host-pattern-broken", { pattern: written });
-  else if (entries === null) addProblem(inventory, at, "import/yaml-host", { host: written });
+  if (found === null) addInventoryProblem(inventory, at, "import/host-pattern-broken", { pattern: written });
+  else if (entries === null) addInventoryProblem(inventory, at, "import/yaml-host", { host: written });
   else {
     // Count the variables toward the import size limit, even if the host range expands to no hosts.
     inventory.budget.spend(entries.length, at);
     const variables = new Map<string, AnsibleValue>(entries.map(({ key, value }) => [key ?? "", yaml.value(value)]));
-    addHosts(inventory, group, { ...found, variables, at });
+    addHostsToGroup(inventory, group, { ...found, variables, at });
   }
 }

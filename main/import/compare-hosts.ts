@@ -1,19 +1,19 @@
-import type { RemovedHost, HostChange, ImportedHost, ImportPreview } from "../../contract/model/hosts";
+import type { RemovedHost, ImportedHostChange, ImportedHost, ImportPreview } from "../../contract/model/hosts";
 import { createMessage } from "../../contract/i18n/message";
 import type { ParsedHosts } from "./parse-result";
 
-export type HostDifference = Pick<ImportPreview, "added" | "changed" | "gone" | "unchangedCount">;
+export type HostImportDiff = Pick<ImportPreview, "added" | "changed" | "gone" | "unchangedCount">;
 
 /**
  * Compares the hosts in a file with the saved hosts. A host that is missing from the file is removed only if it was
  * imported from that file, the file was read completely, and no cluster uses the host.
  */
-export function compareHosts(
+export function diffImportedHosts(
   savedHosts: readonly ImportedHost[],
   found: ParsedHosts,
   source: string,
   listClustersUsing: (name: string) => readonly string[],
-): HostDifference {
+): HostImportDiff {
   const known = new Map(savedHosts.map((host) => [host.name, host]));
   const named = new Set([...found.hosts.map(({ name }) => name), ...found.unreadHosts]);
   const added: ImportedHost[] = [];
@@ -36,9 +36,9 @@ export function compareHosts(
 }
 
 /** Returns the saved hosts after applying an import's additions, changes and removals. */
-export function applyHostDifference(
+export function applyHostImportDiff(
   savedHosts: readonly ImportedHost[],
-  { added, changed, gone }: HostDifference,
+  { added, changed, gone }: HostImportDiff,
 ): ImportedHost[] {
   const after = new Map(savedHosts.map((host) => [host.name, host]));
   for (const one of gone) if (one.kept === null) after.delete(one.host.name);
@@ -56,10 +56,10 @@ function findReasonToKeep(name: string, isPartial: boolean, clusters: readonly s
   return clusters.length > 0 ? createMessage("import/kept-used", { name, clusters: clusters.join(", ") }) : null;
 }
 
-function listHostChanges(before: ImportedHost, after: ImportedHost): HostChange[] {
+function listHostChanges(before: ImportedHost, after: ImportedHost): ImportedHostChange[] {
   const fields = ["host", "user", "port", "identityFile", "jump"] as const;
   const shown = (value: string | number | undefined): string | null => (value === undefined ? null : String(value));
-  const all: HostChange[] = [
+  const all: ImportedHostChange[] = [
     ...fields.map((field) => ({ field, before: shown(before.login[field]), after: shown(after.login[field]) })),
     { field: "groups", before: before.groups.join(", "), after: after.groups.join(", ") },
     { field: "source", before: before.source, after: after.source },

@@ -1,7 +1,7 @@
 import { parse } from "csv-parse/sync";
-import type { ColumnChoice, ImportProblem } from "../../contract/model/hosts";
+import type { ImportColumnMapping, ImportProblem } from "../../contract/model/hosts";
 import { createImportProblem, type ParsedHosts } from "./parse-result";
-import { countHeadings, maxRowsBeforeHeadings } from "./table-columns";
+import { countKnownHeadings, maxRowsBeforeHeadings } from "./table-columns";
 import { maxHostRows, readHostTable, type TableRow } from "./table-hosts";
 import { ImportLimitError } from "./budget";
 
@@ -20,7 +20,7 @@ const separators = [",", ";", "\t", "|", "，", " ", "  "];
  * db01;10.0.0.1;ops;2222;bastion;"db, prod"
  * ```
  */
-export function readCsvHosts(text: string, file: string, choices: readonly ColumnChoice[]): ParsedHosts {
+export function readCsvHosts(text: string, file: string, choices: readonly ImportColumnMapping[]): ParsedHosts {
   const brokenRows: ImportProblem[] = [];
   return readHostTable(splitRows(text, file, brokenRows), file, choices, brokenRows);
 }
@@ -35,7 +35,7 @@ export function detectSeparator(text: string): { readonly separator: string; rea
   // column separator.
   const hasWideHeadings = lines.some((line) => {
     const cells = line.trim().split(/[ \t]{2,}|\t/);
-    return cells.length > 1 && countHeadings(cells) === cells.length && cells.some((cell) => cell.includes(" "));
+    return cells.length > 1 && countKnownHeadings(cells) === cells.length && cells.some((cell) => cell.includes(" "));
   });
   const candidates = separators
     .filter((separator) => separator !== " " || !hasWideHeadings)
@@ -51,7 +51,7 @@ export function detectSeparator(text: string): { readonly separator: string; rea
       // line is a `#` comment.
       const isText = (cells: readonly string[], below: readonly string[] | undefined): boolean =>
         separator === " "
-          ? countHeadings(cells) < cells.length || below?.length === 1
+          ? countKnownHeadings(cells) < cells.length || below?.length === 1
           : separator === "  " && cells[0]?.startsWith("#") === true;
       const counts = rows.map((cells, at) =>
         isText(
@@ -59,7 +59,7 @@ export function detectSeparator(text: string): { readonly separator: string; rea
           rows.slice(at + 1).find((next) => /\w/.test(next.join(""))),
         )
           ? 0
-          : countHeadings(cells),
+          : countKnownHeadings(cells),
       );
       // Check whether every line has the same number of words. In a table without headings, spaces count as the
       // separator only in that case, and only if no other separator occurs.
@@ -127,7 +127,7 @@ function splitRows(written: string, file: string, brokenRows: ImportProblem[]): 
   // Returns true for a row to skip: a `#` comment, or a ruler line as in a Markdown table. A comment with two or more
   // headings is not skipped, because some tools write the header row as a comment.
   const isDecoration = (cells: readonly string[]): boolean =>
-    (/^#(?:\D|$)/.test(cells[0] ?? "") && countHeadings(cells) < 2) || cells.every((cell) => /^[-=+:\s]*$/.test(cell));
+    (/^#(?:\D|$)/.test(cells[0] ?? "") && countKnownHeadings(cells) < 2) || cells.every((cell) => /^[-=+:\s]*$/.test(cell));
   return records
     .filter(({ record }) => !isDecoration(record))
     .map(({ record, info }) => ({ cells: record, line: info.lines }));

@@ -1,7 +1,7 @@
 import { isIP } from "node:net";
 import { basename, extname } from "node:path";
 import type { ImportFormat } from "../../contract/model/hosts";
-import { isTitle, parseAddress } from "./address";
+import { isHeadingLine, parseSshAddress } from "./address";
 import { detectSeparator } from "./csv-hosts";
 import { splitNodeSets } from "./node-set";
 import { listContentLines, psshLinePattern } from "./plain-lists";
@@ -10,7 +10,7 @@ const sampleBytes = 64 << 10;
 const sampleLineCount = 200;
 
 /** Detects a host file's format from its content. The file name is used only if the content is ambiguous. */
-export function detectFormat(path: string, text: string): Exclude<ImportFormat, "xlsx"> {
+export function detectHostFileFormat(path: string, text: string): Exclude<ImportFormat, "xlsx"> {
   const extension = extname(path).toLowerCase();
   const sample = text.slice(0, sampleBytes);
   const lines = listContentLines(sample)
@@ -36,7 +36,7 @@ export function detectFormat(path: string, text: string): Exclude<ImportFormat, 
   if (lines.length === 0 || lines.some((line) => line.includes("="))) return "ansible-ini";
   if (lines.filter(isEtcHostsLine).length > lines.length / 2) return repeatsNames(lines) ? "csv" : "etc-hosts";
   const isAboveIps = lines.slice(1).filter((line) => isIP(line) !== 0).length > (lines.length - 1) / 2;
-  if (isAboveIps && (isTitle(first) || /^(?:ip|address|host(?:name)?s?)$/i.test(first))) return "csv";
+  if (isAboveIps && (isHeadingLine(first) || /^(?:ip|address|host(?:name)?s?)$/i.test(first))) return "csv";
   if (isClushGroups(lines)) return "clush-groups";
   if (lines.some((line) => psshLinePattern.test(line))) return "host-list";
   if (lines.some((line) => line.includes(separator)) && lines.some(mixesColumns)) return "csv";
@@ -77,7 +77,7 @@ function repeatsNames(lines: readonly string[]): boolean {
  */
 function mixesColumns(line: string): boolean {
   const kinds = splitNodeSets(line).map((word) =>
-    /^\d+$/.test(word) ? "number" : isIP(parseAddress(word)?.host ?? "") !== 0,
+    /^\d+$/.test(word) ? "number" : isIP(parseSshAddress(word)?.host ?? "") !== 0,
   );
   return new Set(kinds).size > 1;
 }

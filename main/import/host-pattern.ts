@@ -4,7 +4,7 @@ const maxHostsPerPattern = 10_000;
 const maxRangesPerPattern = 100;
 const letters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
 
-export interface HostPattern {
+export interface ExpandedHostPattern {
   readonly names: readonly string[];
   readonly port: number | null;
 }
@@ -15,7 +15,7 @@ export interface HostPattern {
  * db[01:12].example.org  web[a:c]:2222  r[1:2]n[0:9:3]  [2001:db8::5]:22  10.0.0.[1:9]
  * ```
  */
-export function expandHostPattern(written: string): HostPattern | null {
+export function expandHostPattern(written: string): ExpandedHostPattern | null {
   const { address, port } = splitPort(written);
   const names = expandRanges(address);
   return names === null ? null : { names, port };

@@ -1,11 +1,11 @@
 // Parsers for host lists without columns: pssh and pdsh lists, /etc/hosts, and ClusterShell group files.
 import { isIP } from "node:net";
 import type { ImportedHost, ImportProblem } from "../../contract/model/hosts";
-import { isHostAddress, parseAddress } from "./address";
-import { buildLogin } from "./ansible-hosts";
+import { isHostAddress, parseSshAddress } from "./address";
+import { buildValidatedSshLogin } from "./ansible-hosts";
 import { createImportProblem, type ParsedHosts, type FilePosition } from "./parse-result";
 import { expandNodeSet, splitNodeSets } from "./node-set";
-import { collectHosts, hidePassword, maxHostRows, type ParsedHostRow } from "./table-hosts";
+import { collectHostsFromRows, maskPasswordInAddress, maxHostRows, type ParsedHostRow } from "./table-hosts";
 import { ImportLimitError } from "./budget";
 
 export interface NumberedLine {
@@ -22,13 +22,13 @@ export function listContentLines(text: string): readonly NumberedLine[] {
 }
 
 function readEntry(written: string, at: FilePosition): ParsedHostRow {
-  const address = parseAddress(written);
-  const login = address && buildLogin({ ...address, identityFile: null, jump: null });
+  const address = parseSshAddress(written);
+  const login = address && buildValidatedSshLogin({ ...address, identityFile: null, jump: null });
   if (login === null)
     return {
       at,
       name: "",
-      problem: createImportProblem(at, "import/address-invalid", { address: hidePassword(written) }),
+      problem: createImportProblem(at, "import/address-invalid", { address: maskPasswordInAddress(written) }),
     };
   return { at, name: login.host, host: { name: login.host, login, groups: [], source: at.file } };
 }
@@ -65,7 +65,7 @@ export function readHostList(text: string, file: string): ParsedHosts {
     const [, address, user] = pattern.exec(line.text) ?? [];
     return expand(user === undefined ? splitNodeSets(line.text) : [`${user}@${address}`], { file, line: line.number });
   });
-  return collectHosts([...new Map(rows.map((row) => [JSON.stringify("host" in row ? row.host : row), row])).values()]);
+  return collectHostsFromRows([...new Map(rows.map((row) => [JSON.stringify("host" in row ? row.host : row), row])).values()]);
 }
 
 /**
@@ -88,7 +88,7 @@ export function readEtcHosts(text: string, file: string): ParsedHosts {
 }
 
 /** Reads a ClusterShell group file with lines such as `db: db[01-03]`. `@other` includes the hosts of another group. */
-export function readClushGroups(text: string, file: string): ParsedHosts {
+export function readClusterShellGroups(text: string, file: string): ParsedHosts {
   const expand = createExpander();
   const unreadable: ImportProblem[] = [];
   const definitions = new Map<string, { readonly sets: string[]; readonly at: FilePosition }>();

@@ -1,10 +1,10 @@
 import { basename, resolve } from "node:path";
-import type { ColumnChoice, ImportFormat, ImportProblem } from "../../contract/model/hosts";
+import type { ImportColumnMapping, ImportFormat, ImportProblem } from "../../contract/model/hosts";
 import { readAnsibleConfig } from "./ansible-config";
 import { readCsvHosts } from "./csv-hosts";
-import { detectFormat } from "./detect-format";
+import { detectHostFileFormat } from "./detect-format";
 import { createFailedImport, createImportProblem, type ParsedHosts } from "./parse-result";
-import { readClushGroups, readEtcHosts, readHostList } from "./plain-lists";
+import { readClusterShellGroups, readEtcHosts, readHostList } from "./plain-lists";
 import { describeReadError, readImportFile } from "./read-file";
 import { readInventories, readInventoryFile } from "./read-inventories";
 import { importSshConfigHosts, type SshConfigHosts } from "./ssh-config-hosts";
@@ -27,17 +27,17 @@ export interface ActiveSshConfig {
 const maxProblems = 500;
 
 /** Reads the hosts listed in a file. Invalid content and read errors are returned as problems, never thrown. */
-export async function readHosts(
+export async function readHostsFromFile(
   path: string,
   requestedFormat: ImportFormat | null,
   own: ActiveSshConfig,
-  columns: readonly ColumnChoice[] = [],
+  columns: readonly ImportColumnMapping[] = [],
 ): Promise<HostFileResult> {
   if (basename(path) === "ansible.cfg" && requestedFormat === null) return readConfiguredInventories(path, own);
   const content = await readImportFile(path);
   switch (content.kind) {
     case "refused":
-      return { format: requestedFormat ?? detectFormat(path, ""), found: createFailedImport(content.problem) };
+      return { format: requestedFormat ?? detectHostFileFormat(path, ""), found: createFailedImport(content.problem) };
     case "directory":
       return { format: "ansible-ini", found: await readWithLimits(path, () => readInventories([path], path)) };
     case "workbook":
@@ -52,7 +52,7 @@ export async function readHosts(
       const format =
         requestedFormat === "xlsx"
           ? "csv"
-          : (requestedFormat ?? (columns.length > 0 ? "csv" : detectFormat(path, text)));
+          : (requestedFormat ?? (columns.length > 0 ? "csv" : detectHostFileFormat(path, text)));
       return { format, encoding, found: await readWithLimits(path, () => readText(text, path, format, own, columns)) };
     }
   }
@@ -63,7 +63,7 @@ async function readText(
   path: string,
   format: Exclude<ImportFormat, "xlsx">,
   own: ActiveSshConfig,
-  columns: readonly ColumnChoice[],
+  columns: readonly ImportColumnMapping[],
 ): Promise<ParsedHosts> {
   switch (format) {
     case "csv":
@@ -73,7 +73,7 @@ async function readText(
     case "etc-hosts":
       return readEtcHosts(text, path);
     case "clush-groups":
-      return readClushGroups(text, path);
+      return readClusterShellGroups(text, path);
     case "ssh-config":
       // Only the active ssh_config can be imported, because aliases from another file would not resolve when Evenkeel
       // connects.
@@ -100,7 +100,7 @@ async function readConfiguredInventories(path: string, own: ActiveSshConfig): Pr
         format,
         found: createFailedImport(createImportProblem({ file: path, line: null }, "import/config-no-inventory")),
       };
-    if (more.length === 0) return await readHosts(inventory, null, own);
+    if (more.length === 0) return await readHostsFromFile(inventory, null, own);
     return {
       format,
       found: await readWithLimits(path, () => readInventories(config.inventories, config.file, config)),

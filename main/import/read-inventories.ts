@@ -1,15 +1,15 @@
 import { dirname } from "node:path";
 import type { ImportedHost, ImportFormat, ImportProblem } from "../../contract/model/hosts";
 import { findAnsibleConfig, type AnsibleConfig } from "./ansible-config";
-import { readAnsibleList, readAnsibleToml } from "./ansible-groups";
+import { readAnsibleJsonInventory, readAnsibleToml } from "./ansible-groups";
 import { resolveAnsibleHosts } from "./ansible-hosts";
 import { readAnsibleIni } from "./ansible-ini";
-import { createAnsibleInventory, type FolderVariables, type AnsibleInventory } from "./ansible-inventory";
+import { createAnsibleInventory, type GroupAndHostVars, type AnsibleInventory } from "./ansible-inventory";
 import { readAnsibleYaml } from "./ansible-yaml";
-import { detectFormat } from "./detect-format";
+import { detectHostFileFormat } from "./detect-format";
 import { createFailedImport, createImportProblem, type ParsedHosts } from "./parse-result";
 import { describeReadError, listInventoryFiles, readImportFile } from "./read-file";
-import { readVariableFolders, type VariableFoldersResult } from "./variable-folders";
+import { readGroupAndHostVars, type GroupAndHostVarsResult } from "./variable-folders";
 import { maxYamlBytes } from "./yaml-reader";
 
 /** Reads one inventory file, together with the group_vars and host_vars next to it. */
@@ -42,7 +42,7 @@ export async function readInventories(
       let refused: ImportProblem | null = createImportProblem({ file, line: null }, "import/no-inventory");
       if (content.kind === "refused") refused = content.problem;
       if (content.kind === "text")
-        refused = addInventory(content.text, file, detectFormat(file, content.text), inventory);
+        refused = addInventory(content.text, file, detectHostFileFormat(file, content.text), inventory);
       // Like Ansible, continue if a file is missing. An unreadable file fails the import, because it might set
       // variables for hosts in the other files.
       if (refused?.what.code === "import/no-file") absent.push(refused);
@@ -71,7 +71,7 @@ function addInventory(
   if (format === "ansible-ini") readAnsibleIni(text, path, inventory);
   else if (format === "ansible-toml") readAnsibleToml(text, path, inventory);
   else if (format !== "ansible-yaml") return createImportProblem(filePosition, "import/no-inventory");
-  else if (readAnsibleList(text, path, inventory)) return null;
+  else if (readAnsibleJsonInventory(text, path, inventory)) return null;
   else if (text.length > maxYamlBytes)
     return createImportProblem(filePosition, "import/too-large", { mostBytes: maxYamlBytes });
   else readAnsibleYaml(text, path, inventory);
@@ -85,9 +85,9 @@ async function addVariables(
   config: AnsibleConfig | ImportProblem | null,
 ): Promise<ParsedHosts> {
   const [groups, hosts] = [[...inventory.groups.keys()], [...inventory.hosts.keys()]];
-  const folders: VariableFoldersResult[] = [];
+  const folders: GroupAndHostVarsResult[] = [];
   for (const directory of new Set(directories))
-    folders.push(await readVariableFolders(directory, groups, hosts, inventory.budget));
+    folders.push(await readGroupAndHostVars(directory, groups, hosts, inventory.budget));
   const isConfigRead = config === null || !("what" in config);
   const defaults = isConfigRead ? config?.variables : undefined;
   const found = resolveAnsibleHosts(
@@ -112,7 +112,7 @@ async function addVariables(
   };
 }
 
-function mergeFolderVariables(folders: readonly FolderVariables[]): FolderVariables {
+function mergeFolderVariables(folders: readonly GroupAndHostVars[]): GroupAndHostVars {
   return {
     group: (name) => new Map(folders.flatMap((folder) => [...folder.group(name)])),
     host: (name) => new Map(folders.flatMap((folder) => [...folder.host(name)])),

@@ -1,13 +1,13 @@
 // Maps the columns of a table to host fields.
 import { isIP } from "node:net";
-import type { ColumnChoice, ColumnMeaning } from "../../contract/model/hosts";
-import { normalizeCell, parseAddress } from "./address";
+import type { ImportColumnMapping, HostImportColumnType } from "../../contract/model/hosts";
+import { normalizeCell, parseSshAddress } from "./address";
 
 /**
  * The kind of data that a column heading indicates. `host` can mean the name or the address, and is used for whichever
  * of the two has no column of its own.
  */
-type ColumnKind = Exclude<ColumnMeaning, "ignore"> | "host";
+type ColumnKind = Exclude<HostImportColumnType, "ignore"> | "host";
 
 /**
  * The recognized column headings, each with its kind and a rank. If two columns are of the same kind, the higher rank
@@ -91,22 +91,22 @@ export function findIpColumns(headings: readonly string[], rows: readonly (reado
       headings.length === 1 || (/ip|adress|address|地址|位址/i.test(heading) && !isOfOtherDevice.test(heading));
     if (!isCandidate) return [];
     const filled = rows.map((cells) => cells[index]?.trim() ?? "").filter((cell) => cell !== "");
-    return filled.filter((cell) => isIP(parseAddress(cell)?.host ?? "") !== 0).length > filled.length / 2
+    return filled.filter((cell) => isIP(parseSshAddress(cell)?.host ?? "") !== 0).length > filled.length / 2
       ? [index]
       : [];
   });
 }
 
-function findChoice(choices: readonly ColumnChoice[], heading: string, index: number): ColumnMeaning | undefined {
-  const isMeant = ({ column }: ColumnChoice): boolean =>
+function findChoice(choices: readonly ImportColumnMapping[], heading: string, index: number): HostImportColumnType | undefined {
+  const isMeant = ({ column }: ImportColumnMapping): boolean =>
     /^\d+$/.test(column) ? Number(column) === index + 1 : normalizeHeading(column) === normalizeHeading(heading);
   return choices.findLast(isMeant)?.meaning;
 }
 
 export function findUnmatchedColumnChoice(
-  choices: readonly ColumnChoice[],
+  choices: readonly ImportColumnMapping[],
   names: readonly string[],
-): ColumnChoice | undefined {
+): ImportColumnMapping | undefined {
   return choices.find((choice) => names.every((name, index) => findChoice([choice], name, index) === undefined));
 }
 
@@ -117,7 +117,7 @@ export const maxRowsBeforeHeadings = 20;
  * Returns the number of cells that are recognized headings. Returns 0 if the row contains an IP address, because it is
  * then a data row.
  */
-export function countHeadings(cells: readonly string[], choices: readonly ColumnChoice[] = []): number {
+export function countKnownHeadings(cells: readonly string[], choices: readonly ImportColumnMapping[] = []): number {
   if (cells.some((cell) => isIP(cell.trim()) !== 0)) return 0;
   const named = choices.filter(({ column }) => !/^\d+$/.test(column));
   return cells.filter((cell, index) => matchHeading(cell) !== null || findChoice(named, cell, index) !== undefined)
@@ -125,21 +125,21 @@ export function countHeadings(cells: readonly string[], choices: readonly Column
 }
 
 /** Returns the index of the first row with the most recognized headings, or -1 if there is none. */
-export function findHeadingRow(rows: readonly (readonly string[])[], choices: readonly ColumnChoice[] = []): number {
+export function findHeadingRow(rows: readonly (readonly string[])[], choices: readonly ImportColumnMapping[] = []): number {
   const firstData = rows.findIndex(
     (cells, at) => at > maxRowsBeforeHeadings || cells.some((cell) => isIP(cell.trim()) !== 0),
   );
-  const counts = rows.slice(0, firstData < 0 ? undefined : firstData).map((cells) => countHeadings(cells, choices));
+  const counts = rows.slice(0, firstData < 0 ? undefined : firstData).map((cells) => countKnownHeadings(cells, choices));
   const maxCount = Math.max(0, ...counts);
   const at = maxCount === 0 ? -1 : counts.indexOf(maxCount);
   // In a plain list of hosts, a host named "server" or "node" must not be mistaken for the header row.
   const isBelowHosts =
-    maxCount === 1 && rows.slice(0, at).some((cells) => cells.length === 1 && parseAddress(cells[0] ?? "") !== null);
+    maxCount === 1 && rows.slice(0, at).some((cells) => cells.length === 1 && parseSshAddress(cells[0] ?? "") !== null);
   return isBelowHosts ? -1 : at;
 }
 
 export interface ColumnAssignment {
-  readonly meanings: readonly ColumnMeaning[];
+  readonly meanings: readonly HostImportColumnType[];
   /** The indexes of columns that compete for the same meaning. Empty if there is no conflict. */
   readonly rivals: readonly number[];
 }
@@ -148,19 +148,19 @@ export interface ColumnAssignment {
  * Assigns a meaning (name, address, user and so on) to each table column. The user's choices have the highest priority,
  * then recognized headings, then columns that contain IP addresses.
  */
-export function assignColumns(
+export function assignColumnMeanings(
   names: readonly string[],
-  choices: readonly ColumnChoice[],
+  choices: readonly ImportColumnMapping[],
   ipColumns: readonly number[],
 ): ColumnAssignment {
-  const meanings = names.map((): ColumnMeaning => "ignore");
+  const meanings = names.map((): HostImportColumnType => "ignore");
   const claims = names.flatMap((name, index) => {
     const chosen = findChoice(choices, name, index);
     const claim = chosen === undefined ? matchHeading(name) : chosen === "ignore" ? null : { kind: chosen, rank: 9 };
     return claim === null ? [] : [{ ...claim, index }];
   });
   let rivals: readonly number[] = [];
-  const assignMeaning = (meaning: ColumnMeaning, candidates: typeof claims): void => {
+  const assignMeaning = (meaning: HostImportColumnType, candidates: typeof claims): void => {
     const top = Math.max(...candidates.map(({ rank }) => rank));
     const [winner, ...tied] = candidates.filter(({ rank }) => rank === top);
     if (winner === undefined) return;
@@ -197,13 +197,13 @@ export function assignColumns(
  * Guesses the columns of a table without headings. Only two layouts are unambiguous: a single column of hosts, or a
  * name and an IP address.
  */
-export function guessColumnChoices(rows: readonly (readonly string[])[], width: number): readonly ColumnChoice[] {
+export function guessHeaderlessColumns(rows: readonly (readonly string[])[], width: number): readonly ImportColumnMapping[] {
   if (width === 1) return [{ column: "1", meaning: "address" }];
   const holdsIps = [0, 1].map((column) => rows.every((cells) => isIP(normalizeCell(cells[column] ?? "")) !== 0));
   if (width !== 2 || holdsIps[0] === holdsIps[1]) return [];
   const names = rows.map((cells) => cells[holdsIps.indexOf(false)] ?? "");
   // Do not guess if the column next to the IP addresses has duplicates or invalid host names, because it probably holds
   // users or ports.
-  if (new Set(names).size < names.length || !names.every((name) => parseAddress(name) !== null)) return [];
+  if (new Set(names).size < names.length || !names.every((name) => parseSshAddress(name) !== null)) return [];
   return holdsIps.map((isAddress, index) => ({ column: String(index + 1), meaning: isAddress ? "address" : "name" }));
 }

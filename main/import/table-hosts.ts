@@ -1,21 +1,21 @@
 // Converts the rows of a table, from a text file or a workbook, into hosts.
 import { isIP } from "node:net";
 import type {
-  ColumnChoice,
-  ColumnMeaning,
+  ImportColumnMapping,
+  HostImportColumnType,
   ImportColumn,
   ImportedHost,
   ImportProblem,
 } from "../../contract/model/hosts";
-import { isTitle, normalizeCell, parseAddress } from "./address";
-import { isHostName, buildLogin } from "./ansible-hosts";
+import { isHeadingLine, normalizeCell, parseSshAddress } from "./address";
+import { isHostName, buildValidatedSshLogin } from "./ansible-hosts";
 import { createFailedImport, createImportProblem, type ParsedHosts, type FilePosition } from "./parse-result";
 import {
-  assignColumns,
+  assignColumnMeanings,
   findHeadingRow,
   findIpColumns,
   findUnmatchedColumnChoice,
-  guessColumnChoices,
+  guessHeaderlessColumns,
 } from "./table-columns";
 
 export interface TableRow {
@@ -30,7 +30,7 @@ const maxColumns = 200;
 export function readHostTable(
   rows: readonly TableRow[],
   file: string,
-  given: readonly ColumnChoice[],
+  given: readonly ImportColumnMapping[],
   brokenRows: readonly ImportProblem[] = [],
 ): ParsedHosts {
   const { headings, body, line } = splitHeadings(rows, given);
@@ -40,7 +40,7 @@ export function readHostTable(
   const hasHeadings = headings.some((heading) => heading !== "");
   const guessed = hasHeadings
     ? []
-    : guessColumnChoices(
+    : guessHeaderlessColumns(
         body.map(({ cells }) => cells),
         headings.length,
       );
@@ -48,7 +48,7 @@ export function readHostTable(
     headings,
     body.slice(0, 100).map(({ cells }) => cells),
   );
-  const { meanings, rivals } = assignColumns(headings, given.length > 0 ? given : guessed, ipColumns);
+  const { meanings, rivals } = assignColumnMeanings(headings, given.length > 0 ? given : guessed, ipColumns);
   const columns = meanings.map((meaning, index) => describeColumn(headings[index] ?? "", meaning, body, index));
   const refuse = (why: ImportProblem): ParsedHosts => ({ ...createFailedImport(why), columns });
   const unused = findUnmatchedColumnChoice(given, headings);
@@ -69,7 +69,7 @@ export function readHostTable(
   const hostRows = body.filter(
     ({ cells }) => !headings.every((heading, index) => heading === (cells[index] ?? "").trim()),
   );
-  const found = collectHosts(hostRows.map((row) => readRow(row, meanings, headings, file)));
+  const found = collectHostsFromRows(hostRows.map((row) => readRow(row, meanings, headings, file)));
   const unreadable = [...brokenRows, ...found.unreadable];
   // Warn about rows that contain only a name in a table that has an address column. They are imported as hosts, but are
   // often section titles.
@@ -88,19 +88,19 @@ export function readHostTable(
 
 function splitHeadings(
   rows: readonly TableRow[],
-  choices: readonly ColumnChoice[],
+  choices: readonly ImportColumnMapping[],
 ): { readonly headings: readonly string[]; readonly body: readonly TableRow[]; readonly line: number } {
   const known = findHeadingRow(
     rows.map(({ cells }) => cells),
     choices,
   );
   // A header row with unrecognized headings can still be detected, because only the rows below it contain IP addresses.
-  const hasIp = ({ cells }: TableRow): boolean => cells.some((cell) => isIP(parseAddress(cell)?.host ?? "") !== 0);
+  const hasIp = ({ cells }: TableRow): boolean => cells.some((cell) => isIP(parseSshAddress(cell)?.host ?? "") !== 0);
   const [first, second] = rows;
   const isUnknownHeading =
     first &&
     second &&
-    (countFilled(first) > 1 || isTitle(first.cells[0] ?? "")) &&
+    (countFilled(first) > 1 || isHeadingLine(first.cells[0] ?? "")) &&
     !hasIp(first) &&
     rows.slice(1, 10).every(hasIp);
   const at = known < 0 && isUnknownHeading ? 0 : known;
@@ -118,7 +118,7 @@ function countFilled({ cells }: TableRow): number {
 
 function describeColumn(
   heading: string,
-  meaning: ColumnMeaning,
+  meaning: HostImportColumnType,
   body: readonly TableRow[],
   index: number,
 ): ImportColumn {
@@ -136,14 +136,14 @@ const totalRowPattern = /^(?:(?:grand |sub)?totals?|sum|count)(?:[\s:]|$)|^(?:å
 
 function readRow(
   row: TableRow,
-  meanings: readonly ColumnMeaning[],
+  meanings: readonly HostImportColumnType[],
   headings: readonly string[],
   file: string,
 ): ParsedHostRow {
   const at = { file, line: row.line };
-  const read = (meaning: ColumnMeaning): string => row.cells[meanings.indexOf(meaning)]?.trim() ?? "";
+  const read = (meaning: HostImportColumnType): string => row.cells[meanings.indexOf(meaning)]?.trim() ?? "";
   const written = read("address") || read("name");
-  const address = parseAddress(written);
+  const address = parseSshAddress(written);
   const isNamed = read("name") !== "" && read("address") !== "";
   const name = isNamed ? read("name").replace(/\p{Cf}/gu, "") : (address?.host ?? written);
   const refuse = (
@@ -164,7 +164,7 @@ function readRow(
   if (isShort || countFilled(row) > expected)
     return refuse("import/csv-row", { name, found: row.cells.length, expected });
   if (written === "") return refuse("import/row-no-host");
-  if (address === null) return refuse("import/address-invalid", { address: hidePassword(written) });
+  if (address === null) return refuse("import/address-invalid", { address: maskPasswordInAddress(written) });
   // Strip a trailing ".0" from the port, because spreadsheets may write 22 as 22.0.
   const port = normalizeCell(read("port")).replace(/[.,]0+$/, "") || address.port;
   if (port !== null && !(/^\d+$/.test(port) && Number(port) >= 1 && Number(port) <= 65_535))
@@ -172,7 +172,7 @@ function readRow(
   const user = read("user") || address.user;
   if (Number(address.port ?? port) !== Number(port) || (address.user ?? user) !== user)
     return refuse("import/address-conflict", { address: written });
-  const login = buildLogin({
+  const login = buildValidatedSshLogin({
     host: address.host,
     user,
     port,
@@ -188,7 +188,7 @@ function readRow(
   return { at, name, host: { name, login, groups: [...new Set(groups)].sort(), source: file } };
 }
 
-export function hidePassword(address: string): string {
+export function maskPasswordInAddress(address: string): string {
   const at = address.lastIndexOf("@");
   const colon = address.indexOf(":", address.startsWith("ssh://") ? 4 : 0);
   if (colon >= 0 && colon < at) return `${address.slice(0, colon)}:â€¦${address.slice(at)}`;
@@ -198,7 +198,7 @@ export function hidePassword(address: string): string {
 }
 
 /** Collects the hosts from parsed rows. If two rows have the same name, neither is imported. */
-export function collectHosts(rows: readonly ParsedHostRow[]): ParsedHosts {
+export function collectHostsFromRows(rows: readonly ParsedHostRow[]): ParsedHosts {
   const hosts = new Map<string, ImportedHost>();
   const unreadHosts = new Set<string>();
   const unreadable: ImportProblem[] = [];

@@ -2,9 +2,9 @@ import { readdir, stat } from "node:fs/promises";
 import { extname, join } from "node:path";
 import { isSeq } from "yaml";
 import type { ImportProblem } from "../../contract/model/hosts";
-import { runFileOperation } from "../files/directory-queue";
+import { runFileOperationWithTimeout } from "../files/directory-queue";
 import { readRegularFile } from "../files/regular-file";
-import type { FolderVariables } from "./ansible-inventory";
+import type { GroupAndHostVars } from "./ansible-inventory";
 import type { AnsibleValue, AnsibleVariables } from "./ansible-value";
 import { createImportProblem } from "./parse-result";
 import { budgetCostPerVariable, ImportLimitError, type ImportBudget } from "./budget";
@@ -15,8 +15,8 @@ const variableFileExtensions = ["", ".yml", ".yaml", ".json"];
 /** The maximum number of directory entries in group_vars and host_vars combined. */
 const maxDirectoryEntries = 10_000;
 
-export interface VariableFoldersResult {
-  readonly variables: FolderVariables;
+export interface GroupAndHostVarsResult {
+  readonly variables: GroupAndHostVars;
   /**
    * Returns true if a variables file of the host or of one of its groups could not be read. The caller need not list
    * `all` or `ungrouped` in `groups`.
@@ -29,12 +29,12 @@ export interface VariableFoldersResult {
 }
 
 /** Reads the `group_vars` and `host_vars` next to an inventory, for the given groups and hosts. */
-export async function readVariableFolders(
+export async function readGroupAndHostVars(
   directory: string,
   groups: readonly string[],
   hosts: readonly string[],
   budget: ImportBudget,
-): Promise<VariableFoldersResult> {
+): Promise<GroupAndHostVarsResult> {
   const reader = createReader(budget);
   const ofGroups = await reader.folder(join(directory, "group_vars"), groups);
   const ofHosts = await reader.folder(join(directory, "host_vars"), hosts);
@@ -83,7 +83,7 @@ function createReader(budget: ImportBudget): Reader {
   async function listVariableFiles(path: string): Promise<readonly string[]> {
     if (!(await isDirectory(path))) return [path];
     const files: string[] = [];
-    const names = [...(await runFileOperation(join(path, "."), () => readdir(path)))].sort();
+    const names = [...(await runFileOperationWithTimeout(join(path, "."), () => readdir(path)))].sort();
     // Limit the total number of directory entries visited, because symbolic links can make the traversal arbitrarily
     // long.
     leftNames -= 1 + names.length;
@@ -174,7 +174,7 @@ function createReader(budget: ImportBudget): Reader {
 }
 
 function isDirectory(path: string): Promise<boolean> {
-  return runFileOperation(path, async () => (await stat(path)).isDirectory());
+  return runFileOperationWithTimeout(path, async () => (await stat(path)).isDirectory());
 }
 
 /**
@@ -190,7 +190,7 @@ function isEmptyDocument(yaml: YamlFile): boolean {
 
 async function listDirectory(path: string): Promise<readonly string[]> {
   try {
-    return await runFileOperation(join(path, "."), () => readdir(path));
+    return await runFileOperationWithTimeout(join(path, "."), () => readdir(path));
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     if (code === "ENOENT" || code === "ENOTDIR") return [];

@@ -1,6 +1,6 @@
-import type { ColumnChoice } from "../../contract/model/hosts";
+import type { ImportColumnMapping } from "../../contract/model/hosts";
 import { createFailedImport, createImportProblem, type ParsedHosts } from "./parse-result";
-import { countHeadings, findHeadingRow, maxRowsBeforeHeadings } from "./table-columns";
+import { countKnownHeadings, findHeadingRow, maxRowsBeforeHeadings } from "./table-columns";
 import { readHostTable, type TableRow } from "./table-hosts";
 import { ImportLimitError } from "./budget";
 
@@ -19,7 +19,7 @@ interface Sheet {
 export async function readWorkbookHosts(
   bytes: Buffer,
   file: string,
-  choices: readonly ColumnChoice[],
+  choices: readonly ImportColumnMapping[],
 ): Promise<ParsedHosts> {
   const filePosition = { file, line: null };
   let sheets: readonly Sheet[];
@@ -43,7 +43,7 @@ export async function readWorkbookHosts(
   // Prefer a sheet with at least two recognized headings in one row, because a cover sheet often has a single cell such
   // as "Name".
   const hasSeveralHeadings = ({ rows }: Sheet): boolean =>
-    rows.slice(0, maxRowsBeforeHeadings + 1).some(({ cells }) => countHeadings(cells, choices) > 1);
+    rows.slice(0, maxRowsBeforeHeadings + 1).some(({ cells }) => countKnownHeadings(cells, choices) > 1);
   const chosen = tables.find(hasSeveralHeadings) ?? tables[0] ?? sheets[0];
   const others = tables.filter((sheet) => sheet !== chosen);
   const found = readHostTable(chosen?.rows ?? [], file, choices);

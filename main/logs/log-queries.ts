@@ -70,7 +70,7 @@ export function buildLogQueries(source: LogSource, lineCount: number, position: 
   if (source.kind === "container") return [buildContainerQuery(source, lineCount, position)];
   if (source.kind === "journal") {
     const query = buildJournalQuery(source, lineCount, position === null ? [] : [`--after-cursor=${position}`]);
-    return [query, toRootQuery(query)];
+    return [query, toRootLogQuery(query)];
   }
   const [, inode = "", offset = "0"] = /^(\d+):(\d+)$/.exec(position ?? "") ?? [];
   const [path, word] = getPathAndKeyword(source);
@@ -87,13 +87,13 @@ export function buildLogQueries(source: LogSource, lineCount: number, position: 
     word,
   ];
   const query = { command: { argv }, isRoot: false, read: createTailParser(Number(offset), lineCount) };
-  if (source.kind === "listed") return [query, toRootQuery(query)];
+  if (source.kind === "listed") return [query, toRootLogQuery(query)];
   const plain: Command = { argv: ["tail", "-n", count, "--", source.path], runAs: "root" };
   const end: LogQuery = { command: plain, isRoot: true, read: (text) => ({ text, position: null, isFull: true }) };
-  return position === null ? [query, toRootQuery(query), end] : [query, toRootQuery(query)];
+  return position === null ? [query, toRootLogQuery(query), end] : [query, toRootLogQuery(query)];
 }
 
-export function toRootQuery<T>({ command, read }: LogQuery<T>): LogQuery<T> {
+export function toRootLogQuery<T>({ command, read }: LogQuery<T>): LogQuery<T> {
   return { command: { ...command, runAs: "root" }, isRoot: true, read };
 }
 
@@ -152,7 +152,7 @@ const aroundSeconds = 120;
  * Builds the command that reads journal or container log lines around a point in time. It passes both `--since` and
  * `--until`, because versions differ in whether a line limit counts from the start or the end.
  */
-export function buildTimeRangeQuery(
+export function buildLogTimeRangeQuery(
   source: JournalLogSource | ContainerLog,
   lineCount: number,
   hostMs: number,
@@ -182,7 +182,7 @@ stat -L -c %s /proc/self/fd/3 || exit
 tail -c "+$(($3 + 1))" <&3 | head -c "$4"`;
 
 /** The complete lines within a byte range of a log file. */
-export interface LogSlice {
+export interface LogFileSlice {
   readonly sizeBytes: number;
   readonly text: string;
 }
@@ -196,10 +196,10 @@ export function buildLogSliceQuery(
   hostMs: number,
   from: number,
   bytes: number,
-): LogQuery<LogSlice> {
+): LogQuery<LogFileSlice> {
   const [path, word] = getPathAndKeyword(source);
   const numbers = [Math.floor(hostMs / 1_000), from, bytes].map(String);
-  const read = (stdout: string): LogSlice => {
+  const read = (stdout: string): LogFileSlice => {
     const [size = "", ...lines] = stdout.split("\n").slice(0, -1);
     return { sizeBytes: Number(size), text: lines.slice(from === 0 ? 0 : 1).join("\n") };
   };
@@ -233,8 +233,8 @@ function createTailParser(offset: number, lineCount: number): LogQuery["read"] {
     const position = `${inode}:${Number(size) - Buffer.byteLength(body.slice(completeLines.length))}`;
     const isCut = Number(from) !== 0 && Number(from) !== offset;
     // Count the lines received, including a last line that has no newline yet.
-    const given = body.match(/\n|[^\n]$/g)?.length ?? 0;
-    const isFull = isCut || given >= lineCount;
+    const receivedLineCount = body.match(/\n|[^\n]$/g)?.length ?? 0;
+    const isFull = isCut || receivedLineCount >= lineCount;
     return { text: isCut ? completeLines.slice(completeLines.indexOf("\n") + 1) : completeLines, position, isFull };
   };
 }

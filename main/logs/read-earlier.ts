@@ -1,10 +1,10 @@
 import type { LogLine } from "../../contract/model/logs";
 import type { LogSource } from "../engine/api/logs";
-import { buildTimeRangeQuery, buildLogSliceQuery, type LogQuery, type LogSlice } from "./log-queries";
+import { buildLogTimeRangeQuery, buildLogSliceQuery, type LogQuery, type LogFileSlice } from "./log-queries";
 
-export interface EarlierLinesDeps {
+export interface ReadLogAroundTimeDeps {
   /** Runs a log query. Resolves to null if the query fails. */
-  readonly answerOf: <T>(ask: LogQuery<T>) => Promise<T | null>;
+  readonly answerOf: <T>(logQuery: LogQuery<T>) => Promise<T | null>;
   readonly parseLogText: (text: string) => readonly LogLine[];
   readonly lineCount: number;
   /** How far the host's clock is ahead of this computer's. */
@@ -23,15 +23,15 @@ const aroundBytes = 128 << 10;
  * Reads the log lines around the time `atMs`, for times older than the last lines of the log. Returns an empty list if
  * they cannot be read.
  */
-export async function readEarlierLines(
-  deps: EarlierLinesDeps,
+export async function readLogAroundTime(
+  deps: ReadLogAroundTimeDeps,
   source: LogSource,
   atMs: number,
 ): Promise<readonly LogLine[]> {
   const hostMs = atMs + deps.clockOffsetMs;
   const text =
     source.kind === "journal" || source.kind === "container"
-      ? (await deps.answerOf(buildTimeRangeQuery(source, deps.lineCount, hostMs)))?.text
+      ? (await deps.answerOf(buildLogTimeRangeQuery(source, deps.lineCount, hostMs)))?.text
       : await bisectLogFile(deps, atMs, (from, bytes) =>
           deps.answerOf(buildLogSliceQuery(source, hostMs, from, bytes)),
         );
@@ -46,9 +46,9 @@ export async function readEarlierLines(
  * because only the engine's parser understands the timestamp format. A 1 GB file takes 16 short reads.
  */
 async function bisectLogFile(
-  { parseLogText }: EarlierLinesDeps,
+  { parseLogText }: ReadLogAroundTimeDeps,
   atMs: number,
-  read: (from: number, bytes: number) => Promise<LogSlice | null>,
+  read: (from: number, bytes: number) => Promise<LogFileSlice | null>,
 ): Promise<string | undefined> {
   const fileInfo = await read(0, 0);
   if (fileInfo === null) return undefined;

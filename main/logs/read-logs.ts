@@ -15,8 +15,8 @@ import type { SshAccess, NodeAccess } from "../ssh/access";
 import { getErrorText, SshError } from "../ssh/ssh-error";
 import { parseLogLines, mergeLogLines } from "./explain-lines";
 import { parseHostTimeZone, buildTimeZoneCommand } from "./host-zone";
-import { buildLogQueries, toRootQuery, type LogQuery } from "./log-queries";
-import { readEarlierLines } from "./read-earlier";
+import { buildLogQueries, toRootLogQuery, type LogQuery } from "./log-queries";
+import { readLogAroundTime } from "./read-earlier";
 
 export interface ReadLogsDeps {
   readonly access: SshAccess;
@@ -81,13 +81,13 @@ export async function readLogs(
       }),
     ),
   );
-  const given = reads.filter((read) => read !== null);
+  const completedReads = reads.filter((read) => read !== null);
   return {
     takenAt: context.nowMs(),
-    sources: given.map(({ source }) => source),
+    sources: completedReads.map(({ source }) => source),
     lines: [
       ...mergeLogLines(
-        given.map(({ lines }) => lines),
+        completedReads.map(({ lines }) => lines),
         after === undefined && atMs === undefined ? mostLines : maxFollowedLines,
       ),
     ],
@@ -163,12 +163,12 @@ async function addEarlierLines(
     clockOffsetMs: context.clockOffsetMs(node),
     zone: cursor.zone,
   };
-  const around = await readEarlierLines(
+  const around = await readLogAroundTime(
     {
       answerOf: async (ask) => {
         const answer = await runLogQuery(
           context.access.node(node),
-          cursor.isRoot ? toRootQuery(ask) : ask,
+          cursor.isRoot ? toRootLogQuery(ask) : ask,
           deadlineMs,
           true,
         );

@@ -5,15 +5,15 @@ import { createMessage } from "../../contract/i18n/message";
 import { applyOperatorCommands, type Engine } from "../engine/api/engine";
 import type { MemberReadings, SettingFields, MemberConfig } from "../engine/api/member";
 import { buildCertificateProbes } from "../probe/certificates";
-import type { Probes, Reading, Readings, ServiceCertificate, ReadingWithResponse } from "../probe/probe";
+import type { Probes, Reading, Readings, ServiceCertificate, ProbeReadingWithRawText } from "../probe/probe";
 import type { ProbePurpose, ProbeRunner } from "../probe/run-probes";
-import type { SshAccess, LinkState } from "../ssh/access";
+import type { SshAccess, SshConnectionState } from "../ssh/access";
 import { SshError } from "../ssh/ssh-error";
 
 /** The result of one poll: the parsed readings and every raw response. */
 export interface GatheredReadings<F extends SettingFields, P extends Probes> {
   readonly members: readonly MemberReadings<F, P>[];
-  readonly taken: ReadonlyMap<EvidenceId, ReadingWithResponse>;
+  readonly taken: ReadonlyMap<EvidenceId, ProbeReadingWithRawText>;
 }
 
 /**
@@ -30,11 +30,11 @@ export async function gatherReadings<F extends SettingFields, P extends Probes>(
   previous: GatheredReadings<F, P> | null,
   purpose: ProbePurpose = "cycle",
 ): Promise<GatheredReadings<F, P>> {
-  const taken = new Map<EvidenceId, ReadingWithResponse>();
+  const taken = new Map<EvidenceId, ProbeReadingWithRawText>();
   const cached =
     purpose === "recovery"
-      ? new Map<EvidenceId, ReadingWithResponse>()
-      : (previous?.taken ?? new Map<EvidenceId, ReadingWithResponse>());
+      ? new Map<EvidenceId, ProbeReadingWithRawText>()
+      : (previous?.taken ?? new Map<EvidenceId, ProbeReadingWithRawText>());
   const pending = members.map(async (member): Promise<MemberReadings<F, P>> => {
     const memberConfig = buildMemberConfig(engine, member);
     const access = deps.access.node(member.node);
@@ -96,7 +96,7 @@ export function buildMemberConfig<F extends SettingFields>(
   return { member: member.member, node: member.node, settings: settings as MemberConfig<F>["settings"] };
 }
 
-function toReachability(node: string, state: LinkState): Reachability {
+function toReachability(node: string, state: SshConnectionState): Reachability {
   switch (state.state) {
     case "ready":
       return { state: "reachable", roundTripMs: state.roundTripMs, certifiedUntil: state.certifiedUntil };

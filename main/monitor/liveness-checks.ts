@@ -2,13 +2,13 @@ import type { EvidenceId } from "../../contract/model/metric";
 import type { Member } from "../../contract/model/inventory";
 import type { AnyEngine } from "../engine/api/engine";
 import { buildLivenessProbes } from "../probe/liveness-probes";
-import { buildEvidenceId, type Reading, type ReadingWithResponse } from "../probe/probe";
+import { buildEvidenceId, type Reading, type ProbeReadingWithRawText } from "../probe/probe";
 import type { ProbeRunner } from "../probe/run-probes";
 import type { SshAccess } from "../ssh/access";
 import { buildMemberConfig } from "./gather";
 import type { LivenessCheck } from "./liveness";
 
-type TakenReadings = ReadonlyMap<EvidenceId, ReadingWithResponse>;
+type TakenReadings = ReadonlyMap<EvidenceId, ProbeReadingWithRawText>;
 
 const noReadings: TakenReadings = new Map();
 const refusalCodes: readonly string[] = ["wire/statement-failed", "wire/permission-denied"];

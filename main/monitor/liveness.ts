@@ -8,7 +8,7 @@ export interface LivenessCheck {
  * Checks between polls that members still respond. A failed check is never shown to the user; it only triggers an early
  * poll of the cluster.
  */
-export interface LivenessWatch {
+export interface LivenessMonitor {
   /**
    * Starts or replaces a cluster's liveness checks after a poll. Pass checks only for the members that responded in
    * that poll.
@@ -61,12 +61,12 @@ interface ArmedCluster {
   readonly pending: Map<LivenessCheck, number>;
 }
 
-export function startLivenessWatch(deps: LivenessDeps): LivenessWatch {
+export function startLivenessMonitor(deps: LivenessDeps): LivenessMonitor {
   const armed = new Map<string, ArmedCluster>();
   let tick = 0;
   let immediatePolls = maxImmediatePolls;
 
-  function suspect(clusterId: string, cluster: ArmedCluster): void {
+  function triggerEarlyPoll(clusterId: string, cluster: ArmedCluster): void {
     if (armed.get(clusterId) !== cluster) return;
     armed.delete(clusterId);
     if (immediatePolls < 1) return deps.pollSoon(clusterId);
@@ -79,7 +79,7 @@ export function startLivenessWatch(deps: LivenessDeps): LivenessWatch {
     cluster.pending.set(check, tick);
     const settle = (isAnswered: boolean): void => {
       cluster.pending.delete(check);
-      if (!isAnswered) suspect(clusterId, cluster);
+      if (!isAnswered) triggerEarlyPoll(clusterId, cluster);
     };
     // Treat an error as a failed check. The poll that this triggers will report the error.
     check.send().then(settle, () => settle(false));
@@ -90,7 +90,7 @@ export function startLivenessWatch(deps: LivenessDeps): LivenessWatch {
     immediatePolls = Math.min(maxImmediatePolls, immediatePolls + immediatePollsPerTick);
     for (const [clusterId, cluster] of armed)
       if ([...cluster.pending.values()].some((sentTick) => tick - sentTick >= lateAfterTicks))
-        suspect(clusterId, cluster);
+        triggerEarlyPoll(clusterId, cluster);
     const due = [...armed].filter(([, { dueTick }]) => dueTick <= tick);
     let sentCount = 0;
     for (const [clusterId, cluster] of due.sort(([, one], [, other]) => one.dueTick - other.dueTick)) {

@@ -1,8 +1,8 @@
 import { listCapacityMetrics, type DailyMeansBySeries } from "../assess/capacity-forecast";
 import type { AnomalyHistory } from "../assess/anomalies";
 import { computeBaseline } from "../assess/baseline";
-import { listThroughput, listWatchedMetrics, type ClusterMetrics } from "../assess/watched-metrics";
-import { buildSeriesId, type HourRange } from "../../contract/model/metric-history";
+import { listThroughputMetrics, listAnomalyCheckedMetrics, type ClusterMetrics } from "../assess/watched-metrics";
+import { buildSeriesId, type HourlyMetricRange } from "../../contract/model/metric-history";
 import type { Clock } from "../clock";
 
 /** Daily trends and hourly baselines change slowly, so they are cached for an hour. */
@@ -19,7 +19,7 @@ export interface MetricBaselines {
 
 interface MetricHistoryReader {
   days(clusterId: string, series: readonly string[]): Promise<DailyMeansBySeries>;
-  hours(clusterId: string, series: readonly string[]): Promise<ReadonlyMap<string, readonly HourRange[]>>;
+  hours(clusterId: string, series: readonly string[]): Promise<ReadonlyMap<string, readonly HourlyMetricRange[]>>;
 }
 
 /** Creates a cache that reads each cluster's stored history at most once an hour. */
@@ -29,7 +29,7 @@ export function createMetricHistoryCache(
 ): (clusterId: string, shown: () => ClusterMetrics) => Promise<MetricBaselines> {
   const cache = new Map<string, { readonly readAt: number; readonly past: Promise<MetricBaselines> }>();
   const readAll = async (clusterId: string, shown: ClusterMetrics): Promise<MetricBaselines> => {
-    const watched = [...listWatchedMetrics(shown), ...listThroughput(shown)].map(({ series }) => series);
+    const watched = [...listAnomalyCheckedMetrics(shown), ...listThroughputMetrics(shown)].map(({ series }) => series);
     const filling = [
       ...listCapacityMetrics(shown).map(({ series }) => series),
       buildSeriesId({ kind: "no-successor" }),

@@ -5,24 +5,24 @@ import type { HealthLevel } from "../../contract/model/health";
 import type { Cluster } from "../../contract/model/inventory";
 import { buildAssessment } from "../assess/assess";
 import type { MaintenanceByHost } from "../assess/maintenance";
-import { appendMetricSamples, type RecentSamples, type ClusterMetrics } from "../assess/watched-metrics";
+import { appendMetricSamples, type RecentMetricSamples, type ClusterMetrics } from "../assess/watched-metrics";
 import type { Clock } from "../clock";
 import type { AnyEngine } from "../engine/api/engine";
 import { createLimiter } from "../limiter";
-import type { ReadingWithResponse } from "../probe/probe";
+import type { ProbeReadingWithRawText } from "../probe/probe";
 import type { ProbeRunner } from "../probe/run-probes";
 import type { ClusterObserver } from "../recovery/ports";
 import type { SshAccess } from "../ssh/access";
 import { gatherReadings, type GatheredReadings } from "./gather";
-import { startLivenessWatch } from "./liveness";
+import { startLivenessMonitor } from "./liveness";
 import { prepareLivenessChecks } from "./liveness-checks";
-import { createPeerCheck, type PeerCheck } from "./peer-check";
+import { createPeerReachabilityCheck, type PeerReachabilityCheck } from "./peer-check";
 import {
   createPollScheduler,
   withLastKnownFallback,
-  createPollCostMeter,
-  computePollPausesMs,
-  type ValuesByUrgency,
+  createPollCpuTimeMeter,
+  computePollIntervalsMs,
+  type ValuesByPollPriority,
   type PollScheduler,
 } from "./poll-scheduler";
 import type { MetricBaselines } from "./metric-history-cache";
@@ -98,7 +98,7 @@ interface MonitoredCluster {
    */
   readonly uncheckedNodes: Set<string>;
   addedPoll?: NodeJS.Timeout;
-  taken: ReadonlyMap<EvidenceId, ReadingWithResponse>;
+  taken: ReadonlyMap<EvidenceId, ProbeReadingWithRawText>;
 }
 
 /** The polling interval used until the preferences have been read successfully. */
@@ -126,9 +126,9 @@ export function createMonitor(options: MonitorDeps): Monitor {
     ...options,
     pauseMs: withLastKnownFallback(options.pauseMs, initialPauseMs, (error) => logMonitorError("the pause", error)),
   };
-  const cost = createPollCostMeter(deps.usedMs);
-  const pauses = (): ValuesByUrgency =>
-    computePollPausesMs(deps.pauseMs(), countMembersByUrgency(watched.values()), cost.costMs());
+  const cost = createPollCpuTimeMeter(deps.usedMs);
+  const pauses = (): ValuesByPollPriority =>
+    computePollIntervalsMs(deps.pauseMs(), countMembersByUrgency(watched.values()), cost.costMs());
   const pauseAfter = (level: HealthLevel): number => pauses()[isHealthyLevel(level) ? "calm" : "close"];
   /**
    * Returns the age at which an assessment becomes stale: after two missed polls, or fewer if polls are minutes apart.
@@ -153,7 +153,7 @@ export function createMonitor(options: MonitorDeps): Monitor {
    */
   const lastObservations = new Map<string, GatheredReadings<never, never>>();
 
-  const liveness = startLivenessWatch({
+  const liveness = startLivenessMonitor({
     // During a recovery, schedule an earlier poll instead of polling immediately. A recovery stops servers on purpose,
     // which would otherwise raise an alarm.
     pollNow: (clusterId) => (deps.isRecovering?.(clusterId) === true ? hasten(clusterId) : refreshSoon(clusterId)),
@@ -176,7 +176,7 @@ export function createMonitor(options: MonitorDeps): Monitor {
 
   function add(cluster: Cluster): void {
     remove(cluster.clusterId);
-    const peers = createPeerCheck({ ...deps, isRecovering: () => deps.isRecovering?.(cluster.clusterId) === true });
+    const peers = createPeerReachabilityCheck({ ...deps, isRecovering: () => deps.isRecovering?.(cluster.clusterId) === true });
     let listChecks: ReturnType<typeof prepareLivenessChecks> | undefined;
     const cycle = createPollCycle(
       { ...deps, staleAfter, peers },
@@ -296,11 +296,11 @@ function isHealthyLevel(level: HealthLevel): boolean {
   return level === "ok" || level === "watch";
 }
 
-function getUrgency({ assessment, isHastened }: MonitoredCluster): keyof ValuesByUrgency {
+function getUrgency({ assessment, isHastened }: MonitoredCluster): keyof ValuesByPollPriority {
   return isHastened || (assessment !== null && !isHealthyLevel(assessment.level)) ? "close" : "calm";
 }
 
-function countMembersByUrgency(all: Iterable<MonitoredCluster>): ValuesByUrgency {
+function countMembersByUrgency(all: Iterable<MonitoredCluster>): ValuesByPollPriority {
   const members = { close: 0, calm: 0 };
   for (const one of all) members[getUrgency(one)] += one.cluster.members.length;
   return members;
@@ -316,13 +316,13 @@ function logMonitorError(what: string, error: unknown): void {
 
 interface PollResult {
   readonly assessment: Assessment;
-  readonly taken: ReadonlyMap<EvidenceId, ReadingWithResponse>;
+  readonly taken: ReadonlyMap<EvidenceId, ProbeReadingWithRawText>;
   readonly begunAt: number;
 }
 
 /** Returns a function that polls and assesses a cluster once, keeping the state that the next poll is compared with. */
 function createPollCycle(
-  deps: MonitorDeps & { readonly staleAfter: (level: HealthLevel) => number; readonly peers: PeerCheck },
+  deps: MonitorDeps & { readonly staleAfter: (level: HealthLevel) => number; readonly peers: PeerReachabilityCheck },
   cluster: Cluster,
   onObserved: (seen: GatheredReadings<never, never>) => void,
 ): () => Promise<PollResult> {
@@ -333,7 +333,7 @@ function createPollCycle(
         engine: GatheredReadings<never, never>;
         host: GatheredReadings<never, never>;
         assessment: Assessment;
-        last: RecentSamples;
+        last: RecentMetricSamples;
       } | null = null;
       let count = 0;
       return async (): Promise<PollResult> => {
@@ -350,7 +350,7 @@ function createPollCycle(
           nodes: host.members(host.snapshot(hostsSeen.members)),
         }));
         count += 1;
-        const last: RecentSamples = previous?.last ?? new Map();
+        const last: RecentMetricSamples = previous?.last ?? new Map();
         const taken = new Map([...seen.taken, ...hostsSeen.taken]);
         const assessment = buildAssessment({
           cluster,
@@ -382,7 +382,7 @@ function createPollCycle(
   );
 }
 
-function toEvidenceDetail(taken: ReadingWithResponse | undefined): EvidenceDetail | null {
+function toEvidenceDetail(taken: ProbeReadingWithRawText | undefined): EvidenceDetail | null {
   if (taken === undefined) return null;
   const { reading, raw } = taken;
   return { ...reading.evidence, raw, problem: reading.kind === "value" ? null : reading.reason };

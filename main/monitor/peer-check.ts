@@ -1,4 +1,4 @@
-import type { PeerLink } from "../engine/api/member";
+import type { ReplicationConnection } from "../engine/api/member";
 import type { NodeAccess, SshAccess } from "../ssh/access";
 import { SshError, type SshErrorKind } from "../ssh/ssh-error";
 
@@ -6,9 +6,9 @@ import { SshError, type SshErrorKind } from "../ssh/ssh-error";
  * Detects an unreachable host quickly by testing whether other cluster hosts can connect to it. This shortens timeouts
  * and raises the alarm early. It never proves that a server is down, because an isolated host may still serve clients.
  */
-export interface PeerCheck {
+export interface PeerReachabilityCheck {
   /** Records the replication connections seen in a poll, which determine the hosts that can test each other. */
-  note(links: readonly PeerLink[]): void;
+  note(links: readonly ReplicationConnection[]): void;
   /**
    * Tests unresponsive hosts from their peers while a poll is running. `polled` settles when that poll has all its
    * readings.
@@ -18,7 +18,7 @@ export interface PeerCheck {
   verdict(): "none" | "suspected" | "confirmed";
 }
 
-export interface PeerCheckDeps {
+export interface PeerReachabilityCheckDeps {
   readonly access: Pick<SshAccess, "node" | "abandon" | "retryNow">;
   /**
    * Returns true during a recovery. Open SSH connections are then never dropped, because the outcome of a running
@@ -36,7 +36,7 @@ const silentHostMs = 1_000;
  */
 const unansweredDialMs = 2_000;
 const limits = { deadlineMs: 10_000, maxBytes: 4_096 };
-const maxWitnesses = 2;
+const maxTestingPeers = 2;
 const checksToConfirm = 2;
 /** The SSH errors that trigger a peer check. Any other error means that the host responded. */
 const networkErrorKinds: readonly SshErrorKind[] = [
@@ -48,30 +48,30 @@ const networkErrorKinds: readonly SshErrorKind[] = [
   "lost-to-peers",
 ];
 
-type Testimony = "reached" | "not-reached" | "unknown";
+type PeerDialResult = "reached" | "not-reached" | "unknown";
 
-export function createPeerCheck({ access, isRecovering }: PeerCheckDeps): PeerCheck {
-  const linksByHost = new Map<string, readonly PeerLink[]>();
+export function createPeerReachabilityCheck({ access, isRecovering }: PeerReachabilityCheckDeps): PeerReachabilityCheck {
+  const linksByHost = new Map<string, readonly ReplicationConnection[]>();
   /** The number of consecutive failed checks, for each host that has not reconnected since it failed one. */
   const failures = new Map<string, number>();
   const checking = new Set<string>();
   const isReady = (node: string): boolean => access.node(node).state().state === "ready";
 
-  async function checkHost(node: string, links: readonly PeerLink[], polled: Promise<unknown>): Promise<void> {
+  async function checkHost(node: string, links: readonly ReplicationConnection[], polled: Promise<unknown>): Promise<void> {
     const host = access.node(node);
     const link = host.state();
     const own = { hasAnswered: false };
     if (link.state === "ready") {
       failures.delete(node);
       if (await settlesWithin(polled, slowPollMs)) return;
-      const asked = isAnswering(host).then((answers) => (own.hasAnswered = answers));
-      if ((await settlesWithin(asked, silentHostMs)) && own.hasAnswered) return;
+      const pendingResponse = isAnswering(host).then((answers) => (own.hasAnswered = answers));
+      if ((await settlesWithin(pendingResponse, silentHostMs)) && own.hasAnswered) return;
     } else if (link.state !== "broken" || !isNetworkError(link.error)) return void failures.delete(node);
-    const witnesses = links.filter(({ from }) => isReady(from)).slice(0, maxWitnesses);
-    const told = await Promise.all(witnesses.map(({ from, target }) => dialFromPeer(access.node(from), target)));
-    const peers = witnesses.filter((_, at) => told[at] === "not-reached").map(({ from }) => from);
+    const testingPeers = links.filter(({ from }) => isReady(from)).slice(0, maxTestingPeers);
+    const dialResults = await Promise.all(testingPeers.map(({ from, target }) => dialFromPeer(access.node(from), target)));
+    const peers = testingPeers.filter((_, at) => dialResults[at] === "not-reached").map(({ from }) => from);
     const hasReconnected = link.state === "broken" && isReady(node);
-    if (peers.length > 0 && !told.includes("reached") && !own.hasAnswered && !hasReconnected) {
+    if (peers.length > 0 && !dialResults.includes("reached") && !own.hasAnswered && !hasReconnected) {
       if (isReady(node) && isRecovering()) return;
       failures.set(node, (failures.get(node) ?? 0) + 1);
       access.abandon(node, new SshError("lost-to-peers", node, { peers: peers.join(", ") }));
@@ -108,8 +108,8 @@ export function createPeerCheck({ access, isRecovering }: PeerCheckDeps): PeerCh
       await Promise.all(awaited);
     },
     verdict: () => {
-      const most = Math.max(0, ...[...failures].map(([node, count]) => (isReady(node) ? 0 : count)));
-      return most >= checksToConfirm ? "confirmed" : most > 0 ? "suspected" : "none";
+      const maxFailureCount = Math.max(0, ...[...failures].map(([node, count]) => (isReady(node) ? 0 : count)));
+      return maxFailureCount >= checksToConfirm ? "confirmed" : maxFailureCount > 0 ? "suspected" : "none";
     },
   };
 }
@@ -122,11 +122,11 @@ function isNetworkError(error: Error): boolean {
  * Tests whether a peer host can open a TCP connection to the target, using SSH port forwarding. A timeout counts only
  * if the peer itself responds before and after it, which rules out a slow link from this computer.
  */
-async function dialFromPeer(peer: NodeAccess, target: PeerLink["target"]): Promise<Testimony> {
-  const dial: { result: Testimony | null } = { result: null };
+async function dialFromPeer(peer: NodeAccess, target: ReplicationConnection["target"]): Promise<PeerDialResult> {
+  const dial: { result: PeerDialResult | null } = { result: null };
   const dialled = peer
     .dial(target, limits)
-    .then((stream): Testimony => {
+    .then((stream): PeerDialResult => {
       stream.destroy();
       return "reached";
     }, classifyDialError)
@@ -140,7 +140,7 @@ async function dialFromPeer(peer: NodeAccess, target: PeerLink["target"]): Promi
  * Classifies a failed forwarded connection by sshd's error text. "Connection refused" counts as reached, because the
  * target host itself sent the refusal.
  */
-function classifyDialError(error: unknown): Testimony {
+function classifyDialError(error: unknown): PeerDialResult {
   const problem = error instanceof SshError && error.kind === "dial-refused" ? String(error.facts["problem"]) : "";
   if (/connection refused/i.test(problem)) return "reached";
   return /no route to host|(?:host|network) is (?:unreachable|down)/i.test(problem) ? "not-reached" : "unknown";

@@ -111,17 +111,17 @@ const maxCpuFraction = 0.085;
  * One number, such as a member count or poll interval, for each polling priority. `close` is for clusters that are
  * unhealthy or being viewed, and `calm` is for all others.
  */
-export type ValuesByUrgency = Readonly<Record<"close" | "calm", number>>;
+export type ValuesByPollPriority = Readonly<Record<"close" | "calm", number>>;
 
 /**
  * Computes the poll intervals for urgent and other clusters. They equal the configured interval unless polling would
  * exceed its CPU limit. In that case, urgent clusters get half of the limit, or more if they make up most of the fleet.
  */
-export function computePollPausesMs(
+export function computePollIntervalsMs(
   configuredMs: number,
-  { close, calm }: ValuesByUrgency,
+  { close, calm }: ValuesByPollPriority,
   costMs: number,
-): ValuesByUrgency {
+): ValuesByPollPriority {
   const perMs = maxCpuFraction / costMs;
   const closeMs = Math.max(configuredMs, Math.min(2 * close, close + calm) / perMs);
   return { close: closeMs, calm: calm === 0 ? closeMs : Math.max(closeMs, calm / (perMs - close / closeMs)) };
@@ -131,7 +131,7 @@ export function computePollPausesMs(
  * Creates a meter for the average CPU time needed to poll one member, which varies by a factor of three between
  * machines.
  */
-export function createPollCostMeter(usedMs: () => number): {
+export function createPollCpuTimeMeter(usedMs: () => number): {
   readonly read: (memberCount: number) => void;
   readonly costMs: () => number;
 } {

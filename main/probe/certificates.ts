@@ -1,7 +1,7 @@
 import { certificateSchema, type Certificate } from "../../contract/model/certificates";
 import {
   ParseError,
-  type CertificateCall,
+  type TlsCertificateRequest,
   type Probe,
   type Probes,
   type ServiceCertificate,
@@ -18,7 +18,7 @@ const everyMs = 600_000;
 /** Builds one certificate probe for each service that the given probes reach over TLS. */
 export function buildCertificateProbes(probes: Probes): Readonly<Record<string, Probe<ServiceCertificate>>> {
   return Object.fromEntries(
-    buildCertificateCalls(probes).map((ask): readonly [string, Probe<ServiceCertificate>] => {
+    buildTlsCertificateRequests(probes).map((ask): readonly [string, Probe<ServiceCertificate>] => {
       const { service } = getServiceAddress(ask.of);
       const parse = (text: string): ServiceCertificate => ({ service, certificate: parseCertificate(text) });
       return [`certificate ${service}`, { ask, everyMs, asked: "in-cycles", parse }];
@@ -27,7 +27,7 @@ export function buildCertificateProbes(probes: Probes): Readonly<Record<string, 
 }
 
 /** Builds one certificate call for each service that the given probes reach over TLS. */
-export function buildCertificateCalls(probes: Probes): readonly CertificateCall[] {
+export function buildTlsCertificateRequests(probes: Probes): readonly TlsCertificateRequest[] {
   const calls = Object.values(probes).flatMap(({ ask }) => (usesTls(ask) ? [ask] : []));
   return [
     ...new Map(calls.map((of) => [getServiceAddress(of).service, { kind: "certificate", of } as const])).values(),

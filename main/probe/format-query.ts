@@ -1,6 +1,6 @@
 import type { NodeAccess } from "../ssh/access";
 import { quoteShellArgs } from "../ssh/quote";
-import type { ProbeQuery, ForwardedCall } from "./probe";
+import type { ProbeQuery, SshForwardedCall } from "./probe";
 import { getServiceAddress, formatDialTarget } from "./wire/service-login";
 
 /** Formats a probe query as text, showing exactly what is sent and where. */
@@ -20,12 +20,12 @@ export function formatProbeQuery(access: NodeAccess, query: ProbeQuery): string 
     case "jmx":
     case "hadoop":
     case "certificate":
-      return `${formatServiceCall(query)}\n-- ${formatCallTarget(query)}`;
+      return `${formatServiceCall(query)}\n-- ${formatServiceCallAddress(query)}`;
   }
 }
 
 /** Formats a service call in the syntax that users of that service would write. */
-export function formatServiceCall(call: ForwardedCall): string {
+export function formatServiceCall(call: SshForwardedCall): string {
   switch (call.kind) {
     case "postgres":
     case "cql":
@@ -52,7 +52,7 @@ export function formatServiceCall(call: ForwardedCall): string {
 }
 
 /** Formats the destination of a call, as seen from the host. */
-export function formatCallTarget(call: ForwardedCall): string {
+export function formatServiceCallAddress(call: SshForwardedCall): string {
   switch (call.kind) {
     case "postgres":
       return `${call.login.user}@${formatDialTarget(call.login.target)}/${call.login.database}`;

@@ -2,7 +2,7 @@ import type { Certificate } from "../../contract/model/certificates";
 import type { Evidence, EvidenceId } from "../../contract/model/metric";
 import type { Message } from "../../contract/i18n/message";
 import type { Command, DialTarget } from "../ssh/access";
-import type { KafkaRequest, FieldSelection } from "./wire/kafka/codec";
+import type { KafkaRequestName, KafkaFieldSelection } from "./wire/kafka/codec";
 
 /**
  * The request that a probe sends to a host. Every kind can be formatted as text (`formatProbeQuery`), so that a metric can be
@@ -13,10 +13,10 @@ export type ProbeQuery =
   | { readonly kind: "read"; readonly script: string; readonly runAs?: string }
   /** A command that starts a process. Never used for routine polling. */
   | { readonly kind: "run"; readonly command: Command }
-  | ForwardedCall;
+  | SshForwardedCall;
 
 /** A request to a service, sent through an SSH-forwarded connection. It starts no process on the host. */
-export type ForwardedCall = ServiceCall | CertificateCall;
+export type SshForwardedCall = ServiceCall | TlsCertificateRequest;
 export type ServiceCall =
   | PostgresCall
   | RedisCall
@@ -32,7 +32,7 @@ export type ServiceCall =
  * A request for the TLS certificate of a service. `of` is any call to that service and supplies its address. The
  * response is the certificate as JSON, whether or not it is trusted.
  */
-export interface CertificateCall {
+export interface TlsCertificateRequest {
   readonly kind: "certificate";
   readonly of: ServiceCall;
 }
@@ -129,11 +129,11 @@ export interface HttpLogin {
 export interface KafkaCall {
   readonly kind: "kafka";
   readonly login: KafkaLogin;
-  readonly request: KafkaRequest;
+  readonly request: KafkaRequestName;
   /** The request fields, named as in Kafka's message definitions. Omitted fields take their default values. */
   readonly body: Readonly<Record<string, unknown>>;
   /** The fields of the Kafka response to keep. The rest is discarded, because responses can be large. */
-  readonly wanted?: FieldSelection;
+  readonly wanted?: KafkaFieldSelection;
   /**
    * If set, the client first lists the selected topics, groups, partitions or transactions, then builds the request
    * body for all of them. `body` is ignored.
@@ -311,7 +311,7 @@ export type ProbeValue<P> = P extends Probe<infer T> ? T : never;
 export type Readings<P extends Probes> = { readonly [N in keyof P]: Reading<ProbeValue<P[N]>> };
 
 /** A probe's parsed result together with the raw response text, which is stored for display and for test recordings. */
-export interface ReadingWithResponse {
+export interface ProbeReadingWithRawText {
   readonly reading: Reading<unknown>;
   readonly raw: string;
 }
@@ -321,6 +321,6 @@ export function buildEvidenceId(node: string, member: string, probe: string): Ev
 }
 
 /** Returns true if the failure was a timeout, as opposed to a refusal or any other response. */
-export function isTimeoutReason({ code }: Message): boolean {
+export function isTimeoutMessage({ code }: Message): boolean {
   return code === "wire/silent" || code === "ssh/deadline";
 }

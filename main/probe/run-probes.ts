@@ -5,16 +5,16 @@ import type { CommandEnding, CommandLimits, NodeAccess } from "../ssh/access";
 import { SshError } from "../ssh/ssh-error";
 import {
   buildEvidenceId,
-  isTimeoutReason,
+  isTimeoutMessage,
   ValueUnavailableError,
   ParseError,
   type ProbeQuery,
-  type ForwardedCall,
+  type SshForwardedCall,
   type Probe,
   type Probes,
   type Reading,
   type Readings,
-  type ReadingWithResponse,
+  type ProbeReadingWithRawText,
 } from "./probe";
 import { formatProbeQuery } from "./format-query";
 import { WireError } from "./wire-error";
@@ -28,10 +28,10 @@ export type ProbeRunner = (
   access: NodeAccess,
   member: string,
   probes: Probes,
-  previous: ReadonlyMap<EvidenceId, ReadingWithResponse>,
+  previous: ReadonlyMap<EvidenceId, ProbeReadingWithRawText>,
   /** Whether this is a regular poll or a recovery. Some probes run for only one of the two. */
   purpose?: ProbePurpose,
-) => Promise<Readonly<Record<string, ReadingWithResponse>>>;
+) => Promise<Readonly<Record<string, ProbeReadingWithRawText>>>;
 
 /** The message code for a response that the probe's parser does not recognize. */
 const unreadableResponseCode = "probe/unreadable";
@@ -52,7 +52,7 @@ export interface ProbeRunnerDeps {
 export function createProbeRunner(deps: ProbeRunnerDeps): ProbeRunner {
   return async (access, member, probes, previous, purpose = "cycle") => {
     const ask = async ([name, probe]: readonly [string, Probe<unknown>]): Promise<
-      readonly [string, ReadingWithResponse]
+      readonly [string, ProbeReadingWithRawText]
     > => {
       const id = buildEvidenceId(access.node, member, name);
       const earlier = previous.get(id);
@@ -69,7 +69,7 @@ export function createProbeRunner(deps: ProbeRunnerDeps): ProbeRunner {
     const others = Object.fromEntries(first.map(([name, { reading }]) => [name, reading]));
     const rest = all
       .filter(([, probe]) => isConditional(probe))
-      .map(async ([name, probe]): Promise<readonly [string, ReadingWithResponse]> => {
+      .map(async ([name, probe]): Promise<readonly [string, ProbeReadingWithRawText]> => {
         const why = findSkipReason(probe, others);
         if (why === null) return ask([name, probe]);
         return [name, createSkippedReading(deps, access, buildEvidenceId(access.node, member, name), probe, why)];
@@ -83,7 +83,7 @@ const isConditional = (probe: Probe<unknown>): boolean => probe.asked === "when-
 function findSkipReason(probe: Probe<unknown>, others: Readings<Probes>): MessageCode | null {
   if (probe.isNeeded !== undefined) return probe.isNeeded(others) ? null : "probe/asked-when-needed";
   const hasTimeout = Object.values(others).some(
-    (reading) => reading.kind === "failed" && isTimeoutReason(reading.reason),
+    (reading) => reading.kind === "failed" && isTimeoutMessage(reading.reason),
   );
   return hasTimeout ? null : "probe/asked-when-silent";
 }
@@ -106,7 +106,7 @@ function createSkippedReading(
   id: EvidenceId,
   probe: Probe<unknown>,
   why: MessageCode,
-): ReadingWithResponse {
+): ProbeReadingWithRawText {
   const evidence: Evidence = {
     id,
     node: access.node,
@@ -134,7 +134,7 @@ async function runWithHidepidFallback(
   access: NodeAccess,
   id: EvidenceId,
   probe: Probe<unknown>,
-): Promise<ReadingWithResponse> {
+): Promise<ProbeReadingWithRawText> {
   const asLogin = await runProbe(deps, access, id, probe);
   const { ask } = probe;
   const { reading } = asLogin;
@@ -150,7 +150,7 @@ async function runProbe(
   access: NodeAccess,
   id: EvidenceId,
   probe: Probe<unknown>,
-): Promise<ReadingWithResponse> {
+): Promise<ProbeReadingWithRawText> {
   const startedAt = deps.clock.monotonicMs();
   const evidence = (outcome: Evidence["outcome"], raw: string): Evidence => ({
     id,
@@ -235,7 +235,7 @@ async function sendProbeQuery(deps: ProbeRunnerDeps, access: NodeAccess, probe: 
 async function callWithRetry(
   wire: ServiceClient,
   access: NodeAccess,
-  call: ForwardedCall,
+  call: SshForwardedCall,
   limits: CommandLimits,
 ): Promise<string> {
   for (;;) {

@@ -3,7 +3,7 @@ import { createMessage, type MessageParam, type Message } from "../../contract/i
 /**
  * The kinds of protocol error in calls to a service. Each kind has a user-facing message with the code `wire/<kind>`.
  */
-export const wireErrorKinds = [
+export const wireProtocolErrorKinds = [
   "login-refused",
   "password-missing",
   "database-missing",
@@ -27,16 +27,16 @@ export const wireErrorKinds = [
   "client-certificate-refused",
   "certificate-unreadable",
 ] as const;
-export type WireErrorKind = (typeof wireErrorKinds)[number];
+export type WireProtocolErrorKind = (typeof wireProtocolErrorKinds)[number];
 
 /**
  * Thrown when a call to a service fails at the level of the service's protocol. The SSH connection itself is healthy.
  */
 export class WireError extends Error {
-  readonly kind: WireErrorKind;
+  readonly kind: WireProtocolErrorKind;
   readonly facts: Readonly<Record<string, MessageParam>>;
 
-  constructor(kind: WireErrorKind, facts: Readonly<Record<string, MessageParam>>, cause?: unknown) {
+  constructor(kind: WireProtocolErrorKind, facts: Readonly<Record<string, MessageParam>>, cause?: unknown) {
     super(`${kind} ${JSON.stringify(facts)}`, cause === undefined ? undefined : { cause });
     this.name = "WireError";
     this.kind = kind;

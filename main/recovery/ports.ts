@@ -1,7 +1,7 @@
 import type { Cluster } from "../../contract/model/inventory";
 import type { PlanStep } from "../../contract/model/recovery";
 import type { Message } from "../../contract/i18n/message";
-import type { StepEffect } from "../engine/api/recovery";
+import type { RecoveryStepCommand } from "../engine/api/recovery";
 import type { Engine } from "../engine/api/engine";
 import type { SettingFields } from "../engine/api/member";
 import type { Probes } from "../probe/probe";
@@ -39,44 +39,44 @@ export type StepOutcome =
 
 export interface StepPerformer {
   /** Returns the exact text of a step's command or API call, as shown in the plan and included in its fingerprint. */
-  show(node: string, effect: StepEffect): string;
+  show(node: string, effect: RecoveryStepCommand): string;
   /** Returns the account that a step's command or API call runs as. */
-  account(node: string, effect: StepEffect): string;
+  account(node: string, effect: RecoveryStepCommand): string;
   /**
    * Checks on the host, without changing anything, that these commands are permitted and that each server stop and
    * start can work. Returns the problems found.
    */
-  verify(node: string, effects: readonly StepEffect[]): Promise<readonly Message[]>;
+  verify(node: string, effects: readonly RecoveryStepCommand[]): Promise<readonly Message[]>;
   /**
    * Returns the startup output of a server that a step started `elapsedMs` ago, if that server has already exited.
    * Otherwise returns null.
    */
   readStartFailure(
-    step: Pick<SentStep, "node" | "reachedAs">,
-    effect: StepEffect,
+    step: Pick<StepSendParams, "node" | "reachedAs">,
+    effect: RecoveryStepCommand,
     elapsedMs: number,
   ): Promise<string | null>;
   /**
    * Checks that a host can write the records that track recovery commands. Returns the reason if it cannot, or null if
    * it can.
    */
-  whyNoRecord(step: Pick<SentStep, "node" | "reachedAs">): Promise<Message | null>;
+  whyNoRecord(step: Pick<StepSendParams, "node" | "reachedAs">): Promise<Message | null>;
   /**
    * Sends a recovery step to its host at most once, under the unique `id`, and only over the SSH route that was
    * approved. Returns `not-sent` if the command differs from the one shown in the plan, if the host no longer holds the
    * run's lease, or if the local time is past `latestAt`.
    */
-  perform(id: string, step: SentStep, effect: StepEffect, leaseId: string, latestAt: number): Promise<StepOutcome>;
+  perform(id: string, step: StepSendParams, effect: RecoveryStepCommand, leaseId: string, latestAt: number): Promise<StepOutcome>;
   /**
    * Asks the node for the outcome of the command sent under `id`, waiting up to `withinMs`. Sends nothing that changes
    * the cluster. Do not use this for API calls, because the node does not record them and would report that they never
    * ran.
    */
-  recall(id: string, step: Pick<SentStep, "node" | "reachedAs" | "reboots">, withinMs: number): Promise<StepOutcome>;
+  recall(id: string, step: Pick<StepSendParams, "node" | "reachedAs" | "reboots">, withinMs: number): Promise<StepOutcome>;
 }
 
 /** The fields of an approved step that are needed to send it. */
-export type SentStep = Pick<PlanStep, "node" | "reachedAs" | "shown" | "deadlineMs" | "reboots">;
+export type StepSendParams = Pick<PlanStep, "node" | "reachedAs" | "shown" | "deadlineMs" | "reboots">;
 
 /** Identifies the run that is changing a cluster. Shown to other operators whose runs are refused. */
 export interface LeaseHolder {

@@ -4,7 +4,7 @@ import type { LeaseManager } from "./ports";
 import type { RunStoreDeps } from "./journal/run-store";
 import type { OperatorContext } from "./journal/run-record";
 
-export interface RunnerDeps extends PlanningDeps, RunStoreDeps, InDoubtResolverDeps, OperatorContext {
+export interface RecoveryRunnerDeps extends PlanningDeps, RunStoreDeps, InDoubtResolverDeps, OperatorContext {
   /** The host name of this computer, shown to operators on other computers. */
   readonly desktop: string;
   readonly leases: LeaseManager;

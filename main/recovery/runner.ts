@@ -1,5 +1,5 @@
 import type { Cluster } from "../../contract/model/inventory";
-import type { OptionValues, Plan, PlanResponse, RunRecord } from "../../contract/model/recovery";
+import type { RecoveryOptionValues, Plan, PlanResponse, RunRecord } from "../../contract/model/recovery";
 import { createMessage, type Message } from "../../contract/i18n/message";
 import {
   revalidatePlan,
@@ -8,13 +8,13 @@ import {
   type PlanConfirmation,
   type PendingPlan,
 } from "./plan/approval";
-import { findDeferredFenceBlocker, listRecentRuns, findRunBlocker } from "./plan/guards";
+import { findDeferredFenceBlocker, listRecentRuns, findNewRunBlocker } from "./plan/guards";
 import { getRunCluster, createInDoubtResolver } from "./execute/in-doubt";
 import {
-  draftPlan,
-  draftUndo,
+  draftRecoveryPlan,
+  draftUndoPlan,
   buildResumeRequest,
-  dailyRunThreshold,
+  dailyRepeatRunThreshold,
   type PlanningDeps,
   type RecoveryPlanRequest,
 } from "./plan/planning";
@@ -22,17 +22,17 @@ import type { Lease } from "./ports";
 import { RecoveryError } from "./recovery-error";
 import { openRunStore } from "./journal/run-store";
 import { createOperatorEvent, createRunRecord, appendUndoSteps, type RunApproval } from "./journal/run-record";
-import type { RunnerDeps } from "./runner-deps";
+import type { RecoveryRunnerDeps } from "./runner-deps";
 import { createRunExecutor } from "./execute/run-executor";
 
-export interface Runner {
+export interface RecoveryRunner {
   /** Plans a recovery. `command` is an optional custom command that runs on each host while its server is stopped. */
   plan(
     cluster: Cluster,
     action: string,
     target: string,
     command?: string,
-    options?: OptionValues,
+    options?: RecoveryOptionValues,
   ): Promise<PlanResponse>;
   /** Plans from a given snapshot of the cluster's engine, for the preflight check. The plan is not saved, so it cannot be approved. */
   rehearse(cluster: Cluster, action: string, target: string, snapshot: unknown): Promise<PlanResponse>;
@@ -97,7 +97,7 @@ export interface Runner {
 
 const maxPendingPlans = 50;
 
-export function createRunner(deps: RunnerDeps): Runner {
+export function createRecoveryRunner(deps: RecoveryRunnerDeps): RecoveryRunner {
   const plans = new Map<string, PendingPlan>();
   const runStore = openRunStore(deps);
   const { left, barred, listRawRuns, listClusterRuns, write, getRunById, openRun } = runStore;
@@ -125,7 +125,7 @@ export function createRunner(deps: RunnerDeps): Runner {
     const [rival, answer] = await Promise.all([
       executor.findRival(cluster, planRequest.action),
       draftAndStore((restsOn) =>
-        draftPlan(deps, getCurrentCluster(cluster), planRequest, listRawRuns(clusterId), restsOn),
+        draftRecoveryPlan(deps, getCurrentCluster(cluster), planRequest, listRawRuns(clusterId), restsOn),
       ),
     ]);
     // If another Evenkeel instance is running a recovery on this cluster, report that instead of the plan, because it
@@ -149,7 +149,7 @@ export function createRunner(deps: RunnerDeps): Runner {
     const others = listRawRuns(clusterId).filter(({ runId }) => runId !== plan.undoes);
     const runBlocker =
       plan.fencesFor === undefined
-        ? findRunBlocker(others, deps.clock.nowMs())
+        ? findNewRunBlocker(others, deps.clock.nowMs())
         : findDeferredFenceBlocker(others, plan.fencesFor);
     if (runBlocker !== null) throw new RecoveryError("refused", runBlocker);
     plans.delete(planId);
@@ -189,7 +189,7 @@ export function createRunner(deps: RunnerDeps): Runner {
     if (fencesFor !== undefined) return null;
     const recentRunCount = listRecentRuns(listRawRuns(clusterId), action, target, deps.clock.nowMs()).length;
     const isRiskAccepted = risk !== "R3" || (mayPowerOff !== undefined && powersOff === mayPowerOff);
-    return !isRiskAccepted || recentRunCount >= dailyRunThreshold
+    return !isRiskAccepted || recentRunCount >= dailyRepeatRunThreshold
       ? createMessage("recovery/for-a-person", { action, target })
       : null;
   }
@@ -224,7 +224,7 @@ export function createRunner(deps: RunnerDeps): Runner {
       const { clusterId } = getRunCluster(deps, getRunById(runId));
       assertCanRecover(clusterId);
       return draftAndStore((restsOn) =>
-        draftUndo(deps, getRunCluster(deps, getRunById(runId)), getRunById(runId), listRawRuns(clusterId), restsOn),
+        draftUndoPlan(deps, getRunCluster(deps, getRunById(runId)), getRunById(runId), listRawRuns(clusterId), restsOn),
       );
     },
     approve: (planId, fingerprint, typed, reason) => approve(planId, { fingerprint, typed }, { reason }),
@@ -272,7 +272,7 @@ async function rehearse(
   snapshot: unknown,
 ): Promise<PlanResponse> {
   const observer = { observe: () => Promise.resolve({ snapshot: snapshot as never, takenAt: deps.clock.nowMs() }) };
-  const drafted = await draftPlan({ ...deps, observer }, cluster, { action, target, command: "", leftOut: [] }, [], []);
+  const drafted = await draftRecoveryPlan({ ...deps, observer }, cluster, { action, target, command: "", leftOut: [] }, [], []);
   return "objections" in drafted
     ? { state: "refused", objections: [...drafted.objections] }
     : { state: "planned", plan: drafted.draft.plan };

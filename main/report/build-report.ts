@@ -1,7 +1,7 @@
 import type { Assessment } from "../../contract/model/assessment";
 import type { EvidenceDetail } from "../../contract/model/metric";
 import type { Cluster } from "../../contract/model/inventory";
-import { isStale, getCurrentLevel } from "../../contract/logic/level";
+import { isStale, getLevelWithStaleness } from "../../contract/logic/level";
 import type { Mute } from "../../contract/model/mutes";
 import type { EventHistory } from "../../contract/model/event-history";
 import { summarizePeriod } from "../../contract/model/period";
@@ -9,7 +9,7 @@ import type { RunRecord } from "../../contract/model/recovery";
 import type { Report } from "../../contract/model/report";
 import { createMessage, type Language, type Message } from "../../contract/i18n/message";
 import { redactAll } from "../../contract/logic/redact";
-import { assessStatusNow } from "../../contract/logic/verdicts";
+import { getCurrentClusterStatus } from "../../contract/logic/verdicts";
 
 export interface ReportInput {
   readonly cluster: Cluster;
@@ -43,8 +43,8 @@ export function buildReport(input: ReportInput): Report {
     language: input.language,
     cluster: input.cluster,
     assessment: redactAll(input.assessment),
-    levelNow: getCurrentLevel(input.assessment, input.generatedAt),
-    status: assessStatusNow(input.assessment, input.generatedAt),
+    levelNow: getLevelWithStaleness(input.assessment, input.generatedAt),
+    status: getCurrentClusterStatus(input.assessment, input.generatedAt),
     isStale: isStale(input.assessment, input.generatedAt),
     period: redactAll(summarizePeriod(removePastEvidence(input.past), input.runs)),
     pastProblem: input.past.problem ?? describeMissingHistory(input.past),

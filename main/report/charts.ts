@@ -1,11 +1,11 @@
 import type { Balance } from "../../contract/model/balance";
-import { computeLimits, findOutliers, readNumber } from "../../contract/logic/balance-limits";
-import { formatUnit } from "../../contract/i18n/format";
+import { computeBalanceLimits, findImbalancedMembers, getNumericMetricValue } from "../../contract/logic/balance-limits";
+import { formatValueWithUnit } from "../../contract/i18n/format";
 import type { HealthLevel } from "../../contract/model/health";
 import type { TimeInterval } from "../../contract/model/event-history";
 import { createMessage } from "../../contract/i18n/message";
 import { buildTopology } from "../../contract/logic/build-topology";
-import { escapeHtml, levelSymbols, type HtmlContext } from "./html-page";
+import { escapeHtml, levelSymbols, type ReportHtmlContext } from "./html-page";
 
 const chartWidth = 680;
 const levelColours: Readonly<Record<HealthLevel, string>> = {
@@ -22,7 +22,7 @@ const maxBoxes = 24;
 const formatCoordinate = (value: number): string => value.toFixed(1);
 
 /** Draws the cluster's health over the period. Unmonitored time appears as a thin line. */
-export function drawTimeline({ report, buildMessage }: HtmlContext): string {
+export function drawHealthTimeline({ report, buildMessage }: ReportHtmlContext): string {
   const { fromMs, untilMs, levels = [], planned = [] } = report.period;
   if (untilMs <= fromMs || levels.length === 0) return "";
   const x = (atMs: number): number =>
@@ -42,12 +42,12 @@ export function drawTimeline({ report, buildMessage }: HtmlContext): string {
     ...used.map((level) => [levelColours[level], `report/level.${level}`] as const),
     ...(planned.length > 0 ? [[plannedColour, "report/planned"] as const] : []),
   ].map(([colour, code]) => `<span style="color:${colour}">■</span> ${buildMessage(code)}`);
-  const time = (atMs: number): string => escapeHtml(formatUnit(atMs, "instant", report.language));
+  const time = (atMs: number): string => escapeHtml(formatValueWithUnit(atMs, "instant", report.language));
   return `<svg viewBox="0 0 ${chartWidth} 32" role="img" aria-label="${buildMessage("report/timeline")}"><rect y="7.5" width="${chartWidth}" height="1" fill="#8796a5"/>${spans.join("")}${planned.map((span) => drawSpan(span, plannedColour, 2)).join("")}<text y="29">${time(fromMs)}</text><text x="${chartWidth}" y="29" text-anchor="end">${time(untilMs)}</text></svg><p class="small">${key.join(" &emsp;")}</p>`;
 }
 
 /** Draws each server group as a row of boxes: replication sources first, then replicas with their replication state. */
-export function drawTopology(page: HtmlContext): string {
+export function drawTopology(page: ReportHtmlContext): string {
   const { assessment } = page.report;
   const members = new Map(assessment.members.map((one) => [one.member, one]));
   const { groups } = buildTopology(assessment);
@@ -89,13 +89,13 @@ export function drawTopology(page: HtmlContext): string {
  * Draws a bar chart of one balance metric per server, with the mean and the allowed range. If there are too many
  * servers, only those farthest from the mean are shown.
  */
-export function drawBalance(page: HtmlContext, balance: Balance): string {
+export function drawBalanceChart(page: ReportHtmlContext, balance: Balance): string {
   const { language } = page.report;
-  const limits = computeLimits(balance);
-  const { above, below } = findOutliers(balance);
+  const limits = computeBalanceLimits(balance);
+  const { above, below } = findImbalancedMembers(balance);
   const all = balance.shares
     .filter(({ amount }) => amount.state !== "none")
-    .map(({ member, amount }) => ({ member, value: readNumber(amount) }));
+    .map(({ member, amount }) => ({ member, value: getNumericMetricValue(amount) }));
   const distance = ({ value }: (typeof all)[number]): number =>
     value === null ? Number.MAX_VALUE : Math.abs(value - (limits?.mean ?? 0));
   const bars =
@@ -104,7 +104,7 @@ export function drawBalance(page: HtmlContext, balance: Balance): string {
   const top = Math.max(limits?.high ?? 0, ...bars.map(({ value }) => value ?? 0)) || 1;
   const [left, plotWidth, rowHeight] = [170, 430, 16];
   const x = (value: number): number => left + (Math.max(0, value) / top) * plotWidth;
-  const format = (value: number): string => formatUnit(value, balance.unit, language);
+  const format = (value: number): string => formatValueWithUnit(value, balance.unit, language);
   const height = bars.length * rowHeight;
   const rows = bars.map(({ member, value }, at) => {
     const y = at * rowHeight;
@@ -135,11 +135,11 @@ export function drawBalance(page: HtmlContext, balance: Balance): string {
 }
 
 /** Draws the number of partitions or blocks in each state. */
-export function drawStates(page: HtmlContext): string {
+export function drawDataStateCounts(page: ReportHtmlContext): string {
   return (page.report.assessment.consistency.states ?? [])
     .map(({ of, counts }) => {
       const boxes = counts.map(({ state, level, count }) => {
-        const value = readNumber(count);
+        const value = getNumericMetricValue(count);
         const border = level !== "ok" && (value ?? 0) > 0 ? ` style="border-color:${levelColours[level]}"` : "";
         return `<div class="box"${border}><b>${value === null ? page.buildMessage("report/unknown") : page.figure(count)}</b> ${page.buildMessage(`report/state.${state}`)}</div>`;
       });

@@ -3,7 +3,7 @@ import type { NamedMetric } from "../../contract/model/health";
 import type { Report } from "../../contract/model/report";
 import { getMessageTemplate } from "../../contract/i18n/format-message";
 import type { Catalogue } from "../../contract/i18n/message";
-import { buildReportSummary, type EventRow } from "./summary";
+import { buildReportSummary, type ReportEventRow } from "./summary";
 import { createReportFormatter } from "./formatter";
 
 const eventHeaderCodes = [
@@ -92,7 +92,7 @@ export function formatCsv(rows: readonly CsvRow[]): string {
 function buildEventRows(report: Report, catalogue: Catalogue): readonly (readonly string[])[] {
   const { incidents, between, others } = buildReportSummary(report, catalogue);
   const { translate, at, length } = createReportFormatter(report, catalogue);
-  const gaps = report.period.unwatched.map(({ fromMs, untilMs }): EventRow => ({
+  const gaps = report.period.unwatched.map(({ fromMs, untilMs }): ReportEventRow => ({
     level: "unknown",
     since: at(fromMs),
     lengthMs: untilMs - fromMs,

@@ -1,13 +1,13 @@
 import type { HealthLevel } from "../../contract/model/health";
 import { compareSeverity, getMostSevereLevel } from "../../contract/logic/level";
-import { isMostlyUnmonitored, getPeriodLevel } from "../../contract/model/period";
+import { isMostlyUnmonitored, getWorstLevelInPeriod } from "../../contract/model/period";
 import type { Report } from "../../contract/model/report";
 import { formatMessage } from "../../contract/i18n/format-message";
 import { createMessage, type Catalogue, type MessageCode, type MessageParam } from "../../contract/i18n/message";
 import { renderSummaryPage } from "./summary-html";
-import { buildReportSummary, sumCriticalMs, type ReportSummary } from "./summary";
+import { buildReportSummary, sumOutageDurationMs, type ReportSummary } from "./summary";
 import { formatEventDuration } from "./formatter";
-import { renderHtmlDocument, escapeHtml, levelSymbols, createHtmlContext } from "./html-page";
+import { renderHtmlDocument, escapeHtml, levelSymbols, createReportHtmlContext } from "./html-page";
 import { formatJsonReport } from "./json";
 import { formatMarkdownReport, escapeMarkdown } from "./markdown";
 
@@ -31,7 +31,7 @@ function buildFleetSummary(
     .map((report) => ({ report, front: buildReportSummary(report, catalogue) }))
     .toSorted((one, other) => compareSeverity(one.front.level, other.front.level));
   const withIncidents = reports.filter(({ period }) => period.incidents.length > 0);
-  const criticalMs = withIncidents.reduce((sum, { period }) => sum + sumCriticalMs(period.incidents), 0);
+  const criticalMs = withIncidents.reduce((sum, { period }) => sum + sumOutageDurationMs(period.incidents), 0);
   const unwatched = reports.filter(({ period }) => isMostlyUnmonitored(period)).length;
   const answer =
     withIncidents.length === 0
@@ -42,7 +42,7 @@ function buildFleetSummary(
           length: formatEventDuration(criticalMs, language),
         });
   const uncertainCount = reports.filter(
-    ({ period }) => period.fearedMs > 0 || (getPeriodLevel(period) === "unknown" && !isMostlyUnmonitored(period)),
+    ({ period }) => period.fearedMs > 0 || (getWorstLevelInPeriod(period) === "unknown" && !isMostlyUnmonitored(period)),
   ).length;
   const caveats = [
     ...(uncertainCount === 0 ? [] : [translate("report/fleet.untold", { count: uncertainCount })]),
@@ -74,7 +74,7 @@ export function renderFleetHtml(
     ({ report, front }) =>
       `<tr><th>${levelSymbols[front.level]} ${escapeHtml(report.assessment.name)}</th><td>${escapeHtml(front.answer)}</td><td>${levelSymbols[report.levelNow]} ${escapeHtml(front.now)}</td></tr>`,
   );
-  const pages = rows.map(({ report, front }) => renderSummaryPage(createHtmlContext(report, catalogue), front));
+  const pages = rows.map(({ report, front }) => renderSummaryPage(createReportHtmlContext(report, catalogue), front));
   return renderHtmlDocument(
     reports[0]?.language ?? "en",
     title,

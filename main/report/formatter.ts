@@ -1,5 +1,5 @@
 import { getFindingMessage } from "../../contract/logic/findings";
-import { formatUnit } from "../../contract/i18n/format";
+import { formatValueWithUnit } from "../../contract/i18n/format";
 import type { Finding } from "../../contract/model/health";
 import type { RunRecord } from "../../contract/model/recovery";
 import type { Report } from "../../contract/model/report";
@@ -40,17 +40,17 @@ export function createReportFormatter({ language }: Report, catalogue: Catalogue
       hasText(`${action}.on`)
         ? said({ code: `${action}.on`, facts: { target } })
         : `${said({ code: action, facts: {} })} → ${target}`,
-    at: (atMs) => formatUnit(atMs, "instant", language),
+    at: (atMs) => formatValueWithUnit(atMs, "instant", language),
     length: (lengthMs) => formatEventDuration(lengthMs, language),
   };
 }
 
 /** Formats a duration, rounding anything shorter than one second up to one second. */
 export function formatEventDuration(lengthMs: number, language: Language): string {
-  return formatUnit(Math.max(1_000, lengthMs), "duration", language);
+  return formatValueWithUnit(Math.max(1_000, lengthMs), "duration", language);
 }
 
 /** Formats the reason that an operator entered for a recovery or a mute. Returns a dash if it is empty. */
-export function formatReason(reason: string): string {
+export function formatOperatorReason(reason: string): string {
   return reason === "" ? "—" : reason;
 }

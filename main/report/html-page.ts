@@ -1,6 +1,6 @@
 import type { ObservedMetric } from "../../contract/model/metric";
 import { getFindingMessage } from "../../contract/logic/findings";
-import { formatUnit } from "../../contract/i18n/format";
+import { formatValueWithUnit } from "../../contract/i18n/format";
 import type { Finding, HealthLevel } from "../../contract/model/health";
 import type { Report } from "../../contract/model/report";
 import { formatMessage, getMessageTemplate } from "../../contract/i18n/format-message";
@@ -27,7 +27,7 @@ ${body}
 `;
 }
 
-export interface HtmlContext {
+export interface ReportHtmlContext {
   readonly report: Report;
   readonly buildMessage: (code: string) => string;
   readonly said: (sentence: Message) => string;
@@ -36,7 +36,7 @@ export interface HtmlContext {
   readonly finding: (finding: Finding, part?: "title" | "meaning" | "remedy") => string;
 }
 
-export function createHtmlContext(report: Report, catalogue: Catalogue): HtmlContext {
+export function createReportHtmlContext(report: Report, catalogue: Catalogue): ReportHtmlContext {
   const said = (one: Message): string => escapeHtml(formatMessage(catalogue, report.language, one));
   const hasText = (code: string): boolean => getMessageTemplate(catalogue, code) !== undefined;
   return {
@@ -53,7 +53,7 @@ export function createHtmlContext(report: Report, catalogue: Catalogue): HtmlCon
       const text =
         typeof figure.value === "string"
           ? (getMessageTemplate(catalogue, figure.value) ?? figure.value)
-          : formatUnit(figure.value, figure.unit, report.language);
+          : formatValueWithUnit(figure.value, figure.unit, report.language);
       return escapeHtml(text);
     },
   };

@@ -1,26 +1,26 @@
 import { createHash } from "node:crypto";
 import type { Balance } from "../../contract/model/balance";
-import type { DetailTableData, MemberAgreement } from "../../contract/model/consistency";
+import type { DetailTableData, MemberValueComparison } from "../../contract/model/consistency";
 import type { ObservedMetric } from "../../contract/model/metric";
 import { groupIntoMetricTables } from "../../contract/logic/metric-table";
-import { formatUnit } from "../../contract/i18n/format";
-import { listConsequenceChain, listRootFindings } from "../../contract/logic/findings";
+import { formatValueWithUnit } from "../../contract/i18n/format";
+import { listCausedFindingsInOrder, listRootCauseFindings } from "../../contract/logic/findings";
 import type { Finding, HealthLevel, NamedMetric } from "../../contract/model/health";
 import type { RunRecord } from "../../contract/model/recovery";
 import type { Report } from "../../contract/model/report";
 import { createMessage, type Catalogue } from "../../contract/i18n/message";
-import { describesReplicas } from "../../contract/logic/verdicts";
+import { isReplicaStateTable } from "../../contract/logic/verdicts";
 import { buildReportSummary } from "./summary";
 import { renderSummaryPage, renderSummaryAppendix } from "./summary-html";
-import { renderHtmlDocument, escapeHtml, levelSymbols, createHtmlContext, type HtmlContext } from "./html-page";
-import { drawBalance, drawStates, drawTopology } from "./charts";
+import { renderHtmlDocument, escapeHtml, levelSymbols, createReportHtmlContext, type ReportHtmlContext } from "./html-page";
+import { drawBalanceChart, drawDataStateCounts, drawTopology } from "./charts";
 
 /**
  * Renders the full report as one printable HTML file without scripts or external resources. If `isForPrint` is set, the
  * collapsible evidence sections are expanded.
  */
 export function renderHtmlReport(report: Report, catalogue: Catalogue, isForPrint = false): string {
-  const page = createHtmlContext(report, catalogue);
+  const page = createReportHtmlContext(report, catalogue);
   const { assessment } = report;
   const front = buildReportSummary(report, catalogue);
   return assembleDocument(page, [
@@ -52,7 +52,7 @@ export function renderHtmlReport(report: Report, catalogue: Catalogue, isForPrin
     renderSection(
       page,
       "report/consistency",
-      `<p>${escapeHtml(front.consistency.text)}</p>${drawStates(page)}` +
+      `<p>${escapeHtml(front.consistency.text)}</p>${drawDataStateCounts(page)}` +
         assessment.consistency.tables.map((one) => renderDetailTable(page, one)).join("") +
         assessment.consistency.witnesses.map((one) => renderAgreementTable(page, one)).join(""),
     ),
@@ -65,7 +65,7 @@ export function renderHtmlReport(report: Report, catalogue: Catalogue, isForPrin
 
 /** Renders the summary used for the default PDF: a few pages without commands, raw responses or full metric tables. */
 export function renderHtmlSummary(report: Report, catalogue: Catalogue): string {
-  const page = createHtmlContext(report, catalogue);
+  const page = createReportHtmlContext(report, catalogue);
   const front = buildReportSummary(report, catalogue);
   const { journalProblem, assessment } = report;
   return assembleDocument(page, [
@@ -76,7 +76,7 @@ export function renderHtmlSummary(report: Report, catalogue: Catalogue): string 
     renderSection(
       page,
       "report/consistency",
-      `<p>${escapeHtml(front.consistency.text)}</p>${drawStates(page)}${summarizeConsistency(page)}`,
+      `<p>${escapeHtml(front.consistency.text)}</p>${drawDataStateCounts(page)}${summarizeConsistency(page)}`,
     ),
     renderSummaryAppendix(page, front),
     renderSection(
@@ -91,7 +91,7 @@ export function renderHtmlSummary(report: Report, catalogue: Catalogue): string 
 
 const maxSummaryFindings = 4;
 
-function assembleDocument(page: HtmlContext, parts: readonly string[]): string {
+function assembleDocument(page: ReportHtmlContext, parts: readonly string[]): string {
   const { report } = page;
   const digest = createHash("sha256").update(JSON.stringify(report)).digest("hex");
   const footer = `<footer>${page.said(createMessage("report/journal", { head: report.journalHead }))}<br>Evenkeel ${escapeHtml(report.appVersion)} · SHA-256 ${digest}</footer>`;
@@ -99,8 +99,8 @@ function assembleDocument(page: HtmlContext, parts: readonly string[]): string {
   return renderHtmlDocument(report.language, title, [...parts, footer].join("\n"));
 }
 
-function renderFindings(page: HtmlContext, max: number): string {
-  const all = listRootFindings(page.report.assessment.findings);
+function renderFindings(page: ReportHtmlContext, max: number): string {
+  const all = listRootCauseFindings(page.report.assessment.findings);
   const shown = all.slice(0, max).map((one) => renderFinding(page, one));
   const rest = all.length > max ? `<p>${page.said(createMessage("report/more", { count: all.length - max }))}</p>` : "";
   return renderSection(
@@ -110,26 +110,26 @@ function renderFindings(page: HtmlContext, max: number): string {
   );
 }
 
-function renderSection(page: HtmlContext, code: string, body: string): string {
+function renderSection(page: ReportHtmlContext, code: string, body: string): string {
   return `<section><h2>${page.buildMessage(code)}</h2>${body}</section>`;
 }
 
-function renderNote(page: HtmlContext, code: string): string {
+function renderNote(page: ReportHtmlContext, code: string): string {
   return `<p>${page.buildMessage(code)}</p>`;
 }
 
 /** Renders the recovery runs, preceded by a warning if part of the journal could not be read. */
-function renderRuns(page: HtmlContext): string {
+function renderRuns(page: ReportHtmlContext): string {
   const { runs: all, journalProblem } = page.report;
   const problem = journalProblem === null ? "" : `<p class="missing">${page.said(journalProblem)}</p>`;
   if (all.length === 0) return problem === "" ? renderNote(page, "report/no-runs") : problem;
   return problem + all.map((one) => renderRun(page, one)).join("");
 }
 
-function renderFinding(page: HtmlContext, one: Finding): string {
-  const since = formatUnit(one.firstSeenAt, "instant", page.report.language);
+function renderFinding(page: ReportHtmlContext, one: Finding): string {
+  const since = formatValueWithUnit(one.firstSeenAt, "instant", page.report.language);
   const reason = one.reason === undefined ? "" : `<p class="missing">${page.said(one.reason)}</p>`;
-  const explained = listConsequenceChain(one, page.report.assessment.findings).map(
+  const explained = listCausedFindingsInOrder(one, page.report.assessment.findings).map(
     (other) => `<li>${page.finding(other)}</li>`,
   );
   const folded =
@@ -141,7 +141,7 @@ function renderFinding(page: HtmlContext, one: Finding): string {
 ${folded}<p class="small">${escapeHtml(one.code)} · ${page.said(createMessage("report/since", { since }))}</p></article>`;
 }
 
-function renderTolerances(page: HtmlContext): string {
+function renderTolerances(page: ReportHtmlContext): string {
   const rows = page.report.assessment.tolerances.map(({ object, needs, has, tolerates }) => {
     const formatCount = (value: number | null): string =>
       value === null ? page.buildMessage("report/unknown") : String(value);
@@ -153,7 +153,7 @@ function renderTolerances(page: HtmlContext): string {
   return `<table><thead><tr>${headers}</tr></thead><tbody>${rows.join("")}</tbody></table>`;
 }
 
-function renderFailureImpact({ report, said, buildMessage }: HtmlContext): string {
+function renderFailureImpact({ report, said, buildMessage }: ReportHtmlContext): string {
   const rows = report.assessment.ifGone.map(
     ({ member, level, outcome, notes = [] }) =>
       `<tr><th>${escapeHtml(member)}</th><td class="${level === "critical" ? "critical" : ""}">${[outcome, ...notes].map((one) => said(one)).join("<br>")}</td></tr>`,
@@ -167,7 +167,7 @@ function renderFailureImpact({ report, said, buildMessage }: HtmlContext): strin
  * Creates the cell renderer for one table. Reasons for missing values become shared footnotes, because an unreachable
  * host has the same reason in every cell.
  */
-function createCellRenderer(page: HtmlContext): {
+function createCellRenderer(page: ReportHtmlContext): {
   readonly cell: (figure: ObservedMetric) => string;
   readonly notes: () => string;
 } {
@@ -190,7 +190,7 @@ function createCellRenderer(page: HtmlContext): {
 const maxColumns = 9;
 
 function renderMetricTable(
-  page: HtmlContext,
+  page: ReportHtmlContext,
   rows: readonly { name: string; level: HealthLevel; figures: readonly NamedMetric[] }[],
 ): string {
   const tables = groupIntoMetricTables(rows).flatMap((table) => {
@@ -211,7 +211,7 @@ function renderMetricTable(
   return tables.join("");
 }
 
-function renderAgreementTable(page: HtmlContext, table: MemberAgreement): string {
+function renderAgreementTable(page: ReportHtmlContext, table: MemberValueComparison): string {
   const mark = (agrees: boolean | null): string => (agrees === null ? "?" : agrees ? "✔" : "✖");
   const rows = table.witnesses.map(
     (one) => `<tr><th>${escapeHtml(one.member)}</th><td>${page.figure(one.says)}</td><td>${mark(one.agrees)}</td></tr>`,
@@ -219,7 +219,7 @@ function renderAgreementTable(page: HtmlContext, table: MemberAgreement): string
   return `<h3>${page.buildMessage(table.claim)} — ${page.buildMessage(`report/verdict.${table.verdict}`)}</h3><table><tbody>${rows.join("")}</tbody></table>`;
 }
 
-function renderDetailTable(page: HtmlContext, table: DetailTableData): string {
+function renderDetailTable(page: ReportHtmlContext, table: DetailTableData): string {
   const incomplete = table.complete ? "" : `<p class="missing">${page.buildMessage("report/incomplete")}</p>`;
   if (table.rows.length === 0)
     return `<h3>${page.buildMessage(table.name)}</h3>${incomplete}${table.complete ? renderNote(page, `${table.name}.empty`) : ""}`;
@@ -233,15 +233,15 @@ function renderDetailTable(page: HtmlContext, table: DetailTableData): string {
  * Renders a bar chart for each balance metric. The summary report shows only two charts, and prefers metrics that are
  * out of balance.
  */
-function renderBalances(page: HtmlContext, isSummary: boolean): string {
+function renderBalances(page: ReportHtmlContext, isSummary: boolean): string {
   const all = page.report.assessment.balances;
   const uneven = all.filter(({ verdict }) => verdict === "skewed");
   return (isSummary ? [...new Set([...uneven, ...all])].slice(0, 2) : all)
-    .map((one) => drawBalance(page, one) + (isSummary ? "" : renderShares(page, one)))
+    .map((one) => drawBalanceChart(page, one) + (isSummary ? "" : renderShares(page, one)))
     .join("");
 }
 
-function renderShares(page: HtmlContext, one: Balance): string {
+function renderShares(page: ReportHtmlContext, one: Balance): string {
   const rows = one.shares.map(
     ({ member, amount }) => `<tr><th>${escapeHtml(member)}</th><td>${page.figure(amount)}</td></tr>`,
   );
@@ -251,14 +251,14 @@ function renderShares(page: HtmlContext, one: Balance): string {
 const maxSummaryRows = 10;
 
 /** Renders the replica tables and one line per consistency check. */
-function summarizeConsistency(page: HtmlContext): string {
+function summarizeConsistency(page: ReportHtmlContext): string {
   const { witnesses, tables } = page.report.assessment.consistency;
   const checks = witnesses.map(
     ({ claim, verdict }) =>
       `<tr><td>${page.buildMessage(claim)}</td><td>${page.buildMessage(`report/verdict.${verdict}`)}</td></tr>`,
   );
   const replicas = tables
-    .filter((table) => describesReplicas(table) && table.rows.length > 0)
+    .filter((table) => isReplicaStateTable(table) && table.rows.length > 0)
     .map(
       (table) =>
         renderDetailTable(page, { ...table, rows: table.rows.slice(0, maxSummaryRows) }) +
@@ -267,14 +267,14 @@ function summarizeConsistency(page: HtmlContext): string {
   return `${replicas.join("")}<h3>${page.buildMessage("report/agreement")}</h3><table><tbody>${checks.join("")}</tbody></table>`;
 }
 
-function renderOmittedCount(page: HtmlContext, count: number): string {
+function renderOmittedCount(page: ReportHtmlContext, count: number): string {
   return count <= maxSummaryRows
     ? ""
     : `<p>${page.said(createMessage("report/more", { count: count - maxSummaryRows }))}</p>`;
 }
 
-function renderRun(page: HtmlContext, one: RunRecord): string {
-  const at = (time: number | null): string => (time === null ? "—" : formatUnit(time, "instant", page.report.language));
+function renderRun(page: ReportHtmlContext, one: RunRecord): string {
+  const at = (time: number | null): string => (time === null ? "—" : formatValueWithUnit(time, "instant", page.report.language));
   const steps = one.steps.map(
     (step) =>
       `<li><b>${page.said(step.step.title)}</b> — ${page.buildMessage(`report/step.${step.state}`)} · ${at(step.startedAt)} – ${at(step.endedAt)}
@@ -290,13 +290,13 @@ function renderRun(page: HtmlContext, one: RunRecord): string {
 <p>${page.said(createMessage("report/run", facts))}${one.lease === null ? "" : ` ${page.said(one.lease)}`}</p><ol>${steps.join("")}</ol>${one.verdict === null ? "" : `<p><b>${page.said(one.verdict)}</b></p>`}<p class="small">${escapeHtml(one.runId)} · ${escapeHtml(one.fingerprint)}</p></article>`;
 }
 
-function renderEvidence(page: HtmlContext, isOpen: boolean): string {
+function renderEvidence(page: ReportHtmlContext, isOpen: boolean): string {
   return page.report.evidence
     .map((one) => {
       const digest = createHash("sha256").update(one.raw).digest("hex");
-      const when = formatUnit(one.takenAt, "instant", page.report.language);
+      const when = formatValueWithUnit(one.takenAt, "instant", page.report.language);
       const problem = one.problem === null ? "" : `<p class="missing">${page.said(one.problem)}</p>`;
-      return `<details${isOpen ? " open" : ""}><summary>${escapeHtml(one.id)} · ${when} · ${formatUnit(one.tookMs, "duration", page.report.language)}</summary>${problem}<pre>${escapeHtml(one.ask)}</pre><pre>${escapeHtml(one.raw)}</pre><p class="small">SHA-256 ${digest}</p></details>`;
+      return `<details${isOpen ? " open" : ""}><summary>${escapeHtml(one.id)} · ${when} · ${formatValueWithUnit(one.tookMs, "duration", page.report.language)}</summary>${problem}<pre>${escapeHtml(one.ask)}</pre><pre>${escapeHtml(one.raw)}</pre><p class="small">SHA-256 ${digest}</p></details>`;
     })
     .join("");
 }

@@ -1,14 +1,14 @@
 import type { Report } from "../../contract/model/report";
 import type { Catalogue, MessageCode } from "../../contract/i18n/message";
 import { escapeInvisibleChars } from "../../contract/logic/escape-invisible";
-import { buildReportSummary, type EventRow } from "./summary";
+import { buildReportSummary, type ReportEventRow } from "./summary";
 
 /** Formats the report's summary page as Markdown, for a ticket, wiki or chat. */
 export function formatMarkdownReport(report: Report, catalogue: Catalogue): string {
   const front = buildReportSummary(report, catalogue);
   const { period, answer, notes, incidents, between, others, changes, now, risks, decisions } = front;
   const formatHeading = (code: MessageCode): string => `## ${escapeMarkdown(catalogue[code] ?? "")}`;
-  const formatRow = ({ since, length, what, more }: EventRow): string =>
+  const formatRow = ({ since, length, what, more }: ReportEventRow): string =>
     [
       `- **${escapeMarkdown(since)}**, ${escapeMarkdown(length)}: ${escapeMarkdown(what)}`,
       ...more.map((one) => `  - ${escapeMarkdown(one)}`),

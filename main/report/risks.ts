@@ -1,5 +1,5 @@
 import { listSuggestedActions } from "../../contract/logic/suggested-actions";
-import { listRootFindings } from "../../contract/logic/findings";
+import { listRootCauseFindings } from "../../contract/logic/findings";
 import type { Report } from "../../contract/model/report";
 import { evaluateBalance } from "../../contract/logic/verdicts";
 import type { ReportFormatter } from "./formatter";
@@ -15,7 +15,7 @@ const maxDecisions = 5;
 /**
  * Lists the impact of losing one more server, most severe first. Missing or stale data is reported as an unknown risk.
  */
-export function listRisks(formatter: ReportFormatter, { assessment, isStale, levelNow }: Report): readonly string[] {
+export function listServerLossRisks(formatter: ReportFormatter, { assessment, isStale, levelNow }: Report): readonly string[] {
   const { translate, said } = formatter;
   const { ifGone, tolerances } = assessment;
   const counted = tolerances.filter(({ isAside }) => isAside !== true);
@@ -51,7 +51,7 @@ export function listPendingDecisions(
       what: act(run),
       toDo: translate(run.state === "in-doubt" ? "report/decide-doubt" : "report/decide-running"),
     }));
-  const found = listRootFindings(findings).map((one): PendingDecision => {
+  const found = listRootCauseFindings(findings).map((one): PendingDecision => {
     // Suggest no action while a recovery is open or the data is stale. For example, starting the old primary during a
     // failover would be harmful.
     if (isStale || open.length > 0) return { what: finding(one), toDo: "" };

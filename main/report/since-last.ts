@@ -26,7 +26,7 @@ export function findPreviousReport(
  * Adds a report's baseline (the values that the next report is compared with) to the saved list. Only the latest two
  * are retained per cluster.
  */
-export function addReportRecord(saved: readonly ReportBaseline[], now: ReportBaseline): ReportBaseline[] {
+export function addReportBaseline(saved: readonly ReportBaseline[], now: ReportBaseline): ReportBaseline[] {
   const last = findPreviousReport(saved, now.clusterId, now.untilMs);
   return [...saved.filter(({ clusterId }) => clusterId !== now.clusterId), ...(last === null ? [] : [last]), now];
 }
@@ -35,7 +35,7 @@ export function addReportRecord(saved: readonly ReportBaseline[], now: ReportBas
  * Extracts the members, roles, text metrics and failure tolerances from an assessment, so that the next report can list
  * what changed.
  */
-export function toReportRecord({ clusterId, members, tolerances }: Assessment, untilMs: number): ReportBaseline {
+export function toReportBaseline({ clusterId, members, tolerances }: Assessment, untilMs: number): ReportBaseline {
   return {
     clusterId,
     untilMs,

@@ -1,9 +1,9 @@
 import type { HealthLevel } from "../../contract/model/health";
 import { createMessage } from "../../contract/i18n/message";
-import type { ReportSummary, EventRow } from "./summary";
-import { escapeHtml, levelSymbols, type HtmlContext } from "./html-page";
+import type { ReportSummary, ReportEventRow } from "./summary";
+import { escapeHtml, levelSymbols, type ReportHtmlContext } from "./html-page";
 import type { PendingDecision } from "./risks";
-import { drawTimeline } from "./charts";
+import { drawHealthTimeline } from "./charts";
 
 /** The maximum number of rows per list on the summary page. The CSV export contains all of them. */
 const maxRows = 8;
@@ -12,7 +12,7 @@ const maxRows = 8;
  * Renders the summary page: the period's health, incidents and recoveries, the current state, risks and pending
  * decisions.
  */
-export function renderSummaryPage(page: HtmlContext, front: ReportSummary): string {
+export function renderSummaryPage(page: ReportHtmlContext, front: ReportSummary): string {
   const { assessment, levelNow } = page.report;
   const renderVerdict = (of: HealthLevel, said: string): string =>
     `<p class="verdict ${of}"><span>${levelSymbols[of]}</span> ${said}</p>`;
@@ -22,7 +22,7 @@ export function renderSummaryPage(page: HtmlContext, front: ReportSummary): stri
   const unknowns = assessment.unknowns === 0 ? "" : ` ${renderVerdict("unknown", page.said(unknownsMessage))}`;
   return `<header><p class="kind">${page.buildMessage("report/title")}</p><h1>${escapeHtml(assessment.name)}</h1>
 <p>${escapeHtml(front.period)}</p><p class="answer ${front.level}"><span>${levelSymbols[front.level]}</span> ${escapeHtml(front.answer)}</p>
-${drawTimeline(page)}${renderParagraphs(front.notes)}${renderEventTable(page, "report/happened", front.incidents)}${renderOtherOperations(page, front)}
+${drawHealthTimeline(page)}${renderParagraphs(front.notes)}${renderEventTable(page, "report/happened", front.incidents)}${renderOtherOperations(page, front)}
 <h2>${page.buildMessage("report/now")}</h2>${renderVerdict(levelNow, page.buildMessage(`report/level.${levelNow}`))}${unknowns}
 ${(["balance", "consistency"] as const).map((aspect) => `<p class="aspect ${front[aspect].level}">${levelSymbols[front[aspect].level]} <b>${page.buildMessage(`report/${aspect}`)}</b> · ${escapeHtml(front[aspect].text)}</p>`).join("")}
 <h2>${page.buildMessage("report/risks")}</h2><ul>${front.risks.map((one) => `<li>${escapeHtml(one)}</li>`).join("")}</ul>
@@ -31,7 +31,7 @@ ${(["balance", "consistency"] as const).map((aspect) => `<p class="aspect ${fron
 }
 
 /** Renders the first sections after the summary: other findings in the period, and changes since the last report. */
-export function renderSummaryAppendix(page: HtmlContext, front: ReportSummary): string {
+export function renderSummaryAppendix(page: ReportHtmlContext, front: ReportSummary): string {
   return renderEventTable(page, "report/others", front.others) + renderChanges(front);
 }
 
@@ -39,18 +39,18 @@ function renderParagraphs(lines: readonly string[]): string {
   return lines.map((one) => `<p>${escapeHtml(one)}</p>`).join("");
 }
 
-function renderDecisions(page: HtmlContext, decisions: readonly PendingDecision[]): string {
+function renderDecisions(page: ReportHtmlContext, decisions: readonly PendingDecision[]): string {
   if (decisions.length === 0) return `<p>${page.buildMessage("report/decide-nothing")}</p>`;
   return `<ul>${decisions.map(({ what, toDo }) => `<li><b>${escapeHtml(what)}</b> ${escapeHtml(toDo)}</li>`).join("")}</ul>`;
 }
 
-function renderOtherOperations(page: HtmlContext, { between }: ReportSummary): string {
+function renderOtherOperations(page: ReportHtmlContext, { between }: ReportSummary): string {
   if (between.length === 0) return "";
   const items = between.slice(-maxRows).map(({ what }) => `<li>${escapeHtml(what)}</li>`);
   return `<h2>${page.buildMessage("report/between")}</h2>${renderOmittedCount(page, between.length - items.length)}<ul>${items.join("")}</ul>`;
 }
 
-function renderOmittedCount(page: HtmlContext, count: number): string {
+function renderOmittedCount(page: ReportHtmlContext, count: number): string {
   return count === 0 ? "" : `<p>${page.said(createMessage("report/earlier", { count }))}</p>`;
 }
 
@@ -59,7 +59,7 @@ function renderChanges({ changes }: ReportSummary): string {
   return `<h2>${escapeHtml(changes.title)}</h2><ul>${changes.lines.map((one) => `<li>${escapeHtml(one)}</li>`).join("")}</ul>`;
 }
 
-function renderEventTable(page: HtmlContext, code: string, rows: readonly EventRow[]): string {
+function renderEventTable(page: ReportHtmlContext, code: string, rows: readonly ReportEventRow[]): string {
   if (rows.length === 0) return "";
   const cells = rows
     .slice(-maxRows)

@@ -1,11 +1,11 @@
 import type { HealthLevel } from "../../contract/model/health";
 import { getMostSevereLevel } from "../../contract/logic/level";
-import { isMostlyUnmonitored, getPeriodLevel, type Incident, type PeriodSummary } from "../../contract/model/period";
+import { isMostlyUnmonitored, getWorstLevelInPeriod, type Incident, type PeriodSummary } from "../../contract/model/period";
 import type { Report } from "../../contract/model/report";
 import type { Catalogue, MessageCode } from "../../contract/i18n/message";
-import { evaluateBalance, evaluateConsistency, type AspectVerdict } from "../../contract/logic/verdicts";
-import { formatReason, createReportFormatter, type ReportFormatter } from "./formatter";
-import { listPendingDecisions, listRisks, type PendingDecision } from "./risks";
+import { evaluateBalance, evaluateConsistency, type BalanceOrConsistencyVerdict } from "../../contract/logic/verdicts";
+import { formatOperatorReason, createReportFormatter, type ReportFormatter } from "./formatter";
+import { listPendingDecisions, listServerLossRisks, type PendingDecision } from "./risks";
 
 /** The plain-text content of a report's summary page. All human-readable formats are rendered from it. */
 export interface ReportSummary {
@@ -14,15 +14,15 @@ export interface ReportSummary {
   readonly answer: string;
   /** Notes on availability, monitoring coverage and gaps in the data. */
   readonly notes: readonly string[];
-  readonly incidents: readonly EventRow[];
+  readonly incidents: readonly ReportEventRow[];
   /** Leader changes and recoveries that took place outside incidents. */
-  readonly between: readonly Pick<EventRow, "since" | "what">[];
-  readonly others: readonly EventRow[];
+  readonly between: readonly Pick<ReportEventRow, "since" | "what">[];
+  readonly others: readonly ReportEventRow[];
   /** Changes since the last report. Null if there is no earlier report. */
   readonly changes: { readonly title: string; readonly lines: readonly string[] } | null;
   readonly now: string;
-  readonly balance: Conclusion;
-  readonly consistency: Conclusion;
+  readonly balance: ReportConclusion;
+  readonly consistency: ReportConclusion;
   /** One line per risk, describing what would happen if another server failed. */
   readonly risks: readonly string[];
   readonly decisions: readonly PendingDecision[];
@@ -35,12 +35,12 @@ export interface ReportSummary {
   readonly caveats: readonly string[];
 }
 
-export interface Conclusion {
+export interface ReportConclusion {
   readonly level: HealthLevel;
   readonly text: string;
 }
 
-export interface EventRow {
+export interface ReportEventRow {
   readonly level: HealthLevel;
   readonly since: string;
   readonly lengthMs: number;
@@ -67,7 +67,7 @@ export function buildReportSummary(report: Report, catalogue: Catalogue): Report
   ];
   return {
     period: translate("report/period", { from: period.fromMs, until: period.untilMs }),
-    level: getPeriodLevel(period),
+    level: getWorstLevelInPeriod(period),
     answer: describePeriod(formatter, period),
     notes: [...describeAvailability(formatter, period), ...describeCoverageGaps(formatter, report)],
     incidents: incidentRows.toSorted((one, other) => one.since.localeCompare(other.since)),
@@ -77,7 +77,7 @@ export function buildReportSummary(report: Report, catalogue: Catalogue): Report
     now: translate("report/now-is", { level: `report/level.${report.levelNow}` }),
     balance: buildConclusion(formatter, report, evaluateBalance(report.assessment)),
     consistency: buildConclusion(formatter, report, evaluateConsistency(report.assessment)),
-    risks: listRisks(formatter, report),
+    risks: listServerLossRisks(formatter, report),
     decisions: listPendingDecisions(formatter, report),
     ...describeReportOrigin(formatter, report),
   };
@@ -86,8 +86,8 @@ export function buildReportSummary(report: Report, catalogue: Catalogue): Report
 function buildConclusion(
   { translate, said, finding }: ReportFormatter,
   { isStale, language }: Report,
-  verdict: AspectVerdict,
-): Conclusion {
+  verdict: BalanceOrConsistencyVerdict,
+): ReportConclusion {
   if (isStale && verdict.level === "ok") return { level: "unknown", text: translate("report/verdict.stale") };
   const { headline, details } = verdict;
   const first = "level" in headline ? finding(headline) : said(headline) + (language === "en" ? "." : "。");
@@ -99,8 +99,8 @@ function buildConclusion(
 
 function describePeriod({ translate, length }: ReportFormatter, period: PeriodSummary): string {
   const { incidents, levelMs, fearedMs } = period;
-  const level = getPeriodLevel(period);
-  const criticalMs = sumCriticalMs(incidents);
+  const level = getWorstLevelInPeriod(period);
+  const criticalMs = sumOutageDurationMs(incidents);
   const feared = fearedMs > 0 ? [translate("report/answer.feared", { length: length(fearedMs) })] : [];
   const answers: Readonly<Record<HealthLevel, readonly string[]>> = {
     critical: [translate("report/answer.critical", { count: incidents.length, length: length(criticalMs) }), ...feared],
@@ -116,11 +116,11 @@ function describePeriod({ translate, length }: ReportFormatter, period: PeriodSu
   };
   const planned = period.planned ?? [];
   const paused =
-    planned.length > 0 ? [translate("report/answer.planned", { length: length(sumCriticalMs(planned)) })] : [];
+    planned.length > 0 ? [translate("report/answer.planned", { length: length(sumOutageDurationMs(planned)) })] : [];
   return [...answers[level], ...paused].join(" ");
 }
 
-export function sumCriticalMs(outages: readonly Incident[]): number {
+export function sumOutageDurationMs(outages: readonly Incident[]): number {
   return outages.reduce((sum, one) => sum + one.criticalMs, 0);
 }
 
@@ -149,7 +149,7 @@ function describeCoverageGaps(
     .toSorted((one, other) => other.untilMs - other.fromMs - (one.untilMs - one.fromMs))
     .map((one) => translate("report/unwatched", { from: one.fromMs, until: one.untilMs }));
   const muted = mutes.map(({ fromMs, untilMs, operator, reason }) =>
-    translate("report/muted", { from: fromMs, until: untilMs, operator, reason: formatReason(reason) }),
+    translate("report/muted", { from: fromMs, until: untilMs, operator, reason: formatOperatorReason(reason) }),
   );
   return [
     ...(levelMs.unknown > 0 ? [translate("report/untold", { length: length(levelMs.unknown) })] : []),
@@ -241,7 +241,7 @@ function listOperations(
         operator: run.operator,
         act: act(run),
         state: `report/run.${run.state}`,
-        reason: formatReason(run.reason),
+        reason: formatOperatorReason(run.reason),
       }),
     })),
   ]
@@ -257,7 +257,7 @@ function measureOutage(
   formatter: ReportFormatter,
   period: PeriodSummary,
   outage: Incident,
-): Pick<EventRow, "since" | "lengthMs" | "length"> {
+): Pick<ReportEventRow, "since" | "lengthMs" | "length"> {
   const lengthMs = outage.fromMs < period.fromMs ? outage.untilMs - outage.fromMs : outage.criticalMs;
   const length = formatEventLength(formatter, { fromMs: 0, untilMs: lengthMs, end: outage.end });
   return { since: formatter.at(outage.fromMs), lengthMs, length };
@@ -267,13 +267,13 @@ function measureOutage(
  * Builds the report row for an outage caused by planned work, such as a switchover. The recovery run and leader change
  * are listed in a separate section.
  */
-function buildPlannedRow(formatter: ReportFormatter, period: PeriodSummary, outage: Incident): EventRow {
+function buildPlannedRow(formatter: ReportFormatter, period: PeriodSummary, outage: Incident): ReportEventRow {
   const run = outage.runs.findLast(({ approvedAt, state }) => approvedAt <= outage.fromMs && state === "done");
   const what = formatter.translate("report/planned-row", { act: run === undefined ? "" : formatter.act(run) });
   return { level: "watch", ...measureOutage(formatter, period, outage), what, more: [] };
 }
 
-function buildIncidentRow(formatter: ReportFormatter, period: PeriodSummary, incident: Incident): EventRow {
+function buildIncidentRow(formatter: ReportFormatter, period: PeriodSummary, incident: Incident): ReportEventRow {
   const { translate, finding } = formatter;
   const { cause, consequences, runs } = incident;
   return {
@@ -288,7 +288,7 @@ function buildIncidentRow(formatter: ReportFormatter, period: PeriodSummary, inc
   };
 }
 
-function buildFindingRow(formatter: ReportFormatter, one: PeriodSummary["others"][number]): EventRow {
+function buildFindingRow(formatter: ReportFormatter, one: PeriodSummary["others"][number]): ReportEventRow {
   return {
     level: one.finding.level,
     since: formatter.at(one.fromMs),

@@ -66,7 +66,7 @@ export interface CommandOutput {
  * The state of a durable command: one that runs at most once and survives a lost connection. Every state except
  * `unseen` is reported by the host.
  */
-export type DurableState =
+export type DurableCommandState =
   /** The node has no record of the command. */
   | { readonly kind: "none" }
   /** The host has registered the command's ID, but the command has not started yet. */
@@ -165,7 +165,7 @@ export interface SocketRelay {
   readonly locate: string;
 }
 
-export interface ReadOptions extends CommandLimits {
+export interface ShellReadOptions extends CommandLimits {
   /**
    * Runs the script in a persistent shell of this account, started once through sudo. A root login always runs it as
    * root.
@@ -173,7 +173,7 @@ export interface ReadOptions extends CommandLimits {
   readonly runAs?: string;
 }
 
-export type LinkState =
+export type SshConnectionState =
   | { readonly state: "idle" }
   | { readonly state: "connecting" }
   | {
@@ -202,7 +202,7 @@ export interface SshClientInfo {
  */
 export interface NodeAccess {
   readonly node: string;
-  state(): LinkState;
+  state(): SshConnectionState;
   /**
    * Returns the SSH client used for this node and the reason it was chosen, or null before the first connection
    * attempt.
@@ -222,7 +222,7 @@ export interface NodeAccess {
    * POSIX shell builtins, so that no process is started on the node. The script must not exit, change directory or set
    * shell options.
    */
-  read(script: string, options: ReadOptions): Promise<CommandOutput>;
+  read(script: string, options: ShellReadOptions): Promise<CommandOutput>;
   /** Runs a read-only command in a new process. Resolves even if no exit status was received. */
   run(command: Command, limits: CommandLimits): Promise<CommandOutput>;
   /**
@@ -236,16 +236,16 @@ export interface NodeAccess {
     command: Command,
     limits: CommandLimits,
     lease?: Pick<LeaseRequest, "id" | "livesMs">,
-  ): Promise<DurableState>;
+  ): Promise<DurableCommandState>;
   /** Returns the state of a durable command without changing anything. */
-  reattach(id: string): Promise<DurableState>;
+  reattach(id: string): Promise<DurableCommandState>;
   /** Ensures that a durable command that has not started yet never starts, then returns its state. */
-  withdraw(id: string): Promise<DurableState>;
+  withdraw(id: string): Promise<DurableCommandState>;
   /**
    * Stops a durable command with SIGTERM, then SIGKILL after five seconds, and returns its state. Only `done` proves
    * that it stopped.
    */
-  cancel(id: string): Promise<DurableState>;
+  cancel(id: string): Promise<DurableCommandState>;
   /**
    * Ensures that the host has a writable directory for recording durable commands. Rejects with SshError if it does
    * not, or if it is unreachable.
@@ -284,6 +284,6 @@ export interface SshAccess {
    */
   abandon(node: string, error: SshError): void;
   /** Registers a listener for connection state changes. Returns a function that removes it. */
-  onChange(listener: (node: string, state: LinkState) => void): () => void;
+  onChange(listener: (node: string, state: SshConnectionState) => void): () => void;
   close(): Promise<void>;
 }

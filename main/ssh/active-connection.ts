@@ -1,15 +1,15 @@
 import type { Duplex } from "node:stream";
 import type { NodeAccess } from "./access";
-import type { AccountShells } from "./shell/account-shells";
-import type { SessionManager } from "./shell/sessions";
+import type { RunAsShellManager } from "./shell/account-shells";
+import type { SshSessionManager } from "./shell/sessions";
 import type { SshConnection } from "./transport";
 import { runWithDeadline } from "./deadline";
 
 /** An established connection with its sessions and streams. */
 export interface ActiveConnection {
   readonly connection: SshConnection;
-  readonly sessions: SessionManager;
-  readonly accounts: AccountShells;
+  readonly sessions: SshSessionManager;
+  readonly accounts: RunAsShellManager;
   /** The open forwarded streams. They may be carrying calls that change the cluster. */
   readonly streams: Set<Duplex>;
   /** Called when the last forwarded stream on this connection has closed. */
@@ -30,7 +30,7 @@ export interface SessionInfo {
  * Opens a forwarded stream and adds it to the connection's open streams, so that the SSH connection is not replaced
  * while the stream is in use.
  */
-export function dialTracked(
+export function openTrackedStream(
   node: string,
   getConnection: ConnectionOpener,
   ...[target, limits]: Parameters<NodeAccess["dial"]>

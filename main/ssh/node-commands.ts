@@ -1,9 +1,9 @@
 import type { Clock } from "../clock";
-import type { Command, DurableState, LeaseRequest, LeaseState, CommandLimits, CommandOutput } from "./access";
+import type { Command, DurableCommandState, LeaseRequest, LeaseState, CommandLimits, CommandOutput } from "./access";
 import {
   buildDurableQueryScript,
-  getRecordDirectory,
-  buildClaimScript,
+  getCommandRecordDirectory,
+  buildDurableStartScript,
   assertSpaceAvailable,
   parseDurableState,
   buildSpaceCheckScript,
@@ -16,7 +16,7 @@ import {
   buildSudoListArgs,
   wasDurableSudoAccepted,
   wasSudoPasswordAccepted,
-  type SudoPasswords,
+  type SudoPasswordCache,
 } from "./shell/sudo";
 import { runWithDeadline } from "./deadline";
 import type { ConnectionOpener, SessionInfo } from "./active-connection";
@@ -34,14 +34,14 @@ interface NodeCommandDeps {
   readonly node: string;
   readonly clock: Clock;
   readonly newNonce: () => string;
-  readonly sudo: SudoPasswords;
+  readonly sudo: SudoPasswordCache;
 }
 
 /**
  * Creates the functions that run commands on one host. Each command gets its own SSH session on the connection that the
  * caller supplies.
  */
-export function createNodeCommands(deps: NodeCommandDeps, requireSessionInfo: () => SessionInfo) {
+export function createRemoteCommandRunner(deps: NodeCommandDeps, requireSessionInfo: () => SessionInfo) {
   let sudoNeedsPassword = false;
 
   /** Runs a script in a new session. Rejects only if the script has not been written to the channel. */
@@ -110,7 +110,7 @@ export function createNodeCommands(deps: NodeCommandDeps, requireSessionInfo: ()
     command: Command,
     limits: CommandLimits,
     lease?: Pick<LeaseRequest, "id" | "livesMs">,
-  ): Promise<DurableState> {
+  ): Promise<DurableCommandState> {
     await runWithDeadline(deps.node, limits.deadlineMs, getConnection);
     const login = requireSessionInfo();
     const isViaSudo = needsSudo(command, login);
@@ -119,10 +119,10 @@ export function createNodeCommands(deps: NodeCommandDeps, requireSessionInfo: ()
       deadlineMs: limits.deadlineMs + terminationGraceMs,
       maxBytes: limits.maxBytes + 4_096,
     };
-    const base = getRecordDirectory(login.isRoot);
+    const base = getCommandRecordDirectory(login.isRoot);
     const claim = (nonce: string): string =>
-      buildClaimScript({ id, command, line, limits, nonce, viaSudo: isViaSudo, base, ...(lease && { lease }) });
-    const sendAndReadState = async (password?: (attempt: number) => Promise<string | null>): Promise<DurableState> =>
+      buildDurableStartScript({ id, command, line, limits, nonce, viaSudo: isViaSudo, base, ...(lease && { lease }) });
+    const sendAndReadState = async (password?: (attempt: number) => Promise<string | null>): Promise<DurableCommandState> =>
       parseDurableState(deps.node, await send(getConnection, extendedLimits, claim, password), login.account, command);
     return isViaSudo ? runWithSudoPassword(sendAndReadState, wasDurableSudoAccepted) : sendAndReadState();
   }
@@ -131,11 +131,11 @@ export function createNodeCommands(deps: NodeCommandDeps, requireSessionInfo: ()
     getConnection: ConnectionOpener,
     act: "report" | "withdraw" | "cancel",
     id: string,
-  ): Promise<DurableState> {
+  ): Promise<DurableCommandState> {
     await runWithDeadline(deps.node, statusQueryLimits.deadlineMs, getConnection);
     const { account, isRoot } = requireSessionInfo();
     const output = await send(getConnection, statusQueryLimits, (nonce) =>
-      buildDurableQueryScript(act, id, getRecordDirectory(isRoot), nonce),
+      buildDurableQueryScript(act, id, getCommandRecordDirectory(isRoot), nonce),
     );
     return parseDurableState(deps.node, output, account, null);
   }
@@ -145,15 +145,15 @@ export function createNodeCommands(deps: NodeCommandDeps, requireSessionInfo: ()
     assertSpaceAvailable(
       deps.node,
       await send(getConnection, statusQueryLimits, (nonce) =>
-        buildSpaceCheckScript(getRecordDirectory(requireSessionInfo().isRoot), nonce),
+        buildSpaceCheckScript(getCommandRecordDirectory(requireSessionInfo().isRoot), nonce),
       ),
     );
   }
 
-  async function sendLeaseRequest(getConnection: ConnectionOpener, result: LeaseRequest): Promise<LeaseState> {
+  async function sendLeaseRequest(getConnection: ConnectionOpener, leaseRequest: LeaseRequest): Promise<LeaseState> {
     return parseLeaseState(
       deps.node,
-      await send(getConnection, leaseLimits, (nonce) => buildLeaseScript(result, nonce)),
+      await send(getConnection, leaseLimits, (nonce) => buildLeaseScript(leaseRequest, nonce)),
     );
   }
 

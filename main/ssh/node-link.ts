@@ -1,25 +1,25 @@
 import type { Message } from "../../contract/i18n/message";
 import type { Clock } from "../clock";
-import type { CommandLimits, LinkState, NodeAccess } from "./access";
+import type { CommandLimits, SshConnectionState, NodeAccess } from "./access";
 import { createBackoff } from "./backoff";
-import { createAccountShells, type AccountShells } from "./shell/account-shells";
+import { createRunAsShellManager, type RunAsShellManager } from "./shell/account-shells";
 import { buildCommandLine } from "./shell/launch";
-import { createSessionManager } from "./shell/sessions";
+import { createSshSessionManager } from "./shell/sessions";
 import type { ShellProcess } from "./shell/shell-process";
 import { getErrorText, SshError } from "./ssh-error";
-import type { SudoPasswords } from "./shell/sudo";
+import type { SudoPasswordCache } from "./shell/sudo";
 import type { SshConnection } from "./transport";
 import { formatSshRoute } from "./config/route";
 import { runWithDeadline } from "./deadline";
-import { type ActiveConnection, type ConnectionOpener, type SessionInfo, dialTracked } from "./active-connection";
-import { createNodeCommands } from "./node-commands";
+import { type ActiveConnection, type ConnectionOpener, type SessionInfo, openTrackedStream } from "./active-connection";
+import { createRemoteCommandRunner } from "./node-commands";
 
-export interface NodeLinkDeps {
+export interface ManagedSshConnectionDeps {
   readonly node: string;
   readonly clock: Clock;
   readonly random: () => number;
   readonly newNonce: () => string;
-  readonly sudo: SudoPasswords;
+  readonly sudo: SudoPasswordCache;
   /** Opens a connection. Aborting the signal cancels the attempt and any prompts for it. */
   readonly connect: (unwanted: AbortSignal) => Promise<SshConnection>;
   readonly transport: () => Message | null;
@@ -28,10 +28,10 @@ export interface NodeLinkDeps {
    * once.
    */
   readonly settle: <T>(work: () => Promise<T>) => Promise<T>;
-  readonly changed: (state: LinkState) => void;
+  readonly changed: (state: SshConnectionState) => void;
 }
 
-export interface NodeLink extends NodeAccess {
+export interface ManagedSshConnection extends NodeAccess {
   /** Checks that the connection still responds, and closes it if not. Never rejects. */
   revalidate(): Promise<void>;
   /** Skips the remaining backoff before the next connection attempt. */
@@ -64,8 +64,8 @@ const identityLimits: CommandLimits = { deadlineMs: 10_000, maxBytes: 4_096 };
 const identityScript = `while read -r key first rest; do case $key in Uid:) echo "$first";; esac; done </proc/self/status`;
 
 /** Manages the shared SSH connection to one node. It is opened on first use and reopened with backoff when lost. */
-export function createNodeLink(deps: NodeLinkDeps): NodeLink {
-  let state: LinkState = { state: "idle" };
+export function createManagedSshConnection(deps: ManagedSshConnectionDeps): ManagedSshConnection {
+  let state: SshConnectionState = { state: "idle" };
   let current: ActiveConnection | null = null;
   let identity: SessionInfo | null = null;
   let opening: Promise<ActiveConnection> | null = null;
@@ -78,9 +78,9 @@ export function createNodeLink(deps: NodeLinkDeps): NodeLink {
   const abandoned = new Set<ShellProcess>();
   const endings = createBackoff(deps.clock, { firstMs: firstKillBackoffMs, longestMs: maxKillBackoffMs });
   const unwanted = new AbortController();
-  const commands = createNodeCommands(deps, requireSessionInfo);
+  const commands = createRemoteCommandRunner(deps, requireSessionInfo);
 
-  function setState(next: LinkState): void {
+  function setState(next: SshConnectionState): void {
     state = next;
     deps.changed(next);
   }
@@ -130,8 +130,8 @@ export function createNodeLink(deps: NodeLinkDeps): NodeLink {
         if (opened.streams.size > 0) opened.whenQuiet = renew;
         else renew();
       };
-      const sessions = createSessionManager(connection, { ...deps, abandoned, endings, onExhausted }, places);
-      const accounts = createAccountShells({ ...deps, connection, sessions, login: requireSessionInfo });
+      const sessions = createSshSessionManager(connection, { ...deps, abandoned, endings, onExhausted }, places);
+      const accounts = createRunAsShellManager({ ...deps, connection, sessions, login: requireSessionInfo });
       const opened: ActiveConnection = (made = { connection, sessions, accounts, streams: new Set(), whenQuiet: null });
       if (closed) throw new SshError("closed", deps.node);
       current = made;
@@ -193,7 +193,7 @@ export function createNodeLink(deps: NodeLinkDeps): NodeLink {
    * Connects if necessary and returns the manager of the shells that run as other accounts. The timeout covers only
    * connecting, so that it cannot expire while sudo waits for a password.
    */
-  async function openAccounts(getConnection: ConnectionOpener, deadlineMs: number): Promise<AccountShells> {
+  async function openAccounts(getConnection: ConnectionOpener, deadlineMs: number): Promise<RunAsShellManager> {
     const { accounts } = await runWithDeadline(deps.node, deadlineMs, async () => {
       if (lostError === null) await opening;
       return getConnection();
@@ -231,7 +231,7 @@ export function createNodeLink(deps: NodeLinkDeps): NodeLink {
       dial: async (target, limits) =>
         target.kind === "socket" && target.relay !== undefined
           ? (await openAccounts(getConnection, limits.deadlineMs)).dial(target.path, target.relay, limits.deadlineMs)
-          : dialTracked(deps.node, getConnection, target, limits),
+          : openTrackedStream(deps.node, getConnection, target, limits),
     };
   }
 

@@ -2,26 +2,26 @@ import { setTimeout as pause } from "node:timers/promises";
 import type { Login } from "../../contract/model/inventory";
 import type { Clock } from "../clock";
 import { createLimiter, type Limiter } from "../limiter";
-import type { SshAccess, LinkState, NodeAccess } from "./access";
+import type { SshAccess, SshConnectionState, NodeAccess } from "./access";
 import type { Prompter } from "./prompter";
-import { connect } from "./built-in/connection";
+import { connectWithSsh2 } from "./built-in/connection";
 import { createLoginLimiter } from "./login-limiter";
 import type { HostKeyCheck } from "./host-keys/host-key-check";
-import { createNodeLink, type NodeLink } from "./node-link";
+import { createManagedSshConnection, type ManagedSshConnection } from "./node-link";
 import type { ResolvedLogin, SystemSshRequirement } from "./config/resolved-login";
 import { createSessionSecrets, type SessionSecrets } from "./session-secrets";
 import { SshError } from "./ssh-error";
-import { createSudoPasswords } from "./shell/sudo";
+import { createSudoPasswordCache } from "./shell/sudo";
 import type { SystemSsh } from "./system/system-ssh";
 import {
-  isOptionalNeed,
-  inferSystemSshNeed,
-  describeTransport,
-  selectTransport,
+  isSystemSshOptional,
+  inferSystemSshRequirement,
+  describeSshClientChoice,
+  selectSshClient,
   getSystemSshReasonParams,
-  explainUntriedMethod,
+  explainUnsupportedAuthMethod,
 } from "./transport";
-import type { SshConnection, SshMessageParams, TransportChoice } from "./transport";
+import type { SshConnection, SshMessageParams, SshClientChoice } from "./transport";
 
 export interface SshAccessDeps {
   readonly clock: Clock;
@@ -66,15 +66,15 @@ type ConnectAttempt = (getLoginLimiter: (hop: ResolvedLogin) => Limiter) => Prom
  * servers do not drop them.
  */
 export function createSshAccess(deps: SshAccessDeps): SshAccess {
-  const links = new Map<string, NodeLink>();
+  const links = new Map<string, ManagedSshConnection>();
   const logins = new Map<string, string>();
-  const listeners = new Set<(node: string, state: LinkState) => void>();
+  const listeners = new Set<(node: string, state: SshConnectionState) => void>();
   const secrets = deps.secrets ?? createSessionSecrets();
   const gates = new Map<string, Limiter>();
   const allLogins = createLimiter(maxConcurrentLogins);
   const limitLogins = <T>(login: () => Promise<T>): Promise<T> => allLogins.run(login, maxLoginSlotMs);
   const shellGates = new Map<string, Limiter>();
-  const sudo = createSudoPasswords(deps.prompter);
+  const sudo = createSudoPasswordCache(deps.prompter);
 
   /**
    * Returns the login limiter for a route. The key includes every hop, because the same private address behind two
@@ -113,9 +113,9 @@ export function createSshAccess(deps: SshAccessDeps): SshAccess {
    * Chooses the SSH client. If the system ssh is needed only for one authentication method and is unavailable, the
    * built-in client tries the other methods.
    */
-  async function chooseTransport(login: Login, resolved: ResolvedLogin): Promise<TransportChoice> {
-    const choice = selectTransport(login, resolved);
-    if (choice.kind === "built-in" || choice.isByHand || choice.need === null || !isOptionalNeed(choice.need))
+  async function chooseTransport(login: Login, resolved: ResolvedLogin): Promise<SshClientChoice> {
+    const choice = selectSshClient(login, resolved);
+    if (choice.kind === "built-in" || choice.isByHand || choice.need === null || !isSystemSshOptional(choice.need))
       return choice;
     const problem = await findSystemSshProblem();
     return problem === null ? choice : { kind: "built-in", isByHand: false, insteadOf: { need: choice.need, problem } };
@@ -126,7 +126,7 @@ export function createSshAccess(deps: SshAccessDeps): SshAccess {
   }
 
   function createConnectAttempt(
-    choice: TransportChoice,
+    choice: SshClientChoice,
     login: Login,
     resolved: ResolvedLogin,
     unwanted: AbortSignal,
@@ -135,7 +135,7 @@ export function createSshAccess(deps: SshAccessDeps): SshAccess {
       case "built-in": {
         const isLeaving = canFallBackToSystemSsh(choice) && deps.systemSsh !== undefined;
         return (getLoginLimiter) =>
-          connect(resolved, { ...deps, secrets, getLoginLimiter, unwanted, isLeaving, hostCount: links.size });
+          connectWithSsh2(resolved, { ...deps, secrets, getLoginLimiter, unwanted, isLeaving, hostCount: links.size });
       }
       case "system":
         return (gate) => {
@@ -149,11 +149,11 @@ export function createSshAccess(deps: SshAccessDeps): SshAccess {
     }
   }
 
-  function makeLink(node: string, login: Login): NodeLink {
+  function makeLink(node: string, login: Login): ManagedSshConnection {
     // Limits how many initial shells start at once. Each SSH server gets its own limiter, so that a hung shell on one
     // host does not delay the others.
     let firstShells = createLoginLimiter();
-    let choice: TransportChoice | null = null;
+    let choice: SshClientChoice | null = null;
     /**
      * The reason that this host requires the system ssh client, if an earlier login discovered one. Later logins then
      * skip the built-in client.
@@ -172,17 +172,17 @@ export function createSshAccess(deps: SshAccessDeps): SshAccess {
       } catch (error) {
         if (!(error instanceof SshError)) throw error;
         if (error.kind === "login-refused") learned = null;
-        const shown = deps.systemSsh === undefined ? null : inferSystemSshNeed(error);
+        const shown = deps.systemSsh === undefined ? null : inferSystemSshRequirement(error);
         // Retry with the system ssh client if the error calls for it. This is safe, because no password has been
         // requested and no host key accepted yet.
-        if (shown === null || !canFallBackToSystemSsh(chosen)) throw explainUntriedMethod(error, chosen, resolved.host);
+        if (shown === null || !canFallBackToSystemSsh(chosen)) throw explainUnsupportedAuthMethod(error, chosen, resolved.host);
         const connection = await attempt(resolved, shown, unwanted);
         learned = shown.kind === "certificates" ? null : shown;
         return connection;
       }
     }
 
-    return createNodeLink({
+    return createManagedSshConnection({
       node,
       clock: deps.clock,
       random: deps.random,
@@ -190,7 +190,7 @@ export function createSshAccess(deps: SshAccessDeps): SshAccess {
       sudo,
       settle: (work) => firstShells.run(work),
       changed: (state) => listeners.forEach((listener) => listener(node, state)),
-      transport: () => choice && describeTransport(choice),
+      transport: () => choice && describeSshClientChoice(choice),
       connect: (unwanted) =>
         limitLogins(async () => {
           const resolved = { ...(await deps.resolve(login)), host: node };
@@ -238,6 +238,6 @@ export function createSshAccess(deps: SshAccessDeps): SshAccess {
  * Returns true if a failed login with the built-in client may be retried with the system ssh client. That is not
  * allowed if the user chose the built-in client or the system client is already known to be unavailable.
  */
-function canFallBackToSystemSsh(choice: TransportChoice): boolean {
+function canFallBackToSystemSsh(choice: SshClientChoice): boolean {
   return choice.kind === "built-in" && !choice.isByHand && choice.insteadOf === null;
 }

@@ -44,7 +44,7 @@ export interface SshConnection {
 }
 
 /** Which SSH client (built-in or system) a login uses and why. `isByHand` is true if the user selected it. */
-export type TransportChoice =
+export type SshClientChoice =
   /**
    * The user selected the built-in client. `need` is a configured feature that will not be used because only the system
    * client supports it.
@@ -79,7 +79,7 @@ export function getSystemSshReasonParams(need: SystemSshRequirement | null): Ssh
   }
 }
 
-export function describeTransport(choice: TransportChoice): Message {
+export function describeSshClientChoice(choice: SshClientChoice): Message {
   switch (choice.kind) {
     case "built-in": {
       if (choice.isByHand)
@@ -104,12 +104,12 @@ export function describeTransport(choice: TransportChoice): Message {
  * Chooses the built-in or the system SSH client, based on the features that the login requires, unless the user
  * selected one. Throws SshError if the selected client lacks a required feature.
  */
-export function selectTransport(login: Login, { host, needsSystemSsh: need }: ResolvedLogin): TransportChoice {
+export function selectSshClient(login: Login, { host, needsSystemSsh: need }: ResolvedLogin): SshClientChoice {
   switch (login.transport ?? "auto") {
     case "system":
       return { kind: "system", isByHand: true, need };
     case "built-in":
-      if (need === null || isOptionalNeed(need)) return { kind: "built-in", isByHand: true, need };
+      if (need === null || isSystemSshOptional(need)) return { kind: "built-in", isByHand: true, need };
       throw new SshError("system-ssh-unavailable", host, {
         ...getSystemSshReasonParams(need),
         problem: "ssh/transport.problem-by-hand",
@@ -125,7 +125,7 @@ export function selectTransport(login: Login, { host, needsSystemSsh: need }: Re
  * allowed if the feature is just one authentication method, but not if it affects the route, host key check or key
  * exchange.
  */
-export function isOptionalNeed(need: SystemSshRequirement): boolean {
+export function isSystemSshOptional(need: SystemSshRequirement): boolean {
   return need.kind === "setting" ? need.hasOtherAuthMethods : need.kind !== "certificates";
 }
 
@@ -133,16 +133,16 @@ export function isOptionalNeed(need: SystemSshRequirement): boolean {
  * Picks the most important reason that a login requires the system ssh client: the first one that rules out the
  * built-in client, or else the first of any kind.
  */
-export function pickDecisiveNeed(needs: readonly (SystemSshRequirement | null)[]): SystemSshRequirement | null {
+export function pickSystemSshRequirement(needs: readonly (SystemSshRequirement | null)[]): SystemSshRequirement | null {
   const given = needs.filter((need) => need !== null);
-  return given.find((need) => !isOptionalNeed(need)) ?? given[0] ?? null;
+  return given.find((need) => !isSystemSshOptional(need)) ?? given[0] ?? null;
 }
 
 /**
  * If a login was refused and the config specifies an authentication method that the built-in client lacks, returns an
  * error that names that method and the hop.
  */
-export function explainUntriedMethod(error: SshError, choice: TransportChoice, target: string): SshError {
+export function explainUnsupportedAuthMethod(error: SshError, choice: SshClientChoice, target: string): SshError {
   if (choice.kind === "system" || error.kind !== "login-refused") return error;
   const need = choice.isByHand ? choice.need : choice.insteadOf?.need;
   if (need?.kind !== "setting") return error;
@@ -154,7 +154,7 @@ export function explainUntriedMethod(error: SshError, choice: TransportChoice, t
  * If an error from the built-in client shows that the login requires the system ssh client, returns that requirement.
  * Otherwise returns null.
  */
-export function inferSystemSshNeed(error: SshError): SystemSshRequirement | null {
+export function inferSystemSshRequirement(error: SshError): SystemSshRequirement | null {
   if (error.kind === "host-certificate-needed") return { kind: "certificates" };
   if (error.kind === "ticket-needs-system-ssh") return { kind: "ticket" };
   return error.kind === "key-needs-system-ssh" ? { kind: "security-key", key: String(error.facts["file"]) } : null;
@@ -207,7 +207,7 @@ export function closeOnAbort(loss: ConnectionLossNotifier, node: string, unwante
   if (unwanted.aborted) giveUp();
 }
 
-export function createLossNotifier(): ConnectionLossNotifier {
+export function createConnectionLossNotifier(): ConnectionLossNotifier {
   let lost: SshError | null = null;
   const listeners = new Set<(error: SshError) => void>();
   return {

@@ -3,7 +3,7 @@ import { deflateRaw, inflateRaw } from "node:zlib";
 import type { DatabaseSyncInstance } from "@photostructure/sqlite";
 import { assessmentSchema, type Assessment } from "../../contract/model/assessment";
 import { createMessage, type Message } from "../../contract/i18n/message";
-import { openSqlite, throwIfNewerFormat, getUsedBytes } from "./sqlite-file";
+import { openSqlite, throwIfNewerFormat, getDatabaseUsedBytes } from "./sqlite-file";
 
 /** Stores past assessments of every cluster, so that the UI can show a cluster as it was at an earlier time. */
 export interface AssessmentHistoryStore {
@@ -136,7 +136,7 @@ export function createAssessmentHistoryStore(deps: AssessmentHistoryDeps): Asses
 
 /** Deletes the oldest assessments across all clusters if the database is nearly full. */
 function pruneIfFull(database: DatabaseSyncInstance, maxBytes: number): void {
-  if (getUsedBytes(database) <= pruneThreshold * maxBytes) return;
+  if (getDatabaseUsedBytes(database) <= pruneThreshold * maxBytes) return;
   const { count } = database.prepare("SELECT count(*) AS count FROM known").get() as { count: number };
   database
     .prepare("DELETE FROM known WHERE taken <= (SELECT taken FROM known ORDER BY taken LIMIT 1 OFFSET ?)")

@@ -23,7 +23,7 @@ export interface CorruptFileReport {
  * Records corrupt files until the user acknowledges them. The records survive restarts and are shared by all of the
  * user's processes.
  */
-export interface CorruptionLog {
+export interface CorruptFileTracker {
   note(found: CorruptFileReport): void;
   /**
    * Records a file written by a newer version. The notice cannot be acknowledged and lasts until this process exits.
@@ -44,7 +44,7 @@ const quarantineFolderName = "damaged";
  * damaged/inventory.json.1790000000000.copy-before
  * ```
  */
-export function createCorruptionLog(directory: string, onChange: () => void): CorruptionLog {
+export function createCorruptFileTracker(directory: string, onChange: () => void): CorruptFileTracker {
   const folder = join(directory, quarantineFolderName);
   /** Notices that could not be written to disk are kept in memory until this process exits. */
   const unsavedMarkers = new Set<string>();

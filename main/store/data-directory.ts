@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { homedir } from "node:os";
 import { posix, win32 } from "node:path";
 
-export interface UserAccount {
+export interface LocalUserEnvironment {
   readonly platform: NodeJS.Platform;
   readonly homeDirectory: string;
   readonly environment: Readonly<Record<string, string | undefined>>;
@@ -19,7 +19,7 @@ const savedHostFiles = ["inventory.json", "inventory.json.bak", "hosts.json"];
  * Windows and macOS, the legacy location under `~/.config` is returned if it is the only one that contains saved hosts.
  */
 export function findDataDirectory(
-  account: UserAccount = { platform: process.platform, homeDirectory: homedir(), environment: process.env },
+  account: LocalUserEnvironment = { platform: process.platform, homeDirectory: homedir(), environment: process.env },
   exists: (path: string) => boolean = existsSync,
 ): string {
   const { platform, homeDirectory, environment } = account;

@@ -9,7 +9,7 @@ import { NewerFormatError } from "./store-error";
  * Records the current format version for the data directory. Call it before writing any file there. Throws StoreError
  * if the write fails or the directory has a newer format.
  */
-export function writeDirectoryFormat(directory: string): void {
+export function writeDataDirectoryVersion(directory: string): void {
   const path = join(directory, formatMarkerFileName);
   const marker = existsSync(path) ? parseMarker(readFileSync(path, "utf8")) : {};
   const format = readFormatVersion(marker);

@@ -37,7 +37,7 @@ export interface JsonDocument<T> {
 }
 
 /** Options for handling a document that is corrupt or has a different format version. */
-export interface DocumentOptions<T> {
+export interface JsonDocumentOptions<T> {
   readonly nowMs: () => number;
   readonly noted: (found: CorruptFileReport) => void;
   /**
@@ -61,11 +61,11 @@ export interface DocumentOptions<T> {
  * it replaces the old file, so a full disk cannot truncate the data. The old file is kept as `.bak`. Throws
  * NewerFormatError if a newer version of Evenkeel wrote the file.
  */
-export function openDocument<T>(
+export function openJsonDocument<T>(
   path: string,
   schema: z.ZodType<T>,
   defaultValue: T,
-  options: DocumentOptions<T>,
+  options: JsonDocumentOptions<T>,
 ): JsonDocument<T> {
   mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
   let loaded = loadDocument(path, schema, defaultValue, options);
@@ -169,7 +169,7 @@ function loadDocument<T>(
   path: string,
   schema: z.ZodType<T>,
   defaultValue: T,
-  options: DocumentOptions<T>,
+  options: JsonDocumentOptions<T>,
 ): Parsed<T> & { readonly value: T } {
   const parse = (file: string): Parsed<T> | null => parseFile(file, schema, options.format ?? currentFormatVersion);
   const current = parse(path);

@@ -2,7 +2,7 @@ import type { DatabaseSyncInstance } from "@photostructure/sqlite";
 import { evidenceDetailSchema, type EvidenceDetail, type EvidenceId } from "../../contract/model/metric";
 import { compareSeverity } from "../../contract/logic/level";
 import { redactAll } from "../../contract/logic/redact";
-import type { EpisodeRow } from "./monitoring-period";
+import type { EventIntervalRow } from "./monitoring-period";
 
 /** A raw probe response from the poll in which a finding first appeared. */
 export interface EvidenceRow {
@@ -34,8 +34,8 @@ const maxDatabaseFraction = 1 / 3;
  * Selects the raw probe responses to save as evidence for new findings. The most severe finding's responses come first,
  * then one from each other finding in turn, up to the limit. Secrets are redacted and long text is truncated.
  */
-export function selectEvidenceRows(
-  changed: readonly EpisodeRow[],
+export function selectEvidenceToSave(
+  changed: readonly EventIntervalRow[],
   lookupEvidence: EvidenceLookup,
 ): readonly EvidenceRow[] {
   return changed

@@ -4,7 +4,7 @@ import type { EvidenceDetail, EvidenceId } from "../../contract/model/metric";
 import type { LogLine } from "../../contract/model/logs";
 import {
   historyEventSchema,
-  type EventEpisode,
+  type EventInterval,
   type EventHistory,
   type TimeInterval,
 } from "../../contract/model/event-history";
@@ -12,18 +12,18 @@ import { createMessage, type Message } from "../../contract/i18n/message";
 import {
   readHistoricalEvidence,
   evidenceTableSql,
-  selectEvidenceRows,
+  selectEvidenceToSave,
   saveEvidence,
   type EvidenceLookup,
   type EvidenceRow,
 } from "./event-evidence";
 import {
-  convertLogLinesToEpisodes,
+  convertLogLinesToEventRows,
   updateMonitoringPeriod,
-  type EpisodeRow,
+  type EventIntervalRow,
   type MonitoringPeriod,
 } from "./monitoring-period";
-import { runInTransaction, openSqlite, getUsedBytes } from "./sqlite-file";
+import { runInTransaction, openSqlite, getDatabaseUsedBytes } from "./sqlite-file";
 
 /**
  * Stores thirteen months of event history for every cluster: the start and end times of health levels, findings and
@@ -97,7 +97,7 @@ interface OpenDatabase {
 export function createEventHistoryStore(deps: EventHistoryDeps): EventHistoryStore {
   const watches = new Map<string, MonitoringPeriod>();
   /** The latest versions of the rows that have not been written yet. */
-  const waiting = { watches: new Map<string, MonitoringPeriod>(), episodes: new Map<string, EpisodeRow>() };
+  const waiting = { watches: new Map<string, MonitoringPeriod>(), episodes: new Map<string, EventIntervalRow>() };
   let pendingEvidence: readonly EvidenceRow[] = [];
   let opening: Promise<OpenDatabase> | null = null;
   let unwritten: Message | null = null;
@@ -154,12 +154,12 @@ export function createEventHistoryStore(deps: EventHistoryDeps): EventHistorySto
         if (waiting.episodes.size <= maxPendingEpisodes) break;
         waiting.episodes.delete(key);
       }
-      pendingEvidence = [...pendingEvidence, ...selectEvidenceRows(changed, lookupEvidence)].slice(-maxPendingEvidence);
+      pendingEvidence = [...pendingEvidence, ...selectEvidenceToSave(changed, lookupEvidence)].slice(-maxPendingEvidence);
       scheduleFlush(changed.length > 0 ? changeFlushDelayMs : idleFlushDelayMs);
       return changed.length === 0 ? null : Math.min(...changed.map(({ fromMs, overMs }) => overMs ?? fromMs));
     },
     noteLines: (clusterId, lines) => {
-      for (const row of convertLogLinesToEpisodes(clusterId, lines)) {
+      for (const row of convertLogLinesToEventRows(clusterId, lines)) {
         const key = `${clusterId} ${row.fromMs} ${row.key}`;
         if (!waiting.episodes.has(key)) waiting.episodes.set(key, row);
         scheduleFlush(changeFlushDelayMs);
@@ -168,7 +168,7 @@ export function createEventHistoryStore(deps: EventHistoryDeps): EventHistorySto
     flush,
     read: async (clusterId, fromMs, untilMs) => {
       await flush();
-      const rows = new Map<string, EpisodeRow>();
+      const rows = new Map<string, EventIntervalRow>();
       const known = new Map<number, Omit<MonitoringPeriod, "open">>();
       let missingBeforeMs: number | null = null;
       const unread = await withDatabase(({ database }) => {
@@ -189,7 +189,7 @@ export function createEventHistoryStore(deps: EventHistoryDeps): EventHistorySto
       const lasting = findOngoingPeriodStart([...known.values()], current ?? null, nowMs);
       const overlaps = (one: TimeInterval): boolean => one.untilMs >= fromMs && one.fromMs <= untilMs;
       /** Extends an event that is still ongoing from the latest poll to the current time. */
-      const extendToNow = (one: EventEpisode): TimeInterval => (one.end === "lasts" ? { ...one, untilMs: nowMs } : one);
+      const extendToNow = (one: EventInterval): TimeInterval => (one.end === "lasts" ? { ...one, untilMs: nowMs } : one);
       return {
         fromMs,
         untilMs,
@@ -245,7 +245,7 @@ function prepare(database: DatabaseSyncInstance): OpenDatabase {
   };
 }
 
-function writeAll(store: OpenDatabase, watches: readonly MonitoringPeriod[], rows: readonly EpisodeRow[]): void {
+function writeAll(store: OpenDatabase, watches: readonly MonitoringPeriod[], rows: readonly EventIntervalRow[]): void {
   let isNewDay = false;
   for (const { clusterId, fromMs, seenMs, gapMs } of watches) {
     store.keepWatch.run(clusterId, fromMs, seenMs, gapMs);
@@ -277,7 +277,7 @@ function deleteExpiredRows(database: DatabaseSyncInstance): void {
  * flapping cluster therefore cannot displace the history of the others.
  */
 function pruneIfFull(database: DatabaseSyncInstance, maxBytes: number): void {
-  if (getUsedBytes(database) <= pruneThreshold * maxBytes) return;
+  if (getDatabaseUsedBytes(database) <= pruneThreshold * maxBytes) return;
   const fullest = database
     .prepare("SELECT cluster, count(*) AS count FROM episode GROUP BY cluster ORDER BY count DESC LIMIT 1")
     .get() as { cluster: string; count: number } | undefined;
@@ -313,7 +313,7 @@ function readEpisodes(
   clusterId: string,
   { fromMs, untilMs }: TimeInterval,
   of: "states" | "lines",
-): EpisodeRow[] {
+): EventIntervalRow[] {
   const rows = database
     .prepare(
       `SELECT episode.began, key, watch, ended, told FROM episode
@@ -350,7 +350,7 @@ function findOngoingPeriodStart(
   return last !== undefined && nowMs - last.seenMs <= last.gapMs ? last.fromMs : null;
 }
 
-function toEpisode({ fromMs, overMs, told }: EpisodeRow, seenMs: number, lasts: boolean): EventEpisode {
+function toEpisode({ fromMs, overMs, told }: EventIntervalRow, seenMs: number, lasts: boolean): EventInterval {
   if (overMs !== null) return { fromMs, untilMs: overMs, end: "over", told };
   return { fromMs, untilMs: Math.max(fromMs, seenMs), end: lasts ? "lasts" : "unwatched", told };
 }

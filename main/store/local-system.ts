@@ -9,7 +9,7 @@ import { win32 } from "node:path";
  * Platform-specific information about this computer and its processes. A method returns null if the operating system
  * does not provide the value.
  */
-export interface LocalSystem {
+export interface LocalSystemInfo {
   readonly platform: NodeJS.Platform;
   readMachineId(): string | null;
   readBootId(): string | null;
@@ -26,7 +26,7 @@ export interface LocalSystem {
   queryStartMs(pid: number): number | null;
 }
 
-export function createLocalSystem(platform: NodeJS.Platform): LocalSystem {
+export function createLocalSystemInfo(platform: NodeJS.Platform): LocalSystemInfo {
   const isLinux = platform === "linux";
   let machineId: string | null = null;
   return {

@@ -3,7 +3,7 @@ import { hostname } from "node:os";
 import { currentFormatVersion } from "../files/format-version";
 import { createFileDurably } from "../files/durable-write";
 import { renameWithRetry } from "../files/file-in-use";
-import { createLocalSystem, readFileOrNull, type LocalSystem } from "./local-system";
+import { createLocalSystemInfo, readFileOrNull, type LocalSystemInfo } from "./local-system";
 
 /**
  * The process that holds a lock. `startedAt` distinguishes it from a later process with the same PID, and is null if
@@ -42,7 +42,7 @@ export type LockResult =
    */
   | { readonly kind: "busy"; readonly by: LockHolder | null };
 
-const localSystem = createLocalSystem(process.platform);
+const localSystem = createLocalSystemInfo(process.platform);
 
 /**
  * Tries to acquire a lock file without waiting. A lock whose process has exited is taken over, unless it belongs to
@@ -138,7 +138,7 @@ function parseLockHolder(text: string): LockHolder | null {
   }
 }
 
-function isBusy(text: string, system: LocalSystem): boolean {
+function isBusy(text: string, system: LocalSystemInfo): boolean {
   const by = parseLockHolder(text);
   return by === null ? !isCorruptLock(text) : isHolderAlive(by, system);
 }
@@ -165,7 +165,7 @@ const startToleranceMs = 2_000;
  */
 const youngLockSeconds = 5;
 
-function isHolderAlive(holder: LockHolder, system: LocalSystem): boolean {
+function isHolderAlive(holder: LockHolder, system: LocalSystemInfo): boolean {
   const { pid, startedAt } = holder;
   if (isOnOtherMachine(holder, system)) return true;
   try {
@@ -184,7 +184,7 @@ function isHolderAlive(holder: LockHolder, system: LocalSystem): boolean {
  * the process started later than the holder. Reboots are detected from uptime and not from the boot time, which shifts
  * when the clock is set.
  */
-function isPidReused({ pid, startedAtMs, uptimeSeconds }: LockHolder, system: LocalSystem): boolean {
+function isPidReused({ pid, startedAtMs, uptimeSeconds }: LockHolder, system: LocalSystemInfo): boolean {
   if (startedAtMs === null || uptimeSeconds === null) return false;
   const uptimeNowSeconds = system.readUptimeSeconds();
   const ageSeconds = uptimeNowSeconds - uptimeSeconds;
@@ -201,7 +201,7 @@ function isPidReused({ pid, startedAtMs, uptimeSeconds }: LockHolder, system: Lo
  * different machine ID shows that. With a different host name, this machine may merely have been renamed, so the
  * machine ID is compared. On Linux the boot ID is compared too, because cloned images share a machine ID.
  */
-function isOnOtherMachine({ host, machine, boot }: LockHolder, system: LocalSystem): boolean {
+function isOnOtherMachine({ host, machine, boot }: LockHolder, system: LocalSystemInfo): boolean {
   const here = system.readMachineId();
   if (host === hostname()) return machine !== null && here !== null && machine !== here;
   if (machine === null || machine !== here) return true;

@@ -1,5 +1,5 @@
 import type { DatabaseSyncInstance } from "@photostructure/sqlite";
-import type { HourRange } from "../../contract/model/metric-history";
+import type { HourlyMetricRange } from "../../contract/model/metric-history";
 
 const [minuteMs, hourMs] = [60_000, 3_600_000];
 /**
@@ -32,9 +32,9 @@ const aggregateHourSql = `
  * Creates a function that returns a metric's hourly low and high values for this time of day on previous days. The
  * hourly values are computed from per-minute data when they are read.
  */
-export function createHourlyReader(
+export function createHourlyMetricReader(
   database: DatabaseSyncInstance,
-): (id: number, nowMs: number) => readonly HourRange[] {
+): (id: number, nowMs: number) => readonly HourlyMetricRange[] {
   const make = database.prepare(aggregateHourSql);
   const isMade = database.prepare(`SELECT 1 FROM step WHERE series = ? AND ring = ${ring} AND slot = ? AND at = ?`);
   const read = database.prepare(
@@ -57,6 +57,6 @@ export function createHourlyReader(
       JSON.stringify(around.flat()),
       (thisHour - slots) * hourMs,
       (thisHour - 1) * hourMs,
-    ) as readonly HourRange[];
+    ) as readonly HourlyMetricRange[];
   };
 }

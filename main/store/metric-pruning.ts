@@ -1,5 +1,5 @@
 import type { DatabaseSyncInstance } from "@photostructure/sqlite";
-import { runInTransaction, getUsedBytes } from "./sqlite-file";
+import { runInTransaction, getDatabaseUsedBytes } from "./sqlite-file";
 
 const pruneThreshold = 0.8;
 const minRetentionMs = 3_600_000;
@@ -24,7 +24,7 @@ export function createMetricPruner(
   );
   let lastId = 0;
   return (count, nowMs) => {
-    if (getUsedBytes(database) <= pruneThreshold * maxBytes) return;
+    if (getDatabaseUsedBytes(database) <= pruneThreshold * maxBytes) return;
     const due = next.all(lastId, count) as readonly { id: number }[];
     runInTransaction(database, () => due.forEach(({ id }) => shorten.run(id, nowMs - minRetentionMs)));
     lastId = due[count - 1]?.id ?? 0;

@@ -1,6 +1,6 @@
 import type { Assessment } from "../../contract/model/assessment";
 import type { ObservedMetric } from "../../contract/model/metric";
-import { levelsByRank, buildSeriesId } from "../../contract/model/metric-history";
+import { healthLevelsBestFirst, buildSeriesId } from "../../contract/model/metric-history";
 import { listClusterMetrics } from "../../contract/logic/chart-metrics";
 
 /**
@@ -13,7 +13,7 @@ export function extractMetricSamples(assessment: Assessment): ReadonlyMap<string
     if (figure.state === "known" && typeof figure.value === "number" && figure.unit !== "instant")
       figures.set(series, figure.value);
   };
-  figures.set(buildSeriesId({ kind: "level" }), levelsByRank.indexOf(assessment.level));
+  figures.set(buildSeriesId({ kind: "level" }), healthLevelsBestFirst.indexOf(assessment.level));
   if (assessment.ifGone.length > 0)
     figures.set(
       buildSeriesId({ kind: "no-successor" }),

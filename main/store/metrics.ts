@@ -1,10 +1,10 @@
 import { setImmediate as pause } from "node:timers/promises";
 import type { DatabaseSyncInstance, StatementSyncInstance } from "@photostructure/sqlite";
 import type { Assessment } from "../../contract/model/assessment";
-import type { DayMean, MetricHistory, HistoryPoint, HourRange } from "../../contract/model/metric-history";
+import type { DailyMetricMean, MetricHistory, HistoryPoint, HourlyMetricRange } from "../../contract/model/metric-history";
 import { createMessage, type Message } from "../../contract/i18n/message";
 import { extractMetricSamples } from "./metric-samples";
-import { createHourlyReader } from "./metric-hours";
+import { createHourlyMetricReader } from "./metric-hours";
 import { createMetricPruner } from "./metric-pruning";
 import { runInTransaction, openSqlite } from "./sqlite-file";
 
@@ -17,9 +17,9 @@ export interface MetricHistoryStore {
   /** Reads series from `fromMs` until now. `paceMs` is the expected poll interval, which is used to detect gaps. */
   read(clusterId: string, series: readonly string[], fromMs: number, paceMs: number): Promise<MetricHistory>;
   /** Returns each series' daily means, counted back from now. The most recent day is day 0. */
-  days(clusterId: string, series: readonly string[]): Promise<ReadonlyMap<string, readonly DayMean[]>>;
+  days(clusterId: string, series: readonly string[]): Promise<ReadonlyMap<string, readonly DailyMetricMean[]>>;
   /** Returns each series' hourly low and high values for this time of day on each day of the last five weeks. */
-  hours(clusterId: string, series: readonly string[]): Promise<ReadonlyMap<string, readonly HourRange[]>>;
+  hours(clusterId: string, series: readonly string[]): Promise<ReadonlyMap<string, readonly HourlyMetricRange[]>>;
   forget(clusterId: string): Promise<void>;
   close(): Promise<void>;
 }
@@ -95,7 +95,7 @@ interface OpenDatabase {
   readonly addToStep: StatementSyncInstance;
   readonly readSteps: StatementSyncInstance;
   readonly readDays: StatementSyncInstance;
-  readonly readHourlyMetrics: ReturnType<typeof createHourlyReader>;
+  readonly readHourlyMetrics: ReturnType<typeof createHourlyMetricReader>;
   readonly pruneMetrics: ReturnType<typeof createMetricPruner>;
   readonly expiredSeries: ExpiredSeries;
 }
@@ -179,7 +179,7 @@ export function createMetricHistoryStore(deps: MetricHistoryDeps): MetricHistory
     },
     days: async (clusterId, series) => {
       await flush();
-      let found: ReadonlyMap<string, readonly DayMean[]> = new Map();
+      let found: ReadonlyMap<string, readonly DailyMetricMean[]> = new Map();
       await withDatabase((store) => {
         found = new Map(series.map((name) => [name, readDailyMeans(store, clusterId, name, deps.nowMs())]));
       });
@@ -187,7 +187,7 @@ export function createMetricHistoryStore(deps: MetricHistoryDeps): MetricHistory
     },
     hours: async (clusterId, series) => {
       await flush();
-      const found = new Map<string, readonly HourRange[]>();
+      const found = new Map<string, readonly HourlyMetricRange[]>();
       const nowMs = deps.nowMs();
       for (let from = 0; from < series.length; from += readBatchSize) {
         await withDatabase((store) =>
@@ -273,7 +273,7 @@ function prepare(database: DatabaseSyncInstance, { nowMs, maxBytes }: MetricHist
       `SELECT CAST((?1 - at) / ${dayMs} AS INTEGER) AS daysAgo, avg(total / count) AS mean, count(*) AS steps
        FROM step WHERE series = ?2 AND ring = 2 AND at <= ?1 GROUP BY daysAgo`,
     ),
-    readHourlyMetrics: createHourlyReader(database),
+    readHourlyMetrics: createHourlyMetricReader(database),
     pruneMetrics: createMetricPruner(database, maxBytes),
     expiredSeries: findExpiredSeries(database, nowMs()),
   };
@@ -392,7 +392,7 @@ function lacksMinutes(store: OpenDatabase, clusterId: string, series: string, fr
   return getFirstTimestamp(1) - getFirstTimestamp(2) > 2 * rings[2].stepMs;
 }
 
-function readDailyMeans(store: OpenDatabase, clusterId: string, series: string, nowMs: number): readonly DayMean[] {
+function readDailyMeans(store: OpenDatabase, clusterId: string, series: string, nowMs: number): readonly DailyMetricMean[] {
   const found = store.findSeries.get(clusterId, series) as { id: number } | undefined;
   if (found === undefined) return [];
   const rows = store.readDays.all(nowMs, found.id) as readonly { daysAgo: number; mean: number; steps: number }[];

@@ -1,5 +1,5 @@
 import type { Assessment } from "../../contract/model/assessment";
-import { isSeenOnce } from "../../contract/logic/findings";
+import { isAwaitingConfirmation } from "../../contract/logic/findings";
 import { maxEvidencePerFinding, type Finding } from "../../contract/model/health";
 import type { LogLine } from "../../contract/model/logs";
 import type { HistoryEvent } from "../../contract/model/event-history";
@@ -15,14 +15,14 @@ export interface MonitoringPeriod {
   readonly seenMs: number;
   /** Polls further apart than this leave a gap in monitoring and start a new period. */
   readonly gapMs: number;
-  readonly open: ReadonlyMap<string, EpisodeRow>;
+  readonly open: ReadonlyMap<string, EventIntervalRow>;
 }
 
 /**
  * A database row for one event: an interval during which a cluster had a health level or finding, or a member had a
  * role. If it has no end time, it lasts until the end of its monitoring period.
  */
-export interface EpisodeRow {
+export interface EventIntervalRow {
   readonly clusterId: string;
   readonly watchMs: number;
   readonly key: string;
@@ -52,9 +52,9 @@ interface ObservedState {
 export function updateMonitoringPeriod(
   before: MonitoringPeriod | null,
   assessment: Assessment,
-): { readonly watch: MonitoringPeriod | null; readonly changed: readonly EpisodeRow[] } {
+): { readonly watch: MonitoringPeriod | null; readonly changed: readonly EventIntervalRow[] } {
   const { clusterId, takenAt, staleAfterMs, findings } = assessment;
-  if (staleAfterMs <= 0 || findings.some(isSeenOnce)) return { watch: before, changed: [] };
+  if (staleAfterMs <= 0 || findings.some(isAwaitingConfirmation)) return { watch: before, changed: [] };
   const ongoingPeriod =
     before !== null && takenAt >= before.seenMs - clockToleranceMs && takenAt - before.seenMs <= before.gapMs
       ? before
@@ -67,8 +67,8 @@ export function updateMonitoringPeriod(
    */
   const getStartTime = ({ sinceMs }: ObservedState): number =>
     ongoingPeriod !== null && sinceMs > ongoingPeriod.seenMs && sinceMs < takenAt ? sinceMs : takenAt;
-  const open = new Map<string, EpisodeRow>();
-  const changed: EpisodeRow[] = [];
+  const open = new Map<string, EventIntervalRow>();
+  const changed: EventIntervalRow[] = [];
   for (const [key, one] of shown) {
     const there = ongoingPeriod?.open.get(key);
     const row = there ?? { clusterId, watchMs: fromMs, key, fromMs: getStartTime(one), overMs: null, told: one.told };
@@ -115,10 +115,10 @@ const maxLineLength = 500;
  * Converts log lines that match a known pattern to event history rows. Rows are keyed by minute, so rereading a line or
  * a repeated message adds no rows.
  */
-export function convertLogLinesToEpisodes(clusterId: string, lines: readonly LogLine[]): readonly EpisodeRow[] {
+export function convertLogLinesToEventRows(clusterId: string, lines: readonly LogLine[]): readonly EventIntervalRow[] {
   return lines
     .toSorted((one, other) => (one.at ?? 0) - (other.at ?? 0))
-    .flatMap(({ member, at, text, explanation }): readonly EpisodeRow[] => {
+    .flatMap(({ member, at, text, explanation }): readonly EventIntervalRow[] => {
       if (at === null || explanation === null) return [];
       const atMs = Math.floor(at);
       const told: HistoryEvent = { kind: "log", member, ...explanation, atMs, text: text.slice(0, maxLineLength) };

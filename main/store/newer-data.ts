@@ -23,19 +23,19 @@ const databaseNamePattern = /^(?:history|past|known)\.sqlite$/;
  */
 export function findNewerFormatFile(directory: string, { skipDatabases = false } = {}): NewerFormatError | null {
   for (const name of (tryRead(() => readdirSync(directory)) ?? []).sort()) {
-    const newer = skipDatabases && databaseNamePattern.test(name) ? null : checkFileFormat(directory, name);
+    const newer = skipDatabases && databaseNamePattern.test(name) ? null : findNewerFormatError(directory, name);
     if (newer !== null) return newer;
   }
   return null;
 }
 
-export function checkFileFormat(directory: string, name: string): NewerFormatError | null {
+export function findNewerFormatError(directory: string, name: string): NewerFormatError | null {
   const path = join(directory, name);
   const supported = name.startsWith("secrets.") ? secretsFormatVersion : currentFormatVersion;
   const format = tryRead(() => {
     if (documentNamePattern.test(name)) return readJsonFormat(readFileSync(path, "utf8"), supported);
-    if (logNamePattern.test(name)) return readLogFormat(path);
-    return databaseNamePattern.test(name) ? readDatabaseFormat(path) : 0;
+    if (logNamePattern.test(name)) return readLogFormatVersion(path);
+    return databaseNamePattern.test(name) ? readDatabaseFormatVersion(path) : 0;
   });
   return format !== null && format > supported ? new NewerFormatError(path, format, supported) : null;
 }
@@ -74,7 +74,7 @@ const logTailBytes = 2 ** 21;
 /**
  * Returns the highest format version among the last lines of a log. Each line is JSON, optionally preceded by a digest.
  */
-export function readLogFormat(path: string): number {
+export function readLogFormatVersion(path: string): number {
   const tail = withFile(path, (handle) => {
     const { size } = fstatSync(handle);
     return readAt(handle, Math.max(0, size - logTailBytes), Math.min(size, logTailBytes));
@@ -96,7 +96,7 @@ const frameHeaderBytes = 24;
  * database, even read-only, creates or changes its -wal and -shm files. After a crash, the newest copy of page 1 is in
  * the write-ahead log.
  */
-export function readDatabaseFormat(path: string): number {
+export function readDatabaseFormatVersion(path: string): number {
   const inFile = tryRead(() => withFile(path, (handle) => readUserVersion(handle, 0))) ?? 0;
   return Math.max(inFile, tryRead(() => withFile(`${path}-wal`, readWalUserVersion)) ?? 0);
 }

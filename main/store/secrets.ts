@@ -10,7 +10,7 @@ import {
   type SecretName,
 } from "../../contract/model/secrets";
 import { createMessage, type Message } from "../../contract/i18n/message";
-import { openDocument, StoreError, type JsonDocument } from "./durable-file";
+import { openJsonDocument, StoreError, type JsonDocument } from "./durable-file";
 import { secretsFormatVersion } from "./newer-data";
 
 /** The operating system's key storage, such as a keyring or keychain. */
@@ -33,7 +33,7 @@ export interface KeyStorage {
  * A stub key storage for the CLI, which cannot use the system keyring. It reports itself as unavailable and rejects
  * every operation.
  */
-export const noKeyStorage: KeyStorage = {
+export const unavailableKeyStorage: KeyStorage = {
   state: () => Promise.resolve({ kind: "none", why: "no-desktop" }),
   protect: () => Promise.reject(new Error("there is no key storage")),
   unprotect: () => Promise.reject(new Error("there is no key storage")),
@@ -93,7 +93,7 @@ export function createSecretVault(deps: {
   let moved: Message | null = null;
 
   function getDocument(): JsonDocument<VaultFile> {
-    return (document ??= openDocument(path, fileSchema, emptyVault, {
+    return (document ??= openJsonDocument(path, fileSchema, emptyVault, {
       nowMs,
       format: secretsFormatVersion,
       noted: ({ standIn }) => {

@@ -3,10 +3,10 @@ import { basename, dirname, join } from "node:path";
 import { renameWithRetry } from "../files/file-in-use";
 import type { DatabaseSyncInstance } from "@photostructure/sqlite";
 import { currentFormatVersion } from "../files/format-version";
-import { readDatabaseFormat } from "./newer-data";
+import { readDatabaseFormatVersion } from "./newer-data";
 import { NewerFormatError } from "./store-error";
 
-export interface SqliteFile {
+export interface SqliteFileOptions {
   readonly path: string;
   readonly nowMs: () => number;
   /** The size limit of the file. SQLite rejects writes beyond it with `database or disk is full`. */
@@ -26,12 +26,12 @@ const connectionPragmas = `
  * file.
  */
 export async function openSqlite<T>(
-  file: SqliteFile,
+  file: SqliteFileOptions,
   prepare: (database: DatabaseSyncInstance) => T,
   onQuarantined: (path: string) => void,
 ): Promise<T> {
   const sqlite = await import("@photostructure/sqlite");
-  const format = readDatabaseFormat(file.path);
+  const format = readDatabaseFormatVersion(file.path);
   if (format > currentFormatVersion) throw new NewerFormatError(file.path, format, currentFormatVersion);
   mkdirSync(dirname(file.path), { recursive: true, mode: 0o700 });
   const start = (): T => {
@@ -94,7 +94,7 @@ export function throwIfNewerFormat(database: DatabaseSyncInstance): void {
 }
 
 /** Returns the database size, excluding free pages. */
-export function getUsedBytes(database: DatabaseSyncInstance): number {
+export function getDatabaseUsedBytes(database: DatabaseSyncInstance): number {
   const pragma = (name: string): number => readPragma(database, name);
   return (pragma("page_count") - pragma("freelist_count")) * pragma("page_size");
 }

@@ -1,5 +1,5 @@
 import type { MetricUnit } from "../../contract/model/metric";
-import { formatUnit, getNumberFormat } from "../../contract/i18n/format";
+import { formatValueWithUnit, getNumberFormat } from "../../contract/i18n/format";
 import type { Language } from "../../contract/i18n/message";
 
 const durationStepsMs = [
@@ -10,7 +10,7 @@ const durationStepsMs = [
  * Returns round axis ticks from zero to at least `max`. Byte axes use powers of two, and duration axes use steps such
  * as 30 s or 5 min.
  */
-export function chooseTicks(max: number, unit: MetricUnit, intervals = 4): number[] {
+export function chooseAxisTicks(max: number, unit: MetricUnit, intervals = 4): number[] {
   if (!(max > 0) || !Number.isFinite(max)) return [0, unit === "ratio" ? 0.01 : 1];
   const step = chooseStep(max / intervals, unit);
   return Array.from({ length: Math.ceil(max / step - 1e-9) + 1 }, (_, at) => Number((at * step).toPrecision(12)));
@@ -30,7 +30,7 @@ function chooseStep(minStep: number, unit: MetricUnit): number {
 /** Formats a value compactly, for an axis or a bar label. */
 export function formatCompactValue(value: number, unit: MetricUnit, language: Language): string {
   if ((unit !== "count" && unit !== "per-second") || Math.abs(value) < 10_000)
-    return formatUnit(unit === "count" && Math.abs(value) >= 10 ? Math.round(value) : value, unit, language);
+    return formatValueWithUnit(unit === "count" && Math.abs(value) >= 10 ? Math.round(value) : value, unit, language);
   const short = getNumberFormat(language, { notation: "compact", maximumFractionDigits: 1 }).format(value);
   return unit === "count" ? short : `${short}/s`;
 }
@@ -41,6 +41,6 @@ export function formatCompactValue(value: number, unit: MetricUnit, language: La
  */
 const maxLimitFactor = 20;
 
-export function includeLimit(max: number, limit: number | null): number {
+export function extendAxisToLimit(max: number, limit: number | null): number {
   return limit !== null && (max === 0 || limit <= max * maxLimitFactor) ? Math.max(max, limit) : max;
 }

@@ -1,5 +1,5 @@
 import type { HealthLevel } from "../../contract/model/health";
-import { levelsByRank, type MetricHistory, type HistoryPoint } from "../../contract/model/metric-history";
+import { healthLevelsBestFirst, type MetricHistory, type HistoryPoint } from "../../contract/model/metric-history";
 
 export interface TimeSpan {
   readonly fromMs: number;
@@ -49,15 +49,15 @@ export function getChartTimeSpan(history: MetricHistory, level: string, spanMs: 
   return { fromMs: Math.max(untilMs - spanMs, Math.min(first, untilMs - minChartSpanMs)), untilMs };
 }
 
-export interface LevelSpan extends TimeSpan {
+export interface HealthLevelSpan extends TimeSpan {
   readonly level: HealthLevel;
 }
 
 /** Merges consecutive points with the same health level into spans. Unmonitored time is not covered by any span. */
-export function buildLevelSpans(points: readonly HistoryPoint[], stepMs: number, gapMs: number): readonly LevelSpan[] {
-  const spans: LevelSpan[] = [];
+export function buildHealthLevelSpans(points: readonly HistoryPoint[], stepMs: number, gapMs: number): readonly HealthLevelSpan[] {
+  const spans: HealthLevelSpan[] = [];
   for (const { atMs, high } of points) {
-    const level = levelsByRank[high] ?? "unknown";
+    const level = healthLevelsBestFirst[high] ?? "unknown";
     const last = spans.at(-1);
     const joins = last !== undefined && atMs - last.untilMs <= gapMs;
     if (joins) spans[spans.length - 1] = { ...last, untilMs: last.level === level ? atMs + stepMs : atMs };

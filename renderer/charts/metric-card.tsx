@@ -6,7 +6,7 @@ import { useViewedTime } from "../state/clock";
 import { getChartTimeSpan } from "./history-model";
 import { useMetricHistory } from "../state/use-metric-history";
 import { navigate } from "../state/store";
-import { levelSeries, type ChartSpec } from "./series-model";
+import { healthLevelSeriesId, type ChartSpec } from "./series-model";
 import { useOpenLogs } from "./shared";
 import { useChartSpecs } from "./use-chart-specs";
 
@@ -38,9 +38,9 @@ const Card = memo(function Card(props: {
   const { clusterId, spec, span } = props;
   const { t, said } = useTranslator();
   const [isHovered, setHovered] = useState(false);
-  const series = [levelSeries, ...spec.lines.map((line) => line.series)];
+  const series = [healthLevelSeriesId, ...spec.lines.map((line) => line.series)];
   const history = useMetricHistory(clusterId, series, spansMs[span], { refreshMs: 30_000, isPaused: isHovered });
-  const window = useMemo(() => history && getChartTimeSpan(history, levelSeries, spansMs[span]), [history, span]);
+  const window = useMemo(() => history && getChartTimeSpan(history, healthLevelSeriesId, spansMs[span]), [history, span]);
   const openLogs = useOpenLogs(clusterId);
   const loading = (
     <p className="chart-empty" style={{ height: height + 20 }}>

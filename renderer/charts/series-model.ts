@@ -1,12 +1,12 @@
-import { readNumber } from "../../contract/logic/balance-limits";
+import { getNumericMetricValue } from "../../contract/logic/balance-limits";
 import type { MetricUnit } from "../../contract/model/metric";
 import { buildSeriesId, type MetricHistory, type HistoryPoint } from "../../contract/model/metric-history";
 import type { ChartMetric } from "../../contract/logic/chart-metrics";
 import { findTimeGaps, type TimeSpan } from "./history-model";
 
-export const levelSeries = buildSeriesId({ kind: "level" });
+export const healthLevelSeriesId = buildSeriesId({ kind: "level" });
 /** The maximum number of lines per chart, which equals the number of available colours. */
-export const maxLines = 8;
+export const maxChartLines = 8;
 const maxRows = 240;
 
 /** The definition of a chart. It contains no current values, so it does not change with each poll. */
@@ -16,7 +16,7 @@ export interface ChartSpec {
   readonly unit: MetricUnit;
   readonly limit: number | null;
   readonly lines: readonly { readonly subject: string; readonly series: string; readonly colour: number }[];
-  /** The number of lines omitted because of `maxLines`. */
+  /** The number of lines omitted because of `maxChartLines`. */
   readonly omitted: number;
 }
 
@@ -24,9 +24,9 @@ export interface ChartSpec {
  * Returns the servers or other objects that a metric has lines for, sorted by current value, highest first. Those with
  * a missing value come first, because they may have failed.
  */
-export function rankSubjects({ lines }: ChartMetric): readonly string[] {
+export function sortChartLinesByValue({ lines }: ChartMetric): readonly string[] {
   const rank = ({ figure }: ChartMetric["lines"][number]): number =>
-    figure.state === "none" ? -Number.MAX_VALUE : (readNumber(figure) ?? Number.MAX_VALUE);
+    figure.state === "none" ? -Number.MAX_VALUE : (getNumericMetricValue(figure) ?? Number.MAX_VALUE);
   return lines.toSorted((one, other) => Math.sign(rank(other) - rank(one))).map(({ subject }) => subject);
 }
 
@@ -39,13 +39,13 @@ export function buildChartSpec(
   subjects: readonly string[],
   servers: readonly string[],
 ): ChartSpec {
-  const shown = new Set(subjects.slice(0, maxLines));
+  const shown = new Set(subjects.slice(0, maxChartLines));
   const used = new Set<number>();
   const lines = metric.lines
     .filter(({ subject }) => shown.has(subject))
     .map(({ subject, series }) => {
-      let colour = Math.max(0, servers.indexOf(subject)) % maxLines;
-      while (used.has(colour)) colour = (colour + 1) % maxLines;
+      let colour = Math.max(0, servers.indexOf(subject)) % maxChartLines;
+      while (used.has(colour)) colour = (colour + 1) % maxChartLines;
       used.add(colour);
       return { subject, series, colour };
     });
@@ -53,7 +53,7 @@ export function buildChartSpec(
   return { id, labels, unit, limit, lines, omitted: subjects.length - shown.size };
 }
 
-export function findPoints(history: MetricHistory | null, series: string): readonly HistoryPoint[] {
+export function findSeriesPoints(history: MetricHistory | null, series: string): readonly HistoryPoint[] {
   return history?.series.find((one) => one.series === series)?.points ?? [];
 }
 
@@ -74,9 +74,9 @@ export function buildChartRows(
 ): readonly ChartRow[] {
   const { stepMs, gapMs } = history;
   const bucketMs = stepMs * Math.max(1, Math.ceil((window.untilMs - window.fromMs) / stepMs / maxRows));
-  const averages = [levelSeries, ...series].map((name) => {
+  const averages = [healthLevelSeriesId, ...series].map((name) => {
     const buckets = new Map<number, { sum: number; count: number }>();
-    for (const { atMs, mean } of findPoints(history, name)) {
+    for (const { atMs, mean } of findSeriesPoints(history, name)) {
       if (atMs < window.fromMs || atMs > window.untilMs) continue;
       const startMs = Math.max(window.fromMs, Math.floor(atMs / bucketMs) * bucketMs);
       const { sum, count } = buckets.get(startMs) ?? { sum: 0, count: 0 };
@@ -97,8 +97,8 @@ export function buildChartRows(
 }
 
 /** Returns the intervals within the time window in which the cluster was not polled. */
-export function findGaps(history: MetricHistory, window: TimeSpan): readonly TimeSpan[] {
-  const polls = findPoints(history, levelSeries).filter(({ atMs }) => atMs >= window.fromMs && atMs <= window.untilMs);
+export function findMonitoringGaps(history: MetricHistory, window: TimeSpan): readonly TimeSpan[] {
+  const polls = findSeriesPoints(history, healthLevelSeriesId).filter(({ atMs }) => atMs >= window.fromMs && atMs <= window.untilMs);
   return findTimeGaps(polls, window, history.gapMs);
 }
 
@@ -142,7 +142,7 @@ export function listCsvRows(
 ): (string | number)[][] {
   const rows = charts.flatMap((chart) =>
     chart.lines.flatMap(({ subject, series }) =>
-      findPoints(history, series)
+      findSeriesPoints(history, series)
         .filter(({ atMs }) => atMs >= window.fromMs && atMs <= window.untilMs)
         .map(({ atMs, low, mean, high }) => [
           new Date(atMs).toISOString(),

@@ -5,7 +5,7 @@ import { navigate } from "../state/store";
 /** The horizontal margins of every time plot, shared so that the health strip and the charts below it line up. */
 export const plotMargin = { left: 68, right: 14 } as const;
 
-export const axisText = { fill: "var(--dim)" } as const;
+export const axisTextStyle = { fill: "var(--dim)" } as const;
 
 export function useMetricLabel(): (metric: { readonly labels: readonly string[] }) => string {
   const { t } = useTranslator();

@@ -10,23 +10,23 @@ import {
   XAxis,
   YAxis,
 } from "recharts";
-import { formatUnit } from "../../contract/i18n/format";
+import { formatValueWithUnit } from "../../contract/i18n/format";
 import type { HealthLevel } from "../../contract/model/health";
 import type { MetricHistory } from "../../contract/model/metric-history";
 import { useTranslator } from "../i18n/translator";
 import type { TimeSpan } from "./history-model";
 import { formatLocalTime } from "./time-model";
 import { formatTimeTick, computeTimeTicks } from "../views/cluster/timeline-model";
-import { chooseTicks, formatCompactValue, includeLimit } from "./axis-model";
+import { chooseAxisTicks, formatCompactValue, extendAxisToLimit } from "./axis-model";
 import {
   buildChartRows,
-  findGaps,
-  findPoints,
+  findMonitoringGaps,
+  findSeriesPoints,
   createBaselineLookup,
   type ChartRow,
   type ChartSpec,
 } from "./series-model";
-import { axisText, plotMargin, useMetricLabel } from "./shared";
+import { axisTextStyle, plotMargin, useMetricLabel } from "./shared";
 
 export interface ChartEvent {
   readonly atMs: number;
@@ -60,21 +60,21 @@ export const TimeChart = memo(function TimeChart(props: TimeChartProps): ReactEl
   const { unit, limit } = spec;
   const { lines, rows } = useMemo(() => {
     const drawn = spec.lines.flatMap((line) => {
-      const points = findPoints(history, line.series).filter(
+      const points = findSeriesPoints(history, line.series).filter(
         ({ atMs }) => atMs >= window.fromMs && atMs <= window.untilMs,
       );
       if (points.length === 0) return [];
-      const usual = createBaselineLookup(findPoints(week, line.series));
+      const usual = createBaselineLookup(findSeriesPoints(week, line.series));
       const low = Math.min(...points.map((point) => point.low));
       return [{ ...line, usual, low, high: Math.max(...points.map((point) => point.high)) }];
     });
     const names = drawn.map(({ series }) => series);
     return { lines: drawn, rows: buildChartRows(history, names, window) };
   }, [spec, history, week, window]);
-  const gaps = findGaps(history, window);
+  const gaps = findMonitoringGaps(history, window);
   const max = Math.max(0, ...rows.map(({ values }) => Math.max(0, ...values.map((value) => value ?? 0))));
   const min = Math.min(0, ...lines.map(({ low }) => low));
-  const positive = chooseTicks(includeLimit(Math.max(max, -min), limit), unit, height < 130 ? 2 : 4);
+  const positive = chooseAxisTicks(extendAxisToLimit(Math.max(max, -min), limit), unit, height < 130 ? 2 : 4);
   const ticks = min < 0 ? [-(positive.at(-1) ?? 1), 0, positive.at(-1) ?? 1] : positive;
   const top = ticks.at(-1) ?? 1;
   const format = (value: number): string => formatCompactValue(value, unit, language);
@@ -127,7 +127,7 @@ export const TimeChart = memo(function TimeChart(props: TimeChartProps): ReactEl
             allowDataOverflow
             ticks={[...computeTimeTicks(window)]}
             tickFormatter={(atMs: number) => formatTimeTick(atMs, window, language)}
-            tick={axisText}
+            tick={axisTextStyle}
             tickLine={false}
             stroke="var(--line2)"
             height={20}
@@ -139,7 +139,7 @@ export const TimeChart = memo(function TimeChart(props: TimeChartProps): ReactEl
             interval={0}
             padding={{ bottom: 2 }}
             tickFormatter={format}
-            tick={axisText}
+            tick={axisTextStyle}
             tickLine={false}
             axisLine={false}
             width={plotMargin.left}
@@ -223,7 +223,7 @@ function ChartTooltip({ row, lines, unit, events, window }: ChartTooltipProps): 
               <i style={{ background: `var(--series-${colour})` }} />
               {subject}
             </span>
-            <b>{value === null ? t("ui/missing") : formatUnit(value, unit, language)}</b>
+            <b>{value === null ? t("ui/missing") : formatValueWithUnit(value, unit, language)}</b>
           </div>
         );
       })}

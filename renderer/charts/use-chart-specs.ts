@@ -2,7 +2,7 @@ import { useMemo } from "react";
 import type { Assessment } from "../../contract/model/assessment";
 import type { ChartMetric } from "../../contract/logic/chart-metrics";
 import { useStableValue } from "../state/use-stable-value";
-import { rankSubjects, buildChartSpec, type ChartSpec } from "./series-model";
+import { sortChartLinesByValue, buildChartSpec, type ChartSpec } from "./series-model";
 
 /**
  * Returns one chart definition per metric, and reuses the same objects across polls to avoid re-rendering. `servers`
@@ -17,7 +17,7 @@ export function useChartSpecs(
   // Choose the plotted lines again only when the set of available lines changes. Otherwise lines would appear and
   // disappear as their values change with each poll.
   // oxlint-disable-next-line react-hooks/exhaustive-deps
-  const rankings = useMemo(() => metrics.map(rankSubjects), [subjects]);
+  const rankings = useMemo(() => metrics.map(sortChartLinesByValue), [subjects]);
   const chosen = members.filter(({ member }) => servers?.includes(member));
   return useStableValue(
     metrics.map((metric, at) => {

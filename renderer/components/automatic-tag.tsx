@@ -6,9 +6,9 @@ import { useStore } from "../state/store";
  * A tag showing that automatic recovery is enabled for a cluster. Hidden in read-only mode or if automatic recovery is
  * turned off globally.
  */
-export function AutomaticTag(props: { readonly clusterId: string; readonly isShort?: boolean }): ReactElement | null {
+export function AutoRecoveryTag(props: { readonly clusterId: string; readonly isShort?: boolean }): ReactElement | null {
   const { t } = useTranslator();
-  const code = useAutomaticLabel(props.clusterId);
+  const code = useAutoRecoveryLabel(props.clusterId);
   return code === null ? null : (
     <span className="tag automatic" title={t(code)}>
       {t(props.isShort === true ? "ui/auto-short" : code)}
@@ -20,7 +20,7 @@ export function AutomaticTag(props: { readonly clusterId: string; readonly isSho
  * Returns the message code of the "Automatic failover on" or "Automatic recovery on" tag for a cluster, or null if
  * automatic recovery is off.
  */
-export function useAutomaticLabel(clusterId: string): string | null {
+export function useAutoRecoveryLabel(clusterId: string): string | null {
   return useStore(({ fleet, preferences }) => {
     const allowed = fleet?.get(clusterId)?.automatic ?? {};
     if (preferences.readOnly || preferences.automaticOff === true) return null;

@@ -3,14 +3,14 @@ import type { HealthLevel } from "../../contract/model/health";
 import { useTranslator } from "../i18n/translator";
 import { useDailyHealth, type DailyHealth } from "../state/daily-health";
 import { formatBriefAge } from "../charts/time-model";
-import type { LevelSpan } from "../charts/history-model";
+import type { HealthLevelSpan } from "../charts/history-model";
 
 const width = 96;
 
 /** A strip showing a cluster's health over the last 24 hours, which makes flapping easy to spot. */
-export const DayStrip = memo(function DayStrip({ clusterId }: { readonly clusterId: string }): ReactElement | null {
+export const DailyHealthStrip = memo(function DailyHealthStrip({ clusterId }: { readonly clusterId: string }): ReactElement | null {
   const day = useDailyHealth(clusterId);
-  return day === null ? null : <LevelStrip {...day} width={width} height={10} />;
+  return day === null ? null : <HealthLevelStrip {...day} width={width} height={10} />;
 });
 
 interface LevelStripProps extends DailyHealth {
@@ -19,7 +19,7 @@ interface LevelStripProps extends DailyHealth {
 }
 
 /** Draws health levels along a time axis. Unmonitored time appears as a thin line. */
-export function LevelStrip({ whole, spans, width, height }: LevelStripProps): ReactElement {
+export function HealthLevelStrip({ whole, spans, width, height }: LevelStripProps): ReactElement {
   const { t, language } = useTranslator();
   const toX = (atMs: number): number =>
     Math.min(width, Math.max(0, ((atMs - whole.fromMs) / (whole.untilMs - whole.fromMs)) * width));
@@ -55,7 +55,7 @@ export function LevelStrip({ whole, spans, width, height }: LevelStripProps): Re
 }
 
 /** Returns the minimum width in pixels of a segment of the health strip, so that brief problems stay visible. */
-function getMinSpanWidth({ level }: LevelSpan): number {
+function getMinSpanWidth({ level }: HealthLevelSpan): number {
   return level === "ok" ? 0 : 2;
 }
 

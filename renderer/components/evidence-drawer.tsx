@@ -3,13 +3,13 @@ import { createContext, useCallback, useContext, useState, type ReactElement, ty
 import type { EvidenceDetail } from "../../contract/model/metric";
 import { request } from "../api";
 import { useTranslator } from "../i18n/translator";
-import { unwrapReply } from "../state/store";
+import { unwrapOrShowError } from "../state/store";
 import { CommandBlock } from "./command-block";
 
 const EvidenceContext = createContext<(evidenceId: string) => void>(() => undefined);
 
 /** Returns a function that opens the evidence for a metric or finding. */
-export function useEvidence(): (evidenceId: string) => void {
+export function useOpenEvidence(): (evidenceId: string) => void {
   return useContext(EvidenceContext);
 }
 
@@ -29,7 +29,7 @@ export function EvidenceDrawer({
   // Keep this callback stable, because a new one would re-render the hundreds of metric values that use it.
   const show = useCallback(
     (evidenceId: string): void =>
-      void unwrapReply(request("evidence:read", { clusterId, evidenceId, ...(atMs !== null && { atMs }) })).then(
+      void unwrapOrShowError(request("evidence:read", { clusterId, evidenceId, ...(atMs !== null && { atMs }) })).then(
         (detail) => setShown({ id: evidenceId, detail }),
       ),
     [clusterId, atMs],

@@ -1,7 +1,7 @@
 import { IconAlertTriangle, IconCircleCheck, IconCircleX, IconEye, IconHelpCircle } from "@tabler/icons-react";
 import { memo, type ReactElement } from "react";
 import type { HealthLevel } from "../../contract/model/health";
-import { isStale, getCurrentLevel, type PollFreshness } from "../../contract/logic/level";
+import { isStale, getLevelWithStaleness, type PollFreshness } from "../../contract/logic/level";
 import { useTranslator } from "../i18n/translator";
 import { useClock } from "../state/clock";
 
@@ -34,8 +34,8 @@ export const LevelIcon = memo(function LevelIcon({
 });
 
 /** Returns a cluster's current health level, updated automatically when the data becomes stale. */
-export function useCurrentLevel(seen: PollFreshness & { readonly level: HealthLevel }): HealthLevel {
-  return useClock((now) => getCurrentLevel(seen, now));
+export function useCurrentHealthLevel(seen: PollFreshness & { readonly level: HealthLevel }): HealthLevel {
+  return useClock((now) => getLevelWithStaleness(seen, now));
 }
 
 export function useIsStale(seen: PollFreshness): boolean {

@@ -2,7 +2,7 @@ import { Tooltip } from "@mantine/core";
 import { memo, type ReactElement } from "react";
 import type { ObservedMetric } from "../../contract/model/metric";
 import { useTranslator } from "../i18n/translator";
-import { useEvidence } from "./evidence-drawer";
+import { useOpenEvidence } from "./evidence-drawer";
 
 /**
  * Shows a metric value as a button that opens its evidence. A missing or inapplicable value is styled differently and
@@ -14,7 +14,7 @@ export const MetricValueText = memo(function MetricValueText({
   readonly figure: ObservedMetric;
 }): ReactElement {
   const { known, said, t } = useTranslator();
-  const show = useEvidence();
+  const show = useOpenEvidence();
   const { evidence } = figure;
   const open = evidence === null ? undefined : () => show(evidence);
   if (figure.state === "known") {

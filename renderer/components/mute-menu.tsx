@@ -4,7 +4,7 @@ import { useState, type ReactElement } from "react";
 import type { Mute } from "../../contract/model/mutes";
 import { request } from "../api";
 import { useTranslator } from "../i18n/translator";
-import { unwrapReply, useStore } from "../state/store";
+import { unwrapOrShowError, useStore } from "../state/store";
 import { useClock } from "../state/clock";
 import { Timestamp } from "./time";
 import { formatLocalTime, getNextMorning } from "../charts/time-model";
@@ -25,7 +25,7 @@ export function MuteMenu({ clusterId }: { readonly clusterId: string }): ReactEl
   const setMute = (untilMs: number | null, why: string): void => {
     setOpen(false);
     setReason("");
-    void unwrapReply(request("cluster:mute", { clusterId, untilMs, reason: why }));
+    void unwrapOrShowError(request("cluster:mute", { clusterId, untilMs, reason: why }));
   };
   return (
     <Popover opened={isOpen} onChange={setOpen} trapFocus returnFocus width={300} position="bottom-end">
@@ -73,9 +73,9 @@ function useActiveMute(mute: Mute | null): Mute | null {
 }
 
 /** Shows until when, by whom and why a cluster is muted, so that other operators do not expect a notification. */
-export function MuteNotice({ mute: kept }: { readonly mute: Mute | null }): ReactElement | null {
+export function MuteNotice({ mute: savedMute }: { readonly mute: Mute | null }): ReactElement | null {
   const { t } = useTranslator();
-  const mute = useActiveMute(kept);
+  const mute = useActiveMute(savedMute);
   if (mute === null) return null;
   const { untilMs, operator, reason } = mute;
   return (
@@ -92,9 +92,9 @@ export function MuteNotice({ mute: kept }: { readonly mute: Mute | null }): Reac
 }
 
 /** A crossed-out bell icon shown while a cluster's notifications are muted. Its tooltip gives the end time. */
-export function MuteIcon({ mute: kept }: { readonly mute: Mute | null }): ReactElement | null {
+export function MuteIcon({ mute: savedMute }: { readonly mute: Mute | null }): ReactElement | null {
   const { t, language } = useTranslator();
-  const mute = useActiveMute(kept);
+  const mute = useActiveMute(savedMute);
   const until = useClock((now) => (mute === null ? "" : formatLocalTime(mute.untilMs, now, language, false)));
   if (mute === null) return null;
   const text = `${t("ui/muted")} ${until}`;

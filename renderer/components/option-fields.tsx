@@ -1,19 +1,19 @@
 import { NumberInput } from "@mantine/core";
 import type { ReactElement } from "react";
 import { getOptionValue, listOptionProblems } from "../../contract/logic/recovery-options";
-import type { OptionValues, RecoveryOption } from "../../contract/model/recovery";
+import type { RecoveryOptionValues, RecoveryOption } from "../../contract/model/recovery";
 import { useTranslator } from "../i18n/translator";
 
 interface OptionFieldsProps {
   readonly options: readonly RecoveryOption[];
-  readonly values: OptionValues;
-  readonly change: (values: OptionValues) => void;
+  readonly values: RecoveryOptionValues;
+  readonly change: (values: RecoveryOptionValues) => void;
 }
 
 /**
  * Renders a number input for each option of a recovery action. An empty input is stored as NaN, which fails validation.
  */
-export function OptionFields({ options, values, change }: OptionFieldsProps): ReactElement {
+export function RecoveryOptionFields({ options, values, change }: OptionFieldsProps): ReactElement {
   const { t, said } = useTranslator();
   return (
     <div className="option-fields">

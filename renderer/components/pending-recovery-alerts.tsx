@@ -1,11 +1,11 @@
 import { Alert, Button } from "@mantine/core";
 import type { ReactElement } from "react";
 import type { ScheduledRecovery } from "../../contract/model/automatic";
-import { formatUnit } from "../../contract/i18n/format";
+import { formatValueWithUnit } from "../../contract/i18n/format";
 import { request } from "../api";
 import { useActionLabels } from "../i18n/action-labels";
 import { useTranslator } from "../i18n/translator";
-import { unwrapReply, navigate, useStore } from "../state/store";
+import { unwrapOrShowError, navigate, useStore } from "../state/store";
 import { useClock } from "../state/clock";
 
 /** Shows pending automatic recoveries on every page, so that the user can cancel them. */
@@ -43,7 +43,7 @@ function PendingRecoveryAlert({
         )}
       </p>
       <span className="row wraps" style={{ marginTop: 8 }}>
-        <Button onClick={() => void unwrapReply(request("automatic:stop", { clusterId }))}>
+        <Button onClick={() => void unwrapOrShowError(request("automatic:stop", { clusterId }))}>
           {t("ui/by-itself.stop")}
         </Button>
         <Button variant="default" onClick={() => navigate({ kind: "cluster", clusterId, page: "recovery" })}>
@@ -60,7 +60,7 @@ function Countdown({ startsAt }: { readonly startsAt: number }): ReactElement {
   const text = useClock((now) => {
     const leftMs = Math.ceil((startsAt - now) / 1_000) * 1_000;
     return leftMs > 0
-      ? t("ui/by-itself.in", { left: formatUnit(leftMs, "duration", language) })
+      ? t("ui/by-itself.in", { left: formatValueWithUnit(leftMs, "duration", language) })
       : t("ui/by-itself.now");
   });
   return <>{text}</>;

@@ -1,27 +1,27 @@
 import { useState, type ReactElement, type ReactNode } from "react";
 import type { Assessment } from "../../contract/model/assessment";
-import type { OptionValues, RecoveryOffer } from "../../contract/model/recovery";
+import type { RecoveryOptionValues, RecoveryOffer } from "../../contract/model/recovery";
 import { useTranslator } from "../i18n/translator";
 import type { RecoveryChoice } from "../state/route";
 import { navigate } from "../state/store";
 import { useViewedTime } from "../state/clock";
 import { useIsStale } from "./level-icon";
-import { OptionFields } from "./option-fields";
-import { TargetPicker } from "./target-picker";
+import { RecoveryOptionFields } from "./option-fields";
+import { RecoveryTargetPicker } from "./target-picker";
 
 interface PlanButtonProps {
   readonly wanted: RecoveryChoice;
   readonly assessment: Assessment;
   /** Renders extra text for the selected recovery target and options, such as the estimated duration. */
-  readonly describe?: (offer: RecoveryOffer, target: string, values: OptionValues) => ReactNode;
+  readonly describe?: (offer: RecoveryOffer, target: string, values: RecoveryOptionValues) => ReactNode;
 }
 
 /**
  * A button that opens the plan for a recovery action, with inputs for its target and options. If the action is blocked,
  * the reason is shown instead. Hidden if the data is historical or stale.
  */
-export function PlanButton({ wanted: { action, target }, assessment, describe }: PlanButtonProps): ReactElement | null {
-  const [values, setValues] = useState<OptionValues>({});
+export function PlanRecoveryButton({ wanted: { action, target }, assessment, describe }: PlanButtonProps): ReactElement | null {
+  const [values, setValues] = useState<RecoveryOptionValues>({});
   const { t, said } = useTranslator();
   const isStale = useIsStale(assessment);
   if (useViewedTime().atMs !== undefined || isStale) return null;
@@ -35,8 +35,8 @@ export function PlanButton({ wanted: { action, target }, assessment, describe }:
       <span className="strong small" style={{ width: "100%" }}>
         {t(action)}
       </span>
-      {offer.options !== undefined && <OptionFields options={offer.options} values={values} change={setValues} />}
-      <TargetPicker
+      {offer.options !== undefined && <RecoveryOptionFields options={offer.options} values={values} change={setValues} />}
+      <RecoveryTargetPicker
         offer={offer}
         suggested={target}
         values={values}

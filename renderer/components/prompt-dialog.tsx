@@ -6,7 +6,7 @@ import type { KeyStorageState } from "../../contract/model/secrets";
 import { escapeInvisibleChars } from "../../contract/logic/escape-invisible";
 import { request } from "../api";
 import { useTranslator, type Translator } from "../i18n/translator";
-import { unwrapReply, useStore } from "../state/store";
+import { unwrapOrShowError, useStore } from "../state/store";
 
 /**
  * Shows the oldest pending password or host key prompt. Closing the dialog declines it, and pressing Enter does not
@@ -32,7 +32,7 @@ function PromptForm({ question }: { readonly question: UserPrompt }): ReactEleme
   const [isForAllHosts, setForAllHosts] = useState(false);
   const [isToKeep, setShouldSave] = useState(false);
   const answer = (given: PromptResponse): void =>
-    void unwrapReply(request("question:answer", { questionId: question.questionId, answer: given }));
+    void unwrapOrShowError(request("question:answer", { questionId: question.questionId, answer: given }));
   const isKey = question.kind === "host-key-unknown";
   const reply = (): PromptResponse => {
     if (isKey) return { kind: "accept" };
@@ -115,7 +115,7 @@ function SaveSecretCheckbox({
   const { t } = useTranslator();
   const [storage, setStorage] = useState<KeyStorageState | null>(null);
   useEffect(() => {
-    void unwrapReply(request("secrets:read", undefined)).then((found) => setStorage(found?.storage ?? null));
+    void unwrapOrShowError(request("secrets:read", undefined)).then((found) => setStorage(found?.storage ?? null));
   }, []);
   if (storage === null) return null;
   if (storage.kind === "none") return <Text size="sm">{t(`store/secrets-${storage.why}`)}</Text>;

@@ -1,7 +1,7 @@
 import { Button, Select } from "@mantine/core";
 import { useState, type ReactElement, type ReactNode } from "react";
-import { listOfferBlockers, listOptionProblems } from "../../contract/logic/recovery-options";
-import type { OptionValues, RecoveryOffer } from "../../contract/model/recovery";
+import { listBlockersForOptions, listOptionProblems } from "../../contract/logic/recovery-options";
+import type { RecoveryOptionValues, RecoveryOffer } from "../../contract/model/recovery";
 import { useActionLabels } from "../i18n/action-labels";
 import { useTranslator } from "../i18n/translator";
 import type { RecoveryChoice } from "../state/route";
@@ -11,7 +11,7 @@ interface TargetPickerProps {
   /** The target that is selected until the user picks another. */
   readonly suggested: string;
   readonly isBlocked?: boolean;
-  readonly values?: OptionValues;
+  readonly values?: RecoveryOptionValues;
   /** Renders extra text about the selected recovery target, shown before the target drop-down. */
   readonly describe?: (target: string) => ReactNode;
   readonly plan: (wanted: RecoveryChoice) => void;
@@ -21,7 +21,7 @@ interface TargetPickerProps {
 const maxOptions = 100;
 
 /** A button that plans a recovery, with a searchable list of targets. Blocked targets are listed with the reason. */
-export function TargetPicker(props: TargetPickerProps): ReactElement {
+export function RecoveryTargetPicker(props: TargetPickerProps): ReactElement {
   const { offer, suggested, isBlocked = false, values = {}, describe, plan } = props;
   const { t, said } = useTranslator();
   const { title, targetName } = useActionLabels();
@@ -32,7 +32,7 @@ export function TargetPicker(props: TargetPickerProps): ReactElement {
   const target = picked ?? suggested;
   const blockers = new Map(targets.map((one) => [one.target, one.objections]));
   const isAvailable =
-    listOfferBlockers(offer, values).length + listOptionProblems(offer.options ?? [], values).length === 0 &&
+    listBlockersForOptions(offer, values).length + listOptionProblems(offer.options ?? [], values).length === 0 &&
     blockers.get(target)?.length === 0;
   const options = [...blockers]
     .map(([value, objections]) => ({ value, label: targetName(value), disabled: objections.length > 0 }))

@@ -1,12 +1,12 @@
 import type { ReactElement } from "react";
-import { formatUnit } from "../../contract/i18n/format";
+import { formatValueWithUnit } from "../../contract/i18n/format";
 import { isInFuture, isStale, type PollFreshness } from "../../contract/logic/level";
 import { useTranslator } from "../i18n/translator";
 import { formatBriefAge, formatLocalTime } from "../charts/time-model";
 import { useClock } from "../state/clock";
 
 /** Returns the time elapsed since `sinceMs`, formatted in its largest unit. */
-export function useBriefAge(sinceMs: number): string {
+export function useElapsedTimeText(sinceMs: number): string {
   const { language } = useTranslator();
   return useClock((now) => formatBriefAge(now - sinceMs, language));
 }
@@ -22,7 +22,7 @@ export function Timestamp({
   const { language } = useTranslator();
   const text = useClock((now) => formatLocalTime(atMs, now, language, withSeconds));
   return (
-    <time className="nowrap" dateTime={new Date(atMs).toISOString()} title={formatUnit(atMs, "instant", language)}>
+    <time className="nowrap" dateTime={new Date(atMs).toISOString()} title={formatValueWithUnit(atMs, "instant", language)}>
       {text}
     </time>
   );
@@ -35,8 +35,8 @@ export function DataAge({ takenAt, staleAfterMs }: PollFreshness): ReactElement 
     if (takenAt === null) return t("ui/never");
     if (isInFuture(takenAt, now)) return t("ui/stale-clock");
     const ageMs = Math.floor(Math.max(0, now - takenAt) / 1_000) * 1_000;
-    if (isStale({ takenAt, staleAfterMs }, now)) return t("ui/stale", { age: formatUnit(ageMs, "duration", language) });
-    return ageMs < 1_000 ? t("ui/just-now") : t("ui/ago", { age: formatUnit(ageMs, "duration", language) });
+    if (isStale({ takenAt, staleAfterMs }, now)) return t("ui/stale", { age: formatValueWithUnit(ageMs, "duration", language) });
+    return ageMs < 1_000 ? t("ui/just-now") : t("ui/ago", { age: formatValueWithUnit(ageMs, "duration", language) });
   });
   const old = useClock((now) => takenAt !== null && isStale({ takenAt, staleAfterMs }, now));
   return <span className={old ? "tag stale" : "dim small nowrap"}>{text}</span>;

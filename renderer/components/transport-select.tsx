@@ -1,10 +1,10 @@
 import { NativeSelect } from "@mantine/core";
 import type { ReactElement } from "react";
-import { transports, transportSchema, type Transport } from "../../contract/model/inventory";
+import { sshClientTypes, sshClientTypeSchema, type Transport } from "../../contract/model/inventory";
 import { useTranslator } from "../i18n/translator";
 
 /** A drop-down for choosing the SSH client. */
-export function TransportSelect({
+export function SshClientSelect({
   value,
   change,
   isFirst,
@@ -22,8 +22,8 @@ export function TransportSelect({
       inputWrapperOrder={["label", "input", "description"]}
       data-autofocus={isFirst || undefined}
       value={value}
-      onChange={(event) => change(transportSchema.parse(event.currentTarget.value))}
-      data={transports.map((one) => ({ value: one, label: t(`ui/transport.${one}`) }))}
+      onChange={(event) => change(sshClientTypeSchema.parse(event.currentTarget.value))}
+      data={sshClientTypes.map((one) => ({ value: one, label: t(`ui/transport.${one}`) }))}
     />
   );
 }

@@ -3,7 +3,7 @@ import { IconCircleCheck } from "@tabler/icons-react";
 import type { ReactElement } from "react";
 import type { Assessment } from "../../contract/model/assessment";
 import { getFindingMessage } from "../../contract/logic/findings";
-import { getVerdictHeadline, type AspectVerdict } from "../../contract/logic/verdicts";
+import { getVerdictHeadline, type BalanceOrConsistencyVerdict } from "../../contract/logic/verdicts";
 import { useActionLabels } from "../i18n/action-labels";
 import { useTranslator } from "../i18n/translator";
 import { navigate } from "../state/store";
@@ -13,7 +13,7 @@ import { LevelIcon, useIsStale } from "./level-icon";
 const maxOtherFindings = 3;
 
 interface VerdictBannerProps {
-  readonly verdict: AspectVerdict;
+  readonly verdict: BalanceOrConsistencyVerdict;
   readonly assessment: Assessment;
 }
 

@@ -1,6 +1,6 @@
 import { createContext, useContext } from "react";
 import type { ObservedMetric } from "../../contract/model/metric";
-import { formatUnit } from "../../contract/i18n/format";
+import { formatValueWithUnit } from "../../contract/i18n/format";
 import { formatMessage, getMessageTemplate } from "../../contract/i18n/format-message";
 import type { Catalogue, MessageParam, Language, Message } from "../../contract/i18n/message";
 import { escapeInvisibleChars } from "../../contract/logic/escape-invisible";
@@ -33,8 +33,8 @@ export function useTranslator(): Translator {
  */
 export function useTranslatorFromStore(): Translator {
   const language = useStore((state) => state.preferences.language);
-  const ofCore = useStore((state) => state.catalogue);
-  return getCachedTranslator(ofCore, language);
+  const coreCatalogue = useStore((state) => state.catalogue);
+  return getCachedTranslator(coreCatalogue, language);
 }
 
 let cachedTranslator: { readonly ofCore: Catalogue; readonly translator: Translator } | null = null;
@@ -46,8 +46,8 @@ function getCachedTranslator(ofCore: Catalogue, language: Language): Translator 
   return cachedTranslator.translator;
 }
 
-function createTranslator(ofCore: Catalogue, language: Language): Translator {
-  const catalogue: Catalogue = { ...ofCore, ...rendererCatalogues[language] };
+function createTranslator(coreCatalogue: Catalogue, language: Language): Translator {
+  const catalogue: Catalogue = { ...coreCatalogue, ...rendererCatalogues[language] };
   const t: Translator["t"] = (code, facts = {}) =>
     escapeInvisibleChars(formatMessage(catalogue, language, { code, facts: { ...facts } }));
   return {
@@ -58,7 +58,7 @@ function createTranslator(ofCore: Catalogue, language: Language): Translator {
       escapeInvisibleChars(
         typeof figure.value === "string"
           ? (getMessageTemplate(catalogue, figure.value) ?? figure.value)
-          : formatUnit(figure.value, figure.unit, language),
+          : formatValueWithUnit(figure.value, figure.unit, language),
       ),
     has: (code) => getMessageTemplate(catalogue, code) !== undefined,
   };

@@ -11,8 +11,8 @@ import {
 import { useEffect, useState, type ReactElement } from "react";
 import { getFindingMessage } from "../../contract/logic/findings";
 import type { ClusterSummary } from "../../contract/model/assessment";
-import { isStale, getCurrentLevel } from "../../contract/logic/level";
-import { applyStaleness, statusAspects, unknownStatus } from "../../contract/model/status";
+import { isStale, getLevelWithStaleness } from "../../contract/logic/level";
+import { markStaleStatusUnknown, clusterStatusCategories, unknownStatus } from "../../contract/model/status";
 import { useActionLabels } from "../i18n/action-labels";
 import { useTranslator } from "../i18n/translator";
 import { useNow } from "../state/clock";
@@ -100,7 +100,7 @@ function useCurrentFleet(): readonly ClusterSummary[] {
   const nowMs = useNow();
   const fleet = [...(useStore((state) => state.fleet)?.values() ?? [])];
   return sortClustersBySeverity(
-    fleet.map((one) => (isStale(one, nowMs) ? { ...one, level: getCurrentLevel(one, nowMs), act: null } : one)),
+    fleet.map((one) => (isStale(one, nowMs) ? { ...one, level: getLevelWithStaleness(one, nowMs), act: null } : one)),
   );
 }
 
@@ -153,8 +153,8 @@ function useNavigationResults(): readonly SearchResult[] {
   }));
   const tabs = fleet.flatMap((cluster) =>
     clusterTabs.map((page): SearchResult => {
-      const aspect = statusAspects.find((one) => tabByAspect[one] === page);
-      const status = applyStaleness(cluster.status ?? unknownStatus, cluster, nowMs);
+      const aspect = clusterStatusCategories.find((one) => tabByAspect[one] === page);
+      const status = markStaleStatusUnknown(cluster.status ?? unknownStatus, cluster, nowMs);
       return {
         id: `${page} ${cluster.clusterId}`,
         label: t("ui/find.tab-of", { tab: `ui/page-of.${page}`, name: cluster.name }),

@@ -4,7 +4,7 @@ import { create } from "zustand";
 import { subscribeToEvent } from "../api";
 import { useTranslator } from "../i18n/translator";
 import { navigate } from "../state/store";
-import { isMac, modifierKey } from "./modifier-key";
+import { isMac, modifierKeyLabel } from "./modifier-key";
 
 const LazySearchDialog = lazy(() => import("./search-dialog").then((file) => ({ default: file.SearchDialog })));
 
@@ -29,12 +29,12 @@ const shortcutActions = {
 };
 
 const shortcutHelp = [
-  [`${modifierKey} K`, "ui/key.find"],
-  [`${modifierKey} ,`, "ui/settings"],
+  [`${modifierKeyLabel} K`, "ui/key.find"],
+  [`${modifierKeyLabel} ,`, "ui/settings"],
   ["/", "ui/key.filter"],
   ["?", "ui/key.help"],
   [isMac ? "⌘ [  ⌘ ]" : "Alt ←  Alt →", "ui/key.back"],
-  [`${modifierKey} +  ${modifierKey} −  ${modifierKey} 0`, "ui/key.zoom"],
+  [`${modifierKeyLabel} +  ${modifierKeyLabel} −  ${modifierKeyLabel} 0`, "ui/key.zoom"],
   ...(isMac ? [] : [["Alt", "ui/key.menu"] as const]),
 ] as const;
 

@@ -2,12 +2,12 @@ import { useEffect } from "react";
 import { create } from "zustand";
 import { buildSeriesId } from "../../contract/model/metric-history";
 import { request } from "../api";
-import { buildLevelSpans, type LevelSpan, type TimeSpan } from "../charts/history-model";
+import { buildHealthLevelSpans, type HealthLevelSpan, type TimeSpan } from "../charts/history-model";
 
 /** A cluster's health levels over the last 24 hours. Time between spans was not monitored. */
 export interface DailyHealth {
   readonly whole: TimeSpan;
-  readonly spans: readonly LevelSpan[];
+  readonly spans: readonly HealthLevelSpan[];
 }
 
 const dayMs = 86_400_000;
@@ -40,7 +40,7 @@ export function useLoadDailyHealth(clusterIds: readonly string[]): void {
         const { series, stepMs, gapMs, untilMs } = reply.value;
         days[clusterId] = {
           whole: { fromMs, untilMs },
-          spans: buildLevelSpans(series[0]?.points ?? [], stepMs, gapMs),
+          spans: buildHealthLevelSpans(series[0]?.points ?? [], stepMs, gapMs),
         };
       }
       // Update all clusters together, so that the page renders only once.

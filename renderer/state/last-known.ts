@@ -5,7 +5,7 @@ const lastKnownSchema = clusterSummarySchema
   .array();
 
 /** Serialises the cluster states that the next launch shows until its first poll. */
-export function serializeLastKnown(fleet: Iterable<ClusterSummary>): string {
+export function serializeClusterStates(fleet: Iterable<ClusterSummary>): string {
   return JSON.stringify(lastKnownSchema.parse([...fleet]));
 }
 
@@ -13,7 +13,7 @@ export function serializeLastKnown(fleet: Iterable<ClusterSummary>): string {
  * Fills clusters that have not been polled yet with their state from the previous session. These rows are marked stale,
  * so they are never shown as healthy and offer no actions. Saved data in an incompatible format is ignored.
  */
-export function applyLastKnown(fleet: readonly ClusterSummary[], saved: string | null): readonly ClusterSummary[] {
+export function applySavedClusterStates(fleet: readonly ClusterSummary[], saved: string | null): readonly ClusterSummary[] {
   const last = new Map(parseLastKnown(saved ?? "[]").map((one) => [one.clusterId, one]));
   return fleet.map((row) => (row.takenAt === null ? { ...row, ...last.get(row.clusterId), staleAfterMs: 0 } : row));
 }

@@ -1,4 +1,4 @@
-import type { OptionValues } from "../../contract/model/recovery";
+import type { RecoveryOptionValues } from "../../contract/model/recovery";
 
 export const clusterTabs = ["overview", "balance", "consistency", "metrics", "servers", "logs", "recovery"] as const;
 export type ClusterTab = (typeof clusterTabs)[number];
@@ -10,7 +10,7 @@ export const tabByAspect = { health: "overview", balance: "balance", consistency
 export interface RecoveryChoice {
   readonly action: string;
   readonly target: string;
-  readonly options?: OptionValues | undefined;
+  readonly options?: RecoveryOptionValues | undefined;
 }
 
 /** Identifies the page that the window shows. */

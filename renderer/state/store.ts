@@ -11,7 +11,7 @@ import type { RunRecord } from "../../contract/model/recovery";
 import type { Catalogue, Message } from "../../contract/i18n/message";
 import { subscribeToEvent, request } from "../api";
 import { useNotificationResult } from "./notification-result";
-import { serializeLastKnown, applyLastKnown } from "./last-known";
+import { serializeClusterStates, applySavedClusterStates } from "./last-known";
 import { pushRoute, subscribeToNavigation, replaceRoute, type RecoveryChoice, type Route } from "./route";
 import { reuseUnchangedParts, reuseUnchangedRows, type Fleet } from "./structural-sharing";
 
@@ -65,7 +65,7 @@ export function navigate(place: Route): void {
 }
 
 /** Changes the route without adding a browser history entry. */
-export function navigateInPlace(place: Route): void {
+export function navigateWithoutHistory(place: Route): void {
   replaceRoute(place);
   useStore.setState({ place });
 }
@@ -77,7 +77,7 @@ export function navigateInPlace(place: Route): void {
 export function showClusterAtTime(clusterId: string, atMs: number): void {
   const { place } = useStore.getState();
   const isViewingHistory = place.kind === "cluster" && place.clusterId === clusterId && place.atMs !== undefined;
-  (isViewingHistory ? navigateInPlace : navigate)({ kind: "cluster", clusterId, page: "overview", atMs });
+  (isViewingHistory ? navigateWithoutHistory : navigate)({ kind: "cluster", clusterId, page: "overview", atMs });
 }
 
 /** Adds or replaces a run in the store. */
@@ -86,7 +86,7 @@ export function storeRun(run: RunRecord): void {
 }
 
 /** Returns a reply's value. On failure, shows the error and returns null. */
-export async function unwrapReply<T>(
+export async function unwrapOrShowError<T>(
   reply: Promise<{ readonly ok: true; readonly value: T } | { readonly ok: false; readonly sentence: Message }>,
 ): Promise<T | null> {
   const result = await reply;
@@ -158,8 +158,8 @@ export async function initializeStore(): Promise<void> {
     navigate({ kind: "cluster", clusterId: clusterWithOpenRun.clusterId, page: "recovery" });
 }
 
-export async function acknowledgeDamage(damageId: string): Promise<void> {
-  const damage = await unwrapReply(request("damage:acknowledge", { damageId }));
+export async function acknowledgeCorruptFile(damageId: string): Promise<void> {
+  const damage = await unwrapOrShowError(request("damage:acknowledge", { damageId }));
   if (damage !== null) useStore.setState({ damage });
 }
 
@@ -173,29 +173,29 @@ export async function saveReport(
 ): Promise<void> {
   const { language } = useStore.getState().preferences;
   const periodMs = days === "last" ? days : days * 86_400_000;
-  const saved = await unwrapReply(
+  const saved = await unwrapOrShowError(
     request("report:export", { clusterId, format, language, periodMs, isAnonymous, hasEvidence }),
   );
   if (saved !== null) useStore.setState({ written: saved.path });
 }
 
 async function loadState(): Promise<void> {
-  const preferences = await unwrapReply(request("preferences:read", undefined));
+  const preferences = await unwrapOrShowError(request("preferences:read", undefined));
   if (preferences !== null) useStore.setState({ preferences });
   const [damage, journal] = await Promise.all([
-    unwrapReply(request("damage:read", undefined)),
-    unwrapReply(request("recovery:journal", undefined)),
+    unwrapOrShowError(request("damage:read", undefined)),
+    unwrapOrShowError(request("recovery:journal", undefined)),
     loadCatalogue(),
   ]);
   useStore.setState({ ...(damage !== null && { damage }), ...(journal !== null && { journal }) });
-  const fleet = await unwrapReply(request("fleet:read", undefined));
+  const fleet = await unwrapOrShowError(request("fleet:read", undefined));
   if (fleet === null) return;
   updateFleet(fleet);
-  const questions = await unwrapReply(request("question:list", undefined));
+  const questions = await unwrapOrShowError(request("question:list", undefined));
   if (questions !== null) useStore.setState({ questions });
-  const maintenance = await unwrapReply(request("maintenance:list", undefined));
+  const maintenance = await unwrapOrShowError(request("maintenance:list", undefined));
   if (maintenance !== null) useStore.setState({ maintenance });
-  const upcoming = await unwrapReply(request("automatic:upcoming", undefined));
+  const upcoming = await unwrapOrShowError(request("automatic:upcoming", undefined));
   if (upcoming !== null) useStore.setState({ upcoming });
   const { place } = useStore.getState();
   for (const row of fleet) if (isClusterDisplayed(place, row)) void loadCluster(row.clusterId);
@@ -206,7 +206,7 @@ const lastKnownKey = "last-known";
 const saveIntervalMs = 60_000;
 
 function updateFleet(summaries: readonly ClusterSummary[]): void {
-  const rows = applyLastKnown(summaries, localStorage.getItem(lastKnownKey));
+  const rows = applySavedClusterStates(summaries, localStorage.getItem(lastKnownKey));
   useStore.setState(({ fleet }) => ({ fleet: reuseUnchangedRows(fleet, rows) }));
 }
 
@@ -214,10 +214,10 @@ function updateFleet(summaries: readonly ClusterSummary[]): void {
  * Saves the cluster states to localStorage every minute and on exit. The next launch shows them while it is still
  * connecting to the clusters.
  */
-export function startSavingFleet(): void {
+export function startSavingClusterStates(): void {
   const saveFleet = (): void => {
     const { fleet } = useStore.getState();
-    if (fleet !== null) localStorage.setItem(lastKnownKey, serializeLastKnown(fleet.values()));
+    if (fleet !== null) localStorage.setItem(lastKnownKey, serializeClusterStates(fleet.values()));
   };
   setInterval(saveFleet, saveIntervalMs);
   addEventListener("pagehide", saveFleet);
@@ -227,9 +227,9 @@ export function startSavingFleet(): void {
  * Acknowledges the previous recovery run and opens the plan for the next recovery, which cannot start before that
  * acknowledgement. A run that failed or has an unknown outcome is not acknowledged; the operator must do that.
  */
-export async function planAfterAcknowledging(run: RunRecord, wanted: RecoveryChoice, note: string): Promise<void> {
+export async function acknowledgeRunAndOpenPlan(run: RunRecord, wanted: RecoveryChoice, note: string): Promise<void> {
   if (run.needsAcknowledgement && ["done", "undone", "stopped"].includes(run.state)) {
-    const acknowledged = await unwrapReply(request("recovery:acknowledge", { runId: run.runId, note }));
+    const acknowledged = await unwrapOrShowError(request("recovery:acknowledge", { runId: run.runId, note }));
     if (acknowledged === null) return;
     storeRun(acknowledged);
   }
@@ -251,7 +251,7 @@ function isClusterDisplayed(place: Route, { clusterId, nodes }: ClusterSummary):
 
 /** Loads a cluster's assessment. Assessments are large, so only views that show the cluster request one. */
 export async function loadCluster(clusterId: string, row?: ClusterSummary): Promise<void> {
-  const assessment = await unwrapReply(request("cluster:read", { clusterId }));
+  const assessment = await unwrapOrShowError(request("cluster:read", { clusterId }));
   useStore.setState(({ assessments, fleet }) => ({
     ...(row !== undefined && { fleet: updateFleetRow(fleet, row) }),
     ...(assessment !== null && {
@@ -264,7 +264,7 @@ export async function loadCluster(clusterId: string, row?: ClusterSummary): Prom
 }
 
 async function loadRuns(clusterId: string): Promise<void> {
-  const runs = await unwrapReply(request("recovery:runs", { clusterId }));
+  const runs = await unwrapOrShowError(request("recovery:runs", { clusterId }));
   if (runs !== null)
     useStore.setState((state) => ({
       runs: { ...state.runs, ...Object.fromEntries(runs.map((run) => [run.runId, run])) },
@@ -273,6 +273,6 @@ async function loadRuns(clusterId: string): Promise<void> {
 
 async function loadCatalogue(): Promise<void> {
   const { language } = useStore.getState().preferences;
-  const catalogue = await unwrapReply(request("catalogue:read", { language }));
+  const catalogue = await unwrapOrShowError(request("catalogue:read", { language }));
   if (catalogue !== null) useStore.setState({ catalogue });
 }

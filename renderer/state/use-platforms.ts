@@ -1,15 +1,15 @@
 import {
-  findPlatforms,
+  groupRelatedClusters,
   findRootCauses,
   type ClusterHosts,
-  type Platform,
+  type RelatedClusterGroup,
   type RootCause,
 } from "../../contract/logic/platform";
 import { useClock } from "./clock";
 import { useStore } from "./store";
 import { reuseUnchangedParts, type Fleet } from "./structural-sharing";
 
-let cache: { fleet: Fleet | null; layout: readonly ClusterHosts[]; platforms: readonly Platform<ClusterHosts>[] } = {
+let cache: { fleet: Fleet | null; layout: readonly ClusterHosts[]; platforms: readonly RelatedClusterGroup<ClusterHosts>[] } = {
   fleet: null,
   layout: [],
   platforms: [],
@@ -19,7 +19,7 @@ let cache: { fleet: Fleet | null; layout: readonly ClusterHosts[]; platforms: re
  * Groups the clusters into platforms (sets of clusters related by shared hosts or dependencies). The result is cached
  * until a cluster's hosts or dependencies change.
  */
-function selectPlatforms(fleet: Fleet | null): readonly Platform<ClusterHosts>[] {
+function selectPlatforms(fleet: Fleet | null): readonly RelatedClusterGroup<ClusterHosts>[] {
   if (fleet === cache.fleet) return cache.platforms;
   const layout = reuseUnchangedParts(
     cache.layout,
@@ -31,19 +31,19 @@ function selectPlatforms(fleet: Fleet | null): readonly Platform<ClusterHosts>[]
       dependencies,
     })),
   );
-  cache = { fleet, layout, platforms: layout === cache.layout ? cache.platforms : findPlatforms(layout) };
+  cache = { fleet, layout, platforms: layout === cache.layout ? cache.platforms : groupRelatedClusters(layout) };
   return cache.platforms;
 }
 
-export function usePlatforms(): readonly Platform<ClusterHosts>[] {
+export function usePlatforms(): readonly RelatedClusterGroup<ClusterHosts>[] {
   return useStore(({ fleet }) => selectPlatforms(fleet));
 }
 
-export function usePlatformOf(clusterId: string): Platform<ClusterHosts> | undefined {
+export function useClusterPlatform(clusterId: string): RelatedClusterGroup<ClusterHosts> | undefined {
   return usePlatforms().find(({ clusters }) => clusters.some((one) => one.clusterId === clusterId));
 }
 
-export function useRootCauses(platforms: readonly Platform<ClusterHosts>[]): readonly RootCause[] {
+export function useRootCauses(platforms: readonly RelatedClusterGroup<ClusterHosts>[]): readonly RootCause[] {
   const fleet = useStore((state) => (platforms.length === 0 ? null : state.fleet));
   const causes = useClock((now) =>
     JSON.stringify(

@@ -2,7 +2,7 @@ import { connect } from "node:net";
 import { expect } from "vitest";
 import type { Assessment } from "../../contract/model/assessment";
 import { parseEndOffsets } from "../../main/engine/kafka/group-parsers";
-import type { KafkaFields, KafkaRequest } from "../../main/probe/wire/kafka/codec";
+import type { KafkaMessageFields, KafkaRequestName } from "../../main/probe/wire/kafka/codec";
 import { openKafkaSession } from "../../main/probe/wire/kafka/session";
 import type { Lab } from "../../tools/lab/start-lab";
 import { summarizeFindings } from "../../tools/lab/console";
@@ -19,7 +19,7 @@ export interface PartitionAssignment {
  * default.
  */
 export function createKafkaAdmin(lab: () => Lab, first: string) {
-  async function askOf(broker: string, request: KafkaRequest, body: KafkaFields): Promise<KafkaFields> {
+  async function askOf(broker: string, request: KafkaRequestName, body: KafkaMessageFields): Promise<KafkaMessageFields> {
     const socket = connect({ host: lab().host(broker).address, port: 9092 });
     const session = await openKafkaSession(socket, { service: "Kafka", node: broker });
     return session.ask(request, body).finally(() => session.drop());
@@ -27,9 +27,9 @@ export function createKafkaAdmin(lab: () => Lab, first: string) {
 
   async function assignments(): Promise<readonly PartitionAssignment[]> {
     const { topics } = await askOf(first, "Metadata", { topics: null, allowAutoTopicCreation: false });
-    return (topics as readonly KafkaFields[])
+    return (topics as readonly KafkaMessageFields[])
       .flatMap(({ name, partitions }) =>
-        (partitions as readonly KafkaFields[]).map((one) => ({
+        (partitions as readonly KafkaMessageFields[]).map((one) => ({
           topic: String(name),
           partition: Number(one["partitionIndex"]),
           leader: Number(one["leaderId"]),

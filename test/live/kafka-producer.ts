@@ -1,7 +1,7 @@
 import { connect } from "node:net";
 import { setTimeout as pause } from "node:timers/promises";
 import { formatPartitionName } from "../../main/engine/kafka/parsers";
-import type { KafkaFields, KafkaRequest } from "../../main/probe/wire/kafka/codec";
+import type { KafkaMessageFields, KafkaRequestName } from "../../main/probe/wire/kafka/codec";
 import { openKafkaSession } from "../../main/probe/wire/kafka/session";
 
 /**
@@ -28,7 +28,7 @@ interface Producer {
 }
 
 const noProducer: Producer = { id: -1, epoch: -1 };
-const getList = (fields: KafkaFields, name: string): readonly KafkaFields[] => fields[name] as readonly KafkaFields[];
+const getList = (fields: KafkaMessageFields, name: string): readonly KafkaMessageFields[] => fields[name] as readonly KafkaMessageFields[];
 
 /** `addressOf` maps a broker's name to its network address. */
 export function createKafkaProducer(first: string, getAddress: (broker: string) => string): KafkaProducer {
@@ -36,10 +36,10 @@ export function createKafkaProducer(first: string, getAddress: (broker: string) 
 
   async function ask(
     broker: string,
-    request: KafkaRequest,
-    body: KafkaFields,
+    request: KafkaRequestName,
+    body: KafkaMessageFields,
     newest = Infinity,
-  ): Promise<KafkaFields> {
+  ): Promise<KafkaMessageFields> {
     const socket = connect({ host: getAddress(broker), port: 9092 });
     const session = await openKafkaSession(socket, { service: "Kafka", node: broker });
     return session.ask(request, body, { newest }).finally(() => session.drop());
@@ -50,9 +50,9 @@ export function createKafkaProducer(first: string, getAddress: (broker: string) 
    * loading its log.
    */
   async function retryUntilOk(
-    asked: () => Promise<KafkaFields>,
-    partOf: (answer: KafkaFields) => KafkaFields | undefined,
-  ): Promise<KafkaFields> {
+    asked: () => Promise<KafkaMessageFields>,
+    partOf: (answer: KafkaMessageFields) => KafkaMessageFields | undefined,
+  ): Promise<KafkaMessageFields> {
     for (let attempt = 0; ; attempt += 1) {
       const part = partOf(await asked());
       if (part?.["errorCode"] === 0) return part;

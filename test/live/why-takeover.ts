@@ -1,6 +1,6 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { expect } from "vitest";
-import { listFindingSpans, listTakeovers } from "../../contract/logic/timeline";
+import { listFindingSpans, listLeaderChanges } from "../../contract/logic/timeline";
 import { explainTakeover } from "../../contract/logic/explain-takeover";
 import type { Lab } from "../../tools/lab/start-lab";
 import { openLabConsole, type LabConsole } from "../../tools/lab/console";
@@ -25,7 +25,7 @@ export async function watchTakeover(
     await desk.read();
     await desk.explained();
     const past = await desk.ask("past:read", { clusterId, fromMs: 0, untilMs: Date.now() });
-    const [takeover] = listTakeovers(past);
+    const [takeover] = listLeaderChanges(past);
     const found = listFindingSpans(past).find(({ finding }) => finding.code.endsWith("Stopped"));
     if (takeover === undefined || found === undefined) return { takeover, found };
     const { noticed } = explainTakeover(takeover, past, []);

@@ -1,7 +1,7 @@
 import type { Cluster } from "../../contract/model/inventory";
 import { createMessage } from "../../contract/i18n/message";
 import { defineEngine, type AnyEngine } from "../../main/engine/api/engine";
-import { createConditionEvaluator, type Condition, type StepEffect, type Step } from "../../main/engine/api/recovery";
+import { createConditionEvaluator, type Condition, type RecoveryStepCommand, type Step } from "../../main/engine/api/recovery";
 import type { SettingFields } from "../../main/engine/api/member";
 import type { Probes } from "../../main/probe/probe";
 import type { ClusterObserver, StepOutcome, StepPerformer } from "../../main/recovery/ports";
@@ -146,7 +146,7 @@ export function createFakeEngine(
   });
 }
 
-function turn(name: string, on: boolean): StepEffect {
+function turn(name: string, on: boolean): RecoveryStepCommand {
   return { kind: "run", command: { argv: ["turn", on ? "on" : "off", name] } };
 }
 
@@ -254,6 +254,6 @@ function answerOf(fault: SendFault, output: string): StepOutcome {
   return { kind: "answered", output, problem };
 }
 
-function lineOf(effect: StepEffect): string {
+function lineOf(effect: RecoveryStepCommand): string {
   return effect.kind === "run" ? effect.command.argv.join(" ") : effect.kind;
 }

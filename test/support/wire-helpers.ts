@@ -9,18 +9,18 @@ import type { Cluster } from "../../contract/model/inventory";
 import { systemClock } from "../../main/clock";
 import { createCertificateStore, type CertificateStore } from "../../main/core/credentials/certificates";
 import { createPasswordCache, type PasswordCache } from "../../main/core/credentials/passwords";
-import type { PasswordSource, ServiceLogin } from "../../main/probe/wire/service-login";
-import type { KnownCertificates } from "../../main/probe/wire/tls";
+import type { ServicePasswordProvider, ServiceLogin } from "../../main/probe/wire/service-login";
+import type { PinnedCertificateStore } from "../../main/probe/wire/tls";
 import { createServiceClient, type ServiceClient } from "../../main/probe/wire/wire";
 import type { Prompter } from "../../main/ssh/prompter";
 import { openAuditLog } from "../../main/store/audit-log";
-import { openDocument } from "../../main/store/durable-file";
+import { openJsonDocument } from "../../main/store/durable-file";
 
 /** Supplies passwords by user from a list. `told` receives whether each password was accepted. */
 export function createFakePasswords(
   secretOf: (login: ServiceLogin) => string | null = () => null,
   told: (user: string, isRight: boolean | null) => void = () => undefined,
-): PasswordSource {
+): ServicePasswordProvider {
   return {
     take: (_, login) =>
       Promise.resolve({ secret: secretOf(login), settle: (isRight: boolean | null) => told(login.user, isRight) }),
@@ -28,7 +28,7 @@ export function createFakePasswords(
 }
 
 /** Accepts any certificate, for tests that are not about certificates. */
-export const trustAllCertificates: KnownCertificates = { check: () => null };
+export const trustAllCertificates: PinnedCertificateStore = { check: () => null };
 
 /** Creates the service client as the core does for a saved cluster, backed by files that outlive the client. */
 export function openWire(
@@ -39,7 +39,7 @@ export function openWire(
   const desk = createCertificateStore({
     clock: systemClock,
     operator: "me",
-    document: openDocument<KnownCertificate[]>(
+    document: openJsonDocument<KnownCertificate[]>(
       join(directory, "certificates.json"),
       z.array(knownCertificateSchema),
       [],

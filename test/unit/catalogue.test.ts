@@ -5,7 +5,7 @@ import { formatMessage } from "../../contract/i18n/format-message";
 import type { Catalogue, Language } from "../../contract/i18n/message";
 import { catalogues } from "../../main/core/catalogue";
 import { engines, hostEngine } from "../../main/engine/registry";
-import { wireErrorKinds } from "../../main/probe/wire-error";
+import { wireProtocolErrorKinds } from "../../main/probe/wire-error";
 import { sshErrorKinds } from "../../main/ssh/ssh-error";
 import en from "../../renderer/i18n/en.json";
 import zhCN from "../../renderer/i18n/zh-CN.json";
@@ -97,7 +97,7 @@ describe("the message catalogue", () => {
   it("has messages for every kind of error, finding and recovery", () => {
     const codes = [
       ...sshErrorKinds.map((kind) => `ssh/${kind}`),
-      ...wireErrorKinds.map((kind) => `wire/${kind}`),
+      ...wireProtocolErrorKinds.map((kind) => `wire/${kind}`),
       ...[hostEngine, ...engines].flatMap((engine) => [
         ...engine.findings.flatMap((code) => [code, `${code}.meaning`, `${code}.remedy`]),
         ...engine.logCodes.flatMap((code) => [code, `${code}.remedy`]),

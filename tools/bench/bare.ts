@@ -1,5 +1,5 @@
 import { Client, type ClientChannel, type ConnectConfig } from "ssh2";
-import { buildFunctionDefinition } from "../../main/ssh/shell/launch";
+import { buildShellFunctionDefinition } from "../../main/ssh/shell/launch";
 import { measure, type Measurement } from "./measure";
 
 type BareLogin = Pick<ConnectConfig, "port" | "username" | "privateKey">;
@@ -27,7 +27,7 @@ export async function benchBare(
     return measure(name, sweeps, sweep(line));
   };
   try {
-    for (const { channel } of shells) channel.write(buildFunctionDefinition("pulse", script));
+    for (const { channel } of shells) channel.write(buildShellFunctionDefinition("pulse", script));
     const pulse = await measureSweeps("bare ssh2, the same pulse", "pulse; echo done\n");
     return [pulse, await measureSweeps("bare ssh2, one line echoed", "echo done\n")];
   } finally {

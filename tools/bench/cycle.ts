@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import type { RequestOutput, RequestName, RequestInput } from "../../contract/ipc/channels";
 import { createCore } from "../../main/core/core";
-import { noKeyStorage } from "../../main/store/secrets";
+import { unavailableKeyStorage } from "../../main/store/secrets";
 import {
   startEmbeddedCluster,
   describeMissingPrerequisite,
@@ -27,7 +27,7 @@ export async function benchCycle(cycles: number): Promise<void> {
     userDataDirectory: directory,
     version: "bench",
     electron: "none",
-    shell: { keyStorage: noKeyStorage, chooseSavePath: resolveNull, chooseOpenPath: resolveNull, printPdf: null },
+    shell: { keyStorage: unavailableKeyStorage, chooseSavePath: resolveNull, chooseOpenPath: resolveNull, printPdf: null },
     sshConfigPath: lab.sshConfigPath,
     interactive: false,
     watch: false,

@@ -5,7 +5,7 @@ import type { Engine } from "../../main/engine/api/engine";
 import type { MemberReadings } from "../../main/engine/api/member";
 import type { RecoveryAction } from "../../main/engine/api/recovery";
 import { kafka } from "../../main/engine/kafka";
-import { layoutFields } from "../../main/engine/kafka/parsers";
+import { metadataResponseFields } from "../../main/engine/kafka/parsers";
 import type { KafkaProbes } from "../../main/engine/kafka/probes";
 import { drainBroker, rebalancePartitions } from "../../main/engine/kafka/recovery/move-partitions";
 import type { kafkaSettings, KafkaMemberConfig } from "../../main/engine/kafka/settings";
@@ -171,7 +171,7 @@ function buildResponses(usedBrokerCount: number): ProbeResponses {
     encodeMetadataResponse(racked, [...topics.slice(at * 100), ...topics.slice(0, at * 100)]),
   );
   const buildLayoutResponse = (server: number): string =>
-    decodeResponseToJson("Metadata", metadataVersion, frames[server % frames.length] ?? Buffer.alloc(0), layoutFields);
+    decodeResponseToJson("Metadata", metadataVersion, frames[server % frames.length] ?? Buffer.alloc(0), metadataResponseFields);
   const shared: Readonly<Record<string, unknown>> = {
     served: { ...success, clusterId: "bench", endpointType: 1, controllerId: 1 },
     moving: { ...success, topics: [] },

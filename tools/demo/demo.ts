@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { createInterface } from "node:readline";
 import { createCore } from "../../main/core/core";
-import { noKeyStorage } from "../../main/store/secrets";
+import { unavailableKeyStorage } from "../../main/store/secrets";
 import type { RequestOutput, RequestName, RequestInput } from "../../contract/ipc/channels";
 import { ensureDisplay } from "../setup/display";
 import { electronProgram } from "../setup/electron-runtime.mjs";
@@ -40,7 +40,7 @@ async function addDemoCluster(lab: EmbeddedCluster, directory: string): Promise<
     userDataDirectory: directory,
     version: "demo",
     electron: "none",
-    shell: { keyStorage: noKeyStorage, chooseSavePath: resolveNull, chooseOpenPath: resolveNull, printPdf: null },
+    shell: { keyStorage: unavailableKeyStorage, chooseSavePath: resolveNull, chooseOpenPath: resolveNull, printPdf: null },
     sshConfigPath: lab.sshConfigPath,
     interactive: false,
     watch: false,

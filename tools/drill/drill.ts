@@ -1,5 +1,5 @@
 import { parseArgs } from "node:util";
-import { defaultNoticeSeconds } from "../../contract/model/automatic";
+import { defaultAutoRecoveryDelaySeconds } from "../../contract/model/automatic";
 import { drillFaults } from "./faults";
 import { measureFaults } from "./measure";
 import { searchForFaults } from "./search";
@@ -22,7 +22,7 @@ const { values, positionals } = parseArgs({
     seed: { type: "string", default: "1" },
     "by-hand": { type: "boolean", default: false },
     fault: { type: "string", multiple: true },
-    notice: { type: "string", default: String(defaultNoticeSeconds) },
+    notice: { type: "string", default: String(defaultAutoRecoveryDelaySeconds) },
     lasts: { type: "string", default: "50" },
     sequences: { type: "boolean", default: false },
   },

@@ -1,4 +1,4 @@
-import { listRootFindings } from "../../contract/logic/findings";
+import { listRootCauseFindings } from "../../contract/logic/findings";
 import { listSuggestedActions } from "../../contract/logic/suggested-actions";
 import type { Assessment } from "../../contract/model/assessment";
 import { summarizeFindings, type LabConsole } from "../lab/console";
@@ -28,7 +28,7 @@ export function listProblems(seen: Assessment): readonly string[] {
 
 /** Lists the actions that the overview page suggests for findings of at least this age, first button first. */
 export function listAdvice({ findings, recoveries }: Assessment, minAgeMs: number): readonly Advice[] {
-  return listRootFindings(findings)
+  return listRootCauseFindings(findings)
     .filter(({ level, firstSeenAt }) => level !== "watch" && Date.now() - firstSeenAt >= minAgeMs)
     .flatMap((finding) => listSuggestedActions(finding, findings, recoveries))
     .flatMap(({ action, target, objections }) =>

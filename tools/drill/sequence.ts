@@ -1,5 +1,5 @@
 import { setTimeout as pause } from "node:timers/promises";
-import { autoRecoveryKinds, noticeBoundsSeconds } from "../../contract/model/automatic";
+import { autoRecoveryKinds, autoRecoveryDelayBoundsSeconds } from "../../contract/model/automatic";
 import type { RunRecord } from "../../contract/model/recovery";
 import { openLabConsole, summarizeRun } from "../lab/console";
 import { startLab } from "../lab/start-lab";
@@ -33,7 +33,7 @@ export async function runSequence(recipe: string, subject: DrillTarget, round: D
     await subject.prepare(lab);
     await subject.configurator.apply(lab, round.configuration);
     const clusterId = await addCluster(evenkeel, subject, recipe);
-    await evenkeel.ask("automatic:set-notice", { clusterId, seconds: noticeBoundsSeconds.least });
+    await evenkeel.ask("automatic:set-notice", { clusterId, seconds: autoRecoveryDelayBoundsSeconds.least });
     for (const kind of round.isAutomatic ? autoRecoveryKinds : [])
       if (kind !== "start") await evenkeel.ask("automatic:allow", { clusterId, kind, mode: "on" });
     const writer = startWriter(lab, subject);

@@ -1,13 +1,13 @@
 import { readFileSync } from "node:fs";
-import { listRootFindings } from "../../contract/logic/findings";
-import { levelsByRank, type HistoryPoint } from "../../contract/model/metric-history";
+import { listRootCauseFindings } from "../../contract/logic/findings";
+import { healthLevelsBestFirst, type HistoryPoint } from "../../contract/model/metric-history";
 import { listSuggestedActions } from "../../contract/logic/suggested-actions";
 import type { Assessment } from "../../contract/model/assessment";
 import type { RequestOutput, RequestName, RequestInput } from "../../contract/ipc/channels";
-import type { EventEpisode } from "../../contract/model/event-history";
+import type { EventInterval } from "../../contract/model/event-history";
 import type { Mute } from "../../contract/model/mutes";
 import { defaultPreferences } from "../../contract/model/preferences";
-import type { OptionValues, Plan, RunRecord, RunStep } from "../../contract/model/recovery";
+import type { RecoveryOptionValues, Plan, RunRecord, RunStep } from "../../contract/model/recovery";
 import type { Language, Message } from "../../contract/i18n/message";
 import { systemClock } from "../../main/clock";
 import { catalogues } from "../../main/core/catalogue";
@@ -15,8 +15,8 @@ import { buildClusterSummary } from "../../main/core/summary";
 import { engines } from "../../main/engine/registry";
 import { listMemberSettings } from "../../main/core/handlers/member-settings";
 import { parseLogLines, mergeLogLines } from "../../main/logs/explain-lines";
-import { createPerformer } from "../../main/recovery/execute/perform";
-import { draftPlan, type PlanningDeps } from "../../main/recovery/plan/planning";
+import { createStepPerformer } from "../../main/recovery/execute/perform";
+import { draftRecoveryPlan, type PlanningDeps } from "../../main/recovery/plan/planning";
 import type { SshAccess } from "../../main/ssh/access";
 import { buildCommandLine } from "../../main/ssh/shell/launch";
 import { extractMetricSamples } from "../../main/store/metric-samples";
@@ -195,7 +195,7 @@ async function buildRecordedPlan(
   clusterId: string,
   action: string,
   target: string,
-  options: OptionValues = {},
+  options: RecoveryOptionValues = {},
 ): Promise<{ readonly plan: Plan } | { readonly objections: readonly Message[] }> {
   const login = { account: "root", isRoot: true };
   const access = {
@@ -207,7 +207,7 @@ async function buildRecordedPlan(
   const clock = { ...systemClock, nowMs: getGalleryTimeMs };
   const planningDeps: PlanningDeps = {
     performer: {
-      ...createPerformer({
+      ...createStepPerformer({
         access,
         wire: { call: () => Promise.reject(new Error("a gallery sends nothing")) } as never,
         clock,
@@ -229,7 +229,7 @@ async function buildRecordedPlan(
     clock,
     trust: { doubt: () => null, count: () => 0, wasSuspendedSince: () => false },
   };
-  const drafted = await draftPlan(
+  const drafted = await draftRecoveryPlan(
     planningDeps,
     buildCaseCluster(clusterId),
     { action, target, command: "", options, leftOut: [] },
@@ -245,7 +245,7 @@ async function buildRecordedPlan(
  */
 async function buildSuggestedPlan(clusterId: string): Promise<Plan> {
   const { findings, recoveries } = buildCaseAssessment(clusterId, getGalleryTimeMs());
-  const acts = listRootFindings(findings).flatMap((one) => listSuggestedActions(one, findings, recoveries));
+  const acts = listRootCauseFindings(findings).flatMap((one) => listSuggestedActions(one, findings, recoveries));
   const rolling = { action: `${getCaseEngine(clusterId).id}/rolling-restart`, target: "all", objections: [] };
   for (const { action, target, objections } of [...acts, rolling]) {
     if (target === null || objections.length > 0) continue;
@@ -360,7 +360,7 @@ function buildFakeMetricHistory(
       const phase = seed + 23 * (one.codePointAt(one.length - 1) ?? 0);
       const points = times.flatMap((atMs, at): readonly HistoryPoint[] => {
         if (one === "level") {
-          const place = levelsByRank.indexOf(atMs >= firstFindingAt ? assessment.level : "ok");
+          const place = healthLevelsBestFirst.indexOf(atMs >= firstFindingAt ? assessment.level : "ok");
           return [{ atMs, low: place, mean: place, high: place }];
         }
         const value = atMs < firstFindingAt ? (lagBeforeFailure[`${clusterId} ${one}`] ?? last) : last;
@@ -406,11 +406,11 @@ function buildFakeEventHistory(clusterId: string, fromMs: number, untilMs: numbe
     problem: null,
     episodes: [
       { fromMs, untilMs: firstFindingAt, end: "over", told: { kind: "level", level: "ok" } },
-      ...members.flatMap(({ member, role }): readonly EventEpisode[] =>
+      ...members.flatMap(({ member, role }): readonly EventInterval[] =>
         role.state === "known" ? [{ fromMs, ...lasts, told: { kind: "role", member, role: String(role.value) } }] : [],
       ),
       { fromMs: firstFindingAt, ...lasts, told: { kind: "level", level } },
-      ...findings.map((finding): EventEpisode => ({
+      ...findings.map((finding): EventInterval => ({
         fromMs: finding.firstSeenAt,
         ...lasts,
         told: { kind: "finding", finding },

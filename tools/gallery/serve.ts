@@ -4,7 +4,7 @@ import { readFile } from "node:fs/promises";
 import { extname, join, resolve } from "node:path";
 import react from "@vitejs/plugin-react";
 import { build } from "vite";
-import { requests, type RequestName } from "../../contract/ipc/channels";
+import { ipcRequests, type RequestName } from "../../contract/ipc/channels";
 import { recordedHandlers, type GalleryOptions } from "./recorded-core";
 import { listRecordedClusterIds } from "./recorded-fleet";
 
@@ -88,6 +88,6 @@ async function buildReply(name: string, taken: unknown, galleryOptions: GalleryO
     | undefined;
   if (answer === undefined)
     return { ok: false, kind: "unavailable", sentence: { code: `The gallery has no answer to ${name}.`, facts: {} } };
-  const argument = requests[name as RequestName].takes.parse(taken);
+  const argument = ipcRequests[name as RequestName].takes.parse(taken);
   return { ok: true, value: await answer(argument, galleryOptions) };
 }

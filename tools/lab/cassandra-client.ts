@@ -1,12 +1,12 @@
 import { connect } from "node:net";
 import {
-  createFrameReader,
+  createCqlFrameReader,
   cqlOpcodes,
   parseResultPage,
   parseCqlError,
-  buildQueryBody,
-  buildRequestFrame,
-  buildStartupBody,
+  buildCqlQueryBody,
+  buildCqlRequestFrame,
+  buildCqlStartupBody,
   type CqlFrame,
 } from "../../main/probe/wire/cql-frames";
 
@@ -25,20 +25,20 @@ export async function queryCassandra(host: string, ...statements: readonly strin
   lost.catch(() => undefined);
   socket.on(
     "data",
-    createFrameReader(1 << 20, (frame) => answer(frame)),
+    createCqlFrameReader(1 << 20, (frame) => answer(frame)),
   );
   const send = async (opcode: number, body: Buffer): Promise<Buffer> => {
     const pendingResponse = new Promise<CqlFrame>((resolve) => (answer = resolve));
-    socket.write(buildRequestFrame(1, opcode, body));
+    socket.write(buildCqlRequestFrame(1, opcode, body));
     const responseFrame = await Promise.race([pendingResponse, lost]);
     if (responseFrame.opcode === cqlOpcodes.error) throw new Error(parseCqlError(responseFrame.body).message);
     return responseFrame.body;
   };
   try {
-    await send(cqlOpcodes.startup, buildStartupBody());
+    await send(cqlOpcodes.startup, buildCqlStartupBody());
     const rows: string[] = [];
     for (const statement of statements) {
-      const answer = await send(cqlOpcodes.query, buildQueryBody(statement, null));
+      const answer = await send(cqlOpcodes.query, buildCqlQueryBody(statement, null));
       if (statement.startsWith("SELECT JSON")) rows.push(...parseResultPage(answer).rows);
     }
     return rows;

@@ -1,4 +1,4 @@
-import { isSeenOnce } from "../../contract/logic/findings";
+import { isAwaitingConfirmation } from "../../contract/logic/findings";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -8,7 +8,7 @@ import type { EventPayload, RequestOutput, RequestName, RequestInput } from "../
 import type { PromptResponse, DiscoveredCluster, UserPrompt, SettingValue } from "../../contract/model/inventory";
 import type { PlanResponse, RunRecord } from "../../contract/model/recovery";
 import { createCore } from "../../main/core/core";
-import { noKeyStorage } from "../../main/store/secrets";
+import { unavailableKeyStorage } from "../../main/store/secrets";
 
 export type LabAlarm = EventPayload<"alarm:raised"> & { readonly atMs: number };
 
@@ -66,7 +66,7 @@ export function openLabConsole(sshConfigPath: string, databasePassword?: string,
     version: "0.0.0",
     electron: "none",
     shell: {
-      keyStorage: noKeyStorage,
+      keyStorage: unavailableKeyStorage,
       chooseSavePath: (name) => Promise.resolve(join(directory, name)),
       chooseOpenPath: () => Promise.resolve(null),
       printPdf: null,
@@ -199,7 +199,7 @@ export function openLabConsole(sshConfigPath: string, databasePassword?: string,
       for (let looks = 0, end = Date.now() + withinMs; ; await pause(Math.min(200 + 25 * looks++, 700))) {
         const assessment = await read();
         // A new critical finding is unconfirmed until a second poll, and scenarios need the confirmed result.
-        if (!assessment.findings.some(isSeenOnce) && (await wanted(assessment))) return assessment;
+        if (!assessment.findings.some(isAwaitingConfirmation) && (await wanted(assessment))) return assessment;
         if (Date.now() > end) throw new Error(`not so within ${withinMs} ms; last:\n${told(assessment)}`);
       }
     },

@@ -5,7 +5,7 @@ import { z } from "zod";
 import { reachabilitySchema } from "../../contract/model/health";
 import { memberSchema } from "../../contract/model/inventory";
 import { createMessage, messageSchema } from "../../contract/i18n/message";
-import { addressesScript } from "../../main/engine/shared/host-addresses";
+import { listHostAddressesScript } from "../../main/engine/shared/host-addresses";
 import type { Engine } from "../../main/engine/api/engine";
 import type { MemberReadings, SettingFields } from "../../main/engine/api/member";
 import type { Evidence } from "../../contract/model/metric";
@@ -101,7 +101,7 @@ export function writeCase(engine: string, name: string, poll: RecordedPoll, prev
 
 /** Returns a function that removes the checkout path and this machine's addresses from a recorded response. */
 function createRecordingSanitizer(): (text: string) => string {
-  const own = new Set(execFileSync("/bin/sh", ["-c", addressesScript], { encoding: "utf8" }).split("\n"));
+  const own = new Set(execFileSync("/bin/sh", ["-c", listHostAddressesScript], { encoding: "utf8" }).split("\n"));
   return (text) =>
     text
       .replaceAll(process.cwd(), recordingRootPlaceholder)

@@ -4,7 +4,7 @@ import { z } from "zod";
 import { createMessage } from "../../../contract/i18n/message";
 import { formatAlertText, listNotifiableEvents } from "../text";
 import { postJson } from "./http";
-import { deliveredResult, type DeliveryResult, type OutgoingAlertMessage, type AlertService } from "./service";
+import { successfulDelivery, type DeliveryResult, type OutgoingAlertMessage, type AlertService } from "./service";
 
 interface ChatBot {
   readonly minIntervalMs: number;
@@ -20,7 +20,7 @@ function defineChatBot(robot: ChatBot): AlertService {
     countBatch: (events) => events.length,
     send: (message) => {
       const events = listNotifiableEvents(message.events);
-      if (events.length === 0) return Promise.resolve(deliveredResult);
+      if (events.length === 0) return Promise.resolve(successfulDelivery);
       const text = formatAlertText(events, message.wording, robot.maxTextBytes, robot.escape);
       const { url, body } = robot.createPost(text, message);
       return postJson({ url, proxy: message.secrets.proxy, body: JSON.stringify(body) }, robot.checkBody);
@@ -57,7 +57,7 @@ function createErrorCodeCheck(
     const reply = replySchema.safeParse(json).data;
     const code = reply?.errcode ?? reply?.code;
     if (code === undefined) return invalidReplyResult;
-    if (code === 0) return deliveredResult;
+    if (code === 0) return successfulDelivery;
     const reason = createMessage("alerts/service-error", { code: String(code) });
     if (rejectionCodes.includes(code)) return { outcome: "rejected", reason };
     return { outcome: "failed", reason, retryAfterMs: retryDelaysMs[code] ?? 0 };
@@ -69,7 +69,7 @@ export const slackService = defineChatBot({
   maxTextBytes: 4_000,
   escape: (text) => text.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;"),
   createPost: (text, { secrets }) => ({ url: secrets.url, body: { text, mrkdwn: false, unfurl_links: false } }),
-  checkBody: (body) => (body.trim() === "ok" ? deliveredResult : invalidReplyResult),
+  checkBody: (body) => (body.trim() === "ok" ? successfulDelivery : invalidReplyResult),
 });
 
 /**

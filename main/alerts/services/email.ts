@@ -1,14 +1,14 @@
 import { createMessage } from "../../../contract/i18n/message";
-import { formatHeadline, listNotifiableEvents, rankEvents, truncateBytes } from "../text";
+import { formatAlertHeadline, listNotifiableEvents, sortEventsByUrgency, truncateBytes } from "../text";
 import { readErrorCode } from "./http";
-import { deliveredResult, type DeliveryResult, type OutgoingAlertMessage, type AlertService } from "./service";
+import { successfulDelivery, type DeliveryResult, type OutgoingAlertMessage, type AlertService } from "./service";
 
 const timeoutMs = 15_000;
 
 async function sendMail({ channel, secrets, events: all, wording }: OutgoingAlertMessage): Promise<DeliveryResult> {
   const events = listNotifiableEvents(all);
-  const [worst] = rankEvents(events);
-  if (worst === undefined) return deliveredResult;
+  const [worst] = sortEventsByUrgency(events);
+  if (worst === undefined) return successfulDelivery;
   const url = new URL(secrets.url);
   const host = url.hostname.replace(/^\[|\]$/g, "");
   const isSecure = url.protocol === "smtps:";
@@ -32,22 +32,22 @@ async function sendMail({ channel, secrets, events: all, wording }: OutgoingAler
   };
   const more = events.length > 1 ? ` (+${events.length - 1})` : "";
   const paragraphs = events.map((event) =>
-    [formatHeadline(event, wording), new Date(event.at).toISOString(), event.type === "firing" ? event.remedy : ""]
+    [formatAlertHeadline(event, wording), new Date(event.at).toISOString(), event.type === "firing" ? event.remedy : ""]
       .join("\n")
       .trim(),
   );
   const { rejected } = await createTransport(options).sendMail({
     from: channel.from,
     to: channel.to,
-    subject: truncateBytes(formatHeadline(worst, wording), 200) + more,
+    subject: truncateBytes(formatAlertHeadline(worst, wording), 200) + more,
     text: `${paragraphs.join("\n\n")}\n`,
   });
   // If only some recipients were rejected, the message is not sent again, because the others already have it.
-  if (rejected.length === 0) return deliveredResult;
+  if (rejected.length === 0) return successfulDelivery;
   return { outcome: "delivered", warning: createMessage("alerts/recipients-rejected", { count: rejected.length }) };
 }
 
-export const email: AlertService = {
+export const emailAlertService: AlertService = {
   minIntervalMs: 2_000,
   countBatch: (events) => Math.min(events.length, 500),
   send: (message) =>

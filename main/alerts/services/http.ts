@@ -3,9 +3,9 @@ import { request as requestHttps } from "node:https";
 import { HttpProxyAgent } from "http-proxy-agent";
 import { HttpsProxyAgent } from "https-proxy-agent";
 import { createMessage } from "../../../contract/i18n/message";
-import { deliveredResult, type DeliveryResult } from "./service";
+import { successfulDelivery, type DeliveryResult } from "./service";
 
-export interface JsonPost {
+export interface JsonPostRequest {
   readonly url: string;
   readonly proxy: string;
   readonly body: string;
@@ -26,8 +26,8 @@ const maxReplyBytes = 64 << 10;
  * errors in the body.
  */
 export async function postJson(
-  post: JsonPost,
-  checkBody: (body: string) => DeliveryResult = () => deliveredResult,
+  post: JsonPostRequest,
+  checkBody: (body: string) => DeliveryResult = () => successfulDelivery,
 ): Promise<DeliveryResult> {
   let reply: Reply;
   try {
@@ -58,7 +58,7 @@ function createAgent(url: URL, proxy: string): Agent | false {
   return url.protocol === "https:" ? new HttpsProxyAgent(proxy) : new HttpProxyAgent(proxy);
 }
 
-function send({ url: text, proxy, body, headers }: JsonPost): Promise<Reply> {
+function send({ url: text, proxy, body, headers }: JsonPostRequest): Promise<Reply> {
   return new Promise((resolve, reject) => {
     const url = new URL(text);
     const signal = AbortSignal.timeout(timeoutMs);

@@ -1,9 +1,9 @@
 // Client for PagerDuty's Events API v2. Alerts with the same cluster and level share one incident, so a burst of alerts
 // pages only once.
 import type { AlertEvent } from "../state";
-import { formatHeadline, truncateBytes } from "../text";
+import { formatAlertHeadline, truncateBytes } from "../text";
 import { postJson } from "./http";
-import { deliveredResult, type AlertService } from "./service";
+import { successfulDelivery, type AlertService } from "./service";
 
 const defaultUrl = "https://events.pagerduty.com";
 const severities = { critical: "critical", degraded: "error", unknown: "warning", watch: "warning" } as const;
@@ -12,7 +12,7 @@ function getIncidentKey({ clusterId, level }: Pick<AlertEvent, "clusterId" | "le
   return `evenkeel/${clusterId}/${level}`;
 }
 
-export const pagerduty: AlertService = {
+export const pagerDutyAlertService: AlertService = {
   minIntervalMs: 600,
   countBatch: ([first, ...rest]) => {
     if (first?.type !== "firing") return 1;
@@ -21,12 +21,12 @@ export const pagerduty: AlertService = {
   },
   send: ({ events, active, secrets: { url, key, proxy }, wording }) => {
     const [first] = events;
-    if (first === undefined) return Promise.resolve(deliveredResult);
+    if (first === undefined) return Promise.resolve(successfulDelivery);
     const base = (url || defaultUrl).replace(/(\/v2\/enqueue)?\/?$/, "");
     const post = (path: string, body: object): ReturnType<typeof postJson> =>
       postJson({ url: base + path, proxy, body: JSON.stringify({ routing_key: key, ...body }) });
     const payload = {
-      summary: truncateBytes(formatHeadline(first, wording), 1_024),
+      summary: truncateBytes(formatAlertHeadline(first, wording), 1_024),
       source: first.cluster || "evenkeel",
       timestamp: new Date(first.at).toISOString(),
       custom_details: { findings: events.map(({ title, remedy }) => ({ title, remedy })) },
@@ -41,7 +41,7 @@ export const pagerduty: AlertService = {
         return trigger("evenkeel/test", "info");
       case "resolved":
       case "withdrawn":
-        if (active.some((alert) => getIncidentKey(alert) === incident)) return Promise.resolve(deliveredResult);
+        if (active.some((alert) => getIncidentKey(alert) === incident)) return Promise.resolve(successfulDelivery);
         return post("/v2/enqueue", { event_action: "resolve", dedup_key: incident });
       case "recovery":
         if (first.level === "critical") return trigger(`evenkeel/${first.clusterId}/recovery`, "critical");

@@ -1,18 +1,18 @@
-import type { ChannelKind } from "../../../contract/model/alerts";
+import type { AlertChannelKind } from "../../../contract/model/alerts";
 import { alertmanagerService } from "./alertmanager";
 import { dingtalkService, feishuService, slackService, wecomService } from "./chat";
-import { email } from "./email";
-import { pagerduty } from "./pagerduty";
+import { emailAlertService } from "./email";
+import { pagerDutyAlertService } from "./pagerduty";
 import type { AlertService } from "./service";
-import { webhook } from "./webhook";
+import { webhookAlertService } from "./webhook";
 
-export const alertServices: Readonly<Record<ChannelKind, AlertService>> = {
-  webhook,
-  email,
+export const alertServices: Readonly<Record<AlertChannelKind, AlertService>> = {
+  webhook: webhookAlertService,
+  email: emailAlertService,
   slack: slackService,
   dingtalk: dingtalkService,
   wecom: wecomService,
   feishu: feishuService,
-  pagerduty,
+  pagerduty: pagerDutyAlertService,
   alertmanager: alertmanagerService,
 };

@@ -1,4 +1,4 @@
-import type { Channel, SecretField } from "../../../contract/model/alerts";
+import type { AlertChannel, SecretField } from "../../../contract/model/alerts";
 import type { Message } from "../../../contract/i18n/message";
 import type { AlertEvent } from "../state";
 import type { AlertTranslator } from "../text";
@@ -11,10 +11,10 @@ export type DeliveryResult =
   /** A permanent failure: the service will never accept this message. */
   | { readonly outcome: "rejected"; readonly reason: Message };
 
-export const deliveredResult: DeliveryResult = { outcome: "delivered" };
+export const successfulDelivery: DeliveryResult = { outcome: "delivered" };
 
 export interface OutgoingAlertMessage {
-  readonly channel: Channel;
+  readonly channel: AlertChannel;
   /** The channel's resolved URL, key and proxy. A value that is not set is an empty string. */
   readonly secrets: Readonly<Record<SecretField, string>>;
   readonly events: readonly AlertEvent[];

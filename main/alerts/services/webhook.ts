@@ -29,7 +29,7 @@ function computeDigest(text: string): string {
   return createHash("sha256").update(text).digest("hex").slice(0, 32);
 }
 
-export const webhook: AlertService = {
+export const webhookAlertService: AlertService = {
   minIntervalMs: 0,
   countBatch: (events) => {
     let bytes = 0;

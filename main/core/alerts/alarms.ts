@@ -1,6 +1,6 @@
 import type { Assessment } from "../../../contract/model/assessment";
 import type { EventPayload } from "../../../contract/ipc/channels";
-import { findPossibleOutage, isSeenOnce, getFindingMessage, listRootFindings } from "../../../contract/logic/findings";
+import { findPossibleOutage, isAwaitingConfirmation, getFindingMessage, listRootCauseFindings } from "../../../contract/logic/findings";
 import type { Preferences } from "../../../contract/model/preferences";
 import { formatMessage, getMessageTemplate } from "../../../contract/i18n/format-message";
 import { createMessage, type Catalogue } from "../../../contract/i18n/message";
@@ -58,7 +58,7 @@ export function createAlarms(
   const alarmStates = new Map<string, AlarmState | null>();
   return (assessment) => {
     const { clusterId, staleAfterMs, findings } = assessment;
-    if (staleAfterMs <= 0 || findings.some(isSeenOnce)) return null;
+    if (staleAfterMs <= 0 || findings.some(isAwaitingConfirmation)) return null;
     // Discard a muted cluster's alarm state, so that a continuing problem raises a new alarm when the mute expires.
     if (isMuted(clusterId)) {
       alarmStates.delete(clusterId);
@@ -78,8 +78,8 @@ function computeNextAlarmState(
 ): { readonly next: AlarmState | null; readonly kind: Alarm["kind"] | null; readonly newCodes?: readonly string[] } {
   const { level, findings, nodes, takenAt } = assessment;
   const reached = nodes.filter(({ reachability }) => reachability.state === "reachable").length;
-  const feared = findPossibleOutage(findings);
-  const codes = findings.filter((one) => one.level === "critical" || one === feared).map(({ code }) => code);
+  const possibleOutage = findPossibleOutage(findings);
+  const codes = findings.filter((one) => one.level === "critical" || one === possibleOutage).map(({ code }) => code);
   const seen = { codes, reached, goneAt: null, improvedPollCount: 0 };
   const trouble = getAlarmSeverity(assessment);
   const isNew = last === null || takenAt - (last.goneAt ?? takenAt) > newIncidentAfterMs;
@@ -93,7 +93,7 @@ function computeNextAlarmState(
     return { next: { trouble, ...seen, notifiedCodes: [...earlierCodes, ...newCodes] }, kind: trouble, newCodes };
   if (last === null) return { next: null, kind: null };
   if (trouble !== null) return { next: { ...last, ...seen }, kind: null };
-  const isUnconfirmed = findings.some((one) => one === feared || (one.mayBeCritical && last.codes.includes(one.code)));
+  const isUnconfirmed = findings.some((one) => one === possibleOutage || (one.mayBeCritical && last.codes.includes(one.code)));
   if (isUnconfirmed) return { next: { ...last, improvedPollCount: 0 }, kind: null };
   // A problem does not count as resolved just because the host that reported it became unreachable.
   const isBetter = level !== "unknown" && reached >= last.reached;
@@ -104,9 +104,9 @@ function computeNextAlarmState(
 
 function getAlarmSeverity({ level, findings, takenAt }: Assessment): AlarmSeverity | null {
   if (level === "critical") return "critical";
-  const feared = findPossibleOutage(findings);
-  if (feared === undefined) return null;
-  return feared.isCorroborated || takenAt - feared.firstSeenAt >= unconfirmedAlarmDelayMs ? "feared" : null;
+  const possibleOutage = findPossibleOutage(findings);
+  if (possibleOutage === undefined) return null;
+  return possibleOutage.isCorroborated || takenAt - possibleOutage.firstSeenAt >= unconfirmedAlarmDelayMs ? "feared" : null;
 }
 
 /**
@@ -129,7 +129,7 @@ export function buildAlarmNotification(
   language: Preferences["language"],
 ): EventPayload<"alarm:raised"> {
   const { clusterId, name, findings } = assessment;
-  const ranked = listRootFindings(findings);
+  const ranked = listRootCauseFindings(findings);
   const worst = ranked.find(({ code }) => newCodes.includes(code)) ?? ranked[0];
   const has = (code: string): boolean => getMessageTemplate(catalogue, code) !== undefined;
   const title = createMessage(`request/alarm-${kind}`, { name });

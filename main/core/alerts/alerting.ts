@@ -5,22 +5,22 @@ import { hostname } from "node:os";
 import { join } from "node:path";
 import { z } from "zod";
 import {
-  channelSchema,
-  keyStorageMarker,
-  secretFields,
-  type Channel,
-  type ChannelStatus,
+  alertChannelSchema,
+  savedSecretPlaceholder,
+  alertChannelSecretFields,
+  type AlertChannel,
+  type AlertChannelStatus,
 } from "../../../contract/model/alerts";
 import type { Assessment } from "../../../contract/model/assessment";
 import type { Cluster } from "../../../contract/model/inventory";
 import { redact } from "../../../contract/logic/redact";
 import { formatMessage, getMessageTemplate } from "../../../contract/i18n/format-message";
 import { createMessage, type Message } from "../../../contract/i18n/message";
-import { checkChannel, isLiteralSecret } from "../../alerts/channel-check";
-import { createDispatcher } from "../../alerts/dispatcher";
+import { validateAlertChannel, isLiteralSecret } from "../../alerts/channel-check";
+import { createAlertDispatcher } from "../../alerts/dispatcher";
 import { alertStateSchema, emptyAlertState } from "../../alerts/state";
 import type { AlertTranslator } from "../../alerts/text";
-import { openDocument, type DocumentOptions } from "../../store/durable-file";
+import { openJsonDocument, type JsonDocumentOptions } from "../../store/durable-file";
 import { tryAcquireLock, type LockResult } from "../../store/lock";
 import { isQuietNow } from "./alarms";
 import { RequestError } from "../ipc/dispatch";
@@ -32,7 +32,7 @@ type AlertingDeps = Pick<
   HandlerDeps,
   "core" | "clock" | "inventory" | "preferences" | "mutes" | "vault" | "announce"
 > & {
-  readonly care: Omit<DocumentOptions<never>, "standIn">;
+  readonly care: Omit<JsonDocumentOptions<never>, "standIn">;
 };
 
 export interface Alerting {
@@ -47,7 +47,7 @@ const tickMs = 1_000;
 export function startAlerting(deps: AlertingDeps): Alerting {
   const { core, clock, inventory, preferences, vault, care } = deps;
   const locate = (file: string): string => join(core.userDataDirectory, file);
-  const channels = openDocument<Channel[]>(locate("alert-channels.json"), z.array(channelSchema), [], care);
+  const channels = openJsonDocument<AlertChannel[]>(locate("alert-channels.json"), z.array(alertChannelSchema), [], care);
   let lock: LockResult | null = null;
   const getAlertTranslator = (): AlertTranslator => {
     const { language } = preferences.read();
@@ -57,9 +57,9 @@ export function startAlerting(deps: AlertingDeps): Alerting {
       format: (message) => redact(formatMessage(catalogue, language, message)),
     };
   };
-  const listStatus = (): ChannelStatus[] => channels.read().map((channel) => dispatcher.readStatus(channel));
-  const dispatcher = createDispatcher({
-    stored: openDocument(locate("alert-queue.json"), alertStateSchema, emptyAlertState, care),
+  const listStatus = (): AlertChannelStatus[] => channels.read().map((channel) => dispatcher.readStatus(channel));
+  const dispatcher = createAlertDispatcher({
+    stored: openJsonDocument(locate("alert-queue.json"), alertStateSchema, emptyAlertState, care),
     readChannels: () => channels.read(),
     readClusters: () => inventory.read(),
     getAlertTranslator,
@@ -85,26 +85,26 @@ export function startAlerting(deps: AlertingDeps): Alerting {
   });
   const timer = core.watch ? setInterval(() => void dispatcher.tick().catch(reportFault), tickMs) : undefined;
 
-  function findChannel(name: string): Channel {
+  function findChannel(name: string): AlertChannel {
     const found = channels.read().find((channel) => channel.name === name);
     if (found === undefined) throw new RequestError("not-found", createMessage("alerts/channel-unknown", { name }));
     return found;
   }
 
-  async function moveSecretsToKeyStorage(channel: Channel): Promise<Channel> {
+  async function moveSecretsToKeyStorage(channel: AlertChannel): Promise<AlertChannel> {
     const stored = { ...channel };
-    for (const field of secretFields.filter((one) => isLiteralSecret(channel, one))) {
+    for (const field of alertChannelSecretFields.filter((one) => isLiteralSecret(channel, one))) {
       if ((await vault.read()).storage.kind === "none")
         throw new RequestError("refused", createMessage("alerts/no-key-storage", { field }));
       await vault.keep({ kind: "alert-channel", channel: channel.name, field }, Buffer.from(channel[field]));
-      stored[field] = keyStorageMarker;
+      stored[field] = savedSecretPlaceholder;
     }
     return stored;
   }
 
-  async function forgetSecrets(before: Channel, after: Channel | null): Promise<void> {
-    for (const field of secretFields.filter(
-      (one) => before[one] === keyStorageMarker && after?.[one] !== keyStorageMarker,
+  async function forgetSecrets(before: AlertChannel, after: AlertChannel | null): Promise<void> {
+    for (const field of alertChannelSecretFields.filter(
+      (one) => before[one] === savedSecretPlaceholder && after?.[one] !== savedSecretPlaceholder,
     ))
       await vault.forget({ kind: "alert-channel", channel: before.name, field });
   }
@@ -117,7 +117,7 @@ export function startAlerting(deps: AlertingDeps): Alerting {
         const problem =
           before !== undefined && !replace
             ? createMessage("alerts/channel-exists", { name: channel.name })
-            : checkChannel(channel);
+            : validateAlertChannel(channel);
         if (problem !== null) throw new RequestError("refused", problem);
         const stored = await moveSecretsToKeyStorage(channel);
         await channels.update((all) =>

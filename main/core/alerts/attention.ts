@@ -1,6 +1,6 @@
 import type { ClusterSummary } from "../../../contract/model/assessment";
 import type { EventPayload } from "../../../contract/ipc/channels";
-import { getCurrentLevel, getMostSevereLevel } from "../../../contract/logic/level";
+import { getLevelWithStaleness, getMostSevereLevel } from "../../../contract/logic/level";
 import { formatMessage } from "../../../contract/i18n/format-message";
 import {
   createMessage,
@@ -14,7 +14,7 @@ import {
  * Builds the count of clusters that need attention, with translated labels for display outside the window. If any
  * cluster is critical, only the critical clusters are counted.
  */
-export function buildAttentionSummary(
+export function buildTrayStatusSummary(
   fleet: readonly ClusterSummary[],
   nowMs: number,
   catalogue: Catalogue,
@@ -22,7 +22,7 @@ export function buildAttentionSummary(
 ): EventPayload<"attention:changed"> {
   const translate = (code: MessageCode, facts?: Readonly<Record<string, MessageParam>>): string =>
     formatMessage(catalogue, language, createMessage(code, facts));
-  const levels = fleet.map((one) => getCurrentLevel(one, nowMs));
+  const levels = fleet.map((one) => getLevelWithStaleness(one, nowMs));
   const down = levels.filter((level) => level === "critical").length;
   const look = levels.filter((level) => level !== "critical" && level !== "ok").length;
   const title = down + look > 0 ? "request/attention" : "request/attention-none";

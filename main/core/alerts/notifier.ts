@@ -1,7 +1,7 @@
 import type { ClusterSummary } from "../../../contract/model/assessment";
 import type { Cluster } from "../../../contract/model/inventory";
 import { formatMessage } from "../../../contract/i18n/format-message";
-import { buildAttentionSummary } from "./attention";
+import { buildTrayStatusSummary } from "./attention";
 import { buildAlarmNotification, createAlarms, isQuietNow } from "./alarms";
 import { catalogues } from "../catalogue";
 import { findActiveMute } from "../handlers/mutes";
@@ -41,7 +41,7 @@ export function createNotifier({ clock, preferences, mutes, announce }: CoreCont
     },
     noteFleet: (rows) => {
       const { language } = preferences.read();
-      const attention = buildAttentionSummary(rows, clock.nowMs(), catalogues[language], language);
+      const attention = buildTrayStatusSummary(rows, clock.nowMs(), catalogues[language], language);
       const attentionJson = JSON.stringify(attention);
       if (attentionJson !== lastAttentionJson) announce("attention:changed", attention);
       lastAttentionJson = attentionJson;

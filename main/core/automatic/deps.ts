@@ -6,12 +6,12 @@ import type { Clock } from "../../clock";
 import type { ExitReason } from "../../engine/shared/exit-reason";
 import type { AutoRecoveryRequest } from "../../recovery/automatic/policy";
 import type { FailoverReadiness } from "../../recovery/automatic/failover-readiness";
-import type { Runner } from "../../recovery/runner";
+import type { RecoveryRunner } from "../../recovery/runner";
 import type { AuditLog } from "../../store/audit-log";
 
 export interface AutoRecoveryDeps {
   readonly clock: Clock;
-  readonly runner: Pick<Runner, "plan" | "approveByItself" | "whyNotByItself" | "runs" | "stop">;
+  readonly runner: Pick<RecoveryRunner, "plan" | "approveByItself" | "whyNotByItself" | "runs" | "stop">;
   readonly log: AuditLog<AutoRecoveryRecord>;
   /** Looks up a saved cluster by ID. Returns null if the cluster has been removed. */
   readonly clusterOf: (clusterId: string) => Cluster | null;

@@ -11,7 +11,7 @@ import {
 import type { FailoverReadiness } from "../../recovery/automatic/failover-readiness";
 import type { AutoRecoveryDeps } from "./deps";
 import type { RecoveryTracker, TrackedRecovery } from "./tracker";
-import { planAndStart } from "./plan-and-start";
+import { planAndStartRecovery } from "./plan-and-start";
 
 /**
  * If an automatic recovery has not started this long after its countdown ended, it is postponed and needs a new
@@ -23,7 +23,7 @@ const countdownExpiryMs = 30_000;
  * Decides, from a cluster's latest health assessment, whether to schedule, postpone, drop or start an automatic
  * recovery.
  */
-export async function evaluateCluster(
+export async function evaluateAutoRecovery(
   deps: AutoRecoveryDeps,
   tracker: RecoveryTracker,
   cluster: Cluster,
@@ -50,14 +50,14 @@ export async function evaluateCluster(
   if (tracked.end !== null) return;
   const nowMs = clock.nowMs();
   const around = { assessment, fleet: deps.fleet(), runs: runner.runs(clusterId), nowMs };
-  const held = findAutoRecoveryBlocker(planRequest, { ...around, ready });
-  if (held !== null) return tracker.postpone(cluster, tracked, "look", held);
+  const blocker = findAutoRecoveryBlocker(planRequest, { ...around, ready });
+  if (blocker !== null) return tracker.postpone(cluster, tracked, "look", blocker);
   // The recovery is no longer blocked, so restart the countdown to give the user time to cancel.
   if (tracked.noticeAfter === "look") return tracker.startCountdown(cluster, tracked);
   if (nowMs < tracked.startsAt) return;
   tracked.isBusy = true;
   try {
-    await planAndStart(deps, tracker, cluster, tracked, listStoppedMembers(assessment));
+    await planAndStartRecovery(deps, tracker, cluster, tracked, listStoppedMembers(assessment));
   } catch (error) {
     tracker.postpone(cluster, tracked, "plan", deps.spoken(error));
   } finally {

@@ -2,16 +2,16 @@ import type { AutoRecoveryRecord } from "../../../contract/model/automatic";
 import type { Cluster } from "../../../contract/model/inventory";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import { listFenceAttempts, listPendingFences, type PendingFence } from "../../recovery/automatic/deferred-fences";
-import type { Runner } from "../../recovery/runner";
+import type { RecoveryRunner } from "../../recovery/runner";
 import type { AutoRecoveryDeps } from "./deps";
-import type { HostAnswer } from "./knock";
+import type { HostConnectResult } from "./knock";
 
 export interface FenceWatcherDeps extends Pick<
   AutoRecoveryDeps,
   "clock" | "log" | "clusterOf" | "isOff" | "spoken" | "call"
 > {
-  readonly runner: Pick<Runner, "runs" | "planDeferredFence" | "approveByItself" | "ended">;
-  readonly knock: (node: string) => Promise<HostAnswer>;
+  readonly runner: Pick<RecoveryRunner, "runs" | "planDeferredFence" | "approveByItself" | "ended">;
+  readonly knock: (node: string) => Promise<HostConnectResult>;
   readonly pause: (ms: number) => Promise<void>;
   readonly translate: (message: Message) => string;
 }
@@ -43,7 +43,7 @@ const maxLoginRetryMs = 60_000;
  */
 const maxAttempts = 5;
 
-const settledCode = "request/fence-settled";
+const fenceResolvedCode = "request/fence-settled";
 
 export function createFenceWatcher(deps: FenceWatcherDeps): FenceWatcher {
   const watched = new Set<string>();
@@ -65,7 +65,7 @@ async function waitAndFence(deps: FenceWatcherDeps, fence: PendingFence, isClose
   let answeredAtMs: number | null = null;
   let refusedLogins = 0;
   let hasReported = false;
-  if (wasSettled(deps, fence)) return;
+  if (wasFenceResolved(deps, fence)) return;
   while (!isClosed()) {
     let delayMs = retryMs;
     try {
@@ -79,7 +79,7 @@ async function waitAndFence(deps: FenceWatcherDeps, fence: PendingFence, isClose
         answeredAtMs ??= deps.clock.monotonicMs();
         const outcome = answer.kind === "refused" ? answer.reason : await tryFence(deps, cluster, fence, isClosed);
         if (isClosed()) return;
-        if (outcome === "settled") return logDecision(deps, cluster, fence, "over", describeSettled(fence));
+        if (outcome === "settled") return logDecision(deps, cluster, fence, "over", describeResolvedFence(fence));
         if (outcome !== "ran" && deps.clock.monotonicMs() - answeredAtMs >= bootGraceMs) {
           delayMs = blockedRetryMs;
           if (!hasReported) {
@@ -155,13 +155,13 @@ function isStillPending({ runner }: FenceWatcherDeps, cluster: Cluster, { member
  * Returns true if the audit log shows that this server was already found fenced or replicating after the failover. Such
  * a server is not fenced again, even if it later becomes the primary.
  */
-function wasSettled(deps: FenceWatcherDeps, { member, failover }: PendingFence): boolean {
+function wasFenceResolved(deps: FenceWatcherDeps, { member, failover }: PendingFence): boolean {
   try {
     return deps.log
       .records()
       .some(
         ({ target, reason }) =>
-          target === member && reason?.code === settledCode && reason.facts["runId"] === failover.runId,
+          target === member && reason?.code === fenceResolvedCode && reason.facts["runId"] === failover.runId,
       );
   } catch (error) {
     // If the audit log is unreadable, assume that fencing is still pending. This is safe, because a server is fenced
@@ -171,8 +171,8 @@ function wasSettled(deps: FenceWatcherDeps, { member, failover }: PendingFence):
   }
 }
 
-function describeSettled({ member, failover }: PendingFence): Message {
-  return createMessage(settledCode, { member, runId: failover.runId });
+function describeResolvedFence({ member, failover }: PendingFence): Message {
+  return createMessage(fenceResolvedCode, { member, runId: failover.runId });
 }
 
 function logDecision(

@@ -6,7 +6,7 @@ import { SshError } from "../../ssh/ssh-error";
  * The result of an SSH connection attempt: `ready` if connected, `silent` if the host is unreachable, and `refused` if
  * it responded but the login failed.
  */
-export type HostAnswer = { readonly kind: "ready" | "silent" } | { readonly kind: "refused"; readonly reason: Message };
+export type HostConnectResult = { readonly kind: "ready" | "silent" } | { readonly kind: "refused"; readonly reason: Message };
 
 const networkErrors: readonly SshError["kind"][] = [
   "unresolvable",
@@ -20,7 +20,7 @@ const networkErrors: readonly SshError["kind"][] = [
 ];
 
 /** Tries to connect to a host over SSH immediately, ignoring the reconnect backoff. */
-export async function knockOnHost(access: SshAccess, node: string): Promise<HostAnswer> {
+export async function tryConnectToHost(access: SshAccess, node: string): Promise<HostConnectResult> {
   const host = access.node(node);
   if (host.state().state === "broken") access.retryNow([node]);
   try {

@@ -3,7 +3,7 @@ import type { Assessment } from "../../../contract/model/assessment";
 import type { AnyEngine } from "../../engine/api/engine";
 import { updateFailoverReadiness, type FailoverReadiness } from "../../recovery/automatic/failover-readiness";
 import { updateLastLeader, type LastLeader } from "../../recovery/automatic/last-leader";
-import { openDocument, type DocumentOptions } from "../../store/durable-file";
+import { openJsonDocument, type JsonDocumentOptions } from "../../store/durable-file";
 
 const entrySchema = z.object({
   clusterId: z.string(),
@@ -18,16 +18,16 @@ type Entry = z.infer<typeof entrySchema>;
  * Stores each cluster's last known leader and whether a replica was ready for failover. The data is saved to disk,
  * because a failed leader cannot be queried for it after Evenkeel restarts.
  */
-export interface LeaderMemory {
+export interface LastLeaderStore {
   note(assessment: Assessment): void;
   findLeader(clusterId: string): LastLeader | null;
   findReadiness(clusterId: string): FailoverReadiness | null;
   close(): Promise<void>;
 }
 
-interface LeaderMemoryDeps {
+interface LastLeaderStoreDeps {
   readonly path: string;
-  readonly care: Omit<DocumentOptions<never>, "standIn">;
+  readonly care: Omit<JsonDocumentOptions<never>, "standIn">;
   readonly listClusterIds: () => readonly string[];
 }
 
@@ -39,10 +39,10 @@ const refreshMs = 60_000;
  */
 const batchMs = 500;
 
-export function openLeaderMemory({ path, care, listClusterIds }: LeaderMemoryDeps): LeaderMemory {
+export function openLastLeaderStore({ path, care, listClusterIds }: LastLeaderStoreDeps): LastLeaderStore {
   // If the file is corrupt, start with an empty list instead of restoring the backup, which may hold an outdated leader
   // or failover readiness.
-  const document = openDocument<Entry[]>(path, z.array(entrySchema), [], { ...care, standIn: () => [] });
+  const document = openJsonDocument<Entry[]>(path, z.array(entrySchema), [], { ...care, standIn: () => [] });
   const entries = new Map(document.read().map((entry) => [entry.clusterId, entry]));
   let savedAtMs = care.nowMs();
   let isDirty = false;
@@ -87,7 +87,7 @@ function describeEntry({ leader, readiness }: Entry): string {
  * Wraps an engine so that each snapshot knows which member was the last known leader. That member's readings get a
  * `ledTimeline` field with the timeline it led.
  */
-export function withLastLeader(engine: AnyEngine, findLeader: () => LastLeader | null): AnyEngine {
+export function wrapEngineWithLastLeader(engine: AnyEngine, findLeader: () => LastLeader | null): AnyEngine {
   return {
     ...engine,
     open: (use) =>

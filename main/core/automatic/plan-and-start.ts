@@ -14,7 +14,7 @@ const maxBackoffDoublings = 5;
  * Plans an automatic recovery with the same checks as a manual one, then starts it. In dry-run mode, the recovery is
  * planned and logged but not started.
  */
-export async function planAndStart(
+export async function planAndStartRecovery(
   deps: AutoRecoveryDeps,
   tracker: RecoveryTracker,
   cluster: Cluster,

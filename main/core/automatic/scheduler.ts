@@ -1,6 +1,6 @@
 import type { Assessment } from "../../../contract/model/assessment";
 import {
-  defaultNoticeSeconds,
+  defaultAutoRecoveryDelaySeconds,
   type AutoRecoveryStatus,
   type ScheduledRecovery,
 } from "../../../contract/model/automatic";
@@ -8,8 +8,8 @@ import type { Cluster } from "../../../contract/model/inventory";
 import type { RunRecord } from "../../../contract/model/recovery";
 import { createMessage } from "../../../contract/i18n/message";
 import type { AutoRecoveryDeps } from "./deps";
-import { createRecoveryTracker, getActionParams } from "./tracker";
-import { evaluateCluster } from "./evaluate";
+import { createRecoveryTracker, getRecoveryMessageParams } from "./tracker";
+import { evaluateAutoRecovery } from "./evaluate";
 
 /** Starts the recoveries that the user has enabled as automatic. They use the same runner as manual recoveries. */
 export interface AutoRecoveryScheduler {
@@ -44,7 +44,7 @@ export function createAutoRecoveryScheduler(deps: AutoRecoveryDeps): AutoRecover
       const cluster = deps.clusterOf(assessment.clusterId);
       if (cluster === null) return void tracker.trackedByCluster.delete(assessment.clusterId);
       try {
-        await evaluateCluster(deps, tracker, cluster, assessment, deps.findReadiness(cluster.clusterId));
+        await evaluateAutoRecovery(deps, tracker, cluster, assessment, deps.findReadiness(cluster.clusterId));
       } catch (error) {
         // Only an audit log write can throw here. No recovery starts unless it can be logged.
         tracker.reportLogFailure(cluster, error);
@@ -58,7 +58,7 @@ export function createAutoRecoveryScheduler(deps: AutoRecoveryDeps): AutoRecover
       const isDone = run.state === "done";
       if (!isDone) tracker.markSkipped(run.clusterId, planRequest);
       const code = isDone ? "request/by-itself-done" : "request/by-itself-not-done";
-      deps.call(cluster, [createMessage(code, getActionParams(run))], !isDone);
+      deps.call(cluster, [createMessage(code, getRecoveryMessageParams(run))], !isDone);
     },
     distrust: () => {
       for (const [clusterId, tracked] of tracker.trackedByCluster)
@@ -84,7 +84,7 @@ export function createAutoRecoveryScheduler(deps: AutoRecoveryDeps): AutoRecover
           return upcoming === null ? [] : [[clusterId, upcoming] as const];
         }),
       ),
-    read: ({ clusterId, automatic, noticeSeconds = defaultNoticeSeconds }) => ({
+    read: ({ clusterId, automatic, noticeSeconds = defaultAutoRecoveryDelaySeconds }) => ({
       allowed: automatic ?? {},
       noticeSeconds,
       upcoming: tracker.getUpcoming(clusterId),

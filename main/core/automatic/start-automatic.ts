@@ -8,7 +8,7 @@ import { getUserFacingMessage } from "../ipc/dispatch";
 import { createAutoRecoveryScheduler, type AutoRecoveryScheduler } from "./scheduler";
 import type { AutoRecoveryDeps } from "./deps";
 import { createFenceWatcher, type FenceWatcher } from "./fence-watcher";
-import { knockOnHost } from "./knock";
+import { tryConnectToHost } from "./knock";
 import { catalogues } from "../catalogue";
 import { describeProbeError } from "../../probe/run-probes";
 import { openAuditLog } from "../../store/audit-log";
@@ -16,7 +16,7 @@ import type { CoreContext } from "../context";
 import type { Notifier } from "../alerts/notifier";
 import type { HandlerDeps } from "../handlers/handler-deps";
 
-type AutomaticParts = Pick<HandlerDeps, "access" | "runner" | "fleet" | "monitor"> & { readonly notifier: Notifier };
+type AutoRecoveryServices = Pick<HandlerDeps, "access" | "runner" | "fleet" | "monitor"> & { readonly notifier: Notifier };
 
 const exitStatusQueryLimits = {
   deadlineMs: 10_000,
@@ -26,7 +26,7 @@ const exitStatusQueryLimits = {
 /** Connects the scheduler of automatic recoveries to the stores, the hosts and the notifications. */
 export function startAutomaticRecovery(
   context: CoreContext,
-  { access, runner, fleet, monitor, notifier }: AutomaticParts,
+  { access, runner, fleet, monitor, notifier }: AutoRecoveryServices,
 ): { readonly byItself: AutoRecoveryScheduler; readonly fences: FenceWatcher } {
   const { clock, operator, announce, getDataPath, preferences, maintenance } = context;
   const deps: AutoRecoveryDeps = {
@@ -69,7 +69,7 @@ export function startAutomaticRecovery(
   const fences = createFenceWatcher({
     ...deps,
     runner,
-    knock: (node) => knockOnHost(access, node),
+    knock: (node) => tryConnectToHost(access, node),
     pause: (ms) => pause(ms, undefined, { ref: false }),
     translate: (message) => {
       const { language } = preferences.read();

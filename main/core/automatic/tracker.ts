@@ -1,5 +1,5 @@
 import {
-  defaultNoticeSeconds,
+  defaultAutoRecoveryDelaySeconds,
   type AutoRecoveryRecord,
   type ScheduledRecovery,
 } from "../../../contract/model/automatic";
@@ -126,14 +126,14 @@ export function createRecoveryTracker(deps: AutoRecoveryDeps): RecoveryTracker {
 
   function startCountdown(cluster: Cluster, tracked: TrackedRecovery): void {
     const { powersOff } = tracked.planRequest;
-    const noticeMs = (cluster.noticeSeconds ?? defaultNoticeSeconds) * 1000;
+    const noticeMs = (cluster.noticeSeconds ?? defaultAutoRecoveryDelaySeconds) * 1000;
     const afterMs = tracked.planRequest.kind === "fence" ? Math.min(fenceCountdownMs, noticeMs) : noticeMs;
     Object.assign(tracked, { startsAt: clock.nowMs() + afterMs, heldBy: null, noticeAfter: null });
     if (tracked.planRequest.mode === "on")
       deps.call(
         cluster,
         [
-          createMessage("request/by-itself-soon", { ...getActionParams(tracked.planRequest), afterMs }),
+          createMessage("request/by-itself-soon", { ...getRecoveryMessageParams(tracked.planRequest), afterMs }),
           ...(powersOff === undefined ? [] : [createMessage("request/by-itself-powers-off", { node: powersOff })]),
         ],
         false,
@@ -153,7 +153,7 @@ export function createRecoveryTracker(deps: AutoRecoveryDeps): RecoveryTracker {
     if (tracked.noticeAfter === null && tracked.planRequest.mode === "on")
       deps.call(
         cluster,
-        [createMessage("request/by-itself-waits", getActionParams(tracked.planRequest)), reason],
+        [createMessage("request/by-itself-waits", getRecoveryMessageParams(tracked.planRequest)), reason],
         false,
       );
     tracked.noticeAfter = at;
@@ -190,7 +190,7 @@ export function createRecoveryTracker(deps: AutoRecoveryDeps): RecoveryTracker {
 }
 
 /** Returns the message parameters that describe a recovery action and its target. */
-export function getActionParams({
+export function getRecoveryMessageParams({
   action,
   target,
 }: Pick<AutoRecoveryRequest, "action" | "target">): Readonly<Record<string, string>> {

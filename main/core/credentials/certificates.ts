@@ -8,7 +8,7 @@ import type {
 import type { Cluster } from "../../../contract/model/inventory";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { Clock } from "../../clock";
-import type { KnownCertificates } from "../../probe/wire/tls";
+import type { PinnedCertificateStore } from "../../probe/wire/tls";
 import type { AuditLog } from "../../store/audit-log";
 import { StoreError, type JsonDocument } from "../../store/durable-file";
 import { RequestError } from "../ipc/dispatch";
@@ -31,7 +31,7 @@ export interface TlsService extends ServiceEndpoint {
   readonly present: () => Promise<Certificate>;
 }
 
-export interface CertificateAcceptance {
+export interface ReplaceCertificatesRequest {
   /** The cluster name that the user typed as confirmation. */
   readonly typed: string;
   readonly reason: string;
@@ -45,7 +45,7 @@ export interface CertificateAcceptance {
  * Pins the TLS certificates of services, as known_hosts does for SSH host keys. A pinned certificate can be replaced
  * only through this store.
  */
-export interface CertificateStore extends KnownCertificates {
+export interface CertificateStore extends PinnedCertificateStore {
   /** Returns the certificates that were first seen at or after `atMs`. */
   since(atMs: number): readonly KnownCertificate[];
   read(
@@ -56,7 +56,7 @@ export interface CertificateStore extends KnownCertificates {
    * Replaces pinned certificates. Throws RequestError, and changes nothing, if any certificate differs from the one
    * shown to the user.
    */
-  accept(cluster: Cluster, services: readonly TlsService[], acceptance: CertificateAcceptance): Promise<void>;
+  accept(cluster: Cluster, services: readonly TlsService[], acceptance: ReplaceCertificatesRequest): Promise<void>;
 }
 
 export function createCertificateStore(deps: CertificateStoreDeps): CertificateStore {

@@ -5,7 +5,7 @@ import type { Clock } from "../../clock";
 import type { Prompter } from "../../ssh/prompter";
 import { getHostKeyName, isHostKeyRevoked, readKnownKeys } from "../../ssh/host-keys/host-keys";
 import { addKnownHost, removeKnownHost, type KnownHostLine } from "../../ssh/host-keys/known-hosts";
-import { readPresentedKeys } from "../../ssh/host-keys/presented-keys";
+import { fetchServerHostKeys } from "../../ssh/host-keys/presented-keys";
 import { computeKeyFingerprint, getKeyType } from "../../ssh/keys/public-key";
 import type { ResolvedLogin } from "../../ssh/config/resolved-login";
 import type { SessionSecrets } from "../../ssh/session-secrets";
@@ -45,7 +45,7 @@ export interface HostKeyService {
 export function createHostKeyService(deps: HostKeyServiceDeps): HostKeyService {
   async function read(login: Login): Promise<HostKeys> {
     const resolved = await deps.resolve(login);
-    const presented = await readPresentedKeys(resolved, deps);
+    const presented = await fetchServerHostKeys(resolved, deps);
     return {
       name: getHostKeyName(resolved),
       known: (await readKnownKeys(resolved)).map((line) => ({
@@ -104,7 +104,7 @@ async function validateReplacement(
   const elsewhere = known.find((line) => line.file !== file);
   if (file === undefined || elsewhere !== undefined)
     throw refuse("request/host-key-elsewhere", { where: elsewhere === undefined ? "" : elsewhere.file });
-  const key = (await readPresentedKeys(login, deps)).find((one) => computeKeyFingerprint(one) === newFingerprint);
+  const key = (await fetchServerHostKeys(login, deps)).find((one) => computeKeyFingerprint(one) === newFingerprint);
   if (key === undefined) throw refuse("request/host-key-not-shown", { fingerprint: newFingerprint });
   if (await isHostKeyRevoked(login, key)) throw refuse("request/host-key-revoked", { fingerprint: newFingerprint });
   return { file, key };

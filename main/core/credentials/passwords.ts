@@ -1,7 +1,7 @@
 import {
   formatDialTarget,
-  type PasswordSource,
-  type PasswordAttempt,
+  type ServicePasswordProvider,
+  type ServicePasswordAttempt,
   type ServiceLogin,
 } from "../../probe/wire/service-login";
 import type { SecretResultCallback, Prompter } from "../../ssh/prompter";
@@ -12,7 +12,7 @@ import type { SecretResultCallback, Prompter } from "../../ssh/prompter";
  */
 const maxRejections = 2;
 
-export interface PasswordCache extends PasswordSource {
+export interface PasswordCache extends ServicePasswordProvider {
   /** Re-enables all password prompts. Called only at the user's request. */
   askAgain(): void;
 }
@@ -122,7 +122,7 @@ export function createPasswordCache(
     serverKey: string,
     secret: CachedPassword | null,
     done: () => void,
-  ): PasswordAttempt {
+  ): ServicePasswordAttempt {
     return {
       secret: secret?.text ?? null,
       settle: (isRight) => {

@@ -96,11 +96,11 @@ export function createSavedSecretPrompter(
 
   return {
     ask: async (question, signal) => {
-      const names = listSecretNames(question);
+      const names = listSecretNamesForPrompt(question);
       // Use a saved secret only on the first attempt. After a rejection, the user decides what to try next.
       const isFirst = "attempt" in question && question.attempt === 1;
-      const kept = isFirst ? await findSavedSecret([...names, ...(await listClusterSecretNames(question))]) : null;
-      if (kept !== null) return kept;
+      const savedResponse = isFirst ? await findSavedSecret([...names, ...(await listClusterSecretNames(question))]) : null;
+      if (savedResponse !== null) return savedResponse;
       const answer = await userPrompter.ask(question, signal);
       if (answer.kind !== "secret" || !answer.keep) return answer;
       const name = answer.forAllHosts === true ? names.at(-1) : names[0];
@@ -118,7 +118,7 @@ export function createSavedSecretPrompter(
  * Lists the vault entries that could hold the secret for a prompt, most specific first. The list is empty for prompts
  * whose responses are never saved.
  */
-export function listSecretNames(question: Parameters<Prompter["ask"]>[0]): readonly SecretName[] {
+export function listSecretNamesForPrompt(question: Parameters<Prompter["ask"]>[0]): readonly SecretName[] {
   switch (question.kind) {
     case "passphrase":
       return [{ kind: "passphrase", identityFile: question.identityFile }];

@@ -4,7 +4,7 @@ import { createMessage, type MessageCode } from "../../../contract/i18n/message"
 import type { ClusterChange } from "../../../contract/model/settings";
 import type { AnyEngine } from "../../engine/api/engine";
 import { buildMemberConfig } from "../../monitor/gather";
-import { buildCertificateCalls, parseCertificate } from "../../probe/certificates";
+import { buildTlsCertificateRequests, parseCertificate } from "../../probe/certificates";
 import { describeProbeError } from "../../probe/run-probes";
 import { getServiceAddress, formatDialTarget } from "../../probe/wire/service-login";
 import type { ServiceClient } from "../../probe/wire/wire";
@@ -54,7 +54,7 @@ export function createClusterHandlers(deps: ClusterHandlerDeps): Pick<Handlers, 
   const listTlsServices = (cluster: Cluster): readonly TlsService[] =>
     deps.getEngineForCluster(cluster).open((engine) =>
       cluster.members.flatMap((member) =>
-        buildCertificateCalls(engine.probes(buildMemberConfig(engine, member))).map((call): TlsService => {
+        buildTlsCertificateRequests(engine.probes(buildMemberConfig(engine, member))).map((call): TlsService => {
           const { service, target } = getServiceAddress(call.of);
           const present = async (): ReturnType<TlsService["present"]> =>
             parseCertificate(await deps.wire.call(deps.access.node(member.node), call, certificateTimeoutMs));

@@ -5,7 +5,7 @@ import type { DesktopIntegration } from "../ipc/port";
 export function createDesktopHandlers(
   desktop: DesktopIntegration | undefined,
 ): Pick<Handlers, Extract<keyof Handlers, `desktop:${string}`>> {
-  async function askDesktop<T>(ask: (available: DesktopIntegration) => Promise<T>): Promise<T> {
+  async function callDesktopIntegration<T>(ask: (available: DesktopIntegration) => Promise<T>): Promise<T> {
     if (desktop === undefined) throw new RequestError("unavailable", createMessage("request/no-desktop"));
     try {
       return await ask(desktop);
@@ -17,8 +17,8 @@ export function createDesktopHandlers(
     }
   }
   return {
-    "desktop:read": () => askDesktop((one) => one.readState()),
-    "desktop:start-at-login": ({ isOn }) => askDesktop((one) => one.setStartAtLogin(isOn)),
-    "desktop:test-notification": () => askDesktop((one) => one.sendTestNotification()),
+    "desktop:read": () => callDesktopIntegration((one) => one.readState()),
+    "desktop:start-at-login": ({ isOn }) => callDesktopIntegration((one) => one.setStartAtLogin(isOn)),
+    "desktop:test-notification": () => callDesktopIntegration((one) => one.sendTestNotification()),
   };
 }

@@ -5,8 +5,8 @@ import { redactAll } from "../../../contract/logic/redact";
 import type { Preferences } from "../../../contract/model/preferences";
 import type { Clock } from "../../clock";
 import type { Monitor } from "../../monitor/monitor";
-import type { Runner } from "../../recovery/runner";
-import type { CorruptionLog } from "../../store/corruption-log";
+import type { RecoveryRunner } from "../../recovery/runner";
+import type { CorruptFileTracker } from "../../store/corruption-log";
 import type { DebugLog } from "../../store/debug-log";
 import type { JsonDocument } from "../../store/durable-file";
 import type { CoreDeps } from "../ipc/port";
@@ -15,10 +15,10 @@ interface DiagnosticsDeps {
   readonly core: CoreDeps;
   readonly clock: Clock;
   readonly preferences: JsonDocument<Preferences>;
-  readonly damage: CorruptionLog;
+  readonly damage: CorruptFileTracker;
   readonly inventory: JsonDocument<Cluster[]>;
   readonly monitor: Monitor;
-  readonly runner: Runner;
+  readonly runner: RecoveryRunner;
   readonly debugLog: DebugLog;
 }
 

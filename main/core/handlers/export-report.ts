@@ -7,9 +7,9 @@ import type { Report, ReportBaseline, ReportFormat } from "../../../contract/mod
 import { createMessage } from "../../../contract/i18n/message";
 import type { Clock } from "../../clock";
 import type { Monitor } from "../../monitor/monitor";
-import type { Runner } from "../../recovery/runner";
+import type { RecoveryRunner } from "../../recovery/runner";
 import { buildReport } from "../../report/build-report";
-import { compareReports, findPreviousReport, toReportRecord, addReportRecord } from "../../report/since-last";
+import { compareReports, findPreviousReport, toReportBaseline, addReportBaseline } from "../../report/since-last";
 import { renderHtmlReport, renderHtmlSummary } from "../../report/html";
 import { formatMetricsCsv, formatEventsCsv } from "../../report/csv";
 import { formatJsonReport } from "../../report/json";
@@ -21,7 +21,7 @@ import type { EventHistoryStore } from "../../store/events";
 import { RequestError } from "../ipc/dispatch";
 import { catalogues } from "../catalogue";
 import type { CoreDeps } from "../ipc/port";
-import { convertReport } from "./report-compatibility";
+import { convertReportToSchema } from "./report-compatibility";
 
 const dayMs = 86_400_000;
 
@@ -32,7 +32,7 @@ interface ReportExportDeps {
   readonly mutes: JsonDocument<Mute[]>;
   readonly monitor: Monitor;
   readonly past: EventHistoryStore;
-  readonly runner: Runner;
+  readonly runner: RecoveryRunner;
 }
 
 /**
@@ -66,7 +66,7 @@ export async function exportReport(
     .filter((cluster) => !read.includes(cluster))
     .map((cluster, at) => (isAnonymous ? `cluster-${read.length + at + 1}` : cluster.name));
   writeFileAtomically(path, await renderReports(deps.core, format, { reports, unread }, isFleetReport, request));
-  await deps.reported.update((saved) => built.reduce((all, { reported }) => addReportRecord(all, reported), saved));
+  await deps.reported.update((saved) => built.reduce((all, { reported }) => addReportBaseline(all, reported), saved));
   return { path };
 }
 
@@ -83,7 +83,7 @@ async function buildClusterReport(
   const assessment = requireAssessment(deps, cluster);
   const last = findPreviousReport(deps.reported.read(), clusterId, untilMs);
   const fromMs = getReportStartMs(cluster, last, periodMs, untilMs);
-  const reported = toReportRecord(assessment, untilMs);
+  const reported = toReportBaseline(assessment, untilMs);
   const report = buildReport({
     cluster,
     assessment,
@@ -134,10 +134,10 @@ function renderReports(
     case "json":
       return isFleetReport
         ? formatFleetJson(
-            reports.map((one) => convertReport(one, schemaVersion)),
+            reports.map((one) => convertReportToSchema(one, schemaVersion)),
             unread,
           )
-        : formatJsonReport(convertReport(report, schemaVersion));
+        : formatJsonReport(convertReportToSchema(report, schemaVersion));
   }
 }
 

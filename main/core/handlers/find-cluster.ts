@@ -1,14 +1,14 @@
 import type { KnownCertificate } from "../../../contract/model/certificates";
 import type { RequestOutput, RequestInput } from "../../../contract/ipc/channels";
-import type { AddressHosts, Discovery, KnownHost, Login, Node, ServiceAccess } from "../../../contract/model/inventory";
+import type { AddressToHostMap, Discovery, KnownHost, Login, Node, ServiceAccess } from "../../../contract/model/inventory";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import { discoverClusters } from "../../discover/discover";
 import { inspectProcesses } from "../../discover/processes";
-import { surveyHost } from "../../discover/survey";
+import { describeHostProgramsAndPorts } from "../../discover/survey";
 import type { AnyEngine } from "../../engine/api/engine";
 import { engines } from "../../engine/registry";
 import { describeProbeError } from "../../probe/run-probes";
-import { resolveKnownHost, listHosts, resolveLogin } from "../../ssh/config/resolve-login";
+import { resolveKnownHost, listSshConfigHosts, resolveLogin } from "../../ssh/config/resolve-login";
 import type { SshConfig } from "../../ssh/config/ssh-config";
 import { applyImportedLogin } from "./imports";
 import { getSavedLogins, rejectConflictingLogin } from "../credentials/logins";
@@ -25,7 +25,7 @@ const processNames = [...new Set(engines.flatMap((engine) => engine.discovery?.p
 export function listKnownHosts(deps: HandlerDeps, config: SshConfig): readonly KnownHost[] {
   const imported = deps.hosts.read().map(({ name, login }) => resolveKnownHost(config, name, login));
   const names = new Set(imported.map(({ alias }) => alias));
-  return [...imported, ...listHosts(config).filter(({ alias }) => !names.has(alias))];
+  return [...imported, ...listSshConfigHosts(config).filter(({ alias }) => !names.has(alias))];
 }
 
 interface DiscoveryRequest {
@@ -39,11 +39,11 @@ interface DiscoveryRequest {
   readonly saved: readonly Node[];
   readonly added: readonly Login[];
   readonly service: ServiceAccess;
-  readonly addressHosts: AddressHosts;
+  readonly addressHosts: AddressToHostMap;
 }
 
 /** Discovers clusters, starting from one host. */
-export async function findCluster(
+export async function handleDiscoveryRequest(
   deps: HandlerDeps,
   { service = { user: "", certFile: "", keyFile: "" }, addressHosts = {}, ...given }: RequestInput<"discovery:start">,
 ): Promise<RequestOutput<"discovery:start">> {
@@ -57,7 +57,7 @@ export async function findCluster(
     engines: titles.join(", "),
     processes: processNames.join(", "),
   });
-  const seen = await surveyHost(deps.access.node(first.node)).catch((error: unknown) =>
+  const seen = await describeHostProgramsAndPorts(deps.access.node(first.node)).catch((error: unknown) =>
     describeProbeError(error, first.node),
   );
   return { ...found, survey: [lookedFor, seen] };

@@ -11,7 +11,7 @@ import { createCredentialHandlers } from "./credentials";
 import { createDesktopHandlers } from "./desktop";
 import { createHostHandlers } from "./hosts";
 import { createInventoryHandlers } from "./inventory";
-import { createReadingHandlers } from "./readings";
+import { createClusterDataHandlers } from "./readings";
 import { createRecoveryHandlers } from "./recovery";
 import { createRequestHelpers } from "./request-helpers";
 
@@ -23,7 +23,7 @@ export function createHandlers(deps: HandlerDeps): Handlers {
     ...createApplicationHandlers(deps),
     ...createDesktopHandlers(deps.core.shell.desktop),
     ...createInventoryHandlers(deps, helpers),
-    ...createReadingHandlers(deps, helpers),
+    ...createClusterDataHandlers(deps, helpers),
     ...createHostHandlers(deps, helpers),
     ...createCredentialHandlers(deps, helpers),
     ...createRecoveryHandlers(deps, helpers),

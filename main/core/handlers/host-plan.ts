@@ -2,20 +2,20 @@ import type { Assessment } from "../../../contract/model/assessment";
 import { assessHostStop, getHostStopVerdict } from "../../../contract/logic/host-stop";
 import type { Cluster } from "../../../contract/model/inventory";
 import {
-  listChangedMembers,
+  listMemberRoleChanges,
   isStoppedRole,
-  type HostPlan,
+  type HostMaintenancePlan,
   type Maintenance,
 } from "../../../contract/model/maintenance";
 import type { Plan, RunRecord } from "../../../contract/model/recovery";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { Clock } from "../../clock";
-import { findRunBlocker } from "../../recovery/plan/guards";
-import type { Runner } from "../../recovery/runner";
+import { findNewRunBlocker } from "../../recovery/plan/guards";
+import type { RecoveryRunner } from "../../recovery/runner";
 
 export interface HostPlanDeps {
   readonly clock: Clock;
-  readonly runner: Runner;
+  readonly runner: RecoveryRunner;
   readonly pause: (ms: number) => Promise<void>;
   readonly newId: () => string;
   /** Polls the given clusters immediately. Throws if any of them produces no assessment. */
@@ -57,7 +57,7 @@ export function listDrainBlockers(
   assessments: readonly Assessment[],
   node: string,
   nowMs: number,
-): HostPlan["objections"] {
+): HostMaintenancePlan["objections"] {
   return assessHostStop(assessments, node, nowMs)
     .filter(({ level, first }) => level !== "ok" && first.length === 0)
     .map(({ name }) => ({ name, reason: createMessage("recovery/host-needed", { node }) }));
@@ -71,7 +71,7 @@ export function listRestoreActions(
   assessments: readonly Assessment[],
   maintenance: Maintenance,
 ): readonly HostAction[] {
-  const changed = listChangedMembers(maintenance, assessments) ?? [];
+  const changed = listMemberRoleChanges(maintenance, assessments) ?? [];
   const down = changed.filter(({ now }) => now === null || isStoppedRole(now));
   // Plan only one start per cluster, because the plan for a second start would assume that the first server is still
   // down.
@@ -90,8 +90,8 @@ export async function planHostActions(
   { runner, clock, newId }: HostPlanDeps,
   clusters: readonly Cluster[],
   acts: readonly HostAction[],
-): Promise<HostPlan> {
-  const all: HostPlan = { hostPlanId: newId(), parts: [], objections: [] };
+): Promise<HostMaintenancePlan> {
+  const all: HostMaintenancePlan = { hostPlanId: newId(), parts: [], objections: [] };
   for (const { clusterId, action, target } of acts) {
     const cluster = clusters.find((one) => one.clusterId === clusterId);
     if (cluster === undefined) continue;
@@ -102,7 +102,7 @@ export async function planHostActions(
       answer.state === "refused"
         ? answer.objections
         : [
-            findRunBlocker(runner.runs(clusterId), clock.nowMs()),
+            findNewRunBlocker(runner.runs(clusterId), clock.nowMs()),
             runner.whyNotByItself(answer.plan) === null ? null : createMessage("recovery/on-its-own", { action }),
           ];
     all.objections.push(...reasons.flatMap((reason) => (reason === null ? [] : [{ name, reason }])));
@@ -115,18 +115,18 @@ export async function planHostActions(
  * for stopping early. Throws RecoveryError if a recovery is refused.
  */
 export async function runHostPlan(
-  parts: HostPlanDeps,
-  { parts: plans }: HostPlan,
+  deps: HostPlanDeps,
+  { parts: plans }: HostMaintenancePlan,
   reason: string,
 ): Promise<Message | null> {
   for (const { name, plan } of plans) {
-    const run = await runToEnd(parts, plan, reason);
+    const run = await runToEnd(deps, plan, reason);
     const isStopRequested = run.acts.some(({ kind }) => kind === "stop-asked");
     if (run.state !== "done" || isStopRequested)
       return createMessage("recovery/host-plan-ended", { name, action: plan.action });
     // Acknowledge the finished run to skip the one-hour cooldown, which would block the next approved run and the
     // restore after maintenance.
-    parts.runner.acknowledge(run.runId, reason);
+    deps.runner.acknowledge(run.runId, reason);
   }
   return null;
 }
@@ -142,14 +142,14 @@ async function runToEnd({ runner }: HostPlanDeps, plan: Plan, reason: string): P
  * depends on the host after the last poll.
  */
 export async function waitForHostDrained(
-  parts: HostPlanDeps,
+  deps: HostPlanDeps,
   clusters: readonly Cluster[],
   node: string,
 ): Promise<Message | null> {
   for (let polls = 0; polls < maxStabilizePolls; polls += 1) {
-    if (getHostStopVerdict(assessHostStop(await parts.readNow(clusters), node, parts.clock.nowMs())) === "ok")
+    if (getHostStopVerdict(assessHostStop(await deps.readNow(clusters), node, deps.clock.nowMs())) === "ok")
       return null;
-    await parts.pause(pollIntervalMs);
+    await deps.pause(pollIntervalMs);
   }
   return createMessage("recovery/host-still-needed", { node });
 }

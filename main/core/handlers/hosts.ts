@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
-import { readHosts } from "../../import/read-hosts";
-import { listInvalidLines, listHosts } from "../../ssh/config/resolve-login";
-import { createConfigError } from "../../ssh/config/ssh-config";
+import { readHostsFromFile } from "../../import/read-hosts";
+import { listInvalidSshConfigLines, listSshConfigHosts } from "../../ssh/config/resolve-login";
+import { createSshConfigError } from "../../ssh/config/ssh-config";
 import type { Handlers } from "../ipc/dispatch";
 import { createHostImportService } from "./imports";
 import { listKnownHosts } from "./find-cluster";
@@ -20,17 +20,17 @@ export function createHostHandlers(
     clusters: () => deps.inventory.read(),
     choosePath: () => deps.core.shell.chooseOpenPath(),
     read: (path, format, columns) =>
-      readHosts(
+      readHostsFromFile(
         path,
         format,
         {
           path: deps.sshConfigPath,
           read: async () => {
             const config = await deps.config();
-            const refusedLines = listInvalidLines(config).map(
-              ({ at, problem, facts }) => createConfigError(at, problem, facts).sentence,
+            const refusedLines = listInvalidSshConfigLines(config).map(
+              ({ at, problem, facts }) => createSshConfigError(at, problem, facts).sentence,
             );
-            return { hosts: listHosts(config), refused: refusedLines };
+            return { hosts: listSshConfigHosts(config), refused: refusedLines };
           },
         },
         columns,

@@ -1,6 +1,6 @@
 import type { RequestInput } from "../../../contract/ipc/channels";
 import type {
-  ColumnChoice,
+  ImportColumnMapping,
   ImportedHost,
   ImportFormat,
   ImportOutcome,
@@ -8,7 +8,7 @@ import type {
 } from "../../../contract/model/hosts";
 import type { Cluster, Login } from "../../../contract/model/inventory";
 import { createMessage } from "../../../contract/i18n/message";
-import { applyHostDifference, compareHosts, type HostDifference } from "../../import/compare-hosts";
+import { applyHostImportDiff, diffImportedHosts, type HostImportDiff } from "../../import/compare-hosts";
 import type { ParsedHosts } from "../../import/parse-result";
 import type { HostFileResult } from "../../import/read-hosts";
 import type { JsonDocument } from "../../store/durable-file";
@@ -34,7 +34,7 @@ export interface HostImportDeps {
   readonly read: (
     path: string,
     format: ImportFormat | null,
-    columns: readonly ColumnChoice[],
+    columns: readonly ImportColumnMapping[],
   ) => Promise<HostFileResult>;
   readonly newId: () => string;
   /** Throws RequestError if any cluster has a recovery that is running or unresolved. */
@@ -50,8 +50,8 @@ export function createHostImportService(deps: HostImportDeps): HostImportService
       .clusters()
       .filter(({ nodes }) => nodes.some(({ login }) => login.host === name))
       .map((cluster) => cluster.name);
-  const diffHosts = (now: readonly ImportedHost[], found: ParsedHosts, path: string): HostDifference =>
-    compareHosts(now, found, path, listClustersUsingHost);
+  const diffHosts = (now: readonly ImportedHost[], found: ParsedHosts, path: string): HostImportDiff =>
+    diffImportedHosts(now, found, path, listClustersUsingHost);
 
   return {
     preview: async ({ format: requestedFormat, columns = [], isSameFile }) => {
@@ -83,7 +83,7 @@ export function createHostImportService(deps: HostImportDeps): HostImportService
         const difference = diffHosts(now, found, preview.path);
         if (JSON.stringify(difference) !== JSON.stringify({ added, changed, gone, unchangedCount }))
           throw new RequestError("refused", createMessage("request/import-overtaken"));
-        return applyHostDifference(now, difference);
+        return applyHostImportDiff(now, difference);
       });
       shown = null;
       deps.changed();

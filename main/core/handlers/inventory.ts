@@ -4,7 +4,7 @@ import { createMessage } from "../../../contract/i18n/message";
 import { RequestError, type Handlers } from "../ipc/dispatch";
 import { replaceMute } from "./mutes";
 import { getSavedLogins } from "../credentials/logins";
-import { findCluster } from "./find-cluster";
+import { handleDiscoveryRequest } from "./find-cluster";
 import type { HandlerDeps } from "./handler-deps";
 import type { RequestHelpers } from "./request-helpers";
 
@@ -56,7 +56,7 @@ export function createInventoryHandlers(
       await deps.mutes.update((saved) => replaceMute(saved, clusterId, mute, fromMs));
       deps.fleet.publish();
     },
-    "discovery:start": (argument) => findCluster(deps, argument),
+    "discovery:start": (argument) => handleDiscoveryRequest(deps, argument),
     "discovery:keep": async ({ name, cluster }) => {
       const { engine, members } = cluster;
       const logins = getSavedLogins(deps.inventory.read());

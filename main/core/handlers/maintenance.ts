@@ -1,7 +1,7 @@
 import type { Assessment } from "../../../contract/model/assessment";
 import type { EventPayload } from "../../../contract/ipc/channels";
 import type { Cluster } from "../../../contract/model/inventory";
-import type { HostPlan, Maintenance } from "../../../contract/model/maintenance";
+import type { HostMaintenancePlan, Maintenance } from "../../../contract/model/maintenance";
 import { createMessage } from "../../../contract/i18n/message";
 import type { ClusterChange } from "../../../contract/model/settings";
 import type { JsonDocument } from "../../store/durable-file";
@@ -76,7 +76,7 @@ export function createMaintenanceHandlers(deps: MaintenanceDeps): Pick<Handlers,
     return change(node, { node, sinceMs, untilMs: clock.nowMs() + forMs, reason, operator: deps.operator, roles });
   };
 
-  const planned = new Map<string, { readonly plan: HostPlan; readonly isAway: boolean }>();
+  const planned = new Map<string, { readonly plan: HostMaintenancePlan; readonly isAway: boolean }>();
 
   return {
     "maintenance:list": () => Promise.resolve([...document.read()]),

@@ -7,15 +7,15 @@ import { listVersionBlockers } from "../../engine/shared/versions";
 import type { Probes, Reading, Readings } from "../../probe/probe";
 
 /** One test case of the preflight check: a recovery target and the real or simulated cluster state to plan against. */
-export interface PreflightTrial<S> {
+export interface PreflightTestCase<S> {
   readonly target: string;
   readonly scenario: Message | null;
   readonly snapshot: S;
 }
 
-export interface RecoveryTrials<S> {
+export interface RecoveryTestCases<S> {
   readonly action: string;
-  readonly trials: readonly PreflightTrial<S>[];
+  readonly trials: readonly PreflightTestCase<S>[];
   /** Problems that block this recovery before any target can be planned, such as having no eligible target. */
   readonly blockers: readonly Message[];
   readonly notes: readonly Message[];
@@ -31,10 +31,10 @@ const maxTrials = 40;
  * Chooses the preflight test cases for each of an engine's recovery actions. A test case is a target with a real or
  * simulated cluster state.
  */
-export function chooseTrials<F extends SettingFields, P extends Probes, S>(
+export function choosePreflightTestCases<F extends SettingFields, P extends Probes, S>(
   engine: Engine<F, P, S>,
   members: readonly MemberReadings<F, P>[],
-): readonly RecoveryTrials<S>[] {
+): readonly RecoveryTestCases<S>[] {
   const simulator = createSimulator(engine, members);
   const { now } = simulator;
   const declared = engine.preflight?.outages?.(simulator) ?? [];
@@ -45,7 +45,7 @@ export function chooseTrials<F extends SettingFields, P extends Probes, S>(
   // because its effect depends on the target.
   const { versions } = engine;
   const versionBlockers = versions?.reported(now).length ? listVersionBlockers(versions, now) : [];
-  return engine.recoveries.map((recovery): RecoveryTrials<S> => {
+  return engine.recoveries.map((recovery): RecoveryTestCases<S> => {
     const { action } = recovery;
     const isRoutine = engine.preflight?.routine.includes(action) === true;
     const relevant = outages.flatMap((outage) =>

@@ -11,10 +11,10 @@ import { createMessage, type Message } from "../../../contract/i18n/message";
 import { createLimiter } from "../../limiter";
 import { gatherReadings } from "../../monitor/gather";
 import { createProbeRunner, describeProbeError } from "../../probe/run-probes";
-import { getRecordDirectory } from "../../ssh/shell/durable-run";
+import { getCommandRecordDirectory } from "../../ssh/shell/durable-run";
 import { RequestError } from "../ipc/dispatch";
 import type { HandlerDeps } from "./handler-deps";
-import { chooseTrials, type PreflightTrial } from "./preflight-checks";
+import { choosePreflightTestCases, type PreflightTestCase } from "./preflight-checks";
 
 const maxConcurrentPlans = 4;
 const maxPlanSlotMs = 10_000;
@@ -48,7 +48,7 @@ function planRecoveries(
   const limiter = createLimiter(maxConcurrentPlans);
   const plan = async (
     action: string,
-    { target, scenario, snapshot }: PreflightTrial<unknown>,
+    { target, scenario, snapshot }: PreflightTestCase<unknown>,
   ): Promise<PreflightCheck> => {
     const answer = await limiter.run(() => deps.runner.rehearse(cluster, action, target, snapshot), maxPlanSlotMs);
     if (answer.state === "refused") return { target, scenario, blockers: answer.objections, warnings: [] };
@@ -62,7 +62,7 @@ function planRecoveries(
     const first = await gatherReadings(reader, engine, cluster.members, null);
     const { members } = await gatherReadings(reader, engine, cluster.members, first, "recovery");
     const recoveries = await Promise.all(
-      chooseTrials(engine, members).map(async ({ action, trials, blockers, notes }): Promise<PreflightRecovery> => {
+      choosePreflightTestCases(engine, members).map(async ({ action, trials, blockers, notes }): Promise<PreflightRecovery> => {
         const checks = await Promise.all(trials.map((trial) => plan(action, trial)));
         return { action, status: decideStatus(checks, blockers), checks, reasons: [...blockers, ...notes] };
       }),
@@ -93,7 +93,7 @@ async function checkLogin(deps: HandlerDeps, node: string): Promise<readonly [st
     deps.access.retryNow([node]);
     await access.ready();
     const state = access.state();
-    const script = `d=${getRecordDirectory(state.state === "ready" && state.isRoot)}; p=$d
+    const script = `d=${getCommandRecordDirectory(state.state === "ready" && state.isRoot)}; p=$d
 while [ -n "$p" ] && [ ! -e "$p" ]; do case $p in */*) p=\${p%/*};; *) p=;; esac; done
 [ -d "\${p:-/}" ] && [ -w "\${p:-/}" ] || echo "$d"`;
     const directory = (await access.read(script, { deadlineMs: 10_000, maxBytes: 8_192 })).stdout.trim();

@@ -9,7 +9,7 @@ type Operation = Pick<PlanStep, "preconditions" | "postconditions">;
  * Converts a JSON report to the requested schema version. Version 1 names a step's conditions `stillSafe` and
  * `achieved`. Version 2 has those keys as well as `preconditions` and `postconditions`.
  */
-export function convertReport(report: Report, version: ReportSchemaVersion): object {
+export function convertReportToSchema(report: Report, version: ReportSchemaVersion): object {
   const addOldKeys = ({ preconditions, postconditions, ...rest }: Operation): object => ({
     ...rest,
     ...(version === 2 && { preconditions, postconditions }),

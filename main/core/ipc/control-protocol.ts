@@ -7,7 +7,7 @@ import { z } from "zod";
  * uses the socket to run recoveries through the process that holds the journal lock. Each socket message is one line of
  * JSON.
  */
-export const controlFile = "control.json";
+export const controlSocketInfoFile = "control.json";
 export const controlFileSchema = z.object({ address: z.string(), token: z.string() });
 
 export const controlRequestSchema = z.object({
@@ -22,7 +22,7 @@ export const controlMessageSchema = z.union([
   z.object({ event: z.string(), payload: z.unknown() }),
 ]);
 
-export function sendLine(socket: Socket, message: object): void {
+export function sendJsonLine(socket: Socket, message: object): void {
   if (socket.writable) socket.write(`${JSON.stringify(message)}\n`);
 }
 
@@ -30,7 +30,7 @@ export function sendLine(socket: Socket, message: object): void {
  * Reads newline-delimited JSON from a socket and calls `receive` for each message. An invalid message or a socket error
  * closes the connection.
  */
-export function receiveLines<T>(socket: Socket, schema: z.ZodType<T>, receive: (message: T) => void): void {
+export function receiveJsonLines<T>(socket: Socket, schema: z.ZodType<T>, receive: (message: T) => void): void {
   const lines = createInterface({ input: socket });
   lines.on("error", () => socket.destroy());
   socket.on("error", () => socket.destroy());

@@ -8,7 +8,7 @@ import type { RequestFailure, RequestName } from "../../../contract/ipc/channels
 import { createMessage } from "../../../contract/i18n/message";
 import { currentFormatVersion } from "../../files/format-version";
 import { writeFileAtomically } from "../../store/durable-file";
-import { controlFile, controlRequestSchema, receiveLines, sendLine } from "./control-protocol";
+import { controlSocketInfoFile, controlRequestSchema, receiveJsonLines, sendJsonLine } from "./control-protocol";
 import type { Core } from "./port";
 
 const alwaysServed: readonly RequestName[] = [
@@ -48,7 +48,7 @@ export interface ControlServerDeps {
  * Serves recovery requests from the CLI. Only the holder of the journal lock may call this. Returns a function that
  * closes the socket.
  */
-export function serveControl({ directory, core, isWatching, failed }: ControlServerDeps): () => Promise<void> {
+export function startControlServer({ directory, core, isWatching, failed }: ControlServerDeps): () => Promise<void> {
   const token = randomUUID();
   const served = isWatching ? [...alwaysServed, ...servedWhileWatching] : alwaysServed;
   const sockets = new Set<Socket>();
@@ -61,17 +61,17 @@ export function serveControl({ directory, core, isWatching, failed }: ControlSer
   const server = createServer((socket) => {
     sockets.add(socket.unref());
     socket.once("close", () => sockets.delete(socket));
-    receiveLines(socket, controlRequestSchema, ({ id, argument, ...request }) => {
+    receiveJsonLines(socket, controlRequestSchema, ({ id, argument, ...request }) => {
       if (!timingSafeEqual(computeSha256(request.token), computeSha256(token))) return void socket.destroy();
       authenticated.add(socket);
       const name = served.find((one) => one === request.name);
-      if (name === undefined) return sendLine(socket, { id, reply: busy });
-      void core.handle(name, argument as never).then((reply) => sendLine(socket, { id, reply }));
+      if (name === undefined) return sendJsonLine(socket, { id, reply: busy });
+      void core.handle(name, argument as never).then((reply) => sendJsonLine(socket, { id, reply }));
     });
   }).unref();
   const stopForwarding = core.onEvent((event, payload) => {
     if (event !== "run:changed") return;
-    for (const socket of sockets) if (authenticated.has(socket)) sendLine(socket, { event, payload });
+    for (const socket of sockets) if (authenticated.has(socket)) sendJsonLine(socket, { event, payload });
   });
   const created: string[] = [];
 
@@ -93,7 +93,7 @@ export function serveControl({ directory, core, isWatching, failed }: ControlSer
     await once(server.listen(address), "listening");
     server.on("error", failed);
     if (process.platform !== "win32") chmodSync(address, 0o600);
-    const path = join(directory, controlFile);
+    const path = join(directory, controlSocketInfoFile);
     writeFileAtomically(path, JSON.stringify({ format: currentFormatVersion, address, token }));
     created.push(path);
   }

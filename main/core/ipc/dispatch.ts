@@ -1,5 +1,5 @@
 import {
-  requests,
+  ipcRequests,
   type RequestOutput,
   type RequestReply,
   type RequestName,
@@ -38,7 +38,7 @@ export async function dispatchRequest<N extends RequestName>(
   name: N,
   argument: RequestInput<N>,
 ): Promise<RequestReply<N>> {
-  const checked = requests[name].takes.safeParse(argument);
+  const checked = ipcRequests[name].takes.safeParse(argument);
   if (!checked.success) {
     const problem = checked.error.issues.map((issue) => `${issue.path.join(".")}: ${issue.message}`).join("; ");
     return {

@@ -1,6 +1,6 @@
 import type { Member, ServiceAccess } from "../../../contract/model/inventory";
 import type { Message } from "../../../contract/i18n/message";
-import type { ForwardedCall } from "../../probe/probe";
+import type { SshForwardedCall } from "../../probe/probe";
 import type { NodeAccess } from "../../ssh/access";
 import type { Container, ServiceControl } from "../shared/service-control";
 
@@ -25,8 +25,8 @@ export interface DiscoveryContext {
   readonly given: ServiceAccess;
   /** Returns the host's processes, listed once for all engines. Processes of other accounts may have fewer details. */
   processes(): Promise<readonly HostProcess[]>;
-  /** Makes a service call and returns the raw response, in the format documented on `ForwardedCall`. */
-  call(call: ForwardedCall): Promise<string>;
+  /** Makes a service call and returns the raw response, in the format documented on `SshForwardedCall`. */
+  call(call: SshForwardedCall): Promise<string>;
   /** Converts the error of a failed call into a message for the user. */
   describeReason(error: unknown): Message;
 }

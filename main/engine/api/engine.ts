@@ -5,10 +5,10 @@ import type { Catalogue, Language, Message } from "../../../contract/i18n/messag
 import type { FailureImpact, FaultTolerance } from "../../../contract/model/tolerance";
 import type { TopologyLayout } from "../../../contract/model/topology";
 import type { Probes } from "../../probe/probe";
-import { commandSettings } from "../shared/service-control";
+import { operatorCommandSettings } from "../shared/service-control";
 import type { PreflightSupport } from "../shared/preflight";
-import { createVersionRule, gateByVersion, type VersionSupport } from "../shared/versions";
-import type { SettingFields, MemberConfig, MemberReadings, EngineMember, PeerLink } from "./member";
+import { createVersionRule, addVersionChecksToRecovery, type VersionSupport } from "../shared/versions";
+import type { SettingFields, MemberConfig, MemberReadings, EngineMember, ReplicationConnection } from "./member";
 import type { EngineLogs } from "./logs";
 import type { HealthRule } from "./rules";
 import type { Condition, RecoveryAction } from "./recovery";
@@ -44,7 +44,7 @@ export interface Engine<F extends SettingFields, P extends Probes, S> {
    * Lists the active replication connections between hosts. Define this if members are slow to report a lost leader;
    * the monitor then tests from their hosts whether the leader's host is reachable.
    */
-  peerLinks?(snapshot: S): readonly PeerLink[];
+  peerLinks?(snapshot: S): readonly ReplicationConnection[];
   readonly health: readonly HealthRule<S>[];
   balance(snapshot: S): readonly Balance[];
   /** Lists the running data transfers, including those that Evenkeel did not start. */
@@ -84,11 +84,11 @@ export function defineEngine<const F extends SettingFields, P extends Probes, S>
       : {
           ...engine,
           health: [...engine.health, createVersionRule(versions)],
-          recoveries: engine.recoveries.map((recovery) => gateByVersion(versions, recovery)),
+          recoveries: engine.recoveries.map((recovery) => addVersionChecksToRecovery(versions, recovery)),
         };
   return {
     id: engine.id,
-    settings: "control" in engine.settings ? { ...engine.settings, ...commandSettings } : engine.settings,
+    settings: "control" in engine.settings ? { ...engine.settings, ...operatorCommandSettings } : engine.settings,
     messages: engine.messages,
     discovery: engine.discovery,
     findings: engine.health.map((rule) => rule.code),

@@ -52,7 +52,7 @@ export interface EngineMember {
 /**
  * A replication connection between two hosts. `target` is the address that the host `from` uses to reach the host `to`.
  */
-export interface PeerLink {
+export interface ReplicationConnection {
   readonly from: string;
   readonly to: string;
   readonly target: { readonly kind: "tcp"; readonly host: string; readonly port: number };

@@ -1,6 +1,6 @@
 import type { AutoRecoveryKind } from "../../../contract/model/automatic";
 import type { FindingCode } from "../../../contract/model/health";
-import type { DeferredFence, OptionValues, RecoveryOption, Risk } from "../../../contract/model/recovery";
+import type { DeferredFence, RecoveryOptionValues, RecoveryOption, RecoveryRiskLevel } from "../../../contract/model/recovery";
 import { createMessage, type MessageParam, type Message } from "../../../contract/i18n/message";
 import type { HadoopCall, HttpCall, KafkaCall, PostgresCall, RedisCall } from "../../probe/probe";
 import type { Command } from "../../ssh/access";
@@ -9,7 +9,7 @@ import type { Command } from "../../ssh/access";
 export type ServiceControlAction = "start" | "stop" | "kill" | "fence";
 
 /** Marks a command as stopping or starting a member, so that the planner verifies it. Created by `createControlEffect`. */
-export interface ControlTag {
+export interface ServiceControlMetadata {
   readonly act: ServiceControlAction;
   /** The member's serialized `control` setting. */
   readonly control: string;
@@ -19,12 +19,12 @@ export interface ControlTag {
 }
 
 /** The command or service call that a recovery step sends. */
-export type StepEffect =
+export type RecoveryStepCommand =
   | {
       readonly kind: "run";
       readonly command: Command;
-      readonly controls?: ControlTag;
-      readonly secretInput?: SecretInput;
+      readonly controls?: ServiceControlMetadata;
+      readonly secretInput?: SecretStdinQuery;
     }
   | StepServiceCall
   /** Calls that are sent in order, each only after the previous one has succeeded. */
@@ -33,7 +33,7 @@ export type StepEffect =
  * A query that fetches a secret just before a command is sent, so that the secret never appears in a plan or the
  * journal. The query returns one row with the column `secret`, which is prepended to the command's standard input.
  */
-export interface SecretInput {
+export interface SecretStdinQuery {
   readonly node: string;
   readonly call: PostgresCall;
 }
@@ -70,7 +70,7 @@ export function createConditionEvaluator<S>(
 export interface Operation {
   readonly title: Message;
   readonly node: string;
-  readonly effect: StepEffect;
+  readonly effect: RecoveryStepCommand;
   readonly deadlineMs: number;
   readonly preconditions: readonly Condition[];
   /**
@@ -84,7 +84,7 @@ export interface Operation {
 export interface Step extends Operation {
   /** False for a read-only step. */
   readonly changes: boolean;
-  readonly undo: Undo;
+  readonly undo: StepRollback;
   /**
    * Marks a step that would leave the cluster in an unsafe state on its own. If it or a later step fails, up to the
    * next irreversible one, the steps already sent are rolled back immediately without further approval.
@@ -118,7 +118,7 @@ export interface RollbackConditions {
   readonly endedBy?: readonly Condition[];
 }
 
-export type Undo =
+export type StepRollback =
   | ({ readonly kind: "by" } & Operation & RollbackConditions)
   /** The step needs no rollback. */
   | { readonly kind: "needless"; readonly reason: Message }
@@ -131,7 +131,7 @@ export type Undo =
 export interface RecoveryAction<S> {
   /** The recovery's ID, in the form `<engine>/<action-name>`. */
   readonly action: string;
-  readonly risk: Risk;
+  readonly risk: RecoveryRiskLevel;
   readonly answers: readonly FindingCode[];
   /**
    * Lists the possible targets, each with its blockers. If the list is empty, `objections` gives the reason. Has no
@@ -147,9 +147,9 @@ export interface RecoveryAction<S> {
   }[];
   /** The values that the operator can choose. The planner validates them before it passes them on. */
   readonly options?: readonly RecoveryOption[];
-  objections(snapshot: S, options?: OptionValues): readonly Message[];
+  objections(snapshot: S, options?: RecoveryOptionValues): readonly Message[];
   /** Builds the steps; the same snapshot must always give the same steps. Called only if there are no blockers. */
-  plan(snapshot: S, target: string, options?: OptionValues): PlannedSteps;
+  plan(snapshot: S, target: string, options?: RecoveryOptionValues): PlannedSteps;
   /**
    * Plans how to fence an old leader that was unreachable during a failover. An empty plan without blockers means that
    * no fencing is needed. The plan runs unattended, so it must not delete data.
@@ -184,7 +184,7 @@ export interface PlannedSteps {
    */
   readonly powersOff?: string;
   /** Set if this target makes the recovery riskier than usual. */
-  readonly risk?: Risk;
+  readonly risk?: RecoveryRiskLevel;
   /**
    * How long the `goal` conditions must remain true before the run counts as successful. The default is two consecutive
    * polls.

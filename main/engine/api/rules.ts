@@ -7,7 +7,7 @@ type ConfirmedLevel = Exclude<HealthLevel, "ok" | "unknown">;
 interface BaseRule<S, D> {
   /** The codes of findings that this finding causes. The UI nests them under it. */
   readonly explains?: readonly FindingCode[];
-  /** Marks a rule that reports cluster members that Evenkeel does not monitor. Set it with `markUnmonitoredRule`. */
+  /** Marks a rule that reports cluster members that Evenkeel does not monitor. Set it with `markAsUnmonitoredMemberRule`. */
   readonly findsUnmonitored?: true;
   /**
    * Returns the occurrences of the problem, without side effects. An empty list means that the problem was checked for
@@ -17,7 +17,7 @@ interface BaseRule<S, D> {
 }
 
 /** A rule that reports only confirmed findings. */
-interface ConfirmedRule<S> extends BaseRule<S, Detection> {
+interface ConfirmedRule<S> extends BaseRule<S, DetectedProblem> {
   readonly code: FindingCode;
   readonly level: ConfirmedLevel;
 }
@@ -26,13 +26,13 @@ interface ConfirmedRule<S> extends BaseRule<S, Detection> {
  * A health rule that may report an unconfirmed finding if readings are missing. The finding's `.doubt` messages are
  * then shown, with a remedy that changes nothing.
  */
-interface PossiblyUnconfirmedRule<S> extends BaseRule<S, TentativeDetection> {
+interface PossiblyUnconfirmedRule<S> extends BaseRule<S, PossiblyUnconfirmedProblem> {
   readonly code: UnconfirmedFindingCode;
   readonly level: ConfirmedLevel;
 }
 
 /** A rule that only reports what could not be read. */
-interface MissingReadingRule<S> extends BaseRule<S, UnconfirmedDetection> {
+interface MissingReadingRule<S> extends BaseRule<S, UnconfirmedProblem> {
   readonly code: FindingCode;
   readonly level: "unknown";
 }
@@ -49,7 +49,7 @@ export type UnconfirmedFindingCode = {
 }[MessageCode];
 
 /** A confirmed occurrence of a problem. */
-export interface Detection {
+export interface DetectedProblem {
   readonly subject: FindingSubject;
   readonly facts: Readonly<Record<string, MessageParam>>;
   readonly evidence: readonly EvidenceId[];
@@ -59,10 +59,10 @@ export interface Detection {
 }
 
 /** A detection that may lack the readings needed to confirm it. */
-export interface TentativeDetection extends Omit<Detection, "cannotTell"> {
+export interface PossiblyUnconfirmedProblem extends Omit<DetectedProblem, "cannotTell"> {
   /**
    * Describes the missing readings. If set, the finding has the level unknown and suggests no changes to the cluster.
    */
   readonly cannotTell?: Message;
 }
-export type UnconfirmedDetection = TentativeDetection & { readonly cannotTell: Message };
+export type UnconfirmedProblem = PossiblyUnconfirmedProblem & { readonly cannotTell: Message };

@@ -1,13 +1,13 @@
 import { isUnknownState } from "../shared/member-process";
 import {
   getReplicationFactor,
-  computeFailureMargin,
+  computeRingFaultTolerance,
   type ReplicasByRange,
-  type Replication,
-  type FailureMargin,
+  type KeyspaceReplication,
+  type RingFaultTolerance,
 } from "./ring";
 import {
-  isServing,
+  isServingClients,
   type CassandraSnapshot,
   type CassandraNode,
   type RingMember,
@@ -18,7 +18,7 @@ import {
  * One side of a network partition: a group of serving nodes that all reach the same peers. A healthy cluster has
  * exactly one such group.
  */
-export interface NetworkSide {
+export interface NetworkPartitionSide {
   readonly nodes: readonly CassandraNode[];
   /** Element i is true if the nodes in this group are confirmed to reach ring member i. */
   readonly reaches: readonly boolean[];
@@ -30,18 +30,18 @@ export interface NetworkSide {
  * Caches the network partition sides of each snapshot. Computing them is expensive, and they are needed for every
  * keyspace and consistency level.
  */
-const sidesCache = new WeakMap<CassandraSnapshot, readonly NetworkSide[]>();
+const sidesCache = new WeakMap<CassandraSnapshot, readonly NetworkPartitionSide[]>();
 
 /** Returns the sides of the network partition, starting with the side that reaches the most nodes. */
-export function getNetworkSides(snapshot: CassandraSnapshot): readonly NetworkSide[] {
+export function getPartitionSides(snapshot: CassandraSnapshot): readonly NetworkPartitionSide[] {
   const sides = sidesCache.get(snapshot) ?? computeNetworkSides(snapshot);
   sidesCache.set(snapshot, sides);
   return sides;
 }
 
-function computeNetworkSides({ nodes, places }: CassandraSnapshot): readonly NetworkSide[] {
+function computeNetworkSides({ nodes, places }: CassandraSnapshot): readonly NetworkPartitionSide[] {
   const sides = new Map<string, { nodes: CassandraNode[]; reaches: boolean[]; mayReach: boolean[] }>();
-  for (const own of nodes.filter(isServing)) {
+  for (const own of nodes.filter(isServingClients)) {
     const views = places.map(({ told, node, state }) => {
       if (node === own || state === "down") return node === own ? "up" : "down";
       const view = own.views.get(told.address) ?? "unknown";
@@ -57,7 +57,7 @@ function computeNetworkSides({ nodes, places }: CassandraSnapshot): readonly Net
       });
     else side.nodes.push(own);
   }
-  const count = ({ reaches }: NetworkSide): number => reaches.filter(Boolean).length;
+  const count = ({ reaches }: NetworkPartitionSide): number => reaches.filter(Boolean).length;
   return [...sides.values()].sort((one, other) => count(other) - count(one));
 }
 
@@ -76,7 +76,7 @@ const computeMajority = (copies: number): number => Math.floor(copies / 2) + 1;
  * Lists the consistency levels to evaluate. `LOCAL_QUORUM` is omitted for a single data centre, because it equals
  * `QUORUM` there.
  */
-export function listConsistencyLevels(replication: Replication): readonly ConsistencyLevel[] {
+export function listConsistencyLevels(replication: KeyspaceReplication): readonly ConsistencyLevel[] {
   const copies = getReplicationFactor(replication);
   if (copies === 0) return [];
   const centres = replication.kind === "by-data-centre" ? [...replication.copies] : [];
@@ -98,7 +98,7 @@ export function listConsistencyLevels(replication: Replication): readonly Consis
  * Lists the quorum levels, which most clients use: `LOCAL_QUORUM` for each data centre if there are several, otherwise
  * `QUORUM`.
  */
-export function listQuorumLevels(replication: Replication): readonly ConsistencyLevel[] {
+export function listQuorumLevels(replication: KeyspaceReplication): readonly ConsistencyLevel[] {
   const levels = listConsistencyLevels(replication);
   const local = levels.filter(({ name }) => name === "LOCAL_QUORUM");
   return local.length > 0 ? local : levels.filter(({ name }) => name === "QUORUM");
@@ -110,7 +110,7 @@ export function formatConsistencyLevel({ name, dataCentre }: ConsistencyLevel): 
 }
 
 /** Returns the replicas that count towards the given consistency level. */
-export function getReplicasForLevel(
+export function getReplicasForConsistencyLevel(
   { places }: CassandraSnapshot,
   { replicas }: DistributedKeyspace,
   { dataCentre }: ConsistencyLevel,
@@ -125,15 +125,15 @@ export type FailureDomain = "node" | "host" | "rack";
  * Computes how many more nodes, hosts or racks can fail before some rows become unavailable at this consistency level.
  * The member named by `without` is treated as down.
  */
-export function computeLevelTolerance(
+export function computeConsistencyFaultTolerance(
   snapshot: CassandraSnapshot,
   keyspace: DistributedKeyspace,
   level: ConsistencyLevel,
   domain: FailureDomain,
   without: string | null = null,
-): FailureMargin {
+): RingFaultTolerance {
   const { places } = snapshot;
-  const [side] = getNetworkSides(snapshot);
+  const [side] = getPartitionSides(snapshot);
   const getDomainName = (at: number): string => {
     const place = places[at];
     if (domain === "rack") return `${place?.told.dataCentre ?? ""} ${place?.told.rack ?? ""}`;
@@ -141,19 +141,19 @@ export function computeLevelTolerance(
   };
   const isLive = (at: number): boolean =>
     side?.reaches[at] === true && (without === null || places[at]?.node?.member !== without);
-  return computeFailureMargin(getReplicasForLevel(snapshot, keyspace, level), level.needs, isLive, getDomainName);
+  return computeRingFaultTolerance(getReplicasForConsistencyLevel(snapshot, keyspace, level), level.needs, isLive, getDomainName);
 }
 
 /**
  * Returns the fraction of the token ring (0 to 1) for which too many replicas are confirmed down to satisfy this
  * consistency level.
  */
-export function computeUnavailableShare(
+export function computeUnavailableRingShare(
   snapshot: CassandraSnapshot,
   keyspace: DistributedKeyspace,
   level: ConsistencyLevel,
 ): number {
-  return computeUnservedShare(getNetworkSides(snapshot), snapshot, keyspace, level);
+  return computeUnservedShare(getPartitionSides(snapshot), snapshot, keyspace, level);
 }
 
 /**
@@ -166,7 +166,7 @@ export function computeConfirmedUnavailableShare(
   level: ConsistencyLevel,
 ): number {
   const farSide = { mayReach: snapshot.places.map(isPossiblyPartitioned) };
-  return computeUnservedShare([...getNetworkSides(snapshot), farSide], snapshot, keyspace, level);
+  return computeUnservedShare([...getPartitionSides(snapshot), farSide], snapshot, keyspace, level);
 }
 
 export function isPossiblyPartitioned({ node, state }: RingMember): boolean {
@@ -174,12 +174,12 @@ export function isPossiblyPartitioned({ node, state }: RingMember): boolean {
 }
 
 function computeUnservedShare(
-  sides: readonly Pick<NetworkSide, "mayReach">[],
+  sides: readonly Pick<NetworkPartitionSide, "mayReach">[],
   snapshot: CassandraSnapshot,
   keyspace: DistributedKeyspace,
   level: ConsistencyLevel,
 ): number {
-  const counted = getReplicasForLevel(snapshot, keyspace, level);
+  const counted = getReplicasForConsistencyLevel(snapshot, keyspace, level);
   const isRefused = (nodes: readonly number[]): boolean =>
     !sides.some(({ mayReach }) => nodes.filter((node) => mayReach[node] === true).length >= level.needs);
   return (snapshot.ring?.ranges ?? []).reduce(

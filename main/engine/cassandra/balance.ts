@@ -1,10 +1,10 @@
 import type { Balance } from "../../../contract/model/balance";
-import { computeLimits } from "../../../contract/logic/balance-limits";
+import { computeBalanceLimits } from "../../../contract/logic/balance-limits";
 import type { ObservedMetric } from "../../../contract/model/metric";
 import { createMessage } from "../../../contract/i18n/message";
 import { createKnownMetric, createMissingMetric, getMetricNumber } from "../shared/metric-values";
 import { computeBalance } from "../shared/shares";
-import { getLoadMetric, computeRequestRate } from "./members";
+import { getDataSizeMetric, computeRequestRate } from "./members";
 import { computeEffectiveOwnership } from "./ring";
 import { ringUnknownMessage, findRingMember, type CassandraSnapshot, type CassandraNode } from "./snapshot";
 
@@ -22,11 +22,11 @@ const minComparableLoadBytes = 1 << 30;
 
 export function assessCassandraBalance(snapshot: CassandraSnapshot): readonly Balance[] {
   const { nodes } = snapshot;
-  const isLittle = nodes.every((node) => (getMetricNumber(getLoadMetric(node)) ?? 0) < minComparableLoadBytes);
+  const isLittle = nodes.every((node) => (getMetricNumber(getDataSizeMetric(node)) ?? 0) < minComparableLoadBytes);
   return [
     assessOwnershipBalance(snapshot),
     assessPerDataCentre(snapshot, (some) =>
-      computeBalance("cassandra/balance.load", "bytes", some, getLoadMetric, {
+      computeBalance("cassandra/balance.load", "bytes", some, getDataSizeMetric, {
         tolerance: isLittle ? null : loadTolerance,
       }),
     ),
@@ -58,7 +58,7 @@ function assessPerDataCentre(
     .sort((one, other) => (getMetricNumber(other.skew) ?? 0) - (getMetricNumber(one.skew) ?? 0));
   // With several data centres, report only the mean and no low or high limit, because each data centre has its own
   // normal range.
-  const mean = computeLimits(all)?.mean;
+  const mean = computeBalanceLimits(all)?.mean;
   const hasSeveral = worst.shares.length < shares.length && mean !== undefined;
   return { ...worst, shares, ...(hasSeveral && { limits: { mean, low: null, high: null } }) };
 }

@@ -1,4 +1,4 @@
-import type { Consistency, DetailTableData, MemberAgreement } from "../../../contract/model/consistency";
+import type { Consistency, DetailTableData, MemberValueComparison } from "../../../contract/model/consistency";
 import type { ObservedMetric } from "../../../contract/model/metric";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import { buildDetailTable } from "../shared/detail-table";
@@ -7,10 +7,10 @@ import { compareMemberValues } from "../shared/member-agreement";
 import { listRepairableTables, getLastRepairTime } from "./repair-status";
 import { computeEffectiveOwnership } from "./ring";
 import { buildRingMap } from "./ring-map";
-import { isServing, type CassandraSnapshot, type CassandraNode, type RingMember } from "./snapshot";
+import { isServingClients, type CassandraSnapshot, type CassandraNode, type RingMember } from "./snapshot";
 
 export function assessCassandraConsistency(snapshot: CassandraSnapshot): Consistency {
-  const compareNodes = (name: string, getValue: (node: CassandraNode) => ObservedMetric): MemberAgreement =>
+  const compareNodes = (name: string, getValue: (node: CassandraNode) => ObservedMetric): MemberValueComparison =>
     compareMemberValues(`cassandra/claim.${name}`, snapshot.nodes, getValue);
   return {
     witnesses: [
@@ -72,7 +72,7 @@ function buildNodeTable(snapshot: CassandraSnapshot): DetailTableData {
         },
       ],
     ],
-    complete: places.length > 0 && nodes.every(isServing),
+    complete: places.length > 0 && nodes.every(isServingClients),
     evidence,
   });
 }

@@ -4,14 +4,14 @@ import type { HostDiscoveryResult, EngineDiscovery, DiscoveryContext, HostProces
 import { parseFilteredYaml } from "../shared/config-files/yaml";
 import { buildYamlFilter } from "../shared/config-files/yaml-filter";
 import { toProcessFilePath } from "../shared/control/host-access";
-import { findSystemProperty, listClassPath, mapAddress, mapToHost, resolvePath } from "../shared/java-process";
+import { findSystemProperty, listClassPath, mapServerAddressToHost, mapServerPathsToHost, resolveProcessPath } from "../shared/java-process";
 import { isLoopback } from "../shared/loopback";
 import { readAsOwner } from "../shared/read-as-owner";
 import { serializeControl } from "../shared/service-control";
 import { getInitialTlsSettings, tryPlaintextThenTls } from "../shared/tls";
-import { localStatement, parseLocal, parsePeers, peersStatement } from "./parsers";
-import { findCassandraControl } from "./launch";
-import { cassandraSettings, buildCqlCall, type CassandraMemberConfig } from "./settings";
+import { systemLocalQuery, parseSystemLocal, parsePeers, systemPeersQuery } from "./parsers";
+import { findCassandraServiceControl } from "./launch";
+import { cassandraSettings, buildCqlRequest, type CassandraMemberConfig } from "./settings";
 
 const mainClass = "org.apache.cassandra.service.CassandraDaemon";
 
@@ -46,7 +46,7 @@ echo "configuration $found"
 ${buildYamlFilter("file", requiredYamlKeys)} <"$found"
 `.trim();
 
-export interface DiscoveredConfig {
+export interface DiscoveredCassandraConfig {
   readonly file: string | null;
   readonly nodetool: string;
   readonly startScript: string;
@@ -66,7 +66,7 @@ export interface DiscoveredConfig {
  * file seed_provider: [{key7: withheld, parameters: [{seeds: "10.0.0.31,10.0.0.32"}]}]
  * ```
  */
-export function parseDiscoveredConfig(text: string): DiscoveredConfig {
+export function parseDiscoveredConfig(text: string): DiscoveredCassandraConfig {
   const lines = text.split("\n");
   const findLineValue = (word: string): string | null =>
     lines.find((line) => line.startsWith(`${word} `))?.slice(word.length + 1) ?? null;
@@ -120,8 +120,8 @@ async function discoverProcess(
   try {
     return await tryPlaintextThenTls(ask, async (tls) => {
       const memberConfig = { settings: { ...settings, tls } };
-      const own = parseLocal(await ask.call(buildCqlCall(memberConfig, localStatement)));
-      const others = parsePeers(await ask.call(buildCqlCall(memberConfig, peersStatement)));
+      const own = parseSystemLocal(await ask.call(buildCqlRequest(memberConfig, systemLocalQuery)));
+      const others = parsePeers(await ask.call(buildCqlRequest(memberConfig, systemPeersQuery)));
       return {
         members: [
           {
@@ -166,7 +166,7 @@ function listHostNames(...addresses: readonly string[]): readonly string[] {
  */
 function listCandidatePaths(process: HostProcess): readonly string[] {
   const named = findSystemProperty(process, "cassandra.config")?.replace(/^file:(?:\/\/)?/, "");
-  const classPath = listClassPath(process).map((path) => resolvePath(process, path));
+  const classPath = listClassPath(process).map((path) => resolveProcessPath(process, path));
   const home = classPath.map((path) => /^(\/.*)\/lib\//.exec(path)?.[1]).find((path) => path !== undefined);
   return [
     ...(named === undefined ? [] : [named]),
@@ -193,13 +193,13 @@ function findJmxPort(process: HostProcess): number {
 function buildSettings(
   ask: DiscoveryContext,
   process: HostProcess,
-  configured: DiscoveredConfig,
+  configured: DiscoveredCassandraConfig,
 ): CassandraMemberConfig["settings"] {
   const { account } = process;
   const storageDirectory = findSystemProperty(process, "cassandra.storagedir") ?? "";
   const reached = configured.setting("broadcast_address") ?? configured.setting("listen_address") ?? ask.address;
   return {
-    ...mapAddress(
+    ...mapServerAddressToHost(
       process,
       resolveConnectAddress(configured.setting("rpc_address"), ask.address),
       Number(configured.setting("native_transport_port") ?? cassandraSettings.port.default),
@@ -208,19 +208,19 @@ function buildSettings(
     user: ask.given.user,
     address: `${reached}:${configured.setting("storage_port") ?? "7000"}`,
     jmxPort: findJmxPort(process),
-    configFile: mapToHost(process, configured.file ?? ""),
-    dataDirectory: mapToHost(process, configured.dataDirectory || `${storageDirectory || "/var/lib/cassandra"}/data`),
-    storageDirectory: mapToHost(process, storageDirectory),
-    hintsDirectory: mapToHost(
+    configFile: mapServerPathsToHost(process, configured.file ?? ""),
+    dataDirectory: mapServerPathsToHost(process, configured.dataDirectory || `${storageDirectory || "/var/lib/cassandra"}/data`),
+    storageDirectory: mapServerPathsToHost(process, storageDirectory),
+    hintsDirectory: mapServerPathsToHost(
       process,
       configured.setting("hints_directory") ?? `${storageDirectory || "/var/lib/cassandra"}/hints`,
     ),
-    logDirectory: mapToHost(
+    logDirectory: mapServerPathsToHost(
       process,
       findSystemProperty(process, "cassandra.logdir") ?? cassandraSettings.logDirectory.default,
     ),
     account: account === "" ? "cassandra" : account,
-    control: serializeControl(findCassandraControl(process, configured.startScript)),
+    control: serializeControl(findCassandraServiceControl(process, configured.startScript)),
     nodetool: configured.nodetool,
   };
 }

@@ -1,16 +1,16 @@
 import { listRepairableTables } from "./repair-status";
-import { isServing, findRingMember, type CassandraSnapshot, type CassandraNode } from "./snapshot";
+import { isServingClients, findRingMember, type CassandraSnapshot, type CassandraNode } from "./snapshot";
 
 /**
  * Returns true if most serving nodes do not list this node as a peer, which means it was removed or replaced while it
  * was down.
  */
-export function isRemoved({ nodes }: CassandraSnapshot, node: CassandraNode): boolean {
+export function isRemovedFromRing({ nodes }: CassandraSnapshot, node: CassandraNode): boolean {
   // Only a node with an IP address can be looked up in the peer lists. A node that was down during discovery may have
   // only a host name.
-  if (isServing(node) || !/^(?:[\d.]+|[\da-f]*:[\da-f:]+):\d+$/.test(node.address)) return false;
+  if (isServingClients(node) || !/^(?:[\d.]+|[\da-f]*:[\da-f:]+):\d+$/.test(node.address)) return false;
   const peerLists = nodes.flatMap(({ memberState, readings: { peers } }) =>
-    isServing({ memberState }) && peers.kind === "value" ? [peers.value] : [],
+    isServingClients({ memberState }) && peers.kind === "value" ? [peers.value] : [],
   );
   const listing = peerLists.filter((peers) => peers.some(({ address }) => address === node.address));
   return listing.length * 2 < peerLists.length;
@@ -57,7 +57,7 @@ interface ExcessiveDowntime {
  * Checks whether the node has been down longer than a replicated table's `gc_grace_seconds`, in which case starting it
  * could resurrect deleted rows. Returns the table and the downtime, or null.
  */
-export function findExcessiveDowntime(snapshot: CassandraSnapshot, node: CassandraNode): ExcessiveDowntime | null {
+export function findDowntimeBeyondGcGrace(snapshot: CassandraSnapshot, node: CassandraNode): ExcessiveDowntime | null {
   const [first] = listRepairableTables(snapshot).toSorted((one, other) => one.graceMs - other.graceMs);
   const awayMs = estimateMinDowntimeMs(snapshot, node);
   if (first === undefined || awayMs < first.graceMs) return null;
@@ -65,9 +65,9 @@ export function findExcessiveDowntime(snapshot: CassandraSnapshot, node: Cassand
 }
 
 /** Returns true if at least one serving node has been running for `spanMs` or longer. */
-export function hasServedFor({ nodes }: CassandraSnapshot, spanMs: number): boolean {
+export function hasNodeWithMinUptime({ nodes }: CassandraSnapshot, spanMs: number): boolean {
   return nodes
-    .filter(isServing)
+    .filter(isServingClients)
     .some(
       ({ liveness }) =>
         liveness.kind === "value" && liveness.value.kind === "running" && (liveness.value.ageMs ?? 0) >= spanMs,

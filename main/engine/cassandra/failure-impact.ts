@@ -1,8 +1,8 @@
 import type { FailureImpact } from "../../../contract/model/tolerance";
 import { createMessage } from "../../../contract/i18n/message";
-import { getReplicasForLevel, formatConsistencyLevel, listQuorumLevels, getNetworkSides } from "./availability";
+import { getReplicasForConsistencyLevel, formatConsistencyLevel, listQuorumLevels, getPartitionSides } from "./availability";
 import { findCriticalNodes } from "./ring";
-import { isServing, listClientKeyspaces, type CassandraSnapshot, type CassandraNode } from "./snapshot";
+import { isServingClients, listKeyspacesUsedByClients, type CassandraSnapshot, type CassandraNode } from "./snapshot";
 
 /**
  * Assesses the impact of losing each node at quorum consistency, which most clients use. Rows that are already
@@ -12,18 +12,18 @@ export function assessCassandraFailureImpact(
   snapshot: CassandraSnapshot,
   downMembers: ReadonlySet<string>,
 ): readonly FailureImpact[] {
-  const [side] = getNetworkSides(snapshot);
+  const [side] = getPartitionSides(snapshot);
   const downIndexes = new Set(
     snapshot.nodes.filter(({ member }) => downMembers.has(member)).map((node) => findRingIndex(snapshot, node)),
   );
-  const levels = listClientKeyspaces(snapshot)
+  const levels = listKeyspacesUsedByClients(snapshot)
     .filter(({ replicas }) => replicas.length > 0)
     .flatMap((keyspace) =>
       listQuorumLevels(keyspace.replication).map((level) => ({
         keyspace: keyspace.name,
         level: formatConsistencyLevel(level),
         needed: findCriticalNodes(
-          getReplicasForLevel(snapshot, keyspace, level),
+          getReplicasForConsistencyLevel(snapshot, keyspace, level),
           level.needs,
           (at) => side?.reaches[at] === true,
           downIndexes,
@@ -31,7 +31,7 @@ export function assessCassandraFailureImpact(
       })),
     );
   if (levels.length === 0) return [];
-  return snapshot.nodes.filter(isServing).map((node): FailureImpact => {
+  return snapshot.nodes.filter(isServingClients).map((node): FailureImpact => {
     const at = findRingIndex(snapshot, node);
     const refused = levels.filter(({ needed }) => needed.has(at));
     const { member } = node;

@@ -1,27 +1,27 @@
 import type { FindingCode, FindingSubject } from "../../../contract/model/health";
 import { createMessage } from "../../../contract/i18n/message";
-import { isTimeoutReason } from "../../probe/probe";
-import type { Detection, TentativeDetection, HealthRule } from "../api/rules";
-import { listUnknownMembers } from "../shared/member-process";
-import { createMemberRuleFactory, createDisagreementRule, createPartialReadRule } from "../shared/member-rule";
-import { markUnmonitoredRule } from "../shared/unmonitored";
-import { isRemoved } from "./downtime";
+import { isTimeoutMessage } from "../../probe/probe";
+import type { DetectedProblem, PossiblyUnconfirmedProblem, HealthRule } from "../api/rules";
+import { listMembersInUnknownState } from "../shared/member-process";
+import { createMemberRuleFactory, createDisagreementRule, createFailedReadingRule } from "../shared/member-rule";
+import { markAsUnmonitoredMemberRule } from "../shared/unmonitored";
+import { isRemovedFromRing } from "./downtime";
 import {
   formatConsistencyLevel,
   computeConfirmedUnavailableShare,
   listQuorumLevels,
-  computeUnavailableShare,
-  getNetworkSides,
+  computeUnavailableRingShare,
+  getPartitionSides,
 } from "./availability";
-import { loadRules } from "./health/load";
-import { areLoginsUnavailable, listUnknownDataCentres, serviceRules } from "./health/service";
+import { overloadHealthRules } from "./health/load";
+import { areLoginsUnavailable, listUnknownDataCentres, clientAccessHealthRules } from "./health/service";
 import { repairHistoryTtlMs } from "./repair-history";
 import { listRepairableTables, getLastRepairTime } from "./repair-status";
 import { getReplicationFactor } from "./ring";
 import {
   isConfirmedDown,
-  isServing,
-  listClientKeyspaces,
+  isServingClients,
+  listKeyspacesUsedByClients,
   type CassandraSnapshot,
   type CassandraNode,
 } from "./snapshot";
@@ -60,12 +60,12 @@ export const cassandraHealthRules: readonly Rule[] = [
     find: (snapshot) => {
       const { nodes } = snapshot;
       if (
-        nodes.some((node) => isServing(node) || node.memberState.kind === "withdrawn") ||
+        nodes.some((node) => isServingClients(node) || node.memberState.kind === "withdrawn") ||
         areLoginsUnavailable(snapshot)
       )
         return [];
-      const unknownNodes = listUnknownMembers(nodes);
-      const seen: TentativeDetection = {
+      const unknownNodes = listMembersInUnknownState(nodes);
+      const seen: PossiblyUnconfirmedProblem = {
         subject: cluster,
         facts: { members: joinNodeNames(nodes) },
         evidence: listStateEvidence(snapshot),
@@ -82,10 +82,10 @@ export const cassandraHealthRules: readonly Rule[] = [
     level: "critical",
     explains: nodeFindingCodes,
     find: (snapshot) =>
-      snapshot.nodes.some(isServing)
-        ? listClientKeyspaces(snapshot).flatMap((keyspace) =>
-            listQuorumLevels(keyspace.replication).flatMap((level): readonly TentativeDetection[] => {
-              const seen = keyspace.replicas.length === 0 ? 0 : computeUnavailableShare(snapshot, keyspace, level);
+      snapshot.nodes.some(isServingClients)
+        ? listKeyspacesUsedByClients(snapshot).flatMap((keyspace) =>
+            listQuorumLevels(keyspace.replication).flatMap((level): readonly PossiblyUnconfirmedProblem[] => {
+              const seen = keyspace.replicas.length === 0 ? 0 : computeUnavailableRingShare(snapshot, keyspace, level);
               const unknown = listUnknownDataCentres(snapshot, keyspace);
               // Skip keyspaces that name a nonexistent data centre. Starting a node would not help them, and the
               // DataCentreUnknown finding reports them.
@@ -126,10 +126,10 @@ export const cassandraHealthRules: readonly Rule[] = [
     explains: ["cassandra/NodeNotHeard"],
     find: (snapshot) => {
       const cut = snapshot.places.filter(
-        ({ node, missedBy }) => node !== null && isServing(node) && missedBy.length > 0,
+        ({ node, missedBy }) => node !== null && isServingClients(node) && missedBy.length > 0,
       );
       if (cut.length === 0) return [];
-      const sides = getNetworkSides(snapshot)
+      const sides = getPartitionSides(snapshot)
         .map(({ nodes }) => joinNodeNames(nodes))
         .join(" | ");
       return [{ subject: cluster, facts: { sides }, evidence: listStateEvidence(snapshot) }];
@@ -138,17 +138,17 @@ export const cassandraHealthRules: readonly Rule[] = [
   // Detects a node that has formed a separate ring. Such a node accepts reads and writes independently, yet every node
   // reports itself as healthy.
   defineNodeRule("cassandra/RingOfItsOwn", "critical", (node, { nodes }) => {
-    const others = nodes.filter((one) => one.member !== node.member && isServing(one));
-    if (!isServing(node) || others.length === 0 || node.readings.peers.kind !== "value") return null;
+    const others = nodes.filter((one) => one.member !== node.member && isServingClients(one));
+    if (!isServingClients(node) || others.length === 0 || node.readings.peers.kind !== "value") return null;
     const known = new Set(node.readings.peers.value.map(({ hostId }) => hostId));
     const isAmongThem = others.some(({ local }) => local.kind === "value" && known.has(local.value.hostId));
     return isAmongThem ? null : { facts: { others: joinNodeNames(others) } };
   }),
   defineNodeRule("cassandra/NodeStopped", "degraded", (node, snapshot) =>
-    node.memberState.kind === "stopped" && !isRemoved(snapshot, node) ? { of: "liveness" } : null,
+    node.memberState.kind === "stopped" && !isRemovedFromRing(snapshot, node) ? { of: "liveness" } : null,
   ),
   defineNodeRule("cassandra/NodeRemoved", "watch", (node, snapshot) =>
-    node.memberState.kind === "stopped" && isRemoved(snapshot, node) ? { of: "liveness" } : null,
+    node.memberState.kind === "stopped" && isRemovedFromRing(snapshot, node) ? { of: "liveness" } : null,
   ),
   defineNodeRule("cassandra/NodeHung", "degraded", ({ memberState }) =>
     memberState.kind === "hung" ? { facts: { pid: memberState.pid }, of: "liveness" } : null,
@@ -175,15 +175,15 @@ export const cassandraHealthRules: readonly Rule[] = [
     code: "cassandra/NodeNotRead",
     level: "unknown",
     find: ({ nodes }) =>
-      listUnknownMembers(nodes).map((node) => ({
+      listMembersInUnknownState(nodes).map((node) => ({
         subject: toMemberSubject(node),
         facts: { member: node.member },
         evidence: [node.local.evidence.id],
         cannotTell: "reason" in node.memberState ? node.memberState.reason : createMessage("probe/not-told"),
       })),
   },
-  createPartialReadRule("cassandra/NodePartlyRead", ({ nodes }) =>
-    nodes.filter(isServing).map(({ member, readings }) => ({
+  createFailedReadingRule("cassandra/NodePartlyRead", ({ nodes }) =>
+    nodes.filter(isServingClients).map(({ member, readings }) => ({
       member,
       readings: [
         readings.peers,
@@ -200,11 +200,11 @@ export const cassandraHealthRules: readonly Rule[] = [
         readings.liveness,
         // Report a JMX timeout, because a full heap can cause it. Other JMX errors are already shown next to the JMX
         // metrics.
-        ...(readings.jvm.kind === "failed" && isTimeoutReason(readings.jvm.reason) ? [readings.jvm] : []),
+        ...(readings.jvm.kind === "failed" && isTimeoutMessage(readings.jvm.reason) ? [readings.jvm] : []),
       ],
     })),
   ),
-  markUnmonitoredRule<CassandraSnapshot>({
+  markAsUnmonitoredMemberRule<CassandraSnapshot>({
     code: "cassandra/NodeUnknownHere",
     level: "watch",
     find: ({ places }) =>
@@ -239,7 +239,7 @@ export const cassandraHealthRules: readonly Rule[] = [
       return nodes.flatMap((node) => {
         const { hints } = node.readings;
         if (hints.kind !== "value") return [];
-        return hints.value.flatMap(({ hostId, address, oldest }): readonly Detection[] => {
+        return hints.value.flatMap(({ hostId, address, oldest }): readonly DetectedProblem[] => {
           const ageMs = oldest === null ? 0 : hints.evidence.takenAt - oldest;
           if (ageMs < windowMs / 2) return [];
           const target = places.find(({ told }) => told.hostId === hostId)?.name ?? address;
@@ -255,13 +255,13 @@ export const cassandraHealthRules: readonly Rule[] = [
       });
     },
   },
-  ...serviceRules,
-  ...loadRules,
+  ...clientAccessHealthRules,
+  ...overloadHealthRules,
   {
     code: "cassandra/RepairOverdue",
     level: "degraded",
     find: (snapshot) =>
-      listRepairableTables(snapshot).flatMap((table): readonly TentativeDetection[] => {
+      listRepairableTables(snapshot).flatMap((table): readonly PossiblyUnconfirmedProblem[] => {
         const { keyspace, table: name, graceMs, createdAt } = table;
         const [history] = snapshot.nodes.flatMap(({ readings: { repairHistory } }) =>
           repairHistory.kind === "value" ? [repairHistory.evidence] : [],
@@ -287,7 +287,7 @@ export const cassandraHealthRules: readonly Rule[] = [
     find: (snapshot) =>
       snapshot.places.length < 2
         ? []
-        : listClientKeyspaces(snapshot)
+        : listKeyspacesUsedByClients(snapshot)
             .filter(({ replication }) => getReplicationFactor(replication) === 1)
             .map(({ name }) => ({
               subject: { kind: "object", object: name, member: "" },
@@ -299,7 +299,7 @@ export const cassandraHealthRules: readonly Rule[] = [
     code: "cassandra/TooFewNodes",
     level: "watch",
     find: (snapshot) =>
-      listClientKeyspaces(snapshot)
+      listKeyspacesUsedByClients(snapshot)
         .filter((keyspace) => listUnknownDataCentres(snapshot, keyspace).length === 0)
         .flatMap(({ name, replication, replicas }) => {
           const [copies, kept] = [getReplicationFactor(replication), replicas[0]?.length ?? 0];

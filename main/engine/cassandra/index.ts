@@ -12,7 +12,7 @@ import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
 import { cassandraPreflight } from "./preflight";
 import { createCassandraProbes } from "./probes";
-import { cleanUp } from "./recovery/clean-up";
+import { nodetoolCleanupAction } from "./recovery/clean-up";
 import { decommissionNode } from "./recovery/decommission";
 import { killHungNode } from "./recovery/kill-hung";
 import { cassandraEvaluators } from "./recovery/conditions";
@@ -56,7 +56,7 @@ export const cassandra = defineEngine({
     replaceNode,
     removeNode,
     decommissionNode,
-    cleanUp,
+    nodetoolCleanupAction,
   ],
   preflight: cassandraPreflight,
   judge: createConditionEvaluator(cassandraEvaluators),

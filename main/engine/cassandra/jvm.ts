@@ -1,7 +1,7 @@
 import { createMessage } from "../../../contract/i18n/message";
-import { parseJsonObject, type JsonObject } from "../../probe/parse/json";
+import { parseJsonObject, type JsonFieldReader } from "../../probe/parse/json";
 import { ValueUnavailableError, ParseError, type Probe, type Reading } from "../../probe/probe";
-import { toDialAddress } from "../shared/control/container";
+import { toHostReachableAddress } from "../shared/control/container";
 import { parseServiceControl } from "../shared/service-control";
 import type { CassandraMemberConfig } from "./settings";
 
@@ -34,7 +34,7 @@ export function createJvmProbe({ member, settings: { jmxPort, control } }: Cassa
     ask: {
       kind: "jmx",
       service: "Cassandra JMX",
-      target: { kind: "tcp", ...toDialAddress(parseServiceControl(control), "127.0.0.1", jmxPort) },
+      target: { kind: "tcp", ...toHostReachableAddress(parseServiceControl(control), "127.0.0.1", jmxPort) },
       beans,
     },
     parse: (text) => parseJvm(text, member),
@@ -59,7 +59,7 @@ function parseJvm(text: string, member: string): JvmStats {
     throw new ValueUnavailableError(
       createMessage("cassandra/jmx-refused", { member, problem: response.text("error") }),
     );
-  const findBeansWith = (attribute: string): readonly JsonObject[] =>
+  const findBeansWith = (attribute: string): readonly JsonFieldReader[] =>
     response.objects("beans").filter((one) => one.has(attribute));
   const [[runtime], [memory], [compaction], [old]] = [
     findBeansWith("Uptime"),
@@ -82,7 +82,7 @@ function parseJvm(text: string, member: string): JvmStats {
   };
 }
 
-function computeUsedShare(bean: JsonObject, attribute: string): number | null {
+function computeUsedShare(bean: JsonFieldReader, attribute: string): number | null {
   const usage = bean.objectOrNull(attribute);
   return usage === null || usage.number("max") <= 0 ? null : usage.count("used") / usage.number("max");
 }
@@ -91,7 +91,7 @@ function computeUsedShare(bean: JsonObject, attribute: string): number | null {
  * Returns the old generation's usage after garbage collection. Uses the current usage if it is lower, because G1 also
  * frees old regions without counting an old collection.
  */
-function computeRetainedShare(pool: JsonObject): number | null {
+function computeRetainedShare(pool: JsonFieldReader): number | null {
   const [now, collected] = [computeUsedShare(pool, "Usage"), computeUsedShare(pool, "CollectionUsage")];
   return now === null || collected === null || collected === 0 ? null : Math.min(now, collected);
 }

@@ -1,6 +1,6 @@
 import type { HostProcess } from "../api/discovery";
-import { createScriptControl } from "../shared/control/launch";
-import { findSystemProperty, omitVariables } from "../shared/java-process";
+import { createStartScriptControl } from "../shared/control/launch";
+import { findSystemProperty, omitEnvironmentVariables } from "../shared/java-process";
 import type { ServiceControl } from "../shared/service-control";
 
 /**
@@ -14,7 +14,7 @@ const excludedProperties = /^-Dcassandra(?:-|\.(?:logdir|replace_address)=)/;
  * node started with JVM_OPTS exported: its exact command line is reused, because the operator's options cannot be
  * separated from the script's.
  */
-export function findCassandraControl(process: HostProcess, script: string): ServiceControl {
+export function findCassandraServiceControl(process: HostProcess, script: string): ServiceControl {
   const isByScript = findSystemProperty(process, "logback.configurationFile") === "logback.xml";
   if (script === "" || !isByScript || process.environment?.["JVM_OPTS"] !== undefined) return process.service;
   const pidFile = findSystemProperty(process, "cassandra-pidfile");
@@ -22,14 +22,14 @@ export function findCassandraControl(process: HostProcess, script: string): Serv
   // select this instance's files and ports.
   const properties = process.argv.filter((word) => word.startsWith("-Dcassandra") && !excludedProperties.test(word));
   const configuration = findSystemProperty(process, "cassandra.config");
-  return createScriptControl(process, {
+  return createStartScriptControl(process, {
     start: [
       script,
       ...(process.account === "root" ? ["-R"] : []),
       ...(pidFile === undefined ? [] : ["-p", pidFile]),
       ...new Set(properties),
     ],
-    environment: (found) => omitVariables(found, (name) => name === "CLASSPATH"),
+    environment: (found) => omitEnvironmentVariables(found, (name) => name === "CLASSPATH"),
     // Distinguish two nodes of the same installation by their configuration file or, failing that, by their JMX port.
     match:
       configuration === undefined

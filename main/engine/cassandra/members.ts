@@ -63,7 +63,7 @@ function listNodeMetrics({ ring }: CassandraSnapshot, node: CassandraNode): read
       "rack",
       extractMetric(local, "text", ({ rack }) => rack),
     ),
-    figure("load", getLoadMetric(node)),
+    figure("load", getDataSizeMetric(node)),
     figure(
       "ringShare",
       extractMetric(local, "ratio", ({ hostId }) =>
@@ -118,7 +118,7 @@ function listJvmMetrics({ readings: { jvm }, previous }: CassandraNode): readonl
 }
 
 /** Returns the size of the node's data on disk in bytes, as the node reports it through gossip. */
-export function getLoadMetric({ readings: { gossip }, address }: CassandraNode): ObservedMetric {
+export function getDataSizeMetric({ readings: { gossip }, address }: CassandraNode): ObservedMetric {
   return extractMetric(
     gossip,
     "bytes",

@@ -1,6 +1,6 @@
-import { listConsistencyLevels, formatConsistencyLevel, computeLevelTolerance } from "./availability";
+import { listConsistencyLevels, formatConsistencyLevel, computeConsistencyFaultTolerance } from "./availability";
 import { computeReplicas, buildRing } from "./ring";
-import { listClientKeyspaces, type CassandraSnapshot, type RingMember } from "./snapshot";
+import { listKeyspacesUsedByClients, type CassandraSnapshot, type RingMember } from "./snapshot";
 
 /** Returns a copy of the cluster snapshot as it would be after the given node left the token ring. */
 export function simulateNodeRemoval(snapshot: CassandraSnapshot, place: RingMember): CassandraSnapshot {
@@ -58,7 +58,7 @@ export function estimateStreaming(
       for (const node of fresh) gained[node] = (gained[node] ?? 0) + share;
     });
   });
-  const loadBytes = findGossipedLoadBytes(snapshot, place);
+  const loadBytes = findGossipDataSizeBytes(snapshot, place);
   const estimateBytes = (share: number): number | null =>
     loadBytes === null || ownedShare === 0 ? null : Math.round((loadBytes * share) / ownedShare);
   const receivers = after.places
@@ -73,7 +73,7 @@ export function estimateStreaming(
 }
 
 /** Returns the node's data size as last reported through gossip. This also works for a dead node. */
-export function findGossipedLoadBytes({ nodes }: CassandraSnapshot, { told }: RingMember): number | null {
+export function findGossipDataSizeBytes({ nodes }: CassandraSnapshot, { told }: RingMember): number | null {
   for (const { gossip } of nodes.map(({ readings }) => readings)) {
     const gossipState =
       gossip.kind === "value" ? gossip.value.find(({ address }) => address === told.address) : undefined;
@@ -86,15 +86,15 @@ export function findGossipedLoadBytes({ nodes }: CassandraSnapshot, { told }: Ri
  * Lists the keyspaces and consistency levels that tolerate fewer node failures after the ring change, for example `shop
  * QUORUM: 1 → 0`.
  */
-export function listWeakenedLevels(before: CassandraSnapshot, after: CassandraSnapshot): readonly string[] {
+export function listFaultToleranceReductions(before: CassandraSnapshot, after: CassandraSnapshot): readonly string[] {
   const later = new Map(after.keyspaces.map((keyspace) => [keyspace.name, keyspace]));
-  return listClientKeyspaces(before).flatMap((keyspace) => {
+  return listKeyspacesUsedByClients(before).flatMap((keyspace) => {
     const changed = later.get(keyspace.name);
     if (changed === undefined || keyspace.replicas.length === 0) return [];
     return listConsistencyLevels(keyspace.replication).flatMap((level) => {
       const [now, then] = [
-        computeLevelTolerance(before, keyspace, level, "node").tolerates,
-        computeLevelTolerance(after, changed, level, "node").tolerates,
+        computeConsistencyFaultTolerance(before, keyspace, level, "node").tolerates,
+        computeConsistencyFaultTolerance(after, changed, level, "node").tolerates,
       ];
       const formatTolerance = (count: number): string => (count < 0 ? "✗" : String(count));
       return then < now

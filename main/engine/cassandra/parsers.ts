@@ -1,29 +1,29 @@
-import { parseJsonObject, type JsonObject } from "../../probe/parse/json";
+import { parseJsonObject, type JsonFieldReader } from "../../probe/parse/json";
 import { requireField } from "../../probe/parse/optional";
 import { ParseError } from "../../probe/probe";
-import type { Replication, RingNode } from "./ring";
+import type { KeyspaceReplication, RingNode } from "./ring";
 import { parseTokenSpan, type TokenSpan } from "./subranges";
 
 /** A node as reported by `system.local` on the node itself or by `system.peers_v2` on another node. */
-export interface ReportedNode extends RingNode {
+export interface RingNodeDetails extends RingNode {
   readonly release: string;
   readonly schema: string | null;
   /** The address on which the node accepts client connections. */
   readonly clientAddress: string;
 }
 
-export interface LocalNode extends ReportedNode {
+export interface LocalNode extends RingNodeDetails {
   readonly clusterName: string;
   readonly partitioner: string;
 }
 
 /** Parses the rows returned by a `SELECT JSON` statement. */
-export function parseJsonRows(what: string, text: string): readonly JsonObject[] {
+export function parseJsonRows(what: string, text: string): readonly JsonFieldReader[] {
   return parseJsonObject(what, `{"rows":${text}}`).objects("rows");
 }
 
 /** Reads a timestamp column such as `2026-12-17 16:47:41.748Z` as milliseconds since the epoch. */
-export function readTimestamp(row: JsonObject, name: string): number | null {
+export function readTimestamp(row: JsonFieldReader, name: string): number | null {
   const text = row.textOrNull(name);
   if (text === null) return null;
   const timestampMs = Date.parse(text.replace(" ", "T"));
@@ -33,11 +33,11 @@ export function readTimestamp(row: JsonObject, name: string): number | null {
 
 const nodeColumns = "host_id, data_center, rack, release_version, schema_version, tokens";
 
-export const localStatement = `SELECT JSON cluster_name, partitioner, broadcast_address, broadcast_port, rpc_address, ${nodeColumns} FROM system.local`;
+export const systemLocalQuery = `SELECT JSON cluster_name, partitioner, broadcast_address, broadcast_port, rpc_address, ${nodeColumns} FROM system.local`;
 
-export const peersStatement = `SELECT JSON peer, peer_port, native_address, ${nodeColumns} FROM system.peers_v2`;
+export const systemPeersQuery = `SELECT JSON peer, peer_port, native_address, ${nodeColumns} FROM system.peers_v2`;
 
-function parseNodeRow(row: JsonObject, address: string, port: string, client: string): ReportedNode {
+function parseNodeRow(row: JsonFieldReader, address: string, port: string, client: string): RingNodeDetails {
   const tokens = row.texts("tokens");
   const invalidToken = tokens.find((token) => !/^-?\d{1,39}$/.test(token));
   if (invalidToken !== undefined) throw new ParseError("a token", invalidToken);
@@ -65,7 +65,7 @@ function parseNodeRow(row: JsonObject, address: string, port: string, client: st
  *  "broadcast_port": 7000, "host_id": "0daee56d-…", "data_center": "dc1", "rack": "rack1", "tokens": ["-2305843009213693958"], …}]
  * ```
  */
-export function parseLocal(text: string): LocalNode {
+export function parseSystemLocal(text: string): LocalNode {
   const what = "the node's status";
   const [row] = parseJsonRows(what, text);
   if (row === undefined) throw new ParseError(what, text);
@@ -80,7 +80,7 @@ export function parseLocal(text: string): LocalNode {
  * Parses `system.peers_v2`. Skips rows without a host ID, data centre or rack, which Cassandra 5.0 returns for a newly
  * discovered peer.
  */
-export function parsePeers(text: string): readonly ReportedNode[] {
+export function parsePeers(text: string): readonly RingNodeDetails[] {
   const what = "the other nodes";
   return parseJsonRows(what, text)
     .map((row) =>
@@ -130,7 +130,7 @@ export function parseGossip(text: string): readonly GossipState[] {
   });
 }
 
-function readAddress(row: JsonObject): string {
+function readAddress(row: JsonFieldReader): string {
   return `${row.text("address")}:${row.count("port")}`;
 }
 
@@ -142,7 +142,7 @@ export interface OutboundConnection {
   readonly droppedOut: number;
 }
 
-export function parseOutbound(text: string): readonly OutboundConnection[] {
+export function parseOutboundConnections(text: string): readonly OutboundConnection[] {
   return parseJsonRows("the connections to other nodes", text).map((row) => ({
     address: readAddress(row),
     connections: row.count("active_connections"),
@@ -156,7 +156,7 @@ export interface InboundConnection {
   readonly dropped: number;
 }
 
-export function parseInbound(text: string): readonly InboundConnection[] {
+export function parseInboundConnections(text: string): readonly InboundConnection[] {
   return parseJsonRows("the connections from other nodes", text).map((row) => ({
     address: readAddress(row),
     dropped: row.count("expired_count"),
@@ -173,7 +173,7 @@ export interface ThreadPoolStats {
   readonly blocked: number;
 }
 
-export function parsePools(text: string): readonly ThreadPoolStats[] {
+export function parseThreadPools(text: string): readonly ThreadPoolStats[] {
   return parseJsonRows("the thread pools", text).map((row) => ({
     name: row.text("name"),
     limit: row.count("active_tasks_limit"),
@@ -209,7 +209,7 @@ export interface CompactionTask {
   readonly total: number;
 }
 
-export function parseTasks(text: string): readonly CompactionTask[] {
+export function parseCompactionTasks(text: string): readonly CompactionTask[] {
   return parseJsonRows("the running compactions", text).map((row) => ({
     table: `${row.text("keyspace_name")}.${row.text("table_name")}`,
     kind: row.text("kind"),
@@ -220,7 +220,7 @@ export function parseTasks(text: string): readonly CompactionTask[] {
 
 export interface Keyspace {
   readonly name: string;
-  readonly replication: Replication;
+  readonly replication: KeyspaceReplication;
 }
 
 /**
@@ -238,7 +238,7 @@ export function parseKeyspaces(text: string): readonly Keyspace[] {
   });
 }
 
-function parseReplication(row: JsonObject): Replication {
+function parseReplication(row: JsonFieldReader): KeyspaceReplication {
   const name = row.text("class").replace(/^.*\./, "");
   /** A replication factor of `3/1` means three replicas, one of which is transient. */
   const copies = (key: string): number => {
@@ -260,7 +260,7 @@ function parseReplication(row: JsonObject): Replication {
   }
 }
 
-export interface Table {
+export interface CassandraTable {
   readonly keyspace: string;
   readonly table: string;
   /**
@@ -271,7 +271,7 @@ export interface Table {
   readonly createdAt: number | null;
 }
 
-export function parseTables(text: string): readonly Table[] {
+export function parseTables(text: string): readonly CassandraTable[] {
   return parseJsonRows("the tables", text).map((row) => ({
     keyspace: row.text("keyspace_name"),
     table: row.text("table_name"),
@@ -291,7 +291,7 @@ function parseUuidTimestamp(uuid: string): number | null {
 }
 
 /** A repair that this node has coordinated since it started. */
-export interface Repair {
+export interface CassandraRepair {
   readonly keyspace: string;
   readonly tables: readonly string[];
   readonly startedAt: number;
@@ -310,7 +310,7 @@ export interface Repair {
   readonly isWhole: boolean;
 }
 
-export function parseRepairs(text: string): readonly Repair[] {
+export function parseRepairs(text: string): readonly CassandraRepair[] {
   return parseJsonRows("the repairs", text).map((row) => ({
     keyspace: row.textOrNull("keyspace_name") ?? "",
     tables: row.texts("table_names"),
@@ -344,7 +344,7 @@ const msPerUnit: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000
  * Parses settings such as `[{"name": "max_hint_window", "value": "3h"}, {"name": "authenticator", "value": null}]`. A
  * null authenticator is Cassandra's default, which requires no login.
  */
-export function parseOptions(text: string): NodeOptions {
+export function parseNodeOptions(text: string): NodeOptions {
   const values = new Map(
     parseJsonRows("the settings", text).map((row) => [row.text("name"), row.textOrNull("value") ?? ""]),
   );

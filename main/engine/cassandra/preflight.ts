@@ -1,6 +1,6 @@
 import { createMessage } from "../../../contract/i18n/message";
 import type { PreflightSupport } from "../shared/preflight";
-import { isServing, type CassandraSnapshot, type RingMember } from "./snapshot";
+import { isServingClients, type CassandraSnapshot, type RingMember } from "./snapshot";
 
 /**
  * The maximum number of node failures to simulate, because each simulation rebuilds the whole ring. It is one more than
@@ -12,14 +12,14 @@ export const cassandraPreflight: PreflightSupport<CassandraSnapshot> = {
   routine: ["cassandra/restart-node", "cassandra/rolling-restart"],
   outages: (simulator) =>
     simulator.now.nodes
-      .filter(isServing)
+      .filter(isServingClients)
       .slice(0, maxSimulatedOutages)
       .map(({ member }) => {
         const killed = simulator.kill([member]);
         // Simulate that gossip has marked the node down on every other node.
         const places = killed.places.map((place): RingMember =>
           place.node?.member === member
-            ? { ...place, state: "down", seenAliveBy: [], missedBy: killed.nodes.filter(isServing) }
+            ? { ...place, state: "down", seenAliveBy: [], missedBy: killed.nodes.filter(isServingClients) }
             : place,
         );
         return {

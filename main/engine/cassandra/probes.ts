@@ -6,42 +6,42 @@ import { createCleanupsProbe, type CleanupTimes } from "./cleanups";
 import { createHintFilesProbe } from "./hint-files";
 import { createJvmProbe, type JvmStats } from "./jvm";
 import { parseRepairHistory, type RepairHistory } from "./repair-history";
-import { buildCqlCall, type CassandraMemberConfig } from "./settings";
-import { createStorageProbe, type NodeStorage } from "./storage";
-import { parseStreams, streamsStatement, type StreamSession } from "./streams";
+import { buildCqlRequest, type CassandraMemberConfig } from "./settings";
+import { createStorageProbe, type NodeStorageState } from "./storage";
+import { parseStreamingSessions, streamingSessionsQuery, type StreamSession } from "./streams";
 import { hasOpenConnection } from "./peer-status";
 import {
-  type ReportedNode,
+  type RingNodeDetails,
   type LocalNode,
-  localStatement,
-  peersStatement,
-  parseLocal,
+  systemLocalQuery,
+  systemPeersQuery,
+  parseSystemLocal,
   parsePeers,
   type GossipState,
   parseGossip,
   type OutboundConnection,
-  parseOutbound,
+  parseOutboundConnections,
   type InboundConnection,
-  parseInbound,
+  parseInboundConnections,
   type ThreadPoolStats,
-  parsePools,
+  parseThreadPools,
   type PendingHints,
   parseHints,
   type CompactionTask,
-  parseTasks,
+  parseCompactionTasks,
   type Keyspace,
   parseKeyspaces,
-  type Table,
+  type CassandraTable,
   parseTables,
-  type Repair,
+  type CassandraRepair,
   parseRepairs,
   type NodeOptions,
-  parseOptions,
+  parseNodeOptions,
 } from "./parsers";
 
 export interface CassandraProbes extends Readonly<Record<string, Probe<unknown>>> {
   readonly local: Probe<LocalNode>;
-  readonly peers: Probe<readonly ReportedNode[]>;
+  readonly peers: Probe<readonly RingNodeDetails[]>;
   readonly gossip: Probe<readonly GossipState[]>;
   readonly outbound: Probe<readonly OutboundConnection[]>;
   readonly inbound: Probe<readonly InboundConnection[]>;
@@ -51,15 +51,15 @@ export interface CassandraProbes extends Readonly<Record<string, Probe<unknown>>
   readonly tasks: Probe<readonly CompactionTask[]>;
   readonly streams: Probe<readonly StreamSession[]>;
   readonly keyspaces: Probe<readonly Keyspace[]>;
-  readonly tables: Probe<readonly Table[]>;
-  readonly repairs: Probe<readonly Repair[]>;
+  readonly tables: Probe<readonly CassandraTable[]>;
+  readonly repairs: Probe<readonly CassandraRepair[]>;
   readonly repairHistory: Probe<RepairHistory>;
   readonly options: Probe<NodeOptions>;
   readonly jvm: Probe<JvmStats>;
   readonly liveness: Probe<Liveness>;
   readonly activity: Probe<ProcessActivityStats>;
   readonly keeper: Probe<ServiceManagerState>;
-  readonly storage: Probe<NodeStorage>;
+  readonly storage: Probe<NodeStorageState>;
   readonly cleanups: Probe<CleanupTimes>;
 }
 
@@ -85,30 +85,30 @@ function shouldReadRepairHistory({ local, peers, outbound }: Readings<CassandraP
 
 export function createCassandraProbes(memberConfig: CassandraMemberConfig): CassandraProbes {
   const createTableProbe = <T>(statement: string, parse: (text: string) => T, everyMs = 0): Probe<T> => ({
-    ask: buildCqlCall(memberConfig, statement),
+    ask: buildCqlRequest(memberConfig, statement),
     parse,
     everyMs,
   });
   const { control, port } = memberConfig.settings;
   const process = { name: "java", words: ["org.apache.cassandra.service.CassandraDaemon"], control };
   return {
-    local: createTableProbe(localStatement, parseLocal),
-    peers: createTableProbe(peersStatement, parsePeers, slowPollIntervalMs),
+    local: createTableProbe(systemLocalQuery, parseSystemLocal),
+    peers: createTableProbe(systemPeersQuery, parsePeers, slowPollIntervalMs),
     gossip: createTableProbe(
       'SELECT JSON address, port, generation, heartbeat, status, status_with_port, host_id, "schema", load FROM system_views.gossip_info',
       parseGossip,
     ),
     outbound: createTableProbe(
       "SELECT JSON address, port, active_connections, expired_count, overload_count FROM system_views.internode_outbound",
-      parseOutbound,
+      parseOutboundConnections,
     ),
     inbound: createTableProbe(
       "SELECT JSON address, port, expired_count FROM system_views.internode_inbound",
-      parseInbound,
+      parseInboundConnections,
     ),
     pools: createTableProbe(
       "SELECT JSON name, active_tasks, active_tasks_limit, pending_tasks, blocked_tasks_all_time, completed_tasks FROM system_views.thread_pools",
-      parsePools,
+      parseThreadPools,
     ),
     hintFiles: createHintFilesProbe(memberConfig),
     hints: createTableProbe(
@@ -117,9 +117,9 @@ export function createCassandraProbes(memberConfig: CassandraMemberConfig): Cass
     ),
     tasks: createTableProbe(
       "SELECT JSON keyspace_name, table_name, kind, progress, total FROM system_views.sstable_tasks",
-      parseTasks,
+      parseCompactionTasks,
     ),
-    streams: { ...createTableProbe(streamsStatement, parseStreams), asked: "for-recoveries" },
+    streams: { ...createTableProbe(streamingSessionsQuery, parseStreamingSessions), asked: "for-recoveries" },
     keyspaces: createTableProbe(
       "SELECT JSON keyspace_name, replication FROM system_schema.keyspaces",
       parseKeyspaces,
@@ -150,7 +150,7 @@ export function createCassandraProbes(memberConfig: CassandraMemberConfig): Cass
     },
     options: createTableProbe(
       "SELECT JSON name, value FROM system_views.settings WHERE name IN ('max_hint_window', 'authenticator', 'authenticator.class_name')",
-      parseOptions,
+      parseNodeOptions,
       verySlowPollIntervalMs,
     ),
     jvm: createJvmProbe(memberConfig),

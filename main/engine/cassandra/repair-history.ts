@@ -48,7 +48,7 @@ export function parseRepairHistory(text: string): RepairHistory {
   const listUnlimited = (key: string): readonly RepairRecord[] =>
     key.includes(" ") ? (byTable.get(key.slice(0, key.indexOf(" "))) ?? []) : [];
   return new Map(
-    [...byTable].map(([key, repairs]) => [key, findFullCoverageTime([...repairs, ...listUnlimited(key)])]),
+    [...byTable].map(([key, repairs]) => [key, findLastCompleteRepairTime([...repairs, ...listUnlimited(key)])]),
   );
 }
 
@@ -56,7 +56,7 @@ export function parseRepairHistory(text: string): RepairHistory {
  * Returns the latest time T such that the repairs started at or after T cover the whole token ring. Returns null if
  * part of the ring was never repaired.
  */
-export function findFullCoverageTime(repairs: readonly RepairRecord[]): number | null {
+export function findLastCompleteRepairTime(repairs: readonly RepairRecord[]): number | null {
   const bounds = [...new Set(repairs.flatMap(({ ranges }) => ranges.flatMap(({ from, to }) => [from, to])))].sort(
     (one, other) => (one < other ? -1 : 1),
   );

@@ -1,13 +1,13 @@
 import { createMessage, type Message } from "../../../contract/i18n/message";
-import type { Repair, Table } from "./parsers";
-import { findFullCoverageTime } from "./repair-history";
+import type { CassandraRepair, CassandraTable } from "./parsers";
+import { findLastCompleteRepairTime } from "./repair-history";
 import { getReplicationFactor } from "./ring";
 import type { CassandraSnapshot, CassandraNode } from "./snapshot";
 
 /**
  * Lists the tables in which a replica could miss a deletion: replicated user tables with a non-zero `gc_grace_seconds`.
  */
-export function listRepairableTables({ tables, keyspaces }: CassandraSnapshot): readonly Table[] {
+export function listRepairableTables({ tables, keyspaces }: CassandraSnapshot): readonly CassandraTable[] {
   const copied = new Set(
     keyspaces
       .filter(({ isOwn, replication }) => !isOwn && getReplicationFactor(replication) > 1)
@@ -20,7 +20,7 @@ export function listRepairableTables({ tables, keyspaces }: CassandraSnapshot): 
  * Returns the time of the table's last complete repair. Returns null if it was never completely repaired, or a message
  * that explains why the time is unknown.
  */
-export function getLastRepairTime(snapshot: CassandraSnapshot, table: Table): number | null | Message {
+export function getLastRepairTime(snapshot: CassandraSnapshot, table: CassandraTable): number | null | Message {
   const [history] = snapshot.nodes.flatMap(({ readings: { repairHistory } }) =>
     repairHistory.kind === "value" ? [repairHistory.value] : [],
   );
@@ -39,7 +39,7 @@ export function getLastRepairTime(snapshot: CassandraSnapshot, table: Table): nu
 }
 
 /** Lists the successful repairs that this node coordinated and that covered all replicas of their ranges. */
-export function listSuccessfulRepairs({ readings: { repairs } }: CassandraNode, keyspace: string): readonly Repair[] {
+export function listSuccessfulRepairs({ readings: { repairs } }: CassandraNode, keyspace: string): readonly CassandraRepair[] {
   return repairs.kind === "value"
     ? repairs.value.filter((one) => one.isWhole && one.hasSucceeded && one.keyspace === keyspace)
     : [];
@@ -55,13 +55,13 @@ const coverageCache = new WeakMap<CassandraSnapshot, Map<string, number | null>>
  * Computes the last repair time from the nodes' own repair records, which are polled more often than the repair
  * history.
  */
-function getRecentRepairTime(snapshot: CassandraSnapshot, { keyspace, table }: Table): number | null {
+function getRecentRepairTime(snapshot: CassandraSnapshot, { keyspace, table }: CassandraTable): number | null {
   const repairs = snapshot.nodes.flatMap((node) => listSuccessfulRepairs(node, keyspace));
   const isOwn = repairs.map(({ tables }) => tables.includes(table));
   const key = `${keyspace} ${isOwn.map(Number).join("")}`;
   const since = coverageCache.get(snapshot) ?? new Map<string, number | null>();
   coverageCache.set(snapshot, since);
   if (!since.has(key))
-    since.set(key, findFullCoverageTime(repairs.filter(({ ranges }, at) => isOwn[at] === true && ranges.length > 0)));
+    since.set(key, findLastCompleteRepairTime(repairs.filter(({ ranges }, at) => isOwn[at] === true && ranges.length > 0)));
   return since.get(key) ?? null;
 }

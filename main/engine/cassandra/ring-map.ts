@@ -1,8 +1,8 @@
 import type { SlotMap } from "../../../contract/model/consistency";
 import { createMessage } from "../../../contract/i18n/message";
-import { findGossipedLoadBytes } from "./moves";
+import { findGossipDataSizeBytes } from "./moves";
 import { getReplicationFactor, computeEffectiveOwnership, type Ring } from "./ring";
-import { listClientKeyspaces, type CassandraSnapshot, type RingMember, type DistributedKeyspace } from "./snapshot";
+import { listKeyspacesUsedByClients, type CassandraSnapshot, type RingMember, type DistributedKeyspace } from "./snapshot";
 
 /** The number of slots into which the ring is divided for drawing. */
 const ringSlotCount = 10_000;
@@ -92,7 +92,7 @@ function previewJoin(snapshot: CassandraSnapshot, ring: Ring, { keyspace, places
   const nodes = places.length + 1;
   const share = Math.min(copies, nodes) / nodes;
   const slotCount = Math.round(ringSlotCount * share);
-  const loads = places.flatMap((place) => findGossipedLoadBytes(snapshot, place) ?? []);
+  const loads = places.flatMap((place) => findGossipDataSizeBytes(snapshot, place) ?? []);
   const tokens = places[0]?.told.tokens.length ?? 0;
   const facts = { keyspace, nodes, ranges: Math.round((ring.ranges.length + tokens) * share) };
   if (loads.length < places.length) return { change: createMessage("cassandra/what-if.joins", facts), slotCount };
@@ -105,7 +105,7 @@ function previewJoin(snapshot: CassandraSnapshot, ring: Ring, { keyspace, places
  * there are no more nodes than replicas, a node can only be replaced, so leaving is not estimated.
  */
 function previewTopologyChanges(snapshot: CassandraSnapshot, ring: Ring): SlotMap["whatIf"] {
-  const [widest] = listClientKeyspaces(snapshot)
+  const [widest] = listKeyspacesUsedByClients(snapshot)
     .filter(({ replicas }) => replicas.length > 0)
     .sort((one, other) => getReplicationFactor(other.replication) - getReplicationFactor(one.replication));
   if (widest === undefined) return [];
@@ -113,7 +113,7 @@ function previewTopologyChanges(snapshot: CassandraSnapshot, ring: Ring): SlotMa
   const rangeCounts = ring.nodes.map(() => 0);
   for (const holder of widest.replicas.flat()) rangeCounts[holder] = (rangeCounts[holder] ?? 0) + 1;
   const previewDeparture = (place: RingMember, how: "leaves" | "replaced"): Preview => {
-    const [at, bytes] = [snapshot.places.indexOf(place), findGossipedLoadBytes(snapshot, place)];
+    const [at, bytes] = [snapshot.places.indexOf(place), findGossipDataSizeBytes(snapshot, place)];
     const facts = { keyspace: widest.name, member: place.name, ranges: rangeCounts[at] ?? 0 };
     return {
       change:

@@ -41,14 +41,14 @@ export function buildRing(nodes: readonly RingNode[]): Ring {
 }
 
 /** A keyspace's replication strategy and replication factors. */
-export type Replication =
+export type KeyspaceReplication =
   | { readonly kind: "simple"; readonly copies: number }
   | { readonly kind: "by-data-centre"; readonly copies: ReadonlyMap<string, number> }
   /** LocalStrategy: each node stores its own data, without replication. */
   | { readonly kind: "local" }
   | { readonly kind: "other"; readonly name: string };
 
-export function getReplicationFactor(replication: Replication): number {
+export function getReplicationFactor(replication: KeyspaceReplication): number {
   if (replication.kind === "simple") return replication.copies;
   if (replication.kind !== "by-data-centre") return 0;
   return [...replication.copies.values()].reduce((sum, copies) => sum + copies, 0);
@@ -60,7 +60,7 @@ export function getReplicationFactor(replication: Replication): number {
  */
 export type ReplicasByRange = readonly (readonly number[])[];
 
-export function computeReplicas(ring: Ring, replication: Replication): ReplicasByRange {
+export function computeReplicas(ring: Ring, replication: KeyspaceReplication): ReplicasByRange {
   if (replication.kind === "simple") return ring.ranges.map((_, at) => findNextNodes(ring, at, replication.copies));
   if (replication.kind === "by-data-centre") return placeByRacks(ring, replication.copies);
   return [];
@@ -110,7 +110,7 @@ function placeByRacks({ nodes, ranges }: Ring, copies: ReadonlyMap<string, numbe
 }
 
 /** How many failures the ring tolerates before some reads or writes become unavailable. */
-export interface FailureMargin {
+export interface RingFaultTolerance {
   /** The number of live replicas of the token range that has the fewest. */
   readonly has: number;
   /**
@@ -124,13 +124,13 @@ export interface FailureMargin {
  * Computes how many failure domains (nodes, hosts or racks) can fail before some token range has fewer than `needs`
  * live replicas. Assumes the worst case: the domains with the most replicas fail first.
  */
-export function computeFailureMargin(
+export function computeRingFaultTolerance(
   replicas: ReplicasByRange,
   needs: number,
   isLive: (node: number) => boolean,
   getDomain: (node: number) => string,
-): FailureMargin {
-  let spare: FailureMargin = { has: Infinity, tolerates: Infinity };
+): RingFaultTolerance {
+  let spare: RingFaultTolerance = { has: Infinity, tolerates: Infinity };
   for (const nodes of replicas) {
     const counts = new Map<string, number>();
     let live = 0;

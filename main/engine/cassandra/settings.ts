@@ -28,7 +28,7 @@ export const cassandraSettings = {
 
 export type CassandraMemberConfig = MemberConfig<typeof cassandraSettings>;
 
-export function buildCqlCall({ settings }: Pick<CassandraMemberConfig, "settings">, statement: string): CqlCall {
+export function buildCqlRequest({ settings }: Pick<CassandraMemberConfig, "settings">, statement: string): CqlCall {
   const { host, port, user } = settings;
   const tls = getTlsOptions(settings);
   return { kind: "cql", login: { target: { kind: "tcp", host, port }, user, ...(tls !== null && { tls }) }, statement };

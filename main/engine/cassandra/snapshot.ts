@@ -2,11 +2,11 @@ import type { Reachability } from "../../../contract/model/health";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { Reading } from "../../probe/probe";
 import type { MemberReadings } from "../api/member";
-import { classifyNotServing, type NotServingState } from "../shared/member-process";
+import { classifyUnresponsiveMember, type UnresponsiveMemberState } from "../shared/member-process";
 import { isCrashLooping } from "../shared/process-liveness";
-import { findMostReported } from "../shared/majority";
+import { findMostReportedValue } from "../shared/majority";
 import type { CassandraProbes } from "./probes";
-import type { Keyspace, NodeOptions, Table, ReportedNode } from "./parsers";
+import type { Keyspace, NodeOptions, CassandraTable, RingNodeDetails } from "./parsers";
 import { computeReplicas, buildRing, type ReplicasByRange, type Ring } from "./ring";
 import type { CassandraMemberConfig, cassandraSettings } from "./settings";
 import { hasHeartbeatAdvanced, findGossipState, computePeerStatuses, type PeerStatus } from "./peer-status";
@@ -19,7 +19,7 @@ type NodeReadings = MemberReadings<typeof cassandraSettings, CassandraProbes>;
  */
 type RespondingState = "normal" | "joining" | "leaving" | "moving" | "left" | "withdrawn";
 
-export type CassandraNodeState = { readonly kind: RespondingState } | NotServingState;
+export type CassandraNodeState = { readonly kind: RespondingState } | UnresponsiveMemberState;
 
 export interface CassandraNode {
   readonly memberConfig: CassandraMemberConfig;
@@ -41,7 +41,7 @@ export interface CassandraNode {
 
 /** A member of the token ring, with its status combined from all nodes. */
 export interface RingMember {
-  readonly told: ReportedNode;
+  readonly told: RingNodeDetails;
   /** The monitored node, or null if this ring member is not in the inventory. */
   readonly node: CassandraNode | null;
   readonly name: string;
@@ -67,7 +67,7 @@ export interface CassandraSnapshot {
   /** The ring members, in the same order as `ring.nodes`. */
   readonly places: readonly RingMember[];
   readonly keyspaces: readonly DistributedKeyspace[];
-  readonly tables: readonly Table[];
+  readonly tables: readonly CassandraTable[];
   readonly options: NodeOptions | null;
 }
 
@@ -78,7 +78,7 @@ export function buildCassandraSnapshot(members: readonly NodeReadings[]): Cassan
   const nodes = members.map((one) => buildNode(one, members));
   const told = findMajorityLayout(nodes);
   const ring = told === null ? null : buildRing(told);
-  const sharers = countSchemaAgreement(nodes);
+  const sharers = countNodesWithSameSchema(nodes);
   const bySchemaAgreement = nodes.toSorted((one, other) => (sharers.get(other) ?? 0) - (sharers.get(one) ?? 0));
   const keyspaces = findFirstValue(bySchemaAgreement, ({ keyspaces: reading }) => reading) ?? [];
   return {
@@ -98,7 +98,7 @@ export function buildCassandraSnapshot(members: readonly NodeReadings[]): Cassan
 }
 
 /** For each responding node, counts the nodes that have the same schema version. */
-export function countSchemaAgreement(nodes: readonly CassandraNode[]): ReadonlyMap<CassandraNode, number> {
+export function countNodesWithSameSchema(nodes: readonly CassandraNode[]): ReadonlyMap<CassandraNode, number> {
   const told = nodes.flatMap((node) =>
     node.local.kind === "value" ? [{ node, schema: node.local.value.schema }] : [],
   );
@@ -163,7 +163,7 @@ const stateByGossipStatus: ReadonlyMap<string, RespondingState> = new Map([
  * Converts a gossip status such as `BOOT` to `joining`, `leaving`, `left` or `moving`. Returns null for any other
  * status.
  */
-export const parseRingChange = (status: string): RespondingState | null => stateByGossipStatus.get(status) ?? null;
+export const parseGossipTopologyChange = (status: string): RespondingState | null => stateByGossipStatus.get(status) ?? null;
 
 function computeNodeState(
   member: string,
@@ -175,13 +175,13 @@ function computeNodeState(
   if (local.kind === "value") {
     const status = findGossipState(address, gossip)?.status ?? "";
     const hasPeers = gossip.kind === "value" && gossip.value.length > 1;
-    return { kind: status === "shutdown" && hasPeers ? "withdrawn" : (parseRingChange(status) ?? "normal") };
+    return { kind: status === "shutdown" && hasPeers ? "withdrawn" : (parseGossipTopologyChange(status) ?? "normal") };
   }
   const receivers = members.filter(({ memberConfig, readings, previous: before }) => {
     const [now, then] = [findGossipState(address, readings.gossip), findGossipState(address, before?.gossip)];
     return memberConfig.member !== member && now !== null && then !== null && hasHeartbeatAdvanced(then, now);
   });
-  return classifyNotServing("cassandra", member, local.reason, {
+  return classifyUnresponsiveMember("cassandra", member, local.reason, {
     liveness,
     activity,
     activityBefore: previous?.activity,
@@ -190,7 +190,7 @@ function computeNodeState(
 }
 
 /** Returns the ring layout that most nodes report. Each node's layout consists of itself and its peers. */
-function findMajorityLayout(nodes: readonly CassandraNode[]): readonly ReportedNode[] | null {
+function findMajorityLayout(nodes: readonly CassandraNode[]): readonly RingNodeDetails[] | null {
   const accounts = nodes.flatMap(({ readings: { local, peers } }) => {
     if (local.kind !== "value" || peers.kind !== "value" || local.value.partitioner !== "Murmur3Partitioner") return [];
     const all = [local.value, ...peers.value]
@@ -199,16 +199,16 @@ function findMajorityLayout(nodes: readonly CassandraNode[]): readonly ReportedN
     const text = all.map(({ hostId, tokens }) => `${hostId} ${tokens.length} ${tokens[0] ?? ""}`).join("\n");
     return [{ says: all, text, epoch: 0 }];
   });
-  return findMostReported(accounts);
+  return findMostReportedValue(accounts);
 }
 
-function buildRingMember(told: ReportedNode, nodes: readonly CassandraNode[]): RingMember {
+function buildRingMember(told: RingNodeDetails, nodes: readonly CassandraNode[]): RingMember {
   // Match by host ID first, because another node may have taken over the address.
   const node =
     nodes.find(({ local }) => local.kind === "value" && local.value.hostId === told.hostId) ??
     nodes.find(({ local, address }) => local.kind !== "value" && address === told.address) ??
     null;
-  const servingPeers = nodes.filter((one) => one !== node && isServing(one));
+  const servingPeers = nodes.filter((one) => one !== node && isServingClients(one));
   const missedBy = servingPeers.filter(({ views }) => views.get(told.address) === "down");
   const seenAliveBy = servingPeers.filter(({ views }) => views.get(told.address) === "up");
   return {
@@ -226,13 +226,13 @@ function buildRingMember(told: ReportedNode, nodes: readonly CassandraNode[]): R
  * view of the other nodes decides.
  */
 function computePeerStatus(node: CassandraNode | null, missed: number, heard: number): PeerStatus {
-  if (node !== null && isServing(node)) return "up";
+  if (node !== null && isServingClients(node)) return "up";
   if (isConfirmedDown(node)) return "down";
   if (missed === 0 && heard === 0) return "unknown";
   return heard >= missed ? "up" : "down";
 }
 
-export function isServing({ memberState }: Pick<CassandraNode, "memberState">): boolean {
+export function isServingClients({ memberState }: Pick<CassandraNode, "memberState">): boolean {
   return ["normal", "joining", "leaving", "moving"].includes(memberState.kind);
 }
 
@@ -250,7 +250,7 @@ export function findRingMember({ places }: CassandraSnapshot, member: string): R
 }
 
 /** Lists the keyspaces that clients depend on: user keyspaces, plus `system_auth` if authentication is enabled. */
-export function listClientKeyspaces({ keyspaces, options }: CassandraSnapshot): readonly DistributedKeyspace[] {
+export function listKeyspacesUsedByClients({ keyspaces, options }: CassandraSnapshot): readonly DistributedKeyspace[] {
   return keyspaces.filter(({ name, isOwn }) => !isOwn || (name === "system_auth" && options?.hasLogins === true));
 }
 

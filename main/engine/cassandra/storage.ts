@@ -23,10 +23,10 @@ export interface StorageDirectory {
  * A configuration line that blocks startup. Cassandra refuses to start with an unknown property and names it in the
  * error (4.1, 5.0).
  */
-export const startupBlockLine = "removed_from_the_ring_do_not_start_with_old_data: true";
+export const startupBlockingConfigLine = "removed_from_the_ring_do_not_start_with_old_data: true";
 
 /** The state of a node's data directories and the seed list in its configuration. */
-export interface NodeStorage {
+export interface NodeStorageState {
   /** The node's directories. The first is the data directory that holds the SSTables. */
   readonly directories: readonly StorageDirectory[];
   readonly seeds: SeedList | null;
@@ -93,7 +93,7 @@ done
 log=$(place commitlog_directory commitlog)
 last=$(stat -c %Y "$log" "$log"/* | sort -n | tail -n 1)
 [ "$last" ] && echo "idle $(($(date +%s) - last))"
-grep -qx '${startupBlockLine}' "$file" && echo barred
+grep -qx '${startupBlockingConfigLine}' "$file" && echo barred
 line=$(grep -m 1 -E '^ *-? *seeds *:' "$file") || exit 0
 echo "seeds $line"
 echo "$line" | sed 's/^[^:]*://; s/#.*//' | tr -d "\\"' " | tr , '\\n' | while read -r seed; do
@@ -101,12 +101,12 @@ echo "$line" | sed 's/^[^:]*://; s/#.*//' | tr -d "\\"' " | tr , '\\n' | while r
  getent ahosts "$host" | awk -v seed="$seed" '!seen[$1]++ { print "seed", seed, $1 }'
 done`.trim();
 
-export function createStorageProbe({ settings }: CassandraMemberConfig): Probe<NodeStorage> {
+export function createStorageProbe({ settings }: CassandraMemberConfig): Probe<NodeStorageState> {
   const { configFile, storageDirectory, dataDirectory, address } = settings;
   const argv = ["/bin/sh", "-c", storageScript, "sh", configFile, storageDirectory, dataDirectory] as const;
   return {
     ask: { kind: "run", command: { argv } },
-    parse: (text) => parseStorage(text, address.replace(/:\d+$/, "").replace(/^\[|\]$/g, "")),
+    parse: (text) => parseNodeStorageState(text, address.replace(/:\d+$/, "").replace(/^\[|\]$/g, "")),
     asked: "for-recoveries",
   };
 }
@@ -121,7 +121,7 @@ export function createStorageProbe({ settings }: CassandraMemberConfig): Probe<N
  * seed 10.0.0.31 10.0.0.31
  * ```
  */
-export function parseStorage(text: string, ownAddress: string): NodeStorage {
+export function parseNodeStorageState(text: string, ownAddress: string): NodeStorageState {
   if (/^closed$/m.test(text)) throw new ValueUnavailableError(createMessage("cassandra/configuration-not-read"));
   const directories = [...text.matchAll(/^directory .*$/gm)].map(([line]) => parseDirectory(line));
   if (directories.length === 0) throw new ParseError("the directories of the node", text);

@@ -12,7 +12,7 @@ export interface StreamSession {
   readonly toReceiveBytes: number;
 }
 
-export const streamsStatement =
+export const streamingSessionsQuery =
   "SELECT JSON id, operation, status, bytes_sent, bytes_to_send, bytes_received, bytes_to_receive FROM system_views.streaming";
 
 /**
@@ -21,7 +21,7 @@ export const streamsStatement =
  * `[{"id": "0f6c…", "operation": "Unbootstrap", "status": "start", "bytes_sent": 1048576, "bytes_to_send": 9437184,
  * …}]`
  */
-export function parseStreams(text: string): readonly StreamSession[] {
+export function parseStreamingSessions(text: string): readonly StreamSession[] {
   return parseJsonRows("the streaming sessions", text).map((row) => ({
     isOver: ["success", "failure"].includes(row.text("status")),
     sentBytes: row.countOrNull("bytes_sent") ?? 0,

@@ -22,7 +22,7 @@ export const formatTokenSpan = ({ from, to }: TokenSpan): string => `(${from},${
 /** Returns the number of tokens in a span. A span that ends where it starts covers the whole ring. */
 const getSpanWidth = ({ from, to }: TokenSpan): bigint => BigInt.asUintN(64, to - from - 1n) + 1n;
 
-export function isSpanWithin(inner: TokenSpan, outer: TokenSpan): boolean {
+export function isTokenSpanWithin(inner: TokenSpan, outer: TokenSpan): boolean {
   return (
     outer.from === outer.to || BigInt.asUintN(64, inner.from - outer.from) + getSpanWidth(inner) <= getSpanWidth(outer)
   );

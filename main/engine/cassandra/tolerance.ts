@@ -5,10 +5,10 @@ import {
   listConsistencyLevels,
   formatConsistencyLevel,
   computeConfirmedUnavailableShare,
-  computeLevelTolerance,
+  computeConsistencyFaultTolerance,
   type ConsistencyLevel,
 } from "./availability";
-import { listClientKeyspaces, type CassandraSnapshot, type DistributedKeyspace } from "./snapshot";
+import { listKeyspacesUsedByClients, type CassandraSnapshot, type DistributedKeyspace } from "./snapshot";
 
 /** Computes how many more hosts and racks can fail, for each keyspace and consistency level. */
 export function assessCassandraTolerance(snapshot: CassandraSnapshot): readonly FaultTolerance[] {
@@ -25,7 +25,7 @@ export function assessCassandraTolerance(snapshot: CassandraSnapshot): readonly 
     domain: "host" | "rack",
   ): FaultTolerance => {
     const facts = { keyspaces: names, level: formatConsistencyLevel(level) };
-    const spare = computeLevelTolerance(snapshot, keyspace, level, domain);
+    const spare = computeConsistencyFaultTolerance(snapshot, keyspace, level, domain);
     const mayBeServed = (): boolean =>
       isPartHidden && computeConfirmedUnavailableShare(snapshot, keyspace, level) === 0;
     const isKnown = keyspace.replicas.length > 0 && (spare.tolerates >= 0 || !mayBeServed());
@@ -39,7 +39,7 @@ export function assessCassandraTolerance(snapshot: CassandraSnapshot): readonly 
       ...(level.name === "ALL" && { isAside: true }),
     };
   };
-  return groupByReplication(listClientKeyspaces(snapshot)).flatMap(([names, keyspace]) => [
+  return groupByReplication(listKeyspacesUsedByClients(snapshot)).flatMap(([names, keyspace]) => [
     ...listConsistencyLevels(keyspace.replication).map((level) => buildTolerance(names, keyspace, level, "host")),
     ...listConsistencyLevels(keyspace.replication).map((level) => buildTolerance(names, keyspace, level, "rack")),
   ]);

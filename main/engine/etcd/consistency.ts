@@ -1,4 +1,4 @@
-import type { Consistency, DetailTableData, MemberAgreement } from "../../../contract/model/consistency";
+import type { Consistency, DetailTableData, MemberValueComparison } from "../../../contract/model/consistency";
 import type { ObservedMetric } from "../../../contract/model/metric";
 import { createMessage } from "../../../contract/i18n/message";
 import { buildDetailTable } from "../shared/detail-table";
@@ -18,7 +18,7 @@ import {
 
 export function assessEtcdConsistency(snapshot: EtcdSnapshot): Consistency {
   const { members } = snapshot;
-  const compareAcrossMembers = (name: string, getValue: (member: EtcdMember) => ObservedMetric): MemberAgreement =>
+  const compareAcrossMembers = (name: string, getValue: (member: EtcdMember) => ObservedMetric): MemberValueComparison =>
     compareMemberValues(`etcd/claim.${name}`, members, getValue);
   return {
     witnesses: [

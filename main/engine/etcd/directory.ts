@@ -35,7 +35,7 @@ else echo closed; fi`;
  * kept default.kept-a5134f8e27bebc40
  * ```
  */
-export function parseDirectory(text: string): DataDirectory {
+export function parseDataDirectoryState(text: string): DataDirectory {
   const [first, ...lines] = text.trim().split("\n");
   if (first === "closed") throw new ValueUnavailableError(createMessage("etcd/directory-closed"));
   if (first !== "open") throw new ParseError("the data directory", text);
@@ -68,7 +68,7 @@ export function parseFreeSpace(text: string, directory: string): DataDirectorySp
 }
 
 /** Whether the data directory can be renamed. */
-export interface RenamePermission {
+export interface DataDirectoryRenamePermission {
   /** True if the member's account, which performs the rename during a replacement, has permission to do so. */
   readonly mayRename: boolean;
 }
@@ -91,7 +91,7 @@ echo "account $(id -u "$3") $(id -G "$3")"`;
  * account 107 112 4
  * ```
  */
-export function parseRenamePermission(text: string): RenamePermission {
+export function parseRenamePermission(text: string): DataDirectoryRenamePermission {
   const numbers = (word: string, base = 10): readonly number[] =>
     (new RegExp(`^${word} ([\\d ]+)$`, "m").exec(text)?.[1] ?? "")
       .trim()
@@ -111,7 +111,7 @@ export function parseRenamePermission(text: string): RenamePermission {
 export interface DirectoryProbes {
   readonly directory: Probe<DataDirectory>;
   readonly room: Probe<DataDirectorySpace>;
-  readonly rights: Probe<RenamePermission>;
+  readonly rights: Probe<DataDirectoryRenamePermission>;
 }
 
 export function createDirectoryProbes(memberConfig: EtcdMemberConfig): DirectoryProbes {
@@ -127,7 +127,7 @@ export function createDirectoryProbes(memberConfig: EtcdMemberConfig): Directory
   }
   const parent = directory.slice(0, directory.lastIndexOf("/") + 1);
   return {
-    directory: { ask: { kind: "read", script: buildDirectoryScript(directory) }, parse: parseDirectory },
+    directory: { ask: { kind: "read", script: buildDirectoryScript(directory) }, parse: parseDataDirectoryState },
     room: {
       ask: { kind: "run", command: { argv: ["df", "-Pk", parent, directory] } },
       parse: (text) => parseFreeSpace(text, directory),

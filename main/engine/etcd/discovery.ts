@@ -4,14 +4,14 @@ import type { NodeAccess } from "../../ssh/access";
 import type { EngineDiscovery, DiscoveryContext, HostProcess, HostDiscoveryResult } from "../api/discovery";
 import { parseFilteredYaml } from "../shared/config-files/yaml";
 import { buildYamlFilter } from "../shared/config-files/yaml-filter";
-import { toDialAddress, mapPathToHost } from "../shared/control/container";
+import { toHostReachableAddress, mapPathToHost } from "../shared/control/container";
 import { toProcessFilePath, runElevated } from "../shared/control/host-access";
-import { createPlainControl } from "../shared/control/launch";
+import { createCommandLineControl } from "../shared/control/launch";
 import { mergeDiscoveryResults } from "../shared/merge-discovery-results";
 import { isLoopback } from "../shared/loopback";
 import { serializeControl, type ServiceControl } from "../shared/service-control";
 import { getInitialTlsSettings, type TlsSettings } from "../shared/tls";
-import { parseMembers, parseStatus, type ListedMember } from "./probes";
+import { parseMembers, parseStatus, type EtcdMemberListEntry } from "./probes";
 import { buildGatewayCall, getEtcdLogin, type EtcdMemberConfig } from "./settings";
 
 const wantedKeys = {
@@ -141,7 +141,7 @@ function findControl(process: HostProcess): ServiceControl {
   const isToken = (word: string): boolean => /^--?(initial-cluster|auth)-token=/.test(word);
   const [program = "etcd", ...words] = process.argv;
   if (!words.some(isToken)) return process.service;
-  return createPlainControl(process, {
+  return createCommandLineControl(process, {
     argv: [program, ...words.flatMap((word) => (isToken(word) ? word.split(/=(.*)/s, 2) : word))],
     match: words
       .map((word) => (isToken(word) ? "\0" : word))
@@ -187,7 +187,7 @@ async function discoverMember(
 }
 
 /** The name and peer URL in the cluster's member list take precedence over the startup settings. */
-function getListedSettings({ name, peerUrls }: ListedMember): { readonly name: string; readonly peerUrl: string } {
+function getListedSettings({ name, peerUrls }: EtcdMemberListEntry): { readonly name: string; readonly peerUrl: string } {
   return { name, peerUrl: peerUrls[0] ?? "" };
 }
 
@@ -222,7 +222,7 @@ function buildMemberSettings(
   // container's loopback.
   const hasOwnNetwork = (process.container?.address ?? "") !== "";
   const chosen = listens.find(({ hostname }) => isLoopback(hostname) !== hasOwnNetwork) ?? listens[0];
-  const client = toDialAddress(
+  const client = toHostReachableAddress(
     process.service,
     toConnectableHost(chosen?.hostname ?? "127.0.0.1"),
     Number(chosen?.port || "2379"),
@@ -231,7 +231,7 @@ function buildMemberSettings(
     ({ protocol }) => protocol === "http:",
   );
   const name = configured.setting("name") ?? "default";
-  const measured = toDialAddress(
+  const measured = toHostReachableAddress(
     process.service,
     toConnectableHost(metrics?.hostname ?? ""),
     Number(metrics?.port || "0"),

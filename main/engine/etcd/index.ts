@@ -11,7 +11,7 @@ import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
 import { etcdPreflight } from "./preflight";
 import { createEtcdProbes } from "./probes";
-import { clearNoSpace } from "./recovery/clear-no-space";
+import { clearNoSpaceAlarmRecovery } from "./recovery/clear-no-space";
 import { defragmentMember } from "./recovery/defragment";
 import { etcdConditionChecks } from "./recovery/conditions";
 import { moveLeaderRecovery } from "./recovery/move-leader";
@@ -46,7 +46,7 @@ export const etcd = defineEngine({
     restartMember,
     rollingRestart,
     defragmentMember,
-    clearNoSpace,
+    clearNoSpaceAlarmRecovery,
     replaceMember,
     promoteLearner,
   ],

@@ -5,7 +5,7 @@ import type { EngineMember } from "../api/member";
 import { extractMetric, createKnownMetric, createMissingMetric, markNotApplicable } from "../shared/metric-values";
 import { anomalyThresholds } from "../shared/anomaly-thresholds";
 import type { MemberMetrics, MemberStatus } from "./probes";
-import { getQuotaBytes, type EtcdMember, type EtcdSnapshot, type IntervalStats } from "./snapshot";
+import { getQuotaBytes, type EtcdMember, type EtcdSnapshot, type EtcdPollIntervalStats } from "./snapshot";
 
 /** Returns one entry per member, with the metrics shown in the members table. */
 export function listEtcdMembers({ members }: EtcdSnapshot): readonly EngineMember[] {
@@ -102,7 +102,7 @@ function getQuotaUsage(member: EtcdMember): ObservedMetric {
 function getP99Latency(
   member: EtcdMember,
   of: "fsync" | "commit",
-  pick: (since: IntervalStats) => number | null,
+  pick: (since: EtcdPollIntervalStats) => number | null,
 ): ObservedMetric {
   const { since } = member;
   return extractMetric(member.metrics, "duration", (metrics) => {
@@ -118,7 +118,7 @@ function getP99Latency(
 export function getRateMetric(
   member: EtcdMember,
   unit: MetricUnit,
-  pick: (since: IntervalStats) => number | null,
+  pick: (since: EtcdPollIntervalStats) => number | null,
 ): ObservedMetric {
   const { since, metrics } = member;
   return extractMetric(metrics, unit, () => {

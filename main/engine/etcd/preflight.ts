@@ -1,5 +1,5 @@
 import { createMessage } from "../../../contract/i18n/message";
-import { alterReading, type PreflightSupport } from "../shared/preflight";
+import { mapReadingValue, type PreflightSupport } from "../shared/preflight";
 import { listRespondingMembers, findEtcdLeader, type EtcdSnapshot } from "./snapshot";
 
 export const etcdPreflight: PreflightSupport<EtcdSnapshot> = {
@@ -13,7 +13,7 @@ export const etcdPreflight: PreflightSupport<EtcdSnapshot> = {
         const killed = simulator.kill([member]);
         const members = killed.members.map((other) => ({
           ...other,
-          metrics: alterReading(other.metrics, (metrics) => ({
+          metrics: mapReadingValue(other.metrics, (metrics) => ({
             ...metrics,
             links: new Map([...metrics.links, [memberState.status.memberId, { isUp: false, breaks: 1 }]]),
           })),

@@ -1,7 +1,7 @@
 import { createMessage } from "../../../contract/i18n/message";
 import { createActivityProbe, type ProcessActivityStats } from "../shared/process-activity";
 import { parseHttpResponse } from "../../probe/parse/http-response";
-import { parseJsonObject, type JsonObject } from "../../probe/parse/json";
+import { parseJsonObject, type JsonFieldReader } from "../../probe/parse/json";
 import { parsePrometheusMetrics, type HistogramBucket, type PrometheusMetrics } from "../../probe/parse/metrics";
 import { ValueUnavailableError, ParseError, type Probe } from "../../probe/probe";
 import { buildLivenessScript, parseLiveness, type Liveness } from "../shared/process-liveness";
@@ -36,7 +36,7 @@ export interface MemberStatus {
  * Parses a response from etcd's JSON gateway. Throws `ValueUnavailableError` with etcd's error text if the HTTP status
  * is not 200.
  */
-function parseGatewayBody(what: string, text: string): JsonObject {
+function parseGatewayBody(what: string, text: string): JsonFieldReader {
   const { status, body } = parseHttpResponse(what, text);
   if (status !== 200)
     throw new ValueUnavailableError(createMessage("etcd/answered-error", { status, said: extractErrorText(body) }));
@@ -102,7 +102,7 @@ export function parseStatus(text: string): MemberStatus {
   };
 }
 
-export interface ListedMember {
+export interface EtcdMemberListEntry {
   readonly id: string;
   /** Empty if the member was added but never started. */
   readonly name: string;
@@ -115,7 +115,7 @@ export interface ListedMember {
  * Parses the member list. The request omits `linearizable`, so the member responds from its local state even without a
  * leader.
  */
-export function parseMembers(text: string): readonly ListedMember[] {
+export function parseMembers(text: string): readonly EtcdMemberListEntry[] {
   const what = "the member list";
   const members = parseGatewayBody(what, text).objects("members");
   if (members.length === 0) throw new ParseError(what, text);
@@ -185,10 +185,10 @@ export interface MemberMetrics {
   /** The round-trip times to the other members, which etcd probes twice a minute. */
   readonly roundTrip: readonly HistogramBucket[];
   /** The connections to the other members, keyed by hexadecimal member ID. */
-  readonly links: ReadonlyMap<string, PeerLink>;
+  readonly links: ReadonlyMap<string, EtcdPeerConnection>;
 }
 
-export interface PeerLink {
+export interface EtcdPeerConnection {
   readonly isUp: boolean;
   /** How many times the connection has dropped since the process started. */
   readonly breaks: number;
@@ -201,7 +201,7 @@ export interface PeerLink {
  * etcd_network_disconnected_peers_total{Local="a5134f8e27bebc40",Remote="cba386141b5073f0"} 2
  * ```
  */
-function parsePeerLinks(metrics: PrometheusMetrics): ReadonlyMap<string, PeerLink> {
+function parsePeerLinks(metrics: PrometheusMetrics): ReadonlyMap<string, EtcdPeerConnection> {
   const breaks = metrics.by("etcd_network_disconnected_peers_total", "Remote");
   return new Map(
     [...metrics.by("etcd_network_active_peers", "Remote")].map(([id, up]) => [
@@ -244,15 +244,15 @@ function parseMemberMetrics(text: string): MemberMetrics {
  * The metrics that are evaluated over several minutes: leader changes since the process started, and peer round-trip
  * times.
  */
-export type ElectionCount = Pick<MemberMetrics, "startedAt" | "leaderChanges" | "roundTrip">;
+export type LeaderChangeSample = Pick<MemberMetrics, "startedAt" | "leaderChanges" | "roundTrip">;
 
 export interface EtcdProbes extends DirectoryProbes, Readonly<Record<string, Probe<unknown>>> {
   readonly status: Probe<MemberStatus>;
-  readonly members: Probe<readonly ListedMember[]>;
+  readonly members: Probe<readonly EtcdMemberListEntry[]>;
   readonly quorumRead: Probe<true>;
   readonly metrics: Probe<MemberMetrics>;
   /** An infrequent sample of the leader change counter, used to count leader changes over several minutes. */
-  readonly electionCount: Probe<ElectionCount>;
+  readonly electionCount: Probe<LeaderChangeSample>;
   /** The hash of the keys. This endpoint exists in etcd 3.5.10 and later. */
   readonly keyHash: Probe<KeyHash>;
   /**
@@ -265,7 +265,7 @@ export interface EtcdProbes extends DirectoryProbes, Readonly<Record<string, Pro
 }
 
 /** How often the leader change counter is sampled: half of the 15-minute window in which changes are counted. */
-export const electionsEveryMs = 450_000;
+export const leaderChangeSampleIntervalMs = 450_000;
 
 /** Key hashes are computed only every 30 minutes, because scanning all keys takes seconds on a large database. */
 const hashEveryMs = 30 * 60_000;
@@ -296,7 +296,7 @@ export function createEtcdProbes(memberConfig: EtcdMemberConfig): EtcdProbes {
         const { startedAt, leaderChanges, roundTrip } = parseMemberMetrics(text);
         return { startedAt, leaderChanges, roundTrip };
       },
-      everyMs: electionsEveryMs,
+      everyMs: leaderChangeSampleIntervalMs,
       deadlineMs: 4_000,
       asked: "in-cycles",
     },

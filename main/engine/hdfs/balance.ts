@@ -6,18 +6,18 @@ import { computeBalance } from "../shared/shares";
 import {
   balanceThresholdPercent,
   estimateBytesToMove,
-  getDiskPlan,
+  getDiskBalancerPlan,
   getUtilization,
   listRunningBalancers,
-  planBlockMoves,
-  computeMaxDeviation,
-  listDataNodeStores,
-  combineStores,
-  listVolumeStores,
+  planHdfsBlockMoves,
+  computeMaxUtilizationDeviation,
+  listDataNodeStorageUsage,
+  sumStorageUsage,
+  listVolumeStorageUsage,
   type BlockMove,
-  type StorageUnit,
+  type StorageUsage,
 } from "./utilization";
-import { lowestBandwidth, startBalancer, stopBalancer } from "./recovery/balancer";
+import { lowestBalancerBandwidthLabel, startBalancer, stopBalancer } from "./recovery/balancer";
 import { startDiskBalancer, stopDiskBalancer } from "./recovery/disk-balancer";
 import { findActiveNameNode, type HdfsSnapshot } from "./snapshot";
 
@@ -27,7 +27,7 @@ export function assessHdfsBalance(snapshot: HdfsSnapshot): readonly Balance[] {
   return [...assessDataNodeBalance(snapshot), ...assessVolumeBalance(snapshot)];
 }
 
-export function listHdfsMoves(snapshot: HdfsSnapshot): readonly DataMove[] {
+export function listRunningHdfsBalancerJobs(snapshot: HdfsSnapshot): readonly DataMove[] {
   const balancers = listRunningBalancers(snapshot).map(({ beside: { node }, points }) => ({
     id: `balancer ${node}`,
     title: createMessage("hdfs/move.balancer", { node, points }),
@@ -35,7 +35,7 @@ export function listHdfsMoves(snapshot: HdfsSnapshot): readonly DataMove[] {
     pause: { action: stopBalancer.action, target: node },
   }));
   const diskBalancers = snapshot.dataNodes.flatMap((dataNode): readonly DataMove[] => {
-    const plan = getDiskPlan(dataNode);
+    const plan = getDiskBalancerPlan(dataNode);
     if (plan?.isRunning !== true) return [];
     const { member } = dataNode;
     return [
@@ -58,16 +58,16 @@ function assessDataNodeBalance(snapshot: HdfsSnapshot): readonly Balance[] {
     return [computeBalance("hdfs/balance.used", "ratio", [{ member: "HDFS" }], () => unread)];
   }
   const { id } = answer.evidence;
-  const stores = listDataNodeStores(snapshot);
+  const stores = listDataNodeStorageUsage(snapshot);
   const names = [...new Set(stores.map(({ rack }) => rack))].sort();
   const racks = names.map((name) =>
-    combineStores(
+    sumStorageUsage(
       name,
       stores.filter(({ rack }) => rack === name),
     ),
   );
   return [
-    assessStoreBalance("hdfs/balance.used", stores, id, { action: startBalancer.action, target: lowestBandwidth }),
+    assessStoreBalance("hdfs/balance.used", stores, id, { action: startBalancer.action, target: lowestBalancerBandwidthLabel }),
     // Rack utilization is shown but never reported as unbalanced. A small rack is expected to be fuller, because every
     // block needs a replica in a second rack.
     ...(racks.length > 1
@@ -87,8 +87,8 @@ function assessDataNodeBalance(snapshot: HdfsSnapshot): readonly Balance[] {
 function assessVolumeBalance({ dataNodes }: HdfsSnapshot): readonly Balance[] {
   const uneven = dataNodes
     .flatMap((dataNode) => {
-      const volumes = listVolumeStores(dataNode);
-      return volumes.length > 1 ? [{ dataNode, volumes, points: computeMaxDeviation(volumes) }] : [];
+      const volumes = listVolumeStorageUsage(dataNode);
+      return volumes.length > 1 ? [{ dataNode, volumes, points: computeMaxUtilizationDeviation(volumes) }] : [];
     })
     .sort((one, other) => other.points - one.points);
   const [worst] = uneven;
@@ -102,7 +102,7 @@ function assessVolumeBalance({ dataNodes }: HdfsSnapshot): readonly Balance[] {
   // unbalanced.
   const isUnconfirmed = balance.verdict === "balanced" && dataNodes.some((one) => one.answer.kind !== "value");
   const disks = uneven.slice(0, maxDiskRows).map(({ dataNode, volumes }) => {
-    const mean = getUtilization(combineStores("", volumes));
+    const mean = getUtilization(sumStorageUsage("", volumes));
     return {
       member: dataNode.member,
       disks: volumes.map((volume) => ({
@@ -119,12 +119,12 @@ const maxDiskRows = 24;
 
 function assessStoreBalance(
   measure: string,
-  stores: readonly (StorageUnit & { readonly rack?: string })[],
+  stores: readonly (StorageUsage & { readonly rack?: string })[],
   id: EvidenceId,
   balanceAction: BalanceAction,
 ): Balance {
-  const moves = planBlockMoves(stores, balanceThresholdPercent);
-  const maxSkew = 1 + balanceThresholdPercent / 100 / getUtilization(combineStores("", stores));
+  const moves = planHdfsBlockMoves(stores, balanceThresholdPercent);
+  const maxSkew = 1 + balanceThresholdPercent / 100 / getUtilization(sumStorageUsage("", stores));
   // The tolerance is the highest allowed ratio of one DataNode's or volume's utilization to the mean. It is null if
   // there is too little data for any distribution to exceed the threshold.
   const tolerance = moves.length > 0 || maxSkew < stores.length ? maxSkew : null;
@@ -135,9 +135,9 @@ function assessStoreBalance(
     (one) => createKnownMetric(getUtilization(one), "ratio", id),
     { tolerance },
   );
-  const mean = getUtilization(combineStores("", stores));
+  const mean = getUtilization(sumStorageUsage("", stores));
   const margin = balanceThresholdPercent / 100;
-  const predict = predictFullness(moves);
+  const predict = createUtilizationPredictor(moves);
   const balance: Balance = {
     ...shared,
     shares: stores.map((store) => ({
@@ -155,15 +155,15 @@ function assessStoreBalance(
   return tolerance === null ? balance : { ...balance, verdict: "balanced" };
 }
 
-function predictFullness(moves: readonly BlockMove[]): (store: StorageUnit) => number {
-  const gained = new Map<StorageUnit, number>();
+function createUtilizationPredictor(moves: readonly BlockMove[]): (store: StorageUsage) => number {
+  const gained = new Map<StorageUsage, number>();
   for (const { from, to, bytes } of moves)
     gained.set(from, (gained.get(from) ?? 0) - bytes).set(to, (gained.get(to) ?? 0) + bytes);
   return (store) => (store.usedBytes + (gained.get(store) ?? 0)) / store.capacityBytes;
 }
 
 function buildPlanPreview(
-  stores: readonly StorageUnit[],
+  stores: readonly StorageUsage[],
   moves: readonly BlockMove[],
   id: EvidenceId,
 ): Omit<BalancePlan, keyof BalanceAction> {
@@ -178,6 +178,6 @@ function buildPlanPreview(
       bytes: createKnownMetric(bytes, "bytes", id),
     })),
     skewBefore: computeSkew(stores.map(getUtilization)),
-    skewAfter: computeSkew(stores.map(predictFullness(moves))),
+    skewAfter: computeSkew(stores.map(createUtilizationPredictor(moves))),
   };
 }

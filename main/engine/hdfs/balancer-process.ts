@@ -1,7 +1,7 @@
 import type { Probe } from "../../probe/probe";
 import { quoteShellArgs } from "../../ssh/quote";
 import {
-  buildProcessLoop,
+  buildForEachProcessScript,
   parseLiveness,
   processStatScript,
   uptimeScript,
@@ -68,12 +68,12 @@ const thresholdScript =
  * Finds the running HDFS balancer process: the wrapper shell if Evenkeel started the balancer, otherwise the Java
  * process. Killing that process stops the balancer.
  */
-export const balancerProbe: Probe<BalancerProcess> = {
+export const balancerProcessProbe: Probe<BalancerProcess> = {
   ask: {
     kind: "read",
     script: [
       ...[wrapperProcess, javaProcess].map((process) =>
-        buildProcessLoop(process, `${thresholdScript}; ${processStatScript}`),
+        buildForEachProcessScript(process, `${thresholdScript}; ${processStatScript}`),
       ),
       uptimeScript,
     ].join("\n"),

@@ -1,4 +1,4 @@
-import type { Consistency, DataStates, DetailTableData } from "../../../contract/model/consistency";
+import type { Consistency, PartitionOrBlockStateCounts, DetailTableData } from "../../../contract/model/consistency";
 import type { ObservedMetric } from "../../../contract/model/metric";
 import type { HealthLevel } from "../../../contract/model/health";
 import { createMessage, type Message } from "../../../contract/i18n/message";
@@ -10,14 +10,14 @@ import {
   createNotApplicableMetric,
 } from "../shared/metric-values";
 import { compareMemberValues } from "../shared/member-agreement";
-import type { NameNodeView } from "./name-node";
+import type { NameNodeStatus } from "./name-node";
 import {
   listActiveNameNodes,
   findActiveNameNode,
-  findDataNodeMember,
-  getFileSystemView,
+  findDataNodeMemberName,
+  getActiveNameNodeStatus,
   isNameNodeAddress,
-  heartbeatWarningMs,
+  dataNodeHeartbeatWarningMs,
   type DataNode,
   type HdfsSnapshot,
 } from "./snapshot";
@@ -55,13 +55,13 @@ export function assessHdfsConsistency(snapshot: HdfsSnapshot): Consistency {
  * Returns the active NameNode's counts of missing, corrupt, under-replicated and total blocks. The counts overlap: a
  * missing block is usually also corrupt and under-replicated.
  */
-function countBlocks(snapshot: HdfsSnapshot): DataStates {
+function countBlocks(snapshot: HdfsSnapshot): PartitionOrBlockStateCounts {
   const answer = findActiveNameNode(snapshot)?.answer;
   const count = (
     state: string,
     level: HealthLevel,
-    pick: (view: NameNodeView) => number | Message,
-  ): DataStates["counts"][number] => ({
+    pick: (view: NameNodeStatus) => number | Message,
+  ): PartitionOrBlockStateCounts["counts"][number] => ({
     state,
     level,
     count:
@@ -73,7 +73,7 @@ function countBlocks(snapshot: HdfsSnapshot): DataStates {
   // blocks as missing during startup safe mode.
   const afterReports =
     (name: "missing" | "corrupt" | "lowRedundancy") =>
-    ({ blocks }: NameNodeView): number | Message =>
+    ({ blocks }: NameNodeStatus): number | Message =>
       blocks.unreported > 0 && blocks[name] === 0 ? createMessage("report/blocks-unreported") : blocks[name];
   return {
     of: "blocks",
@@ -132,7 +132,7 @@ function buildLostFilesTables(snapshot: HdfsSnapshot): readonly DetailTableData[
 function getReportedActive({ nameNodes }: HdfsSnapshot, { answer }: DataNode): ReturnType<typeof extractMetric> {
   return extractMetric(answer, "text", (view) => {
     // Ignores NameNodes that have not responded recently, because a DataNode keeps reporting their last known state.
-    const active = view.nameNodes.filter(({ state, silentMs }) => state === "active" && silentMs < heartbeatWarningMs);
+    const active = view.nameNodes.filter(({ state, silentMs }) => state === "active" && silentMs < dataNodeHeartbeatWarningMs);
     if (active.length === 0) return createMessage("hdfs/knows-no-active");
     return active
       .map(
@@ -178,12 +178,12 @@ function buildTransactionTable({ nameNodes, journalNodes }: HdfsSnapshot): Detai
 /** Lists the DataNodes as reported by the active NameNode. */
 function buildDataNodeTable(snapshot: HdfsSnapshot): DetailTableData {
   const from = findActiveNameNode(snapshot)?.answer.evidence.id ?? "";
-  const view = getFileSystemView(snapshot);
+  const view = getActiveNameNodeStatus(snapshot);
   const describeDead = ({ silentMs }: { readonly silentMs: number }): Message =>
     createMessage("hdfs/is-dead", { silentMs });
   return buildDetailTable({
     name: "hdfs/table.dataNodes",
-    rows: (view?.dataNodes ?? []).map((of) => ({ subject: findDataNodeMember(snapshot, of) ?? of.name, from, of })),
+    rows: (view?.dataNodes ?? []).map((of) => ({ subject: findDataNodeMemberName(snapshot, of) ?? of.name, from, of })),
     columns: [
       ["hdfs/column.state", "text", ({ isDead, state }) => (isDead ? `Dead, ${state}` : state)],
       ["hdfs/column.rack", "text", ({ rack }) => rack],

@@ -1,10 +1,10 @@
 import { createMessage } from "../../../contract/i18n/message";
-import { parseJsonObject, type JsonObject } from "../../probe/parse/json";
-import { readOptional } from "../../probe/parse/optional";
+import { parseJsonObject, type JsonFieldReader } from "../../probe/parse/json";
+import { readOptionalField } from "../../probe/parse/optional";
 import { ValueUnavailableError } from "../../probe/probe";
 import { parseJmxBeans } from "../shared/hadoop/beans";
 
-export interface Volume {
+export interface DataNodeVolume {
   readonly directory: string;
   /** The storage type: `DISK`, `SSD` or `ARCHIVE`. Blocks are moved only between volumes of the same type. */
   readonly kind: string;
@@ -18,7 +18,7 @@ export interface Volume {
 }
 
 /** The last plan submitted to a DataNode's disk balancer. */
-export interface DiskPlan {
+export interface DiskBalancerPlan {
   /** The ID of the disk balancer plan; empty if no plan has been submitted. */
   readonly id: string;
   readonly isRunning: boolean;
@@ -27,7 +27,7 @@ export interface DiskPlan {
 }
 
 /** The status that a DataNode reports about itself. */
-export interface DataNodeView {
+export interface DataNodeStatus {
   readonly clusterId: string;
   readonly version: string | null;
   /** The name under which the NameNodes list this DataNode, such as `n1:9866`. */
@@ -39,9 +39,9 @@ export interface DataNodeView {
    */
   readonly blockReports: number;
   readonly failedVolumes: readonly string[];
-  readonly volumes: readonly Volume[];
+  readonly volumes: readonly DataNodeVolume[];
   /** The last plan submitted to the DataNode's disk balancer; null if the disk balancer is disabled. */
-  readonly diskPlan: DiskPlan | null;
+  readonly diskPlan: DiskBalancerPlan | null;
   /** The NameNodes that this DataNode reports to, such as `n1:8020`. */
   readonly nameNodeAddresses: readonly string[];
   /**
@@ -57,7 +57,7 @@ export interface DataNodeView {
   }[];
 }
 
-export function parseDataNode(text: string): DataNodeView {
+export function parseDataNodeStatus(text: string): DataNodeStatus {
   const what = "the DataNode's status";
   const { bean, beanLike } = parseJmxBeans(what, text);
   const [info, disks, activity] = [bean("DataNodeInfo"), beanLike("FSDatasetState-"), beanLike("DataNodeActivity-")];
@@ -68,7 +68,7 @@ export function parseDataNode(text: string): DataNodeView {
     clusterId: info.text("ClusterId"),
     version: info.textOrNull("SoftwareVersion") ?? info.textOrNull("Version"),
     name: readName(info, activity),
-    transfers: readOptional(() => info.count("XceiverCount")),
+    transfers: readOptionalField(() => info.count("XceiverCount")),
     blockReports: activity?.countOrNull("BlockReportsNumOps") ?? 0,
     failedVolumes: disks.texts("FailedStorageLocations"),
     volumes: volumes
@@ -77,11 +77,11 @@ export function parseDataNode(text: string): DataNodeView {
       .map((directory) => ({
         directory,
         kind: volumes.object(directory).textOrNull("storageType") ?? "DISK",
-        blocks: Math.max(0, readOptional(() => volumes.object(directory).number("numBlocks")) ?? 0),
+        blocks: Math.max(0, readOptionalField(() => volumes.object(directory).number("numBlocks")) ?? 0),
         usedBytes: volumes.object(directory).count("usedSpace"),
         freeBytes: volumes.object(directory).count("freeSpace"),
       })),
-    diskPlan: readOptional(() => parseDiskPlan(info.textOrNull("DiskBalancerStatus") ?? "")),
+    diskPlan: readOptionalField(() => parseDiskPlan(info.textOrNull("DiskBalancerStatus") ?? "")),
     nameNodeAddresses: actors.map((actor) => actor.text("NamenodeAddress")),
     nameNodes: actors
       .filter((actor) => actor.has("LastHeartbeatResponseTime"))
@@ -99,7 +99,7 @@ export function parseDataNode(text: string): DataNodeView {
  * {"currentState":[{"sourcePath":"/data/1/hdfs/", …,"workItem":{"bytesToCopy":33554432,"bytesCopied":2097152}}],"result":"PLAN_UNDER_PROGRESS","planID":"5f0…
  * ```
  */
-function parseDiskPlan(text: string): DiskPlan | null {
+function parseDiskPlan(text: string): DiskBalancerPlan | null {
   if (text === "") return null;
   const status = parseJsonObject("the disk balancer's status", text);
   const moves = status.objects("currentState").map((one) => one.object("workItem"));
@@ -118,7 +118,7 @@ function parseDiskPlan(text: string): DiskPlan | null {
  * Returns the DataNode's `host:port` name. On Hadoop 2 it is taken from a JMX bean name such as
  * `DataNodeActivity-n1-50010`, because no attribute reports it.
  */
-function readName(info: JsonObject, activity: JsonObject | null): string {
+function readName(info: JsonFieldReader, activity: JsonFieldReader | null): string {
   const [, host, port] = /DataNodeActivity-(.+)-(\d+)$/.exec(activity?.text("name") ?? "") ?? [];
   return `${info.textOrNull("DatanodeHostname") ?? host ?? info.text("DatanodeHostname")}:${info.textOrNull("DataPort") ?? port ?? info.text("DataPort")}`;
 }

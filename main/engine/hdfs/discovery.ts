@@ -17,22 +17,22 @@ import {
   findHadoopDaemons,
   filterLocalHostNames,
   type HadoopDaemon,
-  listUnreadFiles,
-  mapPorts,
+  listUnreadableConfigFiles,
+  mapContainerPortsToHost,
 } from "../shared/hadoop/daemons";
-import { mapToHost } from "../shared/java-process";
+import { mapServerPathsToHost } from "../shared/java-process";
 import { isLoopback } from "../shared/loopback";
 import { serializeControl } from "../shared/service-control";
 import { getInitialTlsSettings } from "../shared/tls";
-import { parseDataNode } from "./data-node";
-import { keyFilesSetting } from "./fencing";
-import { parseNameNode } from "./name-node";
+import { parseDataNodeStatus } from "./data-node";
+import { sshFenceKeyFilesSetting } from "./fencing";
+import { parseNameNodeStatus } from "./name-node";
 import {
   hdfsSettings,
   getDaemonKind,
-  mainClasses,
-  buildWebLogin,
-  type DaemonKind,
+  hdfsDaemonMainClasses,
+  buildHdfsHttpLogin,
+  type HdfsDaemonKind,
   type HdfsMemberConfig,
 } from "./settings";
 
@@ -126,9 +126,9 @@ function listNameservices({ setting }: HadoopConfiguration): readonly string[] {
 
 export const hdfsDiscovery: EngineDiscovery = {
   processNames: ["java", "jsvc"],
-  look: async (access, ask) => {
-    const daemons = await findHadoopDaemons("hdfs", access, ask, Object.values(mainClasses));
-    return mergeDiscoveryResults(await Promise.all(daemons.map((daemon) => discoverNameservices(access, ask, daemon))));
+  look: async (access, discoveryContext) => {
+    const daemons = await findHadoopDaemons("hdfs", access, discoveryContext, Object.values(hdfsDaemonMainClasses));
+    return mergeDiscoveryResults(await Promise.all(daemons.map((daemon) => discoverNameservices(access, discoveryContext, daemon))));
   },
 };
 
@@ -138,7 +138,7 @@ export const hdfsDiscovery: EngineDiscovery = {
  */
 async function discoverNameservices(
   access: NodeAccess,
-  ask: DiscoveryContext,
+  discoveryContext: DiscoveryContext,
   daemon: HadoopDaemon,
 ): Promise<HostDiscoveryResult> {
   const { configuration, isHadoop2 } = daemon;
@@ -148,7 +148,7 @@ async function discoverNameservices(
       layouts.map((layout) =>
         discoverDaemon(
           access,
-          ask,
+          discoveryContext,
           daemon,
           layout,
           layouts.filter((other) => other !== layout),
@@ -163,7 +163,7 @@ async function discoverNameservices(
  * daemon does if the nameservice's configuration lists its host.
  */
 function servesNameservice(
-  kind: DaemonKind,
+  kind: HdfsDaemonKind,
   { nameNodes, journalNodes, secondary }: HdfsLayout,
   own: readonly string[],
 ): boolean {
@@ -179,7 +179,7 @@ function servesNameservice(
 
 async function discoverDaemon(
   access: NodeAccess,
-  ask: DiscoveryContext,
+  discoveryContext: DiscoveryContext,
   daemon: HadoopDaemon,
   layout: HdfsLayout,
   others: readonly HdfsLayout[],
@@ -206,9 +206,9 @@ async function discoverDaemon(
   );
   const settings = {
     kind,
-    ...getInitialTlsSettings(ask),
+    ...getInitialTlsSettings(discoveryContext),
     tls: layout.isSecured && kind !== "zkfc",
-    ...mapPorts(process, readListenSettings(kind, configuration, layout, own, access.node)),
+    ...mapContainerPortsToHost(process, readListenSettings(kind, configuration, layout, own, access.node)),
     nameservice,
     journalNodes: journalNodes.map(formatAddress).join(","),
     journal: layout.journal,
@@ -218,22 +218,22 @@ async function discoverDaemon(
     ...readFailoverSettings(configuration, nameservice),
     deadAfterMs: computeDeadAfterMs(configuration),
     configurationDirectory: daemon.configurationDirectory,
-    excludeFile: isListOfLines ? mapToHost(process, configuration.setting("dfs.hosts.exclude") ?? "") : "",
+    excludeFile: isListOfLines ? mapServerPathsToHost(process, configuration.setting("dfs.hosts.exclude") ?? "") : "",
     nameDirectories:
       kind === "namenode"
-        ? mapToHost(process, listDirectories(configuration, ["dfs.namenode.name.dir", "dfs.namenode.edits.dir"]))
+        ? mapServerPathsToHost(process, listDirectories(configuration, ["dfs.namenode.name.dir", "dfs.namenode.edits.dir"]))
         : "",
     reservedBytes:
       parseSize(configuration.setting("dfs.namenode.resource.du.reserved")) ?? hdfsSettings.reservedBytes.default,
     dataDirectories:
-      kind === "datanode" ? mapToHost(process, listDirectories(configuration, ["dfs.datanode.data.dir"])) : "",
+      kind === "datanode" ? mapServerPathsToHost(process, listDirectories(configuration, ["dfs.datanode.data.dir"])) : "",
     tool: daemon.tool,
     account: process.account === "" ? "hdfs" : process.account,
     control: serializeControl(daemon.control),
     logFile: daemon.logFile,
   };
 
-  const reported = await queryPeers(ask, { member: "", node: access.node, settings });
+  const reported = await queryPeers(discoveryContext, { member: "", node: access.node, settings });
   const configuredPeers = hosts.filter((host) => !own.includes(host) && !isLoopback(host)).map((host) => [host]);
   return {
     members: [
@@ -250,7 +250,7 @@ async function discoverDaemon(
       },
     ],
     peers: [...configuredPeers, ...reported.peers].map((names) => ({ names })),
-    problems: [...listUnreadFiles("hdfs", access.node, daemon), ...reported.problems],
+    problems: [...listUnreadableConfigFiles("hdfs", access.node, daemon), ...reported.problems],
   };
 }
 
@@ -266,7 +266,7 @@ function readFailoverSettings(
     zooKeeperPort: servers[0]?.port ?? hdfsSettings.zooKeeperPort.default,
     zooKeepers: servers.map(formatAddress).join(","),
     electionPath: `${root}${reported("ha.zookeeper.parent-znode") ?? hdfsSettings.electionPath.default}`,
-    fencingKeys: setting(keyFilesSetting) ?? "",
+    fencingKeys: setting(sshFenceKeyFilesSetting) ?? "",
   };
 }
 
@@ -305,23 +305,23 @@ interface ReportedPeers {
  * Queries a NameNode for its DataNodes, or a DataNode for its own name. A daemon that does not respond is still added
  * to the cluster.
  */
-async function queryPeers(ask: DiscoveryContext, memberConfig: HdfsMemberConfig): Promise<ReportedPeers> {
+async function queryPeers(discoveryContext: DiscoveryContext, memberConfig: HdfsMemberConfig): Promise<ReportedPeers> {
   const kind = getDaemonKind(memberConfig);
   if (kind !== "namenode" && kind !== "datanode") return { peers: [], problems: [] };
   try {
-    const answer = await ask.call(buildJmxRequest(buildWebLogin(memberConfig)));
-    if (kind === "datanode") return { name: parseDataNode(answer).name, peers: [], problems: [] };
-    const peers = parseNameNode(answer).dataNodes.map((one) =>
+    const answer = await discoveryContext.call(buildJmxRequest(buildHdfsHttpLogin(memberConfig)));
+    if (kind === "datanode") return { name: parseDataNodeStatus(answer).name, peers: [], problems: [] };
+    const peers = parseNameNodeStatus(answer).dataNodes.map((one) =>
       [one.name, one.address].map((text) => parseAddress(text, 0).host),
     );
     return { peers, problems: [] };
   } catch (error) {
-    return { peers: [], problems: [ask.describeReason(error)] };
+    return { peers: [], problems: [discoveryContext.describeReason(error)] };
   }
 }
 
-function detectDaemonKind(argv: readonly string[]): DaemonKind {
-  const found = (Object.keys(mainClasses) as DaemonKind[]).find((kind) => argv.includes(mainClasses[kind]));
+function detectDaemonKind(argv: readonly string[]): HdfsDaemonKind {
+  const found = (Object.keys(hdfsDaemonMainClasses) as HdfsDaemonKind[]).find((kind) => argv.includes(hdfsDaemonMainClasses[kind]));
   return found ?? "datanode";
 }
 
@@ -332,7 +332,7 @@ type ListenSettings = Pick<HdfsMemberConfig["settings"], "host" | "port" | "http
  * JournalNodes listen on all interfaces. A NameNode listens only on its configured address.
  */
 function readListenSettings(
-  kind: DaemonKind,
+  kind: HdfsDaemonKind,
   { setting }: HadoopConfiguration,
   { nameNodes, journalNodes, secondary, isSecured, ports }: HdfsLayout,
   own: readonly string[],

@@ -1,11 +1,11 @@
 import type { TopologyLayout } from "../../../contract/model/topology";
 import { groupDaemonsByKind } from "../shared/hadoop/daemon-groups";
-import { serviceNames } from "./settings";
+import { hdfsDaemonDisplayNames } from "./settings";
 import type { HdfsSnapshot } from "./snapshot";
 
 export function buildHdfsDiagram({ daemons }: HdfsSnapshot): TopologyLayout {
   return {
     figures: ["hdfs/figure.used", "hdfs/figure.lag", "hdfs/figure.stored"],
-    parts: groupDaemonsByKind(serviceNames, daemons).filter(({ members }) => members.length > 0),
+    parts: groupDaemonsByKind(hdfsDaemonDisplayNames, daemons).filter(({ members }) => members.length > 0),
   };
 }

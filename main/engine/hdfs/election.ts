@@ -5,7 +5,7 @@ import { decodeProtobufFields } from "../../probe/parse/protobuf";
 import { parseAddress, splitCommaList } from "../shared/hadoop/configuration";
 import type { Liveness } from "../shared/process-liveness";
 import {
-  classifyZooKeeper,
+  getZooKeeperServingState,
   createZooKeeperProbe,
   zooKeeperDeadlineMs,
   type ZooKeeperState,
@@ -13,7 +13,7 @@ import {
 import type { HdfsMemberConfig } from "./settings";
 
 /** A ZooKeeper server as seen from a failover controller's host. */
-export interface ElectionServer {
+export interface ZooKeeperElectionStatus {
   readonly name: string;
   readonly state: ZooKeeperState;
   readonly answer: Reading<unknown>;
@@ -27,7 +27,7 @@ export interface ElectionServer {
  * Creates the probes that read each ZooKeeper server's status and the NameNode election znodes. They run from the
  * failover controller's host, so they see ZooKeeper as the controller does.
  */
-export function createElectionProbes({ settings }: HdfsMemberConfig): Probes {
+export function createZooKeeperElectionProbes({ settings }: HdfsMemberConfig): Probes {
   const parent = `${settings.electionPath}/${settings.nameservice}`;
   const probes = splitCommaList(settings.zooKeepers).flatMap((name, at) => {
     const to = {
@@ -52,13 +52,13 @@ function isStopped({ liveness }: Readings<Probes>): boolean {
   return liveness?.kind === "value" && (liveness.value as Liveness).kind === "not-running";
 }
 
-export function listElectionServers(
+export function listZooKeeperElectionStatuses(
   { settings }: HdfsMemberConfig,
   readings: Readonly<Record<string, Reading<unknown>>>,
-): readonly ElectionServer[] {
+): readonly ZooKeeperElectionStatus[] {
   return splitCommaList(settings.zooKeepers).flatMap((name, at) => {
     const [answer, lock, lastActive] = ["serves", "lock", "lastActive"].map((probe) => readings[`${probe}${at}`]);
-    return answer && lock && lastActive ? [{ name, state: classifyZooKeeper(answer), answer, lock, lastActive }] : [];
+    return answer && lock && lastActive ? [{ name, state: getZooKeeperServingState(answer), answer, lock, lastActive }] : [];
   });
 }
 

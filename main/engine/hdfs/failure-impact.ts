@@ -2,12 +2,12 @@ import type { FailureImpact } from "../../../contract/model/tolerance";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import { assessFailoverImpact } from "../shared/failover-impact";
 import { getOfflineDataNodes } from "./offline-data-nodes";
-import { listDataNodeStores } from "./utilization";
-import type { NameNodeView } from "./name-node";
+import { listDataNodeStorageUsage } from "./utilization";
+import type { NameNodeStatus } from "./name-node";
 import {
   findActiveNameNode,
   findFailoverController,
-  getFileSystemView,
+  getActiveNameNodeStatus,
   getJournalQuorumSize,
   listInSyncJournalNodes,
   getDefaultReplication,
@@ -16,24 +16,24 @@ import {
   hasSingleNameNode,
 } from "./snapshot";
 import { wouldLoseZooKeeperQuorum, reliesOnSshFence } from "./takeover";
-import { estimateMinReplicas, isTakeoverUncertain, canTakeOverAutomatically } from "./tolerance";
+import { estimateMinReplicas, isFailoverReadinessUnknown, canTakeOverAutomatically } from "./tolerance";
 
 export function assessHdfsFailureImpact(
   snapshot: HdfsSnapshot,
   failedMembers: ReadonlySet<string>,
 ): readonly FailureImpact[] {
   const active = findActiveNameNode(snapshot);
-  const view = getFileSystemView(snapshot);
+  const view = getActiveNameNodeStatus(snapshot);
   if (active === null || view === null) return [];
-  const heirs = snapshot.nameNodes.filter(
+  const candidates = snapshot.nameNodes.filter(
     (one) => canTakeOverAutomatically(snapshot, one) && !failedMembers.has(one.member),
   );
   // Checks whether anything would prevent each standby from taking over if the active NameNode's entire host were lost.
   // That is the case being assessed if `failedMembers` includes the active NameNode.
-  const blockers = heirs.map((heir) =>
+  const blockers = candidates.map((heir) =>
     failedMembers.has(active.member) ? findTakeoverBlocker(snapshot, heir, active) : null,
   );
-  const unblocked = heirs.filter((_, at) => blockers[at] === null);
+  const unblocked = candidates.filter((_, at) => blockers[at] === null);
   const outcome = unblocked.length === 0 ? (blockers[0] ?? null) : null;
   const nameNodeImpacts = assessFailoverImpact(
     "hdfs",
@@ -42,8 +42,8 @@ export function assessHdfsFailureImpact(
       copies: snapshot.nameNodes
         .filter(({ memberState }) => memberState.kind === "standby")
         .map(({ member }) => member),
-      heirs: (outcome === null ? unblocked : heirs).map(({ member }) => member),
-      mayMiss: isTakeoverUncertain(snapshot),
+      heirs: (outcome === null ? unblocked : candidates).map(({ member }) => member),
+      mayMiss: isFailoverReadinessUnknown(snapshot),
     },
     outcome && { level: "watch", outcome },
   );
@@ -76,7 +76,7 @@ function findTakeoverBlocker(snapshot: HdfsSnapshot, heir: NameNode, active: Nam
  */
 function assessDataNodeLoss(
   snapshot: HdfsSnapshot,
-  view: NameNodeView,
+  view: NameNodeStatus,
   failedMembers: ReadonlySet<string>,
 ): readonly FailureImpact[] {
   const running = snapshot.dataNodes
@@ -86,11 +86,11 @@ function assessDataNodeLoss(
   const countLostWith = createLossCounter(running, failedMembers);
   const offline = new Set(getOfflineDataNodes(snapshot).all);
   const stores = new Map(
-    listDataNodeStores(snapshot).flatMap((one) => (offline.has(one.member) ? [] : [[one.member, one]])),
+    listDataNodeStorageUsage(snapshot).flatMap((one) => (offline.has(one.member) ? [] : [[one.member, one]])),
   );
   // Returns the space that a DataNode contributes to re-replication: its free bytes, or minus its used bytes if it is
   // assumed to have failed too.
-  const getSpareBytes = (one: ReturnType<typeof listDataNodeStores>[number]): number =>
+  const getSpareBytes = (one: ReturnType<typeof listDataNodeStorageUsage>[number]): number =>
     failedMembers.has(one.member) ? -one.usedBytes : one.remainingBytes;
   const spareBytes = [...stores.values()].reduce((sum, one) => sum + getSpareBytes(one), 0);
   return running.map((member): FailureImpact => {

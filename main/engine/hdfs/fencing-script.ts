@@ -1,7 +1,7 @@
 import { quoteShellArgs } from "../../ssh/quote";
 import { mapPathToHost } from "../shared/control/container";
 import { splitCommaList } from "../shared/hadoop/configuration";
-import { defineSiteFilter } from "../shared/hadoop/site-filter";
+import { buildSiteXmlFilterScript } from "../shared/hadoop/site-filter";
 import { parseServiceControl } from "../shared/service-control";
 import type { HdfsMemberConfig } from "./settings";
 
@@ -29,7 +29,7 @@ const buildAuthorizedKeysScript = (account: string): string => `while IFS=: read
 done </etc/passwd`;
 
 /** Builds the script that reads the fencing setup. It uses only shell builtins and never opens a private key. */
-export function buildFencingScript(settings: HdfsMemberConfig["settings"]): string {
+export function buildReadFencingConfigScript(settings: HdfsMemberConfig["settings"]): string {
   const { fencingKeys, account } = settings;
   const configurationDirectory = mapPathToHost(parseServiceControl(settings.control), settings.configurationDirectory);
   if (configurationDirectory === null) return "echo closed";
@@ -43,6 +43,6 @@ for key in ${quoteShellArgs(splitCommaList(fencingKeys))}; do case $key in /*)
 esac; done
 ${keySourcesScript}
 ${buildAuthorizedKeysScript(account)}
-${defineSiteFilter(settingPatterns)}
+${buildSiteXmlFilterScript(settingPatterns)}
 if [ -r ${own} ]; then hx_read "" ${core} ${own}; else echo closed; fi`;
 }

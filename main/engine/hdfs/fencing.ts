@@ -1,7 +1,7 @@
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import { ValueUnavailableError, type Probe, type Reading } from "../../probe/probe";
-import { splitCommaList, parseConfiguration, equalsIgnoreCase } from "../shared/hadoop/configuration";
-import { buildFencingScript } from "./fencing-script";
+import { splitCommaList, parseHadoopConfiguration, equalsIgnoreCase } from "../shared/hadoop/configuration";
+import { buildReadFencingConfigScript } from "./fencing-script";
 import type { HdfsMemberConfig } from "./settings";
 
 /** The failover and fencing setup, read from the files on one NameNode's host. */
@@ -24,15 +24,15 @@ export interface FencingConfig {
   readonly handlers: number | null;
 }
 
-export const keyFilesSetting = "dfs.ha.fencing.ssh.private-key-files";
+export const sshFenceKeyFilesSetting = "dfs.ha.fencing.ssh.private-key-files";
 
 /** The fencing configuration is read once a minute, because it changes only when an administrator edits it. */
 const everyMs = 60_000;
 const defaultHandlers = 10;
 
-export function createFencingProbe({ settings }: HdfsMemberConfig): Probe<FencingConfig> {
+export function createFencingConfigProbe({ settings }: HdfsMemberConfig): Probe<FencingConfig> {
   const parse = (text: string): FencingConfig => parseFencing(settings, text);
-  return { ask: { kind: "read", script: buildFencingScript(settings) }, parse, everyMs };
+  return { ask: { kind: "read", script: buildReadFencingConfigScript(settings) }, parse, everyMs };
 }
 
 /**
@@ -51,10 +51,10 @@ function parseFencing(
   text: string,
 ): FencingConfig {
   if (/^closed$/m.test(text)) throw new ValueUnavailableError(createMessage("hdfs/fencing-closed"));
-  const { setting, unread } = parseConfiguration(text);
+  const { setting, unread } = parseHadoopConfiguration(text);
   const readSetting = (name: string): string =>
     setting(`${name}.${nameservice}.${nameNodeId}`) ?? setting(`${name}.${nameservice}`) ?? setting(name) ?? "";
-  const keys = splitCommaList(setting(keyFilesSetting) ?? fencingKeys);
+  const keys = splitCommaList(setting(sshFenceKeyFilesSetting) ?? fencingKeys);
   const lines = text.split("\n");
   const isConfigured =
     readSetting("dfs.ha.fencing.methods") !== "" && readSetting("dfs.ha.automatic-failover.enabled") !== "";
@@ -90,7 +90,7 @@ function parseFencing(
   };
 }
 
-export type SshFault = "own-key" | "host-key" | "not-listed";
+export type SshFenceProblem = "own-key" | "host-key" | "not-listed";
 
 const isInHome = (file: string): boolean => /^(?:%h\/)?\.ssh\/authorized_keys2?$/.test(file);
 const isSsh = (method: string): boolean => /^sshfence\b/.test(method);
@@ -100,7 +100,7 @@ const isNoOpMethod = (method: string): boolean => /^shell\((?:(?:\/usr)?\/bin\/)
  * Returns the reason why `sshfence` cannot log in to the other NameNode's host, or null. Its Java SSH client requires
  * every key file to exist and does not support ed25519 host keys (Hadoop 3.4).
  */
-export function findSshFault({ lacksKey }: FencingConfig, other: Reading<FencingConfig>): SshFault | null {
+export function findSshFenceProblem({ lacksKey }: FencingConfig, other: Reading<FencingConfig>): SshFenceProblem | null {
   if (lacksKey) return "own-key";
   const hostKeys = other.kind === "value" ? other.value.hostKeys : [];
   return hostKeys.length > 0 && hostKeys.every((kind) => kind === "ed25519") ? "host-key" : null;
@@ -115,18 +115,18 @@ export function canFenceWithoutSsh({ methods }: FencingConfig): boolean {
 }
 
 /** Returns the first usable fencing method if it is a no-op such as `shell(/bin/true)`, otherwise null. */
-export function findNoOpMethod(own: FencingConfig, other: Reading<FencingConfig>): string | null {
-  const first = own.methods.find((method) => !isSsh(method) || findSshFault(own, other) === null);
+export function findNoOpFencingMethod(own: FencingConfig, other: Reading<FencingConfig>): string | null {
+  const first = own.methods.find((method) => !isSsh(method) || findSshFenceProblem(own, other) === null);
   return first !== undefined && isNoOpMethod(first) ? first : null;
 }
 
-export const usesSsh = ({ methods }: FencingConfig): boolean => methods.some(isSsh);
+export const usesSshFence = ({ methods }: FencingConfig): boolean => methods.some(isSsh);
 
 /**
  * Returns whether an `sshfence` key is in authorized_keys on the other NameNode's host, or a message if the files are
  * inconclusive. Only an actual login would prove that the key works.
  */
-export function checkKeyAuthorized(
+export function checkSshFenceKeyAuthorized(
   { methods, publicKeys }: FencingConfig,
   { fencing, memberConfig }: { readonly fencing: Reading<FencingConfig>; readonly memberConfig: HdfsMemberConfig },
 ): boolean | Message {

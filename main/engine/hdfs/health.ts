@@ -1,39 +1,39 @@
 import { createMessage } from "../../../contract/i18n/message";
-import { addTopologyParam } from "../shared/hadoop/single-master";
-import { listUnknownMembers } from "../shared/member-process";
-import { createDaemonPartlyReadRule, createMissingDaemonRule } from "../shared/hadoop/health";
-import { createMinorityRule } from "../shared/member-rule";
-import { findForeignClusterId } from "./offline-data-nodes";
-import { balancerRules } from "./health/balancers";
-import { handlersBusyRule } from "./health/handlers";
+import { addSingleMasterMessageParam } from "../shared/hadoop/single-master";
+import { listMembersInUnknownState } from "../shared/member-process";
+import { createIncompleteStatusRule, createUnmonitoredDaemonRule } from "../shared/hadoop/health";
+import { createMinorityValueRule } from "../shared/member-rule";
+import { findMismatchedClusterId } from "./offline-data-nodes";
+import { balancerProgressRules } from "./health/balancers";
+import { rpcHandlersBusyRule } from "./health/handlers";
 import { heapPressureRule } from "./health/heap";
 import {
-  clusterSubject,
+  clusterFindingSubject,
   each,
   hung,
   keepsRestarting,
   joinMemberNames,
   notRead,
-  createDataNodeRule,
-  createFileSystemRule,
-  type HdfsRule,
+  createDataNodeHealthRule,
+  createFileSystemHealthRule,
+  type HdfsHealthRule,
 } from "./health/rules";
-import { serviceRules } from "./health/service";
-import { takeoverRules } from "./health/takeover";
+import { hdfsAvailabilityRules } from "./health/service";
+import { failoverReadinessRules } from "./health/takeover";
 import { listUnmonitoredDaemons, listUnmonitoredNameNodes } from "./unmonitored";
-import { serviceNames } from "./settings";
+import { hdfsDaemonDisplayNames } from "./settings";
 import {
   listActiveNameNodes,
   findActiveNameNode,
-  findDataNodeMember,
-  getFileSystemView,
-  hasNoImage,
+  findDataNodeMemberName,
+  getActiveNameNodeStatus,
+  isStoppedWithoutFsImage,
   isJournalUnformatted,
   countJournalNodes,
   getJournalQuorumSize,
   listFailedJournalNodes,
-  countWritableJournals,
-  heartbeatWarningMs,
+  countWritableJournalNodes,
+  dataNodeHeartbeatWarningMs,
   hasSingleNameNode,
 } from "./snapshot";
 import { isAutoFailoverEnabled } from "./takeover";
@@ -57,7 +57,7 @@ function isSafeToShutDown(state: string): boolean {
   return state === "Decommissioned" || state === inMaintenance;
 }
 
-const rules: readonly HdfsRule[] = [
+const rules: readonly HdfsHealthRule[] = [
   {
     code: "hdfs/NoActiveNameNode",
     level: "critical",
@@ -66,11 +66,11 @@ const rules: readonly HdfsRule[] = [
       const { nameNodes } = snapshot;
       if (listActiveNameNodes(snapshot).length > 0 || nameNodes.length === 0) return [];
       const unread = [
-        ...listUnknownMembers(nameNodes).map(({ member }) => member),
+        ...listMembersInUnknownState(nameNodes).map(({ member }) => member),
         ...listUnmonitoredNameNodes(snapshot, true),
       ];
       const seen = {
-        subject: clusterSubject,
+        subject: clusterFindingSubject,
         facts: { members: joinMemberNames(nameNodes) },
         evidence: nameNodes.flatMap(({ answer, liveness }) => [answer.evidence.id, liveness.evidence.id]),
       };
@@ -81,7 +81,7 @@ const rules: readonly HdfsRule[] = [
       ];
     },
   },
-  createMinorityRule("hdfs/OfAnotherCluster", "critical", ({ nameNodes, journalNodes, dataNodes }) =>
+  createMinorityValueRule("hdfs/OfAnotherCluster", "critical", ({ nameNodes, journalNodes, dataNodes }) =>
     [...nameNodes, ...journalNodes, ...dataNodes].flatMap(({ member, answer }) =>
       answer.kind === "value" && answer.value.clusterId !== ""
         ? [{ member, says: answer.value.clusterId, evidence: answer.evidence.id }]
@@ -95,7 +95,7 @@ const rules: readonly HdfsRule[] = [
       const active = listActiveNameNodes(snapshot);
       if (active.length < 2) return [];
       const evidence = active.map(({ answer }) => answer.evidence.id);
-      return [{ subject: clusterSubject, facts: { members: joinMemberNames(active) }, evidence }];
+      return [{ subject: clusterFindingSubject, facts: { members: joinMemberNames(active) }, evidence }];
     },
   },
   {
@@ -108,7 +108,7 @@ const rules: readonly HdfsRule[] = [
       const count = countJournalNodes(snapshot);
       if (needs === null || count - lost.length >= needs) return [];
       const evidence = lost.map(({ liveness }) => liveness.evidence.id);
-      return [{ subject: clusterSubject, facts: { gone: joinMemberNames(lost), count, needs }, evidence }];
+      return [{ subject: clusterFindingSubject, facts: { gone: joinMemberNames(lost), count, needs }, evidence }];
     },
   },
   {
@@ -116,17 +116,17 @@ const rules: readonly HdfsRule[] = [
     level: "watch",
     find: (snapshot) => {
       const active = findActiveNameNode(snapshot);
-      const written = countWritableJournals(snapshot);
+      const written = countWritableJournalNodes(snapshot);
       const gone = listFailedJournalNodes(snapshot);
       const count = countJournalNodes(snapshot);
       if (active === null || written === null || written >= count - gone.length) return [];
-      return [{ subject: clusterSubject, facts: { written, count }, evidence: [active.answer.evidence.id] }];
+      return [{ subject: clusterFindingSubject, facts: { written, count }, evidence: [active.answer.evidence.id] }];
     },
   },
-  createFileSystemRule("hdfs/SafeModeOn", "critical", ({ safeMode }) =>
+  createFileSystemHealthRule("hdfs/SafeModeOn", "critical", ({ safeMode }) =>
     safeMode === "" ? null : { facts: { said: safeMode } },
   ),
-  createFileSystemRule("hdfs/BlocksMissing", "critical", ({ blocks, corruptFiles }) =>
+  createFileSystemHealthRule("hdfs/BlocksMissing", "critical", ({ blocks, corruptFiles }) =>
     blocks.missing === 0
       ? null
       : {
@@ -140,19 +140,19 @@ const rules: readonly HdfsRule[] = [
           },
         },
   ),
-  createFileSystemRule("hdfs/LastReplicas", "degraded", ({ blocks }) =>
+  createFileSystemHealthRule("hdfs/LastReplicas", "degraded", ({ blocks }) =>
     blocks.lastReplica === 0 ? null : { facts: { count: blocks.lastReplica } },
   ),
-  createFileSystemRule("hdfs/BlocksUnderReplicated", "watch", ({ blocks }) =>
+  createFileSystemHealthRule("hdfs/BlocksUnderReplicated", "watch", ({ blocks }) =>
     blocks.lowRedundancy === 0 ? null : { facts: { count: blocks.lowRedundancy, total: blocks.total } },
   ),
-  createFileSystemRule("hdfs/BlocksMisplaced", "watch", ({ blocks: { misplaced } }) =>
+  createFileSystemHealthRule("hdfs/BlocksMisplaced", "watch", ({ blocks: { misplaced } }) =>
     misplaced === null || misplaced === 0 ? null : { facts: { count: misplaced } },
   ),
-  createFileSystemRule("hdfs/BlocksCorrupt", "degraded", ({ blocks }) =>
+  createFileSystemHealthRule("hdfs/BlocksCorrupt", "degraded", ({ blocks }) =>
     blocks.corrupt === 0 ? null : { facts: { count: blocks.corrupt } },
   ),
-  createFileSystemRule(
+  createFileSystemHealthRule(
     "hdfs/SpaceShort",
     "watch",
     ({ capacity: { totalBytes, remainingBytes } }) => {
@@ -167,40 +167,40 @@ const rules: readonly HdfsRule[] = [
     },
     ["hdfs/DataNodeFull"],
   ),
-  createFileSystemRule("hdfs/UpgradeNotFinalized", "watch", ({ isUpgradeOpen }) =>
+  createFileSystemHealthRule("hdfs/UpgradeNotFinalized", "watch", ({ isUpgradeOpen }) =>
     isUpgradeOpen ? { facts: {} } : null,
   ),
-  createFileSystemRule("hdfs/CheckpointOld", "watch", ({ checkpointAt }, takenAt) =>
+  createFileSystemHealthRule("hdfs/CheckpointOld", "watch", ({ checkpointAt }, takenAt) =>
     takenAt - checkpointAt > checkpointWatchMs ? { facts: { ageMs: takenAt - checkpointAt } } : null,
   ),
   // A DataNode that is stopped or hung has its own finding, so it is not also reported as dead or unresponsive.
-  createDataNodeRule("hdfs/DataNodeDead", "degraded", ({ isDead, state, silentMs }, isDown) =>
+  createDataNodeHealthRule("hdfs/DataNodeDead", "degraded", ({ isDead, state, silentMs }, isDown) =>
     isDead && !isDown && !isSafeToShutDown(state) ? { silentMs } : null,
   ),
-  createDataNodeRule("hdfs/DataNodeSilent", "watch", ({ isDead, silentMs, state }, isDown, { memberConfig }) =>
-    !isDead && !isDown && silentMs >= heartbeatWarningMs && !isSafeToShutDown(state)
+  createDataNodeHealthRule("hdfs/DataNodeSilent", "watch", ({ isDead, silentMs, state }, isDown, { memberConfig }) =>
+    !isDead && !isDown && silentMs >= dataNodeHeartbeatWarningMs && !isSafeToShutDown(state)
       ? { silentMs, leftMs: Math.max(0, memberConfig.settings.deadAfterMs - silentMs) }
       : null,
   ),
-  createDataNodeRule("hdfs/DataNodeInMaintenance", "watch", ({ state }) => (state === inMaintenance ? {} : null)),
-  createDataNodeRule("hdfs/DataNodeFull", "watch", ({ space, state }) => {
+  createDataNodeHealthRule("hdfs/DataNodeInMaintenance", "watch", ({ state }) => (state === inMaintenance ? {} : null)),
+  createDataNodeHealthRule("hdfs/DataNodeFull", "watch", ({ space, state }) => {
     if (space === null || space.capacityBytes === 0 || state !== "In Service") return null;
     const ratio = 1 - space.remainingBytes / space.capacityBytes;
     return ratio < fullDataNodeRatio
       ? null
       : { percent: Math.floor(ratio * 100), remainingBytes: space.remainingBytes };
   }),
-  createDataNodeRule("hdfs/DataNodeEmptying", "watch", ({ state, blocksToCopy }) =>
+  createDataNodeHealthRule("hdfs/DataNodeEmptying", "watch", ({ state, blocksToCopy }) =>
     state === "Decommission In Progress" ? { count: blocksToCopy } : null,
   ),
-  createDataNodeRule("hdfs/VolumeFailed", "degraded", ({ failedVolumes }) =>
+  createDataNodeHealthRule("hdfs/VolumeFailed", "degraded", ({ failedVolumes }) =>
     failedVolumes > 0 ? { count: failedVolumes } : null,
   ),
   each("hdfs/NoImage", "degraded", (daemon) =>
-    daemon.kind === "namenode" && hasNoImage(daemon) ? { of: "liveness" } : null,
+    daemon.kind === "namenode" && isStoppedWithoutFsImage(daemon) ? { of: "liveness" } : null,
   ),
   each("hdfs/NameNodeStopped", "degraded", (daemon, snapshot) => {
-    if (daemon.kind !== "namenode" || daemon.memberState.kind !== "stopped" || hasNoImage(daemon)) return null;
+    if (daemon.kind !== "namenode" || daemon.memberState.kind !== "stopped" || isStoppedWithoutFsImage(daemon)) return null;
     const active = joinMemberNames(listActiveNameNodes(snapshot));
     const serving = active === "" ? "hdfs/none-seen-active" : "hdfs/active-now";
     return { of: "liveness", facts: { active, serving: hasSingleNameNode(snapshot) ? "hdfs/only-namenode" : serving } };
@@ -220,10 +220,10 @@ const rules: readonly HdfsRule[] = [
   ),
   each("hdfs/DataNodeStopped", "degraded", (daemon, snapshot) => {
     const { kind, memberState, member } = daemon;
-    if (kind !== "datanode" || memberState.kind !== "stopped" || findForeignClusterId(snapshot, daemon) !== null)
+    if (kind !== "datanode" || memberState.kind !== "stopped" || findMismatchedClusterId(snapshot, daemon) !== null)
       return null;
-    const isIntentional = getFileSystemView(snapshot)?.dataNodes.some(
-      (one) => isSafeToShutDown(one.state) && findDataNodeMember(snapshot, one) === member,
+    const isIntentional = getActiveNameNodeStatus(snapshot)?.dataNodes.some(
+      (one) => isSafeToShutDown(one.state) && findDataNodeMemberName(snapshot, one) === member,
     );
     return isIntentional === true ? null : { of: "liveness" };
   }),
@@ -238,23 +238,23 @@ const rules: readonly HdfsRule[] = [
     return ageMs < startWatchMs ? null : { facts: { ageMs } };
   }),
   notRead,
-  createMissingDaemonRule(
+  createUnmonitoredDaemonRule(
     "hdfs",
-    (snapshot) => listUnmonitoredDaemons(snapshot).map(({ kind, name }) => ({ service: serviceNames[kind], name })),
+    (snapshot) => listUnmonitoredDaemons(snapshot).map(({ kind, name }) => ({ service: hdfsDaemonDisplayNames[kind], name })),
     ({ nameNodes }) => nameNodes,
   ),
-  createDaemonPartlyReadRule(
+  createIncompleteStatusRule(
     "hdfs",
     ({ nameNodes }) => nameNodes,
     // Unreadable fencing or failover readiness data is reported only for an HA NameNode (one that has an ID), because
     // only HA checks use that data.
     ({ memberConfig, fencing, readiness }) => (memberConfig.settings.nameNodeId === "" ? [] : [fencing, readiness]),
   ),
-  ...serviceRules,
-  handlersBusyRule,
+  ...hdfsAvailabilityRules,
+  rpcHandlersBusyRule,
   heapPressureRule,
-  ...takeoverRules,
-  ...balancerRules,
+  ...failoverReadinessRules,
+  ...balancerProgressRules,
   each("hdfs/DirectoryFailed", "degraded", (daemon) => {
     const failed =
       daemon.kind === "namenode" && daemon.answer.kind === "value" ? daemon.answer.value.failedDirectories : [];
@@ -263,4 +263,4 @@ const rules: readonly HdfsRule[] = [
   keepsRestarting,
 ];
 
-export const hdfsHealthRules = rules.map((rule) => addTopologyParam(rule, hasSingleNameNode));
+export const hdfsHealthRules = rules.map((rule) => addSingleMasterMessageParam(rule, hasSingleNameNode));

@@ -2,7 +2,7 @@ import { createConditionEvaluator } from "../api/recovery";
 import { defineEngine } from "../api/engine";
 import { hadoopMessages } from "../shared/hadoop/messages";
 import { withSharedMessages } from "../shared/messages";
-import { assessHdfsBalance, listHdfsMoves } from "./balance";
+import { assessHdfsBalance, listRunningHdfsBalancerJobs } from "./balance";
 import { assessHdfsConsistency } from "./consistency";
 import { hdfsDiscovery } from "./discovery";
 import { buildHdfsDiagram } from "./drawing";
@@ -13,27 +13,27 @@ import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
 import { hdfsPreflight } from "./preflight";
 import { createHdfsProbes } from "./probes";
-import { addKerberosCheck } from "./recovery/admin";
+import { addKerberosTicketCheck } from "./recovery/admin";
 import { startBalancer, stopBalancer } from "./recovery/balancer";
 import { bootstrapStandby } from "./recovery/bootstrap";
-import { forceActive, makeActive } from "./recovery/manual-failover";
-import { checkFiles } from "./recovery/check-files";
+import { forceNameNodeActive, makeNameNodeActive } from "./recovery/manual-failover";
+import { runHdfsFsck } from "./recovery/check-files";
 import { hdfsEvaluators } from "./recovery/conditions";
 import { decommissionDataNode, recommissionDataNode } from "./recovery/decommission";
 import { startDiskBalancer, stopDiskBalancer } from "./recovery/disk-balancer";
 import { failover } from "./recovery/failover";
-import { limitInFederation } from "./recovery/federation";
+import { blockUnsafeFederatedRecovery } from "./recovery/federation";
 import { reformatJournalNode, rollEdits } from "./recovery/journals";
 import { refreshNodes } from "./recovery/refresh-nodes";
 import { restartDaemon } from "./recovery/restart";
 import { restartDataNodes, rollingRestart } from "./recovery/rolling-restart";
 import { leaveSafeMode } from "./recovery/safe-mode";
 import { saveNamespace } from "./recovery/save-namespace";
-import { takeOver } from "./recovery/take-over";
+import { promoteStandbyWithoutFencing } from "./recovery/take-over";
 import { hdfsSettings } from "./settings";
 import { buildHdfsSnapshot } from "./snapshot";
 import { assessHdfsFailureImpact } from "./failure-impact";
-import { assessHdfsTolerance } from "./tolerance";
+import { assessHdfsFaultTolerance } from "./tolerance";
 import { hdfsVersions } from "./versions";
 
 /**
@@ -52,9 +52,9 @@ export const hdfs = defineEngine({
   drawing: buildHdfsDiagram,
   health: hdfsHealthRules,
   balance: assessHdfsBalance,
-  moves: listHdfsMoves,
+  moves: listRunningHdfsBalancerJobs,
   consistency: assessHdfsConsistency,
-  tolerance: assessHdfsTolerance,
+  tolerance: assessHdfsFaultTolerance,
   ifGone: assessHdfsFailureImpact,
   logs: hdfsLogs,
   recoveries: [
@@ -62,9 +62,9 @@ export const hdfs = defineEngine({
     restartDataNodes,
     rollingRestart,
     failover,
-    makeActive,
-    forceActive,
-    takeOver,
+    makeNameNodeActive,
+    forceNameNodeActive,
+    promoteStandbyWithoutFencing,
     leaveSafeMode,
     saveNamespace,
     rollEdits,
@@ -77,10 +77,10 @@ export const hdfs = defineEngine({
     stopBalancer,
     startDiskBalancer,
     stopDiskBalancer,
-    checkFiles,
+    runHdfsFsck,
   ]
-    .map(limitInFederation)
-    .map(addKerberosCheck),
+    .map(blockUnsafeFederatedRecovery)
+    .map(addKerberosTicketCheck),
   preflight: hdfsPreflight,
   judge: createConditionEvaluator(hdfsEvaluators),
 });

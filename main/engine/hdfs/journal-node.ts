@@ -1,7 +1,7 @@
 import { createMessage } from "../../../contract/i18n/message";
-import type { JsonObject } from "../../probe/parse/json";
+import type { JsonFieldReader } from "../../probe/parse/json";
 import { parseJsonObject } from "../../probe/parse/json";
-import { readOptional } from "../../probe/parse/optional";
+import { readOptionalField } from "../../probe/parse/optional";
 import { ValueUnavailableError } from "../../probe/probe";
 import { parseJmxBeans } from "../shared/hadoop/beans";
 
@@ -15,7 +15,7 @@ export interface JournalStorageInfo {
 }
 
 /** The status of this cluster's journal on one JournalNode. */
-export interface JournalView {
+export interface JournalNodeStatus {
   readonly clusterId: string;
   /**
    * The journal's cluster ID, namespace ID, creation time and layout version. Null if the JournalNode hosts several
@@ -39,7 +39,7 @@ export interface JournalView {
 
 const responseLabel = "the JournalNode's status";
 
-export function parseJournal(name: string): (text: string) => JournalView {
+export function createJournalStatusParser(name: string): (text: string) => JournalNodeStatus {
   return (text) => {
     const { bean } = parseJmxBeans(responseLabel, text);
     const [journal, info] = [bean(`Journal-${name}`), bean("JournalNodeInfo")];
@@ -55,7 +55,7 @@ export function parseJournal(name: string): (text: string) => JournalView {
       taken: journal.count("TxnsWritten"),
       lag: journal.count("CurrentLagTxns"),
       epoch: journal.count("LastPromisedEpoch"),
-      syncMs: readOptional(() => journal.number("Syncs60s99thPercentileLatencyMicros") / 1000),
+      syncMs: readOptionalField(() => journal.number("Syncs60s99thPercentileLatencyMicros") / 1000),
     };
   };
 }
@@ -66,7 +66,7 @@ export function parseJournal(name: string): (text: string) => JournalView {
  * {"lab":{"Formatted":"false"}}
  * ```
  */
-function isFormatted(info: JsonObject, name: string): boolean {
+function isFormatted(info: JsonFieldReader, name: string): boolean {
   const journals = parseJsonObject(responseLabel, info.textOrNull("JournalsStatus") ?? "{}");
   return journals.objectOrNull(name)?.textOrNull("Formatted") !== "false";
 }

@@ -1,27 +1,27 @@
 import {
   listActiveNameNodes,
   isNameNodeAddress,
-  heartbeatWarningMs,
+  dataNodeHeartbeatWarningMs,
   type DataNode,
   type HdfsSnapshot,
   type NameNode,
 } from "./snapshot";
 
 /** A NameNode that neither Evenkeel nor the DataNodes can reach. It may still be running behind a network partition. */
-export interface LostNameNode {
+export interface UnreachableNameNode {
   readonly nameNode: NameNode;
   /** Time since any DataNode last had a response from this NameNode. */
   readonly silentMs: number;
   readonly witnesses: readonly DataNode[];
 }
 
-const lostAfterMs = 2 * heartbeatWarningMs;
+const lostAfterMs = 2 * dataNodeHeartbeatWarningMs;
 
 /**
  * Finds the NameNode that neither Evenkeel nor the DataNodes can reach. Returns null if any NameNode is known to be
  * active, or unless a majority of DataNodes confirm the loss of contact.
  */
-export function findLostNameNode(snapshot: HdfsSnapshot): LostNameNode | null {
+export function findUnreachableNameNode(snapshot: HdfsSnapshot): UnreachableNameNode | null {
   const { nameNodes, dataNodes } = snapshot;
   const read = ["standby", "observer", "starting", "stopped"];
   const [nameNode, ...others] = nameNodes.filter(({ memberState }) => !read.includes(memberState.kind));
@@ -32,7 +32,7 @@ export function findLostNameNode(snapshot: HdfsSnapshot): LostNameNode | null {
   const witnesses = dataNodes.filter(
     (one) =>
       Number.isFinite(getLastContactMs(one, nameNode)) &&
-      nameNodes.some((other) => getLastContactMs(one, other) < heartbeatWarningMs),
+      nameNodes.some((other) => getLastContactMs(one, other) < dataNodeHeartbeatWarningMs),
   );
   const isMajority = witnesses.length * 2 > dataNodes.filter(({ node }) => node !== nameNode.node).length;
   return isMajority && silentMs >= lostAfterMs ? { nameNode, silentMs, witnesses } : null;

@@ -5,15 +5,15 @@ import type { EngineMember } from "../api/member";
 import { extractMetric, createKnownMetric, markNotApplicable, type NotApplicable } from "../shared/metric-values";
 import { buildRpcMetrics } from "../shared/hadoop/rpc-metrics";
 import { buildRoleMetric } from "../shared/hadoop/daemon-state";
-import { orNotReported } from "../shared/not-reported";
+import { getValueOrNotReportedMessage } from "../shared/not-reported";
 import { anomalyThresholds } from "../shared/anomaly-thresholds";
-import { checkKeyAuthorized, usesSsh, type FencingConfig } from "./fencing";
-import { computeMaxDeviation, listVolumeStores } from "./utilization";
-import type { NameNodeView } from "./name-node";
-import { serviceNames } from "./settings";
+import { checkSshFenceKeyAuthorized, usesSshFence, type FencingConfig } from "./fencing";
+import { computeMaxUtilizationDeviation, listVolumeStorageUsage } from "./utilization";
+import type { NameNodeStatus } from "./name-node";
+import { hdfsDaemonDisplayNames } from "./settings";
 import {
   findActiveNameNode,
-  findDataNodeMember,
+  findDataNodeMemberName,
   type HdfsDaemon,
   type DataNode,
   type HdfsSnapshot,
@@ -48,7 +48,7 @@ function mapDecommissionedRoles(snapshot: HdfsSnapshot): ReadonlyMap<string | nu
     answer.value.dataNodes
       .filter(({ state }) => state === "Decommissioned")
       .map((one) => [
-        findDataNodeMember(snapshot, one),
+        findDataNodeMemberName(snapshot, one),
         createKnownMetric("hdfs/role.emptied", "text", answer.evidence.id),
       ]),
   );
@@ -57,7 +57,7 @@ function mapDecommissionedRoles(snapshot: HdfsSnapshot): ReadonlyMap<string | nu
 function buildDaemonMetrics(daemon: HdfsDaemon, nameNodes: readonly NameNode[]): readonly NamedMetric[] {
   const service: NamedMetric = {
     name: "hdfs/figure.service",
-    figure: createKnownMetric(serviceNames[daemon.kind], "text", daemon.liveness.evidence.id),
+    figure: createKnownMetric(hdfsDaemonDisplayNames[daemon.kind], "text", daemon.liveness.evidence.id),
   };
   switch (daemon.kind) {
     case "namenode":
@@ -69,7 +69,7 @@ function buildDaemonMetrics(daemon: HdfsDaemon, nameNodes: readonly NameNode[]):
         service,
         {
           name: "hdfs/figure.version",
-          figure: extractMetric(daemon.answer, "text", ({ version }) => orNotReported(version)),
+          figure: extractMetric(daemon.answer, "text", ({ version }) => getValueOrNotReportedMessage(version)),
         },
       ];
     case "journalnode":
@@ -84,14 +84,14 @@ function buildNameNodeMetrics(nameNode: NameNode, all: readonly NameNode[]): rea
   const buildMetric = (
     name: string,
     unit: MetricUnit,
-    pick: (view: NameNodeView) => MetricValue | Message,
+    pick: (view: NameNodeStatus) => MetricValue | Message,
   ): NamedMetric => ({
     name: `hdfs/figure.${name}`,
     figure: extractMetric(answer, unit, pick),
   });
   return [
     buildMetric("transaction", "count", ({ transaction }) => transaction),
-    buildMetric("files", "count", ({ files }) => orNotReported(files)),
+    buildMetric("files", "count", ({ files }) => getValueOrNotReportedMessage(files)),
     buildMetric("blocks", "count", ({ blocks }) => blocks.total),
     buildMetric("misplaced", "count", ({ blocks }) => blocks.misplaced ?? createMessage("hdfs/misplaced-uncounted")),
     {
@@ -102,11 +102,11 @@ function buildNameNodeMetrics(nameNode: NameNode, all: readonly NameNode[]): rea
       ),
     },
     buildMetric("safeMode", "flag", ({ safeMode }) => safeMode !== ""),
-    buildMetric("heap", "ratio", ({ heapRatio }) => orNotReported(heapRatio)),
+    buildMetric("heap", "ratio", ({ heapRatio }) => getValueOrNotReportedMessage(heapRatio)),
     ...buildRpcMetrics("hdfs", answer),
     buildMetric("handlersUsed", "ratio", (view) => computeHandlerUsage(nameNode, view)),
     buildMetric("checkpointAt", "instant", ({ checkpointAt }) => checkpointAt),
-    buildMetric("startedAt", "instant", ({ startedAt }) => orNotReported(startedAt)),
+    buildMetric("startedAt", "instant", ({ startedAt }) => getValueOrNotReportedMessage(startedAt)),
     {
       name: "hdfs/figure.fencing",
       figure: extractMetric(fencing, "text", ({ methods }) =>
@@ -122,11 +122,11 @@ function buildNameNodeMetrics(nameNode: NameNode, all: readonly NameNode[]): rea
         ),
       ),
     },
-    buildMetric("version", "text", ({ version }) => orNotReported(version)),
+    buildMetric("version", "text", ({ version }) => getValueOrNotReportedMessage(version)),
   ];
 }
 
-function computeHandlerUsage({ fencing, memberConfig }: NameNode, { ports }: NameNodeView): number | Message {
+function computeHandlerUsage({ fencing, memberConfig }: NameNode, { ports }: NameNodeStatus): number | Message {
   if (fencing.kind !== "value") return fencing.reason;
   const { handlers } = fencing.value;
   const handled = ports.find(({ port }) => port === memberConfig.settings.port)?.handled ?? null;
@@ -134,8 +134,8 @@ function computeHandlerUsage({ fencing, memberConfig }: NameNode, { ports }: Nam
 }
 
 function checkFencingKey(own: FencingConfig, others: readonly NameNode[]): boolean | Message | NotApplicable {
-  if (!usesSsh(own) || others.length === 0) return markNotApplicable(createMessage("hdfs/no-sshfence"));
-  const results = others.map((other) => checkKeyAuthorized(own, other));
+  if (!usesSshFence(own) || others.length === 0) return markNotApplicable(createMessage("hdfs/no-sshfence"));
+  const results = others.map((other) => checkSshFenceKeyAuthorized(own, other));
   return results.includes(false) ? false : (results.find((one) => one !== true) ?? true);
 }
 
@@ -147,9 +147,9 @@ function buildJournalNodeMetrics({ answer }: JournalNode): readonly NamedMetric[
     {
       name: "hdfs/figure.sync",
       notableRise: anomalyThresholds.writeMs,
-      figure: extractMetric(answer, "duration", ({ syncMs }) => orNotReported(syncMs)),
+      figure: extractMetric(answer, "duration", ({ syncMs }) => getValueOrNotReportedMessage(syncMs)),
     },
-    { name: "hdfs/figure.version", figure: extractMetric(answer, "text", ({ version }) => orNotReported(version)) },
+    { name: "hdfs/figure.version", figure: extractMetric(answer, "text", ({ version }) => getValueOrNotReportedMessage(version)) },
   ];
 }
 
@@ -167,13 +167,13 @@ function buildDataNodeMetrics(dataNode: DataNode): readonly NamedMetric[] {
     },
     {
       name: "hdfs/figure.volumesOff",
-      figure: extractMetric(answer, "ratio", () => computeMaxDeviation(listVolumeStores(dataNode)) / 100),
+      figure: extractMetric(answer, "ratio", () => computeMaxUtilizationDeviation(listVolumeStorageUsage(dataNode)) / 100),
     },
     { name: "hdfs/figure.failedVolumes", figure: extractMetric(answer, "count", (view) => view.failedVolumes.length) },
     {
       name: "hdfs/figure.transfers",
-      figure: extractMetric(answer, "count", ({ transfers }) => orNotReported(transfers)),
+      figure: extractMetric(answer, "count", ({ transfers }) => getValueOrNotReportedMessage(transfers)),
     },
-    { name: "hdfs/figure.version", figure: extractMetric(answer, "text", ({ version }) => orNotReported(version)) },
+    { name: "hdfs/figure.version", figure: extractMetric(answer, "text", ({ version }) => getValueOrNotReportedMessage(version)) },
   ];
 }

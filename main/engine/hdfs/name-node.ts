@@ -1,11 +1,11 @@
 import { createMessage } from "../../../contract/i18n/message";
-import { parseJsonObject, type JsonObject } from "../../probe/parse/json";
-import { readOptional } from "../../probe/parse/optional";
+import { parseJsonObject, type JsonFieldReader } from "../../probe/parse/json";
+import { readOptionalField } from "../../probe/parse/optional";
 import { ValueUnavailableError } from "../../probe/probe";
-import { readDaemonLoad, parseJmxBeans, type DaemonLoad } from "../shared/hadoop/beans";
+import { readHadoopLoadMetrics, parseJmxBeans, type HadoopLoadMetrics } from "../shared/hadoop/beans";
 
 /** The status that a NameNode reports. The block and DataNode data are accurate only on the active NameNode. */
-export interface NameNodeView extends DaemonLoad {
+export interface NameNodeStatus extends HadoopLoadMetrics {
   /** `active`, `standby`, `observer` or `initializing`. */
   readonly state: string;
   readonly clusterId: string;
@@ -74,7 +74,7 @@ export interface NameNodeView extends DaemonLoad {
   /** Files with blocks that have no healthy replica. The NameNode reports only the first 100 such blocks. */
   readonly corruptFiles: readonly { readonly path: string; readonly blocks: number }[];
   readonly capacity: { readonly totalBytes: number; readonly usedBytes: number; readonly remainingBytes: number };
-  readonly dataNodes: readonly ListedDataNode[];
+  readonly dataNodes: readonly NameNodeDataNodeEntry[];
   /** DataNode volumes that have not sent a block report since this NameNode became active. */
   readonly staleStorages: number;
   /** Metadata directories that the NameNode can no longer write to. */
@@ -90,7 +90,7 @@ interface RpcPort {
 }
 
 /** A DataNode as reported by a NameNode. */
-export interface ListedDataNode {
+export interface NameNodeDataNodeEntry {
   /** The host name and port, such as `n1:9866`. */
   readonly name: string;
   /** The DataNode's IP address and data transfer port. */
@@ -121,18 +121,18 @@ const responseLabel = "the NameNode's status";
 const maxJournalLagMs = 10_000;
 
 /** Parses a NameNode's JMX response. A NameNode that is still loading its fsimage reports only its startup progress. */
-export function parseNameNode(text: string): NameNodeView {
+export function parseNameNodeStatus(text: string): NameNodeStatus {
   const beans = parseJmxBeans(responseLabel, text);
   const { bean, beansLike } = beans;
   const [info, system, status] = [bean("NameNodeInfo"), bean("FSNamesystem"), bean("NameNodeStatus")];
-  const load = readDaemonLoad(beans);
+  const load = readHadoopLoadMetrics(beans);
   if (info === null || system === null || status === null || load === null || load.calls === null)
     throw new ValueUnavailableError(
       createMessage("hdfs/starting", {
-        done: readOptional(() => bean("StartupProgress")?.number("PercentComplete")) ?? 0,
+        done: readOptionalField(() => bean("StartupProgress")?.number("PercentComplete")) ?? 0,
       }),
     );
-  const parseNestedJson = (name: string): JsonObject => parseJsonObject(`${responseLabel}: ${name}`, info.text(name));
+  const parseNestedJson = (name: string): JsonFieldReader => parseJsonObject(`${responseLabel}: ${name}`, info.text(name));
   return {
     state: status.text("State"),
     clusterId: info.text("ClusterId"),
@@ -142,7 +142,7 @@ export function parseNameNode(text: string): NameNodeView {
     isUpgradeOpen: isUpgradeUnfinalized(info),
     startedAt: info.countOrNull("NNStartedTimeInMillis"),
     checkpointAt: system.count("LastCheckpointTime"),
-    uncheckpointedTransactions: readOptional(() => system.count("TransactionsSinceLastCheckpoint")),
+    uncheckpointedTransactions: readOptionalField(() => system.count("TransactionsSinceLastCheckpoint")),
     erasureCoding: listErasurePolicies(bean("ECBlockGroupsState")),
     transaction: parseNestedJson("JournalTransactionInfo").count("LastAppliedOrWrittenTxId"),
     writtenJournals: beansLike("IPCLoggerChannel-").filter(
@@ -153,7 +153,7 @@ export function parseNameNode(text: string): NameNodeView {
       (sum, one) => sum + one.countOrZero("RollEditsNumOps"),
       0,
     ),
-    ports: beansLike("RpcActivityForPort").flatMap((port) => readOptional(() => readRpcPort(port)) ?? []),
+    ports: beansLike("RpcActivityForPort").flatMap((port) => readOptionalField(() => readRpcPort(port)) ?? []),
     pausedRatio: readGcTimeRatio(bean("JvmMetrics")),
     files: system.countOrNull("FilesTotal"),
     blocks: readBlockCounts(info, system, bean("ReplicatedBlocksState")),
@@ -173,7 +173,7 @@ export function parseNameNode(text: string): NameNodeView {
   };
 }
 
-function readBlockCounts(info: JsonObject, system: JsonObject, replicated: JsonObject | null): NameNodeView["blocks"] {
+function readBlockCounts(info: JsonFieldReader, system: JsonFieldReader, replicated: JsonFieldReader | null): NameNodeStatus["blocks"] {
   return {
     total: system.count("BlocksTotal"),
     missing: system.count("MissingBlocks"),
@@ -192,7 +192,7 @@ function readBlockCounts(info: JsonObject, system: JsonObject, replicated: JsonO
  * Reads the policies from a bean such as `"TotalECBlockGroups" : 12, "EnabledEcPolicies" : "RS-6-3-1024k,
  * XOR-2-1-1024k"`. Assumes Hadoop's default policy if the list is absent.
  */
-function listErasurePolicies(groups: JsonObject | null): NameNodeView["erasureCoding"] {
+function listErasurePolicies(groups: JsonFieldReader | null): NameNodeStatus["erasureCoding"] {
   if (groups === null || groups.countOrZero("TotalECBlockGroups") === 0) return [];
   const policies = groups.textOrNull("EnabledEcPolicies") ?? "RS-6-3-1024k";
   return [...policies.matchAll(/-(\d+)-(\d+)-\d+k/g)].map(([, data, parity]) => ({
@@ -202,16 +202,16 @@ function listErasurePolicies(groups: JsonObject | null): NameNodeView["erasureCo
 }
 
 /** Returns true if a rolling or non-rolling HDFS upgrade has not been finalized. */
-function isUpgradeUnfinalized(info: JsonObject): boolean {
+function isUpgradeUnfinalized(info: JsonFieldReader): boolean {
   const isRolling = info.objectOrNull("RollingUpgradeStatus") !== null;
   return isRolling || (info.has("UpgradeFinalized") && !info.flag("UpgradeFinalized"));
 }
 
-function readGcTimeRatio(memory: JsonObject | null): number | null {
-  return memory === null ? null : readOptional(() => memory.count("GcTimePercentage") / 100);
+function readGcTimeRatio(memory: JsonFieldReader | null): number | null {
+  return memory === null ? null : readOptionalField(() => memory.count("GcTimePercentage") / 100);
 }
 
-function readRpcPort(bean: JsonObject): RpcPort {
+function readRpcPort(bean: JsonFieldReader): RpcPort {
   return {
     port: bean.count("tag.port"),
     waiting: bean.count("CallQueueLength"),
@@ -224,7 +224,7 @@ function readRpcPort(bean: JsonObject): RpcPort {
  * Counts the corrupt blocks of each file in the NameNode's `CorruptFiles` list, which has one entry per block. In
  * Hadoop 3.4 an entry includes the replication factor: `["blk_1073741832\t1\t/reports/march"]`.
  */
-function parseCorruptFiles(text: string): NameNodeView["corruptFiles"] {
+function parseCorruptFiles(text: string): NameNodeStatus["corruptFiles"] {
   const counts = new Map<string, number>();
   for (const entry of parseJsonObject(responseLabel, `{"blocks":${text}}`).texts("blocks")) {
     const path = entry.replace(/^blk_[^/]*/, "");
@@ -241,10 +241,10 @@ function parseCorruptFiles(text: string): NameNodeView["corruptFiles"] {
  * ```
  */
 function readListedDataNodes(
-  nodes: JsonObject,
+  nodes: JsonFieldReader,
   isDead: boolean,
-  decommissioning: JsonObject,
-): readonly ListedDataNode[] {
+  decommissioning: JsonFieldReader,
+): readonly NameNodeDataNodeEntry[] {
   return nodes.names().map((name) => {
     const node = nodes.object(name);
     return {
@@ -262,12 +262,12 @@ function readListedDataNodes(
           : node.text("adminState"),
       space: isDead
         ? null
-        : readOptional(() => ({
+        : readOptionalField(() => ({
             capacityBytes: node.count("capacity"),
             usedBytes: node.count("usedSpace"),
             remainingBytes: node.count("remaining"),
           })),
-      blocks: isDead ? null : readOptional(() => node.count("numBlocks")),
+      blocks: isDead ? null : readOptionalField(() => node.count("numBlocks")),
       blocksToCopy: decommissioning.names().includes(name)
         ? decommissioning.object(name).count("underReplicatedBlocks")
         : 0,

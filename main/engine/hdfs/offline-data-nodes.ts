@@ -1,9 +1,9 @@
-import type { ListedDataNode } from "./name-node";
+import type { NameNodeDataNodeEntry } from "./name-node";
 import {
   findActiveNameNode,
-  findDataNodeMember,
-  getFileSystemView,
-  heartbeatWarningMs,
+  findDataNodeMemberName,
+  getActiveNameNodeStatus,
+  dataNodeHeartbeatWarningMs,
   type HdfsSnapshot,
   type DataNode,
 } from "./snapshot";
@@ -25,19 +25,19 @@ const offlineCache = new WeakMap<HdfsSnapshot, OfflineDataNodes>();
 
 export function getOfflineDataNodes(snapshot: HdfsSnapshot): OfflineDataNodes {
   // The result is cached because the restart check of every DataNode needs it.
-  const away = offlineCache.get(snapshot) ?? findOfflineDataNodes(snapshot);
-  offlineCache.set(snapshot, away);
-  return away;
+  const offline = offlineCache.get(snapshot) ?? findOfflineDataNodes(snapshot);
+  offlineCache.set(snapshot, offline);
+  return offline;
 }
 
 function findOfflineDataNodes(snapshot: HdfsSnapshot): OfflineDataNodes {
-  const collectNames = (is: (one: ListedDataNode) => boolean): ReadonlySet<string> =>
+  const collectNames = (is: (one: NameNodeDataNodeEntry) => boolean): ReadonlySet<string> =>
     new Set(
-      (getFileSystemView(snapshot)?.dataNodes ?? [])
+      (getActiveNameNodeStatus(snapshot)?.dataNodes ?? [])
         .filter(is)
-        .map((one) => findDataNodeMember(snapshot, one) ?? one.name),
+        .map((one) => findDataNodeMemberName(snapshot, one) ?? one.name),
     );
-  const unresponsive = collectNames(({ isDead, silentMs }) => isDead || silentMs >= heartbeatWarningMs);
+  const unresponsive = collectNames(({ isDead, silentMs }) => isDead || silentMs >= dataNodeHeartbeatWarningMs);
   const decommissioned = collectNames(({ state }) => state === "Decommissioned");
   const discounted = collectNames((one) => areReplicasDiscounted(snapshot, one));
   const down = snapshot.dataNodes.filter(
@@ -54,8 +54,8 @@ function findOfflineDataNodes(snapshot: HdfsSnapshot): OfflineDataNodes {
  * NameNode removes the replicas at its next heartbeat check, up to half the DataNode timeout later. It never removes
  * the replicas of a DataNode in maintenance.
  */
-function areReplicasDiscounted(snapshot: HdfsSnapshot, { isDead, silentMs, state }: ListedDataNode): boolean {
-  const [active, view] = [findActiveNameNode(snapshot), getFileSystemView(snapshot)];
+function areReplicasDiscounted(snapshot: HdfsSnapshot, { isDead, silentMs, state }: NameNodeDataNodeEntry): boolean {
+  const [active, view] = [findActiveNameNode(snapshot), getActiveNameNodeStatus(snapshot)];
   if (active === null || view === null || !isDead || state.includes("Maintenance")) return false;
   return view.blocks.lowRedundancy > 0 || silentMs > 2 * active.memberConfig.settings.deadAfterMs;
 }
@@ -64,20 +64,20 @@ function areReplicasDiscounted(snapshot: HdfsSnapshot, { isDead, silentMs, state
  * Lists the DataNodes that the active NameNode considers live, excluding those whose process is known to be stopped or
  * hung.
  */
-export function listServingDataNodes(snapshot: HdfsSnapshot): readonly ListedDataNode[] {
-  const isDown = (one: ListedDataNode): boolean =>
+export function listServingDataNodes(snapshot: HdfsSnapshot): readonly NameNodeDataNodeEntry[] {
+  const isDown = (one: NameNodeDataNodeEntry): boolean =>
     ["stopped", "hung"].includes(
-      snapshot.byMember.get(findDataNodeMember(snapshot, one) ?? "")?.memberState.kind ?? "",
+      snapshot.byMember.get(findDataNodeMemberName(snapshot, one) ?? "")?.memberState.kind ?? "",
     );
-  return (getFileSystemView(snapshot)?.dataNodes ?? []).filter((one) => !one.isDead && !isDown(one));
+  return (getActiveNameNodeStatus(snapshot)?.dataNodes ?? []).filter((one) => !one.isDead && !isDown(one));
 }
 
 /**
  * Returns the cluster ID stored in a stopped DataNode's data directories if it differs from the active NameNode's.
  * Returns null if any directory has the matching ID.
  */
-export function findForeignClusterId(snapshot: HdfsSnapshot, { memberState, storedIds }: DataNode): string | null {
-  const clusterId = getFileSystemView(snapshot)?.clusterId;
+export function findMismatchedClusterId(snapshot: HdfsSnapshot, { memberState, storedIds }: DataNode): string | null {
+  const clusterId = getActiveNameNodeStatus(snapshot)?.clusterId;
   if (clusterId === undefined || memberState.kind !== "stopped" || storedIds?.kind !== "value") return null;
   return storedIds.value.includes(clusterId) ? null : (storedIds.value[0] ?? null);
 }

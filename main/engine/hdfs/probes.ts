@@ -4,31 +4,31 @@ import { parseJsonObject } from "../../probe/parse/json";
 import { ValueUnavailableError, ParseError, type Probe, type Reading } from "../../probe/probe";
 import { buildJmxRequest } from "../shared/hadoop/beans";
 import { splitCommaList, parseAddress } from "../shared/hadoop/configuration";
-import { createConnectionsProbe } from "../shared/hadoop/connections";
+import { createTcpConnectionsProbe } from "../shared/hadoop/connections";
 import { createExcludeFileProbe } from "../shared/hadoop/exclude-file";
 import { createServiceManagerProbe, type ServiceManagerState } from "../shared/service-manager";
 import { createActivityProbe, type ProcessActivityStats } from "../shared/process-activity";
 import { buildLivenessScript, parseLiveness, type Liveness } from "../shared/process-liveness";
 import { quoteShellArgs } from "../../ssh/quote";
-import { balancerProbe, type BalancerProcess } from "./balancer-process";
-import { parseDataNode, type DataNodeView } from "./data-node";
-import { createElectionProbes } from "./election";
-import { createFencingProbe, type FencingConfig } from "./fencing";
-import { parseJournal, type JournalView } from "./journal-node";
-import { parseNameNode, type NameNodeView } from "./name-node";
-import { parseSecondaryNameNode, type SecondaryNameNodeView } from "./secondary";
+import { balancerProcessProbe, type BalancerProcess } from "./balancer-process";
+import { parseDataNodeStatus, type DataNodeStatus } from "./data-node";
+import { createZooKeeperElectionProbes } from "./election";
+import { createFencingConfigProbe, type FencingConfig } from "./fencing";
+import { createJournalStatusParser, type JournalNodeStatus } from "./journal-node";
+import { parseNameNodeStatus, type NameNodeStatus } from "./name-node";
+import { parseSecondaryNameNodeStatus, type SecondaryNameNodeStatus } from "./secondary";
 import {
   getJournalId,
   getDaemonKind,
-  mainClasses,
-  buildRpcLogin,
-  buildWebLogin,
+  hdfsDaemonMainClasses,
+  buildHdfsRpcLogin,
+  buildHdfsHttpLogin,
   type HdfsMemberConfig,
 } from "./settings";
-import { createFreeSpaceProbe, createStoredIdsProbe } from "./storage";
+import { createFreeSpaceProbe, createStoredClusterIdsProbe } from "./storage";
 
 /** A NameNode's own report of whether it is ready to become active. This is not available over JMX. */
-export interface FailoverReadiness {
+export interface NameNodeFailoverReadiness {
   readonly state: string;
   /** The reason why the NameNode is not ready; null if it is ready. */
   readonly notReady: string | null;
@@ -43,7 +43,7 @@ const haStates = ["initializing", "active", "standby", "observer", "stopping"];
  * {"1":2,"2":1}
  * ```
  */
-function parseReadiness(text: string): FailoverReadiness {
+function parseReadiness(text: string): NameNodeFailoverReadiness {
   const answer = parseJsonObject("the NameNode's status", text);
   const state = haStates[answer.count("1")];
   if (state === undefined) throw new ParseError("the NameNode's status", text);
@@ -54,7 +54,7 @@ function parseReadiness(text: string): FailoverReadiness {
  * Returns the error from a NameNode's failed health check, or null if the check passed or gave no result. A failover
  * controller keeps a NameNode with such an error out of elections.
  */
-export function getHealthCheckError(health: Reading<true> | null): string | null {
+export function getNameNodeHealthCheckError(health: Reading<true> | null): string | null {
   // Example: `HealthCheckFailedException: The NameNode has no resources available`
   const problem = health?.kind === "failed" ? String(health.reason.facts["problem"] ?? "") : "";
   return /^HealthCheckFailedException: (.*)/.exec(problem)?.[1] ?? null;
@@ -82,14 +82,14 @@ function createImageProbe({ settings }: HdfsMemberConfig): Probe<boolean> {
  if [ -e "$directory/current/VERSION" ]; then echo image
  elif [ -x "$directory" ] || [ ! -e "$directory" ] && [ -x "\${directory%/*}" ]; then echo empty; else echo closed; fi
 done`;
-  return { ask: { kind: "read", script }, parse: parseImagePresence, everyMs: 10_000 };
+  return { ask: { kind: "read", script }, parse: parseFsImagePresence, everyMs: 10_000 };
 }
 
 /**
  * Returns whether any NameNode directory contains an fsimage. The input has one line per directory: `image`, `empty`,
  * or `closed` if the SSH user cannot access it.
  */
-export function parseImagePresence(text: string): boolean {
+export function parseFsImagePresence(text: string): boolean {
   const lines = text.trim().split("\n");
   if (lines.includes("image")) return true;
   if (lines.includes("closed")) throw new ValueUnavailableError(createMessage("hdfs/name-directory-closed"));
@@ -97,15 +97,15 @@ export function parseImagePresence(text: string): boolean {
   throw new ParseError("the NameNode's directories", text);
 }
 
-export const dataNodeProtocol = "org.apache.hadoop.hdfs.protocol.ClientDatanodeProtocol";
+export const dataNodeRpcProtocolName = "org.apache.hadoop.hdfs.protocol.ClientDatanodeProtocol";
 
 /** Reads a DataNode's balancer bandwidth limit. The response looks like `{"1":104857600}`. */
 function createBandwidthProbe(memberConfig: HdfsMemberConfig): Probe<number> {
   return {
     ask: {
       kind: "hadoop",
-      login: buildRpcLogin(memberConfig),
-      protocol: dataNodeProtocol,
+      login: buildHdfsRpcLogin(memberConfig),
+      protocol: dataNodeRpcProtocolName,
       method: "getBalancerBandwidth",
     },
     parse: (text) => parseJsonObject("the balancer's bandwidth", text).count("1"),
@@ -117,8 +117,8 @@ function createBandwidthProbe(memberConfig: HdfsMemberConfig): Probe<number> {
 export interface HdfsProbes extends Readonly<Record<string, Probe<unknown>>> {
   readonly liveness: Probe<Liveness>;
   readonly activity: Probe<ProcessActivityStats>;
-  readonly nameNode?: Probe<NameNodeView>;
-  readonly readiness?: Probe<FailoverReadiness>;
+  readonly nameNode?: Probe<NameNodeStatus>;
+  readonly readiness?: Probe<NameNodeFailoverReadiness>;
   /** The health check that the NameNode's failover controller runs every second. */
   readonly health?: Probe<true>;
   readonly keeper?: Probe<ServiceManagerState>;
@@ -137,9 +137,9 @@ export interface HdfsProbes extends Readonly<Record<string, Probe<unknown>>> {
   readonly bandwidth?: Probe<number>;
   readonly freeBytes?: Probe<number>;
   readonly storedIds?: Probe<readonly string[]>;
-  readonly secondary?: Probe<SecondaryNameNodeView>;
-  readonly journal?: Probe<JournalView>;
-  readonly dataNode?: Probe<DataNodeView>;
+  readonly secondary?: Probe<SecondaryNameNodeStatus>;
+  readonly journal?: Probe<JournalNodeStatus>;
+  readonly dataNode?: Probe<DataNodeStatus>;
 }
 
 /**
@@ -149,9 +149,9 @@ const maxJmxBytes = 16 << 20;
 
 export function createHdfsProbes(memberConfig: HdfsMemberConfig): HdfsProbes {
   const kind = getDaemonKind(memberConfig);
-  const process = { name: "java", words: [mainClasses[kind]], control: memberConfig.settings.control };
+  const process = { name: "java", words: [hdfsDaemonMainClasses[kind]], control: memberConfig.settings.control };
   const createJmxProbe = <T>(parse: (text: string) => T): Probe<T> => ({
-    ask: buildJmxRequest(buildWebLogin(memberConfig)),
+    ask: buildJmxRequest(buildHdfsHttpLogin(memberConfig)),
     parse,
     deadlineMs: 5_000,
     maxBytes: maxJmxBytes,
@@ -164,7 +164,7 @@ export function createHdfsProbes(memberConfig: HdfsMemberConfig): HdfsProbes {
     case "namenode":
       return {
         ...shared,
-        nameNode: createJmxProbe(parseNameNode),
+        nameNode: createJmxProbe(parseNameNodeStatus),
         // These RPCs are skipped with Kerberos, because only a program on a cluster host can present a ticket. They are
         // also skipped for a non-HA NameNode (one without an ID), which rejects them.
         ...(!memberConfig.settings.kerberos &&
@@ -179,8 +179,8 @@ export function createHdfsProbes(memberConfig: HdfsMemberConfig): HdfsProbes {
             asked: "for-recoveries" as const,
           },
         }),
-        fencing: createFencingProbe(memberConfig),
-        balancer: balancerProbe,
+        fencing: createFencingConfigProbe(memberConfig),
+        balancer: balancerProcessProbe,
         ...(memberConfig.settings.nameDirectories !== "" && {
           image: createImageProbe(memberConfig),
           freeBytes: createFreeSpaceProbe(memberConfig),
@@ -190,28 +190,28 @@ export function createHdfsProbes(memberConfig: HdfsMemberConfig): HdfsProbes {
       return {
         ...shared,
         controller: {
-          ask: { kind: "http", login: buildWebLogin(memberConfig), method: "GET", path: "/" },
+          ask: { kind: "http", login: buildHdfsHttpLogin(memberConfig), method: "GET", path: "/" },
           parse: parseControllerResponse,
           deadlineMs: 5_000,
         },
-        zooKeepers: createConnectionsProbe("hdfs", memberConfig.settings.zooKeeperPort),
-        ...createElectionProbes(memberConfig),
+        zooKeepers: createTcpConnectionsProbe("hdfs", memberConfig.settings.zooKeeperPort),
+        ...createZooKeeperElectionProbes(memberConfig),
       };
     case "secondarynamenode":
-      return { ...shared, secondary: createJmxProbe(parseSecondaryNameNode) };
+      return { ...shared, secondary: createJmxProbe(parseSecondaryNameNodeStatus) };
     case "journalnode":
-      return { ...shared, journal: createJmxProbe(parseJournal(getJournalId(memberConfig))) };
+      return { ...shared, journal: createJmxProbe(createJournalStatusParser(getJournalId(memberConfig))) };
     case "datanode":
       return {
         ...shared,
-        dataNode: createJmxProbe((text) => omitOtherNameservices(parseDataNode(text), memberConfig)),
-        ...(memberConfig.settings.dataDirectories !== "" && { storedIds: createStoredIdsProbe(memberConfig) }),
+        dataNode: createJmxProbe((text) => omitOtherNameservices(parseDataNodeStatus(text), memberConfig)),
+        ...(memberConfig.settings.dataDirectories !== "" && { storedIds: createStoredClusterIdsProbe(memberConfig) }),
         ...(!memberConfig.settings.kerberos && { bandwidth: createBandwidthProbe(memberConfig) }),
       };
   }
 }
 
-function omitOtherNameservices(view: DataNodeView, { settings }: HdfsMemberConfig): DataNodeView {
+function omitOtherNameservices(view: DataNodeStatus, { settings }: HdfsMemberConfig): DataNodeStatus {
   const others = splitCommaList(settings.otherNameNodes).map((address) => parseAddress(address, 0).host);
   const isOwn = (address: string): boolean => !others.includes(parseAddress(address, 0).host);
   return {
@@ -225,7 +225,7 @@ function createHaServiceProbe<T>(memberConfig: HdfsMemberConfig, method: string,
   return {
     ask: {
       kind: "hadoop",
-      login: buildRpcLogin(memberConfig),
+      login: buildHdfsRpcLogin(memberConfig),
       protocol: "org.apache.hadoop.ha.HAServiceProtocol",
       method,
     },

@@ -6,7 +6,7 @@ import { parseJmxBeans } from "../shared/hadoop/beans";
  * The status of the SecondaryNameNode, which writes checkpoints in a cluster without a standby. Checkpoint age is
  * checked on the NameNode.
  */
-export interface SecondaryNameNodeView {
+export interface SecondaryNameNodeStatus {
   readonly version: string | null;
 }
 
@@ -15,7 +15,7 @@ export interface SecondaryNameNodeView {
  * `{"name":"Hadoop:service=SecondaryNameNode,name=SecondaryNameNodeInfo","HostAndPort":"t1:8020","SoftwareVersion":"3.4.3",
  * …}`.
  */
-export function parseSecondaryNameNode(text: string): SecondaryNameNodeView {
+export function parseSecondaryNameNodeStatus(text: string): SecondaryNameNodeStatus {
   const info = parseJmxBeans("the SecondaryNameNode's metrics", text).bean("SecondaryNameNodeInfo");
   if (info === null) throw new ValueUnavailableError(createMessage("hdfs/secondary-starting"));
   return { version: info.textOrNull("SoftwareVersion") };

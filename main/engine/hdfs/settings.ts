@@ -3,17 +3,17 @@ import type { SettingFields, MemberConfig } from "../api/member";
 import { getTlsOptions, tlsSettings } from "../shared/tls";
 
 /** The Java main class of each kind of HDFS daemon. */
-export const mainClasses = {
+export const hdfsDaemonMainClasses = {
   namenode: "org.apache.hadoop.hdfs.server.namenode.NameNode",
   zkfc: "org.apache.hadoop.hdfs.tools.DFSZKFailoverController",
   journalnode: "org.apache.hadoop.hdfs.qjournal.server.JournalNode",
   datanode: "org.apache.hadoop.hdfs.server.datanode.DataNode",
   secondarynamenode: "org.apache.hadoop.hdfs.server.namenode.SecondaryNameNode",
 } as const;
-export type DaemonKind = keyof typeof mainClasses;
+export type HdfsDaemonKind = keyof typeof hdfsDaemonMainClasses;
 
 /** The display name of each kind of daemon. */
-export const serviceNames: Readonly<Record<DaemonKind, string>> = {
+export const hdfsDaemonDisplayNames: Readonly<Record<HdfsDaemonKind, string>> = {
   namenode: "NameNode",
   zkfc: "ZKFC",
   journalnode: "JournalNode",
@@ -79,7 +79,7 @@ export const hdfsSettings = {
 
 export type HdfsMemberConfig = MemberConfig<typeof hdfsSettings>;
 
-export function getDaemonKind({ settings: { kind } }: HdfsMemberConfig): DaemonKind {
+export function getDaemonKind({ settings: { kind } }: HdfsMemberConfig): HdfsDaemonKind {
   return kind === "namenode" || kind === "zkfc" || kind === "journalnode" || kind === "secondarynamenode"
     ? kind
     : "datanode";
@@ -89,16 +89,16 @@ export function getJournalId({ settings: { journal, nameservice } }: HdfsMemberC
   return journal === "" ? nameservice : journal;
 }
 
-export function buildWebLogin(memberConfig: HdfsMemberConfig): HttpLogin {
+export function buildHdfsHttpLogin(memberConfig: HdfsMemberConfig): HttpLogin {
   const { host, httpPort, port } = memberConfig.settings;
   return {
-    service: serviceNames[getDaemonKind(memberConfig)],
+    service: hdfsDaemonDisplayNames[getDaemonKind(memberConfig)],
     target: { kind: "tcp", host, port: httpPort === 0 ? port : httpPort },
     tls: getTlsOptions(memberConfig.settings),
   };
 }
 
-export function buildRpcLogin(memberConfig: HdfsMemberConfig): HadoopLogin {
+export function buildHdfsRpcLogin(memberConfig: HdfsMemberConfig): HadoopLogin {
   const { host, port, account } = memberConfig.settings;
-  return { service: serviceNames[getDaemonKind(memberConfig)], target: { kind: "tcp", host, port }, user: account };
+  return { service: hdfsDaemonDisplayNames[getDaemonKind(memberConfig)], target: { kind: "tcp", host, port }, user: account };
 }

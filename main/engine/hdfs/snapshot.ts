@@ -6,23 +6,23 @@ import { parseAddress } from "../shared/hadoop/configuration";
 import { getDaemonState, readReportedRole, type DaemonStatus as AnyHadoopDaemon } from "../shared/hadoop/daemon-state";
 import { isCrashLooping } from "../shared/process-liveness";
 import type { BalancerProcess } from "./balancer-process";
-import { findMostReported } from "../shared/majority";
-import type { DataNodeView } from "./data-node";
-import { listElectionServers, type ElectionServer } from "./election";
+import { findMostReportedValue } from "../shared/majority";
+import type { DataNodeStatus } from "./data-node";
+import { listZooKeeperElectionStatuses, type ZooKeeperElectionStatus } from "./election";
 import type { FencingConfig } from "./fencing";
-import type { JournalView } from "./journal-node";
-import type { ListedDataNode, NameNodeView } from "./name-node";
-import { getHealthCheckError, type HdfsProbes, type FailoverReadiness } from "./probes";
-import type { SecondaryNameNodeView } from "./secondary";
-import { getDaemonKind, type DaemonKind, type HdfsMemberConfig, type hdfsSettings } from "./settings";
+import type { JournalNodeStatus } from "./journal-node";
+import type { NameNodeDataNodeEntry, NameNodeStatus } from "./name-node";
+import { getNameNodeHealthCheckError, type HdfsProbes, type NameNodeFailoverReadiness } from "./probes";
+import type { SecondaryNameNodeStatus } from "./secondary";
+import { getDaemonKind, type HdfsDaemonKind, type HdfsMemberConfig, type hdfsSettings } from "./settings";
 
 type Daemon = AnyHadoopDaemon<HdfsMemberConfig>;
 
 export interface NameNode extends Daemon {
   readonly kind: "namenode";
-  readonly answer: Reading<NameNodeView>;
+  readonly answer: Reading<NameNodeStatus>;
   /** The NameNode's report of whether it is ready to become active; null with Kerberos or without high availability. */
-  readonly readiness: Reading<FailoverReadiness> | null;
+  readonly readiness: Reading<NameNodeFailoverReadiness> | null;
   readonly health: Reading<true> | null;
   readonly keeper: Reading<ServiceManagerState>;
   /** The entries of the exclude file; null if no exclude file is configured. */
@@ -40,15 +40,15 @@ export interface FailoverController extends Daemon {
   readonly zooKeepers: Reading<readonly string[]> | null;
   /** The ZooKeeper servers that the failover controller's host was connected to at the previous poll. */
   readonly zooKeepersBefore: Reading<readonly string[]> | null;
-  readonly servers: readonly ElectionServer[];
+  readonly servers: readonly ZooKeeperElectionStatus[];
 }
 export interface JournalNode extends Daemon {
   readonly kind: "journalnode";
-  readonly answer: Reading<JournalView>;
+  readonly answer: Reading<JournalNodeStatus>;
 }
 export interface DataNode extends Daemon {
   readonly kind: "datanode";
-  readonly answer: Reading<DataNodeView>;
+  readonly answer: Reading<DataNodeStatus>;
   /** The balancer bandwidth limit; null if reading it requires a Kerberos ticket. */
   readonly bandwidth: Reading<number> | null;
   /** The cluster IDs in the DataNode's directories; null if its directories are unknown. */
@@ -56,7 +56,7 @@ export interface DataNode extends Daemon {
 }
 export interface SecondaryNameNode extends Daemon {
   readonly kind: "secondarynamenode";
-  readonly answer: Reading<SecondaryNameNodeView>;
+  readonly answer: Reading<SecondaryNameNodeStatus>;
 }
 export type HdfsDaemon = NameNode | FailoverController | JournalNode | DataNode | SecondaryNameNode;
 
@@ -77,7 +77,7 @@ type Readings = MemberReadings<typeof hdfsSettings, HdfsProbes>;
 
 export function buildHdfsSnapshot(members: readonly Readings[]): HdfsSnapshot {
   const daemons = members.map((one) => buildDaemon(one, members));
-  const of = <K extends DaemonKind>(kind: K): readonly Extract<HdfsDaemon, { kind: K }>[] =>
+  const of = <K extends HdfsDaemonKind>(kind: K): readonly Extract<HdfsDaemon, { kind: K }>[] =>
     daemons.filter((one): one is Extract<HdfsDaemon, { kind: K }> => one.kind === kind);
   const dataNodes = of("datanode");
   return {
@@ -141,7 +141,7 @@ function buildDaemon(read: Readings, all: readonly Readings[]): HdfsDaemon {
     answer,
     zooKeepers,
     zooKeepersBefore: previous?.zooKeepers ?? null,
-    servers: listElectionServers(memberConfig, readings),
+    servers: listZooKeeperElectionStatuses(memberConfig, readings),
   };
 }
 
@@ -178,7 +178,7 @@ export function findNameNode({ nameNodes }: HdfsSnapshot, member: string): NameN
 }
 
 /** Returns true if the NameNode is stopped and has no fsimage to start from, for example after a disk loss. */
-export function hasNoImage({ memberState, image }: NameNode): boolean {
+export function isStoppedWithoutFsImage({ memberState, image }: NameNode): boolean {
   return memberState.kind === "stopped" && image?.kind === "value" && !image.value;
 }
 
@@ -193,7 +193,7 @@ export function findActiveNameNode(snapshot: HdfsSnapshot): NameNode | null {
 }
 
 /** Returns the file system status from the active NameNode. A standby's values lag behind. */
-export function getFileSystemView(snapshot: HdfsSnapshot): NameNodeView | null {
+export function getActiveNameNodeStatus(snapshot: HdfsSnapshot): NameNodeStatus | null {
   const active = findActiveNameNode(snapshot);
   return active?.answer.kind === "value" ? active.answer.value : null;
 }
@@ -237,8 +237,8 @@ export function listFailedJournalNodes({ journalNodes }: HdfsSnapshot): readonly
  * Returns how many JournalNodes the active NameNode reports writing to; null if unknown. Zero counts as unknown,
  * because the NameNode cannot run without any.
  */
-export function countWritableJournals(snapshot: HdfsSnapshot): number | null {
-  const written = getFileSystemView(snapshot)?.writtenJournals ?? 0;
+export function countWritableJournalNodes(snapshot: HdfsSnapshot): number | null {
+  const written = getActiveNameNodeStatus(snapshot)?.writtenJournals ?? 0;
   return written === 0 ? null : written;
 }
 
@@ -262,7 +262,7 @@ const maxTransactionSkew = 10_000;
 export function listInSyncJournalNodes({ journalNodes }: HdfsSnapshot): readonly JournalNode[] {
   const reports = journalNodes.flatMap(({ answer }) => (answer.kind === "value" ? [answer.value] : []));
   const epoch =
-    findMostReported(reports.map((one) => ({ says: one.epoch, text: String(one.epoch), epoch: one.epoch }))) ?? 0;
+    findMostReportedValue(reports.map((one) => ({ says: one.epoch, text: String(one.epoch), epoch: one.epoch }))) ?? 0;
   const transaction = Math.max(...reports.map((one) => one.transaction));
   return journalNodes.filter(
     ({ answer }) =>
@@ -284,7 +284,7 @@ export function findStandbyLag(
   snapshot: HdfsSnapshot,
   { memberState, answer }: NameNode,
 ): { readonly count: number; readonly ageMs: number } | null {
-  const view = getFileSystemView(snapshot);
+  const view = getActiveNameNodeStatus(snapshot);
   // No standby lag is reported while the active NameNode is in safe mode, because the edit log is not rolled and the
   // standby has nothing to load.
   if (view?.safeMode !== "" || !["standby", "observer"].includes(memberState.kind) || answer.kind !== "value")
@@ -296,7 +296,7 @@ export function findStandbyLag(
 }
 
 /** Lists the reasons why a NameNode cannot take over now; empty if it is ready. */
-export function listReadinessBlockers(snapshot: HdfsSnapshot, nameNode: NameNode): readonly Message[] {
+export function listFailoverReadinessBlockers(snapshot: HdfsSnapshot, nameNode: NameNode): readonly Message[] {
   const { member, memberState, answer, readiness, health } = nameNode;
   const reasons: Message[] = [];
   if (memberState.kind !== "standby") reasons.push(createMessage("hdfs/not-standby", { member }));
@@ -305,7 +305,7 @@ export function listReadinessBlockers(snapshot: HdfsSnapshot, nameNode: NameNode
   if (readiness?.kind === "value" && readiness.value.notReady !== null)
     reasons.push(createMessage("hdfs/says-not-ready", { member, said: readiness.value.notReady }));
   if (readiness !== null && readiness.kind !== "value") reasons.push(readiness.reason);
-  const unfit = getHealthCheckError(health);
+  const unfit = getNameNodeHealthCheckError(health);
   if (unfit !== null) reasons.push(createMessage("hdfs/says-not-ready", { member, said: unfit }));
   const lag = findStandbyLag(snapshot, nameNode);
   if (lag !== null) reasons.push(createMessage("hdfs/StandbyBehind", { member, ...lag }));
@@ -319,7 +319,7 @@ export function listReadinessBlockers(snapshot: HdfsSnapshot, nameNode: NameNode
  * A DataNode counts as unresponsive after this long. By default it sends a heartbeat every three seconds and is
  * declared dead after 10.5 minutes.
  */
-export const heartbeatWarningMs = 10_000;
+export const dataNodeHeartbeatWarningMs = 10_000;
 
 /**
  * Evidence of a network partition between two NameNode hosts: a DataNode on the host of NameNode `by` has had no recent
@@ -331,7 +331,7 @@ export interface NameNodeContactLoss {
   readonly silentMs: number;
 }
 
-export function findContactLoss(
+export function findNameNodeContactLoss(
   { dataNodes }: HdfsSnapshot,
   one: NameNode,
   other: NameNode,
@@ -343,12 +343,12 @@ export function findContactLoss(
     for (const { node, answer } of dataNodes) {
       const reports = node === by.node && answer.kind === "value" ? answer.value.nameNodes : [];
       const silentMs = reports.find(({ address }) => isNameNodeAddress(of.memberConfig, address))?.silentMs ?? 0;
-      if (silentMs >= heartbeatWarningMs) return { by: by.member, of: of.member, silentMs };
+      if (silentMs >= dataNodeHeartbeatWarningMs) return { by: by.member, of: of.member, silentMs };
     }
   return null;
 }
 
 /** Returns the member name of a DataNode listed by a NameNode, or null if it is not in the inventory. */
-export function findDataNodeMember({ byListedName }: HdfsSnapshot, { name }: ListedDataNode): string | null {
+export function findDataNodeMemberName({ byListedName }: HdfsSnapshot, { name }: NameNodeDataNodeEntry): string | null {
   return byListedName.get(name) ?? null;
 }

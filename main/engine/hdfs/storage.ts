@@ -2,7 +2,7 @@ import { createMessage } from "../../../contract/i18n/message";
 import { ValueUnavailableError, ParseError, type Probe, type Readings } from "../../probe/probe";
 import { quoteShellArgs } from "../../ssh/quote";
 import { splitCommaList } from "../shared/hadoop/configuration";
-import type { NameNodeView } from "./name-node";
+import type { NameNodeStatus } from "./name-node";
 import type { HdfsMemberConfig } from "./settings";
 import type { Liveness } from "../shared/process-liveness";
 
@@ -14,7 +14,7 @@ export function createFreeSpaceProbe({ settings }: HdfsMemberConfig): Probe<numb
   return {
     ask: { kind: "run", command: { argv: ["df", "-Pk", "--", ...splitCommaList(settings.nameDirectories)] } },
     parse: (text) => parseFreeSpace(text, splitCommaList(settings.nameDirectories).length),
-    isNeeded: ({ nameNode }: Readings<{ nameNode: Probe<NameNodeView> }>) =>
+    isNeeded: ({ nameNode }: Readings<{ nameNode: Probe<NameNodeStatus> }>) =>
       nameNode.kind === "value" && nameNode.value.safeMode.includes("Resources are low"),
   };
 }
@@ -33,7 +33,7 @@ export function parseFreeSpace(text: string, directoryCount: number): number {
  * Reads the cluster IDs in a stopped DataNode's directories. A DataNode exits on startup if none of them matches the
  * NameNode's.
  */
-export function createStoredIdsProbe({ settings }: HdfsMemberConfig): Probe<readonly string[]> {
+export function createStoredClusterIdsProbe({ settings }: HdfsMemberConfig): Probe<readonly string[]> {
   const script = `for directory in ${quoteShellArgs(splitCommaList(settings.dataDirectories))}; do
 [ ! -r "$directory/current/VERSION" ] || while read -r line; do case $line in clusterID=*) echo "$line";; esac; done <"$directory/current/VERSION"
 done`;

@@ -1,7 +1,7 @@
 import { parseAddress } from "../shared/hadoop/configuration";
-import type { ElectionServer } from "./election";
-import { checkKeyAuthorized, findSshFault, canFenceWithoutSsh, type SshFault } from "./fencing";
-import { getHealthCheckError } from "./probes";
+import type { ZooKeeperElectionStatus } from "./election";
+import { checkSshFenceKeyAuthorized, findSshFenceProblem, canFenceWithoutSsh, type SshFenceProblem } from "./fencing";
+import { getNameNodeHealthCheckError } from "./probes";
 import { findFailoverController, type FailoverController, type HdfsSnapshot, type NameNode } from "./snapshot";
 
 /**
@@ -19,11 +19,11 @@ export function lacksZooKeeperSession({ nameNodes }: HdfsSnapshot, controller: F
   // An unreachable ZooKeeper server counts as lost only if the host also has no ZooKeeper connection at all, because a
   // slow network can make a server appear unreachable.
   const hasNone = zooKeepers?.kind === "value" && zooKeepers.value.length === 0;
-  const isLost = ({ state }: ElectionServer): boolean => state === "out" || (state === "unreached" && hasNone);
-  if ((servers.length > 0 && servers.every(isLost)) || listServersWithoutQuorum([controller]).length > 0) return true;
+  const isLost = ({ state }: ZooKeeperElectionStatus): boolean => state === "out" || (state === "unreached" && hasNone);
+  if ((servers.length > 0 && servers.every(isLost)) || listZooKeepersWithoutQuorum([controller]).length > 0) return true;
   const nameNode = nameNodes.find((one) => one.node === node);
   const isServing = nameNode?.memberState.kind === "active" || nameNode?.memberState.kind === "standby";
-  if (!isServing || getHealthCheckError(nameNode.health) !== null) return false;
+  if (!isServing || getNameNodeHealthCheckError(nameNode.health) !== null) return false;
   const { liveness } = nameNode;
   const isPastStartup =
     liveness.kind === "value" && liveness.value.kind === "running" && (liveness.value.ageMs ?? 0) > electedAfterMs;
@@ -36,7 +36,7 @@ export function lacksZooKeeperSession({ nameNodes }: HdfsSnapshot, controller: F
  * Lists the ZooKeeper servers that are confirmed out of service, but only if ZooKeeper has lost quorum. Returns an
  * empty list if it may still have quorum.
  */
-export function listServersWithoutQuorum(controllers: readonly FailoverController[]): readonly ElectionServer[] {
+export function listZooKeepersWithoutQuorum(controllers: readonly FailoverController[]): readonly ZooKeeperElectionStatus[] {
   const allServers = controllers.flatMap(({ servers }) => servers);
   if (allServers.some(({ state }) => state === "serving")) return [];
   const out = new Map(allServers.filter(({ state }) => state === "out").map((one) => [one.name, one]));
@@ -54,14 +54,14 @@ export function listServersWithoutQuorum(controllers: readonly FailoverControlle
 export function listUnfenceableNameNodes(
   snapshot: HdfsSnapshot,
   nameNode: NameNode,
-): readonly { readonly other: NameNode; readonly fault: SshFault }[] {
+): readonly { readonly other: NameNode; readonly fault: SshFenceProblem }[] {
   const { fencing } = nameNode;
   if (fencing.kind !== "value" || !fencing.value.isAutomatic || canFenceWithoutSsh(fencing.value)) return [];
   return snapshot.nameNodes.flatMap((other) => {
     if (other === nameNode) return [];
     const fault =
-      findSshFault(fencing.value, other.fencing) ??
-      (checkKeyAuthorized(fencing.value, other) === false ? "not-listed" : null);
+      findSshFenceProblem(fencing.value, other.fencing) ??
+      (checkSshFenceKeyAuthorized(fencing.value, other) === false ? "not-listed" : null);
     return fault === null ? [] : [{ other, fault }];
   });
 }
@@ -84,7 +84,7 @@ export function wouldLoseZooKeeperQuorum(
 ): boolean {
   const servers = findFailoverController(snapshot, candidate)?.servers ?? [];
   const hosts = [node, parseAddress(memberConfig.settings.name, 0).host].map(toShortHostName);
-  const isOnFailedHost = ({ name }: ElectionServer): boolean =>
+  const isOnFailedHost = ({ name }: ZooKeeperElectionStatus): boolean =>
     hosts.includes(toShortHostName(parseAddress(name, 0).host));
   const left = servers.filter((one) => !isOnFailedHost(one) && one.state !== "out" && one.state !== "unreached");
   return servers.some(isOnFailedHost) && left.length * 2 <= servers.length;

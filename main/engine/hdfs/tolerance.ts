@@ -1,24 +1,24 @@
 import { createMessage } from "../../../contract/i18n/message";
 import type { FaultTolerance } from "../../../contract/model/tolerance";
-import { listUnknownMembers } from "../shared/member-process";
+import { listMembersInUnknownState } from "../shared/member-process";
 import { getOfflineDataNodes, listServingDataNodes } from "./offline-data-nodes";
-import type { NameNodeView } from "./name-node";
+import type { NameNodeStatus } from "./name-node";
 import {
   findActiveNameNode,
   findFailoverController,
-  getFileSystemView,
+  getActiveNameNodeStatus,
   getJournalQuorumSize,
   listInSyncJournalNodes,
-  countWritableJournals,
+  countWritableJournalNodes,
   getDefaultReplication,
-  listReadinessBlockers,
+  listFailoverReadinessBlockers,
   type HdfsSnapshot,
   type NameNode,
 } from "./snapshot";
 import { lacksZooKeeperSession, listUnfenceableNameNodes } from "./takeover";
 
 /** Computes how many more daemons can fail before HDFS becomes unavailable, stops accepting writes or loses data. */
-export function assessHdfsTolerance(snapshot: HdfsSnapshot): readonly FaultTolerance[] {
+export function assessHdfsFaultTolerance(snapshot: HdfsSnapshot): readonly FaultTolerance[] {
   return [
     assessNameNodeTolerance(snapshot),
     ...(getJournalQuorumSize(snapshot) === null ? [] : [assessJournalTolerance(snapshot)]),
@@ -31,17 +31,17 @@ function assessNameNodeTolerance(snapshot: HdfsSnapshot): FaultTolerance {
   const active = findActiveNameNode(snapshot);
   const has =
     active === null ? 0 : 1 + snapshot.nameNodes.filter((one) => canTakeOverAutomatically(snapshot, one)).length;
-  return counted("hdfs/tolerance.nameNodes", 1, isTakeoverUncertain(snapshot) ? null : has, evidence);
+  return buildTolerance("hdfs/tolerance.nameNodes", 1, isFailoverReadinessUnknown(snapshot) ? null : has, evidence);
 }
 
 /**
  * Returns true if Evenkeel cannot determine whether a standby NameNode could take over, because a NameNode or failover
  * controller was not fully read.
  */
-export function isTakeoverUncertain({ nameNodes: all, controllers }: HdfsSnapshot): boolean {
+export function isFailoverReadinessUnknown({ nameNodes: all, controllers }: HdfsSnapshot): boolean {
   const isPartlyRead = ({ memberState, fencing, readiness }: NameNode): boolean =>
     memberState.kind === "standby" && [fencing, readiness].some((one) => one !== null && one.kind !== "value");
-  return listUnknownMembers([...all, ...controllers]).length > 0 || all.some(isPartlyRead);
+  return listMembersInUnknownState([...all, ...controllers]).length > 0 || all.some(isPartlyRead);
 }
 
 /** Returns true if the NameNode is ready, its failover controller is running, and the other NameNode can be fenced. */
@@ -53,33 +53,33 @@ export function canTakeOverAutomatically(snapshot: HdfsSnapshot, nameNode: NameN
   return (
     isAutomatic &&
     isControlled &&
-    listReadinessBlockers(snapshot, nameNode).length === 0 &&
+    listFailoverReadinessBlockers(snapshot, nameNode).length === 0 &&
     listUnfenceableNameNodes(snapshot, nameNode).length === 0
   );
 }
 
 function assessJournalTolerance(snapshot: HdfsSnapshot): FaultTolerance {
   const needs = getJournalQuorumSize(snapshot) ?? 0;
-  const written = countWritableJournals(snapshot);
+  const written = countWritableJournalNodes(snapshot);
   const has = Math.min(listInSyncJournalNodes(snapshot).length, written ?? Infinity);
   const answering = snapshot.journalNodes.filter(({ answer }) => answer.kind === "value").length;
   // Assumes that a failover is in progress if enough JournalNodes respond and receive writes for a quorum. Their
   // metrics can then disagree briefly, so the fault tolerance is reported as unknown instead of lost.
   const isFailingOver = answering >= needs && written !== null && written >= needs;
-  const isUncertain = has < needs && (isFailingOver || listUnknownMembers(snapshot.journalNodes).length > 0);
+  const isUncertain = has < needs && (isFailingOver || listMembersInUnknownState(snapshot.journalNodes).length > 0);
   const evidence = snapshot.journalNodes.map(({ answer }) => answer.evidence.id);
-  return counted("hdfs/tolerance.journalNodes", needs, isUncertain ? null : has, evidence);
+  return buildTolerance("hdfs/tolerance.journalNodes", needs, isUncertain ? null : has, evidence);
 }
 
 function assessDataNodeTolerance(snapshot: HdfsSnapshot): FaultTolerance {
-  const view = getFileSystemView(snapshot);
+  const view = getActiveNameNodeStatus(snapshot);
   const evidence = snapshot.nameNodes.map(({ answer }) => answer.evidence.id);
   const has =
     view === null || view.blocks.missing + view.blocks.unreported > 0 ? 0 : estimateMinReplicas(snapshot, view);
   // The tolerance is unknown if the NameNode reports no missing blocks although all replicas of a block may be offline.
   const isUncertain =
     view === null || (has < 1 && view.blocks.missing === 0 && listServingDataNodes(snapshot).length > 0);
-  return counted("hdfs/tolerance.replicas", 1, isUncertain ? null : has, evidence, {
+  return buildTolerance("hdfs/tolerance.replicas", 1, isUncertain ? null : has, evidence, {
     replication: getDefaultReplication(snapshot),
   });
 }
@@ -88,7 +88,7 @@ function assessDataNodeTolerance(snapshot: HdfsSnapshot): FaultTolerance {
  * Estimates the replica count of the least replicated readable block. Assumes the default replication factor, although
  * some files may use a lower one.
  */
-export function estimateMinReplicas(snapshot: HdfsSnapshot, view: NameNodeView): number {
+export function estimateMinReplicas(snapshot: HdfsSnapshot, view: NameNodeStatus): number {
   const { lastReplica, lowRedundancy, unreported, pending } = view.blocks;
   const replication = getDefaultReplication(snapshot);
   // Assumes two replicas for an under-replicated block, because a block with only one would be counted in
@@ -97,14 +97,14 @@ export function estimateMinReplicas(snapshot: HdfsSnapshot, view: NameNodeView):
   const coded = view.erasureCoding.map(({ parity }) => parity + 1);
   // Assumes a single replica if any block is on its last replica, unreported or awaiting replication. The NameNode does
   // not report replica counts for the last two.
-  const counted = lastReplica + unreported + pending > 0 ? 1 : Math.min(fewest, ...coded);
+  const buildTolerance = lastReplica + unreported + pending > 0 ? 1 : Math.min(fewest, ...coded);
   return Math.max(
     0,
-    Math.min(counted - getOfflineDataNodes(snapshot).counted.length, listServingDataNodes(snapshot).length),
+    Math.min(buildTolerance - getOfflineDataNodes(snapshot).counted.length, listServingDataNodes(snapshot).length),
   );
 }
 
-function counted(
+function buildTolerance(
   code: "hdfs/tolerance.nameNodes" | "hdfs/tolerance.journalNodes" | "hdfs/tolerance.replicas",
   needs: number,
   has: number | null,

@@ -1,9 +1,9 @@
-import type { DaemonKind } from "./settings";
+import type { HdfsDaemonKind } from "./settings";
 import {
   findFailoverController,
   isNameNodeAddress,
   countJournalNodes,
-  heartbeatWarningMs,
+  dataNodeHeartbeatWarningMs,
   type HdfsSnapshot,
 } from "./snapshot";
 
@@ -24,7 +24,7 @@ export function listUnmonitoredNameNodes({ nameNodes, dataNodes }: HdfsSnapshot,
       (!isActive ||
         !heartbeats.some((one) => one.address === address) ||
         heartbeats.some(
-          (one) => one.address === address && one.state === "active" && one.silentMs < heartbeatWarningMs,
+          (one) => one.address === address && one.state === "active" && one.silentMs < dataNodeHeartbeatWarningMs,
         )),
   );
 }
@@ -32,7 +32,7 @@ export function listUnmonitoredNameNodes({ nameNodes, dataNodes }: HdfsSnapshot,
 /** Lists the daemons that the cluster's configuration or members refer to but that are not in the inventory. */
 export function listUnmonitoredDaemons(
   snapshot: HdfsSnapshot,
-): readonly { readonly kind: DaemonKind; readonly name: string }[] {
+): readonly { readonly kind: HdfsDaemonKind; readonly name: string }[] {
   const { nameNodes, journalNodes } = snapshot;
   const journals = new Set(nameNodes.flatMap(({ memberConfig }) => memberConfig.settings.journalNodes.split(",")));
   const known = new Set(["", ...journalNodes.map(({ memberConfig }) => memberConfig.settings.name)]);

@@ -1,7 +1,7 @@
-import type { DiskPlan } from "./data-node";
+import type { DiskBalancerPlan } from "./data-node";
 import {
-  findDataNodeMember,
-  getFileSystemView,
+  findDataNodeMemberName,
+  getActiveNameNodeStatus,
   type HdfsDaemon,
   type DataNode,
   type HdfsSnapshot,
@@ -15,7 +15,7 @@ import {
 export const balanceThresholdPercent = 10;
 
 /** The space usage of a DataNode, a rack or a volume. */
-export interface StorageUnit {
+export interface StorageUsage {
   readonly member: string;
   readonly usedBytes: number;
   readonly capacityBytes: number;
@@ -23,25 +23,25 @@ export interface StorageUnit {
 }
 
 export interface BlockMove {
-  readonly from: StorageUnit;
-  readonly to: StorageUnit;
+  readonly from: StorageUsage;
+  readonly to: StorageUsage;
   readonly bytes: number;
 }
 
 const sum = (values: readonly number[]): number => values.reduce((one, other) => one + other, 0);
 
-export function combineStores(member: string, stores: readonly StorageUnit[]): StorageUnit {
-  const all = (name: Exclude<keyof StorageUnit, "member">): number => sum(stores.map((one) => one[name]));
+export function sumStorageUsage(member: string, stores: readonly StorageUsage[]): StorageUsage {
+  const all = (name: Exclude<keyof StorageUsage, "member">): number => sum(stores.map((one) => one[name]));
   return { member, usedBytes: all("usedBytes"), capacityBytes: all("capacityBytes"), blocks: all("blocks") };
 }
 
-export function getUtilization({ usedBytes, capacityBytes }: StorageUnit): number {
+export function getUtilization({ usedBytes, capacityBytes }: StorageUsage): number {
   return usedBytes / capacityBytes;
 }
 
 /** Returns the largest deviation from the mean utilization, in percentage points. */
-export function computeMaxDeviation(stores: readonly StorageUnit[]): number {
-  const mean = getUtilization(combineStores("", stores));
+export function computeMaxUtilizationDeviation(stores: readonly StorageUsage[]): number {
+  const mean = getUtilization(sumStorageUsage("", stores));
   return 100 * Math.max(0, ...stores.map((one) => Math.abs(getUtilization(one) - mean)));
 }
 
@@ -49,7 +49,7 @@ export function computeMaxDeviation(stores: readonly StorageUnit[]): number {
  * Estimates the smallest set of data moves that brings every DataNode or volume within `points` percentage points of
  * the mean utilization. Hadoop's balancer has no dry run and may choose different moves.
  */
-export function planBlockMoves(stores: readonly StorageUnit[], points: number): readonly BlockMove[] {
+export function planHdfsBlockMoves(stores: readonly StorageUsage[], points: number): readonly BlockMove[] {
   const [above, below] = [listDeviations(stores, points, 1), listDeviations(stores, points, -1)];
   const totalBytes = Math.max(...[above, below].map((side) => sum(side.map(({ mustBytes }) => mustBytes))));
   const destinations = allocateBytes(below, totalBytes);
@@ -70,7 +70,7 @@ export function planBlockMoves(stores: readonly StorageUnit[], points: number): 
 }
 
 interface StoreDeviation {
-  readonly store: StorageUnit;
+  readonly store: StorageUsage;
   /**
    * The bytes that must move to bring this DataNode or volume within the balancer threshold. `mayBytes` is the amount
    * that would bring it to the mean.
@@ -83,8 +83,8 @@ interface StoreDeviation {
  * Lists the DataNodes or volumes whose utilization is above the mean (`sign` 1) or below it (`sign` -1), largest
  * deviation first.
  */
-function listDeviations(stores: readonly StorageUnit[], points: number, sign: 1 | -1): readonly StoreDeviation[] {
-  const mean = getUtilization(combineStores("", stores));
+function listDeviations(stores: readonly StorageUsage[], points: number, sign: 1 | -1): readonly StoreDeviation[] {
+  const mean = getUtilization(sumStorageUsage("", stores));
   return stores
     .map((store) => {
       const mayBytes = Math.round(sign * (store.usedBytes - mean * store.capacityBytes));
@@ -101,7 +101,7 @@ function listDeviations(stores: readonly StorageUnit[], points: number, sign: 1 
 function allocateBytes(
   side: readonly StoreDeviation[],
   totalBytes: number,
-): { readonly store: StorageUnit; bytes: number }[] {
+): { readonly store: StorageUsage; bytes: number }[] {
   let restBytes = totalBytes - sum(side.map(({ mustBytes }) => mustBytes));
   return side.flatMap(({ store, mustBytes, mayBytes }) => {
     const bytes = Math.min(mayBytes, mustBytes + restBytes);
@@ -115,13 +115,13 @@ export function sumMovedBytes(moves: readonly BlockMove[]): number {
 }
 
 /** Lists the in-service DataNodes as reported by the active NameNode. */
-export function listDataNodeStores(
+export function listDataNodeStorageUsage(
   snapshot: HdfsSnapshot,
-): readonly (StorageUnit & { readonly rack: string; readonly remainingBytes: number })[] {
-  return (getFileSystemView(snapshot)?.dataNodes ?? []).flatMap((node) => {
+): readonly (StorageUsage & { readonly rack: string; readonly remainingBytes: number })[] {
+  return (getActiveNameNodeStatus(snapshot)?.dataNodes ?? []).flatMap((node) => {
     const { space, state, blocks, rack } = node;
     if (space === null || blocks === null || space.capacityBytes === 0 || state !== "In Service") return [];
-    return [{ member: findDataNodeMember(snapshot, node) ?? node.name, ...space, blocks, rack }];
+    return [{ member: findDataNodeMemberName(snapshot, node) ?? node.name, ...space, blocks, rack }];
   });
 }
 
@@ -130,16 +130,16 @@ export function listDataNodeStores(
  * mean. Returns null if no active NameNode was read.
  */
 export function estimateBytesToMove(snapshot: HdfsSnapshot, points = balanceThresholdPercent): number | null {
-  return getFileSystemView(snapshot) === null
+  return getActiveNameNodeStatus(snapshot) === null
     ? null
-    : sumMovedBytes(planBlockMoves(listDataNodeStores(snapshot), points));
+    : sumMovedBytes(planHdfsBlockMoves(listDataNodeStorageUsage(snapshot), points));
 }
 
 /**
  * Returns the space usage of a DataNode's volumes, for the storage type (such as DISK or SSD) that is most unbalanced.
  * Returns an empty list if the DataNode could not be read.
  */
-export function listVolumeStores({ member, answer }: DataNode): readonly StorageUnit[] {
+export function listVolumeStorageUsage({ member, answer }: DataNode): readonly StorageUsage[] {
   const volumes = (answer.kind === "value" ? answer.value.volumes : [])
     .map(({ directory, kind, usedBytes, freeBytes, blocks }) => ({
       member: `${member} ${directory}`,
@@ -150,10 +150,10 @@ export function listVolumeStores({ member, answer }: DataNode): readonly Storage
     }))
     .filter(({ capacityBytes }) => capacityBytes > 0);
   const kinds = [...new Set(volumes.map(({ kind }) => kind))].map((kind) => volumes.filter((one) => one.kind === kind));
-  return kinds.sort((one, other) => computeMaxDeviation(other) - computeMaxDeviation(one))[0] ?? [];
+  return kinds.sort((one, other) => computeMaxUtilizationDeviation(other) - computeMaxUtilizationDeviation(one))[0] ?? [];
 }
 
-export function getDiskPlan(daemon: HdfsDaemon | null): DiskPlan | null {
+export function getDiskBalancerPlan(daemon: HdfsDaemon | null): DiskBalancerPlan | null {
   return daemon?.kind === "datanode" && daemon.answer.kind === "value" ? daemon.answer.value.diskPlan : null;
 }
 

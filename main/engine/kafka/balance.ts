@@ -5,11 +5,11 @@ import { createKnownMetric, createMissingMetric, getMetricNumber } from "../shar
 import { computeBalance } from "../shared/shares";
 import { formatPartitionName, type LogDirectory } from "./parsers";
 import { getDataSizeMetric, getPartitionCountMetric, getMessageRateMetric } from "./members";
-import { computeCopyProgress, listPartitionPlacements, listPlacementBrokers } from "./placement";
+import { computeReplicaCopyProgress, listPartitionPlacements, listBrokerCapacities } from "./placement";
 import { allPartitionsTarget, rebalancePartitions } from "./recovery/move-partitions";
 import { getServerName, usesZooKeeper, type KafkaSnapshot, type KafkaServer } from "./snapshot";
 import type { PartitionMove } from "./placement-model";
-import { planRebalance } from "./rebalance";
+import { planPartitionRebalance } from "./rebalance";
 
 const tolerance = 1.2;
 
@@ -51,10 +51,10 @@ export function assessKafkaBalance(snapshot: KafkaSnapshot): readonly Balance[] 
   }));
 }
 
-export function listKafkaMoves(snapshot: KafkaSnapshot): readonly DataMove[] {
+export function listRunningKafkaReassignments(snapshot: KafkaSnapshot): readonly DataMove[] {
   const moving = snapshot.layout?.from.moving;
   if (moving?.kind !== "value" || moving.value.size === 0) return [];
-  const { copiedBytes, bytes } = computeCopyProgress(snapshot, [...moving.value.keys()]);
+  const { copiedBytes, bytes } = computeReplicaCopyProgress(snapshot, [...moving.value.keys()]);
   // Report the remaining bytes only if the partition sizes were read from every leader involved. Otherwise the
   // reassignment would wrongly appear finished.
   const isMeasured = snapshot.partitions.every(
@@ -123,11 +123,11 @@ function sumByRack({ layout, servers }: KafkaSnapshot, getAmount: (server: Kafka
 
 /** Previews the effect of the partition rebalancing action on the leader and replica counts. */
 function previewRebalance(snapshot: KafkaSnapshot): Readonly<Record<"leaders" | "replicas", BalancePlan | null>> {
-  const places = listPlacementBrokers(snapshot);
+  const places = listBrokerCapacities(snapshot);
   if ("code" in places || usesZooKeeper(snapshot) || rebalancePartitions.objections(snapshot).length > 0)
     return { leaders: null, replicas: null };
   const partitions = listPartitionPlacements(snapshot);
-  const { moves } = planRebalance(partitions, places, (snapshot.racks?.crowded.length ?? 0) > 0);
+  const { moves } = planPartitionRebalance(partitions, places, (snapshot.racks?.crowded.length ?? 0) > 0);
   const seen = { snapshot, moves, ids: places.map(({ id }) => id) };
   return {
     leaders: buildBalancePlan(seen, "kafka/moved.leaders", (replicas) => replicas.slice(0, 1)),

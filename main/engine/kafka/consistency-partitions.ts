@@ -1,7 +1,7 @@
-import { partitionStates, type DataStates, type PartitionMap } from "../../../contract/model/consistency";
+import { partitionStates, type PartitionOrBlockStateCounts, type PartitionMap } from "../../../contract/model/consistency";
 import { createMessage } from "../../../contract/i18n/message";
 import { createKnownMetric, createMissingMetric } from "../shared/metric-values";
-import type { EvaluatedPartition } from "./partitions";
+import type { PartitionWithIsrStatus } from "./partitions";
 import { getServerName, type KafkaSnapshot } from "./snapshot";
 
 type PartitionHealthState = (typeof partitionStates)[number];
@@ -17,7 +17,7 @@ const maxDetails = 1_000;
  * a few more seconds.
  */
 function classifyPartition(
-  { leader, inSync, lacking, least }: EvaluatedPartition,
+  { leader, inSync, lacking, least }: PartitionWithIsrStatus,
   gone: ReadonlySet<number>,
 ): PartitionHealthState {
   if (leader < 0 || gone.has(leader)) return "offline";
@@ -35,8 +35,8 @@ const levelByState = {
 } as const;
 
 /** Returns the state of every partition, as counts and as a map by topic. */
-export function describePartitions(snapshot: KafkaSnapshot): {
-  readonly states: DataStates[];
+export function summarizePartitionHealth(snapshot: KafkaSnapshot): {
+  readonly states: PartitionOrBlockStateCounts[];
   readonly partitions?: PartitionMap;
 } {
   const { layout, partitions, gone } = snapshot;
@@ -50,7 +50,7 @@ export function describePartitions(snapshot: KafkaSnapshot): {
         ? createMissingMetric(createMessage("kafka/partitions-untold"), null)
         : createKnownMetric(all.filter((one) => one.state === state).length, "count", evidence),
   }));
-  const states: DataStates[] = [{ of: "partitions", counts }];
+  const states: PartitionOrBlockStateCounts[] = [{ of: "partitions", counts }];
   if (evidence === null) return { states };
 
   const topics = new Map<string, (number | undefined)[]>();

@@ -4,10 +4,10 @@ import type { Reading } from "../../probe/probe";
 import { buildDetailTable } from "../shared/detail-table";
 import { extractMetric, markNotApplicable } from "../shared/metric-values";
 import { compareMemberValues } from "../shared/member-agreement";
-import { estimateLagMs, computeGroupProgress, type ConsumerGroup, type GroupProgress } from "./groups";
+import { estimateConsumerLagMs, computeConsumerGroupProgress, type ConsumerGroup, type ConsumerGroupProgress } from "./groups";
 import { formatPartitionName, type LocalQuorumState } from "./parsers";
-import { describePartitions } from "./consistency-partitions";
-import { listFailedDirectories, listLostReplicas } from "./directories";
+import { summarizePartitionHealth } from "./consistency-partitions";
+import { listFailedLogDirectories, listLostReplicas } from "./directories";
 import {
   listControllers,
   getServerName,
@@ -41,7 +41,7 @@ export function assessKafkaConsistency(snapshot: KafkaSnapshot): Consistency {
       buildDirectoryTable(snapshot),
     ],
     maps: [],
-    ...describePartitions(snapshot),
+    ...summarizePartitionHealth(snapshot),
   };
 }
 
@@ -121,7 +121,7 @@ function buildGroupTable(snapshot: KafkaSnapshot): DetailTableData {
       [
         "kafka/column.behind",
         "duration",
-        createProgressGetter((group) => estimateLagMs(group) ?? createMessage("kafka/no-new-messages")),
+        createProgressGetter((group) => estimateConsumerLagMs(group) ?? createMessage("kafka/no-new-messages")),
       ],
       ["kafka/column.read", "per-second", createProgressGetter((_group, { read, seconds }) => read / seconds)],
       [
@@ -144,11 +144,11 @@ const explainMissingLag = ({ committed }: ConsumerGroup): Message =>
  * instead of a number if any offset is unknown or only one poll has completed.
  */
 function createProgressGetter(
-  pick: (group: ConsumerGroup, progress: GroupProgress) => number | Message,
+  pick: (group: ConsumerGroup, progress: ConsumerGroupProgress) => number | Message,
 ): (group: ConsumerGroup) => number | Message {
   return (group) => {
     if (group.waiting === null) return explainMissingLag(group);
-    const progress = computeGroupProgress(group);
+    const progress = computeConsumerGroupProgress(group);
     return progress === null ? createMessage("kafka/needs-two-readings") : pick(group, progress);
   };
 }
@@ -238,5 +238,5 @@ function buildDirectoryTable(snapshot: KafkaSnapshot): DetailTableData {
  * not report which replica was in which.
  */
 function countLostReplicas(snapshot: KafkaSnapshot, server: KafkaServer): number | null {
-  return listFailedDirectories(server).length === 1 ? (listLostReplicas(snapshot, server)?.length ?? null) : null;
+  return listFailedLogDirectories(server).length === 1 ? (listLostReplicas(snapshot, server)?.length ?? null) : null;
 }

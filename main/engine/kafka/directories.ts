@@ -1,7 +1,7 @@
 import { formatPartitionName, type LogDirectory } from "./parsers";
 import type { KafkaSnapshot, KafkaServer } from "./snapshot";
 
-export function listFailedDirectories({ directories }: KafkaServer): readonly LogDirectory[] {
+export function listFailedLogDirectories({ directories }: KafkaServer): readonly LogDirectory[] {
   return directories.kind === "value" ? directories.value.filter(({ hasFailed }) => hasFailed) : [];
 }
 

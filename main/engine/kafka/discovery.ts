@@ -5,13 +5,13 @@ import type { HostDiscoveryResult, EngineDiscovery, DiscoveryContext, HostProces
 import { buildPropertiesFilter, parseFilteredProperties } from "../shared/config-files/properties";
 import { toProcessFilePath } from "../shared/control/host-access";
 import { mergeDiscoveryResults } from "../shared/merge-discovery-results";
-import { findSystemProperty, mapAddress, mapToHost } from "../shared/java-process";
-import { listenToConnectHost, isLoopback } from "../shared/loopback";
+import { findSystemProperty, mapServerAddressToHost, mapServerPathsToHost } from "../shared/java-process";
+import { toLocalConnectAddress, isLoopback } from "../shared/loopback";
 import { readAsOwner } from "../shared/read-as-owner";
 import { serializeControl } from "../shared/service-control";
 import { getInitialTlsSettings } from "../shared/tls";
-import { findKafkaControl, findStartScript, kafkaMainClass } from "./launch";
-import { buildKafkaCall, type KafkaMemberConfig } from "./settings";
+import { findKafkaServiceControl, findStartScript, kafkaMainClass } from "./launch";
+import { buildKafkaRequest, type KafkaMemberConfig } from "./settings";
 
 /**
  * The broker settings that discovery reads from server.properties. The rest of the file stays on the host, because it
@@ -48,7 +48,7 @@ const storageScript = `for directory; do
   [ ! -r "$directory/meta.properties" ] || ${buildPropertiesFilter("meta", ["cluster.id", "node.id", "broker.id"])} <"$directory/meta.properties"
 done; exit 0`;
 
-export interface DiscoveredConfig {
+export interface DiscoveredKafkaConfig {
   readonly isWhole: boolean;
   readonly clusterId: string;
   /**
@@ -67,7 +67,7 @@ export interface DiscoveredConfig {
  * meta cluster.id=ZXZlbmtlZWwta2Fma2EtMQ
  * ```
  */
-export function parseDiscoveredConfig(text: string, argv: readonly string[] = []): DiscoveredConfig {
+export function parseDiscoveredConfig(text: string, argv: readonly string[] = []): DiscoveredKafkaConfig {
   const settings = new Map([...parseFilteredProperties("line", text), ...listOverrides(argv)]);
   const meta = parseFilteredProperties("meta", text);
   return {
@@ -89,11 +89,11 @@ function listOverrides(argv: readonly string[]): readonly (readonly [string, str
   });
 }
 
-function listLogDirectories({ setting }: DiscoveredConfig): readonly string[] {
+function listLogDirectories({ setting }: DiscoveredKafkaConfig): readonly string[] {
   return (setting("log.dirs") ?? setting("log.dir") ?? "/tmp/kafka-logs").split(",").map((path) => path.trim());
 }
 
-export interface Listener {
+export interface KafkaListener {
   readonly name: string;
   readonly protocol: string;
   readonly host: string;
@@ -104,7 +104,7 @@ export interface Listener {
  * Parses listeners such as `PLAINTEXT://k1:9092,CONTROLLER://k1:9093` and maps each name to its security protocol.
  * Names are case-insensitive, as in Kafka.
  */
-function parseListeners({ setting }: DiscoveredConfig): readonly Listener[] {
+function parseListeners({ setting }: DiscoveredKafkaConfig): readonly KafkaListener[] {
   const protocols = new Map(
     (setting("listener.security.protocol.map") ?? "")
       .toUpperCase()
@@ -119,7 +119,7 @@ function parseListeners({ setting }: DiscoveredConfig): readonly Listener[] {
     const [, written, host, port] = /^\s*([^:]+):\/\/(.*):(\d+)\s*$/.exec(text) ?? [];
     if (written === undefined || host === undefined) return [];
     const name = written.toUpperCase();
-    return [{ name, protocol: protocols.get(name) ?? name, host: listenToConnectHost(host), port: Number(port) }];
+    return [{ name, protocol: protocols.get(name) ?? name, host: toLocalConnectAddress(host), port: Number(port) }];
   });
 }
 
@@ -160,12 +160,12 @@ async function discoverProcess(
   const directories = listLogDirectories(parseDiscoveredConfig(file.text, process.argv));
   const storage = await read(storageScript, directories, (output) => output !== "");
   const configured = parseDiscoveredConfig(file.text + storage.text, process.argv);
-  const control = findKafkaControl(process, /^startable$/m.test(file.text) ? startScript : null);
+  const control = findKafkaServiceControl(process, /^startable$/m.test(file.text) ? startScript : null);
   const settings = { ...buildSettings(ask, process, configured, given), control: serializeControl(control) };
   const problems: Message[] = [...storage.problems];
   const fetchBrokerHosts = async (): Promise<readonly string[]> => {
     try {
-      const call = buildKafkaCall(
+      const call = buildKafkaRequest(
         { member: "", node, settings },
         { request: "DescribeCluster", body: { endpointType: 1 } },
       );
@@ -193,7 +193,7 @@ async function discoverProcess(
 /**
  * Lists the controller hosts from a setting such as `101@q1:9093,102@q2:9093`. A dynamic quorum lists them without IDs.
  */
-function listControllerHosts({ setting }: DiscoveredConfig): readonly string[] {
+function listControllerHosts({ setting }: DiscoveredKafkaConfig): readonly string[] {
   const text = `${setting("controller.quorum.voters") ?? ""},${setting("controller.quorum.bootstrap.servers") ?? ""}`;
   return text.split(",").flatMap((one) => /^\s*(?:\d+@)?\[?(.+?)\]?:\d+\s*$/.exec(one)?.[1] ?? []);
 }
@@ -201,7 +201,7 @@ function listControllerHosts({ setting }: DiscoveredConfig): readonly string[] {
 function buildSettings(
   ask: DiscoveryContext,
   process: HostProcess,
-  configured: DiscoveredConfig,
+  configured: DiscoveredKafkaConfig,
   configFile: string,
 ): Omit<KafkaMemberConfig["settings"], "control"> {
   const { setting } = configured;
@@ -212,13 +212,13 @@ function buildSettings(
     .map((name) => name.trim());
   const all = parseListeners(configured).map((listener) => ({
     ...listener,
-    ...mapAddress(process, listener.host, listener.port),
+    ...mapServerAddressToHost(process, listener.host, listener.port),
   }));
   const controllerListener = all.find(({ name }) => controllerNames.includes(name));
   // Choose the listener to connect to: preferably one without SASL, then the inter-broker listener. Every broker has
   // the latter, and Kafka's metadata omits brokers that lack the listener in use.
   const interBroker = setting("inter.broker.listener.name") ?? setting("security.inter.broker.protocol") ?? "PLAINTEXT";
-  const rank = ({ name, protocol }: Listener): number =>
+  const rank = ({ name, protocol }: KafkaListener): number =>
     2 * Number(protocol.startsWith("SASL")) + Number(name !== interBroker.toUpperCase());
   const [clientListener] = all
     .filter(({ name }) => !controllerNames.includes(name))
@@ -226,8 +226,8 @@ function buildSettings(
   const usesZooKeeper = (setting("process.roles") ?? "") === "";
   const isBroker = usesZooKeeper || roles.includes("broker");
   const main = isBroker ? clientListener : controllerListener;
-  const usesTls = (listener: Listener | undefined): boolean => listener?.protocol.endsWith("SSL") ?? false;
-  const requiresLogin = (listener: Listener | undefined): boolean => listener?.protocol.startsWith("SASL") ?? false;
+  const usesTls = (listener: KafkaListener | undefined): boolean => listener?.protocol.endsWith("SSL") ?? false;
+  const requiresLogin = (listener: KafkaListener | undefined): boolean => listener?.protocol.startsWith("SASL") ?? false;
   const logs = findSystemProperty(process, "kafka.logs.dir");
   const metadataDirectory = setting("metadata.log.dir") ?? listLogDirectories(configured)[0] ?? "";
   return {
@@ -248,10 +248,10 @@ function buildSettings(
     controllerUser: isBroker && requiresLogin(controllerListener) ? ask.given.user : "",
     nodeId: Number(configured.nodeId ?? setting("node.id") ?? setting("broker.id") ?? -1),
     configFile,
-    logDirectories: isBroker ? mapToHost(process, listLogDirectories(configured).join(",")) : "",
-    dataDirectory: mapToHost(process, metadataDirectory) || metadataDirectory,
+    logDirectories: isBroker ? mapServerPathsToHost(process, listLogDirectories(configured).join(",")) : "",
+    dataDirectory: mapServerPathsToHost(process, metadataDirectory) || metadataDirectory,
     account: process.account === "" ? "kafka" : process.account,
 
-    logFile: logs === undefined ? "" : mapToHost(process, `${logs}/server.log`),
+    logFile: logs === undefined ? "" : mapServerPathsToHost(process, `${logs}/server.log`),
   };
 }

@@ -1,6 +1,6 @@
 import type { TopologyLayout, ReplicationLink } from "../../../contract/model/topology";
 import { createKnownMetric } from "../shared/metric-values";
-import { kafkaVoting, listQuorumEvidence } from "./quorum";
+import { kafkaQuorumModel, listQuorumEvidence } from "./quorum";
 import { listControllers, type KafkaSnapshot } from "./snapshot";
 
 /**
@@ -23,7 +23,7 @@ function buildQuorumLinks(snapshot: KafkaSnapshot): ReplicationLink[] {
   const controllers = listControllers(snapshot);
   const leader = controllers.find(({ nodeId }) => nodeId === snapshot.quorum?.leader);
   if (leader === undefined) return [];
-  const close = new Set(kafkaVoting.inSync(snapshot).map(({ member }) => member));
+  const close = new Set(kafkaQuorumModel.inSync(snapshot).map(({ member }) => member));
   const [fetched = ""] = listQuorumEvidence(snapshot);
   const evidence = leader.quorum.kind === "value" ? leader.quorum.evidence.id : fetched;
   return controllers

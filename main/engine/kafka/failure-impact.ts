@@ -3,10 +3,10 @@ import { createMessage, type Message } from "../../../contract/i18n/message";
 import { assessQuorumFailureImpact } from "../shared/voting";
 import { formatPartitionName } from "./parsers";
 import type { ConsumerGroup } from "./groups";
-import type { EvaluatedPartition } from "./partitions";
-import { kafkaVoting } from "./quorum";
+import type { PartitionWithIsrStatus } from "./partitions";
+import { kafkaQuorumModel } from "./quorum";
 import { findServer, listUnmonitoredBrokers, type KafkaSnapshot, type KafkaServer } from "./snapshot";
-import { formatShortList } from "./name-lists";
+import { formatTruncatedList } from "./name-lists";
 
 /**
  * Assesses what would happen if each server failed. A server that is both broker and controller gets the worse of the
@@ -23,7 +23,7 @@ export function assessKafkaFailureImpact(
   const lost =
     snapshot.layout === null
       ? null
-      : computeLossPerBroker(snapshot.partitions, new Set(listBrokerIds(snapshot)), downBrokers);
+      : computeAffectedPartitionsPerBroker(snapshot.partitions, new Set(listBrokerIds(snapshot)), downBrokers);
   const unsure = findBrokersWithUnknownImpact(snapshot.partitions);
   const describeImpact = createImpactDescriber(snapshot);
   const brokerImpacts =
@@ -35,7 +35,7 @@ export function assessKafkaFailureImpact(
   const spared = new Set(brokerImpacts.filter(({ level }) => level === "ok").map(({ member }) => member));
   const isSpared = (name: string): boolean =>
     spared.has(name) || findServer(snapshot, name)?.memberConfig.settings.isBroker !== true;
-  const controllers = assessQuorumFailureImpact("kafka", kafkaVoting, snapshot, alsoDown).filter(
+  const controllers = assessQuorumFailureImpact("kafka", kafkaQuorumModel, snapshot, alsoDown).filter(
     ({ member, level }) => level === "critical" || isSpared(member),
   );
   const reportedMembers = new Set(controllers.map(({ member }) => member));
@@ -48,7 +48,7 @@ const listBrokerIds = ({ layout }: KafkaSnapshot): readonly number[] => (layout?
  * Finds the in-sync brokers of partitions whose `min.insync.replicas` is unknown. Losing such a broker may make those
  * partitions reject writes.
  */
-function findBrokersWithUnknownImpact(partitions: readonly EvaluatedPartition[]): ReadonlySet<number> {
+function findBrokersWithUnknownImpact(partitions: readonly PartitionWithIsrStatus[]): ReadonlySet<number> {
   return new Set(partitions.flatMap(({ least, inSync }) => (least === null ? inSync : [])));
 }
 
@@ -66,7 +66,7 @@ export interface AffectedPartitions<P> {
  * Computes the affected partitions for each active broker in a single pass, because a large cluster has tens of
  * thousands of partitions.
  */
-export function computeLossPerBroker<P extends Pick<EvaluatedPartition, "leader" | "replicas" | "inSync" | "least">>(
+export function computeAffectedPartitionsPerBroker<P extends Pick<PartitionWithIsrStatus, "leader" | "replicas" | "inSync" | "least">>(
   partitions: readonly P[],
   inService: ReadonlySet<number>,
   alsoDown: ReadonlySet<number>,
@@ -97,7 +97,7 @@ function countRemaining(ids: readonly number[], gone: number, alsoDown: Readonly
 
 function assessBrokerLoss(
   { member, memberState }: KafkaServer,
-  lost: AffectedPartitions<EvaluatedPartition> | undefined,
+  lost: AffectedPartitions<PartitionWithIsrStatus> | undefined,
   isUnsure: boolean,
   describeImpact: ImpactDescriber,
 ): readonly FailureImpact[] {
@@ -116,7 +116,7 @@ function assessBrokerLoss(
   );
 }
 
-type ImpactDescriber = (partitions: readonly EvaluatedPartition[]) => {
+type ImpactDescriber = (partitions: readonly PartitionWithIsrStatus[]) => {
   readonly topics: string;
   readonly groups: string;
 };
@@ -137,8 +137,8 @@ function createImpactDescriber(snapshot: KafkaSnapshot): ImpactDescriber {
     readers ??= mapGroupsByPartition(groups);
     const names = new Set(partitions.flatMap((one) => readers?.get(formatPartitionName(one)) ?? []));
     return {
-      topics: formatShortList([...new Set(partitions.map(({ topic }) => topic))]),
-      groups: names.size === 0 && !isRead ? "kafka/groups-unread" : formatShortList([...names].sort()),
+      topics: formatTruncatedList([...new Set(partitions.map(({ topic }) => topic))]),
+      groups: names.size === 0 && !isRead ? "kafka/groups-unread" : formatTruncatedList([...names].sort()),
     };
   };
 }

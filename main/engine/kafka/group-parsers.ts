@@ -1,8 +1,8 @@
 import { ParseError } from "../../probe/probe";
 import { parseKafkaResponse, formatPartitionName } from "./parsers";
-import type { JsonObject } from "../../probe/parse/json";
+import type { JsonFieldReader } from "../../probe/parse/json";
 
-export interface ListedGroup {
+export interface ConsumerGroupListing {
   readonly name: string;
   /** The group state as Kafka names it, such as `Stable`, `Empty` (no consumers) or `PreparingRebalance`. */
   readonly state: string;
@@ -12,7 +12,7 @@ export interface ListedGroup {
  * Parses the consumer group names and states from a `ListGroups` response:
  * `{"errorCode":0,"groups":[{"groupId":"billing","protocolType":"consumer","groupState":"Stable","groupType":"Classic"}]}`
  */
-export function parseGroups(text: string): readonly ListedGroup[] {
+export function parseConsumerGroups(text: string): readonly ConsumerGroupListing[] {
   return parseKafkaResponse("the consumer groups", text)
     .objects("groups")
     .map((group) => ({ name: group.text("groupId"), state: group.textOrNull("groupState") ?? "Unknown" }));
@@ -21,7 +21,7 @@ export function parseGroups(text: string): readonly ListedGroup[] {
 /** One offset per partition, keyed by partition name such as `orders-0`. */
 export type PartitionOffsets = ReadonlyMap<string, number>;
 
-function parseOffsets(topics: readonly JsonObject[], offsetName: string): PartitionOffsets {
+function parseOffsets(topics: readonly JsonFieldReader[], offsetName: string): PartitionOffsets {
   return new Map(
     topics.flatMap((topic) =>
       topic
@@ -73,13 +73,13 @@ export function parseEndOffsets(text: string): PartitionOffsets {
  * The partitions assigned to each group's consumers, as `topic-index`. Null for a group that this broker cannot
  * currently report.
  */
-export type GroupAssignments = ReadonlyMap<string, readonly string[] | null>;
+export type ConsumerGroupAssignments = ReadonlyMap<string, readonly string[] | null>;
 
 /**
  * Parses the partitions assigned to each consumer group from a `DescribeGroups` response:
  * `{"groups":[{"groupId":"billing","protocolType":"consumer","members":[{"memberAssignment":"AAAAAAABAAZvcmRlcnM…"}]}]}`
  */
-export function parseAssignments(text: string): GroupAssignments {
+export function parseConsumerAssignments(text: string): ConsumerGroupAssignments {
   return new Map(
     parseKafkaResponse("the consumer groups' assignments", text)
       .objects("groups")
@@ -121,7 +121,7 @@ function decodeAssignment(base64: string): readonly string[] {
  * Parses `ConsumerGroupDescribe`, for groups that use server-side assignment:
  * `{"groups":[{"groupId":"…","members":[{"assignment":{"topicPartitions":[…]}}]}]}`
  */
-export function parseServerSideAssignments(text: string): GroupAssignments {
+export function parseServerSideAssignments(text: string): ConsumerGroupAssignments {
   return new Map(
     parseKafkaResponse("the consumer groups' assignments", text)
       .objects("groups")

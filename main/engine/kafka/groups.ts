@@ -1,7 +1,7 @@
 import type { EvidenceId } from "../../../contract/model/metric";
 import type { Reading } from "../../probe/probe";
 import type { MemberReadings } from "../api/member";
-import type { ListedGroup, PartitionOffsets } from "./group-parsers";
+import type { ConsumerGroupListing, PartitionOffsets } from "./group-parsers";
 import type { KafkaProbes } from "./probes";
 import type { kafkaSettings } from "./settings";
 
@@ -32,11 +32,11 @@ export interface ConsumerGroup {
 
 interface ProgressInterval {
   readonly seconds: number;
-  readonly partitions: readonly PartitionProgress[];
+  readonly partitions: readonly ConsumerPartitionProgress[];
 }
 
 /** A consumer group's progress on one partition. */
-export interface PartitionProgress {
+export interface ConsumerPartitionProgress {
   readonly partition: string;
   /** The committed offset. */
   readonly at: number;
@@ -110,7 +110,7 @@ function computeLag(read: PartitionOffsets | null, ends: PartitionOffsets): numb
 }
 
 function computeProgressInterval(
-  { name, state }: ListedGroup,
+  { name, state }: ConsumerGroupListing,
   now: ServerReadings,
   before: ServerReadings,
   ends: PartitionOffsets,
@@ -126,7 +126,7 @@ function computeProgressInterval(
   const assigned = isUnread ? [...(offsets?.keys() ?? [])] : getAssignedPartitions(name, now);
   const seconds = (now.committed.evidence.takenAt - before.committed.evidence.takenAt) / 1000;
   if (assigned === null || seconds <= 0) return null;
-  const partitions = assigned.flatMap((partition): readonly PartitionProgress[] => {
+  const partitions = assigned.flatMap((partition): readonly ConsumerPartitionProgress[] => {
     const [at, end] = [offsets?.get(partition), ends.get(partition)];
     const [atBefore, endBefore] = [offsetsBefore?.get(partition), endsBefore.get(partition)];
     if (at === undefined || end === undefined || atBefore === undefined || endBefore === undefined) return [];
@@ -141,15 +141,15 @@ const getAssignedPartitions = (
   { assigned, assignedByBroker }: ServerReadings,
 ): readonly string[] | null => getValue(assigned)?.get(name) ?? getValue(assignedByBroker)?.get(name) ?? null;
 
-const sumBy = (reads: readonly PartitionProgress[], pick: (one: PartitionProgress) => number): number =>
+const sumBy = (reads: readonly ConsumerPartitionProgress[], pick: (one: ConsumerPartitionProgress) => number): number =>
   reads.reduce((sum, one) => sum + pick(one), 0);
 
 /** A consumer group's progress, summed over all its assigned partitions. */
-export interface GroupProgress
-  extends Pick<PartitionProgress, "read" | "waiting" | "waitingBefore">, Pick<ProgressInterval, "seconds"> {}
+export interface ConsumerGroupProgress
+  extends Pick<ConsumerPartitionProgress, "read" | "waiting" | "waitingBefore">, Pick<ProgressInterval, "seconds"> {}
 
 /** Returns the group's progress between the last two readings, or null if it is not known yet. */
-export function computeGroupProgress({ since }: ConsumerGroup): GroupProgress | null {
+export function computeConsumerGroupProgress({ since }: ConsumerGroup): ConsumerGroupProgress | null {
   if (since === null) return null;
   const { partitions, seconds } = since;
   return {
@@ -164,8 +164,8 @@ export function computeGroupProgress({ since }: ConsumerGroup): GroupProgress | 
  * Estimates the age of the group's next unread message from the recent write rate. Returns null if no estimate is
  * possible.
  */
-export function estimateLagMs(group: ConsumerGroup): number | null {
-  const progress = computeGroupProgress(group);
+export function estimateConsumerLagMs(group: ConsumerGroup): number | null {
+  const progress = computeConsumerGroupProgress(group);
   if (progress === null) return null;
   const { read, waiting, waitingBefore, seconds } = progress;
   if (waiting === 0) return 0;
@@ -174,7 +174,7 @@ export function estimateLagMs(group: ConsumerGroup): number | null {
 }
 
 /** Lists the assigned partitions that had lag in both readings and no new commits. */
-export function listStalledPartitions({ since, isEmpty }: ConsumerGroup): readonly PartitionProgress[] {
+export function listStalledPartitions({ since, isEmpty }: ConsumerGroup): readonly ConsumerPartitionProgress[] {
   if (isEmpty) return [];
   // Ignore a lag of 1, because the last record may be a transaction marker, which is never consumed.
   return (since?.partitions ?? []).filter(
@@ -190,7 +190,7 @@ const consoleConsumerPattern = /^console-consumer-\d+$/;
  * An empty group that still commits is in use by consumers with manually assigned partitions.
  */
 export function isGroupAbandoned(group: ConsumerGroup): boolean {
-  const progress = computeGroupProgress(group);
+  const progress = computeConsumerGroupProgress(group);
   if (!group.isEmpty || progress === null || consoleConsumerPattern.test(group.name)) return false;
   return progress.read === 0 && progress.waiting > progress.waitingBefore;
 }

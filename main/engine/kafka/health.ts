@@ -1,16 +1,16 @@
 import type { FindingCode, FindingSubject } from "../../../contract/model/health";
 import { createMessage } from "../../../contract/i18n/message";
-import type { Detection, HealthRule } from "../api/rules";
-import { listUnknownMembers } from "../shared/member-process";
-import { createMemberRuleFactory, createPartialReadRule, createMinorityRule } from "../shared/member-rule";
+import type { DetectedProblem, HealthRule } from "../api/rules";
+import { listMembersInUnknownState } from "../shared/member-process";
+import { createMemberRuleFactory, createFailedReadingRule, createMinorityValueRule } from "../shared/member-rule";
 import { formatPartitionName } from "./parsers";
-import { listFailedDirectories } from "./directories";
+import { listFailedLogDirectories } from "./directories";
 import { consumerGroupRules } from "./health/groups";
-import { serviceRules } from "./health/service";
-import { setupRules } from "./health/setup";
-import type { EvaluatedPartition } from "./partitions";
+import { availabilityHealthRules } from "./health/service";
+import { configurationHealthRules } from "./health/setup";
+import type { PartitionWithIsrStatus } from "./partitions";
 import { maxDiskUsageShare } from "./placement";
-import { kafkaVoting, listPossibleLeaders, listQuorumEvidence } from "./quorum";
+import { kafkaQuorumModel, listPossibleActiveControllers, listQuorumEvidence } from "./quorum";
 import {
   listControllers,
   getPartitionCounts,
@@ -20,7 +20,7 @@ import {
   type KafkaServer,
 } from "./snapshot";
 import { findLeftoverThrottle } from "./throttle";
-import { formatShortList, summarizePartitions } from "./name-lists";
+import { formatTruncatedList, summarizePartitions } from "./name-lists";
 
 type Rule = HealthRule<KafkaSnapshot>;
 
@@ -46,14 +46,14 @@ const defineServerRule = createMemberRuleFactory<
 function definePartitionRule(
   code: FindingCode,
   level: "critical" | "degraded" | "watch",
-  selectPartitions: (snapshot: KafkaSnapshot) => readonly EvaluatedPartition[],
+  selectPartitions: (snapshot: KafkaSnapshot) => readonly PartitionWithIsrStatus[],
   explains: readonly FindingCode[] = [],
 ): Rule {
   return {
     code,
     level,
     explains,
-    find: (snapshot): readonly Detection[] => {
+    find: (snapshot): readonly DetectedProblem[] => {
       const found = selectPartitions(snapshot);
       if (found.length === 0 || snapshot.layout === null) return [];
       return [
@@ -87,13 +87,13 @@ export const kafkaHealthRules: readonly Rule[] = [
         facts: { controllers: controllers.length, gone: joinServerNames(gone) },
         evidence: controllers.map(({ quorum }) => quorum.evidence.id),
       };
-      const unread = snapshot.quorum === null ? listPossibleLeaders(snapshot) : [];
+      const unread = snapshot.quorum === null ? listPossibleActiveControllers(snapshot) : [];
       return unread.length === 0
         ? [seen]
         : [{ ...seen, cannotTell: createMessage("kafka/controllers-unread", { members: unread.join(", ") }) }];
     },
   },
-  createMinorityRule("kafka/OfAnotherCluster", "critical", ({ servers }) =>
+  createMinorityValueRule("kafka/OfAnotherCluster", "critical", ({ servers }) =>
     servers.flatMap(({ member, served }) =>
       served.kind === "value" ? [{ member, says: served.value.clusterId, evidence: served.evidence.id }] : [],
     ),
@@ -169,14 +169,14 @@ export const kafkaHealthRules: readonly Rule[] = [
     code: "kafka/ServerNotRead",
     level: "unknown",
     find: ({ servers }) =>
-      listUnknownMembers(servers).map(({ member, memberState, served }) => ({
+      listMembersInUnknownState(servers).map(({ member, memberState, served }) => ({
         subject: { kind: "member", member },
         facts: { member },
         evidence: [served.evidence.id],
         cannotTell: "reason" in memberState ? memberState.reason : createMessage("kafka/partitions-untold"),
       })),
   },
-  createPartialReadRule("kafka/ServerPartlyRead", ({ servers }) =>
+  createFailedReadingRule("kafka/ServerPartlyRead", ({ servers }) =>
     servers
       .filter(({ memberState }) => ["broker", "combined", "fenced"].includes(memberState.kind))
       .map(({ member, memberConfig, layout, directories, configs, moving, groupReadings, openWrites }) => ({
@@ -199,7 +199,7 @@ export const kafkaHealthRules: readonly Rule[] = [
     level: "degraded",
     find: (snapshot) => {
       const voters = snapshot.quorum?.voters ?? [];
-      const close = new Set(kafkaVoting.inSync(snapshot).map(({ member }) => member));
+      const close = new Set(kafkaQuorumModel.inSync(snapshot).map(({ member }) => member));
       // Ignore running controllers whose lag is unknown, because Kafka before 3.3 does not report it.
       const behind = voters
         .filter(({ id, behindMs }) => behindMs !== null || snapshot.gone.has(id))
@@ -211,7 +211,7 @@ export const kafkaHealthRules: readonly Rule[] = [
     },
   },
   defineServerRule("kafka/LogDirectoryFailed", "critical", (server) => {
-    const failed = listFailedDirectories(server).map(({ path }) => path);
+    const failed = listFailedLogDirectories(server).map(({ path }) => path);
     return failed.length === 0 ? null : { facts: { directories: failed.join(", ") }, of: "directories" };
   }),
   defineServerRule("kafka/LogDirectoryFull", "watch", ({ directories }) => {
@@ -237,7 +237,7 @@ export const kafkaHealthRules: readonly Rule[] = [
       const left = findLeftoverThrottle(snapshot);
       if (left === null || snapshot.layout === null) return [];
       const { topics, bytesPerSecond } = left;
-      const facts = { count: topics.length, topics: formatShortList(topics), bytesPerSecond };
+      const facts = { count: topics.length, topics: formatTruncatedList(topics), bytesPerSecond };
       return [{ subject: cluster, facts, evidence: [snapshot.layout.from.configs.evidence.id] }];
     },
   },
@@ -246,15 +246,15 @@ export const kafkaHealthRules: readonly Rule[] = [
     const { openFiles, maxFiles } = usage.value;
     return openFiles < openFilesWatchShare * maxFiles ? null : { facts: { openFiles, maxFiles }, of: "usage" };
   }),
-  ...serviceRules,
-  ...setupRules,
+  ...availabilityHealthRules,
+  ...configurationHealthRules,
   ...consumerGroupRules,
   defineServerRule("kafka/KeepsRestarting", "degraded", (server) =>
     server.keepsRestarting ? { of: "liveness" } : null,
   ),
 ];
 
-function isOffline({ leader }: EvaluatedPartition): boolean {
+function isOffline({ leader }: PartitionWithIsrStatus): boolean {
   return leader < 0;
 }
 
@@ -262,6 +262,6 @@ function isOffline({ leader }: EvaluatedPartition): boolean {
  * Lists the offline partitions. While ZooKeeper is down no new leader is elected, so the metadata may still name a
  * leader that is down.
  */
-function listOfflinePartitions({ partitions, gone, zooKeeperOutage }: KafkaSnapshot): readonly EvaluatedPartition[] {
+function listOfflinePartitions({ partitions, gone, zooKeeperOutage }: KafkaSnapshot): readonly PartitionWithIsrStatus[] {
   return partitions.filter((one) => isOffline(one) || (zooKeeperOutage === "lost" && gone.has(one.leader)));
 }

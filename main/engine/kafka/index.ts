@@ -1,7 +1,7 @@
 import { createConditionEvaluator } from "../api/recovery";
 import { defineEngine } from "../api/engine";
 import { withSharedMessages } from "../shared/messages";
-import { assessKafkaBalance, listKafkaMoves } from "./balance";
+import { assessKafkaBalance, listRunningKafkaReassignments } from "./balance";
 import { assessKafkaConsistency } from "./consistency";
 import { kafkaDiscovery } from "./discovery";
 import { buildKafkaDiagram } from "./drawing";
@@ -17,12 +17,12 @@ import { electPreferredLeaders } from "./recovery/elect-preferred";
 import { electUncleanLeaders } from "./recovery/elect-unclean";
 import { killHungServer } from "./recovery/kill-hung";
 import { kafkaEvaluators } from "./recovery/conditions";
-import { drainBroker, offloadBroker, rebalancePartitions } from "./recovery/move-partitions";
+import { drainBroker, moveDataOffBroker, rebalancePartitions } from "./recovery/move-partitions";
 import { removeThrottle } from "./recovery/remove-throttle";
 import { restoreLogDirectories } from "./recovery/restore-directories";
 import { restartServer } from "./recovery/restart";
 import { rollingRestart, rollingRestartByRack } from "./recovery/rolling-restart";
-import { limitInZooKeeperMode } from "./recovery/zookeeper-mode";
+import { addZooKeeperModeBlockers } from "./recovery/zookeeper-mode";
 import { kafkaSettings } from "./settings";
 import { buildKafkaSnapshot } from "./snapshot";
 import { assessKafkaFailureImpact } from "./failure-impact";
@@ -42,7 +42,7 @@ export const kafka = defineEngine({
   drawing: buildKafkaDiagram,
   health: kafkaHealthRules,
   balance: assessKafkaBalance,
-  moves: listKafkaMoves,
+  moves: listRunningKafkaReassignments,
   consistency: assessKafkaConsistency,
   tolerance: assessKafkaTolerance,
   ifGone: assessKafkaFailureImpact,
@@ -59,9 +59,9 @@ export const kafka = defineEngine({
     restoreLogDirectories,
     drainBroker,
     rebalancePartitions,
-    offloadBroker,
+    moveDataOffBroker,
     removeThrottle,
-  ].map(limitInZooKeeperMode),
+  ].map(addZooKeeperModeBlockers),
   preflight: { routine: ["kafka/restart-server", "kafka/rolling-restart"] },
   judge: createConditionEvaluator(kafkaEvaluators),
 });

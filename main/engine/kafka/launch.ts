@@ -1,6 +1,6 @@
 import type { HostProcess } from "../api/discovery";
-import { createScriptControl } from "../shared/control/launch";
-import { findSystemProperty, listClassPath, resolvePath } from "../shared/java-process";
+import { createStartScriptControl } from "../shared/control/launch";
+import { findSystemProperty, listClassPath, resolveProcessPath } from "../shared/java-process";
 import type { ServiceControl } from "../shared/service-control";
 
 export const kafkaMainClass = "kafka.Kafka";
@@ -22,23 +22,23 @@ export function findStartScript(process: HostProcess): string | null {
       .find((found) => found !== null) ?? [];
   return directory === undefined
     ? null
-    : resolvePath(process, `${directory}/kafka-server-start${layout === "libs" ? ".sh" : ""}`);
+    : resolveProcessPath(process, `${directory}/kafka-server-start${layout === "libs" ? ".sh" : ""}`);
 }
 
 /**
  * Determines how to restart the server. A manually started server is restarted with Kafka's script, using the same
  * configuration file and overrides.
  */
-export function findKafkaControl(process: HostProcess, script: string | null): ServiceControl {
+export function findKafkaServiceControl(process: HostProcess, script: string | null): ServiceControl {
   const [file, ...overrides] = process.argv.slice(process.argv.indexOf(kafkaMainClass) + 1);
   const logs = findSystemProperty(process, "kafka.logs.dir");
   if (script === null || file === undefined || logs === undefined) return process.service;
-  return createScriptControl(process, {
+  return createStartScriptControl(process, {
     start: [script, "-daemon", file, ...overrides],
     environment: restoreEnvironment,
     files: [file],
     match: [`${kafkaMainClass}${file}`],
-    outputFile: resolvePath(process, `${logs}/kafkaServer.out`),
+    outputFile: resolveProcessPath(process, `${logs}/kafkaServer.out`),
   });
 }
 

@@ -3,7 +3,7 @@ import { formatPartitionName, type Partition } from "./parsers";
 const maxListedNames = 5;
 
 /** Joins the first few names and appends an ellipsis if there are more. */
-export const formatShortList = (names: readonly string[]): string =>
+export const formatTruncatedList = (names: readonly string[]): string =>
   `${names.slice(0, maxListedNames).join(", ")}${names.length > maxListedNames ? ", …" : ""}`;
 
 /** Returns the number of partitions and the names of the first few. */
@@ -13,6 +13,6 @@ export function summarizePartitions(found: readonly Pick<Partition, "topic" | "i
 } {
   return {
     count: found.length,
-    partitions: formatShortList(found.slice(0, maxListedNames + 1).map(formatPartitionName)),
+    partitions: formatTruncatedList(found.slice(0, maxListedNames + 1).map(formatPartitionName)),
   };
 }

@@ -30,7 +30,7 @@ export function parseEligibleLeaders(text: string): EligibleLeaders {
  * Builds a script that reads the high watermarks, which a broker checkpoints every five seconds. The script uses only
  * shell builtins.
  */
-export function buildCheckpointScript(directories: readonly string[]): string {
+export function buildReadHighWatermarksScript(directories: readonly string[]): string {
   const files = directories.map((one) => quoteShellArgs([`${one}/replication-offset-checkpoint`]));
   return `for f in ${files.join(" ")}; do
  [ -r "$f" ] && while read -r topic index offset; do [ "$offset" ] && echo "$topic-$index $offset"; done <"$f"
@@ -38,7 +38,7 @@ done 2>/dev/null; :`;
 }
 
 /** Parses lines of partition name and high watermark, such as `drafts-0 10`. */
-export function parseCheckpoint(text: string): PartitionOffsets {
+export function parseHighWatermarks(text: string): PartitionOffsets {
   if (text.trim() === "") throw new ValueUnavailableError(createMessage("probe/not-told"));
   return new Map(
     text

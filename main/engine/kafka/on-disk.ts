@@ -6,7 +6,7 @@ import { getLogDirectoryPaths, type KafkaMemberConfig } from "./settings";
  * The state of a log directory on the host's file system. A broker does not report this for a directory that it has
  * taken offline.
  */
-export interface DirectoryOnDisk {
+export interface LogDirectoryDiskState {
   readonly path: string;
   /**
    * What the log directory contains. `closed` means that Kafka's account cannot read or write it. `formatted` means
@@ -44,7 +44,7 @@ for d do
  printf 'directory %s cluster=%s node=%s mount=%s %s\\n' "$holds" "$cluster" "$node" "$mount" "$d"
 done`.trim();
 
-export function createDiskInspectionProbe(memberConfig: KafkaMemberConfig): Probe<readonly DirectoryOnDisk[]> {
+export function createDiskInspectionProbe(memberConfig: KafkaMemberConfig): Probe<readonly LogDirectoryDiskState[]> {
   const { account } = memberConfig.settings;
   const paths = getLogDirectoryPaths(memberConfig);
   return {
@@ -52,7 +52,7 @@ export function createDiskInspectionProbe(memberConfig: KafkaMemberConfig): Prob
       kind: "run",
       command: { argv: ["/bin/sh", "-c", inspectDirectoriesScript, "sh", ...paths], runAs: account },
     },
-    parse: parseDirectoriesOnDisk,
+    parse: parseLogDirectoryDiskStates,
     asked: "for-recoveries",
   };
 }
@@ -61,7 +61,7 @@ export function createDiskInspectionProbe(memberConfig: KafkaMemberConfig): Prob
  * Parses the state of each log directory from the output of `inspectDirectoriesScript`:
  * `directory formatted cluster=ZXZlbmtlZWwta2Fma2EtMQ node=3 mount= /var/lib/kafka/a`
  */
-export function parseDirectoriesOnDisk(text: string): readonly DirectoryOnDisk[] {
+export function parseLogDirectoryDiskStates(text: string): readonly LogDirectoryDiskState[] {
   // Empty output means that the SSH user may not run commands as Kafka's service account.
   if (text.trim() === "") throw new ValueUnavailableError(createMessage("kafka/disk-unread"));
   return text
@@ -73,6 +73,6 @@ export function parseDirectoriesOnDisk(text: string): readonly DirectoryOnDisk[]
       if (found === null) throw new ParseError("the log directories on the disk", line);
       const [, holds, clusterId = "", nodeId = "", mount = "", path = ""] = found;
       const missingMount = mount === "" ? null : mount.replaceAll("\\040", " ");
-      return { path, holds: holds as DirectoryOnDisk["holds"], clusterId, nodeId, missingMount };
+      return { path, holds: holds as LogDirectoryDiskState["holds"], clusterId, nodeId, missingMount };
     });
 }

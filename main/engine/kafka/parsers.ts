@@ -1,10 +1,10 @@
 import { createMessage } from "../../../contract/i18n/message";
-import { parseJsonObject, type JsonObject } from "../../probe/parse/json";
+import { parseJsonObject, type JsonFieldReader } from "../../probe/parse/json";
 import { requireField } from "../../probe/parse/optional";
 import { ValueUnavailableError, ParseError } from "../../probe/probe";
 
 /** Parses a Kafka response. Throws `ValueUnavailableError` if the response contains an error code. */
-export function parseKafkaResponse(what: string, text: string): JsonObject {
+export function parseKafkaResponse(what: string, text: string): JsonFieldReader {
   const response = parseJsonObject(what, text);
   throwOnErrorCode(response);
   return response;
@@ -15,7 +15,7 @@ export const notLeaderErrorCode = 6;
 /** `UNKNOWN_TOPIC_OR_PARTITION`: the topic was deleted after it was listed. */
 export const unknownTopicErrorCode = 3;
 
-export function throwOnErrorCode(part: JsonObject): void {
+export function throwOnErrorCode(part: JsonFieldReader): void {
   const error = part.has("errorCode") ? part.number("errorCode") : 0;
   if (error === notLeaderErrorCode) throw new ValueUnavailableError(createMessage("kafka/not-leading"));
   if (error !== 0) throw new ValueUnavailableError(createMessage("kafka/answered-error", { error }));
@@ -31,14 +31,14 @@ export interface Partition {
   readonly inSync: readonly number[];
 }
 
-export interface ClusterLayout {
+export interface KafkaClusterMetadata {
   /** The active brokers. Fenced brokers are not listed. */
   readonly brokers: readonly { readonly id: number; readonly host: string; readonly rack: string | null }[];
   readonly partitions: readonly Partition[];
 }
 
 const partitionFields = { errorCode: {}, partitionIndex: {}, leaderId: {}, replicaNodes: {}, isrNodes: {} };
-export const layoutFields = {
+export const metadataResponseFields = {
   errorCode: {},
   brokers: { nodeId: {}, host: {}, rack: {} },
   topics: { name: {}, partitions: partitionFields },
@@ -48,7 +48,7 @@ export const layoutFields = {
  * Caches recently parsed `Metadata` responses, newest first. It holds several, because brokers return different
  * responses while partitions are changing.
  */
-let layoutCache: readonly { readonly text: string; readonly layout: ClusterLayout }[] = [];
+let layoutCache: readonly { readonly text: string; readonly layout: KafkaClusterMetadata }[] = [];
 const maxCachedLayouts = 4;
 
 /**
@@ -57,14 +57,14 @@ const maxCachedLayouts = 4;
  * usually return the same text, so the result is cached and shared. Separate copies would take gigabytes for a large
  * cluster.
  */
-export function parseLayout(text: string): ClusterLayout {
+export function parseClusterMetadata(text: string): KafkaClusterMetadata {
   const known = layoutCache.find((one) => one.text === text);
   const layout = known?.layout ?? parseUncachedLayout(text);
   layoutCache = [known ?? { text, layout }, ...layoutCache.filter((one) => one !== known)].slice(0, maxCachedLayouts);
   return layout;
 }
 
-function parseUncachedLayout(text: string): ClusterLayout {
+function parseUncachedLayout(text: string): KafkaClusterMetadata {
   const response = parseKafkaResponse("the partitions", text);
   requireField("the partitions", response, "brokers");
   requireField("the partitions", response, "topics");
@@ -107,7 +107,7 @@ const listenerNotFoundErrorCode = 72;
  * Returns the broker ID of a partition's leader. Throws on LISTENER_NOT_FOUND, which means that the leader lacks the
  * listener that Evenkeel uses and the partition would wrongly appear leaderless.
  */
-function readLeader(partition: JsonObject): number {
+function readLeader(partition: JsonFieldReader): number {
   if (partition.has("errorCode") && partition.number("errorCode") === listenerNotFoundErrorCode)
     throw new ValueUnavailableError(createMessage("kafka/listener-not-on-all"));
   return partition.number("leaderId");
@@ -136,16 +136,16 @@ function reuseUnchangedPartitions(partitions: readonly Partition[]): readonly Pa
   });
 }
 
-export interface Voter {
+export interface QuorumVoter {
   readonly id: number;
   /** The time since the voter was last caught up with the leader, or null if this Kafka version does not report it. */
   readonly behindMs: number | null;
 }
 
-export interface Quorum {
+export interface ControllerQuorum {
   readonly leader: number;
   readonly epoch: number;
-  readonly voters: readonly Voter[];
+  readonly voters: readonly QuorumVoter[];
   /** True before Kafka 3.9, where brokers honour only per-broker throttles and ignore a cluster-wide default. */
   readonly isBefore39: boolean;
   /**
@@ -159,7 +159,7 @@ export interface Quorum {
  * Parses the controller quorum's leader, epoch and lags from a `DescribeQuorum` response:
  * `{"topics":[{"partitions":[{"errorCode":0,"leaderId":101,"leaderEpoch":6,"currentVoters":[…],"observers":[…]}]}]}`
  */
-export function parseQuorum(text: string): Quorum {
+export function parseQuorum(text: string): ControllerQuorum {
   const what = "the controllers' quorum";
   const response = parseKafkaResponse(what, text);
   const [partition] = response.objects("topics")[0]?.objects("partitions") ?? [];
@@ -168,10 +168,10 @@ export function parseQuorum(text: string): Quorum {
   if (partition.number("leaderId") < 0) throw new ValueUnavailableError(createMessage("kafka/not-leading"));
   const leader = partition.count("leaderId");
   const voters = requireField(what, partition, "currentVoters").objects("currentVoters");
-  const readCaughtUpTime = (voter: JsonObject): number =>
+  const readCaughtUpTime = (voter: JsonFieldReader): number =>
     voter.has("lastCaughtUpTimestamp") ? voter.number("lastCaughtUpTimestamp") : -1;
   const now = Math.max(...voters.map(readCaughtUpTime));
-  const parseVoter = (one: JsonObject): Voter => {
+  const parseVoter = (one: JsonFieldReader): QuorumVoter => {
     const id = one.count("replicaId");
     return { id, behindMs: id === leader ? 0 : now < 0 ? null : Math.max(0, now - readCaughtUpTime(one)) };
   };
@@ -211,7 +211,7 @@ export function parseReassignments(text: string): Reassignments {
  * A replication throttle setting on a topic, on one broker, or on all brokers (in which case the resource name is
  * empty).
  */
-export interface Throttle {
+export interface ReplicationThrottleSetting {
   readonly resourceType: number;
   readonly resourceName: string;
   readonly name: string;
@@ -231,14 +231,14 @@ export interface TopicConfigs {
   readonly leastInSync: ReadonlyMap<string, number>;
   /** The topics that have unclean leader election enabled. */
   readonly unclean: readonly string[];
-  readonly throttles: readonly Throttle[];
+  readonly throttles: readonly ReplicationThrottleSetting[];
 }
 
 const uncleanElectionSetting = "unclean.leader.election.enable";
-export const topicSettings = ["min.insync.replicas", uncleanElectionSetting, ...throttledReplicaSettings];
+export const monitoredTopicSettingNames = ["min.insync.replicas", uncleanElectionSetting, ...throttledReplicaSettings];
 
 /** Parses the `DescribeConfigs` response for all topics. */
-export function parseConfigs(text: string): TopicConfigs {
+export function parseTopicConfigs(text: string): TopicConfigs {
   const topics = parseKafkaResponse("the topics' settings", text)
     .objects("results")
     .filter((topic) => topic.number("errorCode") !== unknownTopicErrorCode);
@@ -258,14 +258,14 @@ export function parseConfigs(text: string): TopicConfigs {
   };
 }
 
-const findConfigValue = (resource: JsonObject, name: string): string | null =>
+const findConfigValue = (resource: JsonFieldReader, name: string): string | null =>
   resource
     .objects("configs")
     .find((one) => one.text("name") === name)
     ?.textOrNull("value") ?? null;
 
 /** Parses the throttle rates from a broker's `DescribeConfigs` response, which includes a rate only if one is set. */
-export function parseThrottleRates(text: string): readonly Throttle[] {
+export function parseThrottleRates(text: string): readonly ReplicationThrottleSetting[] {
   const brokers = parseKafkaResponse("the broker's replication throttle", text).objects("results");
   brokers.forEach(throwOnErrorCode);
   return brokers.flatMap((broker) => parseThrottles(broker, throttleRateSettings));
@@ -274,7 +274,7 @@ export function parseThrottleRates(text: string): readonly Throttle[] {
 /** The `configSource` value of a setting that was set as the default for all brokers. */
 const clusterDefaultConfigSource = 3;
 
-function parseThrottles(resource: JsonObject, names: readonly string[]): readonly Throttle[] {
+function parseThrottles(resource: JsonFieldReader, names: readonly string[]): readonly ReplicationThrottleSetting[] {
   return resource.objects("configs").flatMap((config) => {
     const [name, value] = [config.text("name"), config.textOrNull("value") ?? ""];
     if (value === "" || !names.includes(name)) return [];

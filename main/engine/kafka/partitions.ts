@@ -1,7 +1,7 @@
 import type { Partition } from "./parsers";
 
 /** A partition together with its topic's replication requirements. */
-export interface EvaluatedPartition extends Partition {
+export interface PartitionWithIsrStatus extends Partition {
   /** The replicas that should be in sync but are not. Replicas being added by a reassignment are excluded. */
   readonly lacking: readonly number[];
   /** The number of in-sync replicas required for an `acks=all` write, or null if the setting could not be read. */
@@ -37,7 +37,7 @@ export const emptyPartitionCounts: BrokerPartitionCounts = {
 };
 
 /** Lists the in-sync replicas that are running. The metadata lists a dead broker until the controller removes it. */
-export function listLiveInSync({ inSync }: Pick<Partition, "inSync">, gone: ReadonlySet<number>): readonly number[] {
+export function listLiveInSyncReplicas({ inSync }: Pick<Partition, "inSync">, gone: ReadonlySet<number>): readonly number[] {
   return gone.size === 0 ? inSync : inSync.filter((id) => !gone.has(id));
 }
 
@@ -46,7 +46,7 @@ export function listLiveInSync({ inSync }: Pick<Partition, "inSync">, gone: Read
  * of thousands of partitions.
  */
 export function countPartitionsPerBroker(
-  partitions: readonly EvaluatedPartition[],
+  partitions: readonly PartitionWithIsrStatus[],
   inService: ReadonlySet<number>,
   gone: ReadonlySet<number>,
 ): ReadonlyMap<number, BrokerPartitionCounts> {
@@ -54,7 +54,7 @@ export function countPartitionsPerBroker(
   for (const partition of partitions) {
     const { leader, replicas, lacking, least } = partition;
     const isEverywhere = replicas.filter((id) => inService.has(id)).length === inService.size;
-    const living = listLiveInSync(partition, gone);
+    const living = listLiveInSyncReplicas(partition, gone);
     for (const id of replicas) {
       const held = counts.get(id) ?? { ...emptyPartitionCounts };
       counts.set(id, held);

@@ -1,5 +1,5 @@
 /** An active broker that can host partitions. */
-export interface PlacementBroker {
+export interface BrokerCapacity {
   readonly id: number;
   readonly rack: string | null;
   /** The number of bytes that may still be placed on the broker's disks. */
@@ -23,12 +23,12 @@ export interface PartitionMove extends PartitionPlacement {
  * The maximum number of partitions moved in one run, so that an operator can review the plan. Further moves are left
  * for the next run.
  */
-export const maxMovesPerRun = 500;
+export const maxPartitionMovesPerRun = 500;
 
 /** Brokers count as balanced if their replica or leader counts differ by less than this fraction of the mean. */
 const imbalanceTolerance = 0.1;
 
-export const computeAllowedSpread = (counts: readonly number[]): number =>
+export const computeAllowedCountImbalance = (counts: readonly number[]): number =>
   Math.max(1, (imbalanceTolerance * counts.reduce((sum, count) => sum + count, 0)) / counts.length);
 
 const replaceReplica = (replicas: readonly number[], source: number, destination: number): readonly number[] =>
@@ -42,7 +42,7 @@ interface LeaderTransfer {
 }
 
 /** Tracks the placement of all replicas while a reassignment plan is being computed. */
-export class PlacementModel {
+export class ReplicaPlacementModel {
   private readonly held = new Map<number, Map<string, Set<PartitionPlacement>>>();
   private readonly counts = new Map<number, number>();
   private readonly led = new Map<number, number>();
@@ -53,7 +53,7 @@ export class PlacementModel {
 
   constructor(
     partitions: readonly PartitionPlacement[],
-    private readonly places: readonly PlacementBroker[],
+    private readonly places: readonly BrokerCapacity[],
   ) {
     this.room = new Map(places.map(({ id, roomBytes }) => [id, roomBytes]));
     // Placement is rack-aware only if every broker has a rack, as in Kafka itself.
@@ -74,7 +74,7 @@ export class PlacementModel {
     return this.held.get(broker)?.get(topic)?.size ?? 0;
   }
 
-  fewer(one: PlacementBroker, other: PlacementBroker): number {
+  fewer(one: BrokerCapacity, other: BrokerCapacity): number {
     return this.countOf(one.id) - this.countOf(other.id) || one.id - other.id;
   }
 
@@ -118,7 +118,7 @@ export class PlacementModel {
     if (racks === null || this.rackCount(placed.replicas) >= Math.min(placed.replicas.length, this.mostRacks)) return;
     placed.replicas.forEach((source, at) => {
       const used = this.replicasOf(placed).map((id) => racks.get(id));
-      if (used.indexOf(used[at]) === at || this.movedCount() >= maxMovesPerRun) return;
+      if (used.indexOf(used[at]) === at || this.movedCount() >= maxPartitionMovesPerRun) return;
       const [destination] = this.places
         .filter(({ id }) => !used.includes(racks.get(id)) && this.mayTake(placed, source, id))
         .sort((one, other) => this.fewer(one, other));
@@ -202,9 +202,9 @@ export class PlacementModel {
    */
   private even(countOf: (id: number) => number, give: (source: number, destination: number) => boolean): void {
     const ids = this.places.map(({ id }) => id);
-    const most = computeAllowedSpread(ids.map(countOf));
+    const most = computeAllowedCountImbalance(ids.map(countOf));
     const exhausted = new Set<number>();
-    while (this.movedCount() < maxMovesPerRun) {
+    while (this.movedCount() < maxPartitionMovesPerRun) {
       const ranked = ids.toSorted((one, other) => countOf(one) - countOf(other) || one - other);
       const source = ranked.findLast((id) => !exhausted.has(id));
       if (source === undefined) return;

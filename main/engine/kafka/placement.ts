@@ -1,7 +1,7 @@
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import { formatPartitionName, type LogDirectory } from "./parsers";
 import { getServerName, type KafkaSnapshot } from "./snapshot";
-import type { PlacementBroker, PartitionPlacement } from "./placement-model";
+import type { BrokerCapacity, PartitionPlacement } from "./placement-model";
 
 /** A disk counts as nearly full at this usage, and reassignments never fill it further. */
 export const maxDiskUsageShare = 0.85;
@@ -10,10 +10,10 @@ export const maxDiskUsageShare = 0.85;
  * Lists the active brokers with their available space. Returns a blocker if the space of any broker is unknown, because
  * a full disk takes its replicas offline.
  */
-export function listPlacementBrokers(snapshot: KafkaSnapshot): readonly PlacementBroker[] | Message {
+export function listBrokerCapacities(snapshot: KafkaSnapshot): readonly BrokerCapacity[] | Message {
   const { layout } = snapshot;
   if (layout === null) return createMessage("kafka/partitions-untold");
-  const places: PlacementBroker[] = [];
+  const places: BrokerCapacity[] = [];
   for (const { id, rack } of layout.brokers) {
     const roomBytes = getBrokerCapacityBytes(snapshot, id);
     if (roomBytes === null) return createMessage("kafka/room-untold", { member: getServerName(snapshot, id) });
@@ -65,7 +65,7 @@ export function listPartitionPlacements({ partitions, servers }: KafkaSnapshot):
 }
 
 /** Returns the bytes copied so far and the total bytes to copy for the out-of-sync replicas of the named partitions. */
-export function computeCopyProgress(
+export function computeReplicaCopyProgress(
   { partitions, servers }: KafkaSnapshot,
   names: readonly string[],
 ): { readonly copiedBytes: number; readonly bytes: number } {
@@ -89,7 +89,7 @@ export function computeCopyProgress(
 }
 
 /** Serializes partitions and their replica broker IDs for a plan condition, for example `orders-0:2,3 orders-1:3,1`. */
-export function formatPlacement(
+export function formatReplicaPlacement(
   partitions: readonly { readonly topic: string; readonly index: number; readonly replicas: readonly number[] }[],
 ): string {
   return partitions.map((one) => `${formatPartitionName(one)}:${one.replicas.join(",")}`).join(" ");
@@ -138,7 +138,7 @@ function computeIncomingBytes(snapshot: KafkaSnapshot, placement: string): Reado
  * Returns a blocker if a broker that would receive replicas is inactive or lacks disk space. Other brokers are not
  * checked.
  */
-export function checkPlacementCapacity(snapshot: KafkaSnapshot, placement: string): Message | null {
+export function checkDiskSpaceForPlacement(snapshot: KafkaSnapshot, placement: string): Message | null {
   const { layout } = snapshot;
   if (layout === null) return createMessage("kafka/partitions-untold");
   for (const [id, bytes] of computeIncomingBytes(snapshot, placement)) {

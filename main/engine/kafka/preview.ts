@@ -1,5 +1,5 @@
 import { createMessage, type Message } from "../../../contract/i18n/message";
-import type { PartitionMove, PlacementBroker, PartitionPlacement } from "./placement-model";
+import type { PartitionMove, BrokerCapacity, PartitionPlacement } from "./placement-model";
 
 export const listAddedReplicas = ({ replicas, to }: PartitionMove): readonly number[] =>
   to.filter((id) => !replicas.includes(id));
@@ -11,10 +11,10 @@ export const sumBytesToCopy = (moves: readonly PartitionMove[]): number =>
  * Builds the warnings shown before moves are approved: how much data is copied, how long that takes, and the resulting
  * distribution.
  */
-export function previewMoves(
+export function describePartitionMoves(
   moves: readonly PartitionMove[],
   partitions: readonly PartitionPlacement[],
-  places: readonly PlacementBroker[],
+  places: readonly BrokerCapacity[],
   bytesPerSecond: number,
 ): readonly Message[] {
   const moved = new Map(moves.map((move) => [`${move.topic}-${move.index}`, move.to]));
@@ -60,7 +60,7 @@ type AmountGetter = (partition: PartitionPlacement, at: number) => number;
 function computeRanges(
   now: readonly PartitionPlacement[],
   then: readonly PartitionPlacement[],
-  places: readonly PlacementBroker[],
+  places: readonly BrokerCapacity[],
   amountOf: AmountGetter,
 ) {
   const range = (partitions: readonly PartitionPlacement[]): readonly [number, number] => {
@@ -78,7 +78,7 @@ function computeRanges(
  * Estimates how much `kafka-reassign-partitions --generate` would copy on average for these brokers. That tool
  * reassigns every partition from a random starting broker, ignoring its current placement.
  */
-export function compareWithReassignTool(
+export function describeReassignToolCost(
   partitions: readonly PartitionPlacement[],
   brokers: readonly number[],
 ): Message {

@@ -11,18 +11,18 @@ import { createServiceManagerProbe, type ServiceManagerState } from "../shared/s
 import { createActivityProbe, type ProcessActivityStats } from "../shared/process-activity";
 import { buildLivenessScript, parseLiveness, type Liveness } from "../shared/process-liveness";
 import { listenerSettings, parseMisadvertisedListeners } from "./listeners";
-import { buildKafkaCall, buildControllerCall, getLogDirectoryPaths, type KafkaMemberConfig } from "./settings";
+import { buildKafkaRequest, buildControllerRequest, getLogDirectoryPaths, type KafkaMemberConfig } from "./settings";
 import {
-  type ClusterLayout,
-  parseLayout,
-  layoutFields,
-  type Quorum,
+  type KafkaClusterMetadata,
+  parseClusterMetadata,
+  metadataResponseFields,
+  type ControllerQuorum,
   parseQuorum,
   type Reassignments,
   parseReassignments,
   type TopicConfigs,
-  parseConfigs,
-  type Throttle,
+  parseTopicConfigs,
+  type ReplicationThrottleSetting,
   parseThrottleRates,
   type LogDirectory,
   parseLogDirectories,
@@ -31,32 +31,32 @@ import {
   type LocalQuorumState,
   parseLocalQuorumState,
   brokerResourceType,
-  topicSettings,
+  monitoredTopicSettingNames,
   throttleRateSettings,
 } from "./parsers";
 import {
-  type ListedGroup,
-  parseGroups,
+  type ConsumerGroupListing,
+  parseConsumerGroups,
   type PartitionOffsets,
   parseCommittedOffsets,
   parseEndOffsets,
-  parseAssignments,
+  parseConsumerAssignments,
   parseServerSideAssignments,
-  type GroupAssignments,
+  type ConsumerGroupAssignments,
   type CommittedOffsets,
 } from "./group-parsers";
-import { buildCheckpointScript, parseCheckpoint, parseEligibleLeaders, type EligibleLeaders } from "./offline-parsers";
-import { createDiskInspectionProbe, type DirectoryOnDisk } from "./on-disk";
+import { buildReadHighWatermarksScript, parseHighWatermarks, parseEligibleLeaders, type EligibleLeaders } from "./offline-parsers";
+import { createDiskInspectionProbe, type LogDirectoryDiskState } from "./on-disk";
 import {
   parseIdleProducers,
   parsePartitionTransactions,
-  parseTransactions,
+  parseCoordinatorTransactions,
   type PartitionTransaction,
   type CoordinatorTransaction,
 } from "./transaction-parsers";
 import { createUsageProbe, type ProcessUsage } from "./usage";
 import { parseVersions, type ServerVersions } from "./versions";
-import { createZooKeeperProbes, findZooKeeperOutage, listZooKeeperViews } from "./zookeeper";
+import { createZooKeeperProbes, findZooKeeperOutage, listZooKeeperServerStatuses } from "./zookeeper";
 
 export interface KafkaProbes extends Readonly<Record<string, Probe<unknown>>> {
   /**
@@ -64,27 +64,27 @@ export interface KafkaProbes extends Readonly<Record<string, Probe<unknown>>> {
    * without contacting other servers.
    */
   readonly served: Probe<ClusterDescription>;
-  readonly layout: Probe<ClusterLayout>;
-  readonly quorum: Probe<Quorum>;
+  readonly layout: Probe<KafkaClusterMetadata>;
+  readonly quorum: Probe<ControllerQuorum>;
   /**
    * The active controller's quorum description, forwarded by a broker. Used if Evenkeel cannot query that controller
    * directly.
    */
-  readonly quorumByBroker: Probe<Quorum>;
+  readonly quorumByBroker: Probe<ControllerQuorum>;
   readonly moving: Probe<Reassignments>;
   readonly configs: Probe<TopicConfigs>;
-  readonly rates: Probe<readonly Throttle[]>;
+  readonly rates: Probe<readonly ReplicationThrottleSetting[]>;
   readonly misadvertised: Probe<readonly string[]>;
   readonly directories: Probe<readonly LogDirectory[]>;
-  readonly groups: Probe<readonly ListedGroup[]>;
+  readonly groups: Probe<readonly ConsumerGroupListing[]>;
   readonly committed: Probe<CommittedOffsets>;
   readonly ends: Probe<PartitionOffsets>;
   /**
    * The partition assignments of groups that use client-side assignment. `assignedByBroker` covers groups that use
    * server-side assignment.
    */
-  readonly assigned: Probe<GroupAssignments>;
-  readonly assignedByBroker: Probe<GroupAssignments>;
+  readonly assigned: Probe<ConsumerGroupAssignments>;
+  readonly assignedByBroker: Probe<ConsumerGroupAssignments>;
   /** The open transactions that block `read_committed` consumers, as reported by the partition leaders. */
   readonly openWrites: Probe<readonly PartitionTransaction[]>;
   readonly transactions: Probe<readonly CoordinatorTransaction[]>;
@@ -96,7 +96,7 @@ export interface KafkaProbes extends Readonly<Record<string, Probe<unknown>>> {
   readonly checkpoint: Probe<PartitionOffsets>;
   readonly versions: Probe<ServerVersions>;
   readonly usage: Probe<ProcessUsage>;
-  readonly onDisk: Probe<readonly DirectoryOnDisk[]>;
+  readonly onDisk: Probe<readonly LogDirectoryDiskState[]>;
   readonly ownView: Probe<LocalQuorumState>;
   readonly liveness: Probe<Liveness>;
   readonly activity: Probe<ProcessActivityStats>;
@@ -147,7 +147,7 @@ const describeQuorumRequest = {
   body: { topics: [{ topicName: "__cluster_metadata", partitions: [{ partitionIndex: 0 }] }] },
 } as const;
 
-const isAmongFirstBrokers = (count: number, { brokers }: ClusterLayout, nodeId: number): boolean =>
+const isAmongFirstBrokers = (count: number, { brokers }: KafkaClusterMetadata, nodeId: number): boolean =>
   brokers.slice(0, count).some(({ id }) => id === nodeId);
 
 /**
@@ -163,9 +163,9 @@ function ask<T>(call: KafkaCall, parse: (text: string) => T): Probe<T> {
 
 /** Returns a factory for broker-only probes that run at most once every `everyMs`. */
 function createBrokerProbeFactory(memberConfig: KafkaMemberConfig, everyMs = 0) {
-  return <T>(call: Parameters<typeof buildKafkaCall>[1], parse: (text: string) => T): Probe<T> =>
+  return <T>(call: Parameters<typeof buildKafkaRequest>[1], parse: (text: string) => T): Probe<T> =>
     memberConfig.settings.isBroker
-      ? { ...ask(buildKafkaCall(memberConfig, call), parse), everyMs }
+      ? { ...ask(buildKafkaRequest(memberConfig, call), parse), everyMs }
       : createInapplicableProbe("kafka/no-broker");
 }
 
@@ -173,15 +173,15 @@ export function createKafkaProbes(memberConfig: KafkaMemberConfig): KafkaProbes 
   const { isBroker, usesZooKeeper, nodeId, configFile, control, port } = memberConfig.settings;
   const createBrokerProbe = createBrokerProbeFactory(memberConfig);
   const process = { name: "java", words: ["kafka.Kafka", configFile].filter((one) => one !== ""), control };
-  const cluster = buildKafkaCall(memberConfig, {
+  const cluster = buildKafkaRequest(memberConfig, {
     request: "DescribeCluster",
     body: { endpointType: isBroker ? 1 : 2 },
   });
   return {
     served: ask(cluster, (text) => parseClusterDescription(text, usesZooKeeper)),
     layout: createBrokerProbe(
-      { request: "Metadata", body: { topics: null, allowAutoTopicCreation: false }, wanted: layoutFields },
-      parseLayout,
+      { request: "Metadata", body: { topics: null, allowAutoTopicCreation: false }, wanted: metadataResponseFields },
+      parseClusterMetadata,
     ),
     moving: createBrokerProbe({ request: "ListPartitionReassignments", body: { topics: null } }, parseReassignments),
     configs: createConfigsProbe(memberConfig),
@@ -209,7 +209,7 @@ export function createKafkaProbes(memberConfig: KafkaMemberConfig): KafkaProbes 
         isAmongFirstBrokers(2, layout.value, nodeId),
     },
     versions: {
-      ...ask(buildKafkaCall(memberConfig, { request: "ApiVersions", body: clientIdentity }), parseVersions),
+      ...ask(buildKafkaRequest(memberConfig, { request: "ApiVersions", body: clientIdentity }), parseVersions),
       everyMs: settingsIntervalMs,
     },
     onDisk: isBroker
@@ -228,11 +228,11 @@ export function createKafkaProbes(memberConfig: KafkaMemberConfig): KafkaProbes 
  */
 function createConfigsProbe(memberConfig: KafkaMemberConfig): Probe<TopicConfigs> {
   const probe = createBrokerProbeFactory(memberConfig, settingsIntervalMs)(
-    { request: "DescribeConfigs", body: {}, ofEvery: { topic: topicSettings } },
-    parseConfigs,
+    { request: "DescribeConfigs", body: {}, ofEvery: { topic: monitoredTopicSettingNames } },
+    parseTopicConfigs,
   );
   if (!memberConfig.settings.usesZooKeeper) return probe;
-  return { ...probe, isNeeded: (others) => findZooKeeperOutage(listZooKeeperViews(memberConfig, others)) === null };
+  return { ...probe, isNeeded: (others) => findZooKeeperOutage(listZooKeeperServerStatuses(memberConfig, others)) === null };
 }
 
 /** Creates the probes for consumer groups and transactions. */
@@ -242,13 +242,13 @@ function createClientProbes(memberConfig: KafkaMemberConfig) {
   const ofEvery = <T>(request: KafkaCall["request"], list: KafkaItemSelector, parse: (text: string) => T): Probe<T> =>
     createSlowProbe({ request, body: {}, ofEvery: list }, parse);
   return {
-    groups: createSlowProbe({ request: "ListGroups", body: {} }, parseGroups),
+    groups: createSlowProbe({ request: "ListGroups", body: {} }, parseConsumerGroups),
     committed: ofEvery("OffsetFetch", { group: "all" }, parseCommittedOffsets),
-    assigned: ofEvery("DescribeGroups", { group: "classic" }, parseAssignments),
+    assigned: ofEvery("DescribeGroups", { group: "classic" }, parseConsumerAssignments),
     assignedByBroker: ofEvery("ConsumerGroupDescribe", { group: "consumer" }, parseServerSideAssignments),
     ends: ofEvery("ListOffsets", { partitionLedBy: nodeId }, parseEndOffsets),
     openWrites: ofEvery("DescribeProducers", { partitionHeldBackOn: nodeId }, parsePartitionTransactions),
-    transactions: ofEvery("DescribeTransactions", { transaction: "unfinished" }, parseTransactions),
+    transactions: ofEvery("DescribeTransactions", { transaction: "unfinished" }, parseCoordinatorTransactions),
     idleProducers: createSlowProbe(
       { request: "ListTransactions", body: { stateFilters: finishedTransactionStates }, wanted: idleProducerFields },
       parseIdleProducers,
@@ -264,7 +264,7 @@ function createOfflineProbes(
   const createOfflineProbe = <T>(
     request: KafkaCall["request"],
     parse: (text: string) => T,
-    isNeeded: (reportedLayout: ClusterLayout) => boolean,
+    isNeeded: (reportedLayout: KafkaClusterMetadata) => boolean,
   ): Probe<T> => ({
     ...createBrokerProbeFactory(memberConfig, settingsIntervalMs)(
       { request, body: {}, ofEvery: { partition: "offline" } },
@@ -285,8 +285,8 @@ function createOfflineProbes(
       partitions.some(({ leader, replicas }) => leader < 0 && replicas.includes(nodeId)),
     ),
     checkpoint: {
-      ask: { kind: "read", script: buildCheckpointScript(getLogDirectoryPaths(memberConfig)) },
-      parse: parseCheckpoint,
+      ask: { kind: "read", script: buildReadHighWatermarksScript(getLogDirectoryPaths(memberConfig)) },
+      parse: parseHighWatermarks,
       everyMs: groupsIntervalMs,
       // Read the offset checkpoint file only if the broker is stopped. A hung broker may have a hung disk, which would
       // block the SSH shell.
@@ -306,7 +306,7 @@ function createControllerProbes(memberConfig: KafkaMemberConfig): Pick<KafkaProb
   const state = quoteShellArgs([`${dataDirectory}/__cluster_metadata-0/quorum-state`]);
   const script = `line=; [ -r ${state} ] && read -r line <${state}; [ "$line" ] && echo "$line" || echo closed`;
   return {
-    quorum: ask(buildControllerCall(memberConfig, describeQuorumRequest), parseQuorum),
+    quorum: ask(buildControllerRequest(memberConfig, describeQuorumRequest), parseQuorum),
     ownView: { ask: { kind: "read", script }, parse: parseLocalQuorumState },
   };
 }

@@ -1,5 +1,5 @@
 import type { EvidenceId } from "../../../contract/model/metric";
-import { listUnknownMembers } from "../shared/member-process";
+import { listMembersInUnknownState } from "../shared/member-process";
 import type { QuorumModel } from "../shared/voting";
 import { listControllers, getServerName, normalMetadataLagMs, type KafkaSnapshot } from "./snapshot";
 
@@ -7,7 +7,7 @@ import { listControllers, getServerName, normalMetadataLagMs, type KafkaSnapshot
  * Lists the controllers that might be the active controller when none was found. These are controllers that could not
  * be queried, and unmonitored controllers that others name as leader.
  */
-export function listPossibleLeaders(snapshot: KafkaSnapshot): readonly string[] {
+export function listPossibleActiveControllers(snapshot: KafkaSnapshot): readonly string[] {
   const controllers = listControllers(snapshot);
   const responding = controllers.filter(
     ({ memberState }) => memberState.kind === "controller" || memberState.kind === "combined",
@@ -22,7 +22,7 @@ export function listPossibleLeaders(snapshot: KafkaSnapshot): readonly string[] 
   const unmonitoredIds = followed.filter((id) => id >= 0 && !snapshot.servers.some(({ nodeId }) => nodeId === id));
   return [
     ...new Set([
-      ...[...listUnknownMembers(controllers), ...inconclusive].map(({ member }) => member),
+      ...[...listMembersInUnknownState(controllers), ...inconclusive].map(({ member }) => member),
       ...unmonitoredIds.map(String),
     ]),
   ];
@@ -32,7 +32,7 @@ export function listPossibleLeaders(snapshot: KafkaSnapshot): readonly string[] 
 const maxVoterLagMs = 10_000;
 
 /** Adapts the KRaft controller quorum to the shared rules and conditions for majority-based clusters. */
-export const kafkaVoting: QuorumModel<KafkaSnapshot> = {
+export const kafkaQuorumModel: QuorumModel<KafkaSnapshot> = {
   voters: (now) => now.quorum?.voters.length ?? 0,
   quorum: ({ quorum }) => (quorum === null ? null : Math.floor(quorum.voters.length / 2) + 1),
   inSync: (now) =>
@@ -46,7 +46,7 @@ export const kafkaVoting: QuorumModel<KafkaSnapshot> = {
     now.quorum === null
       ? []
       : now.servers.filter(({ nodeId }) => nodeId === now.quorum?.leader).map(({ member, node }) => ({ member, node })),
-  mayMiss: (now) => listUnknownMembers(listControllers(now)).length > 0,
+  mayMiss: (now) => listMembersInUnknownState(listControllers(now)).length > 0,
 };
 
 /**

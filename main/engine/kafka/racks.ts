@@ -1,12 +1,12 @@
 import { computeHostTolerance } from "../shared/quorum";
-import type { ClusterLayout } from "./parsers";
-import { listLiveInSync, type EvaluatedPartition } from "./partitions";
+import type { KafkaClusterMetadata } from "./parsers";
+import { listLiveInSyncReplicas, type PartitionWithIsrStatus } from "./partitions";
 
 /** How the partitions are distributed over the racks of the active brokers. */
 export interface RackDistribution {
   readonly count: number;
   /** The partitions whose replicas span fewer racks than they could. */
-  readonly crowded: readonly EvaluatedPartition[];
+  readonly crowded: readonly PartitionWithIsrStatus[];
   /**
    * The number of whole racks that can fail before a partition rejects `acks=all` writes. Null if a topic's
    * `min.insync.replicas` could not be read.
@@ -16,8 +16,8 @@ export interface RackDistribution {
 
 /** Computes the rack distribution. Returns null if the cluster has only one rack or if a broker has no rack. */
 export function computeRackDistribution(
-  brokers: ClusterLayout["brokers"],
-  partitions: readonly EvaluatedPartition[],
+  brokers: KafkaClusterMetadata["brokers"],
+  partitions: readonly PartitionWithIsrStatus[],
   gone: ReadonlySet<number>,
 ): RackDistribution | null {
   const racks = new Map(brokers.flatMap(({ id, rack }) => (rack === null ? [] : [[id, rack] as const])));
@@ -28,11 +28,11 @@ export function computeRackDistribution(
   if (count === 1 && partitions.every(({ replicas }) => replicas.every((id) => racks.has(id)))) return null;
   // Kafka does not report the rack of an inactive broker, so treat that broker as a rack of its own.
   const getRack = (id: number): string => racks.get(id) ?? `#${id}`;
-  const crowded: EvaluatedPartition[] = [];
+  const crowded: PartitionWithIsrStatus[] = [];
   let tolerates: number | null = count - 1;
   for (const partition of partitions) {
     const { replicas, least, leader } = partition;
-    const inSync = listLiveInSync(partition, gone);
+    const inSync = listLiveInSyncReplicas(partition, gone);
     const used = replicas.map(getRack).reduce((sum, rack, at, all) => sum + Number(all.indexOf(rack) === at), 0);
     if (used < Math.min(count, replicas.length)) crowded.push(partition);
     if (tolerates === null || least === null) tolerates = null;

@@ -1,10 +1,10 @@
 import type { Partition } from "./parsers";
 import {
-  PlacementModel,
-  computeAllowedSpread,
-  maxMovesPerRun,
+  ReplicaPlacementModel,
+  computeAllowedCountImbalance,
+  maxPartitionMovesPerRun,
   type PartitionMove,
-  type PlacementBroker,
+  type BrokerCapacity,
   type PartitionPlacement,
 } from "./placement-model";
 
@@ -15,9 +15,9 @@ export interface RebalanceResult {
 }
 
 /** Returns true if the brokers' replica counts or preferred leader counts differ by more than the tolerance. */
-export function isUneven(
+export function isPartitionDistributionUneven(
   partitions: readonly Pick<PartitionPlacement, "replicas">[],
-  places: readonly PlacementBroker[],
+  places: readonly BrokerCapacity[],
 ): boolean {
   const [held, led] = [new Map(places.map(({ id }) => [id, 0])), new Map(places.map(({ id }) => [id, 0]))];
   for (const { replicas } of partitions)
@@ -27,7 +27,7 @@ export function isUneven(
     });
   return [held, led].some((counts) => {
     const all = places.map(({ id }) => counts.get(id) ?? 0);
-    return Math.max(...all) - Math.min(...all) > computeAllowedSpread(all);
+    return Math.max(...all) - Math.min(...all) > computeAllowedCountImbalance(all);
   });
 }
 
@@ -38,13 +38,13 @@ export function isUneven(
  */
 export function planBrokerDrain(
   partitions: readonly PartitionPlacement[],
-  places: readonly PlacementBroker[],
+  places: readonly BrokerCapacity[],
   broker: number,
 ): RebalanceResult {
-  const model = new PlacementModel(partitions, places);
+  const model = new ReplicaPlacementModel(partitions, places);
   const stuck: PartitionPlacement[] = [];
   for (const placed of model.on(broker)) {
-    if (model.movedCount() >= maxMovesPerRun) break;
+    if (model.movedCount() >= maxPartitionMovesPerRun) break;
     const destinations = places
       .filter(({ id }) => id !== broker && model.mayTake(placed, broker, id))
       .sort(
@@ -63,12 +63,12 @@ export function planBrokerDrain(
  * Plans partition moves that first spread replicas over racks, then balance replica counts, then balance leaders.
  * Replicas move only from brokers with more to brokers with fewer, to keep the number of moves low.
  */
-export function planRebalance(
+export function planPartitionRebalance(
   partitions: readonly PartitionPlacement[],
-  places: readonly PlacementBroker[],
+  places: readonly BrokerCapacity[],
   mayShareRacks = true,
 ): RebalanceResult {
-  const model = new PlacementModel(partitions, places);
+  const model = new ReplicaPlacementModel(partitions, places);
   if (mayShareRacks) for (const placed of partitions) model.spreadOverRacks(placed);
   model.evenReplicas();
   model.evenLeaders(() => true);
@@ -101,25 +101,25 @@ const roundToPowerOfTwo = (bytes: number): number => (bytes < 1 ? 0 : 2 ** Math.
 /** Plans moving a few large partitions from a broker with more than its share of data to brokers that hold less. */
 export function planBrokerOffload(
   partitions: readonly PartitionPlacement[],
-  places: readonly PlacementBroker[],
+  places: readonly BrokerCapacity[],
   broker: number,
 ): RebalanceResult {
-  const model = new PlacementModel(partitions, places);
+  const model = new ReplicaPlacementModel(partitions, places);
   const data = new Map(places.map(({ id }) => [id, 0]));
   for (const { replicas, bytes } of partitions) for (const id of replicas) data.set(id, (data.get(id) ?? 0) + bytes);
   const getBrokerBytes = (id: number): number => data.get(id) ?? 0;
   const mean = places.reduce((sum, { id }) => sum + getBrokerBytes(id), 0) / places.length;
   const taken = new Map<number, number>();
-  const getReceivedBytes = ({ id }: PlacementBroker): number => taken.get(id) ?? 0;
+  const getReceivedBytes = ({ id }: BrokerCapacity): number => taken.get(id) ?? 0;
   let left = roundToPowerOfTwo(getBrokerBytes(broker) - mean);
   const largest = model
     .on(broker)
     .toSorted((one, other) => roundToPowerOfTwo(other.bytes) - roundToPowerOfTwo(one.bytes));
   for (const placed of largest) {
     const bytes = roundToPowerOfTwo(placed.bytes);
-    if (bytes === 0 || bytes > left || model.movedCount() >= maxMovesPerRun) continue;
+    if (bytes === 0 || bytes > left || model.movedCount() >= maxPartitionMovesPerRun) continue;
     // The destination must end up with less data than the source broker currently holds.
-    const isLighter = ({ id }: PlacementBroker): boolean => getBrokerBytes(id) + placed.bytes < getBrokerBytes(broker);
+    const isLighter = ({ id }: BrokerCapacity): boolean => getBrokerBytes(id) + placed.bytes < getBrokerBytes(broker);
     const [destination] = places
       .filter((place) => place.id !== broker && isLighter(place) && model.mayTake(placed, broker, place.id))
       .sort((one, other) => getReceivedBytes(one) - getReceivedBytes(other) || model.fewer(one, other));

@@ -50,11 +50,11 @@ export function getLogDirectoryPaths({
 
 type KafkaRequestSpec = Pick<KafkaCall, "request" | "body" | "wanted" | "ofEvery">;
 
-export function buildKafkaCall({ settings }: KafkaMemberConfig, requestSpec: KafkaRequestSpec): KafkaCall {
+export function buildKafkaRequest({ settings }: KafkaMemberConfig, requestSpec: KafkaRequestSpec): KafkaCall {
   return { kind: "kafka", login: buildLogin(settings), ...requestSpec };
 }
 
-export function buildControllerCall({ settings }: KafkaMemberConfig, requestSpec: KafkaRequestSpec): KafkaCall {
+export function buildControllerRequest({ settings }: KafkaMemberConfig, requestSpec: KafkaRequestSpec): KafkaCall {
   const { controllerHost: host, controllerPort: port, controllerTls: tls, isBroker } = settings;
   const user = isBroker ? settings.controllerUser : settings.user;
   return { kind: "kafka", login: buildLogin({ ...settings, host, port, tls, user }), ...requestSpec };

@@ -3,46 +3,46 @@ import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { Reading } from "../../probe/probe";
 import type { MemberReadings } from "../api/member";
 import type { ServiceManagerState } from "../shared/service-manager";
-import { classifyNotServing, type NotServingState } from "../shared/member-process";
+import { classifyUnresponsiveMember, type UnresponsiveMemberState } from "../shared/member-process";
 import { isCrashLooping, type Liveness } from "../shared/process-liveness";
-import { findMajorityValue, findMostReported } from "../shared/majority";
+import { findMajorityValue, findMostReportedValue } from "../shared/majority";
 import { compareVersion } from "../shared/versions";
 import { countWrittenMessages, type PartitionOffsets, type CommittedOffsets } from "./group-parsers";
 import { listConsumerGroups, type ConsumerGroup } from "./groups";
 import { isSamePartition, formatPartitionName } from "./parsers";
 import { listLeaderlessPartitions, type OfflinePartition } from "./offline";
-import type { DirectoryOnDisk } from "./on-disk";
+import type { LogDirectoryDiskState } from "./on-disk";
 import {
   countPartitionsPerBroker,
   emptyPartitionCounts,
   type BrokerPartitionCounts,
-  type EvaluatedPartition,
+  type PartitionWithIsrStatus,
 } from "./partitions";
 import type { KafkaProbes } from "./probes";
 import type {
   TopicConfigs,
-  ClusterLayout,
+  KafkaClusterMetadata,
   LogDirectory,
   Reassignments,
   LocalQuorumState,
-  Quorum,
+  ControllerQuorum,
   ClusterDescription,
-  Throttle,
+  ReplicationThrottleSetting,
 } from "./parsers";
 import { computeRackDistribution, type RackDistribution } from "./racks";
 import type { KafkaMemberConfig, kafkaSettings } from "./settings";
-import { formatShortList } from "./name-lists";
+import { formatTruncatedList } from "./name-lists";
 import type { PartitionTransaction } from "./transaction-parsers";
 import { listOpenTransactions, type OpenTransaction } from "./transactions";
 import { computeRatePerSecond, computeDiskReadDelta, type ProcessUsage } from "./usage";
 import type { ServerVersions } from "./versions";
-import { findZooKeeperOutage, listZooKeeperViews, type ZooKeeperView } from "./zookeeper";
+import { findZooKeeperOutage, listZooKeeperServerStatuses, type ZooKeeperServerStatus } from "./zookeeper";
 
 /**
  * The current state of a server. A fenced broker is running and responding, but the controllers have taken it out of
  * service.
  */
-export type KafkaServerState = { readonly kind: "broker" | "controller" | "combined" | "fenced" } | NotServingState;
+export type KafkaServerState = { readonly kind: "broker" | "controller" | "combined" | "fenced" } | UnresponsiveMemberState;
 
 export interface KafkaServer {
   readonly memberConfig: KafkaMemberConfig;
@@ -52,18 +52,18 @@ export interface KafkaServer {
   readonly memberState: KafkaServerState;
   readonly nodeId: number;
   readonly served: Reading<ClusterDescription>;
-  readonly layout: Reading<ClusterLayout>;
-  readonly quorum: Reading<Quorum>;
-  readonly quorumByBroker: Reading<Quorum>;
+  readonly layout: Reading<KafkaClusterMetadata>;
+  readonly quorum: Reading<ControllerQuorum>;
+  readonly quorumByBroker: Reading<ControllerQuorum>;
   readonly moving: Reading<Reassignments>;
   readonly configs: Reading<TopicConfigs>;
-  readonly rates: Reading<readonly Throttle[]>;
+  readonly rates: Reading<readonly ReplicationThrottleSetting[]>;
   /** True if the previous poll showed a reassignment in progress, or could not read the reassignments. */
   readonly wasMoving: boolean;
   readonly misadvertised: Reading<readonly string[]>;
-  readonly zooKeepers: readonly ZooKeeperView[];
+  readonly zooKeepers: readonly ZooKeeperServerStatus[];
   readonly directories: Reading<readonly LogDirectory[]>;
-  readonly onDisk: Reading<readonly DirectoryOnDisk[]>;
+  readonly onDisk: Reading<readonly LogDirectoryDiskState[]>;
   readonly groupReadings: readonly Reading<unknown>[];
   readonly openWrites: Reading<readonly PartitionTransaction[]>;
   readonly transactionReadings: readonly Reading<unknown>[];
@@ -84,19 +84,19 @@ export interface KafkaSnapshot {
   /**
    * The quorum as described by the active controller with the highest epoch. Null if no active controller was observed.
    */
-  readonly quorum: Quorum | null;
+  readonly quorum: ControllerQuorum | null;
   /**
    * The active brokers, and the up-to-date broker whose metadata this snapshot uses. Null if no broker is caught up
    * with the active controller.
    */
-  readonly layout: { readonly brokers: ClusterLayout["brokers"]; readonly from: KafkaServer } | null;
+  readonly layout: { readonly brokers: KafkaClusterMetadata["brokers"]; readonly from: KafkaServer } | null;
   readonly zooKeeperOutage: ReturnType<typeof findZooKeeperOutage>;
   /**
    * The IDs of servers confirmed to be stopped or hung. Kafka lists them as in sync for a few more seconds, so checks
    * must exclude them.
    */
   readonly gone: ReadonlySet<number>;
-  readonly partitions: readonly EvaluatedPartition[];
+  readonly partitions: readonly PartitionWithIsrStatus[];
   readonly offline: readonly OfflinePartition[];
   readonly racks: RackDistribution | null;
   readonly held: ReadonlyMap<number, BrokerPartitionCounts>;
@@ -110,7 +110,7 @@ export function buildKafkaSnapshot(members: readonly ServerReadings[]): KafkaSna
   const quorum = findLatestQuorum(members);
   const zooKeeperOutage =
     quorum === null
-      ? findZooKeeperOutage(members.flatMap(({ memberConfig, readings }) => listZooKeeperViews(memberConfig, readings)))
+      ? findZooKeeperOutage(members.flatMap(({ memberConfig, readings }) => listZooKeeperServerStatuses(memberConfig, readings)))
       : null;
   const reported =
     quorum === null
@@ -140,7 +140,7 @@ export function buildKafkaSnapshot(members: readonly ServerReadings[]): KafkaSna
   };
 }
 
-function findLatestQuorum(members: readonly ServerReadings[]): Quorum | null {
+function findLatestQuorum(members: readonly ServerReadings[]): ControllerQuorum | null {
   const reported = [
     ...members.map(({ readings }) => readings.quorum),
     ...members.map(({ readings }) => readings.quorumByBroker),
@@ -167,8 +167,8 @@ const maxComparedBrokers = 3;
  */
 function selectCurrentLayout(
   members: readonly ServerReadings[],
-  { read }: Quorum,
-): { readonly member: string; readonly layout: ClusterLayout } | null {
+  { read }: ControllerQuorum,
+): { readonly member: string; readonly layout: KafkaClusterMetadata } | null {
   const reported = members.flatMap(({ memberConfig, readings: { layout } }) => {
     const behindMs = read.get(memberConfig.settings.nodeId) ?? Infinity;
     return layout.kind === "value" && behindMs <= maxMetadataLagMs
@@ -179,7 +179,7 @@ function selectCurrentLayout(
   if (upToDate.length === 0) return reported.sort((one, other) => one.behindMs - other.behindMs)[0] ?? null;
   const findFirstMatchingIndex = ({ layout }: (typeof upToDate)[number]): number =>
     upToDate.findIndex((one) => isSameLayout(one.layout, layout));
-  return findMostReported(upToDate.map((says) => ({ says, text: String(findFirstMatchingIndex(says)), epoch: 0 })));
+  return findMostReportedValue(upToDate.map((says) => ({ says, text: String(findFirstMatchingIndex(says)), epoch: 0 })));
 }
 
 /**
@@ -216,8 +216,8 @@ function findFrozenLayout(members: readonly ServerReadings[]): ReturnType<typeof
  * Returns true if ZooKeeper confirms that the broker whose metadata is used is the controller. A controller that has
  * lost its ZooKeeper session keeps claiming the role with stale metadata.
  */
-export function isControllerConfirmed({ layout, zooKeeperOutage }: KafkaSnapshot): boolean {
-  const isNamed = ({ controller }: ZooKeeperView): boolean =>
+export function isControllerConfirmedByZooKeeper({ layout, zooKeeperOutage }: KafkaSnapshot): boolean {
+  const isNamed = ({ controller }: ZooKeeperServerStatus): boolean =>
     controller?.kind === "value" && controller.value === layout?.from.nodeId;
   return zooKeeperOutage === null && layout !== null && layout.from.zooKeepers.some(isNamed);
 }
@@ -228,7 +228,7 @@ export function usesZooKeeper({ servers, quorum }: KafkaSnapshot): boolean {
   return quorum === null && servers.some(({ memberConfig }) => memberConfig.settings.usesZooKeeper);
 }
 
-function isSameLayout(one: ClusterLayout, other: ClusterLayout): boolean {
+function isSameLayout(one: KafkaClusterMetadata, other: KafkaClusterMetadata): boolean {
   return (
     one.partitions.length === other.partitions.length &&
     one.partitions.every((partition, at) => isSamePartition(partition, other.partitions[at])) &&
@@ -237,9 +237,9 @@ function isSameLayout(one: ClusterLayout, other: ClusterLayout): boolean {
 }
 
 function evaluatePartitions(
-  { partitions }: ClusterLayout,
+  { partitions }: KafkaClusterMetadata,
   { moving, configs, versions }: KafkaServer,
-): readonly EvaluatedPartition[] {
+): readonly PartitionWithIsrStatus[] {
   const isCapped = versions.kind !== "value" || compareVersion(versions.value.release, "3.7") !== -1;
   const adding = moving.kind === "value" ? moving.value : new Map<string, readonly number[]>();
   const least = configs.kind === "value" ? configs.value.leastInSync : new Map<string, number>();
@@ -269,7 +269,7 @@ function buildServer(
     memberState: computeServerState(memberConfig, readings, previous, inService),
     nodeId: memberConfig.settings.nodeId,
     ...readings,
-    zooKeepers: listZooKeeperViews(memberConfig, readings),
+    zooKeepers: listZooKeeperServerStatuses(memberConfig, readings),
     wasMoving: previous?.moving.kind !== "value" || previous.moving.value.size > 0,
     groupReadings: [
       readings.groups,
@@ -291,7 +291,7 @@ function buildServer(
  */
 function exposeDeniedGroups(committed: Reading<CommittedOffsets>): Reading<unknown> {
   if (committed.kind !== "value" || committed.value.denied.length === 0) return committed;
-  const reason = createMessage("kafka/groups-denied", { groups: formatShortList(committed.value.denied) });
+  const reason = createMessage("kafka/groups-denied", { groups: formatTruncatedList(committed.value.denied) });
   return { kind: "not-there", reason, evidence: committed.evidence };
 }
 
@@ -299,7 +299,7 @@ function exposeDeniedGroups(committed: Reading<CommittedOffsets>): Reading<unkno
  * Returns true if the response to `DescribeQuorum` shows that the server is a working controller. `DescribeCluster`
  * cannot always show this, because on a controller it needs Kafka 3.7, a finalized upgrade and the ALTER permission.
  */
-function isRespondingAsController(quorum: Reading<Quorum>): boolean {
+function isRespondingAsController(quorum: Reading<ControllerQuorum>): boolean {
   return quorum.kind === "value" || quorum.reason.code === "kafka/not-leading";
 }
 
@@ -313,7 +313,7 @@ function computeServerState(
     served.kind !== "value" && ["wire/request-unknown", "kafka/answered-error"].includes(served.reason.code);
   if (isDeclined && !settings.isBroker && isRespondingAsController(quorum)) return { kind: "controller" };
   if (served.kind !== "value")
-    return classifyNotServing("kafka", member, served.reason, {
+    return classifyUnresponsiveMember("kafka", member, served.reason, {
       liveness,
       activity,
       activityBefore: previous?.activity,
@@ -329,7 +329,7 @@ export function findServer({ servers }: KafkaSnapshot, member: string): KafkaSer
 }
 
 /** Returns the error of the first broker on which the selected probe failed, or null if it succeeded on all brokers. */
-export function findMissingReadingReason(
+export function findBrokerProbeError(
   servers: readonly KafkaServer[],
   getReading: (server: KafkaServer) => Reading<unknown>,
 ): Message | null {
@@ -344,7 +344,7 @@ export function findMissingReadingReason(
  * Returns the broker that admin requests are sent to: the first active broker, which forwards them to the controller.
  * The choice is deterministic so that a plan is identical when it is rebuilt for approval.
  */
-export function findAdminBroker({ servers, layout }: KafkaSnapshot): KafkaServer | null {
+export function findBrokerForAdminRequests({ servers, layout }: KafkaSnapshot): KafkaServer | null {
   // In ZooKeeper mode, send admin requests to the controller broker, because other brokers reject them.
   if (layout?.from.memberConfig.settings.usesZooKeeper === true) return layout.from;
   return servers.find(({ memberState }) => memberState.kind === "broker" || memberState.kind === "combined") ?? null;
@@ -358,7 +358,7 @@ export function getServerName({ servers }: KafkaSnapshot, id: number): string {
 }
 
 /** Lists the active brokers that are not in the inventory and are therefore not monitored. */
-export function listUnmonitoredBrokers({ layout, servers }: KafkaSnapshot): ClusterLayout["brokers"] {
+export function listUnmonitoredBrokers({ layout, servers }: KafkaSnapshot): KafkaClusterMetadata["brokers"] {
   return (layout?.brokers ?? []).filter(({ id }) => !servers.some(({ nodeId }) => nodeId === id));
 }
 
@@ -375,7 +375,7 @@ export function listControllers({ servers }: KafkaSnapshot): readonly KafkaServe
 }
 
 /** Lists the partitions that are not led by their preferred replica although that replica is running and in sync. */
-export function listNonPreferredLeaders({ partitions, gone }: KafkaSnapshot): readonly EvaluatedPartition[] {
+export function listNonPreferredLeaders({ partitions, gone }: KafkaSnapshot): readonly PartitionWithIsrStatus[] {
   return partitions.filter(
     ({ leader, replicas: [first = -1], inSync }) =>
       leader >= 0 && leader !== first && inSync.includes(first) && !gone.has(first),

@@ -1,13 +1,13 @@
 import { createMessage, type Message } from "../../../contract/i18n/message";
-import { brokerResourceType, topicResourceType, type Throttle } from "./parsers";
+import { brokerResourceType, topicResourceType, type ReplicationThrottleSetting } from "./parsers";
 import { getServerName, type KafkaSnapshot, type KafkaServer } from "./snapshot";
 
 interface BrokerThrottles {
   readonly nodeId: number;
-  readonly throttles: readonly Throttle[];
+  readonly throttles: readonly ReplicationThrottleSetting[];
 }
 
-const isSameSetting = (one: Throttle, other: Throttle): boolean =>
+const isSameSetting = (one: ReplicationThrottleSetting, other: ReplicationThrottleSetting): boolean =>
   one.resourceType === other.resourceType && one.resourceName === other.resourceName && one.name === other.name;
 
 /**
@@ -28,10 +28,10 @@ function listBrokerThrottles({ layout, servers }: KafkaSnapshot): readonly Broke
 }
 
 /** Returns all replication throttle settings in a stable order, or the reason why they are unknown. */
-export function listThrottles(snapshot: KafkaSnapshot): readonly Throttle[] | Message {
+export function listThrottles(snapshot: KafkaSnapshot): readonly ReplicationThrottleSetting[] | Message {
   const brokerThrottles = listBrokerThrottles(snapshot);
   if ("code" in brokerThrottles) return brokerThrottles;
-  const key = ({ resourceType, resourceName, name }: Throttle): string => `${resourceType} ${resourceName} ${name}`;
+  const key = ({ resourceType, resourceName, name }: ReplicationThrottleSetting): string => `${resourceType} ${resourceName} ${name}`;
   const all = new Map(brokerThrottles.flatMap(({ throttles }) => throttles.map((one) => [key(one), one] as const)));
   return [...all].sort(([one], [other]) => one.localeCompare(other)).map(([, throttle]) => throttle);
 }
@@ -40,7 +40,7 @@ export function listThrottles(snapshot: KafkaSnapshot): readonly Throttle[] | Me
  * Checks that every broker reports the given replication throttle settings. Returns null if so, otherwise a message
  * that explains why not.
  */
-export function checkThrottlesSet(snapshot: KafkaSnapshot, wanted: readonly Throttle[]): Message | null {
+export function checkThrottlesSet(snapshot: KafkaSnapshot, wanted: readonly ReplicationThrottleSetting[]): Message | null {
   const brokerThrottles = listBrokerThrottles(snapshot);
   if ("code" in brokerThrottles) return brokerThrottles;
   const without = brokerThrottles.find(({ nodeId, throttles }) =>
@@ -57,7 +57,7 @@ export function checkThrottlesSet(snapshot: KafkaSnapshot, wanted: readonly Thro
  * Checks that no broker still reports the given replication throttle settings. Returns null if so, otherwise a message
  * that explains why not.
  */
-export function checkThrottlesRemoved(snapshot: KafkaSnapshot, unwanted: readonly Throttle[] | "any"): Message | null {
+export function checkThrottlesRemoved(snapshot: KafkaSnapshot, unwanted: readonly ReplicationThrottleSetting[] | "any"): Message | null {
   const brokerThrottles = listBrokerThrottles(snapshot);
   if ("code" in brokerThrottles) return brokerThrottles;
   const still = brokerThrottles.find(({ throttles }) =>
@@ -97,10 +97,10 @@ export function findLeftoverThrottle(snapshot: KafkaSnapshot): LeftoverThrottle 
  */
 export function groupThrottlesByBroker(
   { servers }: KafkaSnapshot,
-  throttles: readonly Throttle[],
+  throttles: readonly ReplicationThrottleSetting[],
   defaultBroker: KafkaServer,
-): readonly (readonly [KafkaServer, readonly Throttle[]])[] {
-  const owners = new Map<KafkaServer, Throttle[]>();
+): readonly (readonly [KafkaServer, readonly ReplicationThrottleSetting[]])[] {
+  const owners = new Map<KafkaServer, ReplicationThrottleSetting[]>();
   for (const throttle of throttles) {
     const isOfOne = throttle.resourceType === brokerResourceType && throttle.resourceName !== "";
     const own = isOfOne ? servers.find(({ nodeId }) => String(nodeId) === throttle.resourceName) : undefined;

@@ -1,8 +1,8 @@
 import { createMessage } from "../../../contract/i18n/message";
 import type { FaultTolerance } from "../../../contract/model/tolerance";
 import { computeQuorumTolerance } from "../shared/voting";
-import { listLiveInSync } from "./partitions";
-import { kafkaVoting, listQuorumEvidence } from "./quorum";
+import { listLiveInSyncReplicas } from "./partitions";
+import { kafkaQuorumModel, listQuorumEvidence } from "./quorum";
 import type { RackDistribution } from "./racks";
 import { usesZooKeeper, type KafkaSnapshot } from "./snapshot";
 
@@ -15,7 +15,7 @@ export function assessKafkaTolerance(snapshot: KafkaSnapshot): readonly FaultTol
   const isMinIsrKnown = partitions.every(({ least }) => least !== null);
   const isrCounts = partitions.map((partition) => ({
     least: partition.least ?? 0,
-    has: partition.leader < 0 ? 0 : listLiveInSync(partition, gone).length,
+    has: partition.leader < 0 ? 0 : listLiveInSyncReplicas(partition, gone).length,
   }));
   const [weakest] = isMinIsrKnown
     ? isrCounts.sort((one, other) => one.has - one.least - (other.has - other.least))
@@ -24,7 +24,7 @@ export function assessKafkaTolerance(snapshot: KafkaSnapshot): readonly FaultTol
   return [
     ...(usesZooKeeper(snapshot)
       ? []
-      : computeQuorumTolerance("kafka", kafkaVoting, snapshot, listQuorumEvidence(snapshot))),
+      : computeQuorumTolerance("kafka", kafkaQuorumModel, snapshot, listQuorumEvidence(snapshot))),
     {
       object: createMessage("kafka/tolerance.writes"),
       needs: weakest?.least ?? 0,

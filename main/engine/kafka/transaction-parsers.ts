@@ -65,7 +65,7 @@ const unknownTransactionErrorCode = 105;
  * Parses each transaction's ID, producer and partitions from a `DescribeTransactions` response:
  * `{"transactionStates":[{"errorCode":0,"transactionalId":"billing-1","producerId":7,"topics":[{"topic":"payments","partitions":[1]}]}]}`
  */
-export function parseTransactions(text: string): readonly CoordinatorTransaction[] {
+export function parseCoordinatorTransactions(text: string): readonly CoordinatorTransaction[] {
   return parseKafkaResponse("the open transactions", text)
     .objects("transactionStates")
     .filter((one) => one.number("errorCode") !== unknownTransactionErrorCode)

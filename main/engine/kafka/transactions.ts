@@ -3,7 +3,7 @@ import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { Reading } from "../../probe/probe";
 import type { MemberReadings } from "../api/member";
 import { formatPartitionName } from "./parsers";
-import type { EvaluatedPartition } from "./partitions";
+import type { PartitionWithIsrStatus } from "./partitions";
 import type { KafkaProbes } from "./probes";
 import type { kafkaSettings } from "./settings";
 import type { PartitionTransaction } from "./transaction-parsers";
@@ -54,7 +54,7 @@ const transactionStateTopic = "__transaction_state";
 export function listOpenTransactions(
   members: readonly ServerReadings[],
   inService: ReadonlySet<number> | null,
-  partitions: readonly EvaluatedPartition[],
+  partitions: readonly PartitionWithIsrStatus[],
 ): readonly OpenTransaction[] {
   if (!members.some(({ readings: { openWrites } }) => openWrites.kind === "value" && openWrites.value.length > 0))
     return [];
@@ -168,7 +168,7 @@ function findIdleTransactionId(
 function checkCoordinatorsReadable(
   members: readonly ServerReadings[],
   inService: ReadonlySet<number> | null,
-  partitions: readonly EvaluatedPartition[],
+  partitions: readonly PartitionWithIsrStatus[],
 ): Message | null {
   if (inService === null) return createMessage("kafka/partitions-untold");
   if (partitions.some(({ topic, leader }) => topic === transactionStateTopic && leader < 0))

@@ -1,6 +1,6 @@
 import { createMessage } from "../../../contract/i18n/message";
 import { ValueUnavailableError, ParseError, type Probe, type Reading } from "../../probe/probe";
-import { buildProcessLoop, type ProcessMatcher } from "../shared/process-liveness";
+import { buildForEachProcessScript, type ProcessMatcher } from "../shared/process-liveness";
 
 /** A server's resource usage, read from /proc because Kafka exposes these values only through JMX. */
 export interface ProcessUsage {
@@ -19,7 +19,7 @@ const usageScript = `[ -r "$p/fd" ] || continue; set -- "$p/fd/"*; most= cold=
 
 export function createUsageProbe(process: ProcessMatcher): Probe<ProcessUsage> {
   return {
-    ask: { kind: "read", script: `${buildProcessLoop(process, usageScript)}\n:` },
+    ask: { kind: "read", script: `${buildForEachProcessScript(process, usageScript)}\n:` },
     parse: parseUsage,
     // Poll infrequently, because a large broker has about 100,000 file descriptors to count.
     everyMs: 60_000,

@@ -1,5 +1,5 @@
 import { createMessage } from "../../../contract/i18n/message";
-import type { JsonObject } from "../../probe/parse/json";
+import type { JsonFieldReader } from "../../probe/parse/json";
 import { ValueUnavailableError } from "../../probe/probe";
 import { parseKafkaResponse } from "./parsers";
 
@@ -55,7 +55,7 @@ const releaseMarkers = [
   ["2.0", 1, 8],
 ] as const;
 
-function inferRelease(response: JsonObject): string {
+function inferRelease(response: JsonFieldReader): string {
   const newest = new Map(response.objects("apiKeys").map((one) => [one.count("apiKey"), one.count("maxVersion")]));
   const [release] = releaseMarkers.find(([, key, version]) => (newest.get(key) ?? -1) >= version) ?? [];
   if (release === undefined) throw new ValueUnavailableError(createMessage("probe/not-told"));

@@ -2,7 +2,7 @@ import { createMessage } from "../../../contract/i18n/message";
 import { parseJsonObject } from "../../probe/parse/json";
 import { ValueUnavailableError, type Probe, type Probes, type Reading, type Readings } from "../../probe/probe";
 import {
-  classifyZooKeeper,
+  getZooKeeperServingState,
   createZooKeeperProbe,
   zooKeeperDeadlineMs,
   type ZooKeeperState,
@@ -11,7 +11,7 @@ import type { ClusterDescription } from "./parsers";
 import type { KafkaMemberConfig } from "./settings";
 
 /** One ZooKeeper server from `zookeeper.connect`, as seen from one broker's host. */
-export interface ZooKeeperView {
+export interface ZooKeeperServerStatus {
   readonly name: string;
   readonly state: ZooKeeperState;
   readonly answer: Reading<unknown>;
@@ -70,13 +70,13 @@ function parseController(text: string): number {
   return parseJsonObject(what, Buffer.from(answer.text("data"), "hex").toString("utf8")).count("brokerid");
 }
 
-export function listZooKeeperViews(
+export function listZooKeeperServerStatuses(
   memberConfig: KafkaMemberConfig,
   readings: Readings<Probes>,
-): readonly ZooKeeperView[] {
+): readonly ZooKeeperServerStatus[] {
   return parseConnectString(memberConfig).servers.flatMap(({ name }, at) => {
     const [answer, controller] = [readings[`zooKeeper${at}`], readings[`controller${at}`]];
-    return answer ? [{ name, state: classifyZooKeeper(answer), answer, controller }] : [];
+    return answer ? [{ name, state: getZooKeeperServingState(answer), answer, controller }] : [];
   });
 }
 
@@ -84,10 +84,10 @@ export function listZooKeeperViews(
  * Returns `lost` if the ZooKeeper ensemble is confirmed to have no quorum, `unreached` if no broker's host can connect
  * to a serving ZooKeeper server, and null otherwise.
  */
-export function findZooKeeperOutage(views: readonly ZooKeeperView[]): "lost" | "unreached" | null {
+export function findZooKeeperOutage(views: readonly ZooKeeperServerStatus[]): "lost" | "unreached" | null {
   const known = views.filter(({ state }) => state !== "unknown");
   if (known.length === 0 || known.some(({ state }) => state === "serving")) return null;
-  const countServers = (some: readonly ZooKeeperView[]): number => new Set(some.map(({ name }) => name)).size;
+  const countServers = (some: readonly ZooKeeperServerStatus[]): number => new Set(some.map(({ name }) => name)).size;
   const out = known.filter(({ state }) => state === "out");
   if (countServers(out) * 2 >= countServers(views)) return "lost";
   if (countServers(known) < countServers(views)) return null;

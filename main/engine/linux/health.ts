@@ -1,13 +1,13 @@
 import type { FindingCode, FindingSubject } from "../../../contract/model/health";
 import { createMessage, type MessageParam, type Message } from "../../../contract/i18n/message";
-import type { TentativeDetection, HealthRule, Detection } from "../api/rules";
+import type { PossiblyUnconfirmedProblem, HealthRule, DetectedProblem } from "../api/rules";
 import type { FileSystem, KernelState } from "./probes";
 import {
   getClockOffsetMs,
   clockToleranceMs,
   getMajorityClockOffsetMs,
   type HostSnapshot,
-  type HostsSnapshot,
+  type LinuxHostsSnapshot,
 } from "./snapshot";
 
 const memoryWatchRatio = 0.1;
@@ -34,9 +34,9 @@ function findReadFailure(host: HostSnapshot): Message | null {
 }
 
 /** Turns a function that detects problems on one host into a function that checks every host in the snapshot. */
-function detectPerHost<D extends TentativeDetection>(
+function detectPerHost<D extends PossiblyUnconfirmedProblem>(
   detect: (host: HostSnapshot) => readonly D[],
-): (snapshot: HostsSnapshot) => readonly D[] {
+): (snapshot: LinuxHostsSnapshot) => readonly D[] {
   return ({ hosts }) => hosts.flatMap(detect);
 }
 
@@ -46,12 +46,12 @@ export function isBootPartition(mountedOn: string): boolean {
 }
 
 /** Creates a rule that checks the usage ratio (space or inodes) of every data file system. */
-function createUsageRule(code: FindingCode, usedRatio: (system: FileSystem) => number): HealthRule<HostsSnapshot> {
+function createUsageRule(code: FindingCode, usedRatio: (system: FileSystem) => number): HealthRule<LinuxHostsSnapshot> {
   return {
     code,
     level: "watch",
     find: detectPerHost((host) =>
-      (host.facts.kind === "value" ? host.facts.value.fileSystems : []).flatMap((system): readonly Detection[] => {
+      (host.facts.kind === "value" ? host.facts.value.fileSystems : []).flatMap((system): readonly DetectedProblem[] => {
         const ratio = usedRatio(system);
         if (ratio < diskWatchRatio) return [];
         const { mountedOn, availableBytes } = system;
@@ -73,12 +73,12 @@ function createKernelRule(
   code: FindingCode,
   level: "watch" | "degraded" | "critical",
   detect: (kernel: KernelState) => readonly Readonly<Record<string, MessageParam>>[],
-): HealthRule<HostsSnapshot> {
+): HealthRule<LinuxHostsSnapshot> {
   return {
     code,
     level,
     find: detectPerHost((host) =>
-      (host.kernel.kind === "value" ? detect(host.kernel.value) : []).map((facts): Detection => {
+      (host.kernel.kind === "value" ? detect(host.kernel.value) : []).map((facts): DetectedProblem => {
         const object = facts["mountedOn"] ?? facts["array"];
         const subject: FindingSubject =
           object === undefined
@@ -90,7 +90,7 @@ function createKernelRule(
   };
 }
 
-export const linuxHealthRules: readonly HealthRule<HostsSnapshot>[] = [
+export const linuxHealthRules: readonly HealthRule<LinuxHostsSnapshot>[] = [
   {
     code: "linux/NodeUnreachable",
     level: "unknown",
@@ -222,7 +222,7 @@ export const linuxHealthRules: readonly HealthRule<HostsSnapshot>[] = [
     find: (snapshot) => {
       const sharedMs = getMajorityClockOffsetMs(snapshot);
       const than = `linux/clock.${sharedMs === null ? "desktop" : "hosts"}`;
-      return snapshot.hosts.flatMap((host): readonly Detection[] => {
+      return snapshot.hosts.flatMap((host): readonly DetectedProblem[] => {
         const clock = getClockOffsetMs(host.facts);
         if (clock === null) return [];
         const offsetMs = clock.offsetMs - (sharedMs ?? 0);

@@ -149,7 +149,7 @@ export interface FileSystem {
   readonly inodesUsedRatio: number | null;
 }
 
-export interface HostDetails {
+export interface HostClockAndUsage {
   /** The host's clock at the time of the response, in milliseconds since the Unix epoch. */
   readonly nodeClockMs: number;
   readonly fileSystems: readonly FileSystem[];
@@ -193,7 +193,7 @@ const ignoredFileSystemTypes = new Set([
  * tracked 12 262144
  * ```
  */
-export function parseHostDetails(text: string): HostDetails {
+export function parseHostDetails(text: string): HostClockAndUsage {
   const lines = splitLinesIntoWords(text);
   const clock = lines[0]?.[0] ?? "";
   if (!/^\d{19}$/.test(clock)) throw new ParseError("the node's clock in nanoseconds", clock);
@@ -320,7 +320,7 @@ function findDegradedArrays(lines: readonly (readonly string[])[]): readonly str
 export interface LinuxProbes extends Readonly<Record<string, Probe<unknown>>> {
   readonly pulse: Probe<HostMetrics>;
   readonly kills: Probe<OomKillCount>;
-  readonly facts: Probe<HostDetails>;
+  readonly facts: Probe<HostClockAndUsage>;
   readonly kernel: Probe<KernelState>;
 }
 

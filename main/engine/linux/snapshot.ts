@@ -1,14 +1,14 @@
 import type { Reachability } from "../../../contract/model/health";
 import type { MemberReadings, SettingFields } from "../api/member";
 import type { Reading } from "../../probe/probe";
-import type { HostDetails, KernelState, OomKillCount, LinuxProbes, HostMetrics } from "./probes";
+import type { HostClockAndUsage, KernelState, OomKillCount, LinuxProbes, HostMetrics } from "./probes";
 
 /** The readings of one host. A failed reading carries the reason for the failure. */
 export interface HostSnapshot {
   readonly node: string;
   readonly reachability: Reachability;
   readonly pulse: Reading<HostMetrics>;
-  readonly facts: Reading<HostDetails>;
+  readonly facts: Reading<HostClockAndUsage>;
   readonly kills: Reading<OomKillCount>;
   readonly kernel: Reading<KernelState>;
   /** Utilization of all CPUs since the previous poll. Null until there are two readings from the same boot. */
@@ -16,11 +16,11 @@ export interface HostSnapshot {
   /** Number of OOM kills since the previous reading. Null until there are two readings from the same boot. */
   readonly oomKillsSinceLast: number | null;
 }
-export interface HostsSnapshot {
+export interface LinuxHostsSnapshot {
   readonly hosts: readonly HostSnapshot[];
 }
 
-export function buildHostsSnapshot(members: readonly MemberReadings<SettingFields, LinuxProbes>[]): HostsSnapshot {
+export function buildHostsSnapshot(members: readonly MemberReadings<SettingFields, LinuxProbes>[]): LinuxHostsSnapshot {
   return {
     hosts: members.map(({ memberConfig, reachability, readings, previous }) => {
       const metricsPair = pairIfSameBoot(readings.pulse, previous?.pulse);
@@ -68,7 +68,7 @@ export const clockToleranceMs = 500;
  * Detects that this computer's clock is wrong. If a majority of the hosts (at least two) agree on a different time,
  * returns how far they are ahead of this computer. Otherwise returns null.
  */
-export function getMajorityClockOffsetMs({ hosts }: HostsSnapshot): number | null {
+export function getMajorityClockOffsetMs({ hosts }: LinuxHostsSnapshot): number | null {
   const clocks = hosts.flatMap(({ facts }) => getClockOffsetMs(facts) ?? []);
   const agreeingGroups = clocks.map(({ offsetMs, uncertainMs }) =>
     clocks.filter((other) => Math.abs(other.offsetMs - offsetMs) - other.uncertainMs - uncertainMs < clockToleranceMs),
@@ -84,7 +84,7 @@ export function getMajorityClockOffsetMs({ hosts }: HostsSnapshot): number | nul
 
 /** Returns how far the host's clock is ahead of this computer's. The uncertainty is half the round-trip time. */
 export function getClockOffsetMs(
-  facts: Reading<HostDetails>,
+  facts: Reading<HostClockAndUsage>,
 ): { readonly offsetMs: number; readonly uncertainMs: number } | null {
   if (facts.kind !== "value") return null;
   const { takenAt, tookMs } = facts.evidence;

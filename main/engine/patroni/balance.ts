@@ -1,6 +1,6 @@
 import type { Balance } from "../../../contract/model/balance";
 import { computeBalance } from "../shared/shares";
-import { getActivityMetric, getLagMetric } from "./members";
+import { getSessionActivityMetric, getLagMetric } from "./members";
 import type { PatroniSnapshot } from "./snapshot";
 
 /**
@@ -12,7 +12,7 @@ export function computePatroniBalance(snapshot: PatroniSnapshot): readonly Balan
   const followers = members.filter(({ memberState }) => memberState.kind !== "leader");
   return [
     computeBalance("patroni/balance.connections", "count", members, (member) =>
-      getActivityMetric(member, ({ connectionCount }) => connectionCount),
+      getSessionActivityMetric(member, ({ connectionCount }) => connectionCount),
     ),
     computeBalance("patroni/balance.lag", "bytes", followers, (member) => getLagMetric(member, snapshot)),
   ];

@@ -1,8 +1,8 @@
 import { createMessage, type Message } from "../../../contract/i18n/message";
-import { listUnknownMembers } from "../shared/member-process";
+import { listMembersInUnknownState } from "../shared/member-process";
 import { doesPromotionResumeReplay } from "../shared/postgresql-server/probes";
 import { findMajorityValue } from "../shared/majority";
-import type { ListedMember } from "./parsers";
+import type { DcsMemberEntry } from "./parsers";
 import { getLagBytes, findSoleLeader, getTimeline, type PatroniMember, type PatroniSnapshot } from "./snapshot";
 
 /**
@@ -25,7 +25,7 @@ export function listPromotionBlockers(snapshot: PatroniSnapshot, target: Patroni
   if (hasOtherSystemIdentifier(snapshot, target)) reasons.push(createMessage("patroni/other-cluster", { member }));
   const timeline = findTimelineBlocker(snapshot, target);
   if (timeline !== null) reasons.push(timeline);
-  if (snapshot.settings?.isSynchronous === true && !isSynchronous(target))
+  if (snapshot.settings?.isSynchronous === true && !isSynchronousStandby(target))
     reasons.push(createMessage("patroni/is-not-synchronous", { member }));
   return reasons;
 }
@@ -48,11 +48,11 @@ const synchronousRoles: ReadonlySet<string> = new Set(["sync_standby", "quorum_s
 /**
  * Returns the synchronous standbys in Patroni's member list, which may include members that Evenkeel does not monitor.
  */
-export function listSynchronousStandbys({ view }: PatroniSnapshot): readonly ListedMember[] {
+export function listSynchronousStandbys({ view }: PatroniSnapshot): readonly DcsMemberEntry[] {
   return (view?.members ?? []).filter(({ role }) => synchronousRoles.has(role));
 }
 
-export function isSynchronous({ listed }: PatroniMember): boolean {
+export function isSynchronousStandby({ listed }: PatroniMember): boolean {
   return listed !== null && synchronousRoles.has(listed.role);
 }
 
@@ -66,12 +66,12 @@ function findLagBlocker(snapshot: PatroniSnapshot, target: PatroniMember): Messa
 
 function findTimelineBlocker(snapshot: PatroniSnapshot, target: PatroniMember): Message | null {
   const leader = findSoleLeader(snapshot);
-  const wanted = leader === null ? null : getTimeline(leader);
+  const expectedTimeline = leader === null ? null : getTimeline(leader);
   const timeline = getTimeline(target);
-  if (wanted === null || timeline === null) return createMessage("patroni/timeline-unknown", { member: target.member });
-  return timeline === wanted
+  if (expectedTimeline === null || timeline === null) return createMessage("patroni/timeline-unknown", { member: target.member });
+  return timeline === expectedTimeline
     ? null
-    : createMessage("patroni/other-timeline", { member: target.member, timeline, leaderTimeline: wanted });
+    : createMessage("patroni/other-timeline", { member: target.member, timeline, leaderTimeline: expectedTimeline });
 }
 
 /** Lists the database system identifier that each member reports. */
@@ -90,7 +90,7 @@ export function listSystemIdentifiers({
  * Such a leader was reinitialized, for example after its key was removed from the DCS, so the replicas hold the only
  * copy of the old data.
  */
-export function listCloneBlockers(snapshot: PatroniSnapshot, leader: string): readonly Message[] {
+export function listCloneSourceBlockers(snapshot: PatroniSnapshot, leader: string): readonly Message[] {
   const identifiers = listSystemIdentifiers(snapshot);
   const majorityId = findMajorityValue(identifiers.map(({ id }) => id));
   const own = identifiers.find(({ member }) => member === leader)?.id;
@@ -101,15 +101,15 @@ export function listCloneBlockers(snapshot: PatroniSnapshot, leader: string): re
 
 function hasOtherSystemIdentifier(snapshot: PatroniSnapshot, { status }: PatroniMember): boolean {
   const leader = findSoleLeader(snapshot)?.status;
-  const [own, its] = [status, leader].map((one) => (one?.kind === "value" ? one.value.systemIdentifier : null));
-  return own != null && its != null && own !== its;
+  const [own, leaderSystemId] = [status, leader].map((one) => (one?.kind === "value" ? one.value.systemIdentifier : null));
+  return own != null && leaderSystemId != null && own !== leaderSystemId;
 }
 
 /**
  * Lists the members that Patroni might promote but that Evenkeel cannot assess, because they could not be read or are
  * not monitored.
  */
-export function listPossibleCandidates(snapshot: PatroniSnapshot): readonly string[] {
+export function listUnverifiedCandidates(snapshot: PatroniSnapshot): readonly string[] {
   const { members, view, settings } = snapshot;
   const unmonitoredMembers = (view?.members ?? []).filter(
     ({ name, role, isKeptFromLeading }) =>
@@ -117,7 +117,7 @@ export function listPossibleCandidates(snapshot: PatroniSnapshot): readonly stri
       !isKeptFromLeading &&
       (settings?.isSynchronous !== true || synchronousRoles.has(role)),
   );
-  return [...listUnknownMembers(members).map(({ member }) => member), ...unmonitoredMembers.map(({ name }) => name)];
+  return [...listMembersInUnknownState(members).map(({ member }) => member), ...unmonitoredMembers.map(({ name }) => name)];
 }
 
 /** Members that Patroni would promote now if the leader were lost. */

@@ -1,4 +1,4 @@
-import { createPostgresqlProbe, identifyPostgresql } from "../shared/client-routing/postgresql";
+import { createPostgresqlIdentityProbe, getPostgresqlServerIdentity } from "../shared/client-routing/postgresql";
 import { clientDatabaseSettings, promotionCommandSettings } from "../shared/client-routing/settings";
 import type { RoutingAdapter } from "../shared/client-routing/with-client-routing";
 import type { PatroniProbes } from "./probes";
@@ -9,6 +9,6 @@ export const patroniRouting: RoutingAdapter<typeof patroniSettings, PatroniProbe
   settings: { ...clientDatabaseSettings, ...promotionCommandSettings },
   leaderChanges: { "patroni/switchover": "promotion", "patroni/failover": "promotion" },
   locateServer: ({ settings }) => ({ host: settings.postgresHost, port: settings.postgresPort }),
-  identifyServer: ({ server }) => identifyPostgresql(server),
-  createProbe: createPostgresqlProbe,
+  identifyServer: ({ server }) => getPostgresqlServerIdentity(server),
+  createProbe: createPostgresqlIdentityProbe,
 };

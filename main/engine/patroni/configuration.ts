@@ -30,7 +30,7 @@ const configurationKeys = {
  * A shell script that prints selected settings of a Patroni process, from its configuration file or directory and from
  * its environment, which takes precedence. The files are filtered on the host so that no secret leaves it.
  */
-export const configurationScript = `
+export const readPatroniConfigScript = `
 pid=$1 file=$2 found=
 if [ -d "$file" ]; then set -- "$file"/*; else set -- "$file"; fi
 for one; do
@@ -75,7 +75,7 @@ export interface PatroniConfiguration {
 const defaultNamespace = "service";
 
 /**
- * Parses a Patroni process's settings from the output of `configurationScript`, for example:
+ * Parses a Patroni process's settings from the output of `readPatroniConfigScript`, for example:
  * ```
  * file scope: lab
  * file restapi: {listen: '0.0.0.0:8008', authentication: {username: ops, key4: withheld}}
@@ -85,7 +85,7 @@ const defaultNamespace = "service";
  * environment NAME=t1
  * ```
  */
-export function parseConfiguration(text: string): PatroniConfiguration {
+export function parsePatroniConfig(text: string): PatroniConfiguration {
   const lines = text.split("\n");
   const yaml = parseFilteredYaml("file", text);
   const readEnvironment = (name: string): string | null =>

@@ -1,4 +1,4 @@
-import type { Consistency, DetailTableData, MemberAgreement } from "../../../contract/model/consistency";
+import type { Consistency, DetailTableData, MemberValueComparison } from "../../../contract/model/consistency";
 import type { ObservedMetric } from "../../../contract/model/metric";
 import { createMessage } from "../../../contract/i18n/message";
 import { buildDetailTable } from "../shared/detail-table";
@@ -8,21 +8,21 @@ import { getLagMetric, getTimelineMetric, getTagsMetric } from "./members";
 import {
   listRespondingMembers,
   getLeaderName,
-  toInventoryName,
+  toInventoryMemberName,
   findSoleLeader,
   type PatroniMember,
   type PatroniSnapshot,
 } from "./snapshot";
 
 export function checkPatroniConsistency(snapshot: PatroniSnapshot): Consistency {
-  const compareValue = (name: string, getValue: (member: PatroniMember) => ObservedMetric): MemberAgreement =>
+  const compareValue = (name: string, getValue: (member: PatroniMember) => ObservedMetric): MemberValueComparison =>
     compareMemberValues(`patroni/claim.${name}`, snapshot.members, getValue);
   return {
     witnesses: [
       compareValue("leader", ({ cluster }) =>
         extractMetric(cluster, "text", (view) => {
           const leader = getLeaderName(view);
-          return leader === null ? createMessage("patroni/names-no-leader") : toInventoryName(snapshot, leader);
+          return leader === null ? createMessage("patroni/names-no-leader") : toInventoryMemberName(snapshot, leader);
         }),
       ),
       compareValue("timeline", getTimelineMetric),

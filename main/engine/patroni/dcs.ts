@@ -2,7 +2,7 @@ import { isLoopback } from "../shared/loopback";
 import { findSoleLeader, type PatroniMember, type PatroniSnapshot } from "./snapshot";
 
 /** Summarizes the DCS health checks of all members that were able to run one. */
-export function assessDcs(snapshot: PatroniSnapshot): {
+export function assessDcsAvailability(snapshot: PatroniSnapshot): {
   readonly asked: number;
   readonly lost: number;
   readonly isLost: boolean;

@@ -3,15 +3,15 @@ import { tryParseUrl } from "../../probe/parse/url";
 import type { NodeAccess } from "../../ssh/access";
 import type { EngineDiscovery, DiscoveryContext, HostProcess, HostDiscoveryResult } from "../api/discovery";
 import { quoteShellArgs } from "../../ssh/quote";
-import { toDialAddress } from "../shared/control/container";
+import { toHostReachableAddress } from "../shared/control/container";
 import { toProcessFilePath } from "../shared/control/host-access";
 import { mergeDiscoveryResults } from "../shared/merge-discovery-results";
 import { isLoopback } from "../shared/loopback";
-import { isAccountRefused } from "../shared/postgresql-server/socket";
+import { isAccountSwitchRefused } from "../shared/postgresql-server/socket";
 import { serializeControl } from "../shared/service-control";
 import { getInitialTlsSettings, tryPlaintextThenTls } from "../shared/tls";
-import { parseCluster, parseStatus, type ListedMember } from "./parsers";
-import { configurationScript, parseConfiguration, type PatroniConfiguration } from "./configuration";
+import { parseClusterResponse, parseMemberStatus, type DcsMemberEntry } from "./parsers";
+import { readPatroniConfigScript, parsePatroniConfig, type PatroniConfiguration } from "./configuration";
 import { buildRestRequest, buildPostgresLogin, type PatroniMemberConfig } from "./settings";
 import { getLeaderName } from "./snapshot";
 
@@ -66,11 +66,11 @@ async function inspectPatroniProcess(
       const tried = { ...configured, tls: configured.tls || tls };
       return {
         settings: tried,
-        status: parseStatus(await ask.call(buildRestRequest(toMemberConfig(tried), "GET", "/patroni"))),
+        status: parseMemberStatus(await ask.call(buildRestRequest(toMemberConfig(tried), "GET", "/patroni"))),
       };
     });
     const memberConfig = toMemberConfig(settings);
-    const view = parseCluster(await ask.call(buildRestRequest(memberConfig, "GET", "/cluster")));
+    const view = parseClusterResponse(await ask.call(buildRestRequest(memberConfig, "GET", "/cluster")));
     const { members } = view;
     const own = members.find((listed) => isLocalMember(listed, settings, ask.address));
     // Warn if Patroni's member list lacks this member or a leader. A member drops out of the list if it cannot reach
@@ -123,7 +123,7 @@ async function readConfiguration(
   readonly fileAccount: string;
   readonly problems: Message[];
 }> {
-  const argv = ["/bin/sh", "-c", configurationScript, "sh", String(process.pid), file] as const;
+  const argv = ["/bin/sh", "-c", readPatroniConfigScript, "sh", String(process.pid), file] as const;
   const limits = { deadlineMs: 15_000, maxBytes: 1 << 18 };
   const runAs = process.container == null ? process.account || "postgres" : "root";
   const state = access.state();
@@ -133,7 +133,7 @@ async function readConfiguration(
     const output = await (needsSudo
       ? access.read(quoteShellArgs(argv), { ...limits, runAs })
       : access.run({ argv }, limits));
-    const configuration = parseConfiguration(output.stdout);
+    const configuration = parsePatroniConfig(output.stdout);
     return {
       configuration,
       fileAccount: needsSudo ? runAs : "",
@@ -141,8 +141,8 @@ async function readConfiguration(
     };
   } catch (error) {
     const reason = ask.describeReason(error);
-    if (!isAccountRefused(reason)) throw error;
-    const configuration = parseConfiguration((await access.run({ argv }, limits)).stdout);
+    if (!isAccountSwitchRefused(reason)) throw error;
+    const configuration = parsePatroniConfig((await access.run({ argv }, limits)).stdout);
     return { configuration, fileAccount: "", problems: configuration.isReadable ? [] : [unreadableProblem, reason] };
   }
 }
@@ -157,7 +157,7 @@ function buildClusterKeys(
   { scope, postgresHost, postgresPort }: PatroniMemberConfig["settings"],
   node: string,
   address: string,
-  listed: readonly ListedMember[],
+  listed: readonly DcsMemberEntry[],
 ): readonly string[] {
   const own = [postgresHost, address, node].map((host) => ({ host, port: postgresPort }));
   const keys = [...own, ...listed].flatMap(({ host, port }) => {
@@ -214,7 +214,7 @@ function buildMemberSettings(
   const postgres = parseHostPort(configuration.postgresAddress ?? ask.address, server.port === 0 ? 5432 : server.port);
   const store = chooseDcsEndpoint(configuration, parseHostPort(configuration.connectAddress ?? ask.address, 8008).host);
   return {
-    ...toDialAddress(process.service, toConnectHost(listen.host), listen.port),
+    ...toHostReachableAddress(process.service, toConnectHost(listen.host), listen.port),
     ...getInitialTlsSettings(ask),
     ...(ask.given.certFile === "" &&
       configuration.certFile !== null &&
@@ -293,7 +293,7 @@ async function detectLoginMethod(
   return tryPlaintextThenTls(ask, (postgresTls) => testLogin({ ...overTcp, postgresTls })).catch(() => overTcp);
 }
 
-function isLocalMember(listed: ListedMember, settings: PatroniMemberConfig["settings"], address: string): boolean {
+function isLocalMember(listed: DcsMemberEntry, settings: PatroniMemberConfig["settings"], address: string): boolean {
   if (listed.name === settings.name) return true;
   return [settings.postgresHost, address].includes(listed.host ?? "") && listed.port === settings.postgresPort;
 }
@@ -301,7 +301,7 @@ function isLocalMember(listed: ListedMember, settings: PatroniMemberConfig["sett
 /**
  * Lists the names that may identify another member's host, starting with the member name and ending with its address.
  */
-function listHostNames({ name, host, apiUrl }: ListedMember): readonly string[] {
+function listHostNames({ name, host, apiUrl }: DcsMemberEntry): readonly string[] {
   const api = apiUrl === null ? "" : (tryParseUrl(apiUrl)?.hostname.replace(/^\[|\]$/g, "") ?? "");
   return [...new Set([name, host ?? "", api])].filter((one) => one !== "" && !isLoopback(one));
 }

@@ -1,7 +1,7 @@
 import type { FailureImpact } from "../../../contract/model/tolerance";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import { assessFailoverImpact } from "../shared/failover-impact";
-import { listFailoverCandidates, listPossibleCandidates } from "./candidates";
+import { listFailoverCandidates, listUnverifiedCandidates } from "./candidates";
 import {
   listRespondingMembers,
   isPaused,
@@ -11,7 +11,7 @@ import {
   listPossiblyWritableMembers,
 } from "./snapshot";
 import type { PatroniMember, PatroniSnapshot } from "./snapshot";
-import { assessDcs } from "./dcs";
+import { assessDcsAvailability } from "./dcs";
 
 /**
  * Predicts what Patroni would do if each member failed. Returns an empty list if the DCS is down, because Patroni
@@ -22,7 +22,7 @@ export function assessPatroniFailureImpact(
   failedMembers: ReadonlySet<string>,
 ): readonly FailureImpact[] {
   const leader = findSoleLeader(snapshot);
-  if (leader === null || assessDcs(snapshot).isLost) return [];
+  if (leader === null || assessDcsAvailability(snapshot).isLost) return [];
   const isSurviving = (member: string): boolean => !failedMembers.has(member);
   const heirs = listFailoverCandidates(snapshot).flatMap(({ member }) => (isSurviving(member) ? [member] : []));
   const copies = listRespondingMembers(snapshot).flatMap((one) => (one === leader ? [] : [one.member]));
@@ -33,7 +33,7 @@ export function assessPatroniFailureImpact(
   const mayMiss =
     mayBecomeCandidate ||
     listPossiblyWritableMembers(snapshot).length > 0 ||
-    listPossibleCandidates(snapshot).length > 0;
+    listUnverifiedCandidates(snapshot).length > 0;
   const paused = createMessage("patroni/gone.paused", { heir: heirs[0] ?? "" });
   const getCandidateLagBytes = (candidate: string): number | null => {
     const one = findMember(snapshot, candidate);

@@ -1,12 +1,12 @@
-import { clusterRules } from "./health/cluster";
-import { leadershipRules } from "./health/leadership";
-import { memberRules } from "./health/members";
+import { clusterHealthRules } from "./health/cluster";
+import { leadershipHealthRules } from "./health/leadership";
+import { memberHealthRules } from "./health/members";
 import type { PatroniHealthRule } from "./health/rule";
-import { serverRules } from "./health/servers";
+import { postgresServerHealthRules } from "./health/servers";
 
 export const patroniHealthRules: readonly PatroniHealthRule[] = [
-  ...leadershipRules,
-  ...memberRules,
-  ...clusterRules,
-  ...serverRules,
+  ...leadershipHealthRules,
+  ...memberHealthRules,
+  ...clusterHealthRules,
+  ...postgresServerHealthRules,
 ];

@@ -17,11 +17,11 @@ import { createPatroniProbes } from "./probes";
 import { failoverAction } from "./recovery/failover";
 import { fenceOldLeader } from "./recovery/fence";
 import { patroniConditionChecks } from "./recovery/conditions";
-import { pauseAction, resumeAction } from "./recovery/pause";
+import { pausePatroniAction, resumePatroniAction } from "./recovery/pause";
 import { reinitializeReplica } from "./recovery/reinitialize";
 import { demoteSecondPrimary, restartPatroni } from "./recovery/restart-patroni";
-import { restartMember } from "./recovery/restart-server";
-import { rollingRestart, patroniRollingRestart } from "./recovery/rolling-restart";
+import { restartPostgresAction } from "./recovery/restart-server";
+import { postgresRollingRestartAction, patroniRollingRestart } from "./recovery/rolling-restart";
 import { disableSynchronousMode, enableSynchronousMode } from "./recovery/synchronous";
 import { switchoverAction } from "./recovery/switchover";
 import { patroniSettings } from "./settings";
@@ -54,11 +54,11 @@ export const patroni = defineEngine(
       failoverAction,
       enableSynchronousMode,
       disableSynchronousMode,
-      pauseAction,
-      resumeAction,
+      pausePatroniAction,
+      resumePatroniAction,
       reinitializeReplica,
-      restartMember,
-      rollingRestart,
+      restartPostgresAction,
+      postgresRollingRestartAction,
       patroniRollingRestart,
       restartPatroni,
       fenceOldLeader,

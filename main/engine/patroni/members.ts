@@ -9,7 +9,7 @@ import {
   createNotApplicableMetric,
 } from "../shared/metric-values";
 import { anomalyThresholds } from "../shared/anomaly-thresholds";
-import { getHitRatioMetric } from "../shared/postgresql-server/blocks";
+import { getCacheHitRatioMetric } from "../shared/postgresql-server/blocks";
 import type { MemberStatus } from "./parsers";
 import type { ServerState } from "./server";
 import {
@@ -49,7 +49,7 @@ export function getRoleMetric({ memberState, status, liveness }: PatroniMember):
   }
 }
 
-export function getActivityMetric(
+export function getSessionActivityMetric(
   { server }: PatroniMember,
   pick: (activity: NonNullable<ServerState["activity"]>) => number,
 ): ObservedMetric {
@@ -84,7 +84,7 @@ function listMemberMetrics(member: PatroniMember, snapshot: PatroniSnapshot): re
       name: "patroni/figure.connections",
       charted: "count",
       notableRise: anomalyThresholds.connections,
-      figure: getActivityMetric(member, ({ connectionCount }) => connectionCount),
+      figure: getSessionActivityMetric(member, ({ connectionCount }) => connectionCount),
     },
     {
       name: "patroni/figure.connectionLimit",
@@ -94,9 +94,9 @@ function listMemberMetrics(member: PatroniMember, snapshot: PatroniSnapshot): re
       name: "patroni/figure.lockWaits",
       charted: "count",
       notableRise: anomalyThresholds.waiting,
-      figure: getActivityMetric(member, ({ lockWaitCount }) => lockWaitCount),
+      figure: getSessionActivityMetric(member, ({ lockWaitCount }) => lockWaitCount),
     },
-    { name: "patroni/figure.hitRatio", charted: "ratio", figure: getHitRatioMetric(member.server, member.blocks) },
+    { name: "patroni/figure.hitRatio", charted: "ratio", figure: getCacheHitRatioMetric(member.server, member.blocks) },
     {
       name: "patroni/figure.tags",
       figure:

@@ -1,6 +1,6 @@
 import { createMessage } from "../../../contract/i18n/message";
 import { parseHttpResponse } from "../../probe/parse/http-response";
-import { parseJsonObject, type JsonObject } from "../../probe/parse/json";
+import { parseJsonObject, type JsonFieldReader } from "../../probe/parse/json";
 import { requireField } from "../../probe/parse/optional";
 import { ValueUnavailableError, ParseError } from "../../probe/probe";
 
@@ -40,7 +40,7 @@ export interface MemberStatus {
   readonly scope: string;
 }
 
-function parseResponseBody(what: string, text: string): JsonObject {
+function parseResponseBody(what: string, text: string): JsonFieldReader {
   const { status, body } = parseHttpResponse(what, text);
   // Patroni responds with 503 and a normal body if PostgreSQL is not running.
   if (status !== 200 && status !== 503)
@@ -50,13 +50,13 @@ function parseResponseBody(what: string, text: string): JsonObject {
   return parseJsonObject(what, body);
 }
 
-function readOptionalCount(object: JsonObject, name: string): number | null {
+function readOptionalCount(object: JsonFieldReader, name: string): number | null {
   // Patroni reports `"timeline": null` for a replica whose local replication connection fails.
   return object.countOrNull(name);
 }
 
 /** Parses a timestamp such as `2026-11-24 12:05:06.593457+00:00`. */
-function readTimestamp(object: JsonObject, name: string): number | null {
+function readTimestamp(object: JsonFieldReader, name: string): number | null {
   const text = object.textOrNull(name);
   const at = text === null ? Number.NaN : Date.parse(text.replace(" ", "T").replace(/(\.\d{3})\d+/, "$1"));
   return Number.isNaN(at) ? null : at;
@@ -71,7 +71,7 @@ function readTimestamp(object: JsonObject, name: string): number | null {
  * ```
  * A replica has `"xlog": {"received_location": …, "replayed_location": …, "replayed_timestamp": …, "paused": false}`.
  */
-export function parseStatus(text: string): MemberStatus {
+export function parseMemberStatus(text: string): MemberStatus {
   const what = "the member's status";
   const body = parseResponseBody(what, text);
   const about = body.object("patroni");
@@ -120,7 +120,7 @@ function parseRole(role: string | null): MemberStatus["role"] {
  * A member as listed in the DCS. The data can be up to ttl old, or older if the reporting member has lost its DCS
  * connection.
  */
-export interface ListedMember {
+export interface DcsMemberEntry {
   readonly name: string;
   /** `leader`, `standby_leader`, `sync_standby`, `quorum_standby` or `replica`. */
   readonly role: string;
@@ -140,8 +140,8 @@ export interface ListedMember {
   readonly isKeptFromLeading: boolean;
 }
 
-export interface ClusterView {
-  readonly members: readonly ListedMember[];
+export interface PatroniClusterView {
+  readonly members: readonly DcsMemberEntry[];
   readonly isPaused: boolean;
   readonly scheduledSwitchover: { readonly at: string; readonly to: string } | null;
 }
@@ -154,7 +154,7 @@ export interface ClusterView {
  *  "scheduled_switchover": {"at": "2026-11-24T14:00:00+00:00", "from": "t1", "to": "t2"}}
  * ```
  */
-export function parseCluster(text: string): ClusterView {
+export function parseClusterResponse(text: string): PatroniClusterView {
   const body = parseResponseBody("the member list", text);
   const scheduled = body.has("scheduled_switchover") ? body.object("scheduled_switchover") : null;
   return {
@@ -176,7 +176,7 @@ export function parseCluster(text: string): ClusterView {
   };
 }
 
-function parseLag(member: JsonObject): number | null {
+function parseLag(member: JsonFieldReader): number | null {
   try {
     return readOptionalCount(member, "lag");
   } catch (error) {
@@ -186,7 +186,7 @@ function parseLag(member: JsonObject): number | null {
 }
 
 /** Parses a member's tags. Tag values are user-defined and can have any type: `true`, `0`, `"0"` or a name. */
-function parseTags(tags: JsonObject | null): Pick<ListedMember, "tags" | "isKeptFromLeading"> {
+function parseTags(tags: JsonFieldReader | null): Pick<DcsMemberEntry, "tags" | "isKeptFromLeading"> {
   if (tags === null) return { tags: [], isKeptFromLeading: false };
   const noFailover = tags.untyped("nofailover");
   const priority = formatTagValue(tags.untyped("failover_priority"));
@@ -236,7 +236,7 @@ export interface ClusterSettings {
  * `{"ttl": 20, "loop_wait": 3, "retry_timeout": 5, "maximum_lag_on_failover": 1048576, "synchronous_mode": true,
  * "postgresql": {…}}`
  */
-export function parseSettings(text: string): ClusterSettings {
+export function parseClusterSettings(text: string): ClusterSettings {
   const body = parseResponseBody("the cluster's settings", text);
   const readSecondsAsMs = (name: string, defaultSeconds: number): number =>
     (readOptionalCount(body, name) ?? defaultSeconds) * 1000;
@@ -259,11 +259,11 @@ export function parseSettings(text: string): ClusterSettings {
 }
 
 /** Reads a boolean setting as Patroni's `parse_bool` does: case is ignored, and an unrecognized value means false. */
-function isSettingEnabled(object: JsonObject, name: string): boolean {
+function isSettingEnabled(object: JsonFieldReader, name: string): boolean {
   return ["on", "true", "yes", "1"].includes(String(readRawSetting(object, name)).toLowerCase());
 }
 
-function readRawSetting(object: JsonObject, name: string): boolean | number | string | null {
+function readRawSetting(object: JsonFieldReader, name: string): boolean | number | string | null {
   const value = object.untyped(name);
   return typeof value === "boolean" || typeof value === "number" ? value : object.textOrNull(name);
 }
@@ -280,7 +280,7 @@ export interface LeaderChangeRecord {
  * Parses GET /history, for example:
  * `[[1, 67381880, "no recovery target specified", "2026-11-24T12:09:01.5+00:00", "t2"]]`
  */
-export function parseHistory(text: string): readonly LeaderChangeRecord[] {
+export function parseTimelineHistory(text: string): readonly LeaderChangeRecord[] {
   const what = "the history";
   const { status, body } = parseHttpResponse(what, text);
   if (status !== 200)

@@ -1,6 +1,6 @@
 import { createMessage } from "../../../contract/i18n/message";
-import { alterReading, type PreflightSupport } from "../shared/preflight";
-import type { ClusterView, MemberStatus } from "./parsers";
+import { mapReadingValue, type PreflightSupport } from "../shared/preflight";
+import type { PatroniClusterView, MemberStatus } from "./parsers";
 import { findSoleLeader, isStreaming, getWalPosition, type PatroniMember, type PatroniSnapshot } from "./snapshot";
 
 export const patroniPreflight: PreflightSupport<PatroniSnapshot> = {
@@ -22,7 +22,7 @@ export const patroniPreflight: PreflightSupport<PatroniSnapshot> = {
       ...now.members.map(({ status }) => (status.kind === "value" && getWalPosition(status.value)) || 0),
     );
     // Simulate the state after the leader key has expired. Replicas that were streaming have all of the leader's WAL.
-    const dropLeader = (view: ClusterView): ClusterView => ({
+    const dropLeader = (view: PatroniClusterView): PatroniClusterView => ({
       ...view,
       members: view.members.filter(({ name }) => name !== leader.name),
     });
@@ -38,8 +38,8 @@ export const patroniPreflight: PreflightSupport<PatroniSnapshot> = {
       return {
         ...member,
         memberState: "status" in memberState ? { ...memberState, status: unlock(memberState.status) } : memberState,
-        status: alterReading(member.status, unlock),
-        cluster: alterReading(member.cluster, dropLeader),
+        status: mapReadingValue(member.status, unlock),
+        cluster: mapReadingValue(member.cluster, dropLeader),
       };
     });
     const snapshot = { ...killed, members, view: killed.view && dropLeader(killed.view) };

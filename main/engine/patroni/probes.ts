@@ -4,22 +4,22 @@ import { ValueUnavailableError, ParseError, type ProbeQuery, type Probe } from "
 import { createActivityProbe, type ProcessActivityStats } from "../shared/process-activity";
 import { mapPathToHost } from "../shared/control/container";
 import { parseServiceControl } from "../shared/service-control";
-import { createSqlProbeFactory, createServerProbes, type ServerProbes } from "../shared/postgresql-server/probes";
+import { createSqlProbeFactory, createSharedPostgresProbes, type SharedPostgresProbes } from "../shared/postgresql-server/probes";
 import { buildLivenessScript, parseLiveness, type Liveness } from "../shared/process-liveness";
 import {
-  parseCluster,
-  parseHistory,
-  parseSettings,
-  parseStatus,
+  parseClusterResponse,
+  parseTimelineHistory,
+  parseClusterSettings,
+  parseMemberStatus,
   type ClusterSettings,
-  type ClusterView,
+  type PatroniClusterView,
   type MemberStatus,
   type LeaderChangeRecord,
 } from "./parsers";
 import {
-  parsePostmaster,
+  parsePostmasterState,
   parseServerState,
-  buildPostmasterScript,
+  buildFindPostmasterScript,
   serverStateSql,
   type PostmasterState,
   type ServerState,
@@ -56,9 +56,9 @@ function createSkippedParser(code: MessageCode, facts: Readonly<Record<string, s
   };
 }
 
-export interface PatroniProbes extends ServerProbes, Readonly<Record<string, Probe<unknown>>> {
+export interface PatroniProbes extends SharedPostgresProbes, Readonly<Record<string, Probe<unknown>>> {
   readonly status: Probe<MemberStatus>;
-  readonly cluster: Probe<ClusterView>;
+  readonly cluster: Probe<PatroniClusterView>;
   readonly settings: Probe<ClusterSettings>;
   readonly history: Probe<readonly LeaderChangeRecord[]>;
   readonly server: Probe<ServerState>;
@@ -84,12 +84,12 @@ export function createPatroniProbes(memberConfig: PatroniMemberConfig): PatroniP
     deadlineMs: 3_000,
   });
   return {
-    status: get("/patroni", parseStatus),
-    cluster: get("/cluster", parseCluster),
-    settings: get("/config", parseSettings),
-    history: get("/history", parseHistory, 30_000),
+    status: get("/patroni", parseMemberStatus),
+    cluster: get("/cluster", parseClusterResponse),
+    settings: get("/config", parseClusterSettings),
+    history: get("/history", parseTimelineHistory, 30_000),
     server: createSqlProbeFactory(login)(serverStateSql, parseServerState),
-    ...createServerProbes(
+    ...createSharedPostgresProbes(
       "patroni",
       login,
       mapPathToHost(parseServiceControl(settings.control), settings.dataDirectory) ?? "",
@@ -98,10 +98,10 @@ export function createPatroniProbes(memberConfig: PatroniMemberConfig): PatroniP
     postmaster: {
       ask: {
         kind: "read",
-        script: settings.dataDirectory === "" ? "echo unasked" : buildPostmasterScript(settings.dataDirectory),
+        script: settings.dataDirectory === "" ? "echo unasked" : buildFindPostmasterScript(settings.dataDirectory),
         ...asAccount,
       },
-      parse: settings.dataDirectory === "" ? createSkippedParser("patroni/data-directory-unknown") : parsePostmaster,
+      parse: settings.dataDirectory === "" ? createSkippedParser("patroni/data-directory-unknown") : parsePostmasterState,
     },
     liveness: {
       ask: { kind: "read", script: buildLivenessScript(process), ...asAccount },

@@ -1,9 +1,9 @@
 import { createMessage } from "../../../contract/i18n/message";
 import { parseNonNegativeInt } from "../../probe/parse/key-values";
-import { parseRows } from "../../probe/parse/rows";
+import { parsePostgresRows } from "../../probe/parse/rows";
 import { ValueUnavailableError, ParseError } from "../../probe/probe";
 import { quoteShellArgs } from "../../ssh/quote";
-import type { BlockCounters } from "../shared/postgresql-server/blocks";
+import type { BufferCacheCounters } from "../shared/postgresql-server/blocks";
 import {
   healthIndicatorColumns,
   parseHealthIndicators,
@@ -11,7 +11,7 @@ import {
 } from "../shared/postgresql-server/health-indicators";
 
 /** The server's state, queried directly from PostgreSQL instead of through Patroni. */
-export interface ServerState extends BlockCounters, HealthIndicators {
+export interface ServerState extends BufferCacheCounters, HealthIndicators {
   readonly isInRecovery: boolean;
   readonly timeline: number | null;
   readonly maxConnections: number;
@@ -50,7 +50,7 @@ LEFT JOIN (SELECT count(*) FILTER (WHERE backend_type = 'client backend') AS con
  * `[{"in_recovery":"t","timeline":"1","started_at":"1795850106031","connections":"3","max_connections":"100","lock_waits":"0","hit_blocks":"3140","read_blocks":"224"}]`
  */
 export function parseServerState(text: string): ServerState {
-  const row = parseRows("the server's state", text)[0];
+  const row = parsePostgresRows("the server's state", text)[0];
   if (row === undefined) throw new ParseError("the server's state has no row", text);
   const connectionCount = row.numberOrNull("connections");
   return {
@@ -106,7 +106,7 @@ export type PostmasterState =
  * only shell builtins. It matches Patroni's arguments `-D <directory> --config-file=…` without separators, because the
  * shell's `read` drops NUL bytes.
  */
-export function buildPostmasterScript(dataDirectory: string): string {
+export function buildFindPostmasterScript(dataDirectory: string): string {
   return `for p in /proc/[0-9]*; do
  name=; read -r name <"$p/comm" || continue
  case $name in postgres|postmaster) ;; *) continue;; esac
@@ -121,7 +121,7 @@ set -- /dev/watchdog*; [ -e "$1" ] || echo no-watchdog
 }
 
 /**
- * Parses the output of `buildPostmasterScript`:
+ * Parses the output of `buildFindPostmasterScript`:
  * ```
  * postmaster 183 (postgres) S 1 183 183 0 -1 4194560 …
  * child postgres: lab: walwriter
@@ -132,7 +132,7 @@ set -- /dev/watchdog*; [ -e "$1" ] || echo no-watchdog
  * 0/3000148`. The archiver shows `archiver last was 000000010000000000000003` or `archiver failed on …`. If
  * `update_process_title` is off, the titles show no activity.
  */
-export function parsePostmaster(text: string): PostmasterState {
+export function parsePostmasterState(text: string): PostmasterState {
   const lines = text.trim().split("\n");
   const found = lines.map((line) => /^postmaster (\d+) \(.*\) (\w) /.exec(line)).find((one) => one !== null);
   if (!lines.includes("seen") && !lines.includes("hidden")) throw new ParseError("whether PostgreSQL runs", text);

@@ -2,14 +2,14 @@ import type { Reachability } from "../../../contract/model/health";
 import { createMessage } from "../../../contract/i18n/message";
 import type { Reading } from "../../probe/probe";
 import type { MemberReadings } from "../api/member";
-import { classifyNotServing, type NotServingState } from "../shared/member-process";
+import { classifyUnresponsiveMember, type UnresponsiveMemberState } from "../shared/member-process";
 import { countStalledWrites } from "../shared/postgresql-server/stalls";
-import { computeBlockDelta, type BlockAccessDelta } from "../shared/postgresql-server/blocks";
+import { computeBufferCacheDelta, type BufferCacheAccessDelta } from "../shared/postgresql-server/blocks";
 import type { ArchivingStatus, PreparedTransaction } from "../shared/postgresql-server/probes";
 import { computeSlotGrowth, type ServerSlotUsage } from "../shared/postgresql-server/slots";
 import { isCrashLooping, type Liveness } from "../shared/process-liveness";
-import { findMajorityValue, findMostReported } from "../shared/majority";
-import type { ClusterSettings, ClusterView, ListedMember, MemberStatus, LeaderChangeRecord } from "./parsers";
+import { findMajorityValue, findMostReportedValue } from "../shared/majority";
+import type { ClusterSettings, PatroniClusterView, DcsMemberEntry, MemberStatus, LeaderChangeRecord } from "./parsers";
 import type { PatroniProbes, DcsHealth } from "./probes";
 import type { PostmasterState, ServerState } from "./server";
 import type { PatroniMemberConfig, patroniSettings } from "./settings";
@@ -17,11 +17,11 @@ import type { PatroniMemberConfig, patroniSettings } from "./settings";
 /**
  * A Patroni member's current state. `leader`: accepts writes and reports itself as the leader. `keyless`: accepts
  * writes without holding the leader key. `serverless`: Patroni is running but PostgreSQL is not. In a
- * `NotServingState`, Patroni is down or unreachable, but PostgreSQL may still be accepting writes.
+ * `UnresponsiveMemberState`, Patroni is down or unreachable, but PostgreSQL may still be accepting writes.
  */
 export type PatroniMemberState =
   | { readonly kind: "leader" | "keyless" | "standby-leader" | "replica" | "serverless"; readonly status: MemberStatus }
-  | NotServingState;
+  | UnresponsiveMemberState;
 
 export interface PatroniMember extends ServerSlotUsage {
   readonly memberConfig: PatroniMemberConfig;
@@ -32,7 +32,7 @@ export interface PatroniMember extends ServerSlotUsage {
   readonly reachability: Reachability;
   readonly memberState: PatroniMemberState;
   readonly status: Reading<MemberStatus>;
-  readonly cluster: Reading<ClusterView>;
+  readonly cluster: Reading<PatroniClusterView>;
   readonly settings: Reading<ClusterSettings>;
   readonly history: Reading<readonly LeaderChangeRecord[]>;
   readonly server: Reading<ServerState>;
@@ -47,10 +47,10 @@ export interface PatroniMember extends ServerSlotUsage {
    */
   readonly takesWrites: boolean | null;
   /** The member's entry in the DCS. Null if the member is not listed or the list could not be read. */
-  readonly listed: ListedMember | null;
+  readonly listed: DcsMemberEntry | null;
   /** True if the member has not contacted the DCS since the previous poll. */
   readonly storeStoodStill: boolean;
-  readonly blocks: BlockAccessDelta | null;
+  readonly blocks: BufferCacheAccessDelta | null;
   readonly stalledWriteCount: number;
   readonly keepsRestarting: boolean;
 }
@@ -58,7 +58,7 @@ export interface PatroniMember extends ServerSlotUsage {
 export interface PatroniSnapshot {
   readonly members: readonly PatroniMember[];
   /** The member list as reported by the leader, or otherwise by any member. Null if no member responded. */
-  readonly view: ClusterView | null;
+  readonly view: PatroniClusterView | null;
   readonly settings: ClusterSettings | null;
 }
 
@@ -80,7 +80,7 @@ export function buildPatroniSnapshot(all: readonly Readings[]): PatroniSnapshot 
       takesWrites: isAcceptingWrites(readings),
       listed: view?.members.find(({ name }) => name === memberConfig.settings.name) ?? null,
       storeStoodStill: previous === undefined || hasSameDcsLastSeen(previous.status, readings.status),
-      blocks: previous === undefined ? null : computeBlockDelta(previous.server, readings.server),
+      blocks: previous === undefined ? null : computeBufferCacheDelta(previous.server, readings.server),
       stalledWriteCount: countStalledWrites(previous?.server, readings.server),
       slotGrowth: previous === undefined ? new Map() : computeSlotGrowth(previous.slotsEachMinute, readings.slots),
       keepsRestarting: isCrashLooping(previous?.liveness, readings.liveness),
@@ -93,7 +93,7 @@ export function buildPatroniSnapshot(all: readonly Readings[]): PatroniSnapshot 
  * may report other values. In a tie, the member that accepts writes wins.
  */
 function findMajoritySettings(all: readonly Readings[]): ClusterSettings | null {
-  return findMostReported(
+  return findMostReportedValue(
     all.flatMap(({ readings }) =>
       readings.settings.kind === "value"
         ? [
@@ -113,7 +113,7 @@ function findMajoritySettings(all: readonly Readings[]): ClusterSettings | null 
  * its DCS connection reports a stale list. If two members claim to be the leader, the one that most members report as
  * leader is used.
  */
-function chooseClusterView(all: readonly Readings[]): ClusterView | null {
+function chooseClusterView(all: readonly Readings[]): PatroniClusterView | null {
   const views = all.flatMap(({ memberConfig, readings }) =>
     readings.cluster.kind === "value"
       ? [
@@ -135,7 +135,7 @@ function chooseClusterView(all: readonly Readings[]): ClusterView | null {
   return best?.view ?? null;
 }
 
-export function getLeaderName(view: ClusterView): string | null {
+export function getLeaderName(view: PatroniClusterView): string | null {
   return view.members.find(({ role }) => role === "leader" || role === "standby_leader")?.name ?? null;
 }
 
@@ -164,7 +164,7 @@ function computeMemberState(
   // Decide whether Patroni is stopped or hung from its process only. Streaming replicas are ignored, because PostgreSQL
   // keeps streaming without Patroni.
   const witnesses = { liveness, activity, activityBefore: previous?.activity, receivers: [] };
-  return classifyNotServing("patroni", member, status.reason, witnesses);
+  return classifyUnresponsiveMember("patroni", member, status.reason, witnesses);
 }
 
 /**
@@ -206,11 +206,11 @@ export function isPaused(snapshot: PatroniSnapshot): boolean {
 
 /** Lists the members for which it is unknown whether they accept writes. */
 export function listPossiblyWritableMembers({ members }: PatroniSnapshot): readonly PatroniMember[] {
-  return members.filter(({ takesWrites: tells }) => tells === null);
+  return members.filter(({ takesWrites: acceptsWrites }) => acceptsWrites === null);
 }
 
 export function listWritableMembers({ members }: PatroniSnapshot): readonly PatroniMember[] {
-  return members.filter(({ takesWrites: tells }) => tells === true);
+  return members.filter(({ takesWrites: acceptsWrites }) => acceptsWrites === true);
 }
 
 /** Lists the distinct leader names that the responding members report. */
@@ -269,7 +269,7 @@ export function findMember(snapshot: PatroniSnapshot, name: string): PatroniMemb
 }
 
 /** Converts a Patroni member name to the member's name in the inventory. */
-export function toInventoryName(snapshot: PatroniSnapshot, name: string): string {
+export function toInventoryMemberName(snapshot: PatroniSnapshot, name: string): string {
   return snapshot.members.find((member) => member.name === name)?.member ?? name;
 }
 
@@ -321,7 +321,7 @@ export function isStreaming(snapshot: PatroniSnapshot, member: PatroniMember): b
  * Returns true if the replica is receiving WAL and its upstream may be a member that Evenkeel cannot read, because that
  * member is not monitored or its Patroni does not respond.
  */
-export function mayStreamFromUnreachable(snapshot: PatroniSnapshot, member: PatroniMember): boolean {
+export function mayHaveUnreachableUpstream(snapshot: PatroniSnapshot, member: PatroniMember): boolean {
   const respondingNames = new Set(listRespondingMembers(snapshot).map(({ name }) => name));
   return (
     isReceivingWal(member) === true && (snapshot.view?.members ?? []).some(({ name }) => !respondingNames.has(name))
@@ -329,7 +329,7 @@ export function mayStreamFromUnreachable(snapshot: PatroniSnapshot, member: Patr
 }
 
 /** Returns true while Patroni is creating this replica from a base backup or running a custom bootstrap. */
-export function isBeingCreated({ memberState }: PatroniMember): boolean {
+export function isReplicaBeingCreated({ memberState }: PatroniMember): boolean {
   return (
     memberState.kind === "serverless" && /^(?:creating replica|running custom bootstrap)/.test(memberState.status.state)
   );

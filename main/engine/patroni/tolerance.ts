@@ -2,7 +2,7 @@ import type { FaultTolerance } from "../../../contract/model/tolerance";
 import { createMessage } from "../../../contract/i18n/message";
 import { listFailoverCandidates, countConfirmingStandbys } from "./candidates";
 import { findSoleLeader, listPossiblyWritableMembers, type PatroniSnapshot } from "./snapshot";
-import { assessDcs } from "./dcs";
+import { assessDcsAvailability } from "./dcs";
 
 /** Computes how many failures the cluster can tolerate, counting only the members that Patroni would promote now. */
 export function computePatroniTolerance(snapshot: PatroniSnapshot): readonly FaultTolerance[] {
@@ -11,7 +11,7 @@ export function computePatroniTolerance(snapshot: PatroniSnapshot): readonly Fau
   const candidates = leader === null ? null : listFailoverCandidates(snapshot).length;
   // There is no automatic failover while Patroni is paused or the DCS is down. In failsafe mode with the DCS down,
   // losing any member also demotes the leader.
-  const isFailoverBlocked = snapshot.view?.isPaused === true || assessDcs(snapshot).isLost;
+  const isFailoverBlocked = snapshot.view?.isPaused === true || assessDcsAvailability(snapshot).isLost;
   const tolerates = isFailoverBlocked ? 0 : candidates;
   const service: FaultTolerance = {
     object: createMessage("patroni/tolerance.service"),

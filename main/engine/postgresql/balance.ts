@@ -3,17 +3,17 @@ import type { ObservedMetric } from "../../../contract/model/metric";
 import { createMessage } from "../../../contract/i18n/message";
 import { extractMetric, createKnownMetric } from "../shared/metric-values";
 import { computeBalance } from "../shared/shares";
-import { getActivityMetric } from "./members";
-import type { Server, ServersSnapshot } from "./snapshot";
+import { getSessionActivityMetric } from "./members";
+import type { PostgresServerSnapshot, PostgresClusterSnapshot } from "./snapshot";
 
 /**
  * Computes how connections, database size and WAL rate are spread across the servers. An uneven spread is not a fault,
  * because every server holds all the data.
  */
-export function computePostgresqlBalance({ servers }: ServersSnapshot): readonly Balance[] {
+export function computePostgresqlBalance({ servers }: PostgresClusterSnapshot): readonly Balance[] {
   return [
     computeBalance("postgresql/balance.connections", "count", servers, (server) =>
-      getActivityMetric(server, "count", (activity) => activity.connectionCount),
+      getSessionActivityMetric(server, "count", (activity) => activity.connectionCount),
     ),
     computeBalance("postgresql/balance.databaseBytes", "bytes", servers, (server) =>
       extractMetric(server.sizes, "bytes", (sizes) => sizes.databaseBytes),
@@ -22,7 +22,7 @@ export function computePostgresqlBalance({ servers }: ServersSnapshot): readonly
   ];
 }
 
-function getWalRateMetric(server: Server): ObservedMetric {
+function getWalRateMetric(server: PostgresServerSnapshot): ObservedMetric {
   const { id } = server.state.evidence;
   if (server.walBytesPerSecond !== null) return createKnownMetric(server.walBytesPerSecond, "bytes-per-second", id);
   return extractMetric(server.state, "bytes-per-second", () => createMessage("postgresql/needs-two-readings"));

@@ -1,4 +1,4 @@
-import { createPostgresqlProbe, identifyPostgresql } from "../shared/client-routing/postgresql";
+import { createPostgresqlIdentityProbe, getPostgresqlServerIdentity } from "../shared/client-routing/postgresql";
 import { clientDatabaseSettings, promotionCommandSettings, fenceSettings } from "../shared/client-routing/settings";
 import type { RoutingAdapter } from "../shared/client-routing/with-client-routing";
 import type { PostgresqlProbes } from "./probes";
@@ -13,6 +13,6 @@ export const postgresqlRouting: RoutingAdapter<typeof postgresqlSettings, Postgr
     "postgresql/failover-on-attestation": "attested-promotion",
   },
   locateServer: ({ settings: { host, port } }) => ({ host, port }),
-  identifyServer: ({ state }) => identifyPostgresql(state),
-  createProbe: createPostgresqlProbe,
+  identifyServer: ({ state }) => getPostgresqlServerIdentity(state),
+  createProbe: createPostgresqlIdentityProbe,
 };

@@ -1,4 +1,4 @@
-import type { Replica, ServerState } from "./probes";
+import type { ConnectedReplica, ServerState } from "./probes";
 
 /** The synchronous standbys that a primary's commits wait for. */
 export interface SynchronousRequirement {
@@ -17,20 +17,20 @@ export function getSynchronousRequirement({
   activity,
 }: ServerState): SynchronousRequirement | null {
   const commitsLocally = commitsAlone && (activity?.commitWaitCount ?? 0) === 0;
-  return wanted === "" || commitsLocally ? null : { wanted, needs: parseSynchronousCount(wanted) };
+  return wanted === "" || commitsLocally ? null : { wanted, needs: parseRequiredStandbyCount(wanted) };
 }
 
 /**
  * Returns how many standbys a `synchronous_standby_names` value requires, as in `FIRST 2 (a, b, c)`, `ANY 1 (a, b)` or
  * `2 (a, b)`. A plain list of names requires one.
  */
-export function parseSynchronousCount(names: string): number {
+export function parseRequiredStandbyCount(names: string): number {
   const found = /^\s*(?:(?:first|any)\s+)?(\d+)\s*\(/i.exec(names);
   return found?.[1] === undefined ? 1 : Number(found[1]);
 }
 
 /** The names in `synchronous_standby_names`, without their quotes. */
-export function listSynchronousNames(setting: string): readonly string[] {
+export function parseSynchronousStandbyNames(setting: string): readonly string[] {
   const list = /^\s*(?:(?:first|any)\s+)?\d+\s*\((.*)\)\s*$/is.exec(setting)?.[1] ?? setting;
   return [...list.matchAll(/"((?:[^"]|"")*)"|[^\s,]+/g)].map(([bare, quoted]) => quoted?.replaceAll('""', '"') ?? bare);
 }
@@ -40,10 +40,10 @@ export function listSynchronousNames(setting: string): readonly string[] {
  * PostgreSQL.
  */
 export function isListedAsSynchronous(setting: string, name: string): boolean {
-  return listSynchronousNames(setting).some((listed) => listed === "*" || listed.toLowerCase() === name.toLowerCase());
+  return parseSynchronousStandbyNames(setting).some((listed) => listed === "*" || listed.toLowerCase() === name.toLowerCase());
 }
 
-export function countSynchronousStandbys(replicas: readonly Replica[]): number {
+export function countSynchronousStandbys(replicas: readonly ConnectedReplica[]): number {
   return replicas.filter(({ state, syncState }) => state === "streaming" && ["sync", "quorum"].includes(syncState))
     .length;
 }

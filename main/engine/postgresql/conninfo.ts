@@ -1,5 +1,5 @@
 /** libpq keywords whose values are secrets. `passfile` and `sslkey` are only paths. */
-export const secretKeywords = "(ssl)?password|oauth_client_secret|scram_(client|server)_key";
+export const secretConninfoKeywords = "(ssl)?password|oauth_client_secret|scram_(client|server)_key";
 
 export type ConnectionOptions = ReadonlyMap<string, string>;
 
@@ -8,9 +8,9 @@ export function isConnectionUri(connection: string): boolean {
 }
 
 /** Parses either form of a libpq connection string and drops its secrets. As in libpq, the last value of a keyword wins. */
-export function parseConnection(connection: string | null): ConnectionOptions {
+export function parseConninfo(connection: string | null): ConnectionOptions {
   if (connection === null) return new Map();
-  const isSecret = new RegExp(`^(${secretKeywords})$`, "i");
+  const isSecret = new RegExp(`^(${secretConninfoKeywords})$`, "i");
   const options = isConnectionUri(connection) ? parseUri(connection) : parseKeywords(connection);
   return new Map(options.filter(([keyword]) => !isSecret.test(keyword)));
 }
@@ -45,7 +45,7 @@ function parseUri(uri: string): readonly Option[] {
   ]);
 }
 
-export function formatConnection(options: Iterable<Option>): string {
+export function formatConninfo(options: Iterable<Option>): string {
   return [...options].map(([keyword, value]) => `${keyword}=${quoteValue(value)}`).join(" ");
 }
 
@@ -65,14 +65,14 @@ const optionPattern = String.raw`(\w+)\s*=\s*('(?:[^'\\]|\\.)*'?|(?:[^\s\\]|\\.)
  */
 export function buildRedactedConninfoSql(setting: string): string {
   return String.raw`CASE WHEN ${setting} ~ '^postgres(ql)?://' THEN regexp_replace(regexp_replace(${setting},
-  '^(\w+://[^:@/]*):[^@/]*@', '\1@'), '([?&])(${secretKeywords})=[^&]*', '\1\2=', 'gi')
+  '^(\w+://[^:@/]*):[^@/]*@', '\1@'), '([?&])(${secretConninfoKeywords})=[^&]*', '\1\2=', 'gi')
   WHEN ${setting} IS NOT NULL THEN (SELECT coalesce(string_agg(w.part[1] || '=' || w.part[2], ' ' ORDER BY w.at), '')
-   FROM regexp_matches(${setting}, '${optionPattern}', 'g') WITH ORDINALITY w(part, at) WHERE w.part[1] !~* '^(${secretKeywords})$') END`;
+   FROM regexp_matches(${setting}, '${optionPattern}', 'g') WITH ORDINALITY w(part, at) WHERE w.part[1] !~* '^(${secretConninfoKeywords})$') END`;
 }
 
-export function buildHasSecretsSql(setting: string): string {
-  return String.raw`(CASE WHEN ${setting} ~ '^postgres(ql)?://' THEN ${setting} ~* '^\w+://[^:@/]*:[^@/]*@|[?&](${secretKeywords})='
-  ELSE EXISTS (SELECT FROM regexp_matches(${setting}, '${optionPattern}', 'g') w(part) WHERE w.part[1] ~* '^(${secretKeywords})$') END)`;
+export function buildConninfoHasSecretsSql(setting: string): string {
+  return String.raw`(CASE WHEN ${setting} ~ '^postgres(ql)?://' THEN ${setting} ~* '^\w+://[^:@/]*:[^@/]*@|[?&](${secretConninfoKeywords})='
+  ELSE EXISTS (SELECT FROM regexp_matches(${setting}, '${optionPattern}', 'g') w(part) WHERE w.part[1] ~* '^(${secretConninfoKeywords})$') END)`;
 }
 
 /**
@@ -86,7 +86,7 @@ export const conninfoSecretsSql = String.raw`SELECT CASE WHEN c ~ '^postgres(ql)
   ), '([''\\])', '\\\1', 'g') || '''', ' ')
  FROM (SELECT 'password', substring(c FROM '^\w+://[^:@/]*:([^@/]*)@')
   UNION ALL SELECT p[1], p[2] FROM regexp_matches(c, '[?&](\w+)=([^&]*)', 'g') parameters(p)) options(keyword, encoded)
- WHERE encoded IS NOT NULL AND keyword ~ '^(${secretKeywords})$')
+ WHERE encoded IS NOT NULL AND keyword ~ '^(${secretConninfoKeywords})$')
 ELSE (SELECT string_agg(p[1] || '=' || p[2], ' ') FROM regexp_matches(c, '${optionPattern}', 'g') options(p)
- WHERE p[1] ~ '^(${secretKeywords})$') END AS secret
+ WHERE p[1] ~ '^(${secretConninfoKeywords})$') END AS secret
 FROM current_setting('primary_conninfo') c`;

@@ -1,4 +1,4 @@
-import type { Consistency, DetailTableData, MemberAgreement } from "../../../contract/model/consistency";
+import type { Consistency, DetailTableData, MemberValueComparison } from "../../../contract/model/consistency";
 import type { ObservedMetric } from "../../../contract/model/metric";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import { buildDetailTable } from "../shared/detail-table";
@@ -6,22 +6,22 @@ import { extractMetric, createMissingMetric } from "../shared/metric-values";
 import { compareMemberValues } from "../shared/member-agreement";
 import { getLagBytesMetric, getLagTimeMetric } from "./members";
 import type { ReplicationSlot } from "../shared/postgresql-server/probes";
-import { forecastDiskFull, estimateMsUntilSlotLost, findUnconfirmedDiskRisk } from "../shared/postgresql-server/slots";
+import { forecastDiskFull, estimateMsUntilSlotInvalidated, findPossibleDiskFullRisk } from "../shared/postgresql-server/slots";
 import type { ServerState } from "./probes";
 import {
   listPrimaries,
   listStandbys,
   findUpstreamServer,
-  explainMissingReceiver,
-  type Server,
-  type ServersSnapshot,
+  explainMissingWalReceiver,
+  type PostgresServerSnapshot,
+  type PostgresClusterSnapshot,
 } from "./snapshot";
 
-export function checkPostgresqlConsistency(snapshot: ServersSnapshot): Consistency {
+export function checkPostgresqlConsistency(snapshot: PostgresClusterSnapshot): Consistency {
   const compareValue = (
     name: string,
-    getValue: (state: ServerState, server: Server) => string | Message,
-  ): MemberAgreement =>
+    getValue: (state: ServerState, server: PostgresServerSnapshot) => string | Message,
+  ): MemberValueComparison =>
     compareMemberValues(`postgresql/claim.${name}`, snapshot.servers, (server) =>
       extractMetric(server.state, "text", (state) => getValue(state, server)),
     );
@@ -31,12 +31,12 @@ export function checkPostgresqlConsistency(snapshot: ServersSnapshot): Consisten
       // that it streams from.
       compareValue("primary", (state, server) => {
         if (!state.isInRecovery) return server.member;
-        if (state.receiver === null) return explainMissingReceiver(state);
+        if (state.receiver === null) return explainMissingWalReceiver(state);
         const upstream = findUpstreamServer(state, snapshot.servers);
         return upstream?.member ?? `${state.receiver.senderHost}:${state.receiver.senderPort}`;
       }),
       compareValue("timeline", (state) =>
-        state.timeline === null ? explainMissingReceiver(state) : String(state.timeline),
+        state.timeline === null ? explainMissingWalReceiver(state) : String(state.timeline),
       ),
       compareValue("systemIdentifier", ({ systemIdentifier }) => systemIdentifier),
     ],
@@ -45,7 +45,7 @@ export function checkPostgresqlConsistency(snapshot: ServersSnapshot): Consisten
   };
 }
 
-function buildReplicaTable(snapshot: ServersSnapshot): DetailTableData {
+function buildReplicaTable(snapshot: PostgresClusterSnapshot): DetailTableData {
   const { servers } = snapshot;
   return buildDetailTable({
     name: "postgresql/table.replicas",
@@ -60,7 +60,7 @@ function buildReplicaTable(snapshot: ServersSnapshot): DetailTableData {
       [
         "postgresql/column.receiver",
         "text",
-        ({ memberState }) => memberState.state.receiver?.status ?? explainMissingReceiver(memberState.state),
+        ({ memberState }) => memberState.state.receiver?.status ?? explainMissingWalReceiver(memberState.state),
       ],
       ["postgresql/column.lagBytes", "bytes", (server) => getLagBytesMetric(server, snapshot)],
       ["postgresql/column.lagTime", "duration", getLagTimeMetric],
@@ -70,7 +70,7 @@ function buildReplicaTable(snapshot: ServersSnapshot): DetailTableData {
   });
 }
 
-function buildSlotTable({ servers }: ServersSnapshot): DetailTableData {
+function buildSlotTable({ servers }: PostgresClusterSnapshot): DetailTableData {
   return buildDetailTable({
     name: "postgresql/table.slots",
     rows: servers.flatMap((server) => {
@@ -105,10 +105,10 @@ function buildSlotTable({ servers }: ServersSnapshot): DetailTableData {
 }
 
 /** Returns the time until the disk is full or the slot is invalidated, whichever comes first. */
-function estimateSlotTimeLeft(server: Server, slot: ReplicationSlot): number | Message | ObservedMetric {
-  const until = forecastDiskFull(server, slot)?.untilFullMs ?? estimateMsUntilSlotLost(server, slot);
+function estimateSlotTimeLeft(server: PostgresServerSnapshot, slot: ReplicationSlot): number | Message | ObservedMetric {
+  const until = forecastDiskFull(server, slot)?.untilFullMs ?? estimateMsUntilSlotInvalidated(server, slot);
   if (until !== null) return until;
-  const undetermined = findUnconfirmedDiskRisk(server, slot);
+  const undetermined = findPossibleDiskFullRisk(server, slot);
   if (undetermined !== null) return createMissingMetric(undetermined.reason, server.walDisk.evidence.id);
   if (slot.isActive) return createMessage("postgresql/slot-is-read");
   if (slot.walStatus === "lost") return createMessage("postgresql/slot-is-lost");
@@ -116,7 +116,7 @@ function estimateSlotTimeLeft(server: Server, slot: ReplicationSlot): number | M
   return createMessage("postgresql/slot-does-not-grow");
 }
 
-function buildPreparedTransactionTable(snapshot: ServersSnapshot): DetailTableData {
+function buildPreparedTransactionTable(snapshot: PostgresClusterSnapshot): DetailTableData {
   const primaries = listPrimaries(snapshot);
   return buildDetailTable({
     name: "postgresql/table.prepared",
@@ -138,8 +138,8 @@ function buildPreparedTransactionTable(snapshot: ServersSnapshot): DetailTableDa
 }
 
 function isComplete(
-  servers: readonly Server[],
-  getReadingKind: (server: Server) => "value" | "not-there" | "failed",
+  servers: readonly PostgresServerSnapshot[],
+  getReadingKind: (server: PostgresServerSnapshot) => "value" | "not-there" | "failed",
 ): boolean {
   return servers.every((server) => getReadingKind(server) === "value" || server.memberState.kind === "stopped");
 }

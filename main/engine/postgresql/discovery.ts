@@ -1,14 +1,14 @@
 import { createMessage, type Message } from "../../../contract/i18n/message";
-import { parseRows, type PostgresRow } from "../../probe/parse/rows";
+import { parsePostgresRows, type PostgresRow } from "../../probe/parse/rows";
 import type { NodeAccess } from "../../ssh/access";
 import type { EngineDiscovery, DiscoveryContext, HostDiscoveryResult, HostProcess } from "../api/discovery";
 import { findContainer } from "../shared/control/container";
 import { mergeDiscoveryResults } from "../shared/merge-discovery-results";
 import { isLoopback } from "../shared/loopback";
-import { serializeControl, type LaunchContext } from "../shared/service-control";
+import { serializeControl, type ProcessLaunchContext } from "../shared/service-control";
 import { getInitialTlsSettings, tryPlaintextThenTls } from "../shared/tls";
-import { parseConnection, buildRedactedConninfoSql } from "./conninfo";
-import { findServers, isPostgres, type FoundSocket, type HostServers } from "./find-servers";
+import { parseConninfo, buildRedactedConninfoSql } from "./conninfo";
+import { findServers, isPostgresProcessName, type DiscoveredPostgresSocket, type PostgresHostScanResult } from "./find-servers";
 import { pgCtlControl, buildPostgresLogin, type PostgresqlMemberConfig } from "./settings";
 import { findHostPath } from "./tools";
 
@@ -59,7 +59,7 @@ function describeMissingRights(access: NodeAccess, runAs: string): Message {
   });
 }
 
-function isStartedByPatroni({ port }: FoundSocket, processes: readonly HostProcess[]): boolean {
+function isStartedByPatroni({ port }: DiscoveredPostgresSocket, processes: readonly HostProcess[]): boolean {
   return processes.some(
     ({ argv }) => argv.includes(`--port=${port}`) && argv.some((word) => word.startsWith("--cluster_name=")),
   );
@@ -67,7 +67,7 @@ function isStartedByPatroni({ port }: FoundSocket, processes: readonly HostProce
 
 function buildSettings(
   ask: DiscoveryContext,
-  server: Omit<HostServers["servers"][number], "pid" | "isKeptByPatroni">,
+  server: Omit<PostgresHostScanResult["servers"][number], "pid" | "isKeptByPatroni">,
   process: HostProcess | undefined,
 ): Settings {
   const { dataDirectory, binDirectory, account, logFile, fileAccount } = server;
@@ -113,7 +113,7 @@ function formatEnvironment(environment: Readonly<Record<string, string>>): strin
     .join(" ");
 }
 
-function listArchiveVariables({ withheld = [], required = [], environment = {} }: LaunchContext): readonly string[] {
+function listArchiveVariables({ withheld = [], required = [], environment = {} }: ProcessLaunchContext): readonly string[] {
   const names = [...withheld, ...required, ...Object.keys(environment)];
   return names.filter((name) => /^(WAL[GE]|PGBACKREST|BARMAN|AWS|AZURE|GOOGLE|GCS|OS)_/.test(name));
 }
@@ -121,7 +121,7 @@ function listArchiveVariables({ withheld = [], required = [], environment = {} }
 function inspectServer(
   access: NodeAccess,
   ask: DiscoveryContext,
-  server: HostServers["servers"][number],
+  server: PostgresHostScanResult["servers"][number],
   processes: readonly HostProcess[],
 ): Promise<HostDiscoveryResult> {
   const { node } = access;
@@ -156,7 +156,7 @@ function inspectServer(
 function inspectUnreadableServer(
   access: NodeAccess,
   ask: DiscoveryContext,
-  { owner, directory, port }: FoundSocket,
+  { owner, directory, port }: DiscoveredPostgresSocket,
   processes: readonly HostProcess[],
 ): Promise<HostDiscoveryResult> {
   const unknown = { dataDirectory: "", binDirectory: "", logFile: "", fileAccount: "", listenAddress: "*" };
@@ -167,7 +167,7 @@ function inspectUnreadableServer(
       : [{ socketDirectory: "", user: ask.given.user, peerAccount: "" }];
   return identifyServer(access, ask, settings, logins, (dataDirectory) => {
     const process = processes.find(
-      ({ name, argv }) => isPostgres(name) && argv.some((word) => word.replace(/\/$/, "") === dataDirectory),
+      ({ name, argv }) => isPostgresProcessName(name) && argv.some((word) => word.replace(/\/$/, "") === dataDirectory),
     );
     const binDirectory = process?.argv[0]?.replace(/\/?[^/]*$/, "") ?? "";
     return {
@@ -211,7 +211,7 @@ async function identifyServer(
   const { node } = access;
   const query = async (settings: Settings, statement: string): Promise<readonly PostgresRow[]> => {
     const login = buildPostgresLogin({ member: "", node, settings });
-    return parseRows("the server's identity", await ask.call({ kind: "postgres", login, statement }));
+    return parsePostgresRows("the server's identity", await ask.call({ kind: "postgres", login, statement }));
   };
   const problems: Message[] = [];
   for (const login of logins)
@@ -255,7 +255,7 @@ function chooseHost(first: string, listenAddresses: string, { address }: Discove
 }
 
 function listPeers(identity: PostgresRow, replicas: readonly PostgresRow[]): HostDiscoveryResult["peers"] {
-  const configured = parseConnection(identity.textOrNull("upstream")).get("host")?.split(",") ?? [];
+  const configured = parseConninfo(identity.textOrNull("upstream")).get("host")?.split(",") ?? [];
   const senderHost = identity.textOrNull("sender_host");
   const upstreams = configured.length > 1 ? configured.map((host) => [host]) : [[senderHost, ...configured]];
   const standbys = replicas.flatMap((row) => {

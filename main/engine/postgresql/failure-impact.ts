@@ -2,11 +2,11 @@ import type { FailureImpact } from "../../../contract/model/tolerance";
 import { createMessage } from "../../../contract/i18n/message";
 import { assessFailoverImpact } from "../shared/failover-impact";
 import { getSynchronousRequirement } from "./commits";
-import { predictFailover } from "./readiness";
-import { findTooLowSetting, rankStandbys } from "./recovery/candidates";
+import { predictFailoverImpact } from "./readiness";
+import { findStandbySettingTooLow, rankStandbys } from "./recovery/candidates";
 import { findPausedReplayBlocker, mayBePrimary } from "./recovery/conditions";
-import { isStreamingFrom, findSolePrimary, type Server, type ServersSnapshot } from "./snapshot";
-import { listStandbysOfClones } from "./system-identifiers";
+import { isStreamingFrom, findSolePrimary, type PostgresServerSnapshot, type PostgresClusterSnapshot } from "./snapshot";
+import { listStandbysOfClonedPrimary } from "./system-identifiers";
 import { hasNoPrimary } from "./tolerance";
 
 /**
@@ -14,7 +14,7 @@ import { hasNoPrimary } from "./tolerance";
  * must promote a standby.
  */
 export function assessPostgresqlFailureImpact(
-  snapshot: ServersSnapshot,
+  snapshot: PostgresClusterSnapshot,
   failedMembers: ReadonlySet<string>,
 ): readonly FailureImpact[] {
   const primary = findSolePrimary(snapshot);
@@ -22,14 +22,14 @@ export function assessPostgresqlFailureImpact(
   const survivors = standbys.filter(({ member }) => !failedMembers.has(member));
   if (hasNoPrimary(snapshot)) return standbys.map((one) => assessLossWithoutPrimary(one, survivors));
   if (primary === null || standbys.some(({ memberState }) => memberState.state.activity === null)) return [];
-  const clones = listStandbysOfClones(snapshot);
+  const clones = listStandbysOfClonedPrimary(snapshot);
   const heirs = survivors
     .filter((one) => !clones.includes(one))
     .filter(
       (one) =>
         isStreamingFrom(one.memberState.state, primary.memberState.state) &&
         findPausedReplayBlocker(one) === null &&
-        findTooLowSetting(snapshot, one) === null,
+        findStandbySettingTooLow(snapshot, one) === null,
     )
     .map(({ member }) => member);
   const succession = {
@@ -38,7 +38,7 @@ export function assessPostgresqlFailureImpact(
     heirs,
     mayMiss: snapshot.servers.some((one) => one !== primary && mayBePrimary(one)),
   };
-  const impacts = assessFailoverImpact("postgresql", succession, predictFailover(snapshot, primary, failedMembers));
+  const impacts = assessFailoverImpact("postgresql", succession, predictFailoverImpact(snapshot, primary, failedMembers));
   const isEachNeeded = areAllStandbysRequired(snapshot, standbys.length - survivors.length);
   if (isEachNeeded === false) return impacts;
   const primaryImpacts = impacts.filter(({ member }) => member === primary.member);
@@ -52,18 +52,18 @@ export function assessPostgresqlFailureImpact(
  * Predicts the impact of losing a standby while there is no primary, based on whether another standby could still be
  * promoted.
  */
-function assessLossWithoutPrimary({ member }: Server, standbys: readonly Server[]): FailureImpact {
-  const heir = standbys.find((one) => one.member !== member);
-  return heir === undefined
+function assessLossWithoutPrimary({ member }: PostgresServerSnapshot, standbys: readonly PostgresServerSnapshot[]): FailureImpact {
+  const nextCandidate = standbys.find((one) => one.member !== member);
+  return nextCandidate === undefined
     ? { member, level: "critical", outcome: createMessage("postgresql/gone.nobody-left") }
-    : { member, level: "ok", outcome: createMessage("postgresql/gone.still", { heir: heir.member }) };
+    : { member, level: "ok", outcome: createMessage("postgresql/gone.still", { heir: nextCandidate.member }) };
 }
 
 /**
  * Returns true if losing any one more standby would block commits under synchronous replication. Returns null if that
  * is unknown or true only for some standbys.
  */
-function areAllStandbysRequired(snapshot: ServersSnapshot, failedCount: number): boolean | null {
+function areAllStandbysRequired(snapshot: PostgresClusterSnapshot, failedCount: number): boolean | null {
   const primary = findSolePrimary(snapshot);
   const awaited = primary === null ? null : getSynchronousRequirement(primary.memberState.state);
   if (awaited === null) return false;

@@ -1,7 +1,7 @@
 import type { Message } from "../../../contract/i18n/message";
 import type { NodeAccess } from "../../ssh/access";
 import type { DiscoveryContext } from "../api/discovery";
-import { isAccountRefused } from "../shared/postgresql-server/socket";
+import { isAccountSwitchRefused } from "../shared/postgresql-server/socket";
 
 /**
  * A shell script that lists the running PostgreSQL servers on a host. A process is a postmaster if its PID matches the
@@ -28,7 +28,7 @@ while read -r _ _ _ flags _ _ _ path; do
  case $flags:$path in 00010000:/*/.s.PGSQL.*) echo "socket $(stat -c %U "$path" 2>/dev/null || echo postgres) $path" ;; esac
 done </proc/self/net/unix`.trim();
 
-export interface FoundServer {
+export interface DiscoveredPostgresServer {
   readonly pid: number;
   readonly dataDirectory: string;
   readonly port: number;
@@ -41,20 +41,20 @@ export interface FoundServer {
   readonly isKeptByPatroni: boolean;
 }
 
-export interface FoundSocket {
+export interface DiscoveredPostgresSocket {
   readonly owner: string;
   readonly directory: string;
   readonly port: number;
 }
 
 interface HostScan {
-  readonly servers: readonly FoundServer[];
+  readonly servers: readonly DiscoveredPostgresServer[];
   /**
    * The OS accounts that own servers whose files were unreadable. The scan is repeated as each of them through sudo.
    */
   readonly neededAccounts: readonly string[];
   /** The listening PostgreSQL Unix sockets. Every account can see them, even if `hidepid` hides the processes. */
-  readonly sockets: readonly FoundSocket[];
+  readonly sockets: readonly DiscoveredPostgresSocket[];
 }
 
 /**
@@ -76,7 +76,7 @@ interface HostScan {
  */
 function parseScan(text: string): HostScan {
   const lines = text.split("\n");
-  const servers = text.split(/^(?=server \d+$)/m).flatMap((block): readonly FoundServer[] => {
+  const servers = text.split(/^(?=server \d+$)/m).flatMap((block): readonly DiscoveredPostgresServer[] => {
     const own = block.split("\n");
     const listValues = (word: string): readonly string[] =>
       own.filter((line) => line.startsWith(`${word} `) || line === word).map((line) => line.slice(word.length + 1));
@@ -109,14 +109,14 @@ function parseScan(text: string): HostScan {
   return { servers, sockets, neededAccounts: [...new Set([...closed, ...hidden.map(({ owner }) => owner)])] };
 }
 
-export interface HostServers {
+export interface PostgresHostScanResult {
   /**
    * The servers found on the host. `fileAccount` is the OS account that could read a server's files, or empty for the
    * SSH account.
    */
-  readonly servers: readonly (FoundServer & { readonly fileAccount: string })[];
+  readonly servers: readonly (DiscoveredPostgresServer & { readonly fileAccount: string })[];
   /** Sockets of servers whose files could not be read, one for each port. */
-  readonly closedSockets: readonly FoundSocket[];
+  readonly closedSockets: readonly DiscoveredPostgresSocket[];
   /** The accounts that sudo refused to switch to, with the reason. */
   readonly refusals: readonly { readonly account: string; readonly reason: Message }[];
 }
@@ -124,7 +124,7 @@ export interface HostServers {
 const limits = { deadlineMs: 15_000, maxBytes: 1 << 20 };
 
 /** Scans the host as the SSH account, and then through sudo as the owner of each server that was unreadable. */
-export async function findServers(access: NodeAccess, ask: DiscoveryContext): Promise<HostServers> {
+export async function findServers(access: NodeAccess, ask: DiscoveryContext): Promise<PostgresHostScanResult> {
   const first = parseScan((await access.run({ argv: ["/bin/sh", "-c", findServersScript] }, limits)).stdout);
   const servers = new Map(first.servers.map((server) => [server.pid, { ...server, fileAccount: "" }]));
   const accounts = new Set(first.neededAccounts);
@@ -132,11 +132,11 @@ export async function findServers(access: NodeAccess, ask: DiscoveryContext): Pr
   // an unprivileged account sees neither the container's process nor its socket.
   if (
     (await ask.processes()).some(
-      ({ name, pid, container }) => isPostgres(name) && container != null && !servers.has(pid),
+      ({ name, pid, container }) => isPostgresProcessName(name) && container != null && !servers.has(pid),
     )
   )
     accounts.add("root");
-  const refusals: HostServers["refusals"][number][] = [];
+  const refusals: PostgresHostScanResult["refusals"][number][] = [];
   // Try root last, so that each server is read with the least privilege necessary.
   for (const runAs of [...accounts].sort((one, other) => Number(one === "root") - Number(other === "root")))
     try {
@@ -145,7 +145,7 @@ export async function findServers(access: NodeAccess, ask: DiscoveryContext): Pr
         if (!servers.has(server.pid)) servers.set(server.pid, { ...server, fileAccount: isRoot(access) ? "" : runAs });
     } catch (error) {
       const reason = ask.describeReason(error);
-      if (!isAccountRefused(reason)) throw error;
+      if (!isAccountSwitchRefused(reason)) throw error;
       refusals.push({ account: runAs, reason });
     }
   const found = [...servers.values()];
@@ -155,7 +155,7 @@ export async function findServers(access: NodeAccess, ask: DiscoveryContext): Pr
   return { servers: found, closedSockets: [...new Map(closed.map((one) => [one.port, one])).values()], refusals };
 }
 
-export function isPostgres(processName: string): boolean {
+export function isPostgresProcessName(processName: string): boolean {
   return processName === "postgres" || processName === "postmaster";
 }
 

@@ -1,18 +1,18 @@
 import type { HealthRule } from "../api/rules";
-import { createWorkloadRules } from "../shared/postgresql-server/health";
-import { replicationRules } from "./health/replication";
-import { serverRules } from "./health/servers";
-import { slotRules } from "./health/slots";
-import { stallRules } from "./health/stalls";
+import { createWorkloadHealthRules } from "../shared/postgresql-server/health";
+import { replicationHealthRules } from "./health/replication";
+import { serverStateHealthRules } from "./health/servers";
+import { replicationSlotHealthRules } from "./health/slots";
+import { stalledReplicationRules } from "./health/stalls";
 import { unmonitoredStandbyRule } from "./unmonitored";
 import { toPostgresqlServers } from "./health/subjects";
-import type { ServersSnapshot } from "./snapshot";
+import type { PostgresClusterSnapshot } from "./snapshot";
 
-export const postgresqlHealthRules: readonly HealthRule<ServersSnapshot>[] = [
-  ...serverRules,
-  ...replicationRules,
-  ...stallRules,
+export const postgresqlHealthRules: readonly HealthRule<PostgresClusterSnapshot>[] = [
+  ...serverStateHealthRules,
+  ...replicationHealthRules,
+  ...stalledReplicationRules,
   unmonitoredStandbyRule,
-  ...slotRules,
-  ...createWorkloadRules("postgresql", toPostgresqlServers),
+  ...replicationSlotHealthRules,
+  ...createWorkloadHealthRules("postgresql", toPostgresqlServers),
 ];

@@ -23,13 +23,13 @@ import { rejoinAsStandby } from "./recovery/rejoin";
 import { repointStandby } from "./recovery/repoint";
 import { restartServerAction } from "./recovery/restart";
 import { rollingRestart } from "./recovery/rolling-restart";
-import { rebuildAction, rewindAction } from "./recovery/rewind";
-import { commitPrepared, rollBackPrepared } from "./recovery/resolve-prepared";
+import { rebuildStandbyAction, rewindAction } from "./recovery/rewind";
+import { commitPreparedAction, rollbackPreparedAction } from "./recovery/resolve-prepared";
 import { startPrimary } from "./recovery/start-primary";
 import { startStandby } from "./recovery/start-standby";
 import { switchoverAction } from "./recovery/switchover";
 import { postgresqlSettings } from "./settings";
-import { buildServersSnapshot, listStreamingLinks } from "./snapshot";
+import { buildPostgresClusterSnapshot, listStreamingLinks } from "./snapshot";
 import { assessPostgresqlFailureImpact } from "./failure-impact";
 import { postgresqlVersions } from "./versions";
 import { computePostgresqlTolerance } from "./tolerance";
@@ -42,7 +42,7 @@ export const postgresql = defineEngine(
     messages: withSharedMessages("postgresql", { en, "zh-CN": zhCN }, postgresqlServerMessages),
     discovery: postgresqlDiscovery,
     probes: createPostgresqlProbes,
-    snapshot: buildServersSnapshot,
+    snapshot: buildPostgresClusterSnapshot,
     members: listPostgresqlMembers,
     peerLinks: listStreamingLinks,
     versions: postgresqlVersions,
@@ -62,13 +62,13 @@ export const postgresql = defineEngine(
       fencePrimary,
       rejoinAsStandby,
       rewindAction,
-      rebuildAction,
+      rebuildStandbyAction,
       repointStandby,
       restartServerAction,
       rollingRestart,
       dropSlotAction,
-      commitPrepared,
-      rollBackPrepared,
+      commitPreparedAction,
+      rollbackPreparedAction,
     ].map(blockIfPatroniManaged),
     preflight: postgresqlPreflight,
     judge: createConditionEvaluator(postgresqlConditionChecks),

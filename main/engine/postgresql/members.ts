@@ -10,12 +10,12 @@ import {
   type NotApplicable,
 } from "../shared/metric-values";
 import { anomalyThresholds } from "../shared/anomaly-thresholds";
-import { getHitRatioMetric } from "../shared/postgresql-server/blocks";
+import { getCacheHitRatioMetric } from "../shared/postgresql-server/blocks";
 import type { SessionActivity, ServerState } from "./probes";
-import { findSolePrimary, explainMissingReceiver, type Server, type ServersSnapshot } from "./snapshot";
+import { findSolePrimary, explainMissingWalReceiver, type PostgresServerSnapshot, type PostgresClusterSnapshot } from "./snapshot";
 
 /** Builds one row per server, with the metrics for the members table. Aliases of a server come last. */
-export function listPostgresqlMembers(snapshot: ServersSnapshot): readonly EngineMember[] {
+export function listPostgresqlMembers(snapshot: PostgresClusterSnapshot): readonly EngineMember[] {
   const servers = snapshot.servers.map((server) => ({
     member: server.member,
     node: server.node,
@@ -29,7 +29,7 @@ export function listPostgresqlMembers(snapshot: ServersSnapshot): readonly Engin
   return [...servers, ...aliases];
 }
 
-export function getRoleMetric(server: Server): ObservedMetric {
+export function getRoleMetric(server: PostgresServerSnapshot): ObservedMetric {
   const { memberState } = server;
   switch (memberState.kind) {
     case "primary":
@@ -45,13 +45,13 @@ export function getRoleMetric(server: Server): ObservedMetric {
   }
 }
 
-function listServerMetrics(server: Server, snapshot: ServersSnapshot): readonly NamedMetric[] {
+function listServerMetrics(server: PostgresServerSnapshot, snapshot: PostgresClusterSnapshot): readonly NamedMetric[] {
   const of = (unit: MetricUnit, pick: (state: ServerState) => string | number): ObservedMetric =>
     extractMetric(server.state, unit, pick);
   return [
     {
       name: "postgresql/figure.timeline",
-      figure: extractMetric(server.state, "count", (state) => state.timeline ?? explainMissingReceiver(state)),
+      figure: extractMetric(server.state, "count", (state) => state.timeline ?? explainMissingWalReceiver(state)),
     },
     {
       name: "postgresql/figure.lagBytes",
@@ -69,25 +69,25 @@ function listServerMetrics(server: Server, snapshot: ServersSnapshot): readonly 
       name: "postgresql/figure.connections",
       charted: "count",
       notableRise: anomalyThresholds.connections,
-      figure: getActivityMetric(server, "count", (activity) => activity.connectionCount),
+      figure: getSessionActivityMetric(server, "count", (activity) => activity.connectionCount),
     },
     { name: "postgresql/figure.connectionLimit", figure: of("count", (state) => state.maxConnections) },
     {
       name: "postgresql/figure.lockWaits",
       charted: "count",
       notableRise: anomalyThresholds.waiting,
-      figure: getActivityMetric(server, "count", (activity) => activity.lockWaitCount),
+      figure: getSessionActivityMetric(server, "count", (activity) => activity.lockWaitCount),
     },
     {
       name: "postgresql/figure.idleInTransaction",
       charted: "count",
       notableRise: anomalyThresholds.waiting,
-      figure: getActivityMetric(server, "count", (activity) => activity.idleInTransactionCount),
+      figure: getSessionActivityMetric(server, "count", (activity) => activity.idleInTransactionCount),
     },
     {
       name: "postgresql/figure.longestTransaction",
       charted: "duration",
-      figure: getActivityMetric(
+      figure: getSessionActivityMetric(
         server,
         "duration",
         (activity) =>
@@ -98,16 +98,16 @@ function listServerMetrics(server: Server, snapshot: ServersSnapshot): readonly 
       name: "postgresql/figure.commitWaits",
       charted: "count",
       notableRise: anomalyThresholds.waiting,
-      figure: getActivityMetric(server, "count", (activity) => activity.commitWaitCount),
+      figure: getSessionActivityMetric(server, "count", (activity) => activity.commitWaitCount),
     },
-    { name: "postgresql/figure.hitRatio", charted: "ratio", figure: getHitRatioMetric(server.state, server.blocks) },
+    { name: "postgresql/figure.hitRatio", charted: "ratio", figure: getCacheHitRatioMetric(server.state, server.blocks) },
     { name: "postgresql/figure.version", figure: of("text", (state) => formatVersion(state.versionNumber)) },
     { name: "postgresql/figure.startedAt", figure: of("instant", (state) => state.startedAt) },
   ];
 }
 
-export function getActivityMetric(
-  server: Server,
+export function getSessionActivityMetric(
+  server: PostgresServerSnapshot,
   unit: MetricUnit,
   pick: (activity: SessionActivity) => number | NotApplicable,
 ): ObservedMetric {
@@ -120,7 +120,7 @@ export function getActivityMetric(
  * Returns the standby's replay lag behind the primary's write position. The lag is unknown unless there is exactly one
  * primary.
  */
-export function getLagBytesMetric(server: Server, snapshot: ServersSnapshot): ObservedMetric {
+export function getLagBytesMetric(server: PostgresServerSnapshot, snapshot: PostgresClusterSnapshot): ObservedMetric {
   const written = findSolePrimary(snapshot)?.memberState.state.writeBytes ?? null;
   return extractMetric(server.state, "bytes", (state) => {
     if (!state.isInRecovery) return markNotApplicable(createMessage("postgresql/is-the-primary"));
@@ -131,7 +131,7 @@ export function getLagBytesMetric(server: Server, snapshot: ServersSnapshot): Ob
   });
 }
 
-export function getLagTimeMetric(server: Server): ObservedMetric {
+export function getLagTimeMetric(server: PostgresServerSnapshot): ObservedMetric {
   if (server.memberState.kind === "primary")
     return extractMetric(server.state, "duration", () => markNotApplicable(createMessage("postgresql/is-the-primary")));
   return extractMetric(server.replay, "duration", ({ lagMs }) => lagMs ?? createMessage("postgresql/lag-time-unknown"));

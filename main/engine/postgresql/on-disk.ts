@@ -8,7 +8,7 @@ import { getProcessAgeMs, uptimeScript } from "../shared/process-liveness";
  * Whether a postmaster is running on the data directory. This is read from the host's files and processes, so it is
  * available even if the server does not respond.
  */
-export type Liveness =
+export type PostmasterLiveness =
   | (DataDirectoryState & {
       readonly kind: "not-running";
       /** The `primary_slot_name` in postgresql.auto.conf, or null if it is not set. */
@@ -31,13 +31,13 @@ const startLocks = ["masked", "recovery.conf", "own"] as const;
  * exists, and PostgreSQL 12 and newer refuse to start with it. `own`: Evenkeel wrote that file during a failover to
  * fence the server.
  */
-export type StartLock = (typeof startLocks)[number];
+export type StartupBlocker = (typeof startLocks)[number];
 
 /**
  * The text at the start of a recovery.conf that Evenkeel writes during a failover to stop the old primary from
  * starting.
  */
-export const failoverLockPrefix = "# Evenkeel:";
+export const fencingFileHeader = "# Evenkeel:";
 
 interface DataDirectoryState {
   /**
@@ -53,7 +53,7 @@ interface DataDirectoryState {
    * Anything that would prevent the server from starting, such as a masked systemd unit or a recovery.conf file. The
    * file is not detected if the data directory is unreadable.
    */
-  readonly locks: readonly StartLock[];
+  readonly locks: readonly StartupBlocker[];
   /**
    * Whether Patroni manages the server. Null if the data directory is unreadable and Patroni may be running on the
    * host.
@@ -107,7 +107,7 @@ else none stale; fi; fi
 [ ! -e "$d/patroni.dynamic.json" ] || echo patroni
 [ -z "$version" ] || echo "version $version"
 [ -n "$old" ] || [ ! -e "$d/recovery.conf" ] || { line=; [ -r "$d/recovery.conf" ] && read -r line <"$d/recovery.conf"
- case $line in ${quoteShellArgs([failoverLockPrefix])}*) echo own ;; *) echo recovery.conf ;; esac; }
+ case $line in ${quoteShellArgs([fencingFileHeader])}*) echo own ;; *) echo recovery.conf ;; esac; }
 [ ! "$unit" -ef /dev/null ] || echo masked
 ${uptimeScript}`;
 }
@@ -130,7 +130,7 @@ ${uptimeScript}`;
  * `shut` means that the data directory is unreadable, and `patroni` that Patroni manages the server. After `shut`, `no
  * patroni` rules Patroni out; with neither line it is unknown. `recovery.conf`, `own` and `masked` are start locks.
  */
-export function parseLiveness(text: string): Liveness {
+export function parseLiveness(text: string): PostmasterLiveness {
   const [line = "", ...rest] = text.trim().split("\n");
   const signal = rest.find((one) => one.startsWith("standby"));
   const version = /^version (\d+)/m.exec(text)?.[1];
@@ -180,7 +180,7 @@ export function parseLatestTimeline(text: string): number {
 }
 
 /** The fields of pg_control that show where a stopped server's WAL ends. */
-export interface ControlFile {
+export interface PgControlData {
   readonly systemIdentifier: string;
   /** True if the server was shut down cleanly as a primary, so all its data is on disk. */
   readonly isShutDown: boolean;
@@ -196,7 +196,7 @@ export interface ControlFile {
  *  000000006b2414c7 0000000005000028
  * ```
  */
-export function parseControlFile(text: string): ControlFile {
+export function parseControlFile(text: string): PgControlData {
   // Empty output means that pg_control is unreadable, because `od` prints its error to stderr.
   if (text.trim() === "") throw new ValueUnavailableError(createMessage("postgresql/data-directory-closed"));
   const words = text.trim().split(/\s+/);

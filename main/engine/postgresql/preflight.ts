@@ -1,7 +1,7 @@
 import { createMessage } from "../../../contract/i18n/message";
-import { alterReading, type PreflightSupport } from "../shared/preflight";
+import { mapReadingValue, type PreflightSupport } from "../shared/preflight";
 import type { ServerState } from "./probes";
-import { findSolePrimary, listStandbys, findUpstreamServer, type Server, type ServersSnapshot } from "./snapshot";
+import { findSolePrimary, listStandbys, findUpstreamServer, type PostgresServerSnapshot, type PostgresClusterSnapshot } from "./snapshot";
 
 const rejoinActions = [
   "postgresql/rejoin-as-standby",
@@ -9,12 +9,12 @@ const rejoinActions = [
   "postgresql/rebuild-from-primary",
 ];
 
-export const postgresqlPreflight: PreflightSupport<ServersSnapshot> = {
+export const postgresqlPreflight: PreflightSupport<PostgresClusterSnapshot> = {
   routine: ["postgresql/switchover", "postgresql/restart-server", "postgresql/rolling-restart"],
   outages: (simulator) => {
     const { now } = simulator;
     const primary = findSolePrimary(now);
-    const kill = ({ member, state, slots }: Server) =>
+    const kill = ({ member, state, slots }: PostgresServerSnapshot) =>
       simulator.kill([member], {
         slotName: state.kind === "value" ? state.value.primarySlotName : null,
         keptSlots: slots.kind === "value" ? slots.value.map(({ name }) => name) : [],
@@ -60,13 +60,13 @@ export const postgresqlPreflight: PreflightSupport<ServersSnapshot> = {
  * Simulates the standbys losing their connection to the primary. Standbys that were streaming are assumed to have
  * received all WAL, so that each can be promoted.
  */
-function disconnectStandbys<S extends ServersSnapshot>(snapshot: S, now: S, primary: Server): S {
+function disconnectStandbys<S extends PostgresClusterSnapshot>(snapshot: S, now: S, primary: PostgresServerSnapshot): S {
   const positions = now.servers.flatMap(({ state }) =>
     state.kind === "value"
       ? [state.value.writeBytes ?? 0, state.value.receiveBytes ?? 0, state.value.replayBytes ?? 0]
       : [],
   );
-  const servers = snapshot.servers.map((server): Server => {
+  const servers = snapshot.servers.map((server): PostgresServerSnapshot => {
     if (server.memberState.kind !== "standby") return { ...server, receivers: [] };
     const before = server.memberState.state;
     const isDirect = findUpstreamServer(before, now.servers) === primary;
@@ -79,8 +79,8 @@ function disconnectStandbys<S extends ServersSnapshot>(snapshot: S, now: S, prim
   return { ...snapshot, servers };
 }
 
-function simulatePromotion<S extends ServersSnapshot>(snapshot: S, member: string, oldPrimary: ServerState): S {
-  const servers = snapshot.servers.map((server): Server => {
+function simulatePromotion<S extends PostgresClusterSnapshot>(snapshot: S, member: string, oldPrimary: ServerState): S {
+  const servers = snapshot.servers.map((server): PostgresServerSnapshot => {
     if (server.member !== member || server.memberState.kind !== "standby") return server;
     const { state } = server.memberState;
     return replaceServerState(server, "primary", {
@@ -95,6 +95,6 @@ function simulatePromotion<S extends ServersSnapshot>(snapshot: S, member: strin
   return { ...snapshot, servers };
 }
 
-function replaceServerState(server: Server, kind: "primary" | "standby", state: ServerState): Server {
-  return { ...server, memberState: { kind, state }, state: alterReading(server.state, () => state) };
+function replaceServerState(server: PostgresServerSnapshot, kind: "primary" | "standby", state: ServerState): PostgresServerSnapshot {
+  return { ...server, memberState: { kind, state }, state: mapReadingValue(server.state, () => state) };
 }

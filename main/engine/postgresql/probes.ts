@@ -1,32 +1,32 @@
-import { parseRows, type PostgresRow } from "../../probe/parse/rows";
+import { parsePostgresRows, type PostgresRow } from "../../probe/parse/rows";
 import { ParseError, type ProbeQuery, type Probe, type Reading } from "../../probe/probe";
 import { quoteShellArgs } from "../../ssh/quote";
-import { addressesScript, parseAddresses } from "../shared/host-addresses";
+import { listHostAddressesScript, parseAddresses } from "../shared/host-addresses";
 import { createServiceManagerProbe, type ServiceManagerState } from "../shared/service-manager";
 import {
-  buildChainedActivityScript,
+  buildPidLookupActivityScript,
   parseActivity,
   type ProcessActivityStats as ProcessActivity,
 } from "../shared/process-activity";
-import { createSqlProbeFactory, createServerProbes, type ServerProbes } from "../shared/postgresql-server/probes";
+import { createSqlProbeFactory, createSharedPostgresProbes, type SharedPostgresProbes } from "../shared/postgresql-server/probes";
 import {
   healthIndicatorColumns,
   parseHealthIndicators,
   type HealthIndicators,
 } from "../shared/postgresql-server/health-indicators";
 import { parseServiceControl } from "../shared/service-control";
-import { parseConnection, buildHasSecretsSql, buildRedactedConninfoSql } from "./conninfo";
+import { parseConninfo, buildConninfoHasSecretsSql, buildRedactedConninfoSql } from "./conninfo";
 import {
   buildMissingProgramsScript,
-  localOnlyRoleSql,
+  isRoleLocalLoginOnlySql,
   parseLocalOnlyRole,
   parseMissingPrograms,
-  parseNames,
+  parseNameColumn,
   rewindRolesSql,
   externalTablespacesSql,
   unloggedDatabasesSql,
 } from "./recovery-probes";
-import { buildStoredSettingsScript, parseStoredSettings, type StoredSettings } from "./stored-settings";
+import { buildReadConfigSettingsScript, parseConfigFileSettings, type ConfigFileReplicationSettings } from "./stored-settings";
 import { buildWalTimelineScript, parseWalTimeline } from "./wal-timeline";
 import { findHostDataDirectory, findHostPath, isInContainer } from "./tools";
 import { haManagersProbe } from "./other-managers";
@@ -37,8 +37,8 @@ import {
   parseControlFile,
   parseLatestTimeline,
   parseLiveness,
-  type ControlFile,
-  type Liveness,
+  type PgControlData,
+  type PostmasterLiveness,
 } from "./on-disk";
 
 /** Session statistics for all roles, from pg_stat_activity. */
@@ -157,7 +157,7 @@ const serverStateSql = `SELECT pg_is_in_recovery() AS in_recovery,
  current_setting('synchronous_standby_names') AS synchronous_standby_names,
  (SELECT setting IN ('off', 'local') AND source IN ('configuration file', 'command line') FROM pg_settings
   WHERE name = 'synchronous_commit') AS commits_alone,
- ${buildRedactedConninfoSql("coalesce(c.setting, r.conninfo)")} AS primary_connection, ${buildHasSecretsSql("c.setting")} AS has_password,
+ ${buildRedactedConninfoSql("coalesce(c.setting, r.conninfo)")} AS primary_connection, ${buildConninfoHasSecretsSql("c.setting")} AS has_password,
  coalesce(s.setting, r.slot_name, '') AS primary_slot_name
 FROM (SELECT sum(blks_hit) AS hit_blocks, sum(blks_read) AS read_blocks FROM pg_stat_database) d
 LEFT JOIN (SELECT count(*) FILTER (WHERE backend_type = 'client backend') AS connections,
@@ -180,7 +180,7 @@ LEFT JOIN pg_settings s ON s.name = 'primary_slot_name'`;
  * ```
  */
 export function parseServerState(text: string): ServerState {
-  const rows = parseRows("the server's state", text);
+  const rows = parsePostgresRows("the server's state", text);
   const row = rows[0];
   if (row === undefined) throw new ParseError("the server's state has no row", text);
   return {
@@ -235,7 +235,7 @@ function parseSessionActivity(row: PostgresRow): SessionActivity | null {
 function parseWalReceiver(row: PostgresRow): ServerState["receiver"] {
   const status = row.textOrNull("receiver_status");
   if (status === null) return null;
-  const configured = parseConnection(row.textOrNull("primary_connection"));
+  const configured = parseConninfo(row.textOrNull("primary_connection"));
   return {
     status,
     senderHost: row.textOrNull("sender_host") ?? configured.get("host") ?? "",
@@ -244,7 +244,7 @@ function parseWalReceiver(row: PostgresRow): ServerState["receiver"] {
 }
 
 /** The state of WAL replay on a standby. It does not apply to a primary. */
-export interface ReplayState {
+export interface WalReplayState {
   readonly isPaused: boolean | null;
   /**
    * The name of the recovery target setting in use, such as `recovery_target_time`, or null. Resuming replay at the
@@ -284,8 +284,8 @@ FROM (SELECT 1) one LEFT JOIN pg_stat_wal_receiver r ON true`;
  * Parses the result of `replayStateSql`, for example:
  * `[{"paused":"f","delay_ms":"0","lag_ms":"0","heard_at":"1795522030123"}]`
  */
-function parseReplay(text: string): ReplayState {
-  const row = parseRows("the replay state", text)[0];
+function parseReplay(text: string): WalReplayState {
+  const row = parsePostgresRows("the replay state", text)[0];
   if (row === undefined) throw new ParseError("the replay state has no row", text);
   const lagMs = row.numberOrNull("lag_ms");
   return {
@@ -298,7 +298,7 @@ function parseReplay(text: string): ReplayState {
   };
 }
 
-export interface Replica {
+export interface ConnectedReplica {
   readonly applicationName: string;
   readonly clientAddress: string | null;
   readonly state: string;
@@ -319,8 +319,8 @@ const replicationSql = `SELECT application_name, host(client_addr) AS client_add
 FROM pg_stat_replication r, (SELECT CASE WHEN pg_is_in_recovery() THEN pg_last_wal_receive_lsn() ELSE pg_current_wal_lsn() END AS lsn) w
 ORDER BY application_name, pid`;
 
-export function parseReplication(text: string): readonly Replica[] {
-  return parseRows("the replicas", text).map((row) => ({
+export function parseConnectedReplicas(text: string): readonly ConnectedReplica[] {
+  return parsePostgresRows("the replicas", text).map((row) => ({
     applicationName: row.text("application_name"),
     clientAddress: row.textOrNull("client_address"),
     state: row.textOrNull("state") ?? "",
@@ -341,7 +341,7 @@ const databaseSizeSql = "SELECT sum(pg_database_size(oid)) AS bytes FROM pg_data
 const sizesIntervalMs = 60_000;
 
 function parseDatabaseSize(text: string): { readonly databaseBytes: number } {
-  const row = parseRows("the database sizes", text)[0];
+  const row = parsePostgresRows("the database sizes", text)[0];
   if (row === undefined) throw new ParseError("the database sizes have no row", text);
   return { databaseBytes: row.number("bytes") };
 }
@@ -350,21 +350,21 @@ function reportsTimeline(state: Reading<ServerState>): boolean {
   return state.kind === "value" && (!state.value.isInRecovery || state.value.receiver?.status === "streaming");
 }
 
-export interface PostgresqlProbes extends ServerProbes, Readonly<Record<string, Probe<unknown>>> {
+export interface PostgresqlProbes extends SharedPostgresProbes, Readonly<Record<string, Probe<unknown>>> {
   readonly state: Probe<ServerState>;
-  readonly replication: Probe<readonly Replica[]>;
+  readonly replication: Probe<readonly ConnectedReplica[]>;
   readonly sizes: Probe<{ readonly databaseBytes: number }>;
-  readonly replay: Probe<ReplayState>;
+  readonly replay: Probe<WalReplayState>;
   /** The host's current IP addresses. A virtual IP can move between hosts. */
   readonly addresses: Probe<readonly string[]>;
-  readonly liveness: Probe<Liveness>;
+  readonly liveness: Probe<PostmasterLiveness>;
   readonly activity: Probe<ProcessActivity>;
   readonly keeper: Probe<ServiceManagerState>;
-  readonly controlFile: Probe<ControlFile>;
+  readonly controlFile: Probe<PgControlData>;
   /** The latest timeline for which the server has a history file, written by itself or fetched from its upstream. */
   readonly latestTimeline: Probe<number>;
   readonly walTimeline: Probe<number>;
-  readonly storedSettings: Probe<StoredSettings>;
+  readonly storedSettings: Probe<ConfigFileReplicationSettings>;
   /** Roles that pg_rewind can log in as. */
   readonly rewindRoles: Probe<readonly string[]>;
   readonly tablespaces: Probe<readonly string[]>;
@@ -394,15 +394,15 @@ export function createPostgresqlProbes(storedConfig: PostgresqlMemberConfig): Po
   const sql = createSqlProbeFactory(login);
   return {
     state: sql(serverStateSql, parseServerState),
-    replication: sql(replicationSql, parseReplication),
-    ...createServerProbes("postgresql", login, dataDirectory, fileAccount),
+    replication: sql(replicationSql, parseConnectedReplicas),
+    ...createSharedPostgresProbes("postgresql", login, dataDirectory, fileAccount),
     sizes: sql(databaseSizeSql, parseDatabaseSize, sizesIntervalMs),
     replay: sql(replayStateSql, parseReplay),
-    addresses: { ask: { kind: "read", script: addressesScript }, parse: parseAddresses },
+    addresses: { ask: { kind: "read", script: listHostAddressesScript }, parse: parseAddresses },
     liveness: { ask: read(buildLivenessScript(dataDirectory, unitFile)), parse: parseLiveness },
     activity: {
       ask: read(
-        buildChainedActivityScript("running", buildLivenessScript(dataDirectory, unitFile), socketPort || port),
+        buildPidLookupActivityScript("running", buildLivenessScript(dataDirectory, unitFile), socketPort || port),
       ),
       parse: parseActivity,
       asked: "when-silent",
@@ -424,19 +424,19 @@ export function createPostgresqlProbes(storedConfig: PostgresqlMemberConfig): Po
       isNeeded: ({ state }) => !reportsTimeline(state as Reading<ServerState>),
     },
     storedSettings: {
-      ask: read(buildStoredSettingsScript(settingFiles.filter((file) => file !== null))),
-      parse: parseStoredSettings,
+      ask: read(buildReadConfigSettingsScript(settingFiles.filter((file) => file !== null))),
+      parse: parseConfigFileSettings,
       isNeeded: ({ state }) => state?.kind !== "value",
     },
-    tablespaces: { ...sql(externalTablespacesSql, parseNames), asked: "for-recoveries" },
-    rewindRoles: { ...sql(rewindRolesSql, parseNames), asked: "for-recoveries" },
-    isLocalOnlyUser: { ...sql(localOnlyRoleSql, parseLocalOnlyRole), asked: "for-recoveries" },
+    tablespaces: { ...sql(externalTablespacesSql, parseNameColumn), asked: "for-recoveries" },
+    rewindRoles: { ...sql(rewindRolesSql, parseNameColumn), asked: "for-recoveries" },
+    isLocalOnlyUser: { ...sql(isRoleLocalLoginOnlySql, parseLocalOnlyRole), asked: "for-recoveries" },
     missingPrograms: {
       ask: read(buildMissingProgramsScript(isInContainer(memberConfig) ? null : memberConfig.settings.binDirectory)),
       parse: parseMissingPrograms,
       asked: "for-recoveries",
     },
-    unlogged: { ...sql(unloggedDatabasesSql, parseNames), asked: "for-recoveries" },
+    unlogged: { ...sql(unloggedDatabasesSql, parseNameColumn), asked: "for-recoveries" },
     managers: haManagersProbe,
   };
 }

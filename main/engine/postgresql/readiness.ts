@@ -3,19 +3,19 @@ import type { FailureImpact } from "../../../contract/model/tolerance";
 import { describePotentialLoss } from "../shared/failover-impact";
 import { failoverAction } from "./recovery/failover";
 import { findServer } from "./recovery/conditions";
-import { assessUnknownSlots } from "./recovery/unknown-slots";
+import { assessUnmonitoredSlotRisk } from "./recovery/unknown-slots";
 import {
   getReceivedWalPosition,
   findSolePrimary,
   findUpstreamServer,
-  type Server,
-  type ServersSnapshot,
+  type PostgresServerSnapshot,
+  type PostgresClusterSnapshot,
 } from "./snapshot";
 
 /** Predicts the result of a manual failover if the primary and the servers in `failedMembers` failed now. */
-export function predictFailover(
-  snapshot: ServersSnapshot,
-  primary: Server,
+export function predictFailoverImpact(
+  snapshot: PostgresClusterSnapshot,
+  primary: PostgresServerSnapshot,
   failedMembers: ReadonlySet<string>,
 ): Omit<FailureImpact, "member"> {
   const simulated = simulateStoppedServers(snapshot, new Set([primary.member, ...failedMembers]));
@@ -40,14 +40,14 @@ export function predictFailover(
     ...(!isRisky && lossBytes !== null && { lossBytes }),
     notes: [
       describePotentialLoss("postgresql", [lossBytes]),
-      ...(isRisky ? [createMessage("postgresql/gone.risky"), ...assessUnknownSlots(simulated, primary).warnings] : []),
+      ...(isRisky ? [createMessage("postgresql/gone.risky"), ...assessUnmonitoredSlotRisk(simulated, primary).warnings] : []),
     ],
   };
 }
 
 /** Simulates a snapshot in which the given servers are stopped and their standbys no longer stream. */
-function simulateStoppedServers(snapshot: ServersSnapshot, stoppedMembers: ReadonlySet<string>): ServersSnapshot {
-  const servers = snapshot.servers.map((server): Server => {
+function simulateStoppedServers(snapshot: PostgresClusterSnapshot, stoppedMembers: ReadonlySet<string>): PostgresClusterSnapshot {
+  const servers = snapshot.servers.map((server): PostgresServerSnapshot => {
     const { memberState, member } = server;
     if (stoppedMembers.has(member)) return { ...server, memberState: { kind: "stopped" } };
     if (memberState.kind !== "standby") return server;

@@ -1,10 +1,10 @@
 import { createMessage } from "../../../contract/i18n/message";
-import { parseRows } from "../../probe/parse/rows";
+import { parsePostgresRows } from "../../probe/parse/rows";
 import { ValueUnavailableError, ParseError } from "../../probe/probe";
 import { quoteShellArgs } from "../../ssh/quote";
 
 /** The functions that pg_rewind calls on the source server. */
-export const rewindFunctions = [
+export const pgRewindRequiredFunctions = [
   "pg_ls_dir(text, boolean, boolean)",
   "pg_stat_file(text, boolean)",
   "pg_read_binary_file(text)",
@@ -12,7 +12,7 @@ export const rewindFunctions = [
 ].map((signature) => `pg_catalog.${signature}`);
 
 export const rewindRolesSql = `SELECT rolname AS name FROM pg_roles WHERE rolcanlogin AND (rolreplication OR rolsuper)
-${rewindFunctions.map((signature) => ` AND has_function_privilege(oid, '${signature}', 'EXECUTE')`).join("\n")}`;
+${pgRewindRequiredFunctions.map((signature) => ` AND has_function_privilege(oid, '${signature}', 'EXECUTE')`).join("\n")}`;
 
 /** Lists the tablespaces that are outside the data directory. */
 export const externalTablespacesSql = `SELECT spcname AS name FROM pg_tablespace WHERE pg_tablespace_location(oid) LIKE '/%' ORDER BY 1`;
@@ -27,20 +27,20 @@ export const unloggedDatabasesSql = String.raw`SELECT datname AS name FROM pg_da
   ) spaces(path), pg_ls_dir(path || '/' || d.oid, true, false) file WHERE file LIKE '%\_init') ORDER BY 1`;
 
 /** Parses a query result with a single `name` column, such as `[{"name":"orders"}]`. */
-export function parseNames(text: string): readonly string[] {
-  return parseRows("a list of names", text).map((row) => row.text("name"));
+export function parseNameColumn(text: string): readonly string[] {
+  return parsePostgresRows("a list of names", text).map((row) => row.text("name"));
 }
 
 /**
  * SQL that returns true if the current role cannot log in from other hosts, because it has no password and every
  * network rule in pg_hba.conf requires one. It must run as a superuser.
  */
-export const localOnlyRoleSql = `SELECT rolpassword IS NULL AND NOT EXISTS (SELECT FROM pg_hba_file_rules WHERE type <> 'local'
+export const isRoleLocalLoginOnlySql = `SELECT rolpassword IS NULL AND NOT EXISTS (SELECT FROM pg_hba_file_rules WHERE type <> 'local'
  AND auth_method NOT IN ('md5', 'scram-sha-256', 'password', 'reject') AND address NOT IN ('127.0.0.1', '::1', 'localhost')) AS local_only
 FROM pg_authid WHERE rolname = current_user`;
 
 export function parseLocalOnlyRole(text: string): boolean {
-  const [row] = parseRows("whether the user has a password", text);
+  const [row] = parsePostgresRows("whether the user has a password", text);
   if (row === undefined) throw new ParseError("whether the user has a password", text);
   return row.flag("local_only");
 }

@@ -1,45 +1,45 @@
 import type { Reachability } from "../../../contract/model/health";
 import { createMessage, type Message } from "../../../contract/i18n/message";
-import type { MemberReadings, PeerLink } from "../api/member";
+import type { MemberReadings, ReplicationConnection } from "../api/member";
 import type { Reading } from "../../probe/probe";
 import { countStalledWrites } from "../shared/postgresql-server/stalls";
-import { computeBlockDelta, type BlockAccessDelta } from "../shared/postgresql-server/blocks";
+import { computeBufferCacheDelta, type BufferCacheAccessDelta } from "../shared/postgresql-server/blocks";
 import type { ServiceManagerState } from "../shared/service-manager";
-import { classifyNotServing, type NotServingState } from "../shared/member-process";
+import { classifyUnresponsiveMember, type UnresponsiveMemberState } from "../shared/member-process";
 import { isOutOfConnections } from "../shared/postgresql-server/health";
 import type { ArchivingStatus, PreparedTransaction, ReplicationSlot } from "../shared/postgresql-server/probes";
 import { computeSlotGrowth, type ServerSlotUsage } from "../shared/postgresql-server/slots";
 import { isCrashLooping } from "../shared/process-liveness";
-import { parseConnection } from "./conninfo";
-import type { StoredSettings } from "./stored-settings";
-import type { ControlFile, Liveness } from "./on-disk";
-import type { PostgresqlProbes, ReplayState, Replica, ServerState } from "./probes";
+import { parseConninfo } from "./conninfo";
+import type { ConfigFileReplicationSettings } from "./stored-settings";
+import type { PgControlData, PostmasterLiveness } from "./on-disk";
+import type { PostgresqlProbes, WalReplayState, ConnectedReplica, ServerState } from "./probes";
 import { normalizeMemberConfig, type PostgresqlMemberConfig, type postgresqlSettings } from "./settings";
 
 /** A server's current role, or the reason why it is not serving. */
 export type PostgresqlMemberState =
   | { readonly kind: "primary"; readonly state: ServerState }
   | { readonly kind: "standby"; readonly state: ServerState }
-  | NotServingState;
+  | UnresponsiveMemberState;
 
-export interface Server extends ServerSlotUsage, ServerAddresses {
+export interface PostgresServerSnapshot extends ServerSlotUsage, ServerAddresses {
   readonly memberConfig: PostgresqlMemberConfig;
   readonly member: string;
   readonly node: string;
   readonly reachability: Reachability;
   readonly memberState: PostgresqlMemberState;
   readonly state: Reading<ServerState>;
-  readonly replication: Reading<readonly Replica[]>;
+  readonly replication: Reading<readonly ConnectedReplica[]>;
   readonly prepared: Reading<readonly PreparedTransaction[]>;
   readonly sizes: Reading<{ readonly databaseBytes: number }>;
-  readonly replay: Reading<ReplayState>;
+  readonly replay: Reading<WalReplayState>;
   readonly archiving: Reading<ArchivingStatus>;
-  readonly liveness: Reading<Liveness>;
+  readonly liveness: Reading<PostmasterLiveness>;
   readonly keeper: Reading<ServiceManagerState>;
-  readonly controlFile: Reading<ControlFile>;
+  readonly controlFile: Reading<PgControlData>;
   readonly latestTimeline: Reading<number>;
   readonly walTimeline: Reading<number>;
-  readonly storedSettings: Reading<StoredSettings>;
+  readonly storedSettings: Reading<ConfigFileReplicationSettings>;
   readonly rewindRoles: Reading<readonly string[]>;
   readonly tablespaces: Reading<readonly string[]>;
   readonly isLocalOnlyUser: Reading<boolean>;
@@ -61,7 +61,7 @@ export interface Server extends ServerSlotUsage, ServerAddresses {
    * The rate of WAL written (primary) or received (standby) since the previous poll. Null until there are two readings.
    */
   readonly walBytesPerSecond: number | null;
-  readonly blocks: BlockAccessDelta | null;
+  readonly blocks: BufferCacheAccessDelta | null;
   readonly stalledWriteCount: number;
   readonly keepsRestarting: boolean;
   /** True if WAL that had been received by the previous poll has still not been replayed. */
@@ -79,9 +79,9 @@ interface ServerAddresses {
   readonly addresses: Reading<readonly string[]>;
 }
 
-export interface ServersSnapshot {
+export interface PostgresClusterSnapshot {
   /** The distinct servers. A server that was added under several addresses appears once. */
-  readonly servers: readonly Server[];
+  readonly servers: readonly PostgresServerSnapshot[];
   /**
    * Inventory entries that are duplicates: the same server added under another address. `of` is the name of the
    * server's first entry.
@@ -91,7 +91,7 @@ export interface ServersSnapshot {
 
 type Readings = MemberReadings<typeof postgresqlSettings, PostgresqlProbes>;
 
-export function buildServersSnapshot(members: readonly Readings[]): ServersSnapshot {
+export function buildPostgresClusterSnapshot(members: readonly Readings[]): PostgresClusterSnapshot {
   const all = members.map((one) => ({ ...one, memberConfig: normalizeMemberConfig(one.memberConfig) }));
   const findFirstEntry = (one: Readings): Readings => all.find((other) => isSameServer(other, one)) ?? one;
   const distinct = all.filter((one) => findFirstEntry(one) === one);
@@ -153,9 +153,9 @@ function findActiveSender(
   if (state.kind !== "value" || state.value.receiver === null || previous === undefined) return [];
   const others = serverAddresses.filter(({ member }) => member !== memberConfig.member);
   const from = findServerByAddress(others, getUpstreamAddress(state.value))?.member;
-  const hasHeard = hasIncreased(previous.replay, replay, ({ heardAt }) => heardAt);
+  const hasNewMessage = hasIncreased(previous.replay, replay, ({ heardAt }) => heardAt);
   const hasReceived = hasIncreased(previous.state, state, ({ receiveBytes }) => receiveBytes);
-  return from !== undefined && (hasHeard || hasReceived) ? [{ member: memberConfig.member, from }] : [];
+  return from !== undefined && (hasNewMessage || hasReceived) ? [{ member: memberConfig.member, from }] : [];
 }
 
 function hasIncreased<T>(before: Reading<T>, now: Reading<T>, of: (value: T) => number | null): boolean {
@@ -168,7 +168,7 @@ function buildServer(
   { memberConfig, reachability, readings, previous, ledTimeline }: Readings,
   receivers: readonly string[],
   sites: readonly PostgresqlMemberConfig[],
-): Server {
+): PostgresServerSnapshot {
   const previousState = previous?.state.kind === "value" ? previous.state.value : null;
   return {
     memberConfig,
@@ -183,7 +183,7 @@ function buildServer(
     previousState,
     receivers,
     walBytesPerSecond: previous === undefined ? null : computeWalRate(previous.state, readings.state),
-    blocks: previous === undefined ? null : computeBlockDelta(previous.state, readings.state),
+    blocks: previous === undefined ? null : computeBufferCacheDelta(previous.state, readings.state),
     stalledWriteCount: countStalledWrites(previous?.state, readings.state),
     slotGrowth: previous === undefined ? new Map() : computeSlotGrowth(previous.slotsEachMinute, readings.slots),
     keepsRestarting: isCrashLooping(previous?.liveness, readings.liveness),
@@ -200,7 +200,7 @@ function computeMemberState(
 ): PostgresqlMemberState {
   if (state.kind === "value") return { kind: state.value.isInRecovery ? "standby" : "primary", state: state.value };
   const witnesses = { liveness, activity, activityBefore: previous?.activity, receivers };
-  return classifyNotServing("postgresql", member, state.reason, witnesses);
+  return classifyUnresponsiveMember("postgresql", member, state.reason, witnesses);
 }
 
 /** Returns true if WAL that had been received by the previous poll has still not been replayed. */
@@ -215,11 +215,11 @@ function countHungCommits(before: Reading<ServerState>, now: Reading<ServerState
   return had == null || has == null ? null : Math.min(had, has);
 }
 
-export function isReplayPaused({ replay }: Server): boolean {
+export function isReplayPaused({ replay }: PostgresServerSnapshot): boolean {
   return replay.kind === "value" && replay.value.isPaused === true;
 }
 
-export function isDelayed({ replay, storedSettings }: Server): boolean {
+export function isDelayedStandby({ replay, storedSettings }: PostgresServerSnapshot): boolean {
   if (replay.kind === "value") return replay.value.delayMs > 0;
   return storedSettings.kind === "value" && storedSettings.value.applyDelay !== null;
 }
@@ -234,24 +234,24 @@ function computeWalRate(before: Reading<ServerState>, now: Reading<ServerState>)
 }
 
 /** Explains why a standby shows no WAL receiver: it has none, or the role lacks the privilege to see it. */
-export function explainMissingReceiver({ activity }: ServerState): Message {
+export function explainMissingWalReceiver({ activity }: ServerState): Message {
   return createMessage(activity === null ? "postgresql/sessions-not-seen" : "postgresql/no-receiver");
 }
 
 export function listPrimaries({
   servers,
-}: ServersSnapshot): readonly (Server & { memberState: PostgresqlMemberState & { kind: "primary" } })[] {
+}: PostgresClusterSnapshot): readonly (PostgresServerSnapshot & { memberState: PostgresqlMemberState & { kind: "primary" } })[] {
   return servers.filter(
-    (server): server is Server & { memberState: PostgresqlMemberState & { kind: "primary" } } =>
+    (server): server is PostgresServerSnapshot & { memberState: PostgresqlMemberState & { kind: "primary" } } =>
       server.memberState.kind === "primary",
   );
 }
 
 export function listStandbys({
   servers,
-}: ServersSnapshot): readonly (Server & { memberState: PostgresqlMemberState & { kind: "standby" } })[] {
+}: PostgresClusterSnapshot): readonly (PostgresServerSnapshot & { memberState: PostgresqlMemberState & { kind: "standby" } })[] {
   return servers.filter(
-    (server): server is Server & { memberState: PostgresqlMemberState & { kind: "standby" } } =>
+    (server): server is PostgresServerSnapshot & { memberState: PostgresqlMemberState & { kind: "standby" } } =>
       server.memberState.kind === "standby",
   );
 }
@@ -260,7 +260,7 @@ export function listStandbys({
  * Returns true for a primary that has reached its connection limit. It cannot be queried, so its role comes from its
  * files.
  */
-export function isPrimaryAtConnectionLimit({ state, liveness }: Server): boolean {
+export function isPrimaryAtConnectionLimit({ state, liveness }: PostgresServerSnapshot): boolean {
   return (
     isOutOfConnections(state) &&
     liveness.kind === "value" &&
@@ -273,7 +273,7 @@ export function isPrimaryAtConnectionLimit({ state, liveness }: Server): boolean
  * Returns true for a primary that is starting up or shutting down: it rejects connections for that reason and has no
  * standby.signal.
  */
-export function isPrimaryStartingOrStopping({ memberState, liveness }: Server): boolean {
+export function isPrimaryStartingOrStopping({ memberState, liveness }: PostgresServerSnapshot): boolean {
   return (
     memberState.kind === "refusing" &&
     (memberState.reason.code === "wire/starting-up" || memberState.reason.code === "wire/shutting-down") &&
@@ -285,8 +285,8 @@ export function isPrimaryStartingOrStopping({ memberState, liveness }: Server): 
 
 /** Returns the primary, or null if there is none or more than one. */
 export function findSolePrimary(
-  snapshot: ServersSnapshot,
-): (Server & { memberState: PostgresqlMemberState & { kind: "primary" } }) | null {
+  snapshot: PostgresClusterSnapshot,
+): (PostgresServerSnapshot & { memberState: PostgresqlMemberState & { kind: "primary" } }) | null {
   const primaries = listPrimaries(snapshot);
   return primaries.length === 1 ? (primaries[0] ?? null) : null;
 }
@@ -297,7 +297,7 @@ export function isLogShippingStandby({ primaryConnection, hasArchive }: ServerSt
 }
 
 /** Returns whether the server's files mark it as a standby. */
-export function wasStandby({ liveness }: Server): boolean {
+export function hasStandbySignalFile({ liveness }: PostgresServerSnapshot): boolean {
   return liveness.kind === "value" && liveness.value.standbyMark !== null;
 }
 
@@ -305,12 +305,12 @@ export function wasStandby({ liveness }: Server): boolean {
  * Returns a message if the primary may be a server that Evenkeel does not monitor, and otherwise null. This requires
  * that no monitored server is or was a primary, and that a standby is either down or streaming from an unknown server.
  */
-export function detectUnmonitoredPrimary(snapshot: ServersSnapshot): Message | null {
+export function detectUnmonitoredPrimary(snapshot: PostgresClusterSnapshot): Message | null {
   const { servers } = snapshot;
   const downServers = servers.filter(
     ({ memberState }) => memberState.kind === "stopped" || memberState.kind === "hung",
   );
-  if (servers.some(({ memberState }) => memberState.kind === "primary") || downServers.some((one) => !wasStandby(one)))
+  if (servers.some(({ memberState }) => memberState.kind === "primary") || downServers.some((one) => !hasStandbySignalFile(one)))
     return null;
   const streamingStandby = listStandbys(snapshot).find(
     ({ memberState: { state } }) =>
@@ -329,7 +329,7 @@ export function detectUnmonitoredPrimary(snapshot: ServersSnapshot): Message | n
  * Returns the end of a standby's WAL: the greater of the received and replayed positions. Both are needed, because
  * after a restart the received position can be null or behind the replayed one.
  */
-export function getReceivedWalPosition({ memberState }: Server): number | null {
+export function getReceivedWalPosition({ memberState }: PostgresServerSnapshot): number | null {
   if (memberState.kind !== "standby") return null;
   const { receiveBytes, replayBytes } = memberState.state;
   return receiveBytes === null || replayBytes === null
@@ -360,7 +360,7 @@ interface Address {
 }
 
 function getUpstreamAddress({ receiver, primaryConnection }: ServerState): Address {
-  const configured = parseConnection(primaryConnection);
+  const configured = parseConninfo(primaryConnection);
   return {
     host: receiver?.senderHost ?? configured.get("host") ?? configured.get("hostaddr") ?? null,
     port: receiver?.senderPort ?? Number(configured.get("port") ?? 5432),
@@ -392,13 +392,13 @@ function findServerByAddress<P extends ServerAddresses>(
  * Returns the monitored server that a standby's connection string points at, or null if there is none. The standby
  * itself is excluded.
  */
-export function findUpstreamServer(state: ServerState, servers: readonly Server[]): Server | null {
+export function findUpstreamServer(state: ServerState, servers: readonly PostgresServerSnapshot[]): PostgresServerSnapshot | null {
   const others = servers.filter((server) => server.state.kind !== "value" || server.state.value !== state);
   const listed = listUpstreamAddresses(state).map((address) => findServerByAddress(others, address));
   // If the connection string lists several hosts, choose the one that is or was the primary, because libpq connects to
   // that host.
-  const isOrWasPrimary = (server: Server | null): boolean =>
-    server !== null && server.memberState.kind !== "standby" && !wasStandby(server);
+  const isOrWasPrimary = (server: PostgresServerSnapshot | null): boolean =>
+    server !== null && server.memberState.kind !== "standby" && !hasStandbySignalFile(server);
   return (listed.length === 1 ? listed[0] : listed.find(isOrWasPrimary)) ?? null;
 }
 
@@ -408,7 +408,7 @@ export function findUpstreamServer(state: ServerState, servers: readonly Server[
 function listUpstreamAddresses(state: ServerState): readonly Address[] {
   const address = getUpstreamAddress(state);
   if (address.host?.includes(",") !== true) return [address];
-  const ports = parseConnection(state.primaryConnection).get("port")?.split(",") ?? [];
+  const ports = parseConninfo(state.primaryConnection).get("port")?.split(",") ?? [];
   return address.host
     .split(",")
     .map((host, at) => ({ host, port: Number(ports[ports.length === 1 ? 0 : at]) || 5432 }));
@@ -418,12 +418,12 @@ function listUpstreamAddresses(state: ServerState): readonly Address[] {
  * Returns the server that currently has the standby's upstream address. It can be the standby itself, or null if the
  * address is unknown.
  */
-export function findUpstreamAddressOwner(state: ServerState, servers: readonly Server[]): Server | null {
+export function findServerAtUpstreamAddress(state: ServerState, servers: readonly PostgresServerSnapshot[]): PostgresServerSnapshot | null {
   return findServerByAddress(servers, getUpstreamAddress(state));
 }
 
-export function listStreamingLinks(snapshot: ServersSnapshot): readonly PeerLink[] {
-  return listStandbys(snapshot).flatMap(({ node, memberState: { state } }): readonly PeerLink[] => {
+export function listStreamingLinks(snapshot: PostgresClusterSnapshot): readonly ReplicationConnection[] {
+  return listStandbys(snapshot).flatMap(({ node, memberState: { state } }): readonly ReplicationConnection[] => {
     const upstream = findUpstreamServer(state, snapshot.servers);
     const { host, port } = getUpstreamAddress(state);
     // Skip a standby whose upstream host is unknown. Before PostgreSQL 11, the WAL receiver does not report which of
@@ -434,7 +434,7 @@ export function listStreamingLinks(snapshot: ServersSnapshot): readonly PeerLink
 }
 
 /** Returns the upstream's member name for display, or its address if it is not a monitored server. */
-export function formatUpstreamName(state: ServerState, servers: readonly Server[]): string {
+export function formatUpstreamName(state: ServerState, servers: readonly PostgresServerSnapshot[]): string {
   const { host, port } = getUpstreamAddress(state);
   return findUpstreamServer(state, servers)?.member ?? (host === null ? "?" : `${host}:${port}`);
 }
@@ -443,7 +443,7 @@ export function formatUpstreamName(state: ServerState, servers: readonly Server[
  * Returns the server's `primary_slot_name`. Returns an empty string if the server uses no slot, and null if the setting
  * is unknown.
  */
-export function getConfiguredSlot({ memberState, liveness }: Server): string | null {
+export function getConfiguredSlot({ memberState, liveness }: PostgresServerSnapshot): string | null {
   if (memberState.kind === "primary") return "";
   if (memberState.kind === "standby") return memberState.state.primarySlotName;
   return liveness.kind === "value" && liveness.value.kind === "not-running" ? liveness.value.slotName : null;
@@ -453,7 +453,7 @@ export function getConfiguredSlot({ memberState, liveness }: Server): string | n
  * Returns true if a slot on a standby is left over from when that server was the primary: it is inactive and no other
  * standby is configured to use it. Synchronized failover slots (PostgreSQL 17 and newer) do not count.
  */
-export function isLeftoverSlot({ servers }: ServersSnapshot, standby: Server, slot: ReplicationSlot): boolean {
+export function isLeftoverSlot({ servers }: PostgresClusterSnapshot, standby: PostgresServerSnapshot, slot: ReplicationSlot): boolean {
   if (slot.isActive || slot.isSynced || slot.walStatus === null || slot.walStatus === "lost") return false;
   return !servers.some(
     (other) =>

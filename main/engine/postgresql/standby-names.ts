@@ -1,15 +1,15 @@
-import { isListedAsSynchronous, listSynchronousNames } from "./commits";
-import { parseConnection } from "./conninfo";
-import type { Server } from "./snapshot";
+import { isListedAsSynchronous, parseSynchronousStandbyNames } from "./commits";
+import { parseConninfo } from "./conninfo";
+import type { PostgresServerSnapshot } from "./snapshot";
 
 /** The `application_name` in a server's own `primary_conninfo`; null if it sets none. */
-function findApplicationName({ state, storedSettings }: Server): string | null {
-  if (state.kind === "value") return parseConnection(state.value.primaryConnection).get("application_name") ?? null;
+function findApplicationName({ state, storedSettings }: PostgresServerSnapshot): string | null {
+  if (state.kind === "value") return parseConninfo(state.value.primaryConnection).get("application_name") ?? null;
   return storedSettings.kind === "value" ? storedSettings.value.applicationName : null;
 }
 
 /** The name under which a server appears in `pg_stat_replication`, which is the one `synchronous_standby_names` refers to. */
-export function findStandbyName(server: Server): string {
+export function getStandbyApplicationName(server: PostgresServerSnapshot): string {
   const { state, storedSettings } = server;
   const stored = storedSettings.kind === "value" ? storedSettings.value.clusterName : "";
   return findApplicationName(server) ?? ((state.kind === "value" ? state.value.name : stored) || "walreceiver");
@@ -20,18 +20,18 @@ export function findStandbyName(server: Server): string {
  * without one gets a name from the new primary's `synchronous_standby_names`: the only unused entry, or else the name
  * that the new primary had as a standby.
  */
-export function chooseStandbyName(server: Server, primary: Server, servers: readonly Server[]): string {
+export function chooseStandbyApplicationName(server: PostgresServerSnapshot, primary: PostgresServerSnapshot, servers: readonly PostgresServerSnapshot[]): string {
   const own = findApplicationName(server);
   if (own !== null) return own;
   const setting = primary.state.kind === "value" ? primary.state.value.synchronousStandbyNames : "";
-  const listed = [server.member, findStandbyName(server)].find((name) => isListedAsSynchronous(setting, name));
+  const listed = [server.member, getStandbyApplicationName(server)].find((name) => isListedAsSynchronous(setting, name));
   if (listed !== undefined) return listed;
   // A standby that is not in `synchronous_standby_names` keeps its name, so it stays asynchronous.
-  if (server.memberState.kind === "standby") return findStandbyName(server);
+  if (server.memberState.kind === "standby") return getStandbyApplicationName(server);
   if (server.liveness.kind === "value" && server.liveness.value.standbyMark !== null) return server.member;
-  const listUnused = (others: readonly Server[]): readonly string[] =>
-    listSynchronousNames(setting).filter(
-      (name) => !others.some((other) => findStandbyName(other).toLowerCase() === name.toLowerCase()),
+  const listUnused = (others: readonly PostgresServerSnapshot[]): readonly string[] =>
+    parseSynchronousStandbyNames(setting).filter(
+      (name) => !others.some((other) => getStandbyApplicationName(other).toLowerCase() === name.toLowerCase()),
     );
   const others = servers.filter(({ member }) => member !== server.member);
   const choices = [listUnused(others), listUnused(others.filter(({ member }) => member !== primary.member))];

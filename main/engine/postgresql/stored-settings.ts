@@ -3,7 +3,7 @@ import { ValueUnavailableError, ParseError } from "../../probe/probe";
 import { quoteShellArgs } from "../../ssh/quote";
 
 /** Replication settings from the configuration files, for a server that is stopped. Included files are not followed. */
-export interface StoredSettings {
+export interface ConfigFileReplicationSettings {
   /** The `application_name` in `primary_conninfo`, or null if it is not set. */
   readonly applicationName: string | null;
   /** True if the server's configuration files enable `wal_log_hints`. */
@@ -18,7 +18,7 @@ export interface StoredSettings {
  * Builds a script that prints the replication settings, using only shell builtins. From `primary_conninfo` it prints
  * only the application name, because the rest may contain a password.
  */
-export function buildStoredSettingsScript(files: readonly string[]): string {
+export function buildReadConfigSettingsScript(files: readonly string[]): string {
   return `seen=closed; for f in ${quoteShellArgs(files)}; do [ -r "$f" ] || continue; seen=end
  while read -r line || [ -n "$line" ]; do case $line in
   cluster_name*|wal_log_hints*|synchronous_standby_names*|recovery_min_apply_delay*) printf '%s\\n' "$line" ;;
@@ -31,7 +31,7 @@ done; echo "$seen"`;
 }
 
 /**
- * Parses the replication settings from the output of `buildStoredSettingsScript`, for example:
+ * Parses the replication settings from the output of `buildReadConfigSettingsScript`, for example:
  * ```
  * cluster_name = '15/main'  # added to process titles if nonempty
  * synchronous_standby_names = 'ANY 1 (a, b)'
@@ -39,7 +39,7 @@ done; echo "$seen"`;
  * end
  * ```
  */
-export function parseStoredSettings(text: string): StoredSettings {
+export function parseConfigFileSettings(text: string): ConfigFileReplicationSettings {
   const lines = text.trim().split("\n");
   if (lines.at(-1) === "closed") throw new ValueUnavailableError(createMessage("postgresql/data-directory-closed"));
   if (lines.at(-1) !== "end") throw new ParseError("the replication settings", text);

@@ -5,12 +5,12 @@ import {
   findSolePrimary,
   listStandbys,
   findUpstreamServer,
-  type Server,
-  type ServersSnapshot,
+  type PostgresServerSnapshot,
+  type PostgresClusterSnapshot,
 } from "./snapshot";
 
 /** Returns the server's system identifier, or null if the server could not be queried. */
-function getSystemIdentifier({ state }: Server): string | null {
+function getSystemIdentifier({ state }: PostgresServerSnapshot): string | null {
   return state.kind === "value" ? state.value.systemIdentifier : null;
 }
 
@@ -18,7 +18,7 @@ function getSystemIdentifier({ state }: Server): string | null {
  * Lists the servers whose system identifier differs from the majority of the responding servers. Returns null if there
  * is no majority.
  */
-export function findIdentifierMismatches({ servers }: ServersSnapshot): readonly Server[] | null {
+export function findSystemIdMismatches({ servers }: PostgresClusterSnapshot): readonly PostgresServerSnapshot[] | null {
   const respondingServers = servers.filter((server) => getSystemIdentifier(server) !== null);
   const majorityId = findMajorityValue(respondingServers.map((server) => getSystemIdentifier(server) ?? ""));
   return majorityId === null && respondingServers.length > 0
@@ -30,8 +30,8 @@ export function findIdentifierMismatches({ servers }: ServersSnapshot): readonly
  * Refuses to promote a server, or to copy data from it, unless most servers share its system identifier. If the primary
  * was reinitialized, the standbys hold the only copy of the old data.
  */
-export function checkMajorityIdentifier(snapshot: ServersSnapshot, server: Server): readonly Message[] {
-  const mismatchedServers = findIdentifierMismatches(snapshot);
+export function checkMajoritySystemId(snapshot: PostgresClusterSnapshot, server: PostgresServerSnapshot): readonly Message[] {
+  const mismatchedServers = findSystemIdMismatches(snapshot);
   return mismatchedServers !== null && !mismatchedServers.includes(server)
     ? []
     : [createMessage("postgresql/cluster-not-shown", { member: server.member })];
@@ -41,7 +41,7 @@ export function checkMajorityIdentifier(snapshot: ServersSnapshot, server: Serve
  * Blocks an action if the server's system identifier differs from the primary's, because it can then neither stream nor
  * be rewound.
  */
-export function checkSameIdentifier(primary: Server, server: Server): readonly Message[] {
+export function checkSameSystemId(primary: PostgresServerSnapshot, server: PostgresServerSnapshot): readonly Message[] {
   const [own, primaryId] = [getSystemIdentifier(server), getSystemIdentifier(primary)];
   return own === null || primaryId === null || own === primaryId
     ? []
@@ -58,7 +58,7 @@ const maxAheadBytes = 64 << 20;
  * Lists the standbys that stream from an unmonitored server and have more WAL than the primary has written. That server
  * must be a writable copy of the primary, with the same system identifier and timeline.
  */
-export function listStandbysOfClones(snapshot: ServersSnapshot): readonly Server[] {
+export function listStandbysOfClonedPrimary(snapshot: PostgresClusterSnapshot): readonly PostgresServerSnapshot[] {
   const written = findSolePrimary(snapshot)?.memberState.state.writeBytes ?? null;
   if (written === null) return [];
   return listStandbys(snapshot).filter(

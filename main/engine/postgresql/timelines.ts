@@ -1,10 +1,10 @@
-import type { Server } from "./snapshot";
+import type { PostgresServerSnapshot } from "./snapshot";
 
 /**
  * Returns the newest timeline for which a server has WAL, from SQL, its WAL files or its last known state. Returns null
  * if it is unknown.
  */
-export function findTimeline({ state, walTimeline, lastState, ledTimeline }: Server): number | null {
+export function findTimeline({ state, walTimeline, lastState, ledTimeline }: PostgresServerSnapshot): number | null {
   if (state.kind === "value" && (!state.value.isInRecovery || state.value.receiver?.status === "streaming"))
     return state.value.timeline;
   if (walTimeline.kind === "value") return walTimeline.value;
@@ -13,12 +13,12 @@ export function findTimeline({ state, walTimeline, lastState, ledTimeline }: Ser
 }
 
 /** Returns the newest timeline for which the server has WAL or a history file, or 0 if that is unknown. */
-export function findNewestKnownTimeline(server: Server): number {
+export function findNewestKnownTimeline(server: PostgresServerSnapshot): number {
   return Math.max(findTimeline(server) ?? 0, server.latestTimeline.kind === "value" ? server.latestTimeline.value : 0);
 }
 
 /** Positive if the first server is on the later timeline; 0 if they are on the same one or either is unknown. */
-export function compareTimelines(one: Server, other: Server): number {
+export function compareTimelines(one: PostgresServerSnapshot, other: PostgresServerSnapshot): number {
   const [first, second] = [findTimeline(one), findTimeline(other)];
   return first === null || second === null ? 0 : first - second;
 }

@@ -1,21 +1,21 @@
 import type { FaultTolerance } from "../../../contract/model/tolerance";
 import { createMessage } from "../../../contract/i18n/message";
 import { getSynchronousRequirement } from "./commits";
-import { listStandbysOfClones } from "./system-identifiers";
+import { listStandbysOfClonedPrimary } from "./system-identifiers";
 import { mayBePrimary } from "./recovery/conditions";
 import {
   isStreamingFrom,
   findSolePrimary,
   listStandbys,
   detectUnmonitoredPrimary,
-  type ServersSnapshot,
+  type PostgresClusterSnapshot,
 } from "./snapshot";
 
 /**
  * Computes how many failures the cluster can tolerate, counting only the standbys that are confirmed to stream from the
  * primary.
  */
-export function computePostgresqlTolerance(snapshot: ServersSnapshot): readonly FaultTolerance[] {
+export function computePostgresqlTolerance(snapshot: PostgresClusterSnapshot): readonly FaultTolerance[] {
   const primary = findSolePrimary(snapshot);
   const evidence = snapshot.servers.map((server) => server.state.evidence.id);
   if (hasNoPrimary(snapshot)) return [buildServiceTolerance(listStandbys(snapshot).length, null, evidence)];
@@ -24,11 +24,11 @@ export function computePostgresqlTolerance(snapshot: ServersSnapshot): readonly 
       ? null
       : listStandbys(snapshot).filter(({ memberState }) =>
           isStreamingFrom(memberState.state, primary.memberState.state),
-        ).length - listStandbysOfClones(snapshot).length;
+        ).length - listStandbysOfClonedPrimary(snapshot).length;
   const service = buildServiceTolerance(candidates === null ? null : candidates + 1, primary?.node ?? null, evidence);
-  const awaited = primary === null ? null : getSynchronousRequirement(primary.memberState.state);
-  if (primary === null || awaited === null) return [service];
-  const { needs } = awaited;
+  const syncRequirement = primary === null ? null : getSynchronousRequirement(primary.memberState.state);
+  if (primary === null || syncRequirement === null) return [service];
+  const { needs } = syncRequirement;
   const has =
     primary.replication.kind === "value" && primary.memberState.state.activity !== null
       ? primary.replication.value.filter(({ state, syncState }) => state === "streaming" && syncState !== "async")
@@ -46,7 +46,7 @@ export function computePostgresqlTolerance(snapshot: ServersSnapshot): readonly 
 }
 
 /** Returns true if every server is confirmed not to be a primary and there is no sign of an unmonitored primary. */
-export function hasNoPrimary(snapshot: ServersSnapshot): boolean {
+export function hasNoPrimary(snapshot: PostgresClusterSnapshot): boolean {
   return !snapshot.servers.some(mayBePrimary) && detectUnmonitoredPrimary(snapshot) === null;
 }
 

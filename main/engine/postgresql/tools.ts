@@ -1,5 +1,5 @@
 import type { Command } from "../../ssh/access";
-import { findContainer, mapPathToHost, buildToolCommand } from "../shared/control/container";
+import { findContainer, mapPathToHost, buildServerToolCommand } from "../shared/control/container";
 import { parseServiceControl } from "../shared/service-control";
 import type { PostgresqlMemberConfig } from "./settings";
 
@@ -11,12 +11,12 @@ export function isInContainer({ settings }: PostgresqlMemberConfig): boolean {
  * Builds a command that runs a program as the server's OS account, inside its container if it has one. For a container,
  * paths must be container paths.
  */
-export function buildServerCommand(
+export function buildPostgresAccountCommand(
   { settings }: PostgresqlMemberConfig,
   argv: Command["argv"],
   state: "running" | "stopped",
 ): Command {
-  return buildToolCommand(parseServiceControl(settings.control), settings.account, argv, state);
+  return buildServerToolCommand(parseServiceControl(settings.control), settings.account, argv, state);
 }
 
 /**
@@ -38,7 +38,7 @@ export function findHostDataDirectory(memberConfig: PostgresqlMemberConfig): str
  * Returns the OS account to use for changing the data directory from the host. For a container this is root, because
  * the container's user may not exist on the host.
  */
-export function findHostAccount(memberConfig: PostgresqlMemberConfig): string {
+export function getDataDirectoryOsAccount(memberConfig: PostgresqlMemberConfig): string {
   const container = findContainer(parseServiceControl(memberConfig.settings.control));
   return container === null ? memberConfig.settings.account : "root";
 }

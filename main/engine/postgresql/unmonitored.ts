@@ -1,9 +1,9 @@
-import { createUnmonitoredRule } from "../shared/unmonitored";
-import type { Replica } from "./probes";
-import { findUpstreamServer, type Server, type ServersSnapshot } from "./snapshot";
-import { findStandbyName } from "./standby-names";
+import { createUnmonitoredMemberRule } from "../shared/unmonitored";
+import type { ConnectedReplica } from "./probes";
+import { findUpstreamServer, type PostgresServerSnapshot, type PostgresClusterSnapshot } from "./snapshot";
+import { getStandbyApplicationName } from "./standby-names";
 
-export const unmonitoredStandbyRule = createUnmonitoredRule<ServersSnapshot>(({ servers }) =>
+export const unmonitoredStandbyRule = createUnmonitoredMemberRule<PostgresClusterSnapshot>(({ servers }) =>
   servers.flatMap((source) =>
     listUnmonitoredStandbys(source, servers).map(({ applicationName, clientAddress }) => {
       const address = clientAddress ?? source.node;
@@ -16,7 +16,7 @@ export const unmonitoredStandbyRule = createUnmonitoredRule<ServersSnapshot>(({ 
  * Lists the standbys that are connected to `source` but are not monitored. Each monitored server is matched to at most
  * one connection, preferably by both address and name. The connections that remain are returned.
  */
-function listUnmonitoredStandbys(source: Server, servers: readonly Server[]): readonly Replica[] {
+function listUnmonitoredStandbys(source: PostgresServerSnapshot, servers: readonly PostgresServerSnapshot[]): readonly ConnectedReplica[] {
   if (source.replication.kind !== "value") return [];
   // Ignore backups and WAL archivers, which report no replay position, and logical subscribers. Also remove duplicates,
   // because a reconnected standby is listed twice until wal_sender_timeout.
@@ -25,14 +25,14 @@ function listUnmonitoredStandbys(source: Server, servers: readonly Server[]): re
     new Map(standbys.map((one) => [`${one.applicationName} ${one.clientAddress}`, one])).values(),
   );
   const unused = new Set(servers.filter((server) => server !== source));
-  const hasName = (server: Server, { applicationName }: Replica): boolean =>
-    applicationName === server.member || applicationName === findStandbyName(server);
+  const hasName = (server: PostgresServerSnapshot, { applicationName }: ConnectedReplica): boolean =>
+    applicationName === server.member || applicationName === getStandbyApplicationName(server);
   const criteria = [
-    (server: Server, replica: Replica) => hasAddress(server, replica) && hasName(server, replica),
+    (server: PostgresServerSnapshot, replica: ConnectedReplica) => hasAddress(server, replica) && hasName(server, replica),
     hasAddress,
     // Fall back to matching by name, because NAT or a container bridge can hide the standby's real address.
-    (server: Server, replica: Replica) => mayStreamFrom(server, source, servers) && hasName(server, replica),
-    (server: Server) => mayStreamFrom(server, source, servers),
+    (server: PostgresServerSnapshot, replica: ConnectedReplica) => mayStreamFrom(server, source, servers) && hasName(server, replica),
+    (server: PostgresServerSnapshot) => mayStreamFrom(server, source, servers),
   ];
   for (const matches of criteria)
     for (const replica of unmatched) {
@@ -44,7 +44,7 @@ function listUnmonitoredStandbys(source: Server, servers: readonly Server[]): re
   return [...unmatched];
 }
 
-function hasAddress({ addresses, sites }: Server, { clientAddress }: Replica): boolean {
+function hasAddress({ addresses, sites }: PostgresServerSnapshot, { clientAddress }: ConnectedReplica): boolean {
   const stored = sites.flatMap(({ settings }) => [settings.host, ...settings.otherAddresses.split(",")]);
   return (
     clientAddress !== null &&
@@ -52,7 +52,7 @@ function hasAddress({ addresses, sites }: Server, { clientAddress }: Replica): b
   );
 }
 
-function mayStreamFrom({ memberState }: Server, source: Server, servers: readonly Server[]): boolean {
+function mayStreamFrom({ memberState }: PostgresServerSnapshot, source: PostgresServerSnapshot, servers: readonly PostgresServerSnapshot[]): boolean {
   if (memberState.kind !== "standby") return memberState.kind !== "stopped" && memberState.kind !== "primary";
   return (findUpstreamServer(memberState.state, servers) ?? source) === source;
 }

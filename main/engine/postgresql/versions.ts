@@ -1,16 +1,16 @@
 import type { VersionSupport } from "../shared/versions";
-import type { Server, ServersSnapshot } from "./snapshot";
+import type { PostgresServerSnapshot, PostgresClusterSnapshot } from "./snapshot";
 
 /**
  * Returns the major version from the server, or from PG_VERSION if it is stopped. Returns null if neither could be
  * read.
  */
-function findMajorVersion({ state, liveness }: Server): number | null {
+function findMajorVersion({ state, liveness }: PostgresServerSnapshot): number | null {
   if (state.kind === "value") return Math.floor(state.value.versionNumber / 10_000);
   return liveness.kind === "value" ? (liveness.value.majorVersion ?? null) : null;
 }
 
-export function isOlderThan(server: Server, majorVersion: number): boolean {
+export function isOlderThan(server: PostgresServerSnapshot, majorVersion: number): boolean {
   return (findMajorVersion(server) ?? majorVersion) < majorVersion;
 }
 
@@ -28,7 +28,7 @@ const versionIndependentActions = [
   "roll-back-prepared",
 ].map((name) => `postgresql/${name}`);
 
-export const postgresqlVersions: VersionSupport<ServersSnapshot> = {
+export const postgresqlVersions: VersionSupport<PostgresClusterSnapshot> = {
   products: { PostgreSQL: { reads: ["10", "18"], recovers: ["12", "18"] } },
   reported: ({ servers }) =>
     servers.flatMap((server) => {

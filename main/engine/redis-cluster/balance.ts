@@ -2,10 +2,10 @@ import type { Balance, BalancePlan } from "../../../contract/model/balance";
 import type { ObservedMetric, MetricUnit } from "../../../contract/model/metric";
 import { createMessage } from "../../../contract/i18n/message";
 import { createKnownMetric, createMissingMetric, getMetricNumber } from "../shared/metric-values";
-import { buildRateMetric, buildInfoMetric } from "../shared/redis-server/metrics";
+import { buildRateMetric, buildRedisInfoMetric } from "../shared/redis-server/metrics";
 import { computeBalance } from "../shared/shares";
 import { getNodeName, findNodeById, type ClusterNode, type ClusterSnapshot } from "./snapshot";
-import { countSlots, type KnownNode } from "./topology";
+import { countSlots, type ClusterNodesEntry } from "./topology";
 import type { RedisInfo } from "../../probe/parse/redis-info";
 
 /** The same threshold as redis-cli uses: a master may own 2% more slots than an even share. */
@@ -26,7 +26,7 @@ export interface SlotMove {
 }
 
 /** Whether a rebalance equalizes the number of slots or the size of the data. */
-export type BalanceMeasure = "slots" | "bytes";
+export type SlotBalanceCriterion = "slots" | "bytes";
 
 export function assessRedisClusterBalance(snapshot: ClusterSnapshot): readonly Balance[] {
   const masters = listBalanceMasters(snapshot);
@@ -40,7 +40,7 @@ export function assessRedisClusterBalance(snapshot: ClusterSnapshot): readonly B
   const info = (unit: MetricUnit, pick: (info: RedisInfo) => number | null) => (master: Master) =>
     master.node === null
       ? unmonitoredMetric
-      : buildInfoMetric(master.node, unit, createMessage("probe/not-told"), pick);
+      : buildRedisInfoMetric(master.node, unit, createMessage("probe/not-told"), pick);
   const keys = info("count", ({ keyCount }) => keyCount);
   const clients = info("count", ({ clients: { connected } }) => connected);
   return [
@@ -57,7 +57,7 @@ const unmonitoredMetric = createMissingMetric(createMessage("redis-cluster/not-i
 
 interface Master {
   readonly member: string;
-  readonly known: KnownNode;
+  readonly known: ClusterNodesEntry;
   readonly node: ClusterNode | null;
 }
 
@@ -76,7 +76,7 @@ function getSlotCountMetric({ known: { ranges }, node }: Master): ObservedMetric
 function getDatasetSizeMetric({ node }: Master): ObservedMetric {
   return node === null
     ? unmonitoredMetric
-    : buildInfoMetric(node, "bytes", createMessage("probe/not-told"), ({ memory }) => memory?.datasetBytes ?? null);
+    : buildRedisInfoMetric(node, "bytes", createMessage("probe/not-told"), ({ memory }) => memory?.datasetBytes ?? null);
 }
 
 function getCommandRateMetric({ node }: Master): ObservedMetric {
@@ -109,7 +109,7 @@ function assessVotesByHost(masters: readonly Master[]): Balance {
  * Returns the slot moves that balance the masters. Returns null if there are fewer than two masters or a required size
  * is unknown.
  */
-export function planSlotMoves(snapshot: ClusterSnapshot, balanceBy: BalanceMeasure): readonly SlotMove[] | null {
+export function planSlotMoves(snapshot: ClusterSnapshot, balanceBy: SlotBalanceCriterion): readonly SlotMove[] | null {
   const masters = listBalanceMasters(snapshot);
   const measured = masters.map((master) => ({
     member: master.member,
@@ -131,7 +131,7 @@ export function planSlotMoves(snapshot: ClusterSnapshot, balanceBy: BalanceMeasu
     const size = bytesPerSlot(source);
     for (const destination of destinations) {
       const amount = Math.min(source.over, destination.under);
-      const count = balanceBy === "slots" ? Math.floor(amount) : roundToStableCount(amount / (size ?? Infinity));
+      const count = balanceBy === "slots" ? Math.floor(amount) : roundDownSlotCount(amount / (size ?? Infinity));
       if (count < 1) continue;
       moves.push({
         from: source.member,
@@ -151,12 +151,12 @@ export function planSlotMoves(snapshot: ClusterSnapshot, balanceBy: BalanceMeasu
  * Rounds a slot count down to three significant bits, so that small changes in data size between polls do not change
  * the rebalance plan.
  */
-export function roundToStableCount(amount: number): number {
+export function roundDownSlotCount(amount: number): number {
   const step = 2 ** Math.max(0, Math.floor(Math.log2(amount)) - 2);
   return Math.floor(amount / step) * step;
 }
 
-function buildRebalancePlan(snapshot: ClusterSnapshot, balanceBy: BalanceMeasure): BalancePlan | null {
+function buildRebalancePlan(snapshot: ClusterSnapshot, balanceBy: SlotBalanceCriterion): BalancePlan | null {
   const moves = planSlotMoves(snapshot, balanceBy);
   if (moves === null || moves.length === 0) return null;
   const masters = listBalanceMasters(snapshot);
@@ -191,9 +191,9 @@ function buildRebalancePlan(snapshot: ClusterSnapshot, balanceBy: BalanceMeasure
     skewBefore,
     skewAfter: skew(),
     action: `redis-cluster/rebalance-by-${balanceBy}`,
-    target: allMastersTarget,
+    target: rebalanceTargetName,
   };
 }
 
 /** The target of a rebalance action, which applies to all masters and not to one member. */
-export const allMastersTarget = "all masters";
+export const rebalanceTargetName = "all masters";

@@ -1,4 +1,4 @@
-import type { Consistency, DetailTableData, SlotMap, MemberAgreement } from "../../../contract/model/consistency";
+import type { Consistency, DetailTableData, SlotMap, MemberValueComparison } from "../../../contract/model/consistency";
 import type { ObservedMetric } from "../../../contract/model/metric";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import { buildDetailTable } from "../shared/detail-table";
@@ -7,7 +7,7 @@ import { getLagTimeMetric, buildSlowLogTable } from "../shared/redis-server/metr
 import { isServerStateUnknown, getReplicationInfo } from "../shared/redis-server/server";
 import { compareMemberValues } from "../shared/member-agreement";
 import { formatSlotLayout } from "./health/views";
-import { getClusterLagMetric } from "./members";
+import { getClusterReplicaLagMetric } from "./members";
 import {
   listSlotOwningMasters,
   findSlotConflicts,
@@ -21,9 +21,9 @@ import {
 import { countSlots, formatSlotRanges, slotCount } from "./topology";
 
 export function assessRedisClusterConsistency(snapshot: ClusterSnapshot): Consistency {
-  const compareValue = (name: string, getValue: (node: ClusterNode) => ObservedMetric): MemberAgreement =>
+  const compareValue = (name: string, getValue: (node: ClusterNode) => ObservedMetric): MemberValueComparison =>
     compareMemberValues(`redis-cluster/claim.${name}`, snapshot.nodes, getValue);
-  const count = (name: string, pick: (state: ClusterState) => number): MemberAgreement =>
+  const count = (name: string, pick: (state: ClusterState) => number): MemberValueComparison =>
     compareValue(name, ({ state }) => extractMetric(state, "count", pick));
   return {
     witnesses: [
@@ -95,7 +95,7 @@ function buildReplicaTable(snapshot: ClusterSnapshot): DetailTableData {
             : getNodeNameById(snapshot, own.masterId),
       ],
       ["redis-cluster/column.link", "text", (node) => `redis-cluster/link.${isUp(node) ? "up" : "down"}`],
-      ["redis-cluster/column.lagBytes", "bytes", (node) => getClusterLagMetric(snapshot, node)],
+      ["redis-cluster/column.lagBytes", "bytes", (node) => getClusterReplicaLagMetric(snapshot, node)],
       ["redis-cluster/column.lagTime", "duration", (node) => getLagTimeMetric("redis-cluster", node)],
       ["redis-cluster/column.history", "text", (node) => compareReplicationHistory(snapshot, node)],
     ],

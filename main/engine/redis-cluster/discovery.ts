@@ -2,7 +2,7 @@ import type { NodeAccess } from "../../ssh/access";
 import type { EngineDiscovery, DiscoveryContext, HostDiscoveryResult } from "../api/discovery";
 import { mergeDiscoveryResults } from "../shared/merge-discovery-results";
 import {
-  buildDiscoveryCall,
+  buildRedisDiscoveryCommand,
   findRedisServers,
   listLocalAddresses,
   inspectRedisServer,
@@ -10,7 +10,7 @@ import {
   detectConnectionOptions,
   type RedisServerProcess,
 } from "../shared/redis-server/discovery";
-import { parseClusterNodes, type KnownNode } from "./topology";
+import { parseClusterNodes, type ClusterNodesEntry } from "./topology";
 
 const emptyDiscovery: HostDiscoveryResult = { members: [], peers: [], problems: [] };
 
@@ -34,7 +34,7 @@ async function inspectClusterServer(
     const found = await detectConnectionOptions(access, ask, server, false);
     const { info, settings, problems } = await inspectRedisServer(access, ask, found, false);
     if (info.mode !== "cluster") return emptyDiscovery;
-    const known = parseClusterNodes(await ask.call(buildDiscoveryCall(found, ["CLUSTER", "NODES"])));
+    const known = parseClusterNodes(await ask.call(buildRedisDiscoveryCommand(found, ["CLUSTER", "NODES"])));
     const own = known.find(({ isMyself }) => isMyself);
     if (own === undefined) return emptyDiscovery;
     const local = [own.host, ...(await listLocalAddresses(ask))];
@@ -59,6 +59,6 @@ async function inspectClusterServer(
 }
 
 /** Returns the lowest node ID as the cluster's identifier, because Redis Cluster has no cluster name. */
-function getClusterKey(known: readonly KnownNode[]): string {
+function getClusterKey(known: readonly ClusterNodesEntry[]): string {
   return known.map(({ id }) => id).sort()[0] ?? "";
 }

@@ -2,10 +2,10 @@ import type { FailureImpact } from "../../../contract/model/tolerance";
 import { createMessage } from "../../../contract/i18n/message";
 import { getMetricNumber } from "../shared/metric-values";
 import { assessFailoverImpact } from "../shared/failover-impact";
-import { getClusterLagMetric } from "./members";
+import { getClusterReplicaLagMetric } from "./members";
 import { formatSlotRanges } from "./topology";
 import {
-  lacksReliableView,
+  isClusterLayoutUnreliable,
   canAutoFailOver,
   isReplicaStateUnknown,
   getNodeName,
@@ -23,7 +23,7 @@ export function assessRedisClusterFailureImpact(
   snapshot: ClusterSnapshot,
   downMembers: ReadonlySet<string>,
 ): readonly FailureImpact[] {
-  if (snapshot.leading === null || lacksReliableView(snapshot)) return [];
+  if (snapshot.leading === null || isClusterLayoutUnreliable(snapshot)) return [];
   const voting = snapshot.shards.filter(({ master }) => master.failure === "none");
   const majority = Math.floor(snapshot.shards.length / 2) + 1;
   return voting.flatMap((shard) => {
@@ -47,7 +47,7 @@ function assessShardFailureImpact(
     mayMiss: left.some((one) => isReplicaStateUnknown(snapshot, one)),
     getCandidateLagBytes: (candidate: string) => {
       const node = findClusterNode(snapshot, candidate);
-      return node === null ? null : getMetricNumber(getClusterLagMetric(snapshot, node));
+      return node === null ? null : getMetricNumber(getClusterReplicaLagMetric(snapshot, node));
     },
     waitedMs: getNodeTimeoutMs(snapshot),
   };

@@ -5,7 +5,7 @@ import {
   replicaLaggingRule,
   shardWithoutReplicaRule,
   failoverDisabledRule,
-  votesOnOneHostRule,
+  mastersOnOneHostRule,
   replicaOnMasterHostRule,
 } from "./health/replicas";
 import {
@@ -13,7 +13,7 @@ import {
   masterRecoveringRule,
   shardNotServedRule,
   slotsUnassignedRule,
-  openSlotRule,
+  unfinishedSlotMigrationRule,
 } from "./health/shards";
 import {
   type RedisClusterRule,
@@ -24,7 +24,7 @@ import {
   slotMapMismatchRule,
   createPeerFailureRule,
   nodeUnmonitoredRule,
-  nodePartlyReadRule,
+  incompleteNodeReadingsRule,
   allNodesDownRule,
 } from "./health/views";
 
@@ -38,17 +38,17 @@ export const redisClusterHealthRules: readonly RedisClusterRule[] = [
   slotsUnassignedRule,
   nodeNotInClusterRule,
   nodePartitionedRule,
-  openSlotRule,
+  unfinishedSlotMigrationRule,
   slotMapMismatchRule,
   createPeerFailureRule("PeerFailed", "degraded", "agreed"),
   createPeerFailureRule("PeerSuspected", "watch", "suspected"),
   nodeUnmonitoredRule,
-  nodePartlyReadRule,
+  incompleteNodeReadingsRule,
   replicaLinkDownRule,
   replicaLaggingRule,
   shardWithoutReplicaRule,
   failoverDisabledRule,
-  votesOnOneHostRule,
+  mastersOnOneHostRule,
   replicaOnMasterHostRule,
   ...createRedisServerRules<ClusterSnapshot>("redis-cluster", ({ nodes }) => nodes),
 ];

@@ -12,7 +12,7 @@ import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
 import { redisClusterPreflight } from "./preflight";
 import { createRedisClusterProbes } from "./probes";
-import { clusterFailoverAction, forcedFailoverAction, takeoverAction } from "./recovery/failover";
+import { clusterFailoverAction, forcedFailoverAction, clusterTakeoverAction } from "./recovery/failover";
 import { forgetNodeAction } from "./recovery/forget";
 import { abandonLostSlotsAction } from "./recovery/abandon-slots";
 import { redisClusterEvaluators } from "./recovery/conditions";
@@ -54,7 +54,7 @@ export const redisClusterEngine = defineEngine({
     clusterFailoverAction,
     startNodeAction,
     forcedFailoverAction,
-    takeoverAction,
+    clusterTakeoverAction,
     moveReplicaAction,
     assignSlotsAction,
     finishSlotMigrationAction,

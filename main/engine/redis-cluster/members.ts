@@ -46,7 +46,7 @@ function buildClusterMetrics(snapshot: ClusterSnapshot, node: ClusterNode): read
     {
       name: "redis-cluster/figure.lagBytes",
       notableRise: anomalyThresholds.lagBytes,
-      figure: getClusterLagMetric(snapshot, node),
+      figure: getClusterReplicaLagMetric(snapshot, node),
     },
     {
       name: "redis-cluster/figure.lagTime",
@@ -57,7 +57,7 @@ function buildClusterMetrics(snapshot: ClusterSnapshot, node: ClusterNode): read
 }
 
 /** Returns how many bytes the replica is behind the last polled offset of its master. */
-export function getClusterLagMetric(snapshot: ClusterSnapshot, node: ClusterNode): ObservedMetric {
+export function getClusterReplicaLagMetric(snapshot: ClusterSnapshot, node: ClusterNode): ObservedMetric {
   return getLagBytesMetric(
     "redis-cluster",
     node,

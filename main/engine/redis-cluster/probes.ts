@@ -1,5 +1,5 @@
 import { createMessage } from "../../../contract/i18n/message";
-import { parseInfoFields } from "../../probe/parse/redis-info";
+import { parseRedisInfoFields } from "../../probe/parse/redis-info";
 import { parseClientList, parseRedisMap, type SlowLogEntry, type ClientListEntry } from "../../probe/parse/redis-lists";
 import { getRedisError, parseRedisReply, parseStringReply } from "../../probe/parse/redis-reply";
 import { ValueUnavailableError, ParseError, type Probe } from "../../probe/probe";
@@ -10,11 +10,11 @@ import {
   createCommonRedisProbes,
   createSlowLogProbe,
   type RdbSaveSettings,
-  type ServerProbes,
+  type CommonRedisProbes,
 } from "../shared/redis-server/server";
 import { getRedisLogin } from "../shared/redis-server/settings";
 import type { RedisClusterMemberConfig } from "./settings";
-import { parseClusterNodes, type KnownNode } from "./topology";
+import { parseClusterNodes, type ClusterNodesEntry } from "./topology";
 
 /** The cluster state that one node reports in CLUSTER INFO. */
 export interface ClusterState {
@@ -37,7 +37,7 @@ export interface ClusterState {
  * ```
  */
 function parseClusterState(text: string): ClusterState {
-  const fields = parseInfoFields(parseStringReply("CLUSTER INFO", text));
+  const fields = parseRedisInfoFields(parseStringReply("CLUSTER INFO", text));
   const state = fields.text("cluster_state");
   if (state !== "ok" && state !== "fail") throw new ParseError("the state in CLUSTER INFO", state);
   return {
@@ -98,8 +98,8 @@ const settingsIntervalMs = 60_000;
  */
 const loginCheckIntervalMs = 600_000;
 
-export interface RedisClusterProbes extends ServerProbes, Readonly<Record<string, Probe<unknown>>> {
-  readonly nodes: Probe<readonly KnownNode[]>;
+export interface RedisClusterProbes extends CommonRedisProbes, Readonly<Record<string, Probe<unknown>>> {
+  readonly nodes: Probe<readonly ClusterNodesEntry[]>;
   readonly state: Probe<ClusterState>;
   readonly settings: Probe<ClusterSettings>;
   /** Lists the connections from this node's replicas (CLIENT LIST TYPE replica). */

@@ -7,17 +7,17 @@ import {
   isServerDown,
   isServerStateUnknown,
   getPreviousPollTime,
-  buildRedisServer,
+  buildRedisServerSnapshot,
   type RedisServer,
 } from "../shared/redis-server/server";
 import { defaultValidityFactor, type ClusterSettings, type ClusterState, type RedisClusterProbes } from "./probes";
 import type { RedisClusterMemberConfig, redisClusterSettings } from "./settings";
-import { allSlots, formatSlotRanges, subtractSlotRanges, type KnownNode, type SlotRange } from "./topology";
+import { allHashSlotRanges, formatSlotRanges, subtractSlotRanges, type ClusterNodesEntry, type SlotRange } from "./topology";
 import { migrateLegacyStartCommand } from "../shared/redis-server/settings";
 
 export interface ClusterNode extends RedisServer {
   readonly memberConfig: RedisClusterMemberConfig;
-  readonly nodes: Reading<readonly KnownNode[]>;
+  readonly nodes: Reading<readonly ClusterNodesEntry[]>;
   readonly state: Reading<ClusterState>;
   readonly settings: Reading<ClusterSettings>;
   readonly replicas: Reading<readonly ClientListEntry[]>;
@@ -25,7 +25,7 @@ export interface ClusterNode extends RedisServer {
   /** The node ID that the server reports, or else the one saved by discovery. */
   readonly id: string;
   /** The node's own (`myself`) entry in CLUSTER NODES. Null if the node does not respond. */
-  readonly own: KnownNode | null;
+  readonly own: ClusterNodesEntry | null;
 }
 
 export interface ClusterSnapshot {
@@ -36,7 +36,7 @@ export interface ClusterSnapshot {
    */
   readonly leading: {
     readonly node: ClusterNode;
-    readonly known: readonly KnownNode[];
+    readonly known: readonly ClusterNodesEntry[];
     readonly state: ClusterState;
   } | null;
   /** The slot-owning masters and their replicas, as listed by the reference node (`leading`). */
@@ -44,8 +44,8 @@ export interface ClusterSnapshot {
 }
 
 export interface Shard {
-  readonly master: KnownNode;
-  readonly replicas: readonly KnownNode[];
+  readonly master: ClusterNodesEntry;
+  readonly replicas: readonly ClusterNodesEntry[];
 }
 
 type Readings = MemberReadings<typeof redisClusterSettings, RedisClusterProbes>;
@@ -62,7 +62,7 @@ function buildClusterNode(reported: Readings, all: readonly Readings[]): Cluster
   const id = own?.id ?? memberConfig.settings.nodeId;
   return {
     ...readings,
-    ...buildRedisServer("redis-cluster", reported, listPeersInContact(id, getPreviousPollTime(reported), all)),
+    ...buildRedisServerSnapshot("redis-cluster", reported, listPeersInContact(id, getPreviousPollTime(reported), all)),
     memberConfig: migrateLegacyStartCommand(memberConfig),
     id,
     own,
@@ -74,7 +74,7 @@ function buildClusterNode(reported: Readings, all: readonly Readings[]): Cluster
  * it, and replicas that received its data.
  */
 function listPeersInContact(id: string, sinceMs: number | null, all: readonly Readings[]): readonly string[] {
-  const heardAt = (nodes: Reading<readonly KnownNode[]> | undefined): number | null =>
+  const heardAt = (nodes: Reading<readonly ClusterNodesEntry[]> | undefined): number | null =>
     nodes?.kind === "value" ? (nodes.value.find((one) => one.id === id && !one.isMyself)?.heardAt ?? null) : null;
   return all
     .filter(({ readings, previous }) => {
@@ -116,7 +116,7 @@ function chooseReferenceView(nodes: readonly ClusterNode[]): ClusterSnapshot["le
   return [...views].sort(compareViews)[0] ?? null;
 }
 
-function formatSlotOwners(known: readonly KnownNode[]): string {
+function formatSlotOwners(known: readonly ClusterNodesEntry[]): string {
   const owners = known.filter(({ role, ranges }) => role === "master" && ranges.length > 0);
   return owners
     .map(({ id, ranges }) => `${id} ${formatSlotRanges(ranges)}`)
@@ -134,7 +134,7 @@ function isFailedByMajority({ id }: ClusterNode, views: readonly ClusterView[]):
   return failReportCount > reports.length - failReportCount;
 }
 
-function buildShards(known: readonly KnownNode[]): readonly Shard[] {
+function buildShards(known: readonly ClusterNodesEntry[]): readonly Shard[] {
   return known
     .filter(({ role, ranges }) => role === "master" && ranges.length > 0)
     .map((master) => ({ master, replicas: known.filter(({ masterId }) => masterId === master.id) }))
@@ -160,13 +160,13 @@ export function isOutsideCluster({ leading }: ClusterSnapshot, { nodes }: Cluste
 /** Returns the member name, or the node's address if it is not in the inventory. */
 export function getNodeName(
   snapshot: ClusterSnapshot,
-  { id, host, port }: Pick<KnownNode, "id" | "host" | "port">,
+  { id, host, port }: Pick<ClusterNodesEntry, "id" | "host" | "port">,
 ): string {
   return findNodeById(snapshot, id)?.member ?? formatNodeAddress({ id, host, port });
 }
 
 /** Formats the node's address. A node without an address (`noaddr`) is shown as the first 8 characters of its ID. */
-function formatNodeAddress({ id, host, port }: Pick<KnownNode, "id" | "host" | "port">): string {
+function formatNodeAddress({ id, host, port }: Pick<ClusterNodesEntry, "id" | "host" | "port">): string {
   return host === "" ? id.slice(0, 8) : `${host}:${port}`;
 }
 
@@ -181,13 +181,13 @@ export function getNodeNameById(snapshot: ClusterSnapshot, id: string): string {
  */
 export function listSlotOwningMasters({
   nodes,
-}: ClusterSnapshot): readonly (ClusterNode & { readonly own: KnownNode })[] {
+}: ClusterSnapshot): readonly (ClusterNode & { readonly own: ClusterNodesEntry })[] {
   return nodes.filter(
-    (node): node is ClusterNode & { own: KnownNode } => node.own?.role === "master" && node.own.ranges.length > 0,
+    (node): node is ClusterNode & { own: ClusterNodesEntry } => node.own?.role === "master" && node.own.ranges.length > 0,
   );
 }
 
-export function isReplica(node: ClusterNode): boolean {
+export function isClusterReplica(node: ClusterNode): boolean {
   return node.own?.role === "replica" && getServerInfo(node)?.replication?.role === "replica";
 }
 
@@ -215,13 +215,13 @@ export function findUnassignedSlots(snapshot: ClusterSnapshot): readonly SlotRan
     ...listSlotOwningMasters(snapshot).map(({ own }) => own),
   ];
   return subtractSlotRanges(
-    allSlots,
+    allHashSlotRanges,
     owners.flatMap(({ ranges }) => ranges),
   );
 }
 
 /** How up to date a replica's copy of its master's data is. */
-export type ReplicaDataState =
+export type ReplicaDataFreshness =
   | { readonly kind: "current" }
   | { readonly kind: "old"; readonly ageMs: number }
   /**
@@ -238,7 +238,7 @@ const pingPeriodMs = 10_000;
  * and TAKEOVER skip that check. The data is too old if the link has been down for longer than the validity factor
  * allows, plus one node timeout. Returns null if the node is not a responding replica.
  */
-export function assessReplicaData(snapshot: ClusterSnapshot, node: ClusterNode): ReplicaDataState | null {
+export function assessReplicaDataFreshness(snapshot: ClusterSnapshot, node: ClusterNode): ReplicaDataFreshness | null {
   const info = getServerInfo(node);
   if (info?.replication?.role !== "replica") return null;
   const { isLinkUp, linkDownSeconds } = info.replication;
@@ -251,12 +251,12 @@ export function assessReplicaData(snapshot: ClusterSnapshot, node: ClusterNode):
 }
 
 /** Returns true if the replica started without data and has never connected to its master. */
-export function isReplicaEmpty(copy: ReplicaDataState | null): boolean {
+export function isReplicaEmpty(copy: ReplicaDataFreshness | null): boolean {
   return copy?.kind === "never-linked" && copy.keyCount === 0;
 }
 
 /** Returns true if the replica could take over automatically. */
-export function canAutoFailOver(snapshot: ClusterSnapshot, replica: KnownNode): boolean {
+export function canAutoFailOver(snapshot: ClusterSnapshot, replica: ClusterNodesEntry): boolean {
   return isPromotableReplica(snapshot, replica) && !hasNoFailoverFlag(replica);
 }
 
@@ -264,18 +264,18 @@ export function canAutoFailOver(snapshot: ClusterSnapshot, replica: KnownNode): 
  * Returns true if automatic failover is disabled on the replica (`cluster-replica-no-failover`). An operator can still
  * promote it manually.
  */
-export function hasNoFailoverFlag({ flags }: KnownNode): boolean {
+export function hasNoFailoverFlag({ flags }: ClusterNodesEntry): boolean {
   return flags.includes("nofailover");
 }
 
 /**
  * Returns true if the replica is serving and is connected to its master, or was connected until the master went down.
  */
-export function isPromotableReplica(snapshot: ClusterSnapshot, replica: KnownNode): boolean {
+export function isPromotableReplica(snapshot: ClusterSnapshot, replica: ClusterNodesEntry): boolean {
   const node = findNodeById(snapshot, replica.id);
   const info = node === null ? null : getServerInfo(node);
   const master = replica.masterId === null ? null : findNodeById(snapshot, replica.masterId);
-  const copy = node === null ? null : assessReplicaData(snapshot, node);
+  const copy = node === null ? null : assessReplicaDataFreshness(snapshot, node);
   return (
     info?.replication?.role === "replica" &&
     (info.replication.isLinkUp || (master !== null && isServerDown(master) && copy?.kind === "current")) &&
@@ -285,13 +285,13 @@ export function isPromotableReplica(snapshot: ClusterSnapshot, replica: KnownNod
 }
 
 /** Returns true if Evenkeel has no information about the replica and the cluster has not flagged it as failed. */
-export function isReplicaStateUnknown(snapshot: ClusterSnapshot, { id, failure }: KnownNode): boolean {
+export function isReplicaStateUnknown(snapshot: ClusterSnapshot, { id, failure }: ClusterNodesEntry): boolean {
   const node = findNodeById(snapshot, id);
   return failure !== "agreed" && (node === null || isServerStateUnknown(node));
 }
 
 /** Lists the nodes that a majority of masters have flagged as failed. */
-export function listFailedNodes({ leading }: ClusterSnapshot): readonly KnownNode[] {
+export function listFailedNodes({ leading }: ClusterSnapshot): readonly ClusterNodesEntry[] {
   return (leading?.known ?? []).filter(({ failure }) => failure === "agreed");
 }
 
@@ -299,7 +299,7 @@ export function listFailedNodes({ leading }: ClusterSnapshot): readonly KnownNod
  * Returns true if the cluster layout is unknown or unreliable: no node responded, or the layout comes from a node with
  * `cluster_state:fail` while other nodes are unreachable.
  */
-export function lacksReliableView({ leading, nodes }: ClusterSnapshot): boolean {
+export function isClusterLayoutUnreliable({ leading, nodes }: ClusterSnapshot): boolean {
   return leading === null || (!leading.state.isOk && nodes.some(isServerStateUnknown));
 }
 

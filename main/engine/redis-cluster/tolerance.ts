@@ -1,7 +1,7 @@
 import type { FaultTolerance } from "../../../contract/model/tolerance";
 import { createMessage } from "../../../contract/i18n/message";
 import {
-  lacksReliableView,
+  isClusterLayoutUnreliable,
   canAutoFailOver,
   getNodeName,
   findNodeById,
@@ -15,7 +15,7 @@ import {
  */
 export function assessRedisClusterTolerance(snapshot: ClusterSnapshot): readonly FaultTolerance[] {
   const { leading, shards } = snapshot;
-  if (leading === null || shards.length === 0 || lacksReliableView(snapshot))
+  if (leading === null || shards.length === 0 || isClusterLayoutUnreliable(snapshot))
     return [
       createUnknownTolerance("votes", 0),
       createUnknownTolerance("replicas", 1),

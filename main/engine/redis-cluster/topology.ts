@@ -8,7 +8,7 @@ export interface SlotRange {
 }
 
 /** A slot whose migration is in progress or was left unfinished. */
-export interface OpenSlot {
+export interface UnfinishedSlotMigration {
   readonly slot: number;
   readonly direction: "migrating" | "importing";
   /** The node at the other end of the migration. */
@@ -16,7 +16,7 @@ export interface OpenSlot {
 }
 
 /** One entry of a node's CLUSTER NODES output, which describes a peer or the node itself. */
-export interface KnownNode {
+export interface ClusterNodesEntry {
   readonly id: string;
   readonly host: string;
   readonly port: number;
@@ -39,7 +39,7 @@ export interface KnownNode {
   readonly heardAt: number;
   readonly isLinked: boolean;
   readonly ranges: readonly SlotRange[];
-  readonly openSlots: readonly OpenSlot[];
+  readonly openSlots: readonly UnfinishedSlotMigration[];
 }
 
 export const slotCount = 16_384;
@@ -53,7 +53,7 @@ export const slotCount = 16_384;
  * A node flagged `noaddr` has an empty address (`:0@0`). Since Redis 7.0, a host name may follow the address after a
  * comma.
  */
-export function parseClusterNodes(text: string): readonly KnownNode[] {
+export function parseClusterNodes(text: string): readonly ClusterNodesEntry[] {
   const lines = parseStringReply("CLUSTER NODES", text)
     .split("\n")
     .filter((line) => line !== "");
@@ -63,7 +63,7 @@ export function parseClusterNodes(text: string): readonly KnownNode[] {
   return nodes;
 }
 
-function parseNodeLine(line: string): KnownNode {
+function parseNodeLine(line: string): ClusterNodesEntry {
   const [id = "", address = "", flagText = "", masterId = "", , heardAt = "", epoch = "", link = "", ...slots] =
     line.split(" ");
   const addressMatch = /^(.*):(\d+)@\d+(?:,([^,]*))?/.exec(address);
@@ -105,7 +105,7 @@ function parseSlotRange(text: string, line: string): SlotRange {
 }
 
 /** Parses a migrating slot, `[100->-f796969b…]`, or an importing slot, `[100-<-c3d37cc6…]`. */
-function parseOpenSlot(text: string, line: string): OpenSlot {
+function parseOpenSlot(text: string, line: string): UnfinishedSlotMigration {
   const found = /^\[(\d+)-([<>])-([0-9a-f]{40})\]$/.exec(text);
   if (found === null) throw new ParseError(`the open slot ${text} in CLUSTER NODES`, line);
   return {
@@ -124,7 +124,7 @@ export function formatSlotRanges(ranges: readonly SlotRange[]): string {
   return ranges.map(({ from, to }) => (from === to ? String(from) : `${from}-${to}`)).join(", ");
 }
 
-export const allSlots: readonly SlotRange[] = [{ from: 0, to: slotCount - 1 }];
+export const allHashSlotRanges: readonly SlotRange[] = [{ from: 0, to: slotCount - 1 }];
 
 /**
  * Removes the `taken` slots from the ranges. This runs on every poll, so it works on ranges and not on individual

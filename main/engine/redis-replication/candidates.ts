@@ -6,7 +6,7 @@ import { getReplicaState, isFenced, listReplicas, type ReplicationSnapshot, type
  * Returns the reason why a server cannot be promoted: it is not a replica, has `replica-priority` 0, is still loading,
  * or is empty and has never synced. Returns null if it can be promoted.
  */
-export function checkPromotable(replica: ReplicationServer): Message | null {
+export function findPromotionBlocker(replica: ReplicationServer): Message | null {
   const { member } = replica;
   const state = getReplicaState(replica);
   if (state === null) return createMessage("redis-replication/is-not-replica", { member });
@@ -31,13 +31,13 @@ export function hasNeverSynced(replica: ReplicationServer): boolean {
  * Lists promotable replicas, best first. Replicas that have received data from the master come first, ordered by offset
  * and then by `replica-priority`.
  */
-export function rankCandidates(snapshot: ReplicationSnapshot): readonly ReplicationServer[] {
+export function rankFailoverCandidates(snapshot: ReplicationSnapshot): readonly ReplicationServer[] {
   const isStale = (replica: ReplicationServer): number => Number(isFenced(replica) || hasNeverSynced(replica));
   return listReplicas(snapshot)
-    .filter((replica) => checkPromotable(replica) === null)
+    .filter((replica) => findPromotionBlocker(replica) === null)
     .toSorted(
       (one, other) =>
-        isStale(one) - isStale(other) || getOffset(other) - getOffset(one) || getPriority(one) - getPriority(other),
+        isStale(one) - isStale(other) || getReplicaOffsetBytes(other) - getReplicaOffsetBytes(one) || getPriority(one) - getPriority(other),
     );
 }
 
@@ -45,13 +45,13 @@ export function rankCandidates(snapshot: ReplicationSnapshot): readonly Replicat
  * Lists the connected replicas that could take over from a running master, ordered by `replica-priority`. Replication
  * offsets are ignored because they change with every write.
  */
-export function listSuccessors(snapshot: ReplicationSnapshot): readonly ReplicationServer[] {
+export function listSwitchoverCandidates(snapshot: ReplicationSnapshot): readonly ReplicationServer[] {
   return listReplicas(snapshot)
-    .filter((replica) => checkPromotable(replica) === null && getReplicaState(replica)?.isLinkUp === true)
+    .filter((replica) => findPromotionBlocker(replica) === null && getReplicaState(replica)?.isLinkUp === true)
     .toSorted((one, other) => getPriority(one) - getPriority(other));
 }
 
-export function getOffset(replica: ReplicationServer): number {
+export function getReplicaOffsetBytes(replica: ReplicationServer): number {
   return getReplicaState(replica)?.offsetBytes ?? 0;
 }
 
@@ -60,6 +60,6 @@ function getPriority(replica: ReplicationServer): number {
 }
 
 /** Returns true if both replicas have the same replication ID. Only then can their offsets be compared. */
-export function sharesHistory(one: ReplicationServer, other: ReplicationServer): boolean {
+export function hasSameReplicationId(one: ReplicationServer, other: ReplicationServer): boolean {
   return getReplicaState(one)?.replicationId === getReplicaState(other)?.replicationId;
 }

@@ -1,15 +1,15 @@
-import { createRedisProbe, identifyRedis } from "../shared/client-routing/redis";
+import { createRedisIdentityProbe, getRedisServerIdentity } from "../shared/client-routing/redis";
 import { fenceSettings, promotionCommandSettings } from "../shared/client-routing/settings";
 import type { RoutingAdapter } from "../shared/client-routing/with-client-routing";
 import { parseAddress } from "../shared/redis-server/address";
 import type { ReplicationProbes } from "./probes";
 import type { replicationSettings } from "./settings";
 
-export const replicationRouting: RoutingAdapter<typeof replicationSettings, ReplicationProbes> = {
+export const replicationClientRouting: RoutingAdapter<typeof replicationSettings, ReplicationProbes> = {
   engine: "redis-replication",
   settings: { ...promotionCommandSettings, ...fenceSettings },
   leaderChanges: { "redis-replication/switchover": "promotion", "redis-replication/failover": "attested-promotion" },
   locateServer: ({ settings }) => parseAddress(settings.announced),
-  identifyServer: ({ info }) => identifyRedis(info),
-  createProbe: createRedisProbe,
+  identifyServer: ({ info }) => getRedisServerIdentity(info),
+  createProbe: createRedisIdentityProbe,
 };

@@ -1,4 +1,4 @@
-import type { RedisReplication } from "../../probe/parse/redis-info";
+import type { RedisReplicationInfo } from "../../probe/parse/redis-info";
 import { parseClientList } from "../../probe/parse/redis-lists";
 import type { NodeAccess } from "../../ssh/access";
 import type { HostDiscoveryResult, EngineDiscovery, DiscoveryContext } from "../api/discovery";
@@ -7,7 +7,7 @@ import { isLoopback } from "../shared/loopback";
 import { formatAddress, parseAddress, type Address } from "../shared/redis-server/address";
 import {
   tryOptionalQuery,
-  buildDiscoveryCall,
+  buildRedisDiscoveryCommand,
   findRedisServers,
   listLocalAddresses,
   inspectRedisServer,
@@ -17,7 +17,7 @@ import {
   type RedisServerProcess,
 } from "../shared/redis-server/discovery";
 import { findSentinelManagedServer } from "../shared/redis-server/upstream";
-import { fenceAddress, getMasterAddress } from "./snapshot";
+import { fencingMasterAddress, getMasterAddress } from "./snapshot";
 
 const emptyDiscovery: HostDiscoveryResult = { members: [], peers: [], problems: [] };
 
@@ -48,7 +48,7 @@ async function inspectServer(
     if ((await findSentinelManagedServer(ask, { place: found, info })) !== null) return emptyDiscovery;
     const resolved = await resolveMaster(ask, found, replication);
     const configured = replication.role === "replica" ? [getMasterAddress(replication)] : [];
-    const masters = (resolved === null ? configured : [resolved]).filter(({ port }) => port !== fenceAddress.port);
+    const masters = (resolved === null ? configured : [resolved]).filter(({ port }) => port !== fencingMasterAddress.port);
     const related = [...masters, ...replication.replicas];
     const announced = await findAnnouncedAddress(ask, found, related);
     const own = [announced, ...[ask.address, access.node, "127.0.0.1"].map((host) => ({ host, port: found.port }))];
@@ -95,11 +95,11 @@ async function inspectServer(
 async function resolveMaster(
   ask: DiscoveryContext,
   found: RedisServerProcess,
-  replication: RedisReplication,
+  replication: RedisReplicationInfo,
 ): Promise<Address | null> {
   if (replication.role !== "replica" || /^[\d.]+$|:/.test(replication.masterHost)) return null;
   const clients = await tryOptionalQuery(async () =>
-    parseClientList(await ask.call(buildDiscoveryCall(found, ["CLIENT", "LIST", "TYPE", "master"]))),
+    parseClientList(await ask.call(buildRedisDiscoveryCommand(found, ["CLIENT", "LIST", "TYPE", "master"]))),
   );
   const [link] = clients ?? [];
   return link === undefined ? null : parseAddress(link.address);

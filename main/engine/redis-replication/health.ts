@@ -1,9 +1,9 @@
 import { createMessage } from "../../../contract/i18n/message";
-import type { Detection, HealthRule } from "../api/rules";
+import type { DetectedProblem, HealthRule } from "../api/rules";
 import { getMetricNumber } from "../shared/metric-values";
 import { formatAddress } from "../shared/redis-server/address";
 import { createMemberSubject, createRedisServerRules } from "../shared/redis-server/health";
-import { detectLag, detectLinkDown } from "../shared/redis-server/replica-health";
+import { detectReplicaLag, detectReplicationLinkDown } from "../shared/redis-server/replica-health";
 import {
   listServerEvidence,
   getServerInfo,
@@ -12,31 +12,31 @@ import {
   joinMemberNames,
   getReplicationInfo,
 } from "../shared/redis-server/server";
-import { listSuccessors } from "./candidates";
+import { listSwitchoverCandidates } from "./candidates";
 import {
   findSoleMaster,
   findReplicationSource,
   getReplicaState,
-  isDownstream,
+  isReplicatingFrom,
   isFenced,
-  listFollowers,
+  listDirectReplicas,
   listMasters,
   listReplicas,
   findMemberByAddress,
-  measureLag,
+  measureReplicaLagBytes,
   getReplicationSourceName,
   type ReplicationSnapshot,
   type ReplicationServer,
 } from "./snapshot";
-import { createUnmonitoredRule } from "../shared/unmonitored";
+import { createUnmonitoredMemberRule } from "../shared/unmonitored";
 
 type Rule = HealthRule<ReplicationSnapshot>;
 type Detect = (
   server: ReplicationServer,
   snapshot: ReplicationSnapshot,
-) => Omit<Detection, "subject" | "evidence"> | null;
+) => Omit<DetectedProblem, "subject" | "evidence"> | null;
 
-function checkEachServer(detect: Detect): (snapshot: ReplicationSnapshot) => readonly Detection[] {
+function checkEachServer(detect: Detect): (snapshot: ReplicationSnapshot) => readonly DetectedProblem[] {
   return (snapshot) =>
     snapshot.servers.flatMap((server) => {
       const detected = detect(server, snapshot);
@@ -62,7 +62,7 @@ export function listUnmonitoredReplicas(snapshot: ReplicationSnapshot, source: R
   const listed = getReplicationInfo(source)?.replicas ?? [];
   const matched = listed.map((replica) => findMemberByAddress(snapshot.servers, source.memberConfig, replica));
   const unmatched = listed.filter((_, index) => matched[index] === null);
-  const unlisted = listFollowers(snapshot, source).filter((follower) => {
+  const unlisted = listDirectReplicas(snapshot, source).filter((follower) => {
     const state = getReplicaState(follower);
     return !matched.includes(follower) && (state?.isLinkUp === true || state?.isSyncing === true);
   });
@@ -114,13 +114,13 @@ const noCandidateRule: Rule = {
     // or disconnected.
     const areAllExcluded =
       replicas.length === snapshot.servers.length - 1 && replicas.every((one) => getReplicaState(one)?.priority === 0);
-    if (master === null || replicas.length === 0 || !areAllExcluded || listSuccessors(snapshot).length > 0) return [];
+    if (master === null || replicas.length === 0 || !areAllExcluded || listSwitchoverCandidates(snapshot).length > 0) return [];
     const evidence = replicas.map(({ info }) => info.evidence.id);
     return [{ subject: { kind: "cluster" }, facts: { master: master.member }, evidence }];
   },
 };
 
-const memberNotMonitoredRule = createUnmonitoredRule<ReplicationSnapshot>((snapshot) => {
+const memberNotMonitoredRule = createUnmonitoredMemberRule<ReplicationSnapshot>((snapshot) => {
   const evidence = snapshot.servers.map(({ info }) => info.evidence.id);
   const replicas = snapshot.servers.flatMap((server) => listUnmonitoredReplicas(snapshot, server));
   const addresses = new Set([...listUnmonitoredMasters(snapshot), ...replicas]);
@@ -130,7 +130,7 @@ const memberNotMonitoredRule = createUnmonitoredRule<ReplicationSnapshot>((snaps
 const detectWrongMaster: Detect = (server, snapshot) => {
   const master = findSoleMaster(snapshot);
   const state = getReplicaState(server);
-  if (master === null || state === null || isFenced(server) || isDownstream(snapshot, server, master)) return null;
+  if (master === null || state === null || isFenced(server) || isReplicatingFrom(snapshot, server, master)) return null;
   const source = findReplicationSource(snapshot, server);
   // Do not report a replica that is connected to a server that Evenkeel cannot read. That server may be a healthy
   // intermediate replica in a chain.
@@ -167,14 +167,14 @@ export const replicationHealthRules: readonly Rule[] = [
     code: "redis-replication/ReplicaLinkDown",
     level: "degraded",
     find: checkEachServer((server, snapshot) =>
-      isFenced(server) ? null : detectLinkDown("redis-replication", server, getReplicationSourceName(snapshot, server)),
+      isFenced(server) ? null : detectReplicationLinkDown("redis-replication", server, getReplicationSourceName(snapshot, server)),
     ),
   },
   {
     code: "redis-replication/ReplicaLagging",
     level: "watch",
     find: checkEachServer((server, snapshot) =>
-      detectLag("redis-replication", server, getMetricNumber(measureLag(snapshot, server))),
+      detectReplicaLag("redis-replication", server, getMetricNumber(measureReplicaLagBytes(snapshot, server))),
     ),
   },
   {

@@ -7,24 +7,24 @@ import { replicationHealthRules } from "./health";
 import { replicationLogs } from "./logs";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
-import { compareServers, describeMembers, measureBalance } from "./overview";
-import { buildProbes } from "./probes";
+import { assessReplicationConsistency, listRedisReplicationMembers, assessReplicationLoadBalance } from "./overview";
+import { createRedisReplicationProbes } from "./probes";
 import { judges } from "./recovery/conditions";
 import { replicationFailoverAction } from "./recovery/failover";
-import { fenceMasterAction, rejoinAction } from "./recovery/rejoin";
+import { fenceMasterAction, rejoinAsReplicaAction } from "./recovery/rejoin";
 import { restartServerAction, replicationRollingRestartAction, startServerAction } from "./recovery/restart";
 import { switchoverAction } from "./recovery/switchover";
 import { replicationSettings } from "./settings";
-import { buildSnapshot, listReplicationLinks, type ReplicationSnapshot } from "./snapshot";
-import { measureTolerance, predictFailureImpact } from "./tolerance";
+import { buildRedisReplicationSnapshot, listReplicationLinks, type ReplicationSnapshot } from "./snapshot";
+import { assessReplicationFaultTolerance, predictFailureImpact } from "./tolerance";
 import { createRedisVersionSupport } from "../shared/redis-server/version";
 import { withClientRouting } from "../shared/client-routing/with-client-routing";
-import { replicationRouting } from "./client-routing";
+import { replicationClientRouting } from "./client-routing";
 import { replicationPreflight } from "./preflight";
 
 /** Redis or Valkey without Sentinel and without cluster mode: a master with replicas, or a single server. */
 export const redisReplicationEngine = defineEngine(
-  withClientRouting(replicationRouting, {
+  withClientRouting(replicationClientRouting, {
     id: "redis-replication",
     settings: replicationSettings,
     messages: withSharedMessages("redis-replication", { en, "zh-CN": zhCN }, redisServerMessages),
@@ -33,14 +33,14 @@ export const redisReplicationEngine = defineEngine(
       "redis-replication/start-server",
     ),
     discovery: replicationDiscovery,
-    probes: buildProbes,
-    snapshot: buildSnapshot,
-    members: describeMembers,
+    probes: createRedisReplicationProbes,
+    snapshot: buildRedisReplicationSnapshot,
+    members: listRedisReplicationMembers,
     peerLinks: listReplicationLinks,
     health: replicationHealthRules,
-    balance: measureBalance,
-    consistency: compareServers,
-    tolerance: measureTolerance,
+    balance: assessReplicationLoadBalance,
+    consistency: assessReplicationConsistency,
+    tolerance: assessReplicationFaultTolerance,
     ifGone: predictFailureImpact,
     logs: replicationLogs,
     preflight: replicationPreflight,
@@ -49,7 +49,7 @@ export const redisReplicationEngine = defineEngine(
       switchoverAction,
       replicationFailoverAction,
       fenceMasterAction,
-      rejoinAction,
+      rejoinAsReplicaAction,
       startServerAction,
       restartServerAction,
       replicationRollingRestartAction,

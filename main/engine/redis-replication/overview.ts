@@ -11,7 +11,7 @@ import {
   buildRateMetric,
   getRedisRoleMetric,
   buildSlowLogTable,
-  buildInfoMetric,
+  buildRedisInfoMetric,
   buildWorkloadMetrics,
 } from "../shared/redis-server/metrics";
 import { isServerStateUnknown } from "../shared/redis-server/server";
@@ -19,11 +19,11 @@ import { computeBalance } from "../shared/shares";
 import { compareMemberValues } from "../shared/member-agreement";
 import {
   getReplicaState,
-  isDownstream,
+  isReplicatingFrom,
   isFenced,
   listMasters,
   listReplicas,
-  measureLag,
+  measureReplicaLagBytes,
   getReplicationSourceName,
   type ReplicationSnapshot,
   type ReplicationServer,
@@ -32,7 +32,7 @@ import {
 const engine = "redis-replication";
 const notReported = createMessage("probe/not-told");
 
-export function describeMembers(snapshot: ReplicationSnapshot): readonly EngineMember[] {
+export function listRedisReplicationMembers(snapshot: ReplicationSnapshot): readonly EngineMember[] {
   return snapshot.servers.map((server) => ({
     member: server.member,
     node: server.node,
@@ -44,7 +44,7 @@ export function describeMembers(snapshot: ReplicationSnapshot): readonly EngineM
       {
         name: `${engine}/figure.lagBytes`,
         notableRise: anomalyThresholds.lagBytes,
-        figure: measureLag(snapshot, server),
+        figure: measureReplicaLagBytes(snapshot, server),
       },
       {
         name: `${engine}/figure.lagTime`,
@@ -70,10 +70,10 @@ function describeSource(snapshot: ReplicationSnapshot, server: ReplicationServer
  * Compares client connections and command rates across the servers. Data size is not compared, because every server
  * holds the whole dataset.
  */
-export function measureBalance({ servers }: ReplicationSnapshot): readonly Balance[] {
+export function assessReplicationLoadBalance({ servers }: ReplicationSnapshot): readonly Balance[] {
   return [
     computeBalance("redis-replication/balance.clients", "count", servers, (server) =>
-      buildInfoMetric(server, "count", notReported, ({ clients }) => clients.connected),
+      buildRedisInfoMetric(server, "count", notReported, ({ clients }) => clients.connected),
     ),
     computeBalance("redis-replication/balance.commandRate", "per-second", servers, (server) =>
       buildRateMetric(server, "per-second", ({ statistics }) => statistics.commands),
@@ -81,10 +81,10 @@ export function measureBalance({ servers }: ReplicationSnapshot): readonly Balan
   ];
 }
 
-export function compareServers(snapshot: ReplicationSnapshot): Consistency {
+export function assessReplicationConsistency(snapshot: ReplicationSnapshot): Consistency {
   const { servers } = snapshot;
   const nameMaster = (server: ReplicationServer): string =>
-    listMasters(snapshot).find((master) => master === server || isDownstream(snapshot, server, master))?.member ??
+    listMasters(snapshot).find((master) => master === server || isReplicatingFrom(snapshot, server, master))?.member ??
     getReplicationSourceName(snapshot, server);
   const replicas = buildDetailTable({
     name: "redis-replication/table.replicas",
@@ -96,7 +96,7 @@ export function compareServers(snapshot: ReplicationSnapshot): Consistency {
         "text",
         (replica) => `${engine}/link.${getReplicaState(replica)?.isLinkUp === true ? "up" : "down"}`,
       ],
-      ["redis-replication/column.lagBytes", "bytes", (replica) => measureLag(snapshot, replica)],
+      ["redis-replication/column.lagBytes", "bytes", (replica) => measureReplicaLagBytes(snapshot, replica)],
       ["redis-replication/column.lagTime", "duration", (replica) => getLagTimeMetric(engine, replica)],
       ["redis-replication/column.priority", "count", (replica) => getReplicaState(replica)?.priority ?? notReported],
     ],
@@ -109,7 +109,7 @@ export function compareServers(snapshot: ReplicationSnapshot): Consistency {
         extractMetric(server.info, "text", () => nameMaster(server)),
       ),
       compareMemberValues("redis-replication/claim.replicationId", servers, (server) =>
-        buildInfoMetric(server, "text", notReported, ({ replication }) => replication?.replicationId ?? null),
+        buildRedisInfoMetric(server, "text", notReported, ({ replication }) => replication?.replicationId ?? null),
       ),
     ],
     tables: [replicas, buildSlowLogTable(engine, servers)],

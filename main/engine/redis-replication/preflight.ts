@@ -1,9 +1,9 @@
 import { createMessage } from "../../../contract/i18n/message";
-import type { RedisReplication } from "../../probe/parse/redis-info";
-import { alterReading, type PreflightSupport } from "../shared/preflight";
+import type { RedisReplicationInfo } from "../../probe/parse/redis-info";
+import { mapReadingValue, type PreflightSupport } from "../shared/preflight";
 import { getServerInfo } from "../shared/redis-server/server";
-import { rankCandidates } from "./candidates";
-import { findSoleMaster, getReplicaState, listFollowers, type ReplicationSnapshot } from "./snapshot";
+import { rankFailoverCandidates } from "./candidates";
+import { findSoleMaster, getReplicaState, listDirectReplicas, type ReplicationSnapshot } from "./snapshot";
 
 const startActionCode = "redis-replication/start-server";
 
@@ -23,7 +23,7 @@ export const replicationPreflight: PreflightSupport<ReplicationSnapshot> = {
       }));
     if (master === null || now.servers.length === 1) return starts;
     const { member } = master;
-    const killed = listFollowers(now, master).reduce(
+    const killed = listDirectReplicas(now, master).reduce(
       (snapshot, replica) => {
         const state = getReplicaState(replica);
         const cut = state?.isLinkUp === true ? { ...state, isLinkUp: false, linkDownSeconds: 1 } : null;
@@ -31,7 +31,7 @@ export const replicationPreflight: PreflightSupport<ReplicationSnapshot> = {
       },
       simulator.kill([member]),
     );
-    const [successor] = rankCandidates(killed);
+    const [successor] = rankFailoverCandidates(killed);
     const failover = {
       scenario: createMessage("discover/scenario.leader-down", { member }),
       snapshot: killed,
@@ -51,7 +51,7 @@ export const replicationPreflight: PreflightSupport<ReplicationSnapshot> = {
 function replaceReplication<S extends ReplicationSnapshot>(
   snapshot: S,
   member: string,
-  replication: RedisReplication,
+  replication: RedisReplicationInfo,
 ): S {
   const servers = snapshot.servers.map((server) => {
     const info = server.member === member ? getServerInfo(server) : null;
@@ -60,7 +60,7 @@ function replaceReplication<S extends ReplicationSnapshot>(
     return {
       ...server,
       memberState: { kind: "serving", info: changed },
-      info: alterReading(server.info, () => changed),
+      info: mapReadingValue(server.info, () => changed),
     };
   });
   return { ...snapshot, servers };

@@ -2,7 +2,7 @@ import { parseRedisMap, type SlowLogEntry } from "../../probe/parse/redis-lists"
 import { parseStringReply } from "../../probe/parse/redis-reply";
 import type { Probe, Reading } from "../../probe/probe";
 import { parseAddress } from "../shared/redis-server/address";
-import { buildConfigFileCommand, parseConfigFile, type ConfigFile } from "../shared/redis-server/config-file";
+import { buildRedisConfigScanCommand, parseRedisConfigScan, type RedisConfigFile } from "../shared/redis-server/config-file";
 import { countSentinelsCommand, parseSentinelCount } from "../shared/redis-server/sentinel-presence";
 import {
   createRedisCommandProbe,
@@ -11,13 +11,13 @@ import {
   createCommonRedisProbes,
   createSlowLogProbe,
   type RdbSaveSettings,
-  type ServerProbes,
+  type CommonRedisProbes,
 } from "../shared/redis-server/server";
 import type { ReplicationMemberConfig } from "./settings";
 import { findContainer } from "../shared/control/container";
 import { parseServiceControl } from "../shared/service-control";
 
-export interface ReplicationProbes extends ServerProbes, Readonly<Record<string, Probe<unknown>>> {
+export interface ReplicationProbes extends CommonRedisProbes, Readonly<Record<string, Probe<unknown>>> {
   readonly slowCalls: Probe<readonly SlowLogEntry[]>;
   readonly replicasNeeded: Probe<number>;
   readonly saving: Probe<RdbSaveSettings>;
@@ -29,9 +29,9 @@ export interface ReplicationProbes extends ServerProbes, Readonly<Record<string,
   readonly announcedPing: Probe<string>;
   readonly isWritableAsReplica: Probe<boolean>;
   /** The configuration file, read as the server's OS user. Absent if the server has no configuration file. */
-  readonly config?: Probe<ConfigFile>;
+  readonly config?: Probe<RedisConfigFile>;
   /** The configuration file, read as root if the server's OS user cannot modify it. */
-  readonly rootConfig?: Probe<ConfigFile>;
+  readonly rootConfig?: Probe<RedisConfigFile>;
 }
 
 const readOnlySetting = "replica-read-only";
@@ -40,7 +40,7 @@ function parseIsWritable(text: string): boolean {
   return parseRedisMap(`CONFIG GET ${readOnlySetting}`, text).get(readOnlySetting) === "no";
 }
 
-export function buildProbes(memberConfig: ReplicationMemberConfig): ReplicationProbes {
+export function createRedisReplicationProbes(memberConfig: ReplicationMemberConfig): ReplicationProbes {
   const announced = {
     ...memberConfig,
     settings: { ...memberConfig.settings, ...parseAddress(memberConfig.settings.announced) },
@@ -66,12 +66,12 @@ export function buildProbes(memberConfig: ReplicationMemberConfig): ReplicationP
 function buildConfigProbes({ settings }: ReplicationMemberConfig): Pick<ReplicationProbes, "config" | "rootConfig"> {
   const { configFile, dataDirectory, account } = settings;
   if (configFile === "") return {};
-  const readAs = (runAs: string): Probe<ConfigFile> => ({
+  const readAs = (runAs: string): Probe<RedisConfigFile> => ({
     ask: {
       kind: "run",
-      command: { argv: buildConfigFileCommand(configFile, dataDirectory, [readOnlySetting, "slave-read-only"]), runAs },
+      command: { argv: buildRedisConfigScanCommand(configFile, dataDirectory, [readOnlySetting, "slave-read-only"]), runAs },
     },
-    parse: parseConfigFile,
+    parse: parseRedisConfigScan,
     asked: "for-recoveries",
   });
   // Read a container's configuration file as root, because only root can enter volume directories and the container's
@@ -80,11 +80,11 @@ function buildConfigProbes({ settings }: ReplicationMemberConfig): Pick<Replicat
     return { config: readAs("root") };
   return {
     config: readAs(account),
-    rootConfig: { ...readAs("root"), isNeeded: ({ config }) => !isWritable(config as Reading<ConfigFile>, configFile) },
+    rootConfig: { ...readAs("root"), isNeeded: ({ config }) => !isWritable(config as Reading<RedisConfigFile>, configFile) },
   };
 }
 
-function isWritable(config: Reading<ConfigFile>, mainFile: string): boolean {
+function isWritable(config: Reading<RedisConfigFile>, mainFile: string): boolean {
   if (config.kind !== "value") return false;
   return [mainFile, ...config.value.roleFiles].every((file) => config.value.writableFiles.includes(file));
 }

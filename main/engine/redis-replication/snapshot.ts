@@ -1,22 +1,22 @@
 import type { ObservedMetric } from "../../../contract/model/metric";
-import type { RedisReplication, ConnectedReplica } from "../../probe/parse/redis-info";
+import type { RedisReplicationInfo, ConnectedReplica } from "../../probe/parse/redis-info";
 import type { Reading } from "../../probe/probe";
-import type { MemberReadings, PeerLink } from "../api/member";
+import type { MemberReadings, ReplicationConnection } from "../api/member";
 import { isLoopback } from "../shared/loopback";
 import { formatAddress, parseAddress, type Address } from "../shared/redis-server/address";
-import type { ConfigFile } from "../shared/redis-server/config-file";
+import type { RedisConfigFile } from "../shared/redis-server/config-file";
 import { getLagBytesMetric } from "../shared/redis-server/metrics";
 import {
   hasMasterContactSince,
   getPreviousPollTime,
   getReplicationInfo,
-  buildRedisServer,
+  buildRedisServerSnapshot,
   type RedisServer,
 } from "../shared/redis-server/server";
 import type { ReplicationProbes } from "./probes";
 import type { replicationSettings, ReplicationMemberConfig } from "./settings";
 import { findContainer } from "../shared/control/container";
-import { getRedisServiceControl, findInternalPort, migrateLegacyStartCommand } from "../shared/redis-server/settings";
+import { getRedisServiceControl, getRedisListenPort, migrateLegacyStartCommand } from "../shared/redis-server/settings";
 
 export interface ReplicationServer extends RedisServer {
   readonly memberConfig: ReplicationMemberConfig;
@@ -26,7 +26,7 @@ export interface ReplicationServer extends RedisServer {
   /**
    * The server's parsed configuration file, or null if it has none. Evenkeel reads the file only for recovery actions.
    */
-  readonly config: Reading<ConfigFile> | null;
+  readonly config: Reading<RedisConfigFile> | null;
   /** The OS user as which the configuration file was read. Edits to the file run as the same user. */
   readonly configAccount: string;
 }
@@ -35,22 +35,22 @@ export interface ReplicationSnapshot {
   readonly servers: readonly ReplicationServer[];
 }
 
-export type ReplicaState = Extract<RedisReplication, { readonly role: "replica" }>;
+export type ReplicaState = Extract<RedisReplicationInfo, { readonly role: "replica" }>;
 type ServerReadings = MemberReadings<typeof replicationSettings, ReplicationProbes>;
 
 /**
  * The master address used to fence a server. Nothing can listen on port 0, so a replica of this address rejects writes,
  * never syncs and keeps its data.
  */
-export const fenceAddress: Address = { host: "127.0.0.1", port: 0 };
+export const fencingMasterAddress: Address = { host: "127.0.0.1", port: 0 };
 
-export function buildSnapshot(members: readonly ServerReadings[]): ReplicationSnapshot {
+export function buildRedisReplicationSnapshot(members: readonly ServerReadings[]): ReplicationSnapshot {
   return {
     servers: members.map((member) => {
       const { slowCalls, replicasNeeded, saving, sentinelCount, announcedPing, config, rootConfig } = member.readings;
       const isRootConfig = rootConfig?.kind === "value";
       return {
-        ...buildRedisServer("redis-replication", member, listReceivers(member, members)),
+        ...buildRedisServerSnapshot("redis-replication", member, listReceivers(member, members)),
         memberConfig: migrateLegacyStartCommand(member.memberConfig),
         slowCalls,
         replicasNeeded,
@@ -93,7 +93,7 @@ export function findMemberByAddress<M extends { readonly memberConfig: Replicati
   const matches = members.filter(({ memberConfig }) => {
     const { node, settings } = memberConfig;
     if (host === findContainer(getRedisServiceControl(memberConfig))?.address)
-      return node === from.node && port === findInternalPort(memberConfig);
+      return node === from.node && port === getRedisListenPort(memberConfig);
     const announced = parseAddress(settings.announced);
     if (port !== announced.port && port !== settings.port) return false;
     if (isLoopback(host)) return node === from.node;
@@ -109,8 +109,8 @@ export function getMasterAddress({ masterHost, masterPort }: ReplicaState): Addr
   return { host: masterHost, port: masterPort };
 }
 
-export function listReplicationLinks({ servers }: ReplicationSnapshot): readonly PeerLink[] {
-  return servers.flatMap((server): readonly PeerLink[] => {
+export function listReplicationLinks({ servers }: ReplicationSnapshot): readonly ReplicationConnection[] {
+  return servers.flatMap((server): readonly ReplicationConnection[] => {
     const replica = getReplicaState(server);
     if (replica?.isLinkUp !== true) return [];
     const address = getMasterAddress(replica);
@@ -142,7 +142,7 @@ export function listReplicas({ servers }: ReplicationSnapshot): readonly Replica
 }
 
 export function isFenced(server: ReplicationServer): boolean {
-  return getReplicaState(server)?.masterPort === fenceAddress.port;
+  return getReplicaState(server)?.masterPort === fencingMasterAddress.port;
 }
 
 /** Returns the monitored server that a replica is configured to follow. */
@@ -169,12 +169,12 @@ export function getReplicationSourceName(snapshot: ReplicationSnapshot, replica:
   );
 }
 
-export function listFollowers(snapshot: ReplicationSnapshot, source: ReplicationServer): readonly ReplicationServer[] {
+export function listDirectReplicas(snapshot: ReplicationSnapshot, source: ReplicationServer): readonly ReplicationServer[] {
   return snapshot.servers.filter((server) => findReplicationSource(snapshot, server) === source);
 }
 
 /** Returns true if `replica` replicates from `master`, directly or through other replicas. */
-export function isDownstream(
+export function isReplicatingFrom(
   snapshot: ReplicationSnapshot,
   replica: ReplicationServer,
   master: ReplicationServer,
@@ -201,6 +201,6 @@ export function findReplicaInfoEntry(
   return matches.length === 1 ? (matches[0] ?? null) : null;
 }
 
-export function measureLag(snapshot: ReplicationSnapshot, replica: ReplicationServer): ObservedMetric {
+export function measureReplicaLagBytes(snapshot: ReplicationSnapshot, replica: ReplicationServer): ObservedMetric {
   return getLagBytesMetric("redis-replication", replica, findReplicationSource(snapshot, replica));
 }

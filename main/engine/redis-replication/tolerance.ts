@@ -3,12 +3,12 @@ import type { FailureImpact, FaultTolerance } from "../../../contract/model/tole
 import { getMetricNumber } from "../shared/metric-values";
 import { isServerStateUnknown } from "../shared/redis-server/server";
 import { describePotentialLoss, assessFailoverImpact } from "../shared/failover-impact";
-import { listSuccessors } from "./candidates";
-import { findSoleMaster, listReplicas, measureLag, type ReplicationSnapshot } from "./snapshot";
+import { listSwitchoverCandidates } from "./candidates";
+import { findSoleMaster, listReplicas, measureReplicaLagBytes, type ReplicationSnapshot } from "./snapshot";
 
-export function measureTolerance(snapshot: ReplicationSnapshot): readonly FaultTolerance[] {
+export function assessReplicationFaultTolerance(snapshot: ReplicationSnapshot): readonly FaultTolerance[] {
   const master = findSoleMaster(snapshot);
-  const copies = master === null ? null : [master, ...listSuccessors(snapshot)];
+  const copies = master === null ? null : [master, ...listSwitchoverCandidates(snapshot)];
   const describe = (object: FaultTolerance["object"], count: number | null): FaultTolerance => ({
     object,
     needs: 1,
@@ -36,9 +36,9 @@ export function predictFailureImpact(
 ): readonly FailureImpact[] {
   const master = findSoleMaster(snapshot);
   if (master === null) return [];
-  const successors = listSuccessors(snapshot).filter(({ member }) => !downMembers.has(member));
+  const successors = listSwitchoverCandidates(snapshot).filter(({ member }) => !downMembers.has(member));
   const [best] = successors;
-  const lossBytes = best === undefined ? null : getMetricNumber(measureLag(snapshot, best));
+  const lossBytes = best === undefined ? null : getMetricNumber(measureReplicaLagBytes(snapshot, best));
   return assessFailoverImpact(
     "redis-replication",
     {

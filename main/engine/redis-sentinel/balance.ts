@@ -1,6 +1,6 @@
 import type { Balance } from "../../../contract/model/balance";
 import { createMessage } from "../../../contract/i18n/message";
-import { buildRateMetric, buildInfoMetric } from "../shared/redis-server/metrics";
+import { buildRateMetric, buildRedisInfoMetric } from "../shared/redis-server/metrics";
 import { computeBalance } from "../shared/shares";
 import type { SentinelSnapshot } from "./snapshot";
 
@@ -12,7 +12,7 @@ export function assessSentinelBalance({ data }: SentinelSnapshot): readonly Bala
   const none = createMessage("probe/not-told");
   return [
     computeBalance("redis-sentinel/balance.clients", "count", data, (one) =>
-      buildInfoMetric(one, "count", none, ({ clients }) => clients.connected),
+      buildRedisInfoMetric(one, "count", none, ({ clients }) => clients.connected),
     ),
     computeBalance("redis-sentinel/balance.commandRate", "per-second", data, (one) =>
       buildRateMetric(one, "per-second", ({ statistics }) => statistics.commands),

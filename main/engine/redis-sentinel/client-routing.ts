@@ -1,4 +1,4 @@
-import { createRedisProbe, identifyRedis } from "../shared/client-routing/redis";
+import { createRedisIdentityProbe, getRedisServerIdentity } from "../shared/client-routing/redis";
 import type { RoutingAdapter } from "../shared/client-routing/with-client-routing";
 import type { RedisSentinelProbes } from "./probes";
 import type { redisSentinelSettings } from "./settings";
@@ -12,6 +12,6 @@ export const redisSentinelRouting: RoutingAdapter<typeof redisSentinelSettings, 
   settings: {},
   leaderChanges: { "redis-sentinel/failover": "election", "redis-sentinel/failover-after-loss": "election" },
   locateServer: ({ settings: { kind, host, port } }) => (kind === "data" ? { host, port } : null),
-  identifyServer: ({ info }) => identifyRedis(info),
-  createProbe: createRedisProbe,
+  identifyServer: ({ info }) => getRedisServerIdentity(info),
+  createProbe: createRedisIdentityProbe,
 };

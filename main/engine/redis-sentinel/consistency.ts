@@ -1,4 +1,4 @@
-import type { Consistency, DetailTableData, MemberAgreement } from "../../../contract/model/consistency";
+import type { Consistency, DetailTableData, MemberValueComparison } from "../../../contract/model/consistency";
 import type { ObservedMetric } from "../../../contract/model/metric";
 import { createMessage } from "../../../contract/i18n/message";
 import { buildDetailTable } from "../shared/detail-table";
@@ -6,20 +6,20 @@ import { extractMetric } from "../shared/metric-values";
 import { getLagTimeMetric, buildSlowLogTable } from "../shared/redis-server/metrics";
 import { isServerStateUnknown, getReplicationInfo } from "../shared/redis-server/server";
 import { compareMemberValues } from "../shared/member-agreement";
-import { listStaleEntries, getMemberNameByAddress } from "./health/sentinels";
+import { listDeadMembersInSentinels, getMemberNameByAddress } from "./health/sentinels";
 import { getReplicaLagMetric } from "./members";
 import {
   getServerNameByAddress,
   listReplicas,
   getReplicationSource,
-  type DataServer,
+  type RedisDataServer,
   type Sentinel,
   type SentinelSnapshot,
 } from "./snapshot";
 import type { SentinelMasterEntry } from "./parsers";
 
 export function assessSentinelConsistency(snapshot: SentinelSnapshot): Consistency {
-  const compareSentinelValue = (claim: string, pick: (master: SentinelMasterEntry) => number): MemberAgreement =>
+  const compareSentinelValue = (claim: string, pick: (master: SentinelMasterEntry) => number): MemberValueComparison =>
     compareMemberValues(`redis-sentinel/claim.${claim}`, snapshot.sentinels, ({ master }) =>
       extractMetric(master, "count", pick),
     );
@@ -44,8 +44,8 @@ export function assessSentinelConsistency(snapshot: SentinelSnapshot): Consisten
  * Compares which server each member considers the master. A sentinel reports the address that it gives to clients, a
  * master reports itself, and a replica reports its source.
  */
-function compareReportedMasters(snapshot: SentinelSnapshot): MemberAgreement {
-  const getReportedMaster = (one: DataServer | Sentinel): ObservedMetric => {
+function compareReportedMasters(snapshot: SentinelSnapshot): MemberValueComparison {
+  const getReportedMaster = (one: RedisDataServer | Sentinel): ObservedMetric => {
     if (one.kind === "sentinel")
       return extractMetric(one.master, "text", ({ address }) => getServerNameByAddress(snapshot, address));
     const source = getReplicationSource(one);
@@ -57,7 +57,7 @@ function compareReportedMasters(snapshot: SentinelSnapshot): MemberAgreement {
 }
 
 function buildReplicaTable(snapshot: SentinelSnapshot): DetailTableData {
-  const getReplicaState = (one: DataServer) => {
+  const getReplicaState = (one: RedisDataServer) => {
     const replication = getReplicationInfo(one);
     return replication?.role === "replica" ? replication : null;
   };
@@ -96,7 +96,7 @@ function buildReplicaTable(snapshot: SentinelSnapshot): DetailTableData {
 function buildStaleEntryTable(snapshot: SentinelSnapshot): DetailTableData {
   return buildDetailTable({
     name: "redis-sentinel/table.ghosts",
-    rows: listStaleEntries(snapshot).map((of) => ({
+    rows: listDeadMembersInSentinels(snapshot).map((of) => ({
       subject: getMemberNameByAddress(snapshot, of.address),
       from: of.by[0]?.master.evidence.id ?? "",
       of,

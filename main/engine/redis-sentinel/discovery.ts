@@ -6,7 +6,7 @@ import { mergeDiscoveryResults } from "../shared/merge-discovery-results";
 import { isLoopback } from "../shared/loopback";
 import {
   tryOptionalQuery,
-  buildDiscoveryCall,
+  buildRedisDiscoveryCommand,
   findRedisServers,
   listLocalAddresses,
   inspectRedisServer,
@@ -18,7 +18,7 @@ import {
   type RedisEndpoint,
 } from "../shared/redis-server/discovery";
 import { parseAddress } from "../shared/redis-server/address";
-import { findSentinelManagedServer, type ReplicationChainLink } from "../shared/redis-server/upstream";
+import { findSentinelManagedServer, type RedisEndpointWithInfo } from "../shared/redis-server/upstream";
 import { findContainer, mapPathToHost } from "../shared/control/container";
 
 const emptyDiscovery: HostDiscoveryResult = { members: [], peers: [], problems: [] };
@@ -141,7 +141,7 @@ async function readSentinelViews(ask: DiscoveryContext, place: RedisEndpoint): P
   const list = async (...words: readonly string[]): Promise<readonly ReadonlyMap<string, string>[]> =>
     parseRedisMapList(
       `SENTINEL ${words[0] ?? ""}`,
-      await ask.call(buildDiscoveryCall(place, ["SENTINEL", ...words], true)),
+      await ask.call(buildRedisDiscoveryCommand(place, ["SENTINEL", ...words], true)),
     );
   const address = (pairs: ReadonlyMap<string, string>): string => `${pairs.get("ip") ?? ""}:${pairs.get("port") ?? ""}`;
   const masters = await list("MASTERS");
@@ -169,10 +169,10 @@ function findView(views: readonly SentinelView[], runId: string): SentinelView |
 async function findRemoteView(
   ask: DiscoveryContext,
   own: readonly SentinelView[],
-  { place, info }: ReplicationChainLink,
+  { place, info }: RedisEndpointWithInfo,
 ): Promise<{ readonly view: SentinelView | undefined; readonly sentinelHosts: readonly string[] }> {
   const clients = await tryOptionalQuery(async () =>
-    parseClientList(await ask.call(buildDiscoveryCall(place, ["CLIENT", "LIST"]))),
+    parseClientList(await ask.call(buildRedisDiscoveryCommand(place, ["CLIENT", "LIST"]))),
   );
   const sentinelHosts = (clients ?? [])
     .filter(({ name }) => /^sentinel-[0-9a-f]+-cmd$/.test(name))

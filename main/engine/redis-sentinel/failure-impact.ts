@@ -12,7 +12,7 @@ import {
   listActiveSentinels,
   type SentinelSnapshot,
 } from "./snapshot";
-import { countUsableSentinels, countRequiredVotes } from "./tolerance";
+import { countUsableSentinels, countRequiredSentinelVotes } from "./tolerance";
 
 /**
  * Predicts the impact of losing each member. The master is replaced if enough sentinels agree. A data server and a
@@ -23,7 +23,7 @@ export function assessSentinelFailureImpact(
   downMembers: ReadonlySet<string>,
 ): readonly FailureImpact[] {
   const master = findSoleMaster(snapshot);
-  const needs = countRequiredVotes(snapshot);
+  const needs = countRequiredSentinelVotes(snapshot);
   if (master === null || needs === null || isQuorumUnknown(snapshot)) return [];
   const watching = listActiveSentinels(snapshot).map(({ member }) => member);
   const spare = countUsableSentinels(snapshot) - needs;
@@ -40,7 +40,7 @@ export function assessSentinelFailureImpact(
     copies: replicas.map(({ member }) => member),
     heirs,
     mayMiss: snapshot.data.some(isServerStateUnknown),
-    getCandidateLagBytes: (heir: string) => lags.get(heir) ?? null,
+    getCandidateLagBytes: (candidate: string) => lags.get(candidate) ?? null,
     waitedMs: waits.length === 0 ? undefined : Math.max(...waits),
   };
   const noQuorumOutcome = createMessage("redis-sentinel/gone.no-votes", { heir: heirs[0] ?? "" });

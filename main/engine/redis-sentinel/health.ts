@@ -15,8 +15,8 @@ import {
   createMasterDownRule,
   noQuorumRule,
   tiltModeRule,
-  staleEntryRule,
-  nodePartlyReadRule,
+  deadMemberStillListedRule,
+  incompleteSentinelReadingsRule,
   noActiveSentinelRule,
 } from "./health/sentinels";
 import { memberNotMonitoredRule } from "./health/unmonitored";
@@ -34,12 +34,12 @@ export const sentinelHealthRules: readonly SentinelRule[] = [
   createMasterDownRule("ObjectivelyDown", "critical", (flags) => flags.includes("o_down")),
   createMasterDownRule("SubjectivelyDown", "watch", (flags) => flags.includes("s_down") && !flags.includes("o_down")),
   tiltModeRule,
-  staleEntryRule,
+  deadMemberStillListedRule,
   memberNotMonitoredRule,
   wrongMasterRule,
   replicaLinkDownRule,
   replicaLaggingRule,
   noPromotableReplicaRule,
-  nodePartlyReadRule,
+  incompleteSentinelReadingsRule,
   ...createRedisServerRules<SentinelSnapshot>("redis-sentinel", ({ members }) => members),
 ];

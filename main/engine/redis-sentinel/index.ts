@@ -15,7 +15,7 @@ import zhCN from "./messages.zh-CN.json";
 import { redisSentinelPreflight } from "./preflight";
 import { createSentinelProbes } from "./probes";
 import { sentinelFailoverAction, emergencyFailoverAction } from "./recovery/failover";
-import { forgetStaleEntriesAction } from "./recovery/forget";
+import { removeDeadMembersAction } from "./recovery/forget";
 import { redisSentinelEvaluators } from "./recovery/conditions";
 import { repointReplicaAction } from "./recovery/replica";
 import { restartMemberAction, startMemberAction } from "./recovery/restart";
@@ -48,7 +48,7 @@ export const redisSentinelEngine = defineEngine(
     recoveries: [
       sentinelFailoverAction,
       emergencyFailoverAction,
-      forgetStaleEntriesAction,
+      removeDeadMembersAction,
       repointReplicaAction,
       startMemberAction,
       restartMemberAction,

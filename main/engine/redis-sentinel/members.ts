@@ -8,14 +8,14 @@ import {
   getLagBytesMetric,
   getLagTimeMetric,
   getRedisRoleMetric,
-  buildInfoMetric,
+  buildRedisInfoMetric,
   buildWorkloadMetrics,
 } from "../shared/redis-server/metrics";
 import {
   findDataServerByAddress,
   getServerNameByAddress,
   getReplicationSource,
-  type DataServer,
+  type RedisDataServer,
   type Sentinel,
   type SentinelSnapshot,
 } from "./snapshot";
@@ -30,7 +30,7 @@ export function listSentinelMembers(snapshot: SentinelSnapshot): readonly Engine
   }));
 }
 
-function buildDataServerMetrics(snapshot: SentinelSnapshot, one: DataServer): readonly NamedMetric[] {
+function buildDataServerMetrics(snapshot: SentinelSnapshot, one: RedisDataServer): readonly NamedMetric[] {
   const source = getReplicationSource(one);
   const id = one.info.evidence.id;
   return [
@@ -94,7 +94,7 @@ function buildSentinelMetrics(snapshot: SentinelSnapshot, one: Sentinel): readon
     },
     {
       name: "redis-sentinel/figure.tilt",
-      figure: buildInfoMetric(
+      figure: buildRedisInfoMetric(
         one,
         "flag",
         createMessage("probe/not-told"),
@@ -103,11 +103,11 @@ function buildSentinelMetrics(snapshot: SentinelSnapshot, one: Sentinel): readon
     },
     {
       name: "redis-sentinel/figure.version",
-      figure: buildInfoMetric(one, "text", createMessage("probe/not-told"), ({ version }) => version),
+      figure: buildRedisInfoMetric(one, "text", createMessage("probe/not-told"), ({ version }) => version),
     },
     {
       name: "redis-sentinel/figure.uptime",
-      figure: buildInfoMetric(
+      figure: buildRedisInfoMetric(
         one,
         "duration",
         createMessage("probe/not-told"),
@@ -118,6 +118,6 @@ function buildSentinelMetrics(snapshot: SentinelSnapshot, one: Sentinel): readon
 }
 
 /** Returns how many bytes the replica is behind the last polled offset of its master. */
-export function getReplicaLagMetric(snapshot: SentinelSnapshot, one: DataServer): ObservedMetric {
+export function getReplicaLagMetric(snapshot: SentinelSnapshot, one: RedisDataServer): ObservedMetric {
   return getLagBytesMetric("redis-sentinel", one, findDataServerByAddress(snapshot, getReplicationSource(one) ?? ""));
 }

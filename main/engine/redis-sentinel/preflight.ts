@@ -1,5 +1,5 @@
 import { createMessage } from "../../../contract/i18n/message";
-import { alterReading, type PreflightSupport } from "../shared/preflight";
+import { mapReadingValue, type PreflightSupport } from "../shared/preflight";
 import { findDataServerByAddress, type Sentinel, type SentinelSnapshot } from "./snapshot";
 
 export const redisSentinelPreflight: PreflightSupport<SentinelSnapshot> = {
@@ -13,8 +13,8 @@ export const redisSentinelPreflight: PreflightSupport<SentinelSnapshot> = {
     // Simulate a lost quorum, because with a quorum the sentinels fail over without Evenkeel.
     const loseQuorum = (sentinel: Sentinel): Sentinel => ({
       ...sentinel,
-      master: alterReading(sentinel.master, (seen) => ({ ...seen, flags: ["s_down", "master", "disconnected"] })),
-      quorum: alterReading(sentinel.quorum, () => ({ usableCount: 1, lacksQuorum: true, lacksMajority: true })),
+      master: mapReadingValue(sentinel.master, (seen) => ({ ...seen, flags: ["s_down", "master", "disconnected"] })),
+      quorum: mapReadingValue(sentinel.quorum, () => ({ usableCount: 1, lacksQuorum: true, lacksMajority: true })),
     });
     const sentinels = killed.sentinels.map(loseQuorum);
     const members = killed.members.map((one) => sentinels.find(({ member }) => member === one.member) ?? one);

@@ -7,7 +7,7 @@ import {
   createCommonRedisProbes,
   createSlowLogProbe,
   type RdbSaveSettings,
-  type ServerProbes,
+  type CommonRedisProbes,
 } from "../shared/redis-server/server";
 import type { SentinelMemberConfig } from "./settings";
 import {
@@ -22,7 +22,7 @@ import {
 } from "./parsers";
 
 /** Data servers and sentinels have different probes. A probe that does not apply to a member is absent. */
-export interface RedisSentinelProbes extends ServerProbes, Readonly<Record<string, Probe<unknown>>> {
+export interface RedisSentinelProbes extends CommonRedisProbes, Readonly<Record<string, Probe<unknown>>> {
   readonly slowCalls?: Probe<readonly SlowLogEntry[]>;
   readonly replicasNeeded?: Probe<number>;
   readonly saving?: Probe<RdbSaveSettings>;

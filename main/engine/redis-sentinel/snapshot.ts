@@ -7,7 +7,7 @@ import {
   isServerStateUnknown,
   getPreviousPollTime,
   getReplicationInfo,
-  buildRedisServer,
+  buildRedisServerSnapshot,
   type RedisServer,
 } from "../shared/redis-server/server";
 import type { RedisSentinelProbes } from "./probes";
@@ -19,7 +19,7 @@ interface Member extends RedisServer {
   readonly memberConfig: SentinelMemberConfig;
 }
 
-export interface DataServer extends Member {
+export interface RedisDataServer extends Member {
   readonly kind: "data";
 }
 
@@ -33,8 +33,8 @@ export interface Sentinel extends Member {
 
 export interface SentinelSnapshot {
   /** All members, in inventory order. */
-  readonly members: readonly (DataServer | Sentinel)[];
-  readonly data: readonly DataServer[];
+  readonly members: readonly (RedisDataServer | Sentinel)[];
+  readonly data: readonly RedisDataServer[];
   readonly sentinels: readonly Sentinel[];
   /**
    * Maps each `host:port` address that sentinels and replicas report to the name of the data server at that address.
@@ -49,14 +49,14 @@ type Readings = MemberReadings<typeof redisSentinelSettings, RedisSentinelProbes
 export function buildSentinelSnapshot(readings: readonly Readings[]): SentinelSnapshot {
   const members = readings.map((one) => buildMember(one, readings));
   const sentinels = members.filter((one): one is Sentinel => one.kind === "sentinel");
-  const data = members.filter((one): one is DataServer => one.kind === "data");
+  const data = members.filter((one): one is RedisDataServer => one.kind === "data");
   const places = mapAddressesToMembers(data, sentinels);
   return { members, sentinels, data, places, told: chooseAdvertisedMaster(data, sentinels, places) };
 }
 
-function buildMember(read: Readings, all: readonly Readings[]): DataServer | Sentinel {
+function buildMember(read: Readings, all: readonly Readings[]): RedisDataServer | Sentinel {
   const shared = {
-    ...buildRedisServer("redis-sentinel", read, listPeersInContact(read, all)),
+    ...buildRedisServerSnapshot("redis-sentinel", read, listPeersInContact(read, all)),
     memberConfig: migrateLegacyStartCommand(read.memberConfig),
   };
   const { master, replicas, sentinels, quorum, slowCalls = null, replicasNeeded = null, saving = null } = read.readings;
@@ -110,7 +110,7 @@ function getRunId(info: Reading<RedisInfo> | undefined): string | null {
  * adds the master addresses that replicas use, matched by replication ID.
  */
 function mapAddressesToMembers(
-  data: readonly DataServer[],
+  data: readonly RedisDataServer[],
   sentinels: readonly Sentinel[],
 ): ReadonlyMap<string, string> {
   const places = new Map(data.map(({ memberConfig, member }) => [memberConfig.settings.announced, member]));
@@ -121,11 +121,11 @@ function mapAddressesToMembers(
     }),
   );
   for (const { master, replicas } of sentinels) {
-    const heard = [
+    const reportedServers = [
       ...(replicas.kind === "value" ? replicas.value : []),
       ...(master.kind === "value" ? [master.value] : []),
     ];
-    for (const { address, runId } of heard) {
+    for (const { address, runId } of reportedServers) {
       const member = byRunId.get(runId);
       if (member !== undefined) places.set(address, member);
     }
@@ -149,7 +149,7 @@ function mapAddressesToMembers(
  * report.
  */
 function chooseAdvertisedMaster(
-  data: readonly DataServer[],
+  data: readonly RedisDataServer[],
   sentinels: readonly Sentinel[],
   places: ReadonlyMap<string, string>,
 ): SentinelSnapshot["told"] {
@@ -173,12 +173,12 @@ function chooseAdvertisedMaster(
   return leading ?? null;
 }
 
-export function findSentinelMember({ members }: SentinelSnapshot, member: string): DataServer | Sentinel | null {
+export function findSentinelMember({ members }: SentinelSnapshot, member: string): RedisDataServer | Sentinel | null {
   return members.find((one) => one.member === member) ?? null;
 }
 
 /** Returns the data server at an address that a sentinel or replica reports, or null if it is not in the inventory. */
-export function findDataServerByAddress({ data, places }: SentinelSnapshot, address: string): DataServer | null {
+export function findDataServerByAddress({ data, places }: SentinelSnapshot, address: string): RedisDataServer | null {
   const member = places.get(address);
   return data.find((one) => one.member === member) ?? null;
 }
@@ -188,21 +188,21 @@ export function getServerNameByAddress(snapshot: SentinelSnapshot, address: stri
 }
 
 /** Lists the data servers that report the master role. */
-export function listMasters({ data }: SentinelSnapshot): readonly DataServer[] {
+export function listMasters({ data }: SentinelSnapshot): readonly RedisDataServer[] {
   return data.filter((one) => getReplicationInfo(one)?.role === "master");
 }
 
-export function findSoleMaster(snapshot: SentinelSnapshot): DataServer | null {
+export function findSoleMaster(snapshot: SentinelSnapshot): RedisDataServer | null {
   const masters = listMasters(snapshot);
   return masters.length === 1 ? (masters[0] ?? null) : null;
 }
 
-export function listReplicas({ data }: SentinelSnapshot): readonly DataServer[] {
+export function listReplicas({ data }: SentinelSnapshot): readonly RedisDataServer[] {
   return data.filter((one) => getReplicationInfo(one)?.role === "replica");
 }
 
 /** Returns the `address:port` that a replica replicates from. */
-export function getReplicationSource(server: DataServer): string | null {
+export function getReplicationSource(server: RedisDataServer): string | null {
   const replication = getReplicationInfo(server);
   return replication?.role === "replica" ? `${replication.masterHost}:${replication.masterPort}` : null;
 }
@@ -211,7 +211,7 @@ export function getReplicationSource(server: DataServer): string | null {
  * Returns whether any sentinel lists this server as a replica, or null if no sentinel could be queried. Sentinels learn
  * of replicas only from the master's INFO, so they never list a chained replica.
  */
-export function isKnownToSentinels({ sentinels, places }: SentinelSnapshot, { member }: DataServer): boolean | null {
+export function isKnownToSentinels({ sentinels, places }: SentinelSnapshot, { member }: RedisDataServer): boolean | null {
   const told = sentinels.flatMap(({ replicas }) => (replicas.kind === "value" ? [replicas.value] : []));
   return told.length === 0 ? null : told.flat().some(({ address }) => places.get(address) === member);
 }
@@ -220,12 +220,12 @@ export function isKnownToSentinels({ sentinels, places }: SentinelSnapshot, { me
  * Returns true if the server receives the master's writes through another replica. Sentinels do not reconfigure such a
  * replica, and the chain is assumed to be intentional.
  */
-export function isChainedReplica(snapshot: SentinelSnapshot, server: DataServer): boolean {
+export function isChainedReplica(snapshot: SentinelSnapshot, server: RedisDataServer): boolean {
   const { told } = snapshot;
   if (told === null || isKnownToSentinels(snapshot, server) !== false) return false;
   const master = getServerNameByAddress(snapshot, told.address);
-  const passed = new Set<DataServer>();
-  let at: DataServer | null = server;
+  const passed = new Set<RedisDataServer>();
+  let at: RedisDataServer | null = server;
   while (at !== null && !passed.has(at)) {
     passed.add(at);
     const source: string = getReplicationSource(at) ?? "";
@@ -240,7 +240,7 @@ export function isChainedReplica(snapshot: SentinelSnapshot, server: DataServer)
  * up or went down recently enough. While the master is serving, a replica whose link is down does not count, although
  * Sentinel might accept it.
  */
-export function isPromotableReplica(snapshot: SentinelSnapshot, server: DataServer): boolean {
+export function isPromotableReplica(snapshot: SentinelSnapshot, server: RedisDataServer): boolean {
   const replication = getReplicationInfo(server);
   if (replication?.role !== "replica" || replication.priority === 0 || isKnownToSentinels(snapshot, server) === false)
     return false;
@@ -255,7 +255,7 @@ export function isPromotableReplica(snapshot: SentinelSnapshot, server: DataServ
 /**
  * Returns true if the replica's source is serving. If the source address matches no member, any serving master counts.
  */
-function isMasterServing(snapshot: SentinelSnapshot, server: DataServer): boolean {
+function isMasterServing(snapshot: SentinelSnapshot, server: RedisDataServer): boolean {
   const source = findDataServerByAddress(snapshot, getReplicationSource(server) ?? "");
   return source === null ? listMasters(snapshot).length > 0 : getServerInfo(source) !== null;
 }
@@ -279,7 +279,7 @@ const downAfterMultiplier = 10;
  * master's downtime plus ten times `down-after-milliseconds`. Unlike Sentinel, this also rejects a replica that has not
  * synced since it started.
  */
-function passesSentinelSelection({ master, replicas }: Sentinel, server: DataServer): boolean {
+function passesSentinelSelection({ master, replicas }: Sentinel, server: RedisDataServer): boolean {
   const replication = getReplicationInfo(server);
   if (master.kind !== "value" || replicas.kind !== "value" || replication?.role !== "replica") return false;
   const { announced } = server.memberConfig.settings;

@@ -16,7 +16,7 @@ import {
  */
 export function assessSentinelTolerance(snapshot: SentinelSnapshot): readonly FaultTolerance[] {
   const evidence = snapshot.members.map(({ info }) => info.evidence.id);
-  const needs = countRequiredVotes(snapshot);
+  const needs = countRequiredSentinelVotes(snapshot);
   const usable = isQuorumUnknown(snapshot) ? null : countUsableSentinels(snapshot);
   const master = findSoleMaster(snapshot);
   const eligible = snapshot.data.filter((one) => isPromotableReplica(snapshot, one)).length;
@@ -54,7 +54,7 @@ export function assessSentinelTolerance(snapshot: SentinelSnapshot): readonly Fa
  * Returns how many sentinels a failover needs: the configured quorum or a majority of all known sentinels, whichever is
  * larger. Returns null if no sentinel could be read.
  */
-export function countRequiredVotes(snapshot: SentinelSnapshot): number | null {
+export function countRequiredSentinelVotes(snapshot: SentinelSnapshot): number | null {
   const all = countKnownSentinels(snapshot);
   const quorums = snapshot.sentinels.flatMap(({ master }) => (master.kind === "value" ? [master.value.quorum] : []));
   return all === null ? null : Math.max(...quorums, Math.floor(all / 2) + 1);

@@ -1,13 +1,13 @@
 import { createMessage, type MessageCode, type MessageParam, type Message } from "../../../contract/i18n/message";
 import type { ConditionCheck, Condition } from "../api/recovery";
-import type { MemberEngine } from "./messages";
+import type { ServerEngineId } from "./messages";
 
 /** The parameters of a condition about one member. */
-export interface MemberParams {
+export interface MemberConditionParams {
   readonly member: string;
 }
 /** The parameters of a condition about one process of a member. */
-export interface ProcessParams extends MemberParams {
+export interface ProcessConditionParams extends MemberConditionParams {
   readonly pid: number;
 }
 
@@ -24,7 +24,7 @@ type CheckParams<C> = C extends (now: never, ...facts: infer F) => Message | nul
  * any.
  */
 type ConditionArgs<F> = F extends readonly [infer One]
-  ? MemberParams extends One
+  ? MemberConditionParams extends One
     ? [member: string]
     : [facts: One]
   : [];
@@ -43,7 +43,7 @@ interface ConditionSet<S, C> {
  * Defines an engine's recovery conditions from its check functions. For a check named `inSync`,
  * `conditions.inSync(member)` creates the condition to store in a plan, and the check evaluates it.
  */
-export function defineConditions<S>(engine: MemberEngine) {
+export function defineConditions<S>(engine: ServerEngineId) {
   return <const C extends TypedChecks<S>>(checks: C): ConditionSet<S, C> => {
     const entries = Object.entries(checks).map(([name, check]) => ({
       code: getConditionCode(engine, name),
@@ -66,7 +66,7 @@ export function defineConditions<S>(engine: MemberEngine) {
 /**
  * Derives a condition's stored message code from its name. For example, etcd's `inSync` becomes `etcd/holds.in-sync`.
  */
-function getConditionCode(engine: MemberEngine, name: string): MessageCode {
+function getConditionCode(engine: ServerEngineId, name: string): MessageCode {
   // The compiler cannot verify a code that is built at run time, so a test checks that its message exists.
   return `${engine}/holds.${name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}` as MessageCode;
 }

@@ -1,6 +1,6 @@
 import type { FailureImpact } from "../../../contract/model/tolerance";
 import { createMessage, type Message } from "../../../contract/i18n/message";
-import type { MemberEngine } from "./messages";
+import type { ServerEngineId } from "./messages";
 
 /** A leader and its replicas, some of which could replace it. */
 export interface FailoverGroup {
@@ -21,7 +21,7 @@ export interface FailoverGroup {
  * describe what happens when the leader fails while a candidate is available.
  */
 export function assessFailoverImpact(
-  engine: MemberEngine,
+  engine: ServerEngineId,
   { leader, copies, heirs, mayMiss, getCandidateLagBytes, waitedMs }: FailoverGroup,
   leaderImpact: Omit<FailureImpact, "member"> | null = null,
 ): readonly FailureImpact[] {
@@ -52,7 +52,7 @@ export function assessFailoverImpact(
  * Describes the potential data loss, using the candidate with the largest lag. Zero lag now does not guarantee that
  * later writes are safe.
  */
-export function describePotentialLoss(engine: MemberEngine, lagsBytes: readonly (number | null)[]): Message {
+export function describePotentialLoss(engine: ServerEngineId, lagsBytes: readonly (number | null)[]): Message {
   const knownLags = lagsBytes.filter((one) => one !== null);
   if (knownLags.length < lagsBytes.length) return createMessage(`${engine}/gone.loss-unknown`);
   const bytes = Math.max(0, ...knownLags);

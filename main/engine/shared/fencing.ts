@@ -1,16 +1,16 @@
-import type { Risk } from "../../../contract/model/recovery";
+import type { RecoveryRiskLevel } from "../../../contract/model/recovery";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { Reading } from "../../probe/probe";
-import type { Condition, StepEffect, Step } from "../api/recovery";
+import type { Condition, RecoveryStepCommand, Step } from "../api/recovery";
 import { findContainer } from "./control/container";
 import type { ServiceManagerState } from "./service-manager";
-import { getHungPid, type ProcessMember } from "./member-process";
-import type { MemberEngine } from "./messages";
+import { getHungPid, type MemberWithProcess } from "./member-process";
+import type { ServerEngineId } from "./messages";
 import { canFence, createKillEffect, createFenceEffect } from "./service";
 import { parseServiceControl, type ServiceControl } from "./service-control";
 
 /** A member that is about to be replaced, with the state of its service manager. */
-export interface ReplacedMember extends ProcessMember {
+export interface MemberToFence extends MemberWithProcess {
   readonly keeper: Reading<ServiceManagerState>;
 }
 
@@ -24,7 +24,7 @@ export interface FencingPlan {
    * Set to the data loss risk level if the member could restart despite the fencing. The operator must then accept that
    * risk.
    */
-  readonly risk?: Risk & "R3";
+  readonly risk?: RecoveryRiskLevel & "R3";
   /**
    * How long to verify that the fenced member stays stopped. If nonzero, it exceeds the service manager's restart
    * delay.
@@ -61,8 +61,8 @@ const unknownRestartDelayMs = 60_000;
  * managers.
  */
 export function planMemberFencing(
-  engine: MemberEngine,
-  target: ProcessMember,
+  engine: ServerEngineId,
+  target: MemberWithProcess,
   { lock, end, isDemotedByOthers }: FencingOptions = {},
 ): FencingPlan {
   const { member, node } = target;
@@ -104,8 +104,8 @@ export function planMemberFencing(
  * stop it even if it has exited, because a restart may be pending. `keeper` is null if no service manager can be used.
  */
 function buildTerminateSteps(
-  engine: MemberEngine,
-  target: ProcessMember,
+  engine: ServerEngineId,
+  target: MemberWithProcess,
   keeper: ServiceControl | null,
 ): readonly Step[] {
   const { member, node, memberConfig } = target;
@@ -144,6 +144,6 @@ function buildTerminateSteps(
  * Builds the command that kills a hung process directly. A process in a container is killed as root, because its user
  * may map to a different account on the host.
  */
-function buildKillEffect({ control, account }: ProcessMember["memberConfig"]["settings"], pid: number): StepEffect {
+function buildKillEffect({ control, account }: MemberWithProcess["memberConfig"]["settings"], pid: number): RecoveryStepCommand {
   return createKillEffect(null, findContainer(parseServiceControl(control)) === null ? account : "root", pid);
 }

@@ -5,7 +5,7 @@ import { isLoopback } from "./loopback";
  * Prints a host's current addresses from the kernel's tables, using only shell builtins. At most 4,000 lines are read,
  * because a router's table can be huge.
  */
-export const addressesScript = `count=0 last=
+export const listHostAddressesScript = `count=0 last=
 [ ! -r /proc/net/fib_trie ] || while [ "$count" -lt 4000 ] && read -r mark word rest; do count=$((count + 1))
  case "$mark $word $rest" in "|-- "*) last=$word ;; "/32 host LOCAL") echo "address $last" ;; esac
 done </proc/net/fib_trie

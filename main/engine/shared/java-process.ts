@@ -1,5 +1,5 @@
 import type { HostProcess } from "../api/discovery";
-import { toDialAddress, findContainer, mapPathToHost } from "./control/container";
+import { toHostReachableAddress, findContainer, mapPathToHost } from "./control/container";
 
 /**
  * Returns the value of the Java system property `-Dname=value`. If it is repeated, the last one is used, as in the JVM.
@@ -17,7 +17,7 @@ export function listClassPath({ argv, environment }: HostProcess): readonly stri
 /**
  * Resolves a path against the process's working directory. For a container, the result is a path inside the container.
  */
-export function resolvePath({ workingDirectory }: HostProcess, path: string): string {
+export function resolveProcessPath({ workingDirectory }: HostProcess, path: string): string {
   return path === "" || path.startsWith("/") || workingDirectory === ""
     ? path
     : `${workingDirectory.replace(/\/$/, "")}/${path}`;
@@ -27,10 +27,10 @@ export function resolvePath({ workingDirectory }: HostProcess, path: string): st
  * Converts a comma-separated list of paths as the server sees them to paths on the host. Container paths that are not
  * on a volume are omitted.
  */
-export function mapToHost(process: HostProcess, paths: string): string {
+export function mapServerPathsToHost(process: HostProcess, paths: string): string {
   return paths
     .split(",")
-    .flatMap((path) => (path === "" ? [] : (mapPathToHost(process.service, resolvePath(process, path)) ?? [])))
+    .flatMap((path) => (path === "" ? [] : (mapPathToHost(process.service, resolveProcessPath(process, path)) ?? [])))
     .join(",");
 }
 
@@ -38,17 +38,17 @@ export function mapToHost(process: HostProcess, paths: string): string {
  * Returns the address at which the host can connect to the server. Names from a container's own network do not resolve
  * on the host.
  */
-export function mapAddress(
+export function mapServerAddressToHost(
   { service }: HostProcess,
   host: string,
   port: number,
 ): { readonly host: string; readonly port: number } {
   const hasOwnNetwork = (findContainer(service)?.address ?? "") !== "";
-  return toDialAddress(service, hasOwnNetwork ? "0.0.0.0" : host, port);
+  return toHostReachableAddress(service, hasOwnNetwork ? "0.0.0.0" : host, port);
 }
 
 /** Removes variables from an environment. */
-export function omitVariables(
+export function omitEnvironmentVariables(
   environment: Readonly<Record<string, string>>,
   isOmitted: (name: string) => boolean,
 ): Record<string, string> {

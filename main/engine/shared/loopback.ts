@@ -7,7 +7,7 @@ export function isLoopback(host: string): boolean {
 /**
  * Converts a listen address to the address for connecting from the same host. A wildcard becomes the loopback address.
  */
-export function listenToConnectHost(listensOn: string): string {
+export function toLocalConnectAddress(listensOn: string): string {
   const bare = listensOn.replace(/^\[|\]$/g, "");
   if (bare === "" || bare === "*" || bare === "0.0.0.0") return "127.0.0.1";
   return bare === "::" ? "::1" : bare;

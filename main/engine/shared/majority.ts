@@ -8,7 +8,7 @@ export interface MemberReport<T> {
 }
 
 /** Returns the value that the most members report; null if there are no reports. */
-export function findMostReported<T>(reports: readonly MemberReport<T>[]): T | null {
+export function findMostReportedValue<T>(reports: readonly MemberReport<T>[]): T | null {
   const tally = new Map<string, { readonly says: T; readonly count: number; readonly epoch: number }>();
   for (const { says, text, epoch } of reports) {
     const known = tally.get(text);

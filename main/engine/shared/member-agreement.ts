@@ -1,4 +1,4 @@
-import type { MemberAgreement } from "../../../contract/model/consistency";
+import type { MemberValueComparison } from "../../../contract/model/consistency";
 import type { ObservedMetric } from "../../../contract/model/metric";
 
 /**
@@ -8,7 +8,7 @@ export function compareMemberValues<M extends { readonly member: string }>(
   claim: string,
   members: readonly M[],
   getValue: (member: M) => ObservedMetric,
-): MemberAgreement {
+): MemberValueComparison {
   const reports = members.map((one) => ({ member: one.member, says: getValue(one) }));
   const values = reports.flatMap(({ says }) => (says.state === "known" ? [says.value] : []));
   const counts = new Map<string | number | boolean, number>();

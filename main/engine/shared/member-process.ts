@@ -1,10 +1,10 @@
 import { createMessage, type MessageCode, type Message } from "../../../contract/i18n/message";
-import { isTimeoutReason, type Reading } from "../../probe/probe";
+import { isTimeoutMessage, type Reading } from "../../probe/probe";
 import { quoteShellArgs } from "../../ssh/quote";
-import type { MemberParams, ProcessParams } from "./conditions";
+import type { MemberConditionParams, ProcessConditionParams } from "./conditions";
 import { findControlBlockers } from "./control/blockers";
-import type { Condition, StepEffect, PlannedSteps, Step } from "../api/recovery";
-import type { MemberEngine } from "./messages";
+import type { Condition, RecoveryStepCommand, PlannedSteps, Step } from "../api/recovery";
+import type { ServerEngineId } from "./messages";
 import { compareActivity, type ProcessActivityStats } from "./process-activity";
 import type { ServiceManagerState } from "./service-manager";
 import type { Liveness } from "./process-liveness";
@@ -16,7 +16,7 @@ import { parseServiceControl, type ServiceControl } from "./service-control";
  * confirmed to be frozen. `silent`: it runs but does not respond. `refusing`: it responds with an error. `unseen`: its
  * state is unknown. In the last three states it may still serve clients.
  */
-export type NotServingState =
+export type UnresponsiveMemberState =
   | { readonly kind: "stopped" }
   | { readonly kind: "hung"; readonly pid: number; readonly reason: Message }
   | { readonly kind: "silent"; readonly pid: number; readonly reason: Message }
@@ -38,21 +38,21 @@ export interface LivenessEvidence {
  * `hung` only if it timed out in two polls and neither used CPU time nor sent data in between. Otherwise it may still
  * be alive.
  */
-export function classifyNotServing(
-  engine: MemberEngine,
+export function classifyUnresponsiveMember(
+  engine: ServerEngineId,
   member: string,
   reason: Message,
   livenessEvidence: LivenessEvidence,
-): NotServingState {
+): UnresponsiveMemberState {
   const { liveness, activity, activityBefore, receivers } = livenessEvidence;
   if (liveness.kind !== "value") return { kind: "unseen", reason };
   // No matching process was found. If the port still responds, the member is not stopped; its saved process settings
   // are outdated, for example after an upgrade.
   if (liveness.value.kind === "not-running")
-    return isServiceResponse(reason) ? { kind: "refusing", reason } : { kind: "stopped" };
-  if (!isTimeoutReason(reason) && !liveness.value.isStopped) return { kind: "refusing", reason };
+    return isErrorFromOpenPort(reason) ? { kind: "refusing", reason } : { kind: "stopped" };
+  if (!isTimeoutMessage(reason) && !liveness.value.isStopped) return { kind: "refusing", reason };
   const { pid } = liveness.value;
-  const toUnresponsive = (contradicts: Message): NotServingState => ({ kind: "silent", pid, reason: contradicts });
+  const toUnresponsive = (contradicts: Message): UnresponsiveMemberState => ({ kind: "silent", pid, reason: contradicts });
   if (receivers.length > 0)
     return toUnresponsive(createMessage(`${engine}/silent.feeds`, { member, pid, receivers: receivers.join(", ") }));
   const seen = compareActivity(activityBefore, activity);
@@ -71,31 +71,31 @@ export function classifyNotServing(
 }
 
 /** Returns true if an error came from a service that accepted the connection, which proves that the port is open. */
-export function isServiceResponse({ code }: Message): boolean {
+export function isErrorFromOpenPort({ code }: Message): boolean {
   return /^(?:wire|probe)\//.test(code) && code !== "wire/connection-lost" && code !== "wire/interrupted";
 }
 
 /** A member whose process can be started and stopped on its host. */
-export interface ProcessMember {
+export interface MemberWithProcess {
   readonly member: string;
   readonly node: string;
   readonly memberConfig: { readonly settings: { readonly control: string; readonly account: string } };
-  readonly memberState: NotServingState | { readonly kind: string };
+  readonly memberState: UnresponsiveMemberState | { readonly kind: string };
   readonly liveness: Reading<Liveness>;
   /** The service manager's state; read only by engines that replace one member with another. */
   readonly keeper?: Reading<ServiceManagerState>;
 }
 
 /** Lists the members whose state is unknown. Stopped and hung members have a known state. */
-export function listUnknownMembers<M extends ProcessMember>(members: readonly M[]): readonly M[] {
+export function listMembersInUnknownState<M extends MemberWithProcess>(members: readonly M[]): readonly M[] {
   return members.filter(({ memberState }) => isUnknownState(memberState));
 }
 
-export function isUnknownState({ kind }: ProcessMember["memberState"]): boolean {
+export function isUnknownState({ kind }: MemberWithProcess["memberState"]): boolean {
   return kind === "unseen" || kind === "refusing" || kind === "silent";
 }
 
-export function getHungPid({ memberState }: ProcessMember): number | null {
+export function getHungPid({ memberState }: MemberWithProcess): number | null {
   return memberState.kind === "hung" && "pid" in memberState ? memberState.pid : null;
 }
 
@@ -104,33 +104,33 @@ export const emptyPlannedSteps: PlannedSteps = { steps: [], warnings: [], assump
 
 /** Creates the process conditions that all engines share. */
 export function createProcessChecks<S>(
-  engine: MemberEngine,
-  findMember: (now: S, member: string) => ProcessMember | null,
+  engine: ServerEngineId,
+  findMember: (now: S, member: string) => MemberWithProcess | null,
 ) {
   return {
-    standing: (now: S, { member, standing }: MemberParams & { readonly standing: string }) => {
+    standing: (now: S, { member, standing }: MemberConditionParams & { readonly standing: string }) => {
       const is = `${engine}/role.${findMember(now, member)?.memberState.kind ?? "unseen"}`;
       return is === standing ? null : createMessage(`${engine}/other-standing`, { member, standing: is });
     },
-    stopped: (now: S, { member }: MemberParams) =>
+    stopped: (now: S, { member }: MemberConditionParams) =>
       findMember(now, member)?.memberState.kind === "stopped"
         ? null
         : createMessage(`${engine}/not-proven-stopped`, { member }),
     /** The member is stopped, and its service manager is not about to start it. */
-    keptDown: (now: S, { member }: MemberParams) => {
+    keptDown: (now: S, { member }: MemberConditionParams) => {
       const found = findMember(now, member);
       if (found?.memberState.kind !== "stopped") return createMessage(`${engine}/not-proven-stopped`, { member });
       const { keeper } = found;
       if (keeper?.kind !== "value") return keeper?.reason ?? createMessage(`${engine}/control-unknown`, { member });
       return keeper.value.isStarting ? createMessage(`${engine}/being-started`, { member }) : null;
     },
-    hung: (now: S, { member, pid }: ProcessParams) => {
+    hung: (now: S, { member, pid }: ProcessConditionParams) => {
       const found = findMember(now, member);
       return found !== null && getHungPid(found) === pid
         ? null
         : createMessage(`${engine}/no-longer-hung`, { member, pid });
     },
-    ended: (now: S, { member, pid }: ProcessParams) => {
+    ended: (now: S, { member, pid }: ProcessConditionParams) => {
       const liveness = findMember(now, member)?.liveness;
       const isThere = liveness?.kind !== "value" || (liveness.value.kind === "running" && liveness.value.pid === pid);
       return isThere ? createMessage(`${engine}/still-there`, { member, pid }) : null;
@@ -142,7 +142,7 @@ export function createProcessChecks<S>(
  * Returns one condition per member stating its current role, so that a plan is refused if a role changes before it
  * runs.
  */
-export function listRoleAssumptions(engine: MemberEngine, members: readonly ProcessMember[]): readonly Condition[] {
+export function listCurrentRoleConditions(engine: ServerEngineId, members: readonly MemberWithProcess[]): readonly Condition[] {
   return members.map(({ member, memberState }) =>
     createMessage(`${engine}/holds.standing`, { member, standing: `${engine}/role.${memberState.kind}` }),
   );
@@ -153,8 +153,8 @@ export function listRoleAssumptions(engine: MemberEngine, members: readonly Proc
  * (`hidepid`), because a stop could then never be confirmed.
  */
 export function listControlBlockers(
-  engine: MemberEngine,
-  { member, node, memberConfig, memberState, liveness, keeper }: ProcessMember,
+  engine: ServerEngineId,
+  { member, node, memberConfig, memberState, liveness, keeper }: MemberWithProcess,
 ): readonly Message[] {
   const control = parseServiceControl(memberConfig.settings.control);
   if (control === null) return [createMessage(`${engine}/control-unknown`, { member })];
@@ -174,26 +174,26 @@ const killDeadlineMs = 30_000;
 
 interface ProcessConditions {
   stopped(member: string): Condition;
-  hung(facts: ProcessParams): Condition;
-  ended(facts: ProcessParams): Condition;
+  hung(facts: ProcessConditionParams): Condition;
+  ended(facts: ProcessConditionParams): Condition;
   runs(member: string): Condition;
 }
 
 /** Creates the steps that stop, start and kill a member's process. */
 export function createProcessSteps(
-  engine: MemberEngine,
+  engine: ServerEngineId,
   conditions: ProcessConditions,
   { stopMs, startMs } = defaultTimeouts,
 ) {
   const createStepTitle = (
     code: "step.stop" | "step.start" | "step.kill",
-    facts: MemberParams | ProcessParams,
+    facts: MemberConditionParams | ProcessConditionParams,
   ): Message => createMessage(`${engine}/${code}`, { ...facts });
-  const getStartEffect = ({ memberConfig }: ProcessMember): StepEffect =>
+  const getStartEffect = ({ memberConfig }: MemberWithProcess): RecoveryStepCommand =>
     createStartEffect(getControlOrDefault(engine, memberConfig), memberConfig.settings.account);
 
   /** The rollback of a stop or kill is always to start the member again. */
-  const buildRestartRollback = (target: ProcessMember): Pick<Step, "takesBack" | "undo"> => ({
+  const buildRestartRollback = (target: MemberWithProcess): Pick<Step, "takesBack" | "undo"> => ({
     takesBack: true,
     undo: {
       kind: "by",
@@ -209,7 +209,7 @@ export function createProcessSteps(
   });
 
   const stop = (
-    target: ProcessMember,
+    target: MemberWithProcess,
     preconditions: readonly Condition[],
     postconditions: readonly Condition[] = [],
   ): Step => {
@@ -228,7 +228,7 @@ export function createProcessSteps(
   };
 
   const start = (
-    target: ProcessMember,
+    target: MemberWithProcess,
     postconditions: readonly Condition[],
     noUndo: MessageCode = `${engine}/no-undo.started`,
   ): Step => ({
@@ -242,7 +242,7 @@ export function createProcessSteps(
     undo: { kind: "none", reason: createMessage(noUndo, { member: target.member }) },
   });
 
-  const endHung = (target: ProcessMember, pid: number): Step => ({
+  const endHung = (target: MemberWithProcess, pid: number): Step => ({
     title: createStepTitle("step.kill", { member: target.member, pid }),
     node: target.node,
     effect: createKillEffect(
@@ -263,7 +263,7 @@ export function createProcessSteps(
     endHung,
     /** Stops a running member or kills a hung one, then starts it. */
     restart: (
-      target: ProcessMember,
+      target: MemberWithProcess,
       preconditions: readonly Condition[],
       back: readonly Condition[],
     ): readonly Step[] => {
@@ -281,6 +281,6 @@ export function createProcessSteps(
  * Returns how the member is stopped and started. The systemd default is never executed, because planning is blocked for
  * a member whose method is unknown.
  */
-function getControlOrDefault(engine: MemberEngine, { settings }: ProcessMember["memberConfig"]): ServiceControl {
+function getControlOrDefault(engine: ServerEngineId, { settings }: MemberWithProcess["memberConfig"]): ServiceControl {
   return parseServiceControl(settings.control) ?? { kind: "systemd", unit: `${engine}.service` };
 }

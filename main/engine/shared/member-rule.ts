@@ -2,10 +2,10 @@ import type { Evidence } from "../../../contract/model/metric";
 import type { FindingCode } from "../../../contract/model/health";
 import type { MessageParam } from "../../../contract/i18n/message";
 import type { Reading } from "../../probe/probe";
-import type { Detection, UnconfirmedDetection, HealthRule } from "../api/rules";
+import type { DetectedProblem, UnconfirmedProblem, HealthRule } from "../api/rules";
 import { findMajorityValue } from "./majority";
 
-type RuleLevel = NonNullable<Detection["level"]>;
+type RuleLevel = NonNullable<DetectedProblem["level"]>;
 
 /**
  * A rule's result for one member: extra message parameters, an optional level override, and the name of the reading
@@ -39,7 +39,7 @@ export function createMemberRuleFactory<
     level,
     explains,
     find: (snapshot) =>
-      getMembers(snapshot).flatMap((member): readonly Detection[] => {
+      getMembers(snapshot).flatMap((member): readonly DetectedProblem[] => {
         const seen = detect(member, snapshot);
         if (seen === null) return [];
         return [
@@ -87,7 +87,7 @@ export function createDisagreementRule<S>(
  * Creates a rule that reports each member whose value differs from the majority's. Without a majority, all members are
  * reported.
  */
-export function createMinorityRule<S>(
+export function createMinorityValueRule<S>(
   code: FindingCode,
   level: RuleLevel,
   listValues: (snapshot: S) => readonly ReportedValue[],
@@ -110,7 +110,7 @@ export function createMinorityRule<S>(
 }
 
 /** Creates a rule that reports a member's failed readings as unknown, so that the member is not shown as healthy. */
-export function createPartialReadRule<S>(
+export function createFailedReadingRule<S>(
   code: FindingCode,
   read: (snapshot: S) => readonly { readonly member: string; readonly readings: readonly Reading<unknown>[] }[],
 ): HealthRule<S> {
@@ -119,7 +119,7 @@ export function createPartialReadRule<S>(
     level: "unknown",
     find: (snapshot) =>
       read(snapshot).flatMap(({ member, readings }) =>
-        readings.flatMap((reading): readonly UnconfirmedDetection[] =>
+        readings.flatMap((reading): readonly UnconfirmedProblem[] =>
           reading.kind === "value"
             ? []
             : [

@@ -6,7 +6,7 @@ import zhCN from "./messages.zh-CN.json";
  * The IDs of the engines whose members are server processes. These engines share common messages, each under its own
  * prefix.
  */
-export type MemberEngine =
+export type ServerEngineId =
   | "etcd"
   | "kafka"
   | "hdfs"
@@ -19,7 +19,7 @@ export type MemberEngine =
   | "zookeeper"
   | "cassandra";
 /** The engines whose members decide by majority vote. */
-export type VotingEngine = "etcd" | "kafka" | "zookeeper";
+export type QuorumEngineId = "etcd" | "kafka" | "zookeeper";
 
 type CataloguesByLanguage = Readonly<Record<Language, Catalogue>>;
 
@@ -30,7 +30,7 @@ const commonMessages: CataloguesByLanguage = { en, "zh-CN": zhCN };
  * engine's prefix (`role.stopped` becomes `etcd/role.stopped`). The engine's own messages take precedence.
  */
 export function withSharedMessages(
-  engine: MemberEngine,
+  engine: ServerEngineId,
   own: CataloguesByLanguage,
   ...shared: readonly CataloguesByLanguage[]
 ): CataloguesByLanguage {

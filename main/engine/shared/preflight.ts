@@ -40,7 +40,7 @@ export interface PreflightSupport<S> {
 }
 
 /** Returns a copy of a reading with `change` applied to its value. A failed reading is returned unchanged. */
-export function alterReading<R extends { readonly kind: string }>(
+export function mapReadingValue<R extends { readonly kind: string }>(
   reading: R,
   change: (value: Extract<R, { value: unknown }>["value"]) => Extract<R, { value: unknown }>["value"],
 ): R {

@@ -56,7 +56,7 @@ export function parseActivity(text: string): ProcessActivityStats {
  * hung.
  */
 export function createActivityProbe(wanted: ProcessMatcher, port: number): Probe<ProcessActivityStats> {
-  const script = buildChainedActivityScript("process", buildLivenessScript(wanted), port);
+  const script = buildPidLookupActivityScript("process", buildLivenessScript(wanted), port);
   return { ask: { kind: "read", script }, parse: parseActivity, asked: "when-silent" };
 }
 
@@ -64,7 +64,7 @@ export function createActivityProbe(wanted: ProcessMatcher, port: number): Probe
  * Builds a script that runs `script` to find a PID, taken from its output line `<word> <pid> …`, and then prints that
  * process's CPU time and client count.
  */
-export function buildChainedActivityScript(word: string, script: string, port: number): string {
+export function buildPidLookupActivityScript(word: string, script: string, port: number): string {
   return `found=; while read -r word number _; do [ "$word" = ${word} ] && found=$number; done <<END
 $(${script})
 END
@@ -75,7 +75,7 @@ END
 const maxPollGapMs = 120_000;
 
 /** The result of comparing two activity readings of an unresponsive member. */
-export type ActivityVerdict =
+export type ProcessActivityComparison =
   | { readonly kind: "still" }
   | { readonly kind: "working"; readonly clientCount: number }
   /** There is only one usable reading, or the host has no statistics. */
@@ -84,7 +84,7 @@ export type ActivityVerdict =
 export function compareActivity(
   before: Reading<ProcessActivityStats> | undefined,
   now: Reading<ProcessActivityStats>,
-): ActivityVerdict {
+): ProcessActivityComparison {
   if (before?.kind !== "value" || now.kind !== "value") return { kind: "unproven" };
   const gapMs = now.evidence.takenAt - before.evidence.takenAt;
   if (before.value.pid !== now.value.pid || gapMs <= 0 || gapMs > maxPollGapMs) return { kind: "unproven" };

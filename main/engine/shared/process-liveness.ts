@@ -2,7 +2,7 @@ import { createMessage } from "../../../contract/i18n/message";
 import { ValueUnavailableError, ParseError, type Reading } from "../../probe/probe";
 import { parseNonNegativeInt } from "../../probe/parse/key-values";
 import { quoteShellArgs } from "../../ssh/quote";
-import { listCommandFragments, buildProcessOwnerTest } from "./control/identity";
+import { listCommandLineMatchStrings, buildUnitOrContainerTest } from "./control/identity";
 import { parseServiceControl } from "./service-control";
 
 /** Whether a member's process is running according to its host, regardless of whether the service responds. */
@@ -31,19 +31,19 @@ export interface ProcessMatcher {
  * builtins.
  */
 export function buildLivenessScript(wanted: ProcessMatcher): string {
-  return `${buildProcessLoop(wanted, processStatScript)}\n${uptimeScript}`;
+  return `${buildForEachProcessScript(wanted, processStatScript)}\n${uptimeScript}`;
 }
 
 /** Prints the line that `parseLiveness` reads for the process in `$p`. */
 export const processStatScript = 'line=; read -r line <"$p/stat" && echo "process $line"';
 
 /** Builds a script that runs `script` for each matching process, with its /proc directory in `$p`. */
-export function buildProcessLoop({ name, words, control }: ProcessMatcher, script: string): string {
+export function buildForEachProcessScript({ name, words, control }: ProcessMatcher, script: string): string {
   const serviceControl = parseServiceControl(control);
-  const lines = [...words, ...listCommandFragments(serviceControl)].map(
+  const lines = [...words, ...listCommandLineMatchStrings(serviceControl)].map(
     (word) => `line=; read -r line <"$p/cmdline"; case $line in *${quoteShellArgs([word])}*) ;; *) continue;; esac`,
   );
-  const owns = buildProcessOwnerTest(serviceControl, "$p");
+  const owns = buildUnitOrContainerTest(serviceControl, "$p");
   return `for p in /proc/[0-9]*; do
  name=; read -r name <"$p/comm" || continue; [ "$name" = ${quoteShellArgs([name])} ] || continue
 ${[...lines, ...(owns === null ? [] : [`${owns} || continue`])].map((line) => ` ${line}\n`).join("")} ${script}

@@ -9,7 +9,7 @@ const allMembersTarget = "all";
  * The part of a rolling operation that handles one member: the reasons that block it and a function that plans its
  * steps.
  */
-export interface RollingTurn {
+export interface RollingMemberPlan {
   readonly member: string;
   readonly objections: readonly Message[];
   plan(): PlannedSteps;
@@ -18,7 +18,7 @@ export interface RollingTurn {
 interface RollingRecoveryOptions<S> {
   readonly action: string;
   /** Returns each member's part of the rolling operation, in order, with the leader last. */
-  readonly turns: (snapshot: S) => readonly RollingTurn[];
+  readonly turns: (snapshot: S) => readonly RollingMemberPlan[];
   /**
    * The health condition to check before and after each member is processed. By default, the goals of all members'
    * plans are checked, which works only if roles do not change.
@@ -30,16 +30,16 @@ interface RollingRecoveryOptions<S> {
  * Marks steps as belonging to one member. A run can be stopped only between members and can later resume with the
  * remaining ones.
  */
-export function tagMemberSteps(member: string, steps: readonly Step[]): readonly Step[] {
+export function assignStepsToMember(member: string, steps: readonly Step[]): readonly Step[] {
   return steps.map((step) => ({ ...step, turnOf: member }));
 }
 
 /** Builds the per-member parts of a rolling operation by applying a single-member recovery to each target. */
-export function buildRollingTurns<S>(
+export function buildRollingMemberPlans<S>(
   one: RecoveryAction<S>,
   snapshot: S,
   targets: readonly { readonly member: string }[],
-): readonly RollingTurn[] {
+): readonly RollingMemberPlan[] {
   const general = one.objections(snapshot);
   const own = new Map(one.targets(snapshot).map(({ target, objections }) => [target, objections]));
   return targets.map(({ member }) => ({
@@ -53,12 +53,12 @@ export function buildRollingTurns<S>(
  * Builds the leader's part of a rolling operation: the first leadership transfer in `handovers` that is not blocked,
  * followed by the restart.
  */
-export function buildLeaderTurn(
+export function buildRollingLeaderPlan(
   member: string,
-  handovers: readonly RollingTurn[],
+  handovers: readonly RollingMemberPlan[],
   objections: readonly Message[],
   buildSteps: (handOver: PlannedSteps) => readonly Step[],
-): RollingTurn {
+): RollingMemberPlan {
   const chosen = handovers.find((one) => one.objections.length === 0) ?? handovers[0];
   return {
     member,
@@ -91,7 +91,7 @@ export function createRollingRecovery<S>({ action, turns, between }: RollingReco
       const plans = turns(snapshot).map(({ member, plan }) => ({ member, ...plan() }));
       const goal = between === undefined ? dedupeMessages(plans.flatMap((plan) => plan.goal)) : [between.holds()];
       return {
-        steps: plans.flatMap(({ member, steps }) => tagMemberSteps(member, addHealthGates(steps, goal))),
+        steps: plans.flatMap(({ member, steps }) => assignStepsToMember(member, addHealthGates(steps, goal))),
         warnings: dedupeMessages(plans.flatMap(({ warnings }) => warnings)),
         assumptions: dedupeMessages([...plans.flatMap(({ assumptions }) => assumptions), ...goal]),
         goal,

@@ -1,15 +1,15 @@
 import {
-  launchContextSchema,
+  processLaunchContextSchema,
   serviceControlSchema,
-  type DirectControl,
+  type DirectProcessControl,
   type ServiceControl,
 } from "../../../contract/model/control";
 
 export type {
   Container,
-  DirectControl,
-  LaunchContext,
-  ExternalManager,
+  DirectProcessControl,
+  ProcessLaunchContext,
+  ExternalOrchestrator,
   ServiceControl,
   SystemdUnit,
 } from "../../../contract/model/control";
@@ -31,7 +31,7 @@ export function serializeControl(control: ServiceControl): string {
       return `runit:${control.directory}`;
     case "plain": {
       // The schema drops `kind` and `argv` and puts `workingDirectory` first, where the parser looks for it.
-      const launch = launchContextSchema.parse(control);
+      const launch = processLaunchContextSchema.parse(control);
       const isBare = Object.keys(launch).length === 1;
       return `plain:${JSON.stringify(control.argv)} ${isBare ? launch.workingDirectory : JSON.stringify(launch)}`;
     }
@@ -71,12 +71,12 @@ function parsePlain(text: string): object {
  * Returns the underlying way in which the process runs, such as a systemd unit or container, ignoring any operator
  * commands or cluster manager on top of it.
  */
-export function findDirectControl(control: ServiceControl | null): DirectControl | null {
-  return control?.kind === "commands" || control?.kind === "managed" ? findDirectControl(control.found) : control;
+export function getUnderlyingProcessControl(control: ServiceControl | null): DirectProcessControl | null {
+  return control?.kind === "commands" || control?.kind === "managed" ? getUnderlyingProcessControl(control.found) : control;
 }
 
 /** The settings for the operator's own commands, added to every engine that has a `control` setting. */
-export const commandSettings = {
+export const operatorCommandSettings = {
   stopCommand: { kind: "text", default: "" },
   startCommand: { kind: "text", default: "" },
   commandAccount: { kind: "text", default: "" },
@@ -87,7 +87,7 @@ export const commandSettings = {
  * no special handling for them.
  */
 export function applyOperatorCommands(control: string, settings: Readonly<Record<string, unknown>>): string {
-  const read = (name: keyof typeof commandSettings): string => {
+  const read = (name: keyof typeof operatorCommandSettings): string => {
     const value = settings[name];
     return typeof value === "string" ? value.trim() : "";
   };

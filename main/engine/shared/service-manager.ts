@@ -2,7 +2,7 @@ import { ParseError, type Probe } from "../../probe/probe";
 import { parseKeyValueLines } from "../../probe/parse/key-values";
 import type { Command } from "../../ssh/access";
 import { quoteShellArgs } from "../../ssh/quote";
-import { fenceSurvivesReboot } from "./control/container-commands";
+import { staysFencedAfterReboot } from "./control/container-commands";
 import { buildShowUnitCommand } from "./control/systemd";
 import { canFence, buildFenceCommand } from "./service";
 import { parseServiceControl, type ServiceControl } from "./service-control";
@@ -52,7 +52,7 @@ export function createServiceManagerProbe(control: string): Probe<ServiceManager
     const neverRestarts = unit === undefined && container.runtime !== "other" && container.restartPolicy === "no";
     return {
       ...managerState,
-      startsAtBoot: !fenceSurvivesReboot(container),
+      startsAtBoot: !staysFencedAfterReboot(container),
       ...(neverRestarts && { restartsAfterMs: null }),
     };
   };

@@ -1,6 +1,6 @@
 import type { Command } from "../../ssh/access";
-import type { ServiceControlAction, StepEffect } from "../api/recovery";
-import { fenceContainer, startContainer, stopContainer } from "./control/container-commands";
+import type { ServiceControlAction, RecoveryStepCommand } from "../api/recovery";
+import { buildContainerFenceCommand, buildContainerStartCommand, buildContainerStopCommand } from "./control/container-commands";
 import { buildLaunchCommand, buildTerminateCommand } from "./control/launch-commands";
 import { isGeneralPurposeUnit, buildSystemctlCommand, buildUnitScript } from "./control/systemd";
 import { serializeControl, type ServiceControl } from "./service-control";
@@ -14,16 +14,16 @@ export function createControlEffect(
   control: ServiceControl,
   account: string,
   pid = 0,
-): StepEffect {
+): RecoveryStepCommand {
   return { kind: "run", command, controls: { act, control: serializeControl(control), account, pid } };
 }
 
-export function createStartEffect(control: ServiceControl, account: string): StepEffect {
+export function createStartEffect(control: ServiceControl, account: string): RecoveryStepCommand {
   return createControlEffect(buildServiceStartCommand(control, account), "start", control, account);
 }
 
 /** Stops the server gracefully. `pid` is 0 if it is unknown. */
-export function createStopEffect(control: ServiceControl, account: string, pid: number): StepEffect {
+export function createStopEffect(control: ServiceControl, account: string, pid: number): RecoveryStepCommand {
   return createControlEffect(buildServiceStopCommand(control, account, pid), "stop", control, account, pid);
 }
 
@@ -31,12 +31,12 @@ export function createStopEffect(control: ServiceControl, account: string, pid: 
  * Creates the command that stops a replaced server and keeps it from restarting. Pass `hungPid` if its process is hung.
  * `createStartEffect` reverses this.
  */
-export function createFenceEffect(control: ServiceControl, account: string, hungPid: number | null = null): StepEffect {
+export function createFenceEffect(control: ServiceControl, account: string, hungPid: number | null = null): RecoveryStepCommand {
   return createControlEffect(buildFenceCommand(control, account, hungPid), "fence", control, account, hungPid ?? 0);
 }
 
 /** Kills a process that no longer responds. Its service manager is stopped first, or it would restart the process. */
-export function createKillEffect(control: ServiceControl | null, account: string, pid: number): StepEffect {
+export function createKillEffect(control: ServiceControl | null, account: string, pid: number): RecoveryStepCommand {
   return control === null
     ? { kind: "run", command: { argv: buildKillArgv(pid), runAs: account } }
     : createControlEffect(buildKillCommand(control, account, pid), "kill", control, account, pid);
@@ -82,7 +82,7 @@ export function buildServiceStartCommand(control: ServiceControl, account: strin
     case "script":
       return buildLaunchCommand(control, account);
     case "container":
-      return startContainer(control.container);
+      return buildContainerStartCommand(control.container);
     case "commands":
       return buildOperatorCommand(control, control.start, account);
     case "managed":
@@ -102,7 +102,7 @@ function buildServiceStopCommand(control: ServiceControl, account: string, pid: 
     case "script":
       return buildTerminateCommand(control, account, pid);
     case "container":
-      return stopContainer(control.container, false);
+      return buildContainerStopCommand(control.container, false);
     case "commands":
       return buildOperatorCommand(control, control.stop, account);
     case "managed":
@@ -111,7 +111,7 @@ function buildServiceStopCommand(control: ServiceControl, account: string, pid: 
 }
 
 export function buildFenceCommand(control: ServiceControl, account: string, hungPid: number | null): Command {
-  if (control.kind === "container") return fenceContainer(control.container, hungPid !== null);
+  if (control.kind === "container") return buildContainerFenceCommand(control.container, hungPid !== null);
   return hungPid === null ? buildServiceStopCommand(control, account, 0) : buildKillCommand(control, account, hungPid);
 }
 
@@ -142,12 +142,12 @@ function buildKillCommand(control: ServiceControl, account: string, pid: number)
     case "script":
       return buildTerminateCommand(control, account, pid, buildKillArgv(pid));
     case "container":
-      return stopContainer(control.container, true);
+      return buildContainerStopCommand(control.container, true);
     case "commands":
       return shell(
         `/bin/sh -c "$1" & sleep 1; ${killWithChildren(2)}; wait`,
         control.stop,
-        chooseAccount(control, account),
+        chooseOperatorCommandAccount(control, account),
       );
     case "managed":
       return unsupportedCommand;
@@ -158,7 +158,7 @@ function buildKillCommand(control: ServiceControl, account: string, pid: number)
  * Chooses the account that runs the operator's stop and start commands. A manually started server defaults to its own
  * account, because starting it as root would create files that it cannot write.
  */
-export function chooseAccount({ runAs, found }: OperatorCommands, account: string): string {
+export function chooseOperatorCommandAccount({ runAs, found }: OperatorCommands, account: string): string {
   if (runAs !== "") return runAs;
   return found === null || found.kind === "plain" || found.kind === "script" ? account : "root";
 }
@@ -170,5 +170,5 @@ export function chooseAccount({ runAs, found }: OperatorCommands, account: strin
 function buildOperatorCommand(control: OperatorCommands, line: string, account: string): Command {
   const [program = "", ...words] = line.split(/ +/);
   const isSimple = /^[\w@%+:,./= -]+$/.test(line) && !program.includes("=");
-  return { argv: isSimple ? [program, ...words] : ["/bin/sh", "-c", line], runAs: chooseAccount(control, account) };
+  return { argv: isSimple ? [program, ...words] : ["/bin/sh", "-c", line], runAs: chooseOperatorCommandAccount(control, account) };
 }

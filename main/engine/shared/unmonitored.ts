@@ -14,8 +14,8 @@ export interface UnmonitoredMember {
  * Creates the rule that detects members that the engine reports but Evenkeel does not monitor. Every engine has one
  * such rule.
  */
-export function createUnmonitoredRule<S>(find: (snapshot: S) => readonly UnmonitoredMember[]): HealthRule<S> {
-  return markUnmonitoredRule<S>({
+export function createUnmonitoredMemberRule<S>(find: (snapshot: S) => readonly UnmonitoredMember[]): HealthRule<S> {
+  return markAsUnmonitoredMemberRule<S>({
     code: "discover/MemberNotMonitored",
     level: "watch",
     find: (snapshot: S) =>
@@ -31,6 +31,6 @@ export function createUnmonitoredRule<S>(find: (snapshot: S) => readonly Unmonit
  * Marks an engine's own rule as detecting unmonitored members. The UI offers "Discover again" and "Add a server" next
  * to its findings.
  */
-export function markUnmonitoredRule<S>(rule: HealthRule<S>): HealthRule<S> {
+export function markAsUnmonitoredMemberRule<S>(rule: HealthRule<S>): HealthRule<S> {
   return { ...rule, findsUnmonitored: true };
 }

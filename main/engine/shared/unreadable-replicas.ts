@@ -1,16 +1,16 @@
-import type { Risk } from "../../../contract/model/recovery";
+import type { RecoveryRiskLevel } from "../../../contract/model/recovery";
 import { createMessage, type Message } from "../../../contract/i18n/message";
-import type { MemberEngine } from "./messages";
+import type { ServerEngineId } from "./messages";
 
 /**
  * Returns a data loss warning for a failover if some replicas are unreachable. They may have acknowledged writes that
  * the candidate lacks, as with a synchronous standby that crashed together with its primary.
  */
 export function assessUnreadableReplicas(
-  engine: MemberEngine,
+  engine: ServerEngineId,
   member: string,
   unresponsive: readonly string[],
-): { readonly warnings: readonly Message[]; readonly risk?: Risk & "R3" } {
+): { readonly warnings: readonly Message[]; readonly risk?: RecoveryRiskLevel & "R3" } {
   return unresponsive.length === 0
     ? { warnings: [] }
     : {

@@ -1,4 +1,4 @@
-import type { OptionValues } from "../../../contract/model/recovery";
+import type { RecoveryOptionValues } from "../../../contract/model/recovery";
 import type { EvidenceId } from "../../../contract/model/metric";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 
@@ -54,7 +54,7 @@ export function compareVersion(version: string, bound: string): number | null {
   return 0;
 }
 
-export function isInRange(version: string, [oldest, newest]: VersionRange): boolean {
+export function isProductVersionInRange(version: string, [oldest, newest]: VersionRange): boolean {
   return (compareVersion(version, oldest) ?? -1) >= 0 && (compareVersion(version, newest) ?? 1) <= 0;
 }
 
@@ -68,7 +68,7 @@ function findOutOfRange<S>(support: VersionSupport<S>, snapshot: S, use: keyof P
   return [...groups.values()].flatMap((group) => {
     const { product = "", version = "" } = group[0] ?? {};
     const range = support.products[product]?.[use];
-    if (range !== undefined && isInRange(version, range)) return [];
+    if (range !== undefined && isProductVersionInRange(version, range)) return [];
     const [oldest, newest] = range ?? ["?", "?"];
     const members = group.map(({ member }) => member).join(", ");
     return [{ facts: { members, product, version, oldest, newest }, evidence: group.map(({ evidence }) => evidence) }];
@@ -103,7 +103,7 @@ export function createVersionRule<S>(support: VersionSupport<S>) {
 interface GatedRecovery<S> {
   readonly action: string;
   targets(snapshot: S): readonly { readonly target: string; readonly objections: readonly Message[] }[];
-  objections(snapshot: S, options?: OptionValues): readonly Message[];
+  objections(snapshot: S, options?: RecoveryOptionValues): readonly Message[];
 }
 
 /**
@@ -111,13 +111,13 @@ interface GatedRecovery<S> {
  * targets. An unknown version is reported only if nothing else blocks the recovery, because it usually just means that
  * servers are down.
  */
-export function gateByVersion<S, R extends GatedRecovery<S>>(support: VersionSupport<S>, recovery: R): R {
+export function addVersionChecksToRecovery<S, R extends GatedRecovery<S>>(support: VersionSupport<S>, recovery: R): R {
   const isDependent = (snapshot: S, { target }: { readonly target: string }): boolean =>
     !support.isVersionIndependent(recovery.action, target, snapshot);
   const isUnknown = (snapshot: S): boolean => support.reported(snapshot).length === 0;
   return {
     ...recovery,
-    objections: (snapshot: S, options?: OptionValues) => {
+    objections: (snapshot: S, options?: RecoveryOptionValues) => {
       const blockers = isUnknown(snapshot) ? [] : listVersionBlockers(support, snapshot);
       const targets = blockers.length === 0 ? [] : recovery.targets(snapshot);
       const blocksAll = targets.length > 0 && targets.every((target) => isDependent(snapshot, target));

@@ -1,7 +1,7 @@
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { FailureImpact, FaultTolerance } from "../../../contract/model/tolerance";
-import type { MemberParams } from "./conditions";
-import type { VotingEngine } from "./messages";
+import type { MemberConditionParams } from "./conditions";
+import type { QuorumEngineId } from "./messages";
 import { computeHostTolerance } from "./quorum";
 
 interface Voter {
@@ -32,24 +32,24 @@ function countToleratedFailures<S>({ quorum, inSync, mayMiss }: QuorumModel<S>, 
 }
 
 /** Creates the leader and quorum conditions that all such clusters share. */
-export function createQuorumChecks<S>(engine: VotingEngine, { voters, quorum, inSync, leaders }: QuorumModel<S>) {
+export function createQuorumChecks<S>(engine: QuorumEngineId, { voters, quorum, inSync, leaders }: QuorumModel<S>) {
   const findOnlyLeader = (now: S): string | null => {
     const [first, ...others] = leaders(now);
     return others.length === 0 ? (first?.member ?? null) : null;
   };
   return {
-    leads: (now: S, { member }: MemberParams): Message | null => {
+    leads: (now: S, { member }: MemberConditionParams): Message | null => {
       const names = leaders(now).map((one) => one.member);
       return findOnlyLeader(now) === member
         ? null
         : createMessage(`${engine}/not-the-one-leader`, { member, leaders: names.join(", ") });
     },
-    anotherLeads: (now: S, { member }: MemberParams): Message | null => {
+    anotherLeads: (now: S, { member }: MemberConditionParams): Message | null => {
       const leader = findOnlyLeader(now);
       return leader !== null && leader !== member ? null : createMessage(`${engine}/no-other-leader`, { member });
     },
     /** The in-sync voters still form a quorum without this member. */
-    majorityWithout: (now: S, { member }: MemberParams): Message | null => {
+    majorityWithout: (now: S, { member }: MemberConditionParams): Message | null => {
       const needs = quorum(now);
       const others = inSync(now).filter((one) => one.member !== member).length;
       return needs !== null && others >= needs
@@ -65,7 +65,7 @@ export function createQuorumChecks<S>(engine: VotingEngine, { voters, quorum, in
 
 /** Computes the fault tolerance by comparing the confirmed in-sync voters with the quorum size. */
 export function computeQuorumTolerance<S>(
-  engine: VotingEngine,
+  engine: QuorumEngineId,
   voting: QuorumModel<S>,
   now: S,
   evidence: FaultTolerance["evidence"],
@@ -98,7 +98,7 @@ export function computeQuorumTolerance<S>(
 
 /** Predicts the impact of losing each in-sync voter. Other members do not affect the quorum. */
 export function assessQuorumFailureImpact<S>(
-  engine: VotingEngine,
+  engine: QuorumEngineId,
   voting: QuorumModel<S>,
   now: S,
   ended: ReadonlySet<string>,

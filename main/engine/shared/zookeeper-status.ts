@@ -24,7 +24,7 @@ export function createZooKeeperProbe(address: { readonly host: string; readonly 
   };
 }
 
-export function classifyZooKeeper(reading: Reading<unknown>): ZooKeeperState {
+export function getZooKeeperServingState(reading: Reading<unknown>): ZooKeeperState {
   if (reading.kind === "value") return reading.value === true ? "serving" : "out";
   const { code, facts } = reading.reason;
   // Check the error text, because sshd also refuses the connection if port forwarding is disabled.

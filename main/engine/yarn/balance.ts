@@ -2,7 +2,7 @@ import type { Balance } from "../../../contract/model/balance";
 import { createMessage } from "../../../contract/i18n/message";
 import { createKnownMetric, createMissingMetric } from "../shared/metric-values";
 import { computeBalance } from "../shared/shares";
-import { findActiveResourceManager, getClusterView, findNodeManagerMember, type YarnSnapshot } from "./snapshot";
+import { findActiveResourceManager, getActiveResourceManagerStatus, findNodeManagerMember, type YarnSnapshot } from "./snapshot";
 
 /**
  * Reports the memory utilization of each running NodeManager. It is never flagged as unbalanced, because YARN does not
@@ -10,7 +10,7 @@ import { findActiveResourceManager, getClusterView, findNodeManagerMember, type 
  */
 export function assessYarnBalance(snapshot: YarnSnapshot): readonly Balance[] {
   const id = findActiveResourceManager(snapshot)?.answer.evidence.id ?? null;
-  const view = getClusterView(snapshot);
+  const view = getActiveResourceManagerStatus(snapshot);
   const unread = { member: "YARN", amount: createMissingMetric(createMessage("yarn/no-one-active"), id) };
   const shares = (view?.nodeManagers ?? [])
     .filter(({ state }) => state === "RUNNING")

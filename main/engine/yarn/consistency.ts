@@ -6,7 +6,7 @@ import { compareMemberValues } from "../shared/member-agreement";
 import {
   listActiveResourceManagers,
   findActiveResourceManager,
-  getClusterView,
+  getActiveResourceManagerStatus,
   findConnectedResourceManager,
   listKnownNodeManagers,
   findNodeManagerMember,
@@ -83,7 +83,7 @@ function buildNodeManagerTable(snapshot: YarnSnapshot): DetailTableData {
 
 function buildQueueTable(snapshot: YarnSnapshot): DetailTableData {
   const from = findActiveResourceManager(snapshot)?.answer.evidence.id ?? "";
-  const view = getClusterView(snapshot);
+  const view = getActiveResourceManagerStatus(snapshot);
   const notReported = { none: createMessage("yarn/no-share") };
   return buildDetailTable({
     name: "yarn/table.queues",

@@ -17,16 +17,16 @@ import {
   findHadoopDaemons,
   filterLocalHostNames,
   type HadoopDaemon,
-  listUnreadFiles,
-  mapPorts,
+  listUnreadableConfigFiles,
+  mapContainerPortsToHost,
 } from "../shared/hadoop/daemons";
-import { mapToHost } from "../shared/java-process";
+import { mapServerPathsToHost } from "../shared/java-process";
 import { isLoopback } from "../shared/loopback";
 import { serializeControl } from "../shared/service-control";
 import { getInitialTlsSettings } from "../shared/tls";
-import { parseHostName } from "./node-manager";
-import { parseResourceManager } from "./resource-manager";
-import { mainClasses, buildWebLogin, yarnSettings, type DaemonKind, type YarnMemberConfig } from "./settings";
+import { parseNodeManagerHostName } from "./node-manager";
+import { parseResourceManagerStatus } from "./resource-manager";
+import { yarnDaemonMainClasses, buildYarnHttpLogin, yarnSettings, type YarnDaemonKind, type YarnMemberConfig } from "./settings";
 
 /** A ResourceManager listed in the configuration. Its ID is empty if the cluster has only one ResourceManager. */
 interface ConfiguredResourceManager {
@@ -53,10 +53,10 @@ function parseYarnLayout({ setting }: HadoopConfiguration): YarnLayout {
   const isHaEnabled = equalsIgnoreCase(setting("yarn.resourcemanager.ha.enabled"), "true");
   const ids = isHaEnabled ? splitCommaList(setting("yarn.resourcemanager.ha.rm-ids") ?? "") : [""];
   const resourceManagers = ids.map((id): ConfiguredResourceManager => {
-    const told = (name: string): string | null =>
+    const reported = (name: string): string | null =>
       setting(`yarn.resourcemanager.${name}${id === "" ? "" : `.${id}`}`) ?? setting(`yarn.resourcemanager.${name}`);
-    const host = told("hostname") ?? "0.0.0.0";
-    const at = (name: string, port: number): HadoopAddress => parseAddress(told(name) ?? `${host}:${port}`, port);
+    const host = reported("hostname") ?? "0.0.0.0";
+    const at = (name: string, port: number): HadoopAddress => parseAddress(reported(name) ?? `${host}:${port}`, port);
     return {
       id,
       web: isSecured ? at("webapp.https.address", 8090) : at("webapp.address", 8088),
@@ -69,20 +69,20 @@ function parseYarnLayout({ setting }: HadoopConfiguration): YarnLayout {
 
 export const yarnDiscovery: EngineDiscovery = {
   processNames: ["java", "jsvc"],
-  look: async (access, ask) => {
-    const daemons = await findHadoopDaemons("yarn", access, ask, Object.values(mainClasses));
-    return mergeDiscoveryResults(await Promise.all(daemons.map((daemon) => discoverDaemon(access, ask, daemon))));
+  look: async (access, discoveryContext) => {
+    const daemons = await findHadoopDaemons("yarn", access, discoveryContext, Object.values(yarnDaemonMainClasses));
+    return mergeDiscoveryResults(await Promise.all(daemons.map((daemon) => discoverDaemon(access, discoveryContext, daemon))));
   },
 };
 
 async function discoverDaemon(
   access: NodeAccess,
-  ask: DiscoveryContext,
+  discoveryContext: DiscoveryContext,
   daemon: HadoopDaemon,
 ): Promise<HostDiscoveryResult> {
   const { configuration, process } = daemon;
   const { setting } = configuration;
-  const kind: DaemonKind = process.argv.includes(mainClasses.resourcemanager) ? "resourcemanager" : "nodemanager";
+  const kind: YarnDaemonKind = process.argv.includes(yarnDaemonMainClasses.resourcemanager) ? "resourcemanager" : "nodemanager";
   const layout = parseYarnLayout(configuration);
   if (daemon.configurationDirectory === "")
     return {
@@ -101,9 +101,9 @@ async function discoverDaemon(
   const zooKeepers = setting("hadoop.zk.address") ?? "";
   const settings = {
     kind,
-    ...getInitialTlsSettings(ask),
+    ...getInitialTlsSettings(discoveryContext),
     tls: layout.isSecured,
-    ...mapPorts(process, readListenSettings(kind, configuration, layout, own, access.node)),
+    ...mapContainerPortsToHost(process, readListenSettings(kind, configuration, layout, own, access.node)),
     clusterId: layout.clusterId,
     resourceManagers: resourceManagers.join(","),
     trackerPort: layout.resourceManagers[0]?.tracker.port ?? yarnSettings.trackerPort.default,
@@ -111,13 +111,13 @@ async function discoverDaemon(
     keepsContainers,
     kerberos: equalsIgnoreCase(setting("hadoop.security.authentication"), "kerberos"),
     configurationDirectory: daemon.configurationDirectory,
-    excludeFile: mapToHost(process, setting("yarn.resourcemanager.nodes.exclude-path") ?? ""),
+    excludeFile: mapServerPathsToHost(process, setting("yarn.resourcemanager.nodes.exclude-path") ?? ""),
     tool: daemon.tool,
     account: process.account === "" ? "yarn" : process.account,
     control: serializeControl(daemon.control),
     logFile: daemon.logFile,
   };
-  const told = await queryPeers(ask, { member: "", node: access.node, settings });
+  const reported = await queryPeers(discoveryContext, { member: "", node: access.node, settings });
   const peers = hosts.filter((host) => !own.includes(host) && !isLoopback(host)).map((host) => [host]);
   return {
     members: [
@@ -125,11 +125,11 @@ async function discoverDaemon(
         clusterKeys: [[layout.clusterId, ...resourceManagers.toSorted()].join(" ")],
         clusterName: layout.clusterId === "" ? "yarn" : layout.clusterId,
         part: kind,
-        member: { node: access.node, settings: { ...settings, name: told.name ?? settings.name } },
+        member: { node: access.node, settings: { ...settings, name: reported.name ?? settings.name } },
       },
     ],
-    peers: [...peers, ...told.peers].map((names) => ({ names })),
-    problems: [...listUnreadFiles("yarn", access.node, daemon), ...told.problems],
+    peers: [...peers, ...reported.peers].map((names) => ({ names })),
+    problems: [...listUnreadableConfigFiles("yarn", access.node, daemon), ...reported.problems],
   };
 }
 
@@ -144,11 +144,11 @@ interface ReportedPeers {
  * Queries a ResourceManager for its NodeManagers, or a NodeManager for its own name. A daemon that does not respond is
  * still added to the cluster.
  */
-async function queryPeers(ask: DiscoveryContext, memberConfig: YarnMemberConfig): Promise<ReportedPeers> {
-  const login = buildWebLogin(memberConfig);
+async function queryPeers(discoveryContext: DiscoveryContext, memberConfig: YarnMemberConfig): Promise<ReportedPeers> {
+  const login = buildYarnHttpLogin(memberConfig);
   try {
     if (memberConfig.settings.kind === "nodemanager") {
-      const host = parseHostName(await ask.call({ kind: "http", login, method: "GET", path: "/ws/v1/node/info" }));
+      const host = parseNodeManagerHostName(await discoveryContext.call({ kind: "http", login, method: "GET", path: "/ws/v1/node/info" }));
       return {
         name: formatAddress({
           host,
@@ -158,10 +158,10 @@ async function queryPeers(ask: DiscoveryContext, memberConfig: YarnMemberConfig)
         problems: [],
       };
     }
-    const { nodeManagers } = parseResourceManager(await ask.call(buildJmxRequest(login)));
+    const { nodeManagers } = parseResourceManagerStatus(await discoveryContext.call(buildJmxRequest(login)));
     return { peers: nodeManagers.map(({ name }) => [parseAddress(name, 0).host]), problems: [] };
   } catch (error) {
-    return { peers: [], problems: [ask.describeReason(error)] };
+    return { peers: [], problems: [discoveryContext.describeReason(error)] };
   }
 }
 
@@ -172,7 +172,7 @@ type ListenSettings = Pick<YarnMemberConfig["settings"], "host" | "port" | "http
  * all interfaces. A ResourceManager listens on its configured address.
  */
 function readListenSettings(
-  kind: DaemonKind,
+  kind: YarnDaemonKind,
   { setting }: HadoopConfiguration,
   { resourceManagers, isSecured }: YarnLayout,
   own: readonly string[],

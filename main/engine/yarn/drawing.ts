@@ -1,11 +1,11 @@
 import type { TopologyLayout } from "../../../contract/model/topology";
 import { groupDaemonsByKind } from "../shared/hadoop/daemon-groups";
-import { serviceNames } from "./settings";
+import { yarnDaemonDisplayNames } from "./settings";
 import type { YarnSnapshot } from "./snapshot";
 
 export function buildYarnDiagram({ daemons }: YarnSnapshot): TopologyLayout {
   return {
     figures: ["yarn/figure.running", "yarn/figure.state", "yarn/figure.containers"],
-    parts: groupDaemonsByKind(serviceNames, daemons),
+    parts: groupDaemonsByKind(yarnDaemonDisplayNames, daemons),
   };
 }

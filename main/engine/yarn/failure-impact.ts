@@ -1,6 +1,6 @@
 import type { FailureImpact } from "../../../contract/model/tolerance";
 import { createMessage } from "../../../contract/i18n/message";
-import { listUnknownMembers } from "../shared/member-process";
+import { listMembersInUnknownState } from "../shared/member-process";
 import { assessFailoverImpact } from "../shared/failover-impact";
 import {
   findActiveResourceManager,
@@ -24,7 +24,7 @@ export function assessYarnFailureImpact(
     heirs: listFailoverCandidates(snapshot)
       .map(({ member }) => member)
       .filter((member) => !failedMembers.has(member)),
-    mayMiss: listUnknownMembers(snapshot.resourceManagers).length > 0,
+    mayMiss: listMembersInUnknownState(snapshot.resourceManagers).length > 0,
   });
   return [...resourceManagerImpacts, ...assessNodeManagerLoss(snapshot, failedMembers)];
 }

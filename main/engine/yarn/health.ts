@@ -1,19 +1,19 @@
 import type { FindingCode, FindingSubject } from "../../../contract/model/health";
 import { createMessage } from "../../../contract/i18n/message";
-import type { Detection, HealthRule } from "../api/rules";
-import { createDaemonRules, createDaemonPartlyReadRule, createMissingDaemonRule } from "../shared/hadoop/health";
-import { addTopologyParam } from "../shared/hadoop/single-master";
+import type { DetectedProblem, HealthRule } from "../api/rules";
+import { createHadoopDaemonHealthRules, createIncompleteStatusRule, createUnmonitoredDaemonRule } from "../shared/hadoop/health";
+import { addSingleMasterMessageParam } from "../shared/hadoop/single-master";
 import { isLoopback } from "../shared/loopback";
-import { listUnknownMembers } from "../shared/member-process";
-import { createUnmonitoredRule } from "../shared/unmonitored";
-import type { ListedNodeManager, ResourceManagerView } from "./resource-manager";
-import { serviceNames } from "./settings";
+import { listMembersInUnknownState } from "../shared/member-process";
+import { createUnmonitoredMemberRule } from "../shared/unmonitored";
+import type { NodeManagerReport, ResourceManagerStatus } from "./resource-manager";
+import { yarnDaemonDisplayNames } from "./settings";
 import {
   listActiveResourceManagers,
   findActiveResourceManager,
-  getClusterView,
+  getActiveResourceManagerStatus,
   hasZooKeeperSession,
-  findListedNodeManager,
+  findNodeManagerReport,
   listKnownNodeManagers,
   findNodeManagerMember,
   listUnmonitoredResourceManagers,
@@ -41,23 +41,23 @@ type Rule = HealthRule<YarnSnapshot>;
 const clusterSubject: FindingSubject = { kind: "cluster" };
 const joinMemberNames = (daemons: readonly YarnDaemon[]): string => daemons.map(({ member }) => member).join(", ");
 
-const { each, hung, notRead, keepsRestarting } = createDaemonRules<YarnSnapshot, YarnDaemon>(
+const { each, hung, notRead, keepsRestarting } = createHadoopDaemonHealthRules<YarnSnapshot, YarnDaemon>(
   "yarn",
   ({ daemons }) => daemons,
-  ({ kind }) => serviceNames[kind],
+  ({ kind }) => yarnDaemonDisplayNames[kind],
 );
 
 /** Creates a rule that checks the cluster status reported by the active ResourceManager. */
 function createClusterRule(
   code: FindingCode,
-  level: NonNullable<Detection["level"]>,
-  detect: (view: ResourceManagerView, snapshot: YarnSnapshot) => Detection["facts"] | null,
+  level: NonNullable<DetectedProblem["level"]>,
+  detect: (view: ResourceManagerStatus, snapshot: YarnSnapshot) => DetectedProblem["facts"] | null,
 ): Rule {
   return {
     code,
     level,
     find: (snapshot) => {
-      const [active, view] = [findActiveResourceManager(snapshot), getClusterView(snapshot)];
+      const [active, view] = [findActiveResourceManager(snapshot), getActiveResourceManagerStatus(snapshot)];
       const facts = view === null ? null : detect(view, snapshot);
       return facts === null || active === null
         ? []
@@ -72,15 +72,15 @@ function createClusterRule(
  */
 function createNodeManagerRule(
   code: FindingCode,
-  level: NonNullable<Detection["level"]>,
-  detect: (node: ListedNodeManager, isDown: boolean, snapshot: YarnSnapshot) => Detection["facts"] | null,
+  level: NonNullable<DetectedProblem["level"]>,
+  detect: (node: NodeManagerReport, isDown: boolean, snapshot: YarnSnapshot) => DetectedProblem["facts"] | null,
 ): Rule {
   return {
     code,
     level,
     find: (snapshot) => {
       const active = findActiveResourceManager(snapshot);
-      return (listKnownNodeManagers(snapshot) ?? []).flatMap((node): readonly Detection[] => {
+      return (listKnownNodeManagers(snapshot) ?? []).flatMap((node): readonly DetectedProblem[] => {
         if (active === null) return [];
         const evidence = [active.answer.evidence.id, active.gone.evidence.id];
         const found = findNodeManagerMember(snapshot, node);
@@ -106,7 +106,7 @@ const rules: readonly Rule[] = [
       const { resourceManagers } = snapshot;
       if (listActiveResourceManagers(snapshot).length > 0 || resourceManagers.length === 0) return [];
       const unread = [
-        ...listUnknownMembers(resourceManagers).map(({ member }) => member),
+        ...listMembersInUnknownState(resourceManagers).map(({ member }) => member),
         ...listUnmonitoredResourceManagers(snapshot),
       ];
       const seen = {
@@ -134,7 +134,7 @@ const rules: readonly Rule[] = [
   createClusterRule("yarn/NoNodeManager", "critical", ({ nodeManagers }, snapshot) => {
     // A NodeManager counts as serving only if its process is not stopped or hung, because the ResourceManager lists a
     // killed NodeManager as RUNNING for ten more minutes.
-    const isServing = (node: ListedNodeManager): boolean =>
+    const isServing = (node: NodeManagerReport): boolean =>
       node.state === "RUNNING" &&
       !["stopped", "hung"].includes(findNodeManagerMember(snapshot, node)?.memberState.kind ?? "");
     return nodeManagers.some(isServing) ? null : { count: nodeManagers.length };
@@ -172,7 +172,7 @@ const rules: readonly Rule[] = [
   ),
   each("yarn/NodeManagerStopped", "degraded", ({ kind, memberState, member }, snapshot) => {
     // A decommissioned NodeManager is expected to shut down.
-    const isDecommissioned = findListedNodeManager(snapshot, member)?.state === "DECOMMISSIONED";
+    const isDecommissioned = findNodeManagerReport(snapshot, member)?.state === "DECOMMISSIONED";
     return kind === "nodemanager" && memberState.kind === "stopped" && !isDecommissioned ? { of: "liveness" } : null;
   }),
   {
@@ -217,20 +217,20 @@ const rules: readonly Rule[] = [
     return memberState.kind !== "starting" || ageMs === null || ageMs < startWatchMs ? null : { facts: { ageMs } };
   }),
   notRead,
-  createUnmonitoredRule((snapshot: YarnSnapshot) => {
+  createUnmonitoredMemberRule((snapshot: YarnSnapshot) => {
     const evidence = snapshot.resourceManagers.map(({ answer }) => answer.evidence.id);
-    const unmatched = (getClusterView(snapshot)?.nodeManagers ?? []).filter(
+    const unmatched = (getActiveResourceManagerStatus(snapshot)?.nodeManagers ?? []).filter(
       (one) => findNodeManagerMember(snapshot, one) === null,
     );
     return unmatched.map(({ name, host }) => ({ name, address: host, evidence }));
   }),
-  createMissingDaemonRule(
+  createUnmonitoredDaemonRule(
     "yarn",
     (snapshot) =>
-      listUnmonitoredResourceManagers(snapshot).map((name) => ({ service: serviceNames.resourcemanager, name })),
+      listUnmonitoredResourceManagers(snapshot).map((name) => ({ service: yarnDaemonDisplayNames.resourcemanager, name })),
     ({ daemons }) => daemons,
   ),
-  createDaemonPartlyReadRule(
+  createIncompleteStatusRule(
     "yarn",
     ({ resourceManagers }) => resourceManagers,
     // The lists of inactive nodes and pending applications are expected only from the active ResourceManager, because a
@@ -240,4 +240,4 @@ const rules: readonly Rule[] = [
   keepsRestarting,
 ];
 
-export const yarnHealthRules = rules.map((rule) => addTopologyParam(rule, hasSingleResourceManager));
+export const yarnHealthRules = rules.map((rule) => addSingleMasterMessageParam(rule, hasSingleResourceManager));

@@ -1,6 +1,6 @@
 import { createConditionEvaluator } from "../api/recovery";
 import { defineEngine } from "../api/engine";
-import { createKerberosWrapper } from "../shared/hadoop/command-line";
+import { createKerberosCheckWrapper } from "../shared/hadoop/command-line";
 import { hadoopMessages } from "../shared/hadoop/messages";
 import { withSharedMessages } from "../shared/messages";
 import { assessYarnBalance } from "./balance";
@@ -22,10 +22,10 @@ import { restartDaemon } from "./recovery/restart";
 import { rollingRestart } from "./recovery/rolling-restart";
 import { yarnSettings } from "./settings";
 import { buildYarnSnapshot, type YarnSnapshot } from "./snapshot";
-import { assessYarnTolerance } from "./tolerance";
+import { assessYarnFaultTolerance } from "./tolerance";
 import { yarnVersions } from "./versions";
 
-const addKerberosCheck = createKerberosWrapper(
+const addKerberosCheck = createKerberosCheckWrapper(
   "yarn",
   ({ resourceManagers }: YarnSnapshot) => resourceManagers.map(({ memberConfig }) => memberConfig),
   ({ settings }) => ["rmadmin", "-getGroups", settings.account],
@@ -48,7 +48,7 @@ export const yarn = defineEngine({
   health: yarnHealthRules,
   balance: assessYarnBalance,
   consistency: assessYarnConsistency,
-  tolerance: assessYarnTolerance,
+  tolerance: assessYarnFaultTolerance,
   ifGone: assessYarnFailureImpact,
   logs: yarnLogs,
   recoveries: [

@@ -5,11 +5,11 @@ import type { EngineMember } from "../api/member";
 import { extractMetric, createKnownMetric, markNotApplicable, type DisplayValue } from "../shared/metric-values";
 import { buildRpcMetrics } from "../shared/hadoop/rpc-metrics";
 import { buildRoleMetric } from "../shared/hadoop/daemon-state";
-import { orNotReported } from "../shared/not-reported";
+import { getValueOrNotReportedMessage } from "../shared/not-reported";
 import { anomalyThresholds } from "../shared/anomaly-thresholds";
-import type { ResourceManagerView } from "./resource-manager";
-import { serviceNames } from "./settings";
-import { findListedNodeManager, type NodeManager, type ResourceManager, type YarnSnapshot } from "./snapshot";
+import type { ResourceManagerStatus } from "./resource-manager";
+import { yarnDaemonDisplayNames } from "./settings";
+import { findNodeManagerReport, type NodeManager, type ResourceManager, type YarnSnapshot } from "./snapshot";
 
 const mebibyte = 1 << 20;
 
@@ -22,7 +22,7 @@ export function listYarnMembers(snapshot: YarnSnapshot): readonly EngineMember[]
     figures: [
       {
         name: "yarn/figure.service",
-        figure: createKnownMetric(serviceNames[daemon.kind], "text", daemon.liveness.evidence.id),
+        figure: createKnownMetric(yarnDaemonDisplayNames[daemon.kind], "text", daemon.liveness.evidence.id),
       },
       ...(daemon.kind === "resourcemanager"
         ? buildResourceManagerMetrics(daemon)
@@ -36,7 +36,7 @@ function buildResourceManagerMetrics({ answer, info, memberState }: ResourceMana
   const buildClusterMetric = (
     name: string,
     unit: MetricUnit,
-    pick: (view: ResourceManagerView) => DisplayValue | Message,
+    pick: (view: ResourceManagerStatus) => DisplayValue | Message,
   ): NamedMetric => ({
     name: `yarn/figure.${name}`,
     figure: extractMetric(answer, unit, (view) =>
@@ -46,7 +46,7 @@ function buildResourceManagerMetrics({ answer, info, memberState }: ResourceMana
   const buildMetric = (
     name: string,
     unit: MetricUnit,
-    pick: (view: ResourceManagerView) => DisplayValue | Message,
+    pick: (view: ResourceManagerStatus) => DisplayValue | Message,
   ): NamedMetric => ({
     name: `yarn/figure.${name}`,
     figure: extractMetric(answer, unit, pick),
@@ -61,18 +61,18 @@ function buildResourceManagerMetrics({ answer, info, memberState }: ResourceMana
     buildClusterMetric("memoryUsed", "bytes", ({ memory }) => memory.usedMb * mebibyte),
     buildClusterMetric("memoryFree", "bytes", ({ memory }) => memory.availableMb * mebibyte),
     buildClusterMetric("memoryWanted", "bytes", ({ memory }) => memory.wantedMb * mebibyte),
-    buildMetric("heap", "ratio", ({ heapRatio }) => orNotReported(heapRatio)),
+    buildMetric("heap", "ratio", ({ heapRatio }) => getValueOrNotReportedMessage(heapRatio)),
     ...buildRpcMetrics("yarn", answer),
     {
       name: "yarn/figure.startedAt",
-      figure: extractMetric(info, "instant", ({ startedAt }) => orNotReported(startedAt)),
+      figure: extractMetric(info, "instant", ({ startedAt }) => getValueOrNotReportedMessage(startedAt)),
     },
-    { name: "yarn/figure.version", figure: extractMetric(info, "text", ({ version }) => orNotReported(version)) },
+    { name: "yarn/figure.version", figure: extractMetric(info, "text", ({ version }) => getValueOrNotReportedMessage(version)) },
   ];
 }
 
 function buildNodeManagerMetrics(snapshot: YarnSnapshot, { member, answer }: NodeManager): readonly NamedMetric[] {
-  const listed = findListedNodeManager(snapshot, member);
+  const listed = findNodeManagerReport(snapshot, member);
   const state = extractMetric(
     answer,
     "text",
@@ -87,19 +87,19 @@ function buildNodeManagerMetrics(snapshot: YarnSnapshot, { member, answer }: Nod
     ),
     createMetric(
       "applications",
-      extractMetric(answer, "count", ({ applications }) => orNotReported(applications)),
+      extractMetric(answer, "count", ({ applications }) => getValueOrNotReportedMessage(applications)),
     ),
     createMetric(
       "disk",
-      extractMetric(answer, "ratio", ({ diskRatio }) => orNotReported(diskRatio)),
+      extractMetric(answer, "ratio", ({ diskRatio }) => getValueOrNotReportedMessage(diskRatio)),
     ),
     createMetric(
       "badDirectories",
-      extractMetric(answer, "count", ({ badDirectories }) => orNotReported(badDirectories)),
+      extractMetric(answer, "count", ({ badDirectories }) => getValueOrNotReportedMessage(badDirectories)),
     ),
     createMetric(
       "heap",
-      extractMetric(answer, "ratio", ({ heapRatio }) => orNotReported(heapRatio)),
+      extractMetric(answer, "ratio", ({ heapRatio }) => getValueOrNotReportedMessage(heapRatio)),
     ),
   ];
 }

@@ -1,11 +1,11 @@
 import { createMessage } from "../../../contract/i18n/message";
-import { readOptional } from "../../probe/parse/optional";
+import { readOptionalField } from "../../probe/parse/optional";
 import { ValueUnavailableError } from "../../probe/probe";
-import { readDaemonLoad, parseJmxBeans, type DaemonLoad } from "../shared/hadoop/beans";
-import { parseWebService } from "./web-service";
+import { readHadoopLoadMetrics, parseJmxBeans, type HadoopLoadMetrics } from "../shared/hadoop/beans";
+import { parseYarnRestResponse } from "./web-service";
 
 /** The status that a NodeManager reports about itself. */
-export interface NodeManagerView extends DaemonLoad {
+export interface NodeManagerStatus extends HadoopLoadMetrics {
   readonly containers: number;
   readonly applications: number | null;
   /** The number of local and log directories that the NodeManager can no longer use. */
@@ -14,15 +14,15 @@ export interface NodeManagerView extends DaemonLoad {
   readonly diskRatio: number | null;
 }
 
-export function parseNodeManager(text: string): NodeManagerView {
+export function parseNodeManagerStatus(text: string): NodeManagerStatus {
   const beans = parseJmxBeans("the NodeManager's status", text);
-  const [own, load] = [beans.bean("NodeManagerMetrics"), readDaemonLoad(beans)];
+  const [own, load] = [beans.bean("NodeManagerMetrics"), readHadoopLoadMetrics(beans)];
   if (own === null || load === null) throw new ValueUnavailableError(createMessage("yarn/starting"));
   return {
     containers: own.count("ContainersRunning"),
-    applications: readOptional(() => own.count("ApplicationsRunning")),
-    badDirectories: readOptional(() => own.count("BadLocalDirs") + own.count("BadLogDirs")),
-    diskRatio: readOptional(
+    applications: readOptionalField(() => own.count("ApplicationsRunning")),
+    badDirectories: readOptionalField(() => own.count("BadLocalDirs") + own.count("BadLogDirs")),
+    diskRatio: readOptionalField(
       () => Math.max(own.count("GoodLocalDirsDiskUtilizationPerc"), own.count("GoodLogDirsDiskUtilizationPerc")) / 100,
     ),
     ...load,
@@ -35,6 +35,6 @@ export function parseNodeManager(text: string): NodeManagerView {
  * {"nodeInfo":{"healthReport":"","nodeHealthy":true, … ,"id":"y2:8041","nodeHostName":"y2","nmStartupTime":1797526639198}}
  * ```
  */
-export function parseHostName(text: string): string {
-  return parseWebService("the NodeManager's own report", text).object("nodeInfo").text("nodeHostName");
+export function parseNodeManagerHostName(text: string): string {
+  return parseYarnRestResponse("the NodeManager's own report", text).object("nodeInfo").text("nodeHostName");
 }

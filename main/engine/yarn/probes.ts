@@ -1,34 +1,34 @@
 import type { HttpCall, Probe } from "../../probe/probe";
-import { createConnectionsProbe } from "../shared/hadoop/connections";
+import { createTcpConnectionsProbe } from "../shared/hadoop/connections";
 import { buildJmxRequest } from "../shared/hadoop/beans";
 import { createExcludeFileProbe } from "../shared/hadoop/exclude-file";
-import { addressesScript, parseAddresses } from "../shared/host-addresses";
+import { listHostAddressesScript, parseAddresses } from "../shared/host-addresses";
 import { createServiceManagerProbe, type ServiceManagerState } from "../shared/service-manager";
 import { createActivityProbe, type ProcessActivityStats } from "../shared/process-activity";
 import { buildLivenessScript, parseLiveness, type Liveness } from "../shared/process-liveness";
-import { parseNodeManager, type NodeManagerView } from "./node-manager";
+import { parseNodeManagerStatus, type NodeManagerStatus } from "./node-manager";
 import {
   parseClusterInfo,
   parseInactiveNodeManagers,
-  parseResourceManager,
+  parseResourceManagerStatus,
   parsePendingApplications,
   parseRunningApplications,
   type RunningApplication,
   type YarnClusterInfo,
-  type ListedNodeManager,
-  type ResourceManagerView,
+  type NodeManagerReport,
+  type ResourceManagerStatus,
   type PendingApplication,
 } from "./resource-manager";
-import { getDaemonKind, mainClasses, buildWebLogin, type YarnMemberConfig } from "./settings";
+import { getDaemonKind, yarnDaemonMainClasses, buildYarnHttpLogin, type YarnMemberConfig } from "./settings";
 
 /** The probes of a YARN daemon. Probes that do not apply to its kind are absent. */
 export interface YarnProbes extends Readonly<Record<string, Probe<unknown>>> {
   readonly liveness: Probe<Liveness>;
   readonly activity: Probe<ProcessActivityStats>;
   readonly keeper: Probe<ServiceManagerState>;
-  readonly resourceManager?: Probe<ResourceManagerView>;
+  readonly resourceManager?: Probe<ResourceManagerStatus>;
   readonly info?: Probe<YarnClusterInfo>;
-  readonly gone?: Probe<readonly ListedNodeManager[]>;
+  readonly gone?: Probe<readonly NodeManagerReport[]>;
   readonly waiting?: Probe<readonly PendingApplication[]>;
   /**
    * The pending applications, read only every 15 minutes. Comparing this older list with the current one shows how long
@@ -39,7 +39,7 @@ export interface YarnProbes extends Readonly<Record<string, Probe<unknown>>> {
   readonly addresses?: Probe<readonly string[]>;
   readonly zooKeepers?: Probe<readonly string[]>;
   readonly excluded?: Probe<readonly string[]>;
-  readonly nodeManager?: Probe<NodeManagerView>;
+  readonly nodeManager?: Probe<NodeManagerStatus>;
   readonly follows?: Probe<readonly string[]>;
 }
 
@@ -59,7 +59,7 @@ const runningAppsPath = `apps?states=RUNNING&deSelects=resourceRequests&limit=${
 
 export function createYarnProbes(memberConfig: YarnMemberConfig): YarnProbes {
   const kind = getDaemonKind(memberConfig);
-  const process = { name: "java", words: [mainClasses[kind]], control: memberConfig.settings.control };
+  const process = { name: "java", words: [yarnDaemonMainClasses[kind]], control: memberConfig.settings.control };
   const createHttpProbe = <T>(call: HttpCall, parse: (text: string) => T): Probe<T> => ({
     ask: call,
     parse,
@@ -68,7 +68,7 @@ export function createYarnProbes(memberConfig: YarnMemberConfig): YarnProbes {
   });
   const createRestProbe = <T>(path: string, parse: (text: string) => T): Probe<T> =>
     createHttpProbe(
-      { kind: "http", login: buildWebLogin(memberConfig), method: "GET", path: `/ws/v1/cluster/${path}` },
+      { kind: "http", login: buildYarnHttpLogin(memberConfig), method: "GET", path: `/ws/v1/cluster/${path}` },
       parse,
     );
   const shared = {
@@ -80,7 +80,7 @@ export function createYarnProbes(memberConfig: YarnMemberConfig): YarnProbes {
     case "resourcemanager":
       return {
         ...shared,
-        resourceManager: createHttpProbe(buildJmxRequest(buildWebLogin(memberConfig)), parseResourceManager),
+        resourceManager: createHttpProbe(buildJmxRequest(buildYarnHttpLogin(memberConfig)), parseResourceManagerStatus),
         info: createRestProbe("info", parseClusterInfo),
         gone: createRestProbe("nodes?states=LOST,DECOMMISSIONED,SHUTDOWN,REBOOTED", parseInactiveNodeManagers),
         waiting: createRestProbe(pendingAppsPath, parsePendingApplications),
@@ -93,14 +93,14 @@ export function createYarnProbes(memberConfig: YarnMemberConfig): YarnProbes {
         ...(memberConfig.settings.excludeFile !== "" && {
           excluded: createExcludeFileProbe("yarn", memberConfig.settings.excludeFile),
         }),
-        zooKeepers: createConnectionsProbe("yarn", memberConfig.settings.zooKeeperPort),
-        addresses: { ask: { kind: "read", script: addressesScript }, parse: parseAddresses, everyMs: 60_000 },
+        zooKeepers: createTcpConnectionsProbe("yarn", memberConfig.settings.zooKeeperPort),
+        addresses: { ask: { kind: "read", script: listHostAddressesScript }, parse: parseAddresses, everyMs: 60_000 },
       };
     case "nodemanager":
       return {
         ...shared,
-        nodeManager: createHttpProbe(buildJmxRequest(buildWebLogin(memberConfig)), parseNodeManager),
-        follows: createConnectionsProbe("yarn", memberConfig.settings.trackerPort),
+        nodeManager: createHttpProbe(buildJmxRequest(buildYarnHttpLogin(memberConfig)), parseNodeManagerStatus),
+        follows: createTcpConnectionsProbe("yarn", memberConfig.settings.trackerPort),
       };
   }
 }

@@ -1,26 +1,26 @@
 import { createMessage } from "../../../contract/i18n/message";
-import { parseJsonObject, type JsonObject } from "../../probe/parse/json";
-import { readOptional } from "../../probe/parse/optional";
+import { parseJsonObject, type JsonFieldReader } from "../../probe/parse/json";
+import { readOptionalField } from "../../probe/parse/optional";
 import { ValueUnavailableError } from "../../probe/probe";
-import { parseWebService } from "./web-service";
-import { readDaemonLoad, parseJmxBeans, type JmxBeans, type DaemonLoad } from "../shared/hadoop/beans";
+import { parseYarnRestResponse } from "./web-service";
+import { readHadoopLoadMetrics, parseJmxBeans, type JmxBeans, type HadoopLoadMetrics } from "../shared/hadoop/beans";
 
 /**
  * The status that a ResourceManager reports. The NodeManager and queue data are accurate only on the active
  * ResourceManager.
  */
-export interface ResourceManagerView extends DaemonLoad {
+export interface ResourceManagerStatus extends HadoopLoadMetrics {
   /** `active`, `standby` or `initializing`; null before Hadoop 3.3, where only `YarnClusterInfo` has the state. */
   readonly state: string | null;
   /** NodeManagers that have sent a heartbeat recently. */
-  readonly nodeManagers: readonly ListedNodeManager[];
+  readonly nodeManagers: readonly NodeManagerReport[];
   readonly queues: readonly SchedulerQueue[];
   readonly applications: { readonly running: number; readonly waiting: number };
   readonly memory: { readonly usedMb: number; readonly availableMb: number; readonly wantedMb: number };
 }
 
 /** A NodeManager as reported by a ResourceManager. */
-export interface ListedNodeManager {
+export interface NodeManagerReport {
   /**
    * The NodeManager's web address, such as `y1:8042`, which stays the same across restarts. For an inactive NodeManager
    * only the RPC address is reported, so that is used.
@@ -54,7 +54,7 @@ export interface SchedulerQueue {
 
 const responseLabel = "the ResourceManager's status";
 
-export function parseResourceManager(text: string): ResourceManagerView {
+export function parseResourceManagerStatus(text: string): ResourceManagerStatus {
   // Detects the redirect that a standby ResourceManager returns for JMX requests before Hadoop 3.3. Hadoop 2.7 returns
   // a "This is standby RM" page instead of a redirect status.
   if (/^(?:HTTP\S* )?30[27]\b|^This is standby RM/m.test(text.slice(0, 200)))
@@ -62,7 +62,7 @@ export function parseResourceManager(text: string): ResourceManagerView {
   const beans = parseJmxBeans(responseLabel, text);
   const { bean } = beans;
   const [info, listed, root] = [bean("RMInfo"), bean("RMNMInfo"), bean("QueueMetrics,q0=root")];
-  const load = readDaemonLoad(beans);
+  const load = readHadoopLoadMetrics(beans);
   // Treats the ResourceManager as still starting if its node list or JVM metrics are missing. Queue metrics are not
   // required, because a ResourceManager that has never been active has none.
   if (listed === null || load === null) throw new ValueUnavailableError(createMessage("yarn/starting"));
@@ -90,7 +90,7 @@ export function parseResourceManager(text: string): ResourceManagerView {
  * {"HostName":"y2","Rack":"/default-rack","State":"RUNNING","NodeId":"y2:8041","NodeHTTPAddress":"y2:8042","LastHealthUpdate":1797527000553, …
  * ```
  */
-function readLiveNodeManager(node: JsonObject): ListedNodeManager {
+function readLiveNodeManager(node: JsonFieldReader): NodeManagerReport {
   return {
     name: node.text("NodeHTTPAddress"),
     host: node.text("HostName"),
@@ -116,8 +116,8 @@ function readLeafQueues({ beansLike }: JmxBeans): readonly SchedulerQueue[] {
       name: bean.text("tag.Queue"),
       usedMb: bean.count("AllocatedMB"),
       wantedMb: bean.count("PendingMB"),
-      shareMb: readOptional(() => bean.count("GuaranteedMB")),
-      mostMb: readOptional(() => bean.count("MaxCapacityMB")),
+      shareMb: readOptionalField(() => bean.count("GuaranteedMB")),
+      mostMb: readOptionalField(() => bean.count("MaxCapacityMB")),
     }));
 }
 
@@ -144,7 +144,7 @@ export interface YarnClusterInfo {
  * ```
  */
 export function parseClusterInfo(text: string): YarnClusterInfo {
-  const info = parseWebService("the ResourceManager's own report", text).object("clusterInfo");
+  const info = parseYarnRestResponse("the ResourceManager's own report", text).object("clusterInfo");
   const connection = info.textOrNull("haZooKeeperConnectionState") ?? "";
   return {
     haState: info.textOrNull("haState")?.toLowerCase() ?? null,
@@ -161,8 +161,8 @@ export function parseClusterInfo(text: string): YarnClusterInfo {
  * {"nodes":{"node":[{"rack":"/default-rack","state":"LOST","id":"y3:8041","nodeHostName":"y3","nodeHTTPAddress":"", …
  * ```
  */
-export function parseInactiveNodeManagers(text: string): readonly ListedNodeManager[] {
-  const nodes = parseWebService("the inactive NodeManagers", text).objectOrNull("nodes")?.objects("node") ?? [];
+export function parseInactiveNodeManagers(text: string): readonly NodeManagerReport[] {
+  const nodes = parseYarnRestResponse("the inactive NodeManagers", text).objectOrNull("nodes")?.objects("node") ?? [];
   return nodes.map((node) => ({
     name: node.text("id"),
     host: node.text("nodeHostName"),
@@ -188,7 +188,7 @@ const readPositive = (value: number): number | null => (value > 0 ? value : null
 
 /** Parses the list of running applications, which has the same format as that of the pending ones. */
 export function parseRunningApplications(text: string): readonly RunningApplication[] {
-  const applications = parseWebService("the running applications", text).objectOrNull("apps")?.objects("app") ?? [];
+  const applications = parseYarnRestResponse("the running applications", text).objectOrNull("apps")?.objects("app") ?? [];
   return applications.map((one) => ({
     id: one.text("id"),
     name: one.textOrNull("name") ?? "",
@@ -223,7 +223,7 @@ export interface PendingApplication {
  * ```
  */
 export function parsePendingApplications(text: string): readonly PendingApplication[] {
-  const applications = parseWebService("the applications that wait", text).objectOrNull("apps")?.objects("app") ?? [];
+  const applications = parseYarnRestResponse("the applications that wait", text).objectOrNull("apps")?.objects("app") ?? [];
   return applications.map((one) => ({
     id: one.text("id"),
     name: one.textOrNull("name") ?? "",
@@ -242,7 +242,7 @@ export function parsePendingApplications(text: string): readonly PendingApplicat
  * Returns true if a pending application may have run before, based on `launchTime` (Hadoop 2.10, 3.1 and later) or else
  * `memorySeconds`. If neither is reported, an application older than five minutes is assumed to have run.
  */
-function mayHaveRun(application: JsonObject): boolean {
-  const used = readOptional(() => application.number(application.has("launchTime") ? "launchTime" : "memorySeconds"));
+function mayHaveRun(application: JsonFieldReader): boolean {
+  const used = readOptionalField(() => application.number(application.has("launchTime") ? "launchTime" : "memorySeconds"));
   return used === null ? application.count("elapsedTime") > 5 * 60_000 : used !== 0;
 }

@@ -3,14 +3,14 @@ import type { SettingFields, MemberConfig } from "../api/member";
 import { getTlsOptions, tlsSettings } from "../shared/tls";
 
 /** The Java main class of each kind of YARN daemon. */
-export const mainClasses = {
+export const yarnDaemonMainClasses = {
   resourcemanager: "org.apache.hadoop.yarn.server.resourcemanager.ResourceManager",
   nodemanager: "org.apache.hadoop.yarn.server.nodemanager.NodeManager",
 } as const;
-export type DaemonKind = keyof typeof mainClasses;
+export type YarnDaemonKind = keyof typeof yarnDaemonMainClasses;
 
 /** The display name of each kind of daemon. */
-export const serviceNames: Readonly<Record<DaemonKind, string>> = {
+export const yarnDaemonDisplayNames: Readonly<Record<YarnDaemonKind, string>> = {
   resourcemanager: "ResourceManager",
   nodemanager: "NodeManager",
 };
@@ -51,20 +51,20 @@ export const yarnSettings = {
 
 export type YarnMemberConfig = MemberConfig<typeof yarnSettings>;
 
-export function getDaemonKind({ settings: { kind } }: YarnMemberConfig): DaemonKind {
+export function getDaemonKind({ settings: { kind } }: YarnMemberConfig): YarnDaemonKind {
   return kind === "resourcemanager" ? kind : "nodemanager";
 }
 
-export function buildWebLogin(memberConfig: YarnMemberConfig): HttpLogin {
+export function buildYarnHttpLogin(memberConfig: YarnMemberConfig): HttpLogin {
   const { host, httpPort } = memberConfig.settings;
   return {
-    service: serviceNames[getDaemonKind(memberConfig)],
+    service: yarnDaemonDisplayNames[getDaemonKind(memberConfig)],
     target: { kind: "tcp", host, port: httpPort },
     tls: getTlsOptions(memberConfig.settings),
   };
 }
 
-export function buildRpcLogin(memberConfig: YarnMemberConfig): HadoopLogin {
+export function buildYarnRpcLogin(memberConfig: YarnMemberConfig): HadoopLogin {
   const { host, port, account } = memberConfig.settings;
-  return { service: serviceNames[getDaemonKind(memberConfig)], target: { kind: "tcp", host, port }, user: account };
+  return { service: yarnDaemonDisplayNames[getDaemonKind(memberConfig)], target: { kind: "tcp", host, port }, user: account };
 }

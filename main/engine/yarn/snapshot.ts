@@ -6,16 +6,16 @@ import { getDaemonState, type DaemonStatus as AnyHadoopDaemon } from "../shared/
 import type { ServiceManagerState } from "../shared/service-manager";
 import { isLoopback } from "../shared/loopback";
 import { isCrashLooping } from "../shared/process-liveness";
-import type { NodeManagerView } from "./node-manager";
+import type { NodeManagerStatus } from "./node-manager";
 import type { YarnProbes } from "./probes";
 import type {
   YarnClusterInfo,
-  ListedNodeManager,
-  ResourceManagerView,
+  NodeManagerReport,
+  ResourceManagerStatus,
   PendingApplication,
   RunningApplication,
 } from "./resource-manager";
-import { type DaemonKind, type YarnMemberConfig, type yarnSettings } from "./settings";
+import { type YarnDaemonKind, type YarnMemberConfig, type yarnSettings } from "./settings";
 
 interface Daemon extends AnyHadoopDaemon<YarnMemberConfig> {
   readonly keeper: Reading<ServiceManagerState>;
@@ -23,10 +23,10 @@ interface Daemon extends AnyHadoopDaemon<YarnMemberConfig> {
 
 export interface ResourceManager extends Daemon {
   readonly kind: "resourcemanager";
-  readonly answer: Reading<ResourceManagerView>;
+  readonly answer: Reading<ResourceManagerStatus>;
   readonly info: Reading<YarnClusterInfo>;
   /** NodeManagers that no longer send heartbeats. Only the active ResourceManager reports them. */
-  readonly gone: Reading<readonly ListedNodeManager[]>;
+  readonly gone: Reading<readonly NodeManagerReport[]>;
   readonly waiting: Reading<readonly PendingApplication[]>;
   readonly running: Reading<readonly RunningApplication[]>;
   readonly addresses: Reading<readonly string[]>;
@@ -37,7 +37,7 @@ export interface ResourceManager extends Daemon {
 }
 export interface NodeManager extends Daemon {
   readonly kind: "nodemanager";
-  readonly answer: Reading<NodeManagerView>;
+  readonly answer: Reading<NodeManagerStatus>;
   /** The ResourceManager addresses that the NodeManager's host is connected to. */
   readonly follows: Reading<readonly string[]>;
 }
@@ -58,7 +58,7 @@ type Readings = MemberReadings<typeof yarnSettings, YarnProbes>;
 
 export function buildYarnSnapshot(members: readonly Readings[]): YarnSnapshot {
   const daemons = members.flatMap(buildDaemon);
-  const of = <K extends DaemonKind>(kind: K): readonly Extract<YarnDaemon, { kind: K }>[] =>
+  const of = <K extends YarnDaemonKind>(kind: K): readonly Extract<YarnDaemon, { kind: K }>[] =>
     daemons.filter((one): one is Extract<YarnDaemon, { kind: K }> => one.kind === kind);
   const nodeManagers = of("nodemanager");
   return {
@@ -138,7 +138,7 @@ function buildDaemon(read: Readings): readonly YarnDaemon[] {
  * include the role, and a standby does not serve JMX at all.
  */
 function readState(
-  beans: Reading<ResourceManagerView> | undefined,
+  beans: Reading<ResourceManagerStatus> | undefined,
   info: Reading<YarnClusterInfo> | undefined,
 ): string | null {
   const haState = info?.kind === "value" ? info.value.haState : null;
@@ -194,7 +194,7 @@ export function findActiveResourceManager(snapshot: YarnSnapshot): ResourceManag
 }
 
 /** Returns the cluster status from the active ResourceManager. A standby has no cluster status. */
-export function getClusterView(snapshot: YarnSnapshot): ResourceManagerView | null {
+export function getActiveResourceManagerStatus(snapshot: YarnSnapshot): ResourceManagerStatus | null {
   const active = findActiveResourceManager(snapshot);
   return active?.answer.kind === "value" ? active.answer.value : null;
 }
@@ -216,8 +216,8 @@ export function listFailoverCandidates({ resourceManagers }: YarnSnapshot): read
 }
 
 interface NodeManagerIndex {
-  readonly all: readonly ListedNodeManager[] | null;
-  readonly byMember: ReadonlyMap<string | undefined, ListedNodeManager>;
+  readonly all: readonly NodeManagerReport[] | null;
+  readonly byMember: ReadonlyMap<string | undefined, NodeManagerReport>;
 }
 
 const indexCache = new WeakMap<YarnSnapshot, NodeManagerIndex>();
@@ -239,12 +239,12 @@ function getNodeManagerIndex(snapshot: YarnSnapshot): NodeManagerIndex {
 /**
  * Lists all NodeManagers known to the active ResourceManager, including inactive ones; null if they could not be read.
  */
-export function listKnownNodeManagers(snapshot: YarnSnapshot): readonly ListedNodeManager[] | null {
+export function listKnownNodeManagers(snapshot: YarnSnapshot): readonly NodeManagerReport[] | null {
   return getNodeManagerIndex(snapshot).all;
 }
 
-function collectNodeManagers(snapshot: YarnSnapshot): readonly ListedNodeManager[] | null {
-  const [active, view] = [findActiveResourceManager(snapshot), getClusterView(snapshot)];
+function collectNodeManagers(snapshot: YarnSnapshot): readonly NodeManagerReport[] | null {
+  const [active, view] = [findActiveResourceManager(snapshot), getActiveResourceManagerStatus(snapshot)];
   if (active === null || view === null || active.gone.kind !== "value") return null;
   // A NodeManager that restarts on a different port gets a new entry, and its old entry remains as LOST. The old entry
   // is dropped here.
@@ -261,8 +261,8 @@ function collectNodeManagers(snapshot: YarnSnapshot): readonly ListedNodeManager
 function inferDecommissionedNodes(
   { nodeManagers }: YarnSnapshot,
   { excluded }: ResourceManager,
-  known: readonly ListedNodeManager[],
-): readonly ListedNodeManager[] {
+  known: readonly NodeManagerReport[],
+): readonly NodeManagerReport[] {
   const hosts = excluded?.kind === "value" ? excluded.value : [];
   return nodeManagers
     .map(({ memberConfig: { settings } }) => ({ name: settings.name, host: parseAddress(settings.name, 0).host }))
@@ -281,13 +281,13 @@ function inferDecommissionedNodes(
 /** Returns the inventory member for a NodeManager listed by the ResourceManager, or null. */
 export function findNodeManagerMember(
   { byListedName }: YarnSnapshot,
-  { name, host }: ListedNodeManager,
+  { name, host }: NodeManagerReport,
 ): NodeManager | null {
   return byListedName.get(name) ?? byListedName.get(host) ?? null;
 }
 
 /** Returns the active ResourceManager's entry for a NodeManager member, or null. */
-export function findListedNodeManager(snapshot: YarnSnapshot, member: string): ListedNodeManager | null {
+export function findNodeManagerReport(snapshot: YarnSnapshot, member: string): NodeManagerReport | null {
   return getNodeManagerIndex(snapshot).byMember.get(member) ?? null;
 }
 

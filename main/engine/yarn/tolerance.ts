@@ -1,16 +1,16 @@
 import { createMessage } from "../../../contract/i18n/message";
 import type { FaultTolerance } from "../../../contract/model/tolerance";
-import { listUnknownMembers } from "../shared/member-process";
-import type { ResourceManagerView } from "./resource-manager";
-import { findActiveResourceManager, getClusterView, listFailoverCandidates, type YarnSnapshot } from "./snapshot";
+import { listMembersInUnknownState } from "../shared/member-process";
+import type { ResourceManagerStatus } from "./resource-manager";
+import { findActiveResourceManager, getActiveResourceManagerStatus, listFailoverCandidates, type YarnSnapshot } from "./snapshot";
 
 /** Computes how many more daemons can fail before scheduling stops or the running containers no longer fit. */
-export function assessYarnTolerance(snapshot: YarnSnapshot): readonly FaultTolerance[] {
+export function assessYarnFaultTolerance(snapshot: YarnSnapshot): readonly FaultTolerance[] {
   return [assessResourceManagerTolerance(snapshot), assessNodeManagerTolerance(snapshot)];
 }
 
 function assessResourceManagerTolerance(snapshot: YarnSnapshot): FaultTolerance {
-  const isUnread = listUnknownMembers(snapshot.resourceManagers).length > 0;
+  const isUnread = listMembersInUnknownState(snapshot.resourceManagers).length > 0;
   const has = findActiveResourceManager(snapshot) === null ? 0 : 1 + listFailoverCandidates(snapshot).length;
   return {
     object: createMessage("yarn/tolerance.resourceManagers"),
@@ -23,9 +23,9 @@ function assessResourceManagerTolerance(snapshot: YarnSnapshot): FaultTolerance 
 }
 
 function assessNodeManagerTolerance(snapshot: YarnSnapshot): FaultTolerance {
-  const view = getClusterView(snapshot);
+  const view = getActiveResourceManagerStatus(snapshot);
   const capacities = view === null ? null : listNodeCapacitiesMb(view);
-  const spare = view === null || capacities === null ? null : countSpareNodes(capacities, view.memory.usedMb);
+  const spare = view === null || capacities === null ? null : countSpareNodeManagers(capacities, view.memory.usedMb);
   return {
     object: createMessage("yarn/tolerance.nodeManagers"),
     needs: capacities === null || spare === null ? 1 : capacities.length - spare,
@@ -37,7 +37,7 @@ function assessNodeManagerTolerance(snapshot: YarnSnapshot): FaultTolerance {
 }
 
 /** Returns the total memory of each running NodeManager. */
-function listNodeCapacitiesMb({ nodeManagers: all }: ResourceManagerView): readonly number[] {
+function listNodeCapacitiesMb({ nodeManagers: all }: ResourceManagerStatus): readonly number[] {
   return all.filter(({ state }) => state === "RUNNING").map(({ usedMb, availableMb }) => usedMb + availableMb);
 }
 
@@ -45,7 +45,7 @@ function listNodeCapacitiesMb({ nodeManagers: all }: ResourceManagerView): reado
  * Counts how many NodeManagers can fail, largest first, before the rest can no longer provide the memory currently in
  * use. At least one must remain. Returns -1 if there is already too little memory.
  */
-export function countSpareNodes(capacitiesMb: readonly number[], usedMb: number): number {
+export function countSpareNodeManagers(capacitiesMb: readonly number[], usedMb: number): number {
   const smallestFirst = capacitiesMb.toSorted((one, other) => one - other);
   let sum = 0;
   const needed = smallestFirst.findIndex((capacityMb) => (sum += capacityMb) >= Math.max(usedMb, 1)) + 1;

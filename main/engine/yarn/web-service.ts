@@ -1,13 +1,13 @@
 import { createMessage } from "../../../contract/i18n/message";
 import { parseHttpResponse } from "../../probe/parse/http-response";
-import { parseJsonObject, type JsonObject } from "../../probe/parse/json";
+import { parseJsonObject, type JsonFieldReader } from "../../probe/parse/json";
 import { ValueUnavailableError } from "../../probe/probe";
 
 /**
  * Parses a response from the `/ws/v1` REST API. A standby redirects every request to another ResourceManager, except
  * the request for its own info.
  */
-export function parseWebService(what: string, text: string): JsonObject {
+export function parseYarnRestResponse(what: string, text: string): JsonFieldReader {
   const { status, body } = parseHttpResponse(what, text);
   if (status === 401) throw new ValueUnavailableError(createMessage("probe/wants-kerberos"));
   if (status === 307 || status === 302) throw new ValueUnavailableError(createMessage("yarn/only-active-tells"));

@@ -1,4 +1,4 @@
-import type { Consistency, DetailTableData, MemberAgreement } from "../../../contract/model/consistency";
+import type { Consistency, DetailTableData, MemberValueComparison } from "../../../contract/model/consistency";
 import type { ObservedMetric } from "../../../contract/model/metric";
 import { createMessage } from "../../../contract/i18n/message";
 import { buildDetailTable } from "../shared/detail-table";
@@ -8,14 +8,14 @@ import {
   getConfiguredServerList,
   findLeader,
   getServerName,
-  listServingServers,
+  listServersServingClients,
   type EnsembleSnapshot,
   type ZookeeperServer,
 } from "./snapshot";
-import { formatListsForComparison, formatServerList, type ServerList } from "./server-lines";
+import { formatServerListsForComparison, formatServerList, type ServerList } from "./server-lines";
 
 export function assessZookeeperConsistency(snapshot: EnsembleSnapshot): Consistency {
-  const compareValue = (name: string, says: (server: ZookeeperServer) => ObservedMetric): MemberAgreement =>
+  const compareValue = (name: string, says: (server: ZookeeperServer) => ObservedMetric): MemberValueComparison =>
     compareMemberValues(`zookeeper/claim.${name}`, snapshot.servers, says);
   return {
     witnesses: [
@@ -68,7 +68,7 @@ function resolveWildcards({ servers }: EnsembleSnapshot, file: ServerList): Serv
  */
 function formatComparableList({ servers }: EnsembleSnapshot, own: ServerList): string {
   const all = servers.flatMap(({ list }) => (list.kind === "value" ? [list.value] : []));
-  return formatListsForComparison([own, ...all])[0] ?? "";
+  return formatServerListsForComparison([own, ...all])[0] ?? "";
 }
 
 /**
@@ -91,7 +91,7 @@ function buildZxidTable(snapshot: EnsembleSnapshot): DetailTableData {
   const ahead = leader?.srvr.kind === "value" ? leader.srvr.value : null;
   return buildDetailTable({
     name: "zookeeper/table.transactions",
-    rows: listServingServers(snapshot).flatMap(({ member, srvr }) =>
+    rows: listServersServingClients(snapshot).flatMap(({ member, srvr }) =>
       srvr.kind === "value" ? [{ subject: member, from: srvr.evidence.id, of: srvr.value }] : [],
     ),
     columns: [
@@ -108,7 +108,7 @@ function buildZxidTable(snapshot: EnsembleSnapshot): DetailTableData {
       ],
       ["zookeeper/column.nodes", "count", ({ nodeCount }) => nodeCount],
     ],
-    complete: listServingServers(snapshot).length === snapshot.servers.length,
+    complete: listServersServingClients(snapshot).length === snapshot.servers.length,
     evidence: snapshot.servers.map(({ srvr }) => srvr.evidence.id),
   });
 }

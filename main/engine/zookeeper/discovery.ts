@@ -2,16 +2,16 @@ import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { NodeAccess } from "../../ssh/access";
 import type { EngineDiscovery, DiscoveryContext, HostProcess, HostDiscoveryResult } from "../api/discovery";
 import { buildPropertiesFilter, parseFilteredProperties } from "../shared/config-files/properties";
-import { toDialAddress } from "../shared/control/container";
+import { toHostReachableAddress } from "../shared/control/container";
 import { toProcessFilePath, runElevated } from "../shared/control/host-access";
 import { mergeDiscoveryResults } from "../shared/merge-discovery-results";
-import { listenToConnectHost, isLoopback } from "../shared/loopback";
+import { toLocalConnectAddress, isLoopback } from "../shared/loopback";
 import { serializeControl } from "../shared/service-control";
 import { getInitialTlsSettings } from "../shared/tls";
-import { parseConf, parseSrvr } from "./probes";
-import { parseServerLines, type ListedServer } from "./server-lines";
-import { buildFourLetterCall, zookeeperSettings, type ZookeeperMemberConfig } from "./settings";
-import { findServerControl } from "./start-script";
+import { parseConfCommandOutput, parseSrvrCommandOutput } from "./probes";
+import { parseServerLines, type EnsembleServerEntry } from "./server-lines";
+import { buildFourLetterCommand, zookeeperSettings, type ZookeeperMemberConfig } from "./settings";
+import { detectZookeeperServiceControl } from "./start-script";
 
 /** Matches the main class of an ensemble member or of a standalone server. */
 const mainClassPattern = /^org\.apache\.zookeeper\.server\.(?:quorum\.QuorumPeerMain|ZooKeeperServerMain)$/;
@@ -57,7 +57,7 @@ exit 0
 export interface ZookeeperConfig {
   readonly isWhole: boolean;
   readonly serverId: number;
-  readonly servers: readonly ListedServer[];
+  readonly servers: readonly EnsembleServerEntry[];
   /** The client port given after the semicolon in this server's own `server.N` line. */
   readonly ownClientPort: number | null;
   setting(name: string): string | null;
@@ -89,16 +89,16 @@ function parseZookeeperConfig(text: string): ZookeeperConfig {
 
 export const zookeeperDiscovery: EngineDiscovery = {
   processNames: ["java"],
-  look: async (access, ask) => {
-    const processes = (await ask.processes()).filter(({ argv }) => argv.some((word) => mainClassPattern.test(word)));
-    const discovered = await Promise.all(processes.map((process) => discoverServer(access, ask, process)));
+  look: async (access, discoveryContext) => {
+    const processes = (await discoveryContext.processes()).filter(({ argv }) => argv.some((word) => mainClassPattern.test(word)));
+    const discovered = await Promise.all(processes.map((process) => discoverServer(access, discoveryContext, process)));
     return mergeDiscoveryResults(discovered);
   },
 };
 
 async function discoverServer(
   access: NodeAccess,
-  ask: DiscoveryContext,
+  discoveryContext: DiscoveryContext,
   process: HostProcess,
 ): Promise<HostDiscoveryResult> {
   const given = process.argv.slice(process.argv.findIndex((word) => mainClassPattern.test(word)) + 1);
@@ -111,17 +111,17 @@ async function discoverServer(
   const problems: Message[] = configured.isWhole
     ? []
     : [createMessage("zookeeper/configuration-closed", { node: access.node }), ...(problem === null ? [] : [problem])];
-  const found = buildServerSettings(ask, process, configured, file, given);
-  const control = await findServerControl(access, process, { ...found, configArgument: first });
+  const found = buildServerSettings(discoveryContext, process, configured, file, given);
+  const control = await detectZookeeperServiceControl(access, process, { ...found, configArgument: first });
   const settings = { ...found, control: serializeControl(control) };
   const memberConfig: ZookeeperMemberConfig = { member: "", node: access.node, settings };
   try {
-    parseSrvr(await ask.call(buildFourLetterCall(memberConfig, "srvr")));
+    parseSrvrCommandOutput(await discoveryContext.call(buildFourLetterCommand(memberConfig, "srvr")));
   } catch (error) {
     // A server that is not serving is still added to the cluster, and the error is shown with it.
-    problems.push(ask.describeReason(error));
+    problems.push(discoveryContext.describeReason(error));
   }
-  const servers = configured.servers.length > 0 ? configured.servers : await queryServerList(ask, memberConfig);
+  const servers = configured.servers.length > 0 ? configured.servers : await queryServerList(discoveryContext, memberConfig);
   const own = servers.find(({ id }) => id === settings.serverId);
   // Builds one key per `server.N` line. Discovery groups servers that share any key into one cluster, even if their
   // server lists have diverged. Lines with 0.0.0.0, common in containers, are skipped because they do not identify an
@@ -163,11 +163,11 @@ async function readConfiguration(
 }
 
 async function queryServerList(
-  ask: DiscoveryContext,
+  discoveryContext: DiscoveryContext,
   memberConfig: ZookeeperMemberConfig,
-): Promise<readonly ListedServer[]> {
+): Promise<readonly EnsembleServerEntry[]> {
   try {
-    return parseConf(await ask.call(buildFourLetterCall(memberConfig, "conf"))).servers;
+    return parseConfCommandOutput(await discoveryContext.call(buildFourLetterCommand(memberConfig, "conf"))).servers;
   } catch (error) {
     // The error can be ignored, because the earlier `srvr` request already reported why the server does not respond.
     void error;
@@ -176,7 +176,7 @@ async function queryServerList(
 }
 
 function buildServerSettings(
-  ask: DiscoveryContext,
+  discoveryContext: DiscoveryContext,
   process: HostProcess,
   configured: ZookeeperConfig,
   configFile: string,
@@ -192,19 +192,19 @@ function buildServerSettings(
   const secure = plainPort == null ? configured.setting("secureClientPort") : null;
   const port = Number(secure ?? plainPort);
   const isAdminOff = setting("admin.enableServer") === "false";
-  const client = toDialAddress(
+  const client = toHostReachableAddress(
     process.service,
-    listenToConnectHost(configured.setting(secure === null ? "clientPortAddress" : "secureClientPortAddress") ?? ""),
+    toLocalConnectAddress(configured.setting(secure === null ? "clientPortAddress" : "secureClientPortAddress") ?? ""),
     Number.isInteger(port) && port > 0 ? port : zookeeperSettings.port.default,
   );
-  const admin = toDialAddress(
+  const admin = toHostReachableAddress(
     process.service,
-    listenToConnectHost(setting("admin.serverAddress") ?? ""),
+    toLocalConnectAddress(setting("admin.serverAddress") ?? ""),
     Number(setting("admin.serverPort") ?? zookeeperSettings.adminPort.default),
   );
   return {
     ...client,
-    ...getInitialTlsSettings(ask),
+    ...getInitialTlsSettings(discoveryContext),
     tls: secure !== null,
     adminHost: admin.host,
     adminPort: isAdminOff ? 0 : admin.port,

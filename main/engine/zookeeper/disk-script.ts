@@ -1,7 +1,7 @@
 import type { ProbeQuery } from "../../probe/probe";
 import { quoteShellArgs } from "../../ssh/quote";
 import { findContainer, mapPathToHost } from "../shared/control/container";
-import { buildProcessLoop, type ProcessMatcher } from "../shared/process-liveness";
+import { buildForEachProcessScript, type ProcessMatcher } from "../shared/process-liveness";
 import { parseServiceControl } from "../shared/service-control";
 import type { ZookeeperMemberConfig } from "./settings";
 
@@ -10,7 +10,7 @@ import type { ZookeeperMemberConfig } from "./settings";
  * `dynamicConfigFile`. It uses only shell builtins. A container's files are read through /proc while it runs, and from
  * its volumes while it is stopped.
  */
-export function buildDiskQuery({ settings }: ZookeeperMemberConfig, process: ProcessMatcher): ProbeQuery {
+export function buildOnDiskStateQuery({ settings }: ZookeeperMemberConfig, process: ProcessMatcher): ProbeQuery {
   const { configFile, dataDirectory } = settings;
   const control = parseServiceControl(settings.control);
   const container = findContainer(control);
@@ -20,7 +20,7 @@ export function buildDiskQuery({ settings }: ZookeeperMemberConfig, process: Pro
     quoteShellArgs([path === "" ? "" : (mapPathToHost(control, path) ?? "/proc/0/none")]);
   const inside = `root=$p/root; data=$root${quoteShellArgs([dataDirectory])}; file=\${file:+$root${quoteShellArgs([configFile])}}; break`;
   const script = `root= data=${locate(dataDirectory)} file=${locate(configFile)}
-${container === null ? "" : buildProcessLoop(process, inside)}
+${container === null ? "" : buildForEachProcessScript(process, inside)}
 for name in myid version-2/currentEpoch version-2/acceptedEpoch; do line=
  if [ -r "$data/$name" ]; then read -r line <"$data/$name"; echo "\${name#*/} $line"
  elif [ -e "$data/$name" ] || [ ! -x "$data" ]; then echo "closed \${name#*/}"; fi

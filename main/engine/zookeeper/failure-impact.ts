@@ -1,10 +1,10 @@
 import type { FailureImpact } from "../../../contract/model/tolerance";
 import { assessQuorumFailureImpact } from "../shared/voting";
-import { zookeeperVoting, type EnsembleSnapshot } from "./snapshot";
+import { zookeeperQuorumModel, type EnsembleSnapshot } from "./snapshot";
 
 export function assessZookeeperFailureImpact(
   snapshot: EnsembleSnapshot,
   failedMembers: ReadonlySet<string>,
 ): readonly FailureImpact[] {
-  return assessQuorumFailureImpact("zookeeper", zookeeperVoting, snapshot, failedMembers);
+  return assessQuorumFailureImpact("zookeeper", zookeeperQuorumModel, snapshot, failedMembers);
 }

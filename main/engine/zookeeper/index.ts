@@ -18,7 +18,7 @@ import { rollingRestart } from "./recovery/rolling-restart";
 import { zookeeperSettings } from "./settings";
 import { buildEnsembleSnapshot } from "./snapshot";
 import { assessZookeeperFailureImpact } from "./failure-impact";
-import { assessZookeeperTolerance } from "./tolerance";
+import { assessZookeeperFaultTolerance } from "./tolerance";
 import { zookeeperVersions } from "./versions";
 
 /** The engine for ZooKeeper. It monitors servers through the four-letter commands and the AdminServer. */
@@ -34,7 +34,7 @@ export const zookeeper = defineEngine({
   health: zookeeperHealthRules,
   balance: assessZookeeperBalance,
   consistency: assessZookeeperConsistency,
-  tolerance: assessZookeeperTolerance,
+  tolerance: assessZookeeperFaultTolerance,
   ifGone: assessZookeeperFailureImpact,
   logs: zookeeperLogs,
   recoveries: [restartServer, moveLeadership, rollingRestart, resyncServer],

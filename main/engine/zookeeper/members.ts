@@ -11,12 +11,12 @@ export function listZookeeperMembers({ servers }: EnsembleSnapshot): readonly En
   return servers.map((server) => ({
     member: server.member,
     node: server.node,
-    role: buildRoleMetric(server),
+    role: buildZookeeperRoleMetric(server),
     figures: buildServerMetrics(server),
   }));
 }
 
-export function buildRoleMetric({ memberState, measured, srvr, liveness }: ZookeeperServer): ObservedMetric {
+export function buildZookeeperRoleMetric({ memberState, measured, srvr, liveness }: ZookeeperServer): ObservedMetric {
   switch (memberState.kind) {
     case "leader":
     case "follower":

@@ -1,12 +1,12 @@
 import { createMessage } from "../../../contract/i18n/message";
 import { createActivityProbe, type ProcessActivityStats } from "../shared/process-activity";
 import { parseHttpResponse } from "../../probe/parse/http-response";
-import { parseJsonObject, type JsonObject } from "../../probe/parse/json";
+import { parseJsonObject, type JsonFieldReader } from "../../probe/parse/json";
 import { ValueUnavailableError, ParseError, type Probe } from "../../probe/probe";
 import { buildLivenessScript, parseLiveness, type Liveness } from "../shared/process-liveness";
-import { buildDiskQuery } from "./disk-script";
-import { parseServerLines, parseConfigVersion, type ListedServer, type ServerList } from "./server-lines";
-import { buildAdminLogin, buildFourLetterCall, type ZookeeperMemberConfig } from "./settings";
+import { buildOnDiskStateQuery } from "./disk-script";
+import { parseServerLines, parseConfigVersion, type EnsembleServerEntry, type ServerList } from "./server-lines";
+import { buildAdminServerLogin, buildFourLetterCommand, type ZookeeperMemberConfig } from "./settings";
 
 /** The response of a server that has no quorum. Such a server still answers `ruok` with `imok` (3.4 to 3.9). */
 const notServingResponse = "This ZooKeeper instance is not currently serving requests";
@@ -81,7 +81,7 @@ function buildServerMetrics(what: string, text: string, get: (name: string) => s
   };
 }
 
-function parseAdminBody(what: string, text: string): JsonObject {
+function parseAdminBody(what: string, text: string): JsonFieldReader {
   const { status, body } = parseHttpResponse(what, text);
   if (/not currently serving requests|&quot;zkServer&quot; is null|"zkServer" is null/.test(body))
     throw new ValueUnavailableError(createMessage("zookeeper/not-serving"));
@@ -89,7 +89,7 @@ function parseAdminBody(what: string, text: string): JsonObject {
   return parseJsonObject(what, body);
 }
 
-export interface SrvrStatus {
+export interface SrvrCommandOutput {
   readonly version: string;
   readonly mode: string;
   /** The leader epoch of the server's last zxid (its upper 32 bits). `counter` holds the lower 32 bits. */
@@ -109,7 +109,7 @@ export interface SrvrStatus {
  * Node count: 6
  * ```
  */
-export function parseSrvr(text: string): SrvrStatus {
+export function parseSrvrCommandOutput(text: string): SrvrCommandOutput {
   const what = "the server's state";
   const answer = checkResponse(what, text);
   const line = (name: string): string => {
@@ -157,7 +157,7 @@ function parseRuok(text: string): true {
  * Parses the server list that a running server uses from the output of `conf`. Before 3.5 the output has only the
  * server's own ports and no list.
  */
-export function parseConf(text: string): ServerList {
+export function parseConfCommandOutput(text: string): ServerList {
   const list = checkResponse("the server list", text);
   if (/^quorumPort=/m.test(list) && !/^server\./m.test(list))
     throw new ValueUnavailableError(createMessage("zookeeper/list-not-told"));
@@ -202,7 +202,7 @@ function parseLeader(text: string): number {
   return parseAdminBody("the leader", text).count("leader_id");
 }
 
-export interface LastSnapshot {
+export interface LastDataSnapshotInfo {
   readonly at: number;
   /** The leader epoch of the last zxid in the snapshot (its upper 32 bits). `counter` holds the lower 32 bits. */
   readonly epoch: number;
@@ -213,7 +213,7 @@ export interface LastSnapshot {
  * Parses a response such as `{"zxid":"10000a3f2","timestamp":1795473531,…}`. The zxid is hexadecimal and the timestamp
  * is in seconds (3.8).
  */
-function parseLastSnapshot(text: string): LastSnapshot {
+function parseLastSnapshot(text: string): LastDataSnapshotInfo {
   const what = "the last snapshot";
   const body = parseAdminBody(what, text);
   const seconds = body.count("timestamp");
@@ -223,17 +223,17 @@ function parseLastSnapshot(text: string): LastSnapshot {
   return { at: seconds * 1000, ...parseZxid(`0x${zxid}`) };
 }
 
-function parseZxid(text: string): Pick<SrvrStatus, "epoch" | "counter"> {
+function parseZxid(text: string): Pick<SrvrCommandOutput, "epoch" | "counter"> {
   return { epoch: Number(BigInt(text) >> 32n), counter: Number(BigInt(text) & 0xffffffffn) };
 }
 
 /** The server state stored on disk, which is readable even if the server is not serving. */
-export interface OnDiskState {
+export interface ZookeeperOnDiskState {
   readonly serverId: number | null;
   readonly currentEpoch: number | null;
   readonly acceptedEpoch: number | null;
   /** The server list in the configuration file, which takes effect at the next start. */
-  readonly servers: readonly ListedServer[];
+  readonly servers: readonly EnsembleServerEntry[];
   /** The version of the server list in the dynamic configuration file; null if the configuration is static. */
   readonly listVersion: number | null;
   /** The names of the files that could not be read. */
@@ -250,7 +250,7 @@ export interface OnDiskState {
  * server.1=10.77.0.51:2888:3888;2181
  * ```
  */
-function parseOnDiskState(text: string): OnDiskState {
+function parseOnDiskState(text: string): ZookeeperOnDiskState {
   const lines = text.split("\n");
   const number = (word: string): number | null => {
     const value = lines.find((line) => line.startsWith(`${word} `))?.slice(word.length + 1);
@@ -280,14 +280,14 @@ function parseDynamicVersion(fileName: string): number | null {
 
 export interface ZookeeperProbes extends Readonly<Record<string, Probe<unknown>>> {
   readonly mntr: Probe<ServerMetrics>;
-  readonly srvr: Probe<SrvrStatus>;
+  readonly srvr: Probe<SrvrCommandOutput>;
   readonly conf: Probe<ServerList>;
   readonly ruok: Probe<true>;
   readonly monitor: Probe<ServerMetrics>;
   readonly leader: Probe<number>;
   readonly votingView: Probe<ServerList>;
-  readonly lastSnapshot: Probe<LastSnapshot>;
-  readonly disk: Probe<OnDiskState>;
+  readonly lastSnapshot: Probe<LastDataSnapshotInfo>;
+  readonly disk: Probe<ZookeeperOnDiskState>;
   readonly liveness: Probe<Liveness>;
   readonly activity: Probe<ProcessActivityStats>;
 }
@@ -296,11 +296,11 @@ const snapshotEveryMs = 60_000;
 
 export function createZookeeperProbes(memberConfig: ZookeeperMemberConfig): ZookeeperProbes {
   const buildMessage = <T>(name: string, parse: (text: string) => T): Probe<T> => ({
-    ask: buildFourLetterCall(memberConfig, name),
+    ask: buildFourLetterCommand(memberConfig, name),
     parse,
     deadlineMs: 3_000,
   });
-  const login = buildAdminLogin(memberConfig);
+  const login = buildAdminServerLogin(memberConfig);
   const createAdminProbe = <T>(command: string, parse: (text: string) => T, everyMs = 0): Probe<T> =>
     login === null
       ? {
@@ -324,14 +324,14 @@ export function createZookeeperProbes(memberConfig: ZookeeperMemberConfig): Zook
   };
   return {
     mntr: buildMessage("mntr", parseMntr),
-    srvr: buildMessage("srvr", parseSrvr),
-    conf: buildMessage("conf", parseConf),
+    srvr: buildMessage("srvr", parseSrvrCommandOutput),
+    conf: buildMessage("conf", parseConfCommandOutput),
     ruok: buildMessage("ruok", parseRuok),
     monitor: createAdminProbe("monitor", parseMonitor),
     leader: createAdminProbe("leader", parseLeader),
     votingView: createAdminProbe("voting_view", parseVotingView),
     lastSnapshot: createAdminProbe("last_snapshot", parseLastSnapshot, snapshotEveryMs),
-    disk: { ask: buildDiskQuery(memberConfig, process), parse: parseOnDiskState },
+    disk: { ask: buildOnDiskStateQuery(memberConfig, process), parse: parseOnDiskState },
     liveness: { ask: { kind: "read", script: buildLivenessScript(process) }, parse: parseLiveness },
     activity: createActivityProbe(process, memberConfig.settings.port),
   };

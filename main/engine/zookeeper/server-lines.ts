@@ -1,5 +1,5 @@
 /** One ensemble member as listed in a configuration. */
-export interface ListedServer {
+export interface EnsembleServerEntry {
   readonly id: number;
   readonly host: string;
   readonly quorumPort: number;
@@ -12,7 +12,7 @@ export interface ListedServer {
 
 /** The ensemble membership according to one server or configuration file. */
 export interface ServerList {
-  readonly servers: readonly ListedServer[];
+  readonly servers: readonly EnsembleServerEntry[];
   /** True if the list includes observers, groups and weights. The AdminServer's `voting_view` omits them. */
   readonly isWhole: boolean;
   /**
@@ -35,7 +35,7 @@ export function parseConfigVersion(digits: string): number | null {
  * Returns true if the server list `own` has an older dynamic configuration version than `running`. A server that starts
  * with an older list adopts the newer one from its peers before voting (ZooKeeper 3.5).
  */
-export function isOutdated(own: ServerList, running: ServerList): boolean {
+export function isServerListOutdated(own: ServerList, running: ServerList): boolean {
   return own.version !== null && running.version !== null && own.version < running.version;
 }
 
@@ -48,7 +48,7 @@ export function isOutdated(own: ServerList, running: ServerList): boolean {
  * server.3=[2001:db8::3]:2888:3888:observer
  * ```
  */
-function parseServerLine(line: string): ListedServer | null {
+function parseServerLine(line: string): EnsembleServerEntry | null {
   const found = /^server\.(\d+)\s*=\s*(\[[^\]]+\]|[^:\s|;]+):(\d+):(\d+)([^;]*)/.exec(line.trim());
   const [, id, host, quorumPort, electionPort, rest = ""] = found ?? [];
   if (id === undefined || host === undefined) return null;
@@ -70,7 +70,7 @@ function parseServerLine(line: string): ListedServer | null {
  * weight.2=0
  * ```
  */
-export function parseServerLines(text: string): readonly ListedServer[] {
+export function parseServerLines(text: string): readonly EnsembleServerEntry[] {
   const lines = text.split("\n").map((line) => line.trim());
   const groups = new Map<number, number>();
   const weights = new Map<number, number>();
@@ -82,7 +82,7 @@ export function parseServerLines(text: string): readonly ListedServer[] {
   }
   // If groups are defined, a voter's default weight is 1 (QuorumHierarchical), which is also what a running server
   // reports.
-  const getDefaultWeight = ({ role }: ListedServer): number | null =>
+  const getDefaultWeight = ({ role }: EnsembleServerEntry): number | null =>
     groups.size > 0 && role === "participant" ? 1 : null;
   return lines
     .flatMap((line) => parseServerLine(line) ?? [])
@@ -99,7 +99,7 @@ export function formatServerList({ servers }: ServerList): string {
   return servers.map(formatServer).join(" ");
 }
 
-function formatServer({ id, host, quorumPort, electionPort, role, group, weight }: ListedServer): string {
+function formatServer({ id, host, quorumPort, electionPort, role, group, weight }: EnsembleServerEntry): string {
   const address = `${id}=${host === "" ? "" : `${host}:`}${quorumPort}:${electionPort}`;
   return [
     role === "observer" ? `${address}:observer` : address,
@@ -113,7 +113,7 @@ function formatServer({ id, host, quorumPort, electionPort, role, group, weight 
  * spell it differently, for example as `0.0.0.0` and as a name. Observers, groups and weights are omitted if any list
  * lacks that information.
  */
-export function formatListsForComparison(lists: readonly ServerList[]): readonly string[] {
+export function formatServerListsForComparison(lists: readonly ServerList[]): readonly string[] {
   const isWhole = lists.every((list) => list.isWhole);
   const hosts = new Map<number, Set<string>>();
   for (const { id, host } of lists.flatMap(({ servers }) => servers))

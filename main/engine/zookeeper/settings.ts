@@ -32,7 +32,7 @@ export const zookeeperSettings = {
 
 export type ZookeeperMemberConfig = MemberConfig<typeof zookeeperSettings>;
 
-export function buildFourLetterCall({ settings }: ZookeeperMemberConfig, word: string): FourLetterWordCall {
+export function buildFourLetterCommand({ settings }: ZookeeperMemberConfig, word: string): FourLetterWordCall {
   const { host, port } = settings;
   const tls = getTlsOptions(settings);
   return {
@@ -45,7 +45,7 @@ export function buildFourLetterCall({ settings }: ZookeeperMemberConfig, word: s
 }
 
 /** Returns the HTTP connection settings for ZooKeeper's AdminServer, or null if it is disabled. */
-export function buildAdminLogin({ settings: { adminHost, adminPort } }: ZookeeperMemberConfig): HttpLogin | null {
+export function buildAdminServerLogin({ settings: { adminHost, adminPort } }: ZookeeperMemberConfig): HttpLogin | null {
   if (adminPort === 0) return null;
   return { service: "AdminServer", target: { kind: "tcp", host: adminHost, port: adminPort }, tls: null };
 }

@@ -1,7 +1,7 @@
 import type { NodeAccess } from "../../ssh/access";
 import type { HostProcess } from "../api/discovery";
 import { toProcessFilePath, runElevated } from "../shared/control/host-access";
-import { createScriptControl } from "../shared/control/launch";
+import { createStartScriptControl } from "../shared/control/launch";
 import type { ServiceControl } from "../shared/service-control";
 
 /** Prints the path of zkServer.sh if the PID file matches the process. Only `zkServer.sh start` writes that file. */
@@ -33,7 +33,7 @@ function listInstallDirectories(process: HostProcess, configFile: string): reado
  * Determines how to stop and start a ZooKeeper server. Uses `zkServer.sh` if that script started it, and otherwise the
  * method detected for the process.
  */
-export async function findServerControl(
+export async function detectZookeeperServiceControl(
   access: NodeAccess,
   process: HostProcess,
   files: { readonly configArgument: string; readonly configFile: string; readonly dataDirectory: string },
@@ -57,7 +57,7 @@ export async function findServerControl(
   const script = output.stdout.trim();
   if (script === "") return process.service;
   const configDirectory = getParentDirectory(configArgument);
-  return createScriptControl(process, {
+  return createStartScriptControl(process, {
     start: [script, "start", configArgument],
     stop: [script, "stop", configArgument],
     files: [configFile],

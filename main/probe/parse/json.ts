@@ -4,7 +4,7 @@ import { ParseError } from "../probe";
  * Typed accessors for the fields of a JSON object. A missing or mistyped field throws a ParseError that names the
  * field.
  */
-export interface JsonObject {
+export interface JsonFieldReader {
   has(name: string): boolean;
   text(name: string): string;
   textOrNull(name: string): string | null;
@@ -16,10 +16,10 @@ export interface JsonObject {
   number(name: string): number;
   /** Reads a boolean. A missing field is false, as in protobuf's JSON. */
   flag(name: string): boolean;
-  object(name: string): JsonObject;
-  objectOrNull(name: string): JsonObject | null;
+  object(name: string): JsonFieldReader;
+  objectOrNull(name: string): JsonFieldReader | null;
   /** Reads a list of objects. A missing field is an empty list. */
-  objects(name: string): readonly JsonObject[];
+  objects(name: string): readonly JsonFieldReader[];
   texts(name: string): readonly string[];
   numbers(name: string): readonly number[];
   names(): readonly string[];
@@ -27,7 +27,7 @@ export interface JsonObject {
   untyped(name: string): unknown;
 }
 
-export function parseJsonObject(what: string, text: string): JsonObject {
+export function parseJsonObject(what: string, text: string): JsonFieldReader {
   let value: unknown;
   try {
     value = JSON.parse(text);
@@ -46,7 +46,7 @@ function formatValue(value: unknown): string {
   return value === undefined ? "" : JSON.stringify(value);
 }
 
-function toJsonObject(what: string, value: unknown): JsonObject {
+function toJsonObject(what: string, value: unknown): JsonFieldReader {
   if (typeof value !== "object" || value === null || Array.isArray(value))
     throw new ParseError(what, formatValue(value));
   return new ParsedObject(what, value as Readonly<Record<string, unknown>>);
@@ -56,7 +56,7 @@ function toJsonObject(what: string, value: unknown): JsonObject {
  * Implements the typed field accessors for a JSON object. It is a class because a response can have 100,000 objects,
  * and creating closures for each would be slower than parsing.
  */
-class ParsedObject implements JsonObject {
+class ParsedObject implements JsonFieldReader {
   constructor(
     private readonly what: string,
     private readonly fields: Readonly<Record<string, unknown>>,
@@ -106,15 +106,15 @@ class ParsedObject implements JsonObject {
     return found;
   }
 
-  object(name: string): JsonObject {
+  object(name: string): JsonFieldReader {
     return toJsonObject(`${this.what}: ${name}`, this.get(name));
   }
 
-  objectOrNull(name: string): JsonObject | null {
+  objectOrNull(name: string): JsonFieldReader | null {
     return (this.get(name) ?? null) === null ? null : this.object(name);
   }
 
-  objects(name: string): readonly JsonObject[] {
+  objects(name: string): readonly JsonFieldReader[] {
     const what = `${this.what}: ${name}`;
     return this.list(name).map((entry) => toJsonObject(what, entry));
   }

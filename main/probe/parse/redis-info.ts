@@ -17,12 +17,12 @@ export interface RedisInfo {
   readonly uptimeSeconds: number;
   readonly configFile: string;
   readonly executable: string;
-  readonly clients: RedisClients;
-  readonly memory: RedisMemory | null;
-  readonly persistence: RedisPersistence | null;
+  readonly clients: RedisClientsInfo;
+  readonly memory: RedisMemoryInfo | null;
+  readonly persistence: RedisPersistenceInfo | null;
   readonly statistics: RedisStatistics;
   /** The Replication section of INFO. Null on a sentinel. */
-  readonly replication: RedisReplication | null;
+  readonly replication: RedisReplicationInfo | null;
   readonly keyCount: number;
   /** The number of keys that have a TTL. */
   readonly expiringKeyCount: number;
@@ -30,7 +30,7 @@ export interface RedisInfo {
   readonly sentinel: { readonly isTilted: boolean; readonly tiltSeconds: number | null } | null;
 }
 
-export interface RedisClients {
+export interface RedisClientsInfo {
   readonly connected: number;
   /** Cluster bus connections, which count against maxclients like client connections. */
   readonly busConnections: number;
@@ -38,7 +38,7 @@ export interface RedisClients {
   readonly blocked: number | null;
 }
 
-export interface RedisMemory {
+export interface RedisMemoryInfo {
   readonly usedBytes: number;
   readonly residentBytes: number | null;
   readonly datasetBytes: number | null;
@@ -49,7 +49,7 @@ export interface RedisMemory {
   readonly fragmentation: number | null;
 }
 
-export interface RedisPersistence {
+export interface RedisPersistenceInfo {
   readonly isLoading: boolean;
   readonly usesAppendOnlyFile: boolean;
   readonly lastSaveWorked: boolean;
@@ -71,7 +71,7 @@ export interface RedisStatistics {
   readonly lastForkMicroseconds: number | null;
 }
 
-export type RedisReplication = {
+export type RedisReplicationInfo = {
   readonly replicationId: string;
   readonly earlierReplicationId: string;
   /** The replication offset: bytes written by a master or applied by a replica. */
@@ -123,7 +123,7 @@ export interface ConnectedReplica {
  * ```
  */
 export function parseRedisInfo(text: string): RedisInfo {
-  const fields = parseInfoFields(parseStringReply("INFO", text));
+  const fields = parseRedisInfoFields(parseStringReply("INFO", text));
   const sentinelTilt = fields.maybeNumber("sentinel_tilt");
   return {
     product: fields.maybe("valkey_version") === null ? "Redis" : "Valkey",
@@ -174,7 +174,7 @@ function sumKeyspaceCounter(fields: Fields, count: RegExp): number {
     .reduce((sum, [, value]) => sum + Number(count.exec(value)?.[1] ?? 0), 0);
 }
 
-function parseMemorySection(fields: Fields): RedisMemory {
+function parseMemorySection(fields: Fields): RedisMemoryInfo {
   return {
     usedBytes: fields.number("used_memory"),
     residentBytes: fields.maybeNumber("used_memory_rss"),
@@ -185,7 +185,7 @@ function parseMemorySection(fields: Fields): RedisMemory {
   };
 }
 
-function parsePersistenceSection(fields: Fields): RedisPersistence {
+function parsePersistenceSection(fields: Fields): RedisPersistenceInfo {
   // A status field that an older server does not report is treated as ok.
   const isStatusOk = (name: string): boolean => (fields.maybe(name) ?? "ok") === "ok";
   return {
@@ -199,7 +199,7 @@ function parsePersistenceSection(fields: Fields): RedisPersistence {
   };
 }
 
-function parseReplicationSection(fields: Fields): RedisReplication {
+function parseReplicationSection(fields: Fields): RedisReplicationInfo {
   const shared = {
     replicationId: fields.text("master_replid"),
     earlierReplicationId: fields.maybe("master_replid2") ?? "",
@@ -268,7 +268,7 @@ interface Fields {
 }
 
 /** Parses the `name:value` lines of INFO or CLUSTER INFO, skipping section headers and empty lines. */
-export function parseInfoFields(text: string): Fields {
+export function parseRedisInfoFields(text: string): Fields {
   const all = text
     .split("\n")
     .map((line) => line.replace(/\r$/, ""))

@@ -1,17 +1,17 @@
 import { ParseError } from "../probe";
-import { isArrayReply, parseSuccessReply, parseStringReply, type RedisReply } from "./redis-reply";
+import { isArrayReply, parseRedisReplyOrThrow, parseStringReply, type RedisReply } from "./redis-reply";
 
 /**
  * Parses a flat list of names and values, as returned by CONFIG GET and SENTINEL MASTER:
  * `["cluster-node-timeout","15000",…]`.
  */
 export function parseRedisMap(what: string, text: string): ReadonlyMap<string, string> {
-  return toMap(what, parseSuccessReply(what, text));
+  return toMap(what, parseRedisReplyOrThrow(what, text));
 }
 
 /** Parses a list of name-value lists, as returned by SENTINEL REPLICAS. */
 export function parseRedisMapList(what: string, text: string): readonly ReadonlyMap<string, string>[] {
-  const reply = parseSuccessReply(what, text);
+  const reply = parseRedisReplyOrThrow(what, text);
   if (!isArrayReply(reply)) throw new ParseError(what, text);
   return reply.map((one) => toMap(what, one));
 }
@@ -37,7 +37,7 @@ export interface SlowLogEntry {
 
 /** Parses the reply to SLOWLOG GET: `[[0,1795470867,8,["config","set","…"],"127.0.0.1:57402",""],…]`. */
 export function parseSlowLog(text: string): readonly SlowLogEntry[] {
-  const reply = parseSuccessReply("SLOWLOG GET", text);
+  const reply = parseRedisReplyOrThrow("SLOWLOG GET", text);
   if (!isArrayReply(reply)) throw new ParseError("SLOWLOG GET", text);
   return reply.map((entry) => {
     if (!isArrayReply(entry)) throw new ParseError("an entry of SLOWLOG GET", JSON.stringify(entry));
@@ -74,14 +74,14 @@ export function parseClientList(text: string): readonly ClientListEntry[] {
     .split("\n")
     .filter((line) => line !== "")
     .map((line) => {
-      const buildMessage = (name: string): string => new RegExp(`(?:^| )${name}=(\\S*)`).exec(line)?.[1] ?? "";
-      const age = buildMessage("age");
+      const readClientField = (name: string): string => new RegExp(`(?:^| )${name}=(\\S*)`).exec(line)?.[1] ?? "";
+      const age = readClientField("age");
       if (!/^\d+$/.test(age)) throw new ParseError("a line of CLIENT LIST", line);
       return {
-        address: buildMessage("addr"),
-        name: buildMessage("name"),
+        address: readClientField("addr"),
+        name: readClientField("name"),
         ageSeconds: Number(age),
-        outputBytes: Number(buildMessage("omem")),
+        outputBytes: Number(readClientField("omem")),
       };
     });
 }

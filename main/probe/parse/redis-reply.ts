@@ -28,7 +28,7 @@ export function getRedisError(reply: RedisReply): string | null {
 /**
  * Parses a reply. Throws `ValueUnavailableError` for an error reply, which means that the server cannot provide the requested data.
  */
-export function parseSuccessReply(what: string, text: string): RedisReply {
+export function parseRedisReplyOrThrow(what: string, text: string): RedisReply {
   const reply = parseRedisReply(what, text);
   const problem = getRedisError(reply);
   if (problem !== null) throw new ValueUnavailableError(createMessage("probe/service-refuses", { problem }));
@@ -37,7 +37,7 @@ export function parseSuccessReply(what: string, text: string): RedisReply {
 
 /** Parses a string reply, such as the reply to INFO. */
 export function parseStringReply(what: string, text: string): string {
-  const reply = parseSuccessReply(what, text);
+  const reply = parseRedisReplyOrThrow(what, text);
   if (typeof reply !== "string") throw new ParseError(what, text);
   return reply;
 }

@@ -21,7 +21,7 @@ const rowsSchema = z.array(z.record(z.string(), z.string().nullable()));
  * Parses a PostgreSQL result encoded as `[{"column":"text",…},…]`. Throws ParseError for any other input; `what` names
  * the query in the error.
  */
-export function parseRows(what: string, text: string): readonly PostgresRow[] {
+export function parsePostgresRows(what: string, text: string): readonly PostgresRow[] {
   const rows = rowsSchema.safeParse(parseJson(what, text));
   if (!rows.success) throw new ParseError(what, text);
   return rows.data.map((columns) => createRow(what, columns));

@@ -30,7 +30,7 @@ const consistencyLevelOne = 1;
 /** The number of rows per CQL result page, which limits the memory that one response uses on the server. */
 const pageRows = 1_000;
 
-export function buildRequestFrame(id: number, opcode: number, body: Buffer): Buffer {
+export function buildCqlRequestFrame(id: number, opcode: number, body: Buffer): Buffer {
   const header = Buffer.from([4, 0, id >> 8, id & 255, opcode, 0, 0, 0, 0]);
   header.writeInt32BE(body.length, 5);
   return Buffer.concat([header, body]);
@@ -40,7 +40,7 @@ export function buildRequestFrame(id: number, opcode: number, body: Buffer): Buf
  * Returns a function that buffers bytes from a Cassandra connection and calls `take` with each complete CQL frame. That
  * function throws if the bytes are not a CQL response or a frame exceeds `maxBytes`.
  */
-export function createFrameReader(maxBytes: number, take: (frame: CqlFrame) => void): (chunk: Buffer) => void {
+export function createCqlFrameReader(maxBytes: number, take: (frame: CqlFrame) => void): (chunk: Buffer) => void {
   let chunks: Buffer[] = [];
   let unreadBytes = 0;
   let neededBytes = headerBytes;
@@ -79,7 +79,7 @@ function stripWarnings(flags: number, body: Buffer): Buffer {
   return body.subarray(at);
 }
 
-export function buildStartupBody(): Buffer {
+export function buildCqlStartupBody(): Buffer {
   const options = ["CQL_VERSION", "3.0.0", "DRIVER_NAME", "evenkeel"];
   return Buffer.concat([encodeShort(options.length / 2), ...options.map(encodeString)]);
 }
@@ -92,7 +92,7 @@ export function buildSaslPlainBody(user: string, password: string): Buffer {
 /**
  * Builds the body of a QUERY frame. `page` is the paging state of the previous response, or null for the first page.
  */
-export function buildQueryBody(statement: string, page: Buffer | null): Buffer {
+export function buildCqlQueryBody(statement: string, page: Buffer | null): Buffer {
   const withPageSize = 4;
   const withPage = 8;
   return Buffer.concat([

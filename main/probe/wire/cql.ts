@@ -2,23 +2,23 @@ import type { Duplex } from "node:stream";
 import type { NodeAccess } from "../../ssh/access";
 import type { CqlCall, CqlLogin } from "../probe";
 import { WireError } from "../wire-error";
-import { startCallTimer } from "./call-timer";
-import { guardStream, attachStreamListeners } from "./stream-guard";
+import { startDeadlineCountdown } from "./call-timer";
+import { isolateStreamErrors, attachStreamListeners } from "./stream-guard";
 import {
-  createFrameReader,
+  createCqlFrameReader,
   cqlOpcodes,
   parseResultPage,
   buildSaslPlainBody,
   parseCqlError,
-  buildQueryBody,
-  buildRequestFrame,
-  buildStartupBody,
+  buildCqlQueryBody,
+  buildCqlRequestFrame,
+  buildCqlStartupBody,
   type CqlServerError,
   type CqlFrame,
   type CqlResultPage,
 } from "./cql-frames";
 import { withDeadline } from "./deadline";
-import type { PasswordSource } from "./service-login";
+import type { ServicePasswordProvider } from "./service-login";
 
 export interface CqlClient {
   call(access: NodeAccess, call: CqlCall, deadlineMs: number, maxBytes: number): Promise<string>;
@@ -51,7 +51,7 @@ interface ErrorContext {
  * Creates a CQL client with one persistent connection per host and login. Responses may arrive in any order. All
  * statements are read-only, so a lost one is safe to retry.
  */
-export function createCqlClient(passwords: PasswordSource): CqlClient {
+export function createCqlClient(passwords: ServicePasswordProvider): CqlClient {
   const sessions = new Map<string, Promise<Session>>();
 
   function getOrOpenSession(access: NodeAccess, login: CqlLogin, deadlineMs: number): Promise<Session> {
@@ -69,7 +69,7 @@ export function createCqlClient(passwords: PasswordSource): CqlClient {
 
   return {
     call: async (access, { login, statement }, deadlineMs, maxBytes) => {
-      const remainingMs = startCallTimer(deadlineMs, passwords, access.node);
+      const remainingMs = startDeadlineCountdown(deadlineMs, passwords, access.node);
       const about = buildErrorContext(access, login);
       const session = await getOrOpenSession(access, login, deadlineMs);
       if (!session.isUsable())
@@ -80,7 +80,7 @@ export function createCqlClient(passwords: PasswordSource): CqlClient {
       do {
         const leftMs = remainingMs();
         const answer = unwrapResponse(
-          await session.send(cqlOpcodes.query, buildQueryBody(statement, page), leftMs),
+          await session.send(cqlOpcodes.query, buildCqlQueryBody(statement, page), leftMs),
           about,
         );
         readBytes += answer.length;
@@ -110,13 +110,13 @@ async function openSession(
   access: NodeAccess,
   login: CqlLogin,
   deadlineMs: number,
-  passwords: PasswordSource,
+  passwords: ServicePasswordProvider,
   onClosed: () => void,
 ): Promise<Session> {
   const about = buildErrorContext(access, login);
   const session = createSession(await access.dial(login.target, { deadlineMs }), about, onClosed);
   try {
-    const hello = await session.send(cqlOpcodes.startup, buildStartupBody(), deadlineMs);
+    const hello = await session.send(cqlOpcodes.startup, buildCqlStartupBody(), deadlineMs);
     unwrapResponse(hello, about);
     if (hello.opcode === cqlOpcodes.authenticate) await logIn(session, access, login, deadlineMs, passwords);
     return session;
@@ -131,7 +131,7 @@ async function logIn(
   access: NodeAccess,
   login: CqlLogin,
   deadlineMs: number,
-  passwords: PasswordSource,
+  passwords: ServicePasswordProvider,
 ): Promise<void> {
   const about = buildErrorContext(access, login);
   const tried = await passwords.take(access.node, { service, user: about.user, target: login.target });
@@ -215,8 +215,8 @@ function createSession(stream: Duplex, about: ErrorContext, onClosed: () => void
     for (const one of waiting.values()) one.lost(error);
     waiting.clear();
   };
-  guardStream(stream, about);
-  const read = createFrameReader(maxFrameBytes, (frame) => {
+  isolateStreamErrors(stream, about);
+  const read = createCqlFrameReader(maxFrameBytes, (frame) => {
     receivedCount += 1;
     const one = waiting.get(frame.id);
     waiting.delete(frame.id);
@@ -233,7 +233,7 @@ function createSession(stream: Duplex, about: ErrorContext, onClosed: () => void
         if (!usable)
           return lost(new WireError("connection-lost", { ...about, problem: "the connection had just closed" }));
         waiting.set(id, { answer: resolve, lost });
-        stream.write(buildRequestFrame(id, opcode, body));
+        stream.write(buildCqlRequestFrame(id, opcode, body));
       });
       return withDeadline(answer, deadlineMs, about, () => {
         if (waiting.has(id)) waiting.set(id, abandonedRequest);

@@ -1,7 +1,7 @@
 import type { NodeAccess } from "../../ssh/access";
 import type { FourLetterWordCall } from "../probe";
 import { WireError } from "../wire-error";
-import { guardStream } from "./stream-guard";
+import { isolateStreamErrors } from "./stream-guard";
 import { withDeadline } from "./deadline";
 
 /**
@@ -27,7 +27,7 @@ export async function sendAndReadUntilClose(
 ): Promise<Buffer> {
   const stream = await access.dial(call.target, { deadlineMs });
   const about = { service: call.service, node: access.node };
-  guardStream(stream, about).await(maxBytes);
+  isolateStreamErrors(stream, about).await(maxBytes);
   const chunks: Buffer[] = [];
   let bytes = 0;
   const answered = new Promise<Buffer>((resolve, reject) => {

@@ -3,7 +3,7 @@ import type { Duplex } from "node:stream";
 import type { NodeAccess } from "../../ssh/access";
 import type { HadoopCall } from "../probe";
 import { WireError } from "../wire-error";
-import { guardStream } from "./stream-guard";
+import { isolateStreamErrors } from "./stream-guard";
 import { withDeadline } from "./deadline";
 import {
   decodeProtobufFields,
@@ -31,7 +31,7 @@ const protobufRpcKind = 2;
  * Sends one RPC call to a Hadoop daemon over a dedicated connection, as `hdfs haadmin` and `dfsadmin` do, but without
  * starting a JVM.
  */
-export async function callHadoop(
+export async function sendHadoopRpc(
   access: NodeAccess,
   call: HadoopCall,
   deadlineMs: number,
@@ -40,7 +40,7 @@ export async function callHadoop(
 ): Promise<string> {
   const about = { service: call.login.service, node: access.node };
   const stream = await access.dial(call.login.target, { deadlineMs });
-  guardStream(stream, about).await(maxBytes);
+  isolateStreamErrors(stream, about).await(maxBytes);
   try {
     beforeSend();
     stream.write(buildRequest(call));

@@ -4,7 +4,7 @@ import { parseJsonObject } from "../parse/json";
 import type { HttpCall, HttpLogin } from "../probe";
 import { WireError } from "../wire-error";
 import type { HttpClient } from "./http";
-import { formatDialTarget, type PasswordSource } from "./service-login";
+import { formatDialTarget, type ServicePasswordProvider } from "./service-login";
 
 /** The account that an HTTP login authenticates as. */
 type Account = NonNullable<HttpLogin["account"]>;
@@ -13,7 +13,7 @@ type Account = NonNullable<HttpLogin["account"]>;
  * Wraps an HTTP client to add basic authentication or an etcd token to requests that specify an account. A write
  * request carries fresh credentials on its first attempt, so it is never sent twice.
  */
-export function withHttpAuthentication(wire: HttpClient, passwords: PasswordSource): HttpClient {
+export function withHttpAuthentication(wire: HttpClient, passwords: ServicePasswordProvider): HttpClient {
   /**
    * Cached etcd auth tokens for read requests. A token is valid for a few minutes. The value is null if etcd has
    * authentication disabled.
@@ -79,13 +79,13 @@ export function withHttpAuthentication(wire: HttpClient, passwords: PasswordSour
           ...buildErrorContext(access, login),
           problem: said.trim(),
         });
-      const isOff = said.includes("authentication is not enabled");
+      const isAuthDisabled = said.includes("authentication is not enabled");
       const problem = said.trim().slice(0, 200) || String(status);
       // Report any other etcd error as a failed request, not as a wrong password. An etcd member without a leader
       // cannot verify passwords, and a correct password must not be discarded.
-      if (!isOff && status !== 401 && !said.includes("authentication failed"))
+      if (!isAuthDisabled && status !== 401 && !said.includes("authentication failed"))
         throw new WireError("statement-failed", { ...buildErrorContext(access, login), problem });
-      return { isRight: isOff, answer: null, said: problem };
+      return { isRight: isAuthDisabled, answer: null, said: problem };
     });
 
   async function callWithToken(

@@ -4,7 +4,7 @@ import type { NodeAccess } from "../../ssh/access";
 import { SshError } from "../../ssh/ssh-error";
 import type { HttpCall, HttpLogin } from "../probe";
 import { WireError } from "../wire-error";
-import { guardStream } from "./stream-guard";
+import { isolateStreamErrors } from "./stream-guard";
 import { withDeadline } from "./deadline";
 import { OutcomeUnknownError } from "./service-login";
 
@@ -172,6 +172,6 @@ async function openGuardedStream(
   deadlineMs: number,
 ): Promise<Duplex> {
   const stream = await access.dial(login.target, { deadlineMs });
-  guardStream(stream, about);
+  isolateStreamErrors(stream, about);
   return stream;
 }

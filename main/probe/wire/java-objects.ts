@@ -2,15 +2,15 @@
  * Decodes Java-serialized objects into plain data (Object Serialization Specification, chapter 6), without loading
  * classes or running code. The format has no length prefix, so the reader throws `IncompleteInputError` if it needs more bytes.
  */
-export type JavaValue = null | string | number | Buffer | JavaValue[] | JavaObject;
+export type DeserializedJavaValue = null | string | number | Buffer | DeserializedJavaValue[] | JavaObject;
 
 export class JavaObject {
-  readonly fields = new Map<string, JavaValue>();
+  readonly fields = new Map<string, DeserializedJavaValue>();
   /**
    * The data written by the classes' own writeObject methods, such as the entries of a collection. Raw bytes are stored
    * as a Buffer.
    */
-  readonly written: JavaValue[] = [];
+  readonly written: DeserializedJavaValue[] = [];
   constructor(readonly className: string) {}
 }
 
@@ -46,8 +46,8 @@ export function encodeJavaString(text: string): Buffer {
   return Buffer.concat([Buffer.from([text.length >> 8, text.length & 0xff]), Buffer.from(text, "latin1")]);
 }
 
-export class JavaReader {
-  private readonly handles: JavaValue[] = [];
+export class JavaSerializationReader {
+  private readonly handles: DeserializedJavaValue[] = [];
   private at = 0;
   constructor(private readonly all: Buffer) {}
 
@@ -69,7 +69,7 @@ export class JavaReader {
     return this.bytes(this.bytes(2).readUInt16BE()).toString("utf8");
   }
 
-  value(): JavaValue {
+  value(): DeserializedJavaValue {
     const tag = this.bytes(1).readUInt8();
     switch (tag) {
       case javaTypeCodes.null:
@@ -91,12 +91,12 @@ export class JavaReader {
     }
   }
 
-  private kept<T extends JavaValue>(value: T): T {
+  private kept<T extends DeserializedJavaValue>(value: T): T {
     this.handles.push(value);
     return value;
   }
 
-  private referred(): JavaValue {
+  private referred(): DeserializedJavaValue {
     const found = this.handles[this.bytes(4).readUInt32BE() - firstHandle];
     if (found === undefined) throw new Error("a reference to nothing");
     return found;
@@ -134,9 +134,9 @@ export class JavaReader {
     return made;
   }
 
-  private newArray(): JavaValue[] {
+  private newArray(): DeserializedJavaValue[] {
     const type = this.classOf().className.charAt(1);
-    const made = this.kept<JavaValue[]>([]);
+    const made = this.kept<DeserializedJavaValue[]>([]);
     for (let left = this.bytes(4).readUInt32BE(); left > 0; left -= 1) made.push(this.field(type));
     return made;
   }
@@ -146,7 +146,7 @@ export class JavaReader {
     this.at += 1;
   }
 
-  private field(type: string): JavaValue {
+  private field(type: string): DeserializedJavaValue {
     switch (type) {
       case "B":
       case "Z":

@@ -2,10 +2,10 @@ import type { Duplex } from "node:stream";
 import type { NodeAccess } from "../../ssh/access";
 import type { JmxCall } from "../probe";
 import { withDeadline } from "./deadline";
-import { encodeJavaString, javaTypeCodes, type JavaReader, type JavaValue } from "./java-objects";
+import { encodeJavaString, javaTypeCodes, type JavaSerializationReader, type DeserializedJavaValue } from "./java-objects";
 import {
-  registryLookupMethod,
-  computeMethodId,
+  rmiRegistryLookupMethodId,
+  computeRmiMethodId,
   requireJavaObject,
   openRmiConnection,
   readRemoteObjectRef,
@@ -21,10 +21,10 @@ const [objectNameType, subjectType] = ["Ljavax/management/ObjectName;", "Ljavax/
  * an MBean operation.
  */
 const methods = {
-  newClient: computeMethodId("newClient(Ljava/lang/Object;)Ljavax/management/remote/rmi/RMIConnection;"),
-  queryNames: computeMethodId(`queryNames(${objectNameType}Ljava/rmi/MarshalledObject;${subjectType})Ljava/util/Set;`),
-  getAttribute: computeMethodId(`getAttribute(${objectNameType}Ljava/lang/String;${subjectType})Ljava/lang/Object;`),
-  close: computeMethodId("close()V"),
+  newClient: computeRmiMethodId("newClient(Ljava/lang/Object;)Ljavax/management/remote/rmi/RMIConnection;"),
+  queryNames: computeRmiMethodId(`queryNames(${objectNameType}Ljava/rmi/MarshalledObject;${subjectType})Ljava/util/Set;`),
+  getAttribute: computeRmiMethodId(`getAttribute(${objectNameType}Ljava/lang/String;${subjectType})Ljava/lang/Object;`),
+  close: computeRmiMethodId("close()V"),
 };
 
 /** Reads JMX bean attributes without a local JVM. The connections are closed when the call ends. */
@@ -68,7 +68,7 @@ async function connectAndRead(
   const registry = await open(target.port);
   const server = await registry.call(
     rmiRegistryObjectId,
-    registryLookupMethod,
+    rmiRegistryLookupMethodId,
     [encodeStringObject("jmxrmi")],
     readRemoteObjectRef,
   );
@@ -122,11 +122,11 @@ function encodeObjectName(name: string): Buffer {
 }
 
 /** Returns the elements of a Java collection. For a map, keys and values alternate. */
-function listCollectionEntries(collection: JavaValue | undefined): readonly JavaValue[] {
+function listCollectionEntries(collection: DeserializedJavaValue | undefined): readonly DeserializedJavaValue[] {
   return requireJavaObject(collection).written.filter((one) => !Buffer.isBuffer(one));
 }
 
-function readNames(answer: JavaReader): readonly string[] {
+function readNames(answer: JavaSerializationReader): readonly string[] {
   const beans = listCollectionEntries(answer.value());
   // Limit the number and length of bean names. A small response can repeat a huge name many times through
   // back-references, and each name causes further requests.
@@ -137,7 +137,7 @@ function readNames(answer: JavaReader): readonly string[] {
 }
 
 /** Reads an attribute value: an integer, or a map of named integers (`CompositeData`). */
-function readAttributeValue(answer: JavaReader): unknown {
+function readAttributeValue(answer: JavaSerializationReader): unknown {
   const value = answer.value();
   if (value === null) return null;
   const contents = requireJavaObject(value).fields.get("contents");
@@ -148,7 +148,7 @@ function readAttributeValue(answer: JavaReader): unknown {
   );
 }
 
-function unboxNumber(boxed: JavaValue | undefined): number {
+function unboxNumber(boxed: DeserializedJavaValue | undefined): number {
   const value = requireJavaObject(boxed).fields.get("value");
   if (typeof value !== "number") throw new Error("no number where one belongs");
   return value;

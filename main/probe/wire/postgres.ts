@@ -4,9 +4,9 @@ import type { NodeAccess } from "../../ssh/access";
 import { SshError } from "../../ssh/ssh-error";
 import type { PostgresCall, PostgresLogin } from "../probe";
 import { WireError } from "../wire-error";
-import { guardStream, type StreamGuard } from "./stream-guard";
+import { isolateStreamErrors, type StreamSizeLimiter } from "./stream-guard";
 import { withDeadline } from "./deadline";
-import { OutcomeUnknownError, type PasswordSource } from "./service-login";
+import { OutcomeUnknownError, type ServicePasswordProvider } from "./service-login";
 
 /** A PostgreSQL result row with its values in text format, exactly as the server sent them. */
 type RawRow = Readonly<Record<string, string | null>>;
@@ -29,7 +29,7 @@ const maxLoginBytes = 64 << 10;
 
 interface Session {
   readonly client: Client;
-  readonly contained: StreamGuard;
+  readonly contained: StreamSizeLimiter;
   /** The most recently queued statement. Statements in one session run sequentially. */
   last: Promise<unknown>;
   isUsable: boolean;
@@ -39,7 +39,7 @@ interface Session {
  * Creates a PostgreSQL client with one session per member. The session stays open unless a call ends it, because every
  * new connection starts a backend process on the host.
  */
-export function createPostgresClient(passwords: PasswordSource): PostgresClient {
+export function createPostgresClient(passwords: ServicePasswordProvider): PostgresClient {
   const sessions = new Map<string, Promise<Session>>();
 
   /**
@@ -107,7 +107,7 @@ async function openSession(
   access: NodeAccess,
   login: PostgresLogin,
   deadlineMs: number,
-  passwords: PasswordSource,
+  passwords: ServicePasswordProvider,
 ): Promise<Session> {
   try {
     return await connectWith(access, login, deadlineMs, null);
@@ -137,7 +137,7 @@ async function connectWith(
   password: string | null,
 ): Promise<Session> {
   const stream = await access.dial(login.target, { deadlineMs });
-  const contained = guardStream(stream, { service, node: access.node });
+  const contained = isolateStreamErrors(stream, { service, node: access.node });
   contained.await(maxLoginBytes);
   let firstBytes = "";
   stream.on("data", (chunk: Buffer) => (firstBytes = (firstBytes + chunk.toString("latin1")).slice(0, 60)));

@@ -3,11 +3,11 @@ import type { NodeAccess } from "../../ssh/access";
 import { getRedisError, type RedisReply } from "../parse/redis-reply";
 import type { RedisCall, RedisLogin } from "../probe";
 import { WireError } from "../wire-error";
-import { startCallTimer } from "./call-timer";
-import { guardStream, attachStreamListeners } from "./stream-guard";
+import { startDeadlineCountdown } from "./call-timer";
+import { isolateStreamErrors, attachStreamListeners } from "./stream-guard";
 import { withDeadline } from "./deadline";
 import { createRespParser } from "./redis-reply-reader";
-import { OutcomeUnknownError, type PasswordSource, type ServiceLogin } from "./service-login";
+import { OutcomeUnknownError, type ServicePasswordProvider, type ServiceLogin } from "./service-login";
 
 export interface RedisClient {
   call(
@@ -42,7 +42,7 @@ interface Session {
  * Creates a Redis client with one persistent connection per server and login. No client library is used, because
  * libraries reconnect and resend automatically, and a command that changes state must never be sent twice.
  */
-export function createRedisClient(passwords: PasswordSource): RedisClient {
+export function createRedisClient(passwords: ServicePasswordProvider): RedisClient {
   const sessions = new Map<string, Promise<Session>>();
 
   function getOrOpenSession(access: NodeAccess, login: RedisLogin, deadlineMs: number): Promise<Session> {
@@ -62,7 +62,7 @@ export function createRedisClient(passwords: PasswordSource): RedisClient {
 
   return {
     call: async (access, { login, command, endsSession, isAnonymous }, deadlineMs, maxBytes, beforeSend) => {
-      const remainingMs = startCallTimer(deadlineMs, passwords, access.node);
+      const remainingMs = startDeadlineCountdown(deadlineMs, passwords, access.node);
       const about = buildErrorContext(access, login);
       const isDedicated = endsSession === true || isAnonymous === true;
       const session = await (isAnonymous === true
@@ -109,7 +109,7 @@ async function openSession(
   access: NodeAccess,
   login: RedisLogin,
   deadlineMs: number,
-  passwords: PasswordSource,
+  passwords: ServicePasswordProvider,
   onClosed: () => void,
 ): Promise<Session> {
   const stream = await access.dial(login.target, { deadlineMs });
@@ -138,8 +138,8 @@ async function openSession(
  */
 async function hasUser(session: Session, access: NodeAccess, login: RedisLogin, deadlineMs: number): Promise<boolean> {
   if (login.user === "") return false;
-  const asked = session.send(["ACL", "GETUSER", login.user], maxLoginBytes);
-  const reply = await withDeadline(asked, deadlineMs, buildErrorContext(access, login), session.silence);
+  const request = session.send(["ACL", "GETUSER", login.user], maxLoginBytes);
+  const reply = await withDeadline(request, deadlineMs, buildErrorContext(access, login), session.silence);
   return reply !== null && !/unknown command/i.test(getRedisError(reply) ?? "");
 }
 
@@ -148,11 +148,11 @@ async function logIn(
   access: NodeAccess,
   login: RedisLogin,
   deadlineMs: number,
-  passwords: PasswordSource,
+  passwords: ServicePasswordProvider,
 ): Promise<void> {
   const about = buildErrorContext(access, login);
-  const asked: ServiceLogin = { service: about.service, user: about.user, target: login.target };
-  const tried = await passwords.take(access.node, asked);
+  const request: ServiceLogin = { service: about.service, user: about.user, target: login.target };
+  const tried = await passwords.take(access.node, request);
   let isRight: boolean | null = null;
   try {
     if (tried.secret === null) throw new WireError("password-missing", { ...about });
@@ -184,7 +184,7 @@ function createSession(stream: Duplex, about: ErrorContext, deadlineMs: number, 
     const affectsOnlyFirst = error.kind === "garbled" || error.kind === "too-large";
     for (const pending of others) pending.lost(affectsOnlyFirst ? new WireError("interrupted", { ...about }) : error);
   };
-  const contained = guardStream(stream, about);
+  const contained = isolateStreamErrors(stream, about);
   const awaitNext = (): void => contained.await(waiting[0]?.maxBytes ?? maxLoginBytes);
   const read = createRespParser((reply) => {
     const answered = waiting.shift();

@@ -1,14 +1,14 @@
 import { createHash } from "node:crypto";
 import type { Duplex } from "node:stream";
 import type { WireError } from "../wire-error";
-import { guardStream, attachStreamListeners, type ServiceIdentity } from "./stream-guard";
+import { isolateStreamErrors, attachStreamListeners, type ServiceErrorContext } from "./stream-guard";
 import {
   IncompleteInputError,
   JavaObject,
-  JavaReader,
+  JavaSerializationReader,
   encodeJavaString,
   javaTypeCodes,
-  type JavaValue,
+  type DeserializedJavaValue,
 } from "./java-objects";
 
 /**
@@ -17,7 +17,7 @@ import {
  */
 export interface RmiConnection {
   /** Calls a remote method. Rejects with `RmiRefusedError` if the method throws, and with WireError for any other failure. */
-  call<T>(objectId: Buffer, method: Buffer, given: readonly Buffer[], read: (answer: JavaReader) => T): Promise<T>;
+  call<T>(objectId: Buffer, method: Buffer, given: readonly Buffer[], read: (answer: JavaSerializationReader) => T): Promise<T>;
   /**
    * Sends an RMI DgcAck for each response received so far. The JVM may then garbage-collect the remote objects that it
    * returned, so call this only after using them.
@@ -30,13 +30,13 @@ export class RmiRefusedError extends Error {}
 
 export const rmiRegistryObjectId = Buffer.alloc(22);
 /** The RMI identifier of the registry's `lookup` method: its method number followed by the interface hash. */
-export const registryLookupMethod = Buffer.from("0000000244154dc9d4e63bdf", "hex");
+export const rmiRegistryLookupMethodId = Buffer.from("0000000244154dc9d4e63bdf", "hex");
 
 /**
  * Computes the RMI identifier of a remote method from the SHA-1 hash of its signature. Only registry methods are
  * identified differently.
  */
-export function computeMethodId(signature: string): Buffer {
+export function computeRmiMethodId(signature: string): Buffer {
   const hash = createHash("sha1").update(encodeJavaString(signature)).digest().subarray(0, 8);
   return Buffer.concat([Buffer.alloc(4, 0xff), hash.toReversed()]);
 }
@@ -48,10 +48,10 @@ const handshakeRequest = Buffer.concat([Buffer.from("JRMI\x00\x02K"), encodeJava
 
 export async function openRmiConnection(
   stream: Duplex,
-  about: ServiceIdentity,
+  about: ServiceErrorContext,
   maxBytes: number,
 ): Promise<RmiConnection> {
-  guardStream(stream, about).await(maxBytes);
+  isolateStreamErrors(stream, about).await(maxBytes);
   const exchange = createExchange(stream, about);
   await exchange(handshakeRequest, (reader) => {
     reader.expect([messages.welcome]);
@@ -78,8 +78,8 @@ const maxChunks = 256;
 
 function createExchange(
   stream: Duplex,
-  about: ServiceIdentity,
-): <T>(sent: Buffer, read: (reader: JavaReader) => T) => Promise<T> {
+  about: ServiceErrorContext,
+): <T>(sent: Buffer, read: (reader: JavaSerializationReader) => T) => Promise<T> {
   let waiting: { readonly hear: (chunk: Buffer) => void; readonly lose: (error: WireError) => void } | null = null;
   let ended: WireError | null = null;
   const end = (error: WireError): void => {
@@ -95,7 +95,7 @@ function createExchange(
         // Limit the number of chunks, because the whole response is parsed again after each one.
         if (chunks.push(chunk) > maxChunks) throw new Error("a response with too many fragments");
         try {
-          resolve(read(new JavaReader(Buffer.concat(chunks))));
+          resolve(read(new JavaSerializationReader(Buffer.concat(chunks))));
           waiting = null;
         } catch (error) {
           if (!(error instanceof IncompleteInputError)) throw error;
@@ -106,12 +106,12 @@ function createExchange(
     });
 }
 
-export function requireJavaObject(value: JavaValue | undefined): JavaObject {
+export function requireJavaObject(value: DeserializedJavaValue | undefined): JavaObject {
   if (!(value instanceof JavaObject)) throw new Error("no Java object where one belongs");
   return value;
 }
 
-function toRefusedError(thrown: JavaValue): RmiRefusedError {
+function toRefusedError(thrown: DeserializedJavaValue): RmiRefusedError {
   const { className, fields } = requireJavaObject(thrown);
   const words = fields.get("detailMessage");
   return new RmiRefusedError(typeof words === "string" ? `${className}: ${words.slice(0, 200)}` : className);
@@ -128,9 +128,9 @@ export interface RemoteObjectRef {
  * Reads a remote object reference. The host name in the stub is ignored, so that a response can never choose which host
  * Evenkeel connects to.
  */
-export function readRemoteObjectRef(answer: JavaReader): RemoteObjectRef {
+export function readRemoteObjectRef(answer: JavaSerializationReader): RemoteObjectRef {
   const { written } = requireJavaObject(answer.value());
-  const refReader = new JavaReader(Buffer.concat(written.filter((one) => Buffer.isBuffer(one))));
+  const refReader = new JavaSerializationReader(Buffer.concat(written.filter((one) => Buffer.isBuffer(one))));
   if (refReader.text() === "UnicastRef2") refReader.bytes(1);
   refReader.text();
   const sockets = written.find((one) => one instanceof JavaObject)?.className ?? null;

@@ -12,7 +12,7 @@ export interface ServiceLogin {
 }
 
 /** One attempt to log in to a service with a password. */
-export interface PasswordAttempt {
+export interface ServicePasswordAttempt {
   /**
    * The password to try, or null if none is available or no attempts are left. The service may still allow a login
    * without a password.
@@ -26,9 +26,9 @@ export interface PasswordAttempt {
 }
 
 /** Provides the passwords for service logins. */
-export interface PasswordSource {
+export interface ServicePasswordProvider {
   /** Returns a password to try. Waits while an unverified password is being tried on another server. */
-  take(node: string, login: ServiceLogin): Promise<PasswordAttempt>;
+  take(node: string, login: ServiceLogin): Promise<ServicePasswordAttempt>;
   /** Returns when a login to this host last finished waiting for a password, as a `performance.now()` time. */
   lastWaitEndedAt?(node: string): number | undefined;
 }

@@ -2,12 +2,12 @@ import type { Duplex } from "node:stream";
 import { WireError } from "../wire-error";
 
 /** Identifies a service in error messages. */
-export interface ServiceIdentity {
+export interface ServiceErrorContext {
   readonly service: string;
   readonly node: string;
 }
 
-export interface StreamGuard {
+export interface StreamSizeLimiter {
   /** Starts counting the bytes of a new response, with a limit of `maxBytes`. */
   await(maxBytes: number): void;
 }
@@ -17,7 +17,7 @@ export interface StreamGuard {
  * is too large, only this stream is destroyed, with a WireError. Apply it to the stream that the protocol decoder
  * reads. The size limit is set through the returned guard.
  */
-export function guardStream(stream: Duplex, about: ServiceIdentity): StreamGuard {
+export function isolateStreamErrors(stream: Duplex, about: ServiceErrorContext): StreamSizeLimiter {
   const emit = stream.emit.bind(stream);
   let leftBytes = Infinity;
   let limitBytes = Infinity;
@@ -50,11 +50,11 @@ export function guardStream(stream: Duplex, about: ServiceIdentity): StreamGuard
 
 /**
  * Passes incoming data to `read`, and reports any error or close to `end` as a WireError. Returns a function that
- * reports the connection as lost. Call `guardStream` on the stream first.
+ * reports the connection as lost. Call `isolateStreamErrors` on the stream first.
  */
 export function attachStreamListeners(
   stream: Duplex,
-  about: ServiceIdentity,
+  about: ServiceErrorContext,
   read: (chunk: Buffer) => void,
   end: (error: WireError) => void,
 ): (problem: string) => void {
@@ -66,7 +66,7 @@ export function attachStreamListeners(
   return reportLost;
 }
 
-function createGarbledError(error: unknown, about: ServiceIdentity): WireError {
+function createGarbledError(error: unknown, about: ServiceErrorContext): WireError {
   const problem = (error instanceof Error ? error.message : String(error)).slice(0, 200);
   return new WireError("garbled", { ...about, problem }, error);
 }

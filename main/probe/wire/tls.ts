@@ -7,13 +7,13 @@ import type { DialTarget, NodeAccess } from "../../ssh/access";
 import { quoteShellArgs } from "../../ssh/quote";
 import type { ServiceCall, TlsOptions } from "../probe";
 import { WireError } from "../wire-error";
-import { guardStream } from "./stream-guard";
+import { isolateStreamErrors } from "./stream-guard";
 import { withDeadline } from "./deadline";
 import { getServiceAddress, formatDialTarget } from "./service-login";
 import { describeTlsAlert } from "./tls-alert";
 
 /** The certificates that services presented on earlier connections. */
-export interface KnownCertificates {
+export interface PinnedCertificateStore {
   /**
    * Returns null if the certificate matches the saved one, or is the first seen for this service and is now saved.
    * Otherwise returns the saved certificate.
@@ -37,7 +37,7 @@ const maxFileBytes = 1 << 20;
  * Wraps a host connection so that `dial` uses TLS if the call's login has TLS settings. Otherwise returns `access`
  * unchanged.
  */
-export function withTls(access: NodeAccess, call: ServiceCall, known: KnownCertificates): NodeAccess {
+export function withTls(access: NodeAccess, call: ServiceCall, known: PinnedCertificateStore): NodeAccess {
   const service = getTlsEndpoint(call);
   if (service === null) return access;
   return {
@@ -105,7 +105,7 @@ function getTlsEndpoint(call: ServiceCall): TlsEndpoint | null {
 function verifyCertificate(
   node: string,
   { service, target, tls }: TlsEndpoint,
-  known: KnownCertificates,
+  known: PinnedCertificateStore,
   shown: Certificate,
   vouched: string | null,
 ): void {
@@ -140,7 +140,7 @@ async function performHandshake(access: NodeAccess, endpoint: TlsEndpoint, deadl
   );
   const stream = await access.dial(endpoint.target, { deadlineMs });
   // Exceptions in the TLS layer's listeners must not reach the SSH connection.
-  guardStream(stream, about);
+  isolateStreamErrors(stream, about);
   const negotiate = async (): Promise<Handshake> => {
     if (endpoint.needsSslRequest) await sendSslRequest(stream, about);
     const secured = connect({

@@ -1,11 +1,11 @@
 import type { NodeAccess } from "../../ssh/access";
-import type { ForwardedCall, ServiceCall } from "../probe";
+import type { SshForwardedCall, ServiceCall } from "../probe";
 import { WireError } from "../wire-error";
 import { withHttpAuthentication } from "./http-auth";
-import { getServiceAddress, OutcomeUnknownError, type PasswordSource } from "./service-login";
-import { fetchServerCertificate, supportsTls, withTls, type KnownCertificates } from "./tls";
+import { getServiceAddress, OutcomeUnknownError, type ServicePasswordProvider } from "./service-login";
+import { fetchServerCertificate, supportsTls, withTls, type PinnedCertificateStore } from "./tls";
 import { createCqlClient } from "./cql";
-import { callHadoop } from "./hadoop";
+import { sendHadoopRpc } from "./hadoop";
 import { watchDisconnects } from "./disconnects";
 import { createHttpClient } from "./http";
 import { readJmxBeans } from "./jmx";
@@ -24,7 +24,7 @@ export interface ServiceClient {
    */
   call(
     access: NodeAccess,
-    call: ForwardedCall,
+    call: SshForwardedCall,
     deadlineMs: number,
     maxBytes?: number,
     beforeSend?: () => void,
@@ -44,8 +44,8 @@ const maxResponseBytes = 16 << 20;
  * a connection.
  */
 export function createServiceClient(
-  passwords: PasswordSource,
-  known: KnownCertificates,
+  passwords: ServicePasswordProvider,
+  known: PinnedCertificateStore,
   onDisconnect: (node: string) => void = () => undefined,
 ): ServiceClient {
   const withDisconnectWatch = watchDisconnects(onDisconnect, () => performance.now());
@@ -80,7 +80,7 @@ export function createServiceClient(
       case "cql":
         return cql.call(access, call, deadlineMs, maxBytes);
       case "hadoop":
-        return callHadoop(access, call, deadlineMs, maxBytes, beforeSend);
+        return sendHadoopRpc(access, call, deadlineMs, maxBytes, beforeSend);
     }
   }
 

@@ -1,5 +1,5 @@
 import type { DeferredFence, RunRecord } from "../../../contract/model/recovery";
-import { wasSent } from "../journal/run-state";
+import { wasStepSent } from "../journal/run-state";
 
 /**
  * A server that still has to be fenced after a failover, because its host was unreachable at the time. The operator
@@ -24,7 +24,7 @@ export function listPendingFences(runs: readonly RunRecord[]): readonly PendingF
 }
 
 function mayHavePromoted({ steps }: RunRecord): boolean {
-  return steps.some((one) => one.step.undo.kind === "none" && wasSent(one));
+  return steps.some((one) => one.step.undo.kind === "none" && wasStepSent(one));
 }
 
 /** Lists the recovery runs that tried to fence this server after the given failover. */

@@ -1,16 +1,16 @@
 import type { Assessment, ClusterSummary } from "../../../contract/model/assessment";
 import {
   autoRecoveryKinds,
-  noticeBoundsSeconds,
+  autoRecoveryDelayBoundsSeconds,
   type AutoRecoveryPolicy,
   type AutoRecoveryKind,
   type ScheduledRecovery,
 } from "../../../contract/model/automatic";
 import type { Finding } from "../../../contract/model/health";
-import { getCurrentLevel } from "../../../contract/logic/level";
+import { getLevelWithStaleness } from "../../../contract/logic/level";
 import type { RecoveryOffer, RunRecord } from "../../../contract/model/recovery";
 import { createMessage, type Message } from "../../../contract/i18n/message";
-import { findRunBlocker } from "../plan/guards";
+import { findNewRunBlocker } from "../plan/guards";
 import { checkFailoverReadiness, type FailoverReadiness } from "./failover-readiness";
 
 /** A recovery to start automatically, with the finding that it resolves. */
@@ -114,7 +114,7 @@ export function findAutoRecoveryBlocker(
   // Determine the failure time used to judge whether the last replica lag measurement is recent enough. An unreachable
   // leader may still be accepting writes, so for a power-off this time keeps advancing.
   const failedAt =
-    kind === "power-off" ? Math.max(finding.firstSeenAt, nowMs - noticeBoundsSeconds.most * 1000) : finding.firstSeenAt;
+    kind === "power-off" ? Math.max(finding.firstSeenAt, nowMs - autoRecoveryDelayBoundsSeconds.most * 1000) : finding.firstSeenAt;
   const unready =
     kind === "fail-over" || kind === "power-off" ? checkFailoverReadiness(ready, failedAt, assessment) : null;
   if (unready !== null) return unready;
@@ -136,7 +136,7 @@ export function findAutoRecoveryBlocker(
       run.state !== "refused" &&
       nowMs - run.approvedAt < dayMs,
   ).length;
-  return count >= maxRunsPerDay ? createMessage("recovery/held.too-often", { count }) : findRunBlocker(runs, nowMs);
+  return count >= maxRunsPerDay ? createMessage("recovery/held.too-often", { count }) : findNewRunBlocker(runs, nowMs);
 }
 
 /**
@@ -165,7 +165,7 @@ export function listStoppedMembers({ members }: Assessment): readonly string[] {
  */
 function isCorrelatedFailure(row: ClusterSummary, { firstSeenAt }: Finding, nowMs: number): boolean {
   const since = row.worstFinding?.firstSeenAt ?? -Infinity;
-  return getCurrentLevel(row, nowMs) === "critical" && Math.abs(firstSeenAt - since) < correlatedFailureMs;
+  return getLevelWithStaleness(row, nowMs) === "critical" && Math.abs(firstSeenAt - since) < correlatedFailureMs;
 }
 
 /** Returns true if another cluster lost a different host at about the same time, which suggests a network failure. */

@@ -4,7 +4,7 @@ import { redact } from "../../../contract/logic/redact";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import { observeCluster, type ClusterObservation, type ObservationDeps } from "./observe";
 import type { PlanningDeps } from "../plan/planning";
-import type { Lease, SentStep } from "../ports";
+import type { Lease, StepSendParams } from "../ports";
 import { RecoveryError } from "../recovery-error";
 
 export interface StepCheckDeps extends ObservationDeps, Pick<PlanningDeps, "reachedAs"> {
@@ -55,7 +55,7 @@ export interface StepWaitOptions {
   /** True if the step belongs to the automatic rollback that follows a failed step. */
   readonly isRollbackStep: boolean;
   /** Returns true if waiting should stop because rolling back is no longer safe. */
-  readonly isOver: (look: ClusterObservation) => boolean;
+  readonly isOver: (observation: ClusterObservation) => boolean;
   readonly isStopAsked: () => boolean;
 }
 
@@ -64,7 +64,7 @@ export interface StepWaitOptions {
  * instance is changing the cluster. If the step must wait for conditions, this repeats until they are met or the wait
  * times out.
  */
-export async function observeUnderLease(
+export async function observeAndConfirmLease(
   deps: StepCheckDeps,
   { cluster, lease }: { readonly cluster: Cluster; readonly lease: Lease },
   step: PlanStep,
@@ -76,7 +76,7 @@ export async function observeUnderLease(
   let unsure = 0;
   for (;;) {
     const begunAt = deps.clock.nowMs();
-    const before = await observeForSteps(deps, cluster, [step]);
+    const before = await observeClusterForSteps(deps, cluster, [step]);
     const isEnded = before.kind === "read" && isOver(before.look);
     const lost = await lease.confirm(begunAt, waits);
     if (lost === "again") {
@@ -99,11 +99,11 @@ export async function observeUnderLease(
  * Returns true if a recovery step cannot start yet but may become ready by waiting. A rollback step also waits for
  * unmet preconditions, because a host may become reachable again.
  */
-function mayBecomeReady(step: PlanStep, look: ClusterObservation, isRollbackStep: boolean): boolean {
-  const isLacking = look.missing(step.preconditions) !== null;
-  const isAwaited = look.missing(step.awaited) !== null;
+function mayBecomeReady(step: PlanStep, observation: ClusterObservation, isRollbackStep: boolean): boolean {
+  const isLacking = observation.missing(step.preconditions) !== null;
+  const isAwaited = observation.missing(step.awaited) !== null;
   return (
-    look.missing(step.postconditions) !== null && (isRollbackStep ? isLacking || isAwaited : isAwaited && !isLacking)
+    observation.missing(step.postconditions) !== null && (isRollbackStep ? isLacking || isAwaited : isAwaited && !isLacking)
   );
 }
 
@@ -111,10 +111,10 @@ function mayBecomeReady(step: PlanStep, look: ClusterObservation, isRollbackStep
  * Polls the cluster once to check recovery steps. Returns `unread` if the poll fails. Returns `elsewhere` if a step's
  * SSH route has changed since the plan was approved, because the readings may then come from a different host.
  */
-export async function observeForSteps(
+export async function observeClusterForSteps(
   deps: StepCheckDeps,
   cluster: Cluster,
-  steps: readonly SentStep[],
+  steps: readonly StepSendParams[],
 ): Promise<StepObservation> {
   try {
     const look = await observeCluster(deps, cluster).catch((error: unknown) => describeRecoveryError(error));

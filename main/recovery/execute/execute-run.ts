@@ -2,42 +2,42 @@ import { isDeepStrictEqual } from "node:util";
 import { redact } from "../../../contract/logic/redact";
 import type { RunRecord, RunStep } from "../../../contract/model/recovery";
 import { createMessage, type Message } from "../../../contract/i18n/message";
-import type { StepEffect } from "../../engine/api/recovery";
-import { getRollbackPreconditions, findRollbackBlocker, mustStayDown, listRollbackSteps } from "../plan/guards";
-import { observeForSteps, observeUnderLease, describeRecoveryError } from "./check-step";
+import type { RecoveryStepCommand } from "../../engine/api/recovery";
+import { getRollbackPreconditions, findRollbackBlocker, mustServerStayDown, listRollbackSteps } from "../plan/guards";
+import { observeClusterForSteps, observeAndConfirmLease, describeRecoveryError } from "./check-step";
 import {
-  abandonRun,
+  endRunAfterError,
   updateStep,
   redactMessage,
   endRun,
-  haltRun,
+  endRunAtStep,
   transitionRun,
   getRunStep,
-  stopRun,
+  stopRunBetweenSteps,
   reportStepProgress,
   patchStep,
 } from "./live-run";
-import type { ExecutionDeps, LiveRun, RollbackProgress, RunExecution } from "./live-run";
+import type { ExecutionDeps, LiveRun, RollbackProgress, RunExecutionContext } from "./live-run";
 import type { ClusterObservation } from "./observe";
 import { isCustomCommand } from "../plan/custom-command";
-import { skipUnsentSteps, initialStepState, wasSent } from "../journal/run-state";
-import { waitWithProgress, sendStep } from "./send-step";
+import { skipUnsentSteps, initialStepState, wasStepSent } from "../journal/run-state";
+import { waitForStepWithProgress, sendStep } from "./send-step";
 import { verifyRun } from "./verify-run";
 import { createStartFailureCheck } from "./watch-start";
 
 /** Executes a run's steps in order, sending each exactly once and verifying it with fresh readings. Never throws. */
-export async function executeRun(deps: ExecutionDeps, live: LiveRun, work: RunExecution): Promise<void> {
+export async function executeRun(deps: ExecutionDeps, live: LiveRun, work: RunExecutionContext): Promise<void> {
   const trustedAt = deps.trust.count();
   try {
     if (!work.isUndo) live.record(transitionRun(live.run(), "running"));
     for (const [offset, effect] of work.effects.entries()) {
       const index = work.from + offset;
-      if (shouldStopAt(live, index)) return stopRun(deps, live, createMessage("recovery/stopped"));
+      if (shouldStopAt(live, index)) return stopRunBetweenSteps(deps, live, createMessage("recovery/stopped"));
       if (deps.trust.wasSuspendedSince(trustedAt)) {
         const away = createMessage("recovery/stopped-away");
         const hasNothingToRollBack = listRollbackSteps(live.run(), index).length === 0;
         return hasNothingToRollBack
-          ? stopRun(deps, live, away)
+          ? stopRunBetweenSteps(deps, live, away)
           : void (await failStep(deps, live, work, index, "skipped", away));
       }
       if (!(await executeStep(deps, live, work, index, effect))) return;
@@ -45,7 +45,7 @@ export async function executeRun(deps: ExecutionDeps, live: LiveRun, work: RunEx
     if (!work.isUndo) live.record(transitionRun(live.run(), "verifying"));
     await verifyRun(deps, live, work);
   } catch (error) {
-    abandonRun(deps, live, describeRecoveryError(error));
+    endRunAfterError(deps, live, describeRecoveryError(error));
   }
 }
 
@@ -53,24 +53,24 @@ export async function executeRun(deps: ExecutionDeps, live: LiveRun, work: RunEx
 async function executeStep(
   deps: ExecutionDeps,
   live: LiveRun,
-  work: RunExecution,
+  work: RunExecutionContext,
   index: number,
-  effect: StepEffect,
+  effect: RecoveryStepCommand,
 ): Promise<boolean> {
   const { step, undoes } = getRunStep(live.run(), index);
   updateStep(live, index, { state: "checking", startedAt: deps.clock.nowMs() });
-  const { before, lost } = await observeUnderLease(deps, work, step, {
+  const { before, lost } = await observeAndConfirmLease(deps, work, step, {
     isRollbackStep: work.wayBack !== null,
-    isOver: (look) => checkRollbackUnsafe(live, look),
+    isOver: (observation) => checkRollbackUnsafe(live, observation),
     isStopAsked: () => shouldStopAt(live, index),
   });
   if (before.kind === "elsewhere")
-    return haltRun(deps, live, work, index, "skipped", createMessage("recovery/way-changed", before.way));
+    return endRunAtStep(deps, live, work, index, "skipped", createMessage("recovery/way-changed", before.way));
   // If the cluster cannot be polled, fail the step and roll back, so that the recovery is not left half done. Each
   // rollback step polls again.
   if (before.kind === "unread") return failStep(deps, live, work, index, "skipped", before.reason);
   const missing = before.look.missing(step.postconditions);
-  const ended = mustStayDown(live.run()) ? createMessage("recovery/way-back-ended") : null;
+  const ended = mustServerStayDown(live.run()) ? createMessage("recovery/way-back-ended") : null;
   const unsafe = before.look.missing([...step.preconditions, ...step.awaited]) ?? ended;
   if (work.isUndo && missing === null && step.postconditions.length > 0) {
     const taken = live.run().steps[undoes ?? -1];
@@ -78,23 +78,23 @@ async function executeStep(
     // instead of rolled back.
     const running = before.look.missing(step.awaited);
     if (work.wayBack !== null && taken?.state === "broken" && running !== null)
-      return haltRun(deps, live, work, index, "skipped", taken.reason ?? running, "failed");
+      return endRunAtStep(deps, live, work, index, "skipped", taken.reason ?? running, "failed");
     updateStep(live, index, { state: "already", endedAt: deps.clock.nowMs() });
     return true;
   }
   if (unsafe !== null) return failStep(deps, live, work, index, "skipped", unsafe);
   // The user may have requested a stop during the poll. This is the last chance to stop before the command is sent.
   if (shouldStopAt(live, index)) {
-    const ending = live.run().steps.some(wasSent) ? "stopped" : "refused";
-    return haltRun(deps, live, work, index, "skipped", createMessage("recovery/stopped"), ending);
+    const ending = live.run().steps.some(wasStepSent) ? "stopped" : "refused";
+    return endRunAtStep(deps, live, work, index, "skipped", createMessage("recovery/stopped"), ending);
   }
   // After a stop request, skip the user's custom command and restart the server without running it.
   if (live.isStopAsked() && isCustomCommand(step))
     return failStep(deps, live, work, index, "skipped", createMessage("recovery/stopped"));
   // Halt the run if the cluster lease was lost. The target host also checks its own lease when it receives the command.
-  if (lost !== null) return haltRun(deps, live, work, index, "skipped", lost);
+  if (lost !== null) return endRunAtStep(deps, live, work, index, "skipped", lost);
   updateStep(live, index, { state: "sent", startedAt: deps.clock.nowMs(), wasSo: missing === null });
-  const performed = await waitWithProgress(
+  const performed = await waitForStepWithProgress(
     deps,
     live,
     work,
@@ -104,7 +104,7 @@ async function executeStep(
   switch (performed.kind) {
     case "not-sent":
       if (performed.isRefused === true && wouldRollbackBeRefused(live.run(), work, index))
-        return haltRun(deps, live, work, index, "skipped", performed.reason);
+        return endRunAtStep(deps, live, work, index, "skipped", performed.reason);
       return work.wayBack === null
         ? failStep(deps, live, work, index, "skipped", performed.reason)
         : retryRollback(deps, live, work, work.wayBack, index, performed.reason);
@@ -142,7 +142,7 @@ function shouldStopAt(live: LiveRun, index: number): boolean {
  * Returns true if rolling back is pointless after a host refused a command: either that command was itself a rollback
  * step, or the rollback would begin with the same command.
  */
-function wouldRollbackBeRefused(run: RunRecord, { wayBack }: RunExecution, index: number): boolean {
+function wouldRollbackBeRefused(run: RunRecord, { wayBack }: RunExecutionContext, index: number): boolean {
   const [first] = listRollbackSteps({ ...run, ...patchStep(run, index, { state: "skipped" }) }, index);
   return wayBack !== null || first?.undo.shown === getRunStep(run, index).step.shown;
 }
@@ -158,7 +158,7 @@ const rollbackRetryLimitMs = 60_000;
 async function failStep(
   deps: ExecutionDeps,
   live: LiveRun,
-  work: RunExecution,
+  work: RunExecutionContext,
   index: number,
   state: "skipped" | "broken",
   problem: Message,
@@ -167,7 +167,7 @@ async function failStep(
   const reason = redactMessage(problem);
   const { steps } = patchStep(live.run(), index, { state, endedAt: deps.clock.nowMs(), reason, output });
   if (listRollbackSteps({ ...live.run(), steps }, index).length === 0)
-    return haltRun(deps, live, work, index, state, problem, null, output);
+    return endRunAtStep(deps, live, work, index, state, problem, null, output);
   await rollBackSteps(deps, live, work, steps, { from: index, pausedMs: 0 });
   return false;
 }
@@ -179,12 +179,12 @@ async function failStep(
 async function retryRollback(
   deps: ExecutionDeps,
   live: LiveRun,
-  work: RunExecution,
+  work: RunExecutionContext,
   { from, pausedMs }: RollbackProgress,
   index: number,
   problem: Message,
 ): Promise<false> {
-  if (pausedMs > rollbackRetryLimitMs) return haltRun(deps, live, work, index, "skipped", problem);
+  if (pausedMs > rollbackRetryLimitMs) return endRunAtStep(deps, live, work, index, "skipped", problem);
   updateStep(live, index, { state: "skipped", endedAt: deps.clock.nowMs(), reason: redactMessage(problem) });
   const pauseMs = Math.max(deps.pollEveryMs, pausedMs);
   await deps.pause(pauseMs);
@@ -199,13 +199,13 @@ async function retryRollback(
 export async function rollBackInterruptedRun(
   deps: ExecutionDeps,
   live: LiveRun,
-  work: Pick<RunExecution, "cluster" | "lease">,
+  work: Pick<RunExecutionContext, "cluster" | "lease">,
   from: number,
 ): Promise<void> {
   try {
     await rollBackSteps(deps, live, work, live.run().steps, { from, pausedMs: 0 });
   } catch (error) {
-    abandonRun(deps, live, describeRecoveryError(error));
+    endRunAfterError(deps, live, describeRecoveryError(error));
   }
 }
 
@@ -215,7 +215,7 @@ export async function rollBackInterruptedRun(
 async function rollBackSteps(
   deps: ExecutionDeps,
   live: LiveRun,
-  { cluster, lease }: Pick<RunExecution, "cluster" | "lease">,
+  { cluster, lease }: Pick<RunExecutionContext, "cluster" | "lease">,
   steps: readonly RunStep[],
   wayBack: RollbackProgress,
 ): Promise<void> {
@@ -237,11 +237,11 @@ async function rollBackSteps(
   const open = { endedAt: null, verdict: null, needsAcknowledgement: false };
   const { state } = run.state === "undoing" ? run : transitionRun(run, "undoing");
   live.record({ state, ...open, steps: [...skipUnsentSteps(steps), ...added] });
-  const rollbackWork: RunExecution = {
+  const rollbackWork: RunExecutionContext = {
     cluster,
     lease,
     from: steps.length,
-    effects: taken.map((one) => one.undo.effect as StepEffect),
+    effects: taken.map((one) => one.undo.effect as RecoveryStepCommand),
     isUndo: true,
     goal: taken.flatMap(({ undo: operation }) => operation.postconditions),
     verifyWithinMs: rollbackVerifyTimeoutMs,
@@ -257,11 +257,11 @@ async function rollBackSteps(
  * Returns true if restarting the stopped server is no longer safe, for example because another server has taken over.
  * The reason is saved in the journal, so later polls and app restarts cannot lose it.
  */
-function checkRollbackUnsafe(live: LiveRun, look: ClusterObservation): boolean {
+function checkRollbackUnsafe(live: LiveRun, observation: ClusterObservation): boolean {
   const run = live.run();
-  const wayBackEndedBy = run.wayBackEndedBy ?? findRollbackBlocker(run, look);
+  const wayBackEndedBy = run.wayBackEndedBy ?? findRollbackBlocker(run, observation);
   if (wayBackEndedBy !== run.wayBackEndedBy) live.record({ wayBackEndedBy });
-  return mustStayDown(live.run());
+  return mustServerStayDown(live.run());
 }
 
 /**
@@ -277,9 +277,9 @@ const maxEffectWaitMs = 15 * 60_000;
 async function verifyStep(
   deps: ExecutionDeps,
   live: LiveRun,
-  work: RunExecution,
+  work: RunExecutionContext,
   index: number,
-  effect: StepEffect,
+  effect: RecoveryStepCommand,
   output: string | null,
   problem: Message | null,
   isRefusal: boolean,
@@ -290,17 +290,17 @@ async function verifyStep(
   if (!step.changes && problem !== null)
     return isRefusal
       ? failStep(deps, live, work, index, "broken", problem, output)
-      : haltRun(deps, live, work, index, "unknown", problem, null, output);
+      : endRunAtStep(deps, live, work, index, "unknown", problem, null, output);
   // Limit the wait after a shell command, which has already exited. After an API call, wait for the step's full
   // timeout, because the service may still be working in the background.
   const effectWaitMs = step.changes && step.isRemembered ? Math.min(step.deadlineMs, maxEffectWaitMs) : step.deadlineMs;
   const until = deps.clock.monotonicMs() + effectWaitMs;
   let missing: Message | null = null;
   do {
-    const seen = await observeForSteps(deps, work.cluster, [step]);
+    const seen = await observeClusterForSteps(deps, work.cluster, [step]);
     if (seen.kind === "elsewhere") {
       const unverifiedReason = problem ?? createMessage("recovery/judged-elsewhere", seen.way);
-      return haltRun(deps, live, work, index, "unknown", unverifiedReason, null, output);
+      return endRunAtStep(deps, live, work, index, "unknown", unverifiedReason, null, output);
     }
     if (seen.kind === "read") checkRollbackUnsafe(live, seen.look);
     const reason = seen.kind === "unread" ? seen.reason : seen.look.missing(step.postconditions);
@@ -314,7 +314,7 @@ async function verifyStep(
       return failStep(deps, live, work, index, "broken", problem ?? reason, output);
     // A step that only waits has no effect to verify, so a stop request ends it immediately.
     if (!step.changes && shouldStopAt(live, index))
-      return haltRun(deps, live, work, index, "skipped", createMessage("recovery/stopped"), "stopped", output);
+      return endRunAtStep(deps, live, work, index, "skipped", createMessage("recovery/stopped"), "stopped", output);
     if (missing === null || !isDeepStrictEqual(reason, missing)) reportStepProgress(live, index, reason);
     missing = reason;
     await deps.pause(deps.pollEveryMs);
@@ -324,7 +324,7 @@ async function verifyStep(
   if (output !== null && listRollbackSteps(live.run(), index).length > 0)
     return failStep(deps, live, work, index, "broken", problem ?? missing, output);
   if (problem !== null || effectWaitMs === step.deadlineMs)
-    return haltRun(deps, live, work, index, "unknown", problem ?? missing, null, output);
+    return endRunAtStep(deps, live, work, index, "unknown", problem ?? missing, null, output);
   // The command succeeded but its effect never appeared. Mark the run as in doubt, and record the unmet condition on
   // the step.
   const inDoubtStep = {

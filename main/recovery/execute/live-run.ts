@@ -2,12 +2,12 @@ import type { Cluster } from "../../../contract/model/inventory";
 import { redact } from "../../../contract/logic/redact";
 import type { RunRecord, RunState, RunStep } from "../../../contract/model/recovery";
 import { createMessage, type Message } from "../../../contract/i18n/message";
-import type { Condition, StepEffect } from "../../engine/api/recovery";
-import { mustStayDown } from "../plan/guards";
+import type { Condition, RecoveryStepCommand } from "../../engine/api/recovery";
+import { mustServerStayDown } from "../plan/guards";
 import type { StepCheckDeps } from "./check-step";
 import type { Lease, StepPerformer } from "../ports";
 import { RecoveryError } from "../recovery-error";
-import { getAbandonedRunState, canTransition, skipUnsentSteps, wasSent } from "../journal/run-state";
+import { getAbandonedRunState, canTransition, skipUnsentSteps, wasStepSent } from "../journal/run-state";
 
 export interface ExecutionDeps extends StepCheckDeps {
   readonly performer: StepPerformer;
@@ -27,11 +27,11 @@ export interface LiveRun {
 }
 
 /** Everything needed to execute a recovery run's steps, starting at the step index `from`. */
-export interface RunExecution {
+export interface RunExecutionContext {
   readonly cluster: Cluster;
   readonly lease: Lease;
   readonly from: number;
-  readonly effects: readonly StepEffect[];
+  readonly effects: readonly RecoveryStepCommand[];
   readonly isUndo: boolean;
   readonly goal: readonly Condition[];
   readonly verifyWithinMs: number;
@@ -52,8 +52,8 @@ export interface RollbackProgress {
 }
 
 /** Ends a run between steps. The outcome of every step is known, and completed steps are not rolled back. */
-export function stopRun(deps: ExecutionDeps, live: LiveRun, verdict: Message): void {
-  endRun(deps, live, live.run().steps.some(wasSent) ? "stopped" : "refused", verdict);
+export function stopRunBetweenSteps(deps: ExecutionDeps, live: LiveRun, verdict: Message): void {
+  endRun(deps, live, live.run().steps.some(wasStepSent) ? "stopped" : "refused", verdict);
 }
 
 /**
@@ -66,10 +66,10 @@ export function reportStepProgress(live: LiveRun, index: number, waitsFor: Messa
 }
 
 /** Ends the run at the given step and marks the remaining steps as skipped. */
-export function haltRun(
+export function endRunAtStep(
   deps: ExecutionDeps,
   live: LiveRun,
-  work: RunExecution,
+  work: RunExecutionContext,
   index: number,
   state: "skipped" | "broken" | "unknown",
   problem: Message,
@@ -78,20 +78,20 @@ export function haltRun(
 ): false {
   const reason = redactMessage(problem);
   const { steps } = patchStep(live.run(), index, { state, endedAt: deps.clock.nowMs(), reason, output });
-  const isOver = state !== "unknown" && mustStayDown({ ...live.run(), steps });
+  const isOver = state !== "unknown" && mustServerStayDown({ ...live.run(), steps });
   const verdict = isOver ? createMessage("recovery/way-back-ended") : (reason ?? problem);
   endRun(deps, live, ending ?? getFinalRunState(work, state, steps), verdict, steps);
   return false;
 }
 
 function getFinalRunState(
-  work: RunExecution,
+  work: RunExecutionContext,
   state: "skipped" | "broken" | "unknown",
   steps: readonly RunStep[],
 ): RunState {
   if (state === "unknown") return "in-doubt";
   if (state === "broken") return "failed";
-  if (!steps.some(wasSent)) return "refused";
+  if (!steps.some(wasStepSent)) return "refused";
   return work.isUndo ? "stopped" : "failed";
 }
 
@@ -107,7 +107,7 @@ export function endRun(
     steps: skipUnsentSteps(steps),
     endedAt: deps.clock.nowMs(),
     verdict,
-    needsAcknowledgement: steps.some(wasSent),
+    needsAcknowledgement: steps.some(wasStepSent),
   });
 }
 
@@ -115,12 +115,12 @@ export function endRun(
  * Ends a recovery run after a journal failure or an internal error. The run gets the same final state as if the app had
  * crashed at this point.
  */
-export function abandonRun(deps: ExecutionDeps, live: LiveRun, problem: Message): void {
+export function endRunAfterError(deps: ExecutionDeps, live: LiveRun, problem: Message): void {
   const run = live.run();
   const state = getAbandonedRunState(run);
   const abandoned = { ...run, state, steps: skipUnsentSteps(run.steps), endedAt: deps.clock.nowMs(), verdict: problem };
   try {
-    live.record({ ...abandoned, needsAcknowledgement: run.steps.some(wasSent) });
+    live.record({ ...abandoned, needsAcknowledgement: run.steps.some(wasStepSent) });
   } catch (error) {
     live.tell({ ...abandoned, verdict: error instanceof RecoveryError ? error.sentence : problem });
   }

@@ -30,7 +30,7 @@ const maxPollAttempts = 3;
  * Polls the cluster, and retries if the computer was suspended or its clock jumped during the poll. Throws
  * RecoveryError if no fresh readings can be obtained.
  */
-export async function observeFresh<F extends SettingFields, P extends Probes, S>(
+export async function takeFreshSnapshot<F extends SettingFields, P extends Probes, S>(
   { observer, clock, trust }: ObservationDeps,
   engine: Engine<F, P, S>,
   cluster: Cluster,
@@ -47,7 +47,7 @@ export async function observeFresh<F extends SettingFields, P extends Probes, S>
 export function observeCluster(deps: ObservationDeps, cluster: Cluster): Promise<ClusterObservation> {
   return deps
     .getEngineForCluster(cluster)
-    .open(async (engine) => createObservation(engine, await observeFresh(deps, engine, cluster)));
+    .open(async (engine) => createObservation(engine, await takeFreshSnapshot(deps, engine, cluster)));
 }
 
 /** Creates an observation that checks conditions against the given snapshot. */

@@ -1,6 +1,6 @@
-import type { StepEffect, SecretInput, StepServiceCall } from "../../engine/api/recovery";
+import type { RecoveryStepCommand, SecretStdinQuery, StepServiceCall } from "../../engine/api/recovery";
 import { readStartFailure } from "../../engine/shared/control/start-failure";
-import { verifyEffects } from "../../engine/shared/control/verify";
+import { verifyPlanCommandsOnHost } from "../../engine/shared/control/verify";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { Clock } from "../../clock";
 import type { StepOutcome, StepPerformer } from "../ports";
@@ -8,13 +8,13 @@ import type { SshAccess, Command, NodeAccess } from "../../ssh/access";
 import { SshError } from "../../ssh/ssh-error";
 import { isLeaseValid } from "../lease/lease";
 import { buildLeaseRequest } from "./perform-lease";
-import { performDurably, fetchCommandOutcome, type DurableCommandDeps } from "./perform-durably";
+import { runDurableCommand, fetchCommandOutcome, type DurableCommandDeps } from "./perform-durably";
 import { ValueUnavailableError } from "../../probe/probe";
 import { describeProbeError } from "../../probe/run-probes";
 import { WireError } from "../../probe/wire-error";
 import { getRedisError, parseRedisReply } from "../../probe/parse/redis-reply";
 import { parseHttpResponse } from "../../probe/parse/http-response";
-import { formatCallTarget, formatServiceCall } from "../../probe/format-query";
+import { formatServiceCallAddress, formatServiceCall } from "../../probe/format-query";
 import { OutcomeUnknownError } from "../../probe/wire/service-login";
 import { type ServiceClient } from "../../probe/wire/wire";
 
@@ -24,7 +24,7 @@ const secretTimeoutMs = 10_000;
  * Creates the object that executes recovery steps. It sends each command or API call to its host at most once, exactly
  * as shown in the plan, and reports the outcome.
  */
-export function createPerformer(deps: {
+export function createStepPerformer(deps: {
   readonly access: SshAccess;
   readonly wire: ServiceClient;
   readonly clock: Clock;
@@ -36,7 +36,7 @@ export function createPerformer(deps: {
     retryNow: () => deps.access.retryNow([access.node]),
   });
 
-  function show(node: string, effect: StepEffect): string {
+  function show(node: string, effect: RecoveryStepCommand): string {
     switch (effect.kind) {
       case "run": {
         const line = deps.access.node(node).shown(effect.command);
@@ -44,7 +44,7 @@ export function createPerformer(deps: {
         const secret =
           secretInput === undefined
             ? ""
-            : `[secret read from ${secretInput.node}: ${formatCallTarget(secretInput.call)}]\n`;
+            : `[secret read from ${secretInput.node}: ${formatServiceCallAddress(secretInput.call)}]\n`;
         return effect.command.stdin === undefined ? line : `${line} <<'END'\n${secret}${effect.command.stdin}\nEND`;
       }
       case "postgres":
@@ -61,13 +61,13 @@ export function createPerformer(deps: {
   return {
     show,
     account: (node, effect) => {
-      if (effect.kind === "calls") return formatCallTarget(effect.calls[0]);
-      if (effect.kind !== "run") return formatCallTarget(effect);
+      if (effect.kind === "calls") return formatServiceCallAddress(effect.calls[0]);
+      if (effect.kind !== "run") return formatServiceCallAddress(effect);
       const state = deps.access.node(node).state();
       return effect.command.runAs ?? (state.state === "ready" ? state.account : "");
     },
     verify: (node, effects) =>
-      verifyEffects(deps.access.node(node), effects).catch((error: unknown) => [
+      verifyPlanCommandsOnHost(deps.access.node(node), effects).catch((error: unknown) => [
         createMessage("control/unverified", { node }),
         describeProbeError(error, node),
       ]),
@@ -98,7 +98,7 @@ export function createPerformer(deps: {
         return { kind: "not-sent", reason: describeProbeError(error, node) };
       }
       return effect.kind === "run"
-        ? performDurably(
+        ? runDurableCommand(
             buildDurableDeps(access, reboots),
             id,
             prependInput(effect.command, secret),
@@ -111,7 +111,7 @@ export function createPerformer(deps: {
       fetchCommandOutcome(buildDurableDeps(deps.access.node(node).by(reachedAs), reboots), id, withinMs),
   };
 
-  async function fetchSecret({ node, call }: SecretInput): Promise<string> {
+  async function fetchSecret({ node, call }: SecretStdinQuery): Promise<string> {
     const answer = await deps.wire.call(deps.access.node(node), call, secretTimeoutMs);
     // Do not throw ParseError here, because it would include the response, which contains the secret.
     const [row] = JSON.parse(answer) as readonly { readonly secret?: string | null }[];
@@ -141,7 +141,7 @@ export function createPerformer(deps: {
 
   async function sendServiceCalls(
     access: NodeAccess,
-    effect: Exclude<StepEffect, { kind: "run" }>,
+    effect: Exclude<RecoveryStepCommand, { kind: "run" }>,
     deadlineMs: number,
     leaseId: string,
     latestAt: number,

@@ -7,7 +7,7 @@ import { observeCluster, type ClusterObservation } from "./observe";
 import { redactMessage, transitionRun, type ExecutionDeps } from "./live-run";
 import { isCustomCommand } from "../plan/custom-command";
 import type { StepOutcome } from "../ports";
-import { getAbandonedRunState, isOpenRunState, isUndoing, skipUnsentSteps, wasSent } from "../journal/run-state";
+import { getAbandonedRunState, isOpenRunState, isUndoing, skipUnsentSteps, wasStepSent } from "../journal/run-state";
 
 /**
  * Returns updated records for the runs that were open when the app exited. A run with a sent but unverified step
@@ -17,7 +17,7 @@ export function closeInterruptedRuns(runs: readonly RunRecord[], nowMs: number):
   return runs
     .filter(({ state }) => isOpenRunState(state) && state !== "in-doubt")
     .map((run) => {
-      const hasSent = run.steps.some(wasSent);
+      const hasSent = run.steps.some(wasStepSent);
       const state = getAbandonedRunState(run);
       return {
         ...run,
@@ -163,13 +163,13 @@ interface RunEvaluation {
   readonly missing: Message;
 }
 
-function evaluateRun(run: RunRecord, steps: readonly StepReport[], look: ClusterObservation): RunEvaluation {
-  const missing = look.missing(isUndoing(run) ? run.origin : run.goal);
+function evaluateRun(run: RunRecord, steps: readonly StepReport[], observation: ClusterObservation): RunEvaluation {
+  const missing = observation.missing(isUndoing(run) ? run.origin : run.goal);
   const open = steps.filter(({ reportedStep }) => isInDoubt(reportedStep));
   const unmetCondition =
     open
       .map(({ reportedStep: { step }, told }) => {
-        if (!isCustomCommand(step)) return look.missing(step.postconditions);
+        if (!isCustomCommand(step)) return observation.missing(step.postconditions);
         // Polling cannot show what a custom command did, so only the node's report counts.
         return told?.kind === "answered" ? told.problem : createMessage("recovery/not-verified");
       })

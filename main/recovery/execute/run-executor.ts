@@ -3,20 +3,20 @@ import type { RunRecord } from "../../../contract/model/recovery";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import { executeRun, rollBackInterruptedRun } from "./execute-run";
 import { findInterruptedStep } from "../plan/guards";
-import type { LiveRun, RunExecution } from "./live-run";
+import type { LiveRun, RunExecutionContext } from "./live-run";
 import type { PlanDraft } from "../plan/planning";
 import type { Lease, LeaseHolder } from "../ports";
 import { RecoveryError } from "../recovery-error";
 import type { openRunStore } from "../journal/run-store";
 import { createOperatorEvent, createRunRecord, type RunApproval } from "../journal/run-record";
-import { listBusyNodes, skipUnsentSteps, wasSent } from "../journal/run-state";
-import type { RunnerDeps } from "../runner-deps";
+import { listNodesWithRunningSteps, skipUnsentSteps, wasStepSent } from "../journal/run-state";
+import type { RecoveryRunnerDeps } from "../runner-deps";
 
 const leaseReleaseWaitMs = 4_000;
 
 /** Takes the lease for an approved run, executes it, and tracks which clusters have a run in progress. */
 export function createRunExecutor(
-  deps: RunnerDeps,
+  deps: RecoveryRunnerDeps,
   { allRuns, presented, write, getRunById }: ReturnType<typeof openRunStore>,
   refreshRun: (runId: string) => Promise<RunRecord>,
 ) {
@@ -69,7 +69,7 @@ export function createRunExecutor(
   function start(draft: PlanDraft, run: RunRecord, lease: Lease, isUndo: boolean): void {
     const { cluster, effects, plan, verifyWithinMs } = draft;
     const from = run.steps.length - effects.length;
-    const work: RunExecution = {
+    const work: RunExecutionContext = {
       cluster,
       lease,
       from,
@@ -104,18 +104,18 @@ export function createRunExecutor(
     activeRuns.delete(runId);
     unreserve(clusterId, runId);
     const { steps } = getRunById(runId);
-    await lease.release(listBusyNodes(steps));
+    await lease.release(listNodesWithRunningSteps(steps));
   }
 
   async function resumeInterruptedRun({ runId, clusterId, leaseId, action, steps }: RunRecord): Promise<void> {
     const cluster = deps.clusterOf(clusterId);
     if (cluster === null || leaseId === null || deps.isReadOnly()) return;
-    const needed = steps.filter(wasSent).map(({ step }) => step.node);
+    const needed = steps.filter(wasStepSent).map(({ step }) => step.node);
     const lease = await deps.leases.resume(cluster, needed, buildLeaseHolder(cluster, runId, action), leaseId);
     if (lease === null) return;
     const run = await refreshRun(runId);
     const at = findInterruptedStep(run);
-    if (at === null || busyClusters.has(clusterId)) return lease.release(listBusyNodes(run.steps));
+    if (at === null || busyClusters.has(clusterId)) return lease.release(listNodesWithRunningSteps(run.steps));
     reserve(clusterId, runId);
     await executeWithLease(run, lease, (live) => rollBackInterruptedRun(deps, live, { cluster, lease }, at));
   }

@@ -1,8 +1,8 @@
 import type { RunRecord } from "../../../contract/model/recovery";
 import { createMessage } from "../../../contract/i18n/message";
-import type { StepEffect } from "../../engine/api/recovery";
-import { describeInternalError, observeForSteps } from "./check-step";
-import { getRunStep, reportStepProgress, type ExecutionDeps, type LiveRun, type RunExecution } from "./live-run";
+import type { RecoveryStepCommand } from "../../engine/api/recovery";
+import { describeInternalError, observeClusterForSteps } from "./check-step";
+import { getRunStep, reportStepProgress, type ExecutionDeps, type LiveRun, type RunExecutionContext } from "./live-run";
 import type { StepOutcome } from "../ports";
 
 /**
@@ -13,7 +13,7 @@ export async function sendStep(
   { performer }: ExecutionDeps,
   run: RunRecord,
   index: number,
-  effect: StepEffect,
+  effect: RecoveryStepCommand,
   leaseId: string,
 ): Promise<StepOutcome> {
   const { step } = getRunStep(run, index);
@@ -39,10 +39,10 @@ const typicalRebootMs = 5 * 60_000;
  * Waits for a recovery command to finish. For a long-running command, it also polls the cluster and reports progress to
  * the UI. These polls do not affect the step's outcome.
  */
-export async function waitWithProgress(
+export async function waitForStepWithProgress(
   deps: ExecutionDeps,
   live: LiveRun,
-  { cluster }: RunExecution,
+  { cluster }: RunExecutionContext,
   index: number,
   performing: Promise<StepOutcome>,
 ): Promise<StepOutcome> {
@@ -52,7 +52,7 @@ export async function waitWithProgress(
   while (!(await Promise.race([ended, deps.pause(progressIntervalMs).then(() => false)]))) {
     if (step.reboots && live.isStopAsked() && deps.clock.monotonicMs() - begunMs > typicalRebootMs)
       return { kind: "unknown", reason: createMessage("recovery/not-rebooted", { node: step.node }) };
-    const seen = await observeForSteps(deps, cluster, [step]);
+    const seen = await observeClusterForSteps(deps, cluster, [step]);
     const waitsFor = seen.kind === "read" ? seen.look.missing(step.postconditions) : null;
     if (waitsFor !== null) reportStepProgress(live, index, waitsFor);
   }

@@ -1,21 +1,21 @@
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import { getStateAfterRollback } from "../plan/guards";
-import { observeForSteps } from "./check-step";
-import { endRun, type ExecutionDeps, type LiveRun, type RunExecution } from "./live-run";
-import { wasSent } from "../journal/run-state";
+import { observeClusterForSteps } from "./check-step";
+import { endRun, type ExecutionDeps, type LiveRun, type RunExecutionContext } from "./live-run";
+import { wasStepSent } from "../journal/run-state";
 
 /**
  * Verifies a run's goal. It must be met in two consecutive polls, and in every poll during the watch period if the plan
  * has one.
  */
-export async function verifyRun(deps: ExecutionDeps, live: LiveRun, work: RunExecution): Promise<void> {
+export async function verifyRun(deps: ExecutionDeps, live: LiveRun, work: RunExecutionContext): Promise<void> {
   const until = deps.clock.monotonicMs() + work.verifyWithinMs + work.watchMs;
   let consecutivePasses = 0;
   let passingSince = 0;
   let missing: Message = createMessage("recovery/not-verified");
-  const sent = live.run().steps.filter(wasSent);
+  const sent = live.run().steps.filter(wasStepSent);
   do {
-    const seen = await observeForSteps(
+    const seen = await observeClusterForSteps(
       deps,
       work.cluster,
       sent.map(({ step }) => step),
@@ -33,7 +33,7 @@ export async function verifyRun(deps: ExecutionDeps, live: LiveRun, work: RunExe
   endRun(deps, live, "in-doubt", missing);
 }
 
-function describeVerifiedRun({ isUndo, wayBack }: RunExecution): Message {
+function describeVerifiedRun({ isUndo, wayBack }: RunExecutionContext): Message {
   if (wayBack !== null) return createMessage("recovery/taken-back", { step: wayBack.from + 1 });
   return createMessage(isUndo ? "recovery/verified-undone" : "recovery/verified");
 }

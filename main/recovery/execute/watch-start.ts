@@ -1,7 +1,7 @@
 import type { PlanStep } from "../../../contract/model/recovery";
 import { redact } from "../../../contract/logic/redact";
 import { createMessage, type Message } from "../../../contract/i18n/message";
-import type { StepEffect } from "../../engine/api/recovery";
+import type { RecoveryStepCommand } from "../../engine/api/recovery";
 import type { ExecutionDeps } from "./live-run";
 
 /** The minimum interval between checks for a failed server start. Each check spawns processes on the host. */
@@ -22,7 +22,7 @@ interface FailedStart {
 export function createStartFailureCheck(
   { performer, clock }: ExecutionDeps,
   step: PlanStep,
-  effect: StepEffect,
+  effect: RecoveryStepCommand,
   sentAt: number | null,
   commandOutput: string | null,
 ): (hasCommandFailed: boolean) => Promise<FailedStart | null> {

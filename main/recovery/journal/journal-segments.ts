@@ -2,11 +2,11 @@ import { existsSync, readdirSync, statSync } from "node:fs";
 import { basename, dirname, extname, join } from "node:path";
 import { runRecordSchema, type RunRecord } from "../../../contract/model/recovery";
 import {
-  chainStartPosition,
+  hashChainStartPosition,
   initialChainDigest,
-  readChain,
-  type ChainReadResult,
-  type ChainPosition,
+  readHashChainedLog,
+  type HashChainReadResult,
+  type HashChainPosition,
 } from "../../files/hash-chain";
 import { currentFormatVersion, readFormatVersion } from "../../files/format-version";
 
@@ -41,7 +41,7 @@ export function getNextSegmentPath(path: string): string {
 }
 
 /** The latest record of each run in one journal file, with the position where the file ends. */
-export interface JournalSegment extends ChainReadResult {
+export interface JournalSegment extends HashChainReadResult {
   readonly runs: ReadonlyMap<string, RunRecord>;
   /** The raw JSON of each run, keyed by run ID. It includes keys that this version of Evenkeel does not know. */
   readonly stored: ReadonlyMap<string, unknown>;
@@ -62,13 +62,13 @@ const maxParsedBytes = 2 ** 25;
  * Reads one journal file from the given position. A missing file is treated as empty. Throws if the file cannot be
  * read.
  */
-export function readJournalSegment(path: string, from: ChainPosition = chainStartPosition): JournalSegment {
+export function readJournalSegment(path: string, from: HashChainPosition = hashChainStartPosition): JournalSegment {
   const size = statSync(path, { throwIfNoEntry: false })?.size ?? 0;
   const runs = new Map<string, RunRecord>();
   const stored = new Map<string, unknown>();
   if (size === 0)
     return {
-      ...chainStartPosition,
+      ...hashChainStartPosition,
       follows: null,
       corruptLine: null,
       tornBytes: 0,
@@ -81,7 +81,7 @@ export function readJournalSegment(path: string, from: ChainPosition = chainStar
   let line = from.lineCount;
   let read = from.wholeBytes;
   let isNewer = false;
-  const chain = readChain(path, from, (body) => {
+  const chain = readHashChainedLog(path, from, (body) => {
     line += 1;
     read += body.length + 66;
     if (read < size - maxParsedBytes) return true;
@@ -152,7 +152,7 @@ export function verifyJournal(path: string, expectedDigest: string | null): Jour
   let [head, lineCount, containsGivenDigest] = [initialChainDigest, 0, expectedDigest === initialChainDigest];
   for (const segment of [...listClosedSegments(path), path]) {
     if (!existsSync(segment)) continue;
-    const chain = readChain(segment, chainStartPosition, (_body, digest) => {
+    const chain = readHashChainedLog(segment, hashChainStartPosition, (_body, digest) => {
       containsGivenDigest ||= digest === expectedDigest;
       return true;
     });

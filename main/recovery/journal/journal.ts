@@ -13,7 +13,7 @@ import { dirname } from "node:path";
 import type { RunRecord } from "../../../contract/model/recovery";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { Clock } from "../../clock";
-import { buildChainedLine, initialChainDigest } from "../../files/hash-chain";
+import { buildHashChainedLine, initialChainDigest } from "../../files/hash-chain";
 import { renameWithRetry } from "../../files/file-in-use";
 import { currentFormatVersion } from "../../files/format-version";
 import { restoreUnknownKeys } from "../../files/unknown-keys";
@@ -59,8 +59,8 @@ export function openJournal(path: string, clock: Clock, segmentBytes = defaultSe
   let broken = false;
   let isClosed = false;
 
-  const buildLine = (previous: string, run: RunRecord): ReturnType<typeof buildChainedLine> =>
-    buildChainedLine(previous, {
+  const buildLine = (previous: string, run: RunRecord): ReturnType<typeof buildHashChainedLine> =>
+    buildHashChainedLine(previous, {
       format: currentFormatVersion,
       wallMs: clock.nowMs(),
       monotonicMs: Math.round(clock.monotonicMs()),

@@ -9,7 +9,7 @@ import { tryAcquireLock, type LockResult } from "../../store/lock";
 /**
  * This process's handle on the journal. If the journal is unavailable, recoveries are blocked but monitoring continues.
  */
-export interface CoreJournal {
+export interface JournalHandle {
   readonly journal: Journal;
   /** The reason that this process cannot run recoveries, or null if it can. */
   readonly barred: Message | null;
@@ -18,7 +18,7 @@ export interface CoreJournal {
   close(): void;
 }
 
-export function openCoreJournal(directory: string, mayRecover: boolean, clock: Clock): CoreJournal {
+export function openJournalWithLock(directory: string, mayRecover: boolean, clock: Clock): JournalHandle {
   const path = join(directory, "journal.log");
   const lockPath = join(directory, "journal.lock");
   const lock = mayRecover ? tryLockJournal(lockPath) : null;

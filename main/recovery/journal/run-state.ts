@@ -45,7 +45,7 @@ export const initialStepState: Omit<RunStep, "step" | "undoes"> = {
 };
 
 /** Returns true if the node may have received the step's command. */
-export function wasSent({ state }: RunStep): boolean {
+export function wasStepSent({ state }: RunStep): boolean {
   return state === "sent" || state === "kept" || state === "broken" || state === "unknown";
 }
 
@@ -62,7 +62,7 @@ export function getAbandonedRunState(run: RunRecord): RunState {
   if (run.state === "verifying") return "in-doubt";
   if (run.state === "undoing" && run.steps.every(({ state }) => state !== "waiting" && state !== "checking"))
     return "in-doubt";
-  return run.steps.some(wasSent) ? "stopped" : "refused";
+  return run.steps.some(wasStepSent) ? "stopped" : "refused";
 }
 
 /** Marks all steps that were not sent as skipped. */
@@ -77,6 +77,6 @@ export function isStepInFlight({ state }: RunStep): boolean {
 }
 
 /** Lists the hosts on which a command of the run may still be running. */
-export function listBusyNodes(steps: readonly RunStep[]): readonly string[] {
+export function listNodesWithRunningSteps(steps: readonly RunStep[]): readonly string[] {
   return steps.filter(isStepInFlight).map(({ step }) => step.node);
 }

@@ -1,7 +1,7 @@
 import type { RunRecord } from "../../../contract/model/recovery";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { Clock } from "../../clock";
-import { getManualRollback, findUndoBlocker } from "../plan/guards";
+import { getManualRollbackCommands, findUndoBlocker } from "../plan/guards";
 import type { Journal } from "./journal";
 import { RecoveryError } from "../recovery-error";
 import { isRunUnresolved } from "./run-state";
@@ -58,7 +58,7 @@ export function openRunStore(deps: RunStoreDeps): RunStore {
   const presented = (run: RunRecord): RunRecord => ({
     ...run,
     undoObstacle: barred ?? findUndoBlocker(run, listRawRuns(run.clusterId), deps.clock.nowMs()),
-    byHand: getManualRollback(run),
+    byHand: getManualRollbackCommands(run),
   });
   const listClusterRuns = (clusterId: string): readonly RunRecord[] => listRawRuns(clusterId).map(presented);
   const write = (run: RunRecord): RunRecord => {

@@ -68,7 +68,7 @@ interface LeaseTimestamp {
  * two Evenkeel instances conflict if they can reach any host in common. If two race, the lower lease ID wins and the
  * other releases what it acquired.
  */
-export function createLeases(deps: LeaseDeps): LeaseManager {
+export function createLeaseManager(deps: LeaseDeps): LeaseManager {
   return {
     take: async (cluster, needed, holder, isOver) => {
       const acquisition = createAcquisition(deps, cluster, needed, holder);

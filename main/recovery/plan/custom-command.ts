@@ -117,7 +117,7 @@ export function isCustomCommand(step: Pick<PlanStep, "title"> | undefined): bool
   return step?.title.code === "recovery/step.command" || step?.title.code === "recovery/step.reboot";
 }
 
-export function listCommandWarnings(steps: readonly Step[]): readonly Message[] {
+export function listCustomCommandWarnings(steps: readonly Step[]): readonly Message[] {
   const customSteps = steps.filter(isCustomCommand);
   const nodes = [...new Set(customSteps.map(({ node }) => node))];
   const shared = nodes.filter(

@@ -1,9 +1,9 @@
-import type { PlanUndo, RunRecord, RunStep } from "../../../contract/model/recovery";
+import type { PlanStepRollback, RunRecord, RunStep } from "../../../contract/model/recovery";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { Condition } from "../../engine/api/recovery";
 import type { ClusterObservation } from "../execute/observe";
 import { isCustomCommand } from "./custom-command";
-import { isRunUnresolved, wasSent } from "../journal/run-state";
+import { isRunUnresolved, wasStepSent } from "../journal/run-state";
 
 /** After a run changes a cluster, no other run may start for this long, unless an operator acknowledges the run. */
 const cooldownMs = 3_600_000;
@@ -13,7 +13,7 @@ const dayMs = 24 * 3_600_000;
  * Returns the reason that no new run may start on a cluster (an unresolved run or the cooldown), or null if one may
  * start.
  */
-export function findRunBlocker(runs: readonly RunRecord[], nowMs: number): Message | null {
+export function findNewRunBlocker(runs: readonly RunRecord[], nowMs: number): Message | null {
   if (runs.some(isRunUnresolved)) return createMessage("recovery/another-run");
   const recent = runs.find((run) => run.needsAcknowledgement && nowMs - (run.endedAt ?? run.approvedAt) < cooldownMs);
   return recent === undefined ? null : createMessage("recovery/cooldown", { action: recent.action });
@@ -35,7 +35,7 @@ export function findDeferredFenceBlocker(runs: readonly RunRecord[], failoverRun
 export function findFenceTime(runs: readonly RunRecord[], fences: readonly string[], member: string): number | null {
   const last = runs.findLast(
     ({ action, target, state, steps }) =>
-      target === member && (fences.includes(action) ? steps.some(wasSent) : state === "done"),
+      target === member && (fences.includes(action) ? steps.some(wasStepSent) : state === "done"),
   );
   return last !== undefined && fences.includes(last.action) ? last.approvedAt : null;
 }
@@ -49,7 +49,7 @@ export function listRecentRuns(
 ): readonly RunRecord[] {
   return runs.filter(
     (run) =>
-      run.action === action && run.target === target && nowMs - run.approvedAt < dayMs && run.steps.some(wasSent),
+      run.action === action && run.target === target && nowMs - run.approvedAt < dayMs && run.steps.some(wasStepSent),
   );
 }
 
@@ -59,7 +59,7 @@ export function listRecentRuns(
  */
 function isIrreversible(one: RunStep): boolean {
   const { undo } = one.step;
-  if (one.undoes !== null || undo.kind !== "none" || !wasSent(one)) return false;
+  if (one.undoes !== null || undo.kind !== "none" || !wasStepSent(one)) return false;
   return undo.unlessSaid === null || one.output?.includes(undo.unlessSaid) !== true;
 }
 
@@ -72,7 +72,7 @@ function isConfirmedIrreversible(one: RunStep): boolean {
 
 interface UndoableStep {
   readonly index: number;
-  readonly undo: PlanUndo & { kind: "by" };
+  readonly undo: PlanStepRollback & { kind: "by" };
 }
 
 /**
@@ -92,7 +92,7 @@ export function listStepsToUndo(
   return run.steps
     .flatMap((one, index) => {
       const { undo } = one.step;
-      if (index <= past || one.undoes !== null || !wasSent(one) || undo.kind !== "by" || undone.has(index)) return [];
+      if (index <= past || one.undoes !== null || !wasStepSent(one) || undo.kind !== "by" || undone.has(index)) return [];
       // Do not undo a step whose result was already in place before it ran. The exception is an undo without
       // postconditions, which always runs because the earlier state is unknown.
       return one.wasSo && undo.postconditions.length > 0 ? [] : [{ index, undo }];
@@ -113,23 +113,23 @@ export function getRollbackPreconditions({ atOnce, preconditions }: UndoableStep
  * or if the stopped server must stay down.
  */
 export function listRollbackSteps(run: RunRecord, index: number): readonly UndoableStep[] {
-  return run.steps[index]?.step.takesBack === true && !mustStayDown(run) ? listStepsToUndo(run) : [];
+  return run.steps[index]?.step.takesBack === true && !mustServerStayDown(run) ? listStepsToUndo(run) : [];
 }
 
 /**
  * Returns the observed condition that makes it unsafe to restart the server that the run stopped, such as another
  * server having taken over. Returns null if there is none.
  */
-export function findRollbackBlocker(run: RunRecord, look: ClusterObservation): Condition | null {
+export function findRollbackBlocker(run: RunRecord, observation: ClusterObservation): Condition | null {
   const conditions = listStepsToUndo(run, isConfirmedIrreversible).flatMap(({ undo }) => undo.endedBy);
-  return conditions.find((condition) => look.missing([condition]) === null) ?? null;
+  return conditions.find((condition) => observation.missing([condition]) === null) ?? null;
 }
 
 /**
  * Returns true if the server that the run stopped must stay down, because another server took over independently of
  * this run.
  */
-export function mustStayDown(run: RunRecord): boolean {
+export function mustServerStayDown(run: RunRecord): boolean {
   return (
     run.wayBackEndedBy !== null &&
     listStepsToUndo(run, isConfirmedIrreversible).some(({ undo }) => undo.endedBy.length > 0)
@@ -141,7 +141,7 @@ export function mustStayDown(run: RunRecord): boolean {
  * restart of an earlier server or a custom command.
  */
 export function getStateAfterRollback(run: RunRecord): "undone" | "failed" {
-  const stays = run.steps.some((one) => isConfirmedIrreversible(one) || (isCustomCommand(one.step) && wasSent(one)));
+  const stays = run.steps.some((one) => isConfirmedIrreversible(one) || (isCustomCommand(one.step) && wasStepSent(one)));
   return stays ? "failed" : "undone";
 }
 
@@ -150,16 +150,16 @@ export function getStateAfterRollback(run: RunRecord): "undone" | "failed" {
  * none are needed or the irreversible step succeeded. `isUnsent` means that the irreversible step was never sent, so
  * this run cannot have promoted another server.
  */
-export function getManualRollback(run: RunRecord): RunRecord["byHand"] {
+export function getManualRollbackCommands(run: RunRecord): RunRecord["byHand"] {
   const hasEnded = run.state === "failed" || run.state === "stopped" || run.state === "in-doubt";
   const final = run.steps.find(({ step, state }) => step.takesBack && step.undo.kind === "none" && state !== "kept");
-  if (!hasEnded || run.acknowledgement !== null || final === undefined || mustStayDown(run)) return null;
+  if (!hasEnded || run.acknowledgement !== null || final === undefined || mustServerStayDown(run)) return null;
   const commands = listStepsToUndo(run, isConfirmedIrreversible)
     // Leave out undo commands that have no postconditions, because the changes they reverse expire on their own. Also
     // leave out a command that is the same as the failed step.
     .filter(({ undo }) => undo.postconditions.length > 0 && undo.shown !== final.step.shown)
     .map(({ undo: { node, runsAs, shown } }) => ({ node, runsAs, shown }));
-  return commands.length === 0 ? null : { isUnsent: !wasSent(final), commands };
+  return commands.length === 0 ? null : { isUnsent: !wasStepSent(final), commands };
 }
 
 /**
@@ -172,7 +172,7 @@ export function findInterruptedStep(run: RunRecord): number | null {
   const isStopRequested = run.acts.slice(approvedAt + 1).some(({ kind }) => kind === "stop-asked");
   // A run that failed because a server was slow to stop is rolled back. A server that failed to start is left to an
   // operator.
-  const isMidway = run.state === "stopped" || (run.state === "failed" && run.steps.findLast(wasSent)?.step.takesBack);
+  const isMidway = run.state === "stopped" || (run.state === "failed" && run.steps.findLast(wasStepSent)?.step.takesBack);
   const isLeft = isMidway === true && run.acknowledgement === null && !isStopRequested;
   return isLeft && listRollbackSteps(run, at).length > 0 ? at : null;
 }
@@ -188,11 +188,11 @@ export function findUndoBlocker(run: RunRecord, runs: readonly RunRecord[], nowM
     return createMessage("recovery/undo-unsettled");
   const final = run.steps.find(isIrreversible)?.step.undo;
   if (final?.kind === "none") return final.reason;
-  if (mustStayDown(run)) return createMessage("recovery/way-back-ended");
+  if (mustServerStayDown(run)) return createMessage("recovery/way-back-ended");
   if (listStepsToUndo(run).length === 0) return createMessage("recovery/undo-nothing");
   // Refuse to undo a run that ended over a day ago. A server that has been down that long may need data that the others
   // have discarded, which only the regular start action checks.
   if (nowMs - (run.endedAt ?? run.approvedAt) > dayMs) return createMessage("recovery/undo-too-late");
-  const later = runs.find((other) => other.approvedAt > run.approvedAt && other.steps.some(wasSent));
+  const later = runs.find((other) => other.approvedAt > run.approvedAt && other.steps.some(wasStepSent));
   return later === undefined ? null : createMessage("recovery/undo-later-run", { action: later.action });
 }

@@ -3,28 +3,28 @@ import type { Cluster } from "../../../contract/model/inventory";
 import { redact } from "../../../contract/logic/redact";
 import { listOptionProblems } from "../../../contract/logic/recovery-options";
 import type {
-  Confirmation,
-  OptionValues,
+  PlanConfirmationMethod,
+  RecoveryOptionValues,
   Plan,
   PlanStep,
-  PlanUndo,
-  Risk,
+  PlanStepRollback,
+  RecoveryRiskLevel,
   RunRecord,
 } from "../../../contract/model/recovery";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import { getRollingProgress } from "../../../contract/logic/rolling-progress";
-import type { Condition, Operation, StepEffect, PlannedSteps, RecoveryAction, Step } from "../../engine/api/recovery";
-import { observeCluster, createObservation, observeFresh, type ObservationDeps } from "../execute/observe";
+import type { Condition, Operation, RecoveryStepCommand, PlannedSteps, RecoveryAction, Step } from "../../engine/api/recovery";
+import { observeCluster, createObservation, takeFreshSnapshot, type ObservationDeps } from "../execute/observe";
 import type { StepPerformer } from "../ports";
 import {
-  listCommandWarnings,
+  listCustomCommandWarnings,
   isCustomCommand,
   listRebootBlockers,
   supportsCustomCommand,
   insertCustomCommand,
 } from "./custom-command";
 import { getRollbackPreconditions, findFenceTime, listRecentRuns, listStepsToUndo, findUndoBlocker } from "./guards";
-import { wasSent } from "../journal/run-state";
+import { wasStepSent } from "../journal/run-state";
 
 /**
  * A recovery plan together with the commands and API calls that it would send. The draft stays in the core process; the
@@ -33,7 +33,7 @@ import { wasSent } from "../journal/run-state";
 export interface PlanDraft {
   readonly plan: Plan;
   readonly cluster: Cluster;
-  readonly effects: readonly StepEffect[];
+  readonly effects: readonly RecoveryStepCommand[];
   readonly verifyWithinMs: number;
 }
 
@@ -50,7 +50,7 @@ const undoVerifyMs = 60_000;
  * Once an action has run this many times on the same target in 24 hours, another run needs a typed confirmation that
  * includes the run count.
  */
-export const dailyRunThreshold = 2;
+export const dailyRepeatRunThreshold = 2;
 
 export interface PlanningDeps extends ObservationDeps {
   readonly performer: StepPerformer;
@@ -67,7 +67,7 @@ export interface RecoveryPlanRequest {
   readonly target: string;
   /** The user's custom command to run while each server is stopped, or an empty string. */
   readonly command: string;
-  readonly options?: OptionValues;
+  readonly options?: RecoveryOptionValues;
   /** Members to skip, because an earlier run has already processed them. */
   readonly leftOut: readonly string[];
   /** Warnings about the earlier run that this plan continues. */
@@ -80,7 +80,7 @@ export interface RecoveryPlanRequest {
  * Polls the cluster and builds a recovery plan from its current state, or returns the reasons that the recovery is
  * blocked. When replanning, `restsOn` holds the earlier plan's assumptions, which are checked first.
  */
-export function draftPlan(
+export function draftRecoveryPlan(
   deps: PlanningDeps,
   cluster: Cluster,
   { action, target, command, options = {}, leftOut, told = [], fencesFor }: RecoveryPlanRequest,
@@ -92,7 +92,7 @@ export function draftPlan(
     if (recovery === undefined) return { objections: [createMessage("recovery/action-unknown", { action })] };
     const invalid = listOptionProblems(recovery.options ?? [], options);
     if (invalid.length > 0) return { objections: invalid };
-    const snapshot = await observeFresh(deps, engine, cluster);
+    const snapshot = await takeFreshSnapshot(deps, engine, cluster);
     const changed = createObservation(engine, snapshot).missing(restsOn);
     if (changed !== null) return { objections: [changed] };
     const deferred = fencesFor === undefined ? undefined : recovery.planDeferredFence?.(snapshot, target);
@@ -116,10 +116,10 @@ export function draftPlan(
       risk,
       undoes: null,
       warnings: [
-        ...(recentRunCount >= dailyRunThreshold
+        ...(recentRunCount >= dailyRepeatRunThreshold
           ? [createMessage("recovery/often", { count: recentRunCount, target })]
           : []),
-        ...(command === "" ? [] : listCommandWarnings(steps)),
+        ...(command === "" ? [] : listCustomCommandWarnings(steps)),
         ...told,
         ...warnings,
         ...deferredFences.map(({ member, node }) => createMessage("recovery/warning.fence-deferred", { member, node })),
@@ -171,10 +171,10 @@ export function buildResumeRequest(run: RunRecord, runs: readonly RunRecord[]): 
   const turns = getRollingProgress(run);
   if (turns === null || rolling === undefined) return createMessage("recovery/no-rest");
   const later = runs.slice(runs.findIndex(({ runId }) => runId === run.runId) + 1);
-  if (later.some((one) => one.action === action && one.steps.some(wasSent)))
+  if (later.some((one) => one.action === action && one.steps.some(wasStepSent)))
     return createMessage("recovery/rest-overtaken");
   const again = run.steps
-    .filter((one) => isCustomCommand(one.step) && wasSent(one) && turns.left.includes(one.step.turnOf ?? ""))
+    .filter((one) => isCustomCommand(one.step) && wasStepSent(one) && turns.left.includes(one.step.turnOf ?? ""))
     .slice(0, 1)
     .map(({ step: { node } }) => createMessage("recovery/warning.command-again", { node }));
   const told = [...again, createMessage("recovery/warning.left-out", { members: turns.done.join(", ") })];
@@ -182,7 +182,7 @@ export function buildResumeRequest(run: RunRecord, runs: readonly RunRecord[]): 
 }
 
 /** Plans the undo of a run from the run's record and fresh readings. */
-export async function draftUndo(
+export async function draftUndoPlan(
   deps: PlanningDeps,
   cluster: Cluster,
   run: RunRecord,
@@ -192,35 +192,35 @@ export async function draftUndo(
   const obstacle = findUndoBlocker(run, runs, deps.clock.nowMs());
   if (obstacle !== null) return { objections: [obstacle] };
   const undos = listStepsToUndo(run).map(({ undo }) => undo);
-  const look = await observeCluster(deps, cluster);
-  const changed = look.missing(restsOn);
+  const observation = await observeCluster(deps, cluster);
+  const changed = observation.missing(restsOn);
   if (changed !== null) return { objections: [changed] };
-  const left = undos.filter(({ postconditions }) => look.missing(postconditions) !== null);
+  const left = undos.filter(({ postconditions }) => observation.missing(postconditions) !== null);
   const first = left[0];
   if (first === undefined) return { objections: [createMessage("recovery/undo-already")] };
-  const unread = look.missing([...first.preconditions, ...first.awaited]);
+  const unmetPrecondition = observation.missing([...first.preconditions, ...first.awaited]);
   // If the undo's full preconditions cannot be confirmed, fall back to the smaller set used for automatic rollback. The
   // operator must then confirm that the undo is safe.
-  const needed = [...(unread === null ? first.preconditions : getRollbackPreconditions(first)), ...first.awaited];
-  const unsafe = look.missing(needed);
-  if (unsafe !== null) return { objections: [unread ?? unsafe] };
+  const needed = [...(unmetPrecondition === null ? first.preconditions : getRollbackPreconditions(first)), ...first.awaited];
+  const unsafe = observation.missing(needed);
+  if (unsafe !== null) return { objections: [unmetPrecondition ?? unsafe] };
   const reason = createMessage("recovery/undo-of-undo");
   const steps = undos.map((undo): Step => ({
     ...undo,
-    preconditions: unread === null ? undo.preconditions : getRollbackPreconditions(undo),
-    effect: undo.effect as StepEffect,
+    preconditions: unmetPrecondition === null ? undo.preconditions : getRollbackPreconditions(undo),
+    effect: undo.effect as RecoveryStepCommand,
     changes: true,
     undo: { kind: "none", reason },
   }));
   const { action, target } = run;
-  const risk = unread === null ? run.risk : "R3";
+  const risk = unmetPrecondition === null ? run.risk : "R3";
   return buildPlanDraft(deps, cluster, steps, undoVerifyMs, {
     action,
     target,
     risk,
     undoes: run.runId,
     command: null,
-    warnings: unread === null ? [] : [unread, createMessage("recovery/undo-attested")],
+    warnings: unmetPrecondition === null ? [] : [unmetPrecondition, createMessage("recovery/undo-attested")],
     assumptions: needed,
     goal: run.origin,
     watchMs: 0,
@@ -295,7 +295,7 @@ function listTargetBlockers<S>(
   recovery: RecoveryAction<S>,
   snapshot: S,
   target: string,
-  options: OptionValues,
+  options: RecoveryOptionValues,
 ): readonly Message[] {
   const general = recovery.objections(snapshot, options);
   const own = recovery.targets(snapshot).find((one) => one.target === target);
@@ -315,7 +315,7 @@ async function showStep(deps: PlanningDeps, cluster: Cluster, step: Step): Promi
   };
 }
 
-async function showUndo(deps: PlanningDeps, cluster: Cluster, { undo }: Step): Promise<PlanUndo> {
+async function showUndo(deps: PlanningDeps, cluster: Cluster, { undo }: Step): Promise<PlanStepRollback> {
   if (undo.kind === "needless") return undo;
   if (undo.kind === "none") return { ...undo, unlessSaid: undo.unlessSaid ?? null };
   const { effect, atOnce, endedBy = [] } = undo;
@@ -345,16 +345,16 @@ async function showOperation(
 }
 
 function buildConfirmation(
-  risk: Risk,
+  risk: RecoveryRiskLevel,
   recentRunCount: number,
   { name }: Cluster,
   action: string,
   target: string,
-): Confirmation {
+): PlanConfirmationMethod {
   // For the riskiest plans, the operator must type the cluster name, action and target, so that the confirmation cannot
   // become a habit.
   const line = `${name}: ${action.split("/")[1] ?? action} ${target}`;
-  if (recentRunCount >= dailyRunThreshold)
+  if (recentRunCount >= dailyRepeatRunThreshold)
     return {
       kind: "type",
       text: risk === "R3" ? `${line}, run ${recentRunCount + 1}` : `${name}: run ${recentRunCount + 1} on ${target}`,

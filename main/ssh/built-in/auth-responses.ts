@@ -17,8 +17,8 @@ export function interceptAuthResponses(
     readonly _protocol?: { readonly _handlers?: Record<string, ProtocolHandler> };
   };
   const handlers = internals._protocol?._handlers;
-  const { USERAUTH_FAILURE: refused, USERAUTH_INFO_REQUEST: asked } = handlers ?? {};
-  if (handlers === undefined || refused === undefined || asked === undefined)
+  const { USERAUTH_FAILURE: refused, USERAUTH_INFO_REQUEST: handleInfoRequest } = handlers ?? {};
+  if (handlers === undefined || refused === undefined || handleInfoRequest === undefined)
     throw new TypeError("ssh2 keeps its message handlers elsewhere; logins with several methods need them");
   handlers.USERAUTH_FAILURE = (protocol, methods, isPartial) => {
     listeners.refused(methods as AuthenticationType[], isPartial === true);
@@ -26,6 +26,6 @@ export function interceptAuthResponses(
   };
   handlers.USERAUTH_INFO_REQUEST = (protocol, title, instruction, prompts) => {
     if (Array.isArray(prompts) && prompts.length === 0) listeners.told([title, instruction].filter(Boolean).join("\n"));
-    asked(protocol, title, instruction, prompts);
+    handleInfoRequest(protocol, title, instruction, prompts);
   };
 }

@@ -1,7 +1,7 @@
 import type { Client } from "ssh2";
 import { isCertificateType } from "../keys/public-key";
 import { getBaseKeyType } from "../keys/user-certificate";
-import { WireReader, encodeSshString } from "../keys/wire-format";
+import { SshWireReader, encodeSshString } from "../keys/wire-format";
 
 const userAuthRequest = 50;
 
@@ -43,12 +43,12 @@ export function enableUserCertificates(client: Client): void {
  */
 function rewriteSignatureType(packet: Buffer): Buffer | null {
   if (packet[0] !== userAuthRequest) return null;
-  const reader = new WireReader(packet.subarray(1));
+  const reader = new SshWireReader(packet.subarray(1));
   const [user, service, method] = [reader.string(), reader.string(), reader.text()];
   if (method !== "publickey" || reader.byte() !== 1) return null;
   const [algorithm, key] = [reader.text(), reader.string()];
   if (!isCertificateType(algorithm)) return null;
-  const signature = new WireReader(reader.string());
+  const signature = new SshWireReader(reader.string());
   signature.string();
   return Buffer.concat([
     Buffer.from([userAuthRequest]),

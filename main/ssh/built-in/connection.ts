@@ -12,7 +12,7 @@ import type { Prompter } from "../prompter";
 import { openForwardedStream, openShellChannel } from "./built-in-channels";
 import { enableUserCertificates } from "./certificate-signatures";
 import type { Limiter } from "../../limiter";
-import { createHandshakeLog, stopLogging, type HandshakeLog } from "./handshake-log";
+import { createHandshakeLog, disableSsh2DebugLog, type HandshakeLog } from "./handshake-log";
 import type { HostKeyCheck } from "../host-keys/host-key-check";
 import { createHostVerifier } from "../host-keys/host-verifier";
 import { listenForPackets, getKeepaliveOptions, startFailureDetector } from "./keepalive";
@@ -25,9 +25,9 @@ import { createBannerBuffer } from "./server-banner";
 import type { SessionSecrets } from "../session-secrets";
 import { SshError } from "../ssh-error";
 import {
-  createLossNotifier,
+  createConnectionLossNotifier,
   closeOnAbort,
-  inferSystemSshNeed,
+  inferSystemSshRequirement,
   type SshConnection,
   type ConnectionLossNotifier,
 } from "../transport";
@@ -60,10 +60,10 @@ const algorithms = listAllowedAlgorithms(readCryptoCapabilities());
  * Connects to the target through its jump hosts with ssh2. Each hop has its own login and host key check. Throws
  * SshError.
  */
-export async function connect(login: ResolvedLogin, deps: ConnectionDeps): Promise<SshConnection> {
+export async function connectWithSsh2(login: ResolvedLogin, deps: ConnectionDeps): Promise<SshConnection> {
   const clients: Client[] = [];
   const certifiedUntil: number[] = [];
-  const loss = createLossNotifier();
+  const loss = createConnectionLossNotifier();
   const close = (): void => {
     // Close the innermost client first, because closing an outer client does not notify the clients tunnelled through
     // it.
@@ -123,7 +123,7 @@ function closeWhenUnresponsive(
  * chosen per target. The jump host's name is kept in the `hop` parameter.
  */
 function attributeToTarget(error: SshError, target: string): SshError {
-  if (inferSystemSshNeed(error) === null && error.kind !== "no-common-algorithm") return error;
+  if (inferSystemSshRequirement(error) === null && error.kind !== "no-common-algorithm") return error;
   return new SshError(error.kind, target, { ...error.facts, hop: error.node }, error);
 }
 
@@ -200,7 +200,7 @@ async function logIn(
     });
     client.once("handshake", (algorithmsAgreed) => {
       agreed = true;
-      stopLogging(client);
+      disableSsh2DebugLog(client);
       enableUserCertificates(client);
       interceptAuthResponses(client, { refused: attempts.refused, told: serverBanner.note });
       refusal ??= checkHandshakeSafety(hop, algorithmsAgreed, handshake);

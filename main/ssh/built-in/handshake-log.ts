@@ -46,7 +46,7 @@ export function createHandshakeLog(): HandshakeLog {
 }
 
 /** Turns off ssh2's debug output, which formats a line for every packet. ssh2 has no public way to turn it off. */
-export function stopLogging(client: Client): void {
+export function disableSsh2DebugLog(client: Client): void {
   const internals = client as unknown as { readonly _protocol?: { _debug?: unknown } };
   if (internals._protocol !== undefined) internals._protocol._debug = undefined;
 }

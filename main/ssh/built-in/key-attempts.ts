@@ -1,5 +1,5 @@
 import { toValidDate } from "../../../contract/i18n/format";
-import { gatherIdentities } from "../keys/identities";
+import { collectSshIdentities } from "../keys/identities";
 import { IdentityAgent, type SshIdentity } from "../keys/identity";
 import { unlockPrivateKey } from "../keys/open-locked-key";
 import type { ResolvedLogin } from "../config/resolved-login";
@@ -44,7 +44,7 @@ export function createKeyAttempts(login: ResolvedLogin, deps: LoginDeps, errors:
 
   async function* tryKeys(before: AuthResult): AuthAttempts {
     if (known === null) {
-      const found = await gatherIdentities(login, (file, text) => unlockPrivateKey(login.host, file, text, deps));
+      const found = await collectSshIdentities(login, (file, text) => unlockPrivateKey(login.host, file, text, deps));
       errors.problem ??= found.problems[0] ?? null;
       deviceKey = found.problems.find(({ kind }) => kind === "key-needs-system-ssh") ?? null;
       known = found.identities;

@@ -1,5 +1,5 @@
 // An index of config blocks by host name. Without it, resolving every host in a config would take quadratic time.
-import type { ConfigBlock } from "./ssh-config";
+import type { SshConfigBlock } from "./ssh-config";
 
 interface BlockIndex {
   /**
@@ -12,9 +12,9 @@ interface BlockIndex {
   readonly hasFinalMatch: boolean;
 }
 
-const indexes = new WeakMap<readonly ConfigBlock[], BlockIndex>();
+const indexes = new WeakMap<readonly SshConfigBlock[], BlockIndex>();
 
-function getIndex(blocks: readonly ConfigBlock[]): BlockIndex {
+function getIndex(blocks: readonly SshConfigBlock[]): BlockIndex {
   const known = indexes.get(blocks);
   if (known !== undefined) return known;
   const byName = new Map<string, number[]>();
@@ -27,7 +27,7 @@ function getIndex(blocks: readonly ConfigBlock[]): BlockIndex {
       for (const name of new Set(condition.patterns.map((pattern) => pattern.toLowerCase())))
         if (byName.get(name)?.push(position) === undefined) byName.set(name, [position]);
     hasFinalMatch ||= condition.kind === "match" && condition.criteria.some(({ name }) => name === "final");
-    hasFinalMatch ||= entries.some((entry) => entry.kind === "include" && needsFinalPass(entry.blocks));
+    hasFinalMatch ||= entries.some((entry) => entry.kind === "include" && hasMatchFinalBlock(entry.blocks));
   }
   const index = { byName, general, hasFinalMatch };
   indexes.set(blocks, index);
@@ -35,12 +35,12 @@ function getIndex(blocks: readonly ConfigBlock[]): BlockIndex {
 }
 
 /** Returns the ssh_config blocks that may apply to the given host name, in file order. */
-export function selectBlocks(blocks: readonly ConfigBlock[], name: string): readonly ConfigBlock[] {
+export function selectConfigBlocksForHost(blocks: readonly SshConfigBlock[], name: string): readonly SshConfigBlock[] {
   const { byName, general } = getIndex(blocks);
   const positions = [...general, ...(byName.get(name.toLowerCase()) ?? [])].sort((one, other) => one - other);
   return positions.flatMap((position) => blocks[position] ?? []);
 }
 
-export function needsFinalPass(blocks: readonly ConfigBlock[]): boolean {
+export function hasMatchFinalBlock(blocks: readonly SshConfigBlock[]): boolean {
   return getIndex(blocks).hasFinalMatch;
 }

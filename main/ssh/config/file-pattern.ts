@@ -1,6 +1,6 @@
 import { readdir } from "node:fs/promises";
 import { join, parse, sep } from "node:path";
-import { runFileOperation } from "../../files/directory-queue";
+import { runFileOperationWithTimeout } from "../../files/directory-queue";
 
 const wildcard = /[*?[]/;
 
@@ -40,7 +40,7 @@ function globToRegExp(part: string): RegExp {
 
 async function listDirectory(directory: string): Promise<readonly string[]> {
   try {
-    return await runFileOperation(join(directory, "."), () => readdir(directory));
+    return await runFileOperationWithTimeout(join(directory, "."), () => readdir(directory));
   } catch (error) {
     // Like glob(3), treat a path that is not a readable directory as empty.
     if (["ENOENT", "ENOTDIR", "EACCES", "ELOOP"].includes((error as NodeJS.ErrnoException).code ?? "")) return [];

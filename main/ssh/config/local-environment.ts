@@ -42,7 +42,7 @@ export function isWindowsNullDevice(path: string, desktop: LocalEnvironment): bo
 /**
  * Returns the default SSH agent socket: `SSH_AUTH_SOCK` if it is set, or else OpenSSH's fixed named pipe on Windows.
  */
-export function getDefaultAgent(desktop: LocalEnvironment): string | null {
+export function getDefaultAgentSocket(desktop: LocalEnvironment): string | null {
   const named = desktop.environment.SSH_AUTH_SOCK ?? "";
   if (named !== "") return named;
   return isWindows(desktop) ? "\\\\.\\pipe\\openssh-ssh-agent" : null;

@@ -1,9 +1,9 @@
-import { matchesPattern } from "../host-keys/known-hosts";
+import { matchesWildcardPattern } from "../host-keys/known-hosts";
 import { splitFirstToken } from "./config-line";
 import type { SystemSshKeyword } from "./resolved-login";
-import type { SettingProblem } from "./setting-problem";
+import type { SshConfigProblem } from "./setting-problem";
 
-export interface MatchCriterion {
+export interface SshMatchCriterion {
   /** The criterion name, in lower case. */
   readonly name: string;
   readonly isNegated: boolean;
@@ -12,9 +12,9 @@ export interface MatchCriterion {
 }
 
 /** Parses the criteria after `Match`, or returns the reason that ssh would reject them. */
-export function parseMatchCriteria(rest: string): readonly MatchCriterion[] | SettingProblem {
-  const criteria: MatchCriterion[] = [];
-  const wrong: SettingProblem = { problem: "ssh/config.match-wrong", facts: { criteria: rest.slice(0, 200) } };
+export function parseMatchCriteria(rest: string): readonly SshMatchCriterion[] | SshConfigProblem {
+  const criteria: SshMatchCriterion[] = [];
+  const wrong: SshConfigProblem = { problem: "ssh/config.match-wrong", facts: { criteria: rest.slice(0, 200) } };
   for (let left = rest; ;) {
     const found = splitFirstToken(left);
     if (found === null) return wrong;
@@ -37,7 +37,7 @@ export function parseMatchCriteria(rest: string): readonly MatchCriterion[] | Se
   }
 }
 
-export interface MatchContext {
+export interface SshMatchContext {
   readonly original: string;
   readonly hostName: string;
   readonly user: string;
@@ -51,15 +51,15 @@ export interface MatchContext {
  * cannot evaluate, such as `exec`, returns that criterion's keyword instead.
  */
 export function evaluateMatchCriteria(
-  criteria: readonly MatchCriterion[],
-  candidate: MatchContext,
+  criteria: readonly SshMatchCriterion[],
+  candidate: SshMatchContext,
 ): boolean | SystemSshKeyword {
   let undecided: SystemSshKeyword | null = null;
   for (const { name, isNegated, value } of criteria) {
-    const held =
+    const isMatch =
       value === null ? name === "all" || candidate.isFinal : evaluateCriterion(name, value.split(","), candidate);
-    if (held === null) undecided ??= `Match ${name}`;
-    else if (held === isNegated) return false;
+    if (isMatch === null) undecided ??= `Match ${name}`;
+    else if (isMatch === isNegated) return false;
   }
   return undecided ?? true;
 }
@@ -68,7 +68,7 @@ export function evaluateMatchCriteria(
  * Evaluates one criterion. Returns null if only ssh itself can evaluate it: `exec`, which runs an arbitrary program, or
  * a criterion from a newer version.
  */
-function evaluateCriterion(name: string, patterns: readonly string[], candidate: MatchContext): boolean | null {
+function evaluateCriterion(name: string, patterns: readonly string[], candidate: SshMatchContext): boolean | null {
   switch (name) {
     case "host":
       return matchesHost(patterns, candidate.hostName);
@@ -92,6 +92,6 @@ function matchesHost(patterns: readonly string[], name: string): boolean {
 }
 
 export function matchesPatternList(patterns: readonly string[], text: string): boolean {
-  if (patterns.some((pattern) => pattern.startsWith("!") && matchesPattern(pattern.slice(1), text))) return false;
-  return patterns.some((pattern) => !pattern.startsWith("!") && matchesPattern(pattern, text));
+  if (patterns.some((pattern) => pattern.startsWith("!") && matchesWildcardPattern(pattern.slice(1), text))) return false;
+  return patterns.some((pattern) => !pattern.startsWith("!") && matchesWildcardPattern(pattern, text));
 }

@@ -1,35 +1,35 @@
 import type { KnownHost, Login } from "../../../contract/model/inventory";
 import { escapeInvisibleChars } from "../../../contract/logic/escape-invisible";
 import { SshError } from "../ssh-error";
-import { needsFinalPass, selectBlocks } from "./block-index";
+import { hasMatchFinalBlock, selectConfigBlocksForHost } from "./block-index";
 import { parseProxyJump, parseSshPort } from "./jump-hops";
 import {
   expandHome,
-  getDefaultAgent,
+  getDefaultAgentSocket,
   getSystemSshPath,
   isWindowsNullDevice,
   normaliseAgentPath,
   type LocalEnvironment,
 } from "./local-environment";
-import { evaluateMatchCriteria, matchesPatternList, type MatchContext } from "./match-criteria";
+import { evaluateMatchCriteria, matchesPatternList, type SshMatchContext } from "./match-criteria";
 import type { ResolvedLogin, SystemSshKeyword, SystemSshRequirement } from "./resolved-login";
-import { parseSshSeconds } from "./setting-problem";
+import { parseSshTimeToSeconds } from "./setting-problem";
 import {
-  createConfigError,
-  type ConfigBlock,
+  createSshConfigError,
+  type SshConfigBlock,
   type InvalidConfigEntry,
-  type BlockCondition,
-  type ConfigLocation,
-  type ConfigSetting,
+  type SshConfigBlockCondition,
+  type SshConfigLocation,
+  type SshConfigSetting,
   type SshConfig,
 } from "./ssh-config";
-import { pickDecisiveNeed } from "../transport";
+import { pickSystemSshRequirement } from "../transport";
 
 /**
  * Lists every host alias in the config, excluding wildcard patterns. An alias that ssh could not use includes the
  * reason.
  */
-export function listHosts(config: SshConfig): readonly KnownHost[] {
+export function listSshConfigHosts(config: SshConfig): readonly KnownHost[] {
   const aliases = new Set(
     flattenBlocks(config.blocks)
       .flatMap(({ condition }) => (condition.kind === "host" ? condition.patterns : []))
@@ -54,7 +54,7 @@ export function resolveKnownHost(config: SshConfig, alias: string, login: Login)
 }
 
 /** Lists all config lines that ssh would reject, in file order, regardless of which hosts they apply to. */
-export function listInvalidLines({ blocks }: SshConfig): readonly InvalidConfigEntry[] {
+export function listInvalidSshConfigLines({ blocks }: SshConfig): readonly InvalidConfigEntry[] {
   const all = flattenBlocks(blocks);
   const ignored = all.flatMap(({ entries }) =>
     entries.flatMap((entry) => (entry.kind === "setting" && entry.keyword === "ignoreunknown" ? entry.words : [])),
@@ -145,7 +145,7 @@ function resolveHop(config: SshConfig, login: Login, context: JumpContext): Reso
     mayUseTicket: isOn(one("gssapiauthentication")),
     connectTimeoutMs: parseConnectTimeoutMs(one("connecttimeout")),
     jumps,
-    needsSystemSsh: pickDecisiveNeed([
+    needsSystemSsh: pickSystemSshRequirement([
       hasCommand ? buildSystemSshNeed("ProxyCommand", found) : undecided,
       ...listSystemSshNeeds(found),
       ...jumps.map((hop) => hop.needsSystemSsh),
@@ -205,7 +205,7 @@ const maxConnectTimeoutMs = 86_400_000;
  * an unresponsive host is reported.
  */
 function parseConnectTimeoutMs(value: string | null): number {
-  const seconds = parseSshSeconds(value ?? "") ?? 0;
+  const seconds = parseSshTimeToSeconds(value ?? "") ?? 0;
   return seconds === 0 ? defaultConnectTimeoutMs : Math.min(seconds * 1000, maxConnectTimeoutMs);
 }
 
@@ -214,7 +214,7 @@ function resolveAgentSocket(
   desktop: LocalEnvironment,
   expand: (path: string) => string,
 ): string | null {
-  if (value === null || value === "SSH_AUTH_SOCK") return getDefaultAgent(desktop);
+  if (value === null || value === "SSH_AUTH_SOCK") return getDefaultAgentSocket(desktop);
   if (value === "none") return null;
   return value.startsWith("$")
     ? (desktop.environment[value.slice(1)] ?? null)
@@ -232,23 +232,23 @@ function getLoginKey({ host, user = "", port = 0 }: Login): string {
 function resolveJumpHosts(
   config: SshConfig,
   value: string,
-  at: ConfigLocation | null,
+  at: SshConfigLocation | null,
   below: readonly string[],
 ): readonly ResolvedLogin[] {
   const place = at ?? { file: "ProxyJump", line: null };
-  if (below.length > maxJumpDepth) throw createConfigError(place, "ssh/config.jumps-deep", { most: maxJumpDepth });
+  if (below.length > maxJumpDepth) throw createSshConfigError(place, "ssh/config.jumps-deep", { most: maxJumpDepth });
   const hops = parseProxyJump(value);
-  if (hops === null) throw createConfigError(place, "ssh/config.jump-broken", { jump: escapeInvisibleChars(value) });
+  if (hops === null) throw createSshConfigError(place, "ssh/config.jump-broken", { jump: escapeInvisibleChars(value) });
   return hops.flatMap((hop, index) => {
     const written = getLoginKey(hop);
     if (below.includes(written))
-      throw createConfigError(place, "ssh/config.jump-loop", { jump: escapeInvisibleChars(hop.host) });
+      throw createSshConfigError(place, "ssh/config.jump-loop", { jump: escapeInvisibleChars(hop.host) });
     const resolved = resolveHop(config, hop, { below: [...below, written], isCarried: index > 0 });
     return [...resolved.jumps, { ...resolved, jumps: [] }];
   });
 }
 
-type SettingOccurrence = Pick<ConfigSetting, "words" | "at">;
+type SettingOccurrence = Pick<SshConfigSetting, "words" | "at">;
 
 interface CollectedSettings {
   readonly found: ReadonlyMap<string, readonly SettingOccurrence[]>;
@@ -264,16 +264,16 @@ interface CollectedSettings {
 function collectSettings(config: SshConfig, login: Login): CollectedSettings {
   const found = new Map<string, SettingOccurrence[]>();
   let undecided: SystemSshRequirement | null = null;
-  const applyBlocks = (blocks: readonly ConfigBlock[], isFinal: boolean): void => {
+  const applyBlocks = (blocks: readonly SshConfigBlock[], isFinal: boolean): void => {
     const name = isFinal ? (found.get("hostname")?.[0]?.words[0] ?? login.host) : login.host;
-    for (const { condition, at, entries } of selectBlocks(blocks, name)) {
+    for (const { condition, at, entries } of selectConfigBlocksForHost(blocks, name)) {
       const hostName = found.get("hostname")?.[0]?.words[0]?.replaceAll("%h", login.host) ?? login.host;
       const user = login.user ?? found.get("user")?.[0]?.words[0] ?? config.desktop.user;
       // A block's condition is evaluated once, at its start. Settings inside the block do not affect it.
       const candidate = { original: login.host, hostName, user, localUser: config.desktop.user, isFinal };
-      const held = evaluateBlockCondition(condition, candidate);
-      if (typeof held === "string") undecided ??= { kind: "setting", keyword: held, ...at, hasOtherAuthMethods: false };
-      if (held !== true) continue;
+      const matchResult = evaluateBlockCondition(condition, candidate);
+      if (typeof matchResult === "string") undecided ??= { kind: "setting", keyword: matchResult, ...at, hasOtherAuthMethods: false };
+      if (matchResult !== true) continue;
       for (const entry of entries) {
         if (entry.kind === "include") {
           applyBlocks(entry.blocks, isFinal);
@@ -281,7 +281,7 @@ function collectSettings(config: SshConfig, login: Login): CollectedSettings {
         }
         if (entry.kind === "broken") {
           if (isIgnored(entry, found.get("ignoreunknown")?.[0]?.words ?? [])) continue;
-          throw createConfigError(entry.at, entry.problem, entry.facts);
+          throw createSshConfigError(entry.at, entry.problem, entry.facts);
         }
         const { keyword, words } = entry;
         const earlier = found.get(keyword);
@@ -295,7 +295,7 @@ function collectSettings(config: SshConfig, login: Login): CollectedSettings {
     }
   };
   applyBlocks(config.blocks, false);
-  if (needsFinalPass(config.blocks)) {
+  if (hasMatchFinalBlock(config.blocks)) {
     // The host name is fixed after the first pass, even if no HostName was set (see ssh.c in OpenSSH 9.2).
     const at = found.get("hostname")?.[0]?.at ?? { file: "", line: 0 };
     found.set("hostname", [{ words: [resolveHostName(found, login)], at }]);
@@ -311,7 +311,7 @@ function resolveHostName(found: CollectedSettings["found"], login: Login): strin
   return given.replaceAll("%h", login.host).replaceAll("%%", "%").toLowerCase();
 }
 
-function flattenBlocks(blocks: readonly ConfigBlock[]): readonly ConfigBlock[] {
+function flattenBlocks(blocks: readonly SshConfigBlock[]): readonly SshConfigBlock[] {
   return blocks.flatMap((block) => [
     block,
     ...block.entries.flatMap((entry) => (entry.kind === "include" ? flattenBlocks(entry.blocks) : [])),
@@ -322,7 +322,7 @@ function flattenBlocks(blocks: readonly ConfigBlock[]): readonly ConfigBlock[] {
  * Returns whether a `Host` or `Match` block applies to a host. If that depends on a criterion that Evenkeel cannot
  * evaluate, such as `Match exec`, returns its keyword instead.
  */
-function evaluateBlockCondition(condition: BlockCondition, candidate: MatchContext): boolean | SystemSshKeyword {
+function evaluateBlockCondition(condition: SshConfigBlockCondition, candidate: SshMatchContext): boolean | SystemSshKeyword {
   switch (condition.kind) {
     case "always":
       return true;

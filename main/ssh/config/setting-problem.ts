@@ -4,7 +4,7 @@ import type { ConfigLine } from "./config-line";
 import { parseProxyJump, parseSshPort } from "./jump-hops";
 
 /** The reason that ssh would reject a line. `problem` is a message code and `facts` holds its parameters. */
-export interface SettingProblem {
+export interface SshConfigProblem {
   readonly problem: string;
   readonly facts: Readonly<Record<string, MessageParam>>;
 }
@@ -21,7 +21,7 @@ const oneOf = (choices: string): ArgumentValidator =>
 const booleanValues = "yes no true false";
 const isText = singleArgument((word) => word !== "");
 const isInteger = singleArgument((word) => /^\+?\d+$/.test(word) && Number(word) < 2 ** 31);
-const isTimeValue = singleArgument((word) => word === "none" || parseSshSeconds(word) !== null);
+const isTimeValue = singleArgument((word) => word === "none" || parseSshTimeToSeconds(word) !== null);
 /** Accepts a list of non-empty arguments. `none` is valid only on its own. */
 const isNameList: ArgumentValidator = (words) =>
   words.every((word) => word !== "") && (words.length === 1 || !words.some((word) => word.toLowerCase() === "none"));
@@ -88,7 +88,7 @@ const validators = new Map<string, ArgumentValidator>(
 );
 
 /** Returns the reason that ssh would reject a config line, or null if the line is valid. */
-export function validateConfigLine({ keyword, rest, words }: ConfigLine): SettingProblem | null {
+export function validateConfigLine({ keyword, rest, words }: ConfigLine): SshConfigProblem | null {
   const shown = escapeInvisibleChars(keyword.slice(0, 60));
   if (keyword.startsWith("\ufeff")) return { problem: "ssh/config.byte-order-mark", facts: {} };
   if (rest === "") return { problem: "ssh/config.value-missing", facts: { keyword: shown } };
@@ -105,7 +105,7 @@ export function validateConfigLine({ keyword, rest, words }: ConfigLine): Settin
 const secondsPerUnit: Readonly<Record<string, number>> = { s: 1, m: 60, h: 3_600, d: 86_400, w: 604_800 };
 
 /** Parses an ssh time value such as `90`, `1m30s` or `2h` into seconds. Returns null if it is invalid. */
-export function parseSshSeconds(word: string): number | null {
+export function parseSshTimeToSeconds(word: string): number | null {
   if (!/^(?:\d+[smhdw])*\d+[smhdw]?$/i.test(word)) return null;
   const seconds = [...word.matchAll(/(\d+)([a-z]?)/gi)].reduce(
     (sum, [, count, unit = ""]) => sum + Number(count) * (secondsPerUnit[unit.toLowerCase()] ?? 1),

@@ -4,52 +4,52 @@ import { getErrorText, SshError } from "../ssh-error";
 import { parseConfigLine, type ConfigLine } from "./config-line";
 import { expandGlob } from "./file-pattern";
 import { decodeConfigText, expandHome, getSystemSshPath, type LocalEnvironment } from "./local-environment";
-import { parseMatchCriteria, type MatchCriterion } from "./match-criteria";
-import { validateConfigLine, type SettingProblem } from "./setting-problem";
+import { parseMatchCriteria, type SshMatchCriterion } from "./match-criteria";
+import { validateConfigLine, type SshConfigProblem } from "./setting-problem";
 
 /** The blocks of the user's config followed by those of the system config, in the order that OpenSSH reads them. */
 export interface SshConfig {
-  readonly blocks: readonly ConfigBlock[];
+  readonly blocks: readonly SshConfigBlock[];
   readonly desktop: LocalEnvironment;
 }
 
 /** A location in a config file. Line numbers start at 1. */
-export interface ConfigLocation {
+export interface SshConfigLocation {
   readonly file: string;
   readonly line: number;
 }
 
-export interface ConfigBlock {
-  readonly condition: BlockCondition;
+export interface SshConfigBlock {
+  readonly condition: SshConfigBlockCondition;
   /** The location of the block's first line. */
-  readonly at: ConfigLocation;
-  readonly entries: readonly ConfigEntry[];
+  readonly at: SshConfigLocation;
+  readonly entries: readonly SshConfigEntry[];
 }
-export type BlockCondition =
+export type SshConfigBlockCondition =
   | { readonly kind: "always" }
   | { readonly kind: "host"; readonly patterns: readonly string[] }
-  | { readonly kind: "match"; readonly criteria: readonly MatchCriterion[] };
+  | { readonly kind: "match"; readonly criteria: readonly SshMatchCriterion[] };
 
 /**
  * One entry in an ssh_config block: a setting, an Include, or an invalid line. An Include applies only if its enclosing
  * block does.
  */
-export type ConfigEntry = ConfigSetting | IncludeEntry | InvalidConfigEntry;
-export interface ConfigSetting {
+export type SshConfigEntry = SshConfigSetting | IncludeEntry | InvalidConfigEntry;
+export interface SshConfigSetting {
   readonly kind: "setting";
   readonly keyword: string;
   readonly words: readonly string[];
-  readonly at: ConfigLocation;
+  readonly at: SshConfigLocation;
 }
 interface IncludeEntry {
   readonly kind: "include";
-  readonly blocks: readonly ConfigBlock[];
+  readonly blocks: readonly SshConfigBlock[];
 }
 /**
  * An invalid ssh_config line or file. OpenSSH would fail for every host, but Evenkeel fails only for the hosts that the
  * entry could apply to.
  */
-export interface InvalidConfigEntry extends SettingProblem {
+export interface InvalidConfigEntry extends SshConfigProblem {
   readonly kind: "broken";
   /**
    * The unrecognized keyword, or null if the line is invalid for another reason. `IgnoreUnknown` can suppress the error
@@ -67,7 +67,7 @@ const maxConfigBytes = 16 * 2 ** 20;
  * Lists the config files in order of precedence. As with `ssh -F`, the system config is omitted if a custom file is
  * given.
  */
-export function listConfigFiles(path: string | null, desktop: LocalEnvironment): readonly string[] {
+export function listSshConfigFiles(path: string | null, desktop: LocalEnvironment): readonly string[] {
   return path === null
     ? [join(desktop.homeDirectory, ".ssh", "config"), getSystemSshPath("ssh_config", desktop)]
     : [path];
@@ -78,8 +78,8 @@ export function listConfigFiles(path: string | null, desktop: LocalEnvironment):
  * entry at its position.
  */
 export async function readSshConfig(path: string | null, desktop: LocalEnvironment): Promise<SshConfig> {
-  const blocks: ConfigBlock[] = [];
-  for (const file of listConfigFiles(path, desktop)) {
+  const blocks: SshConfigBlock[] = [];
+  for (const file of listSshConfigFiles(path, desktop)) {
     // Like ssh, check the permissions of the default user config and included files, but not of a custom config file.
     const from = { desktop, depth: 0, isOwned: path === null && file !== getSystemSshPath("ssh_config", desktop) };
     try {
@@ -101,7 +101,7 @@ export async function readSshConfig(path: string | null, desktop: LocalEnvironme
  * itself twice would otherwise be read 65,536 times.
  */
 class IncludeDepthError extends Error {
-  constructor(readonly at: ConfigLocation) {
+  constructor(readonly at: SshConfigLocation) {
     super("ssh/config.include-deep");
   }
 }
@@ -120,9 +120,9 @@ interface ReadContext {
  * Caches the parsed blocks of each file that has no Include, because every login reads the config and it may list
  * thousands of hosts.
  */
-const parseCache = new Map<string, { readonly text: string; readonly blocks: readonly ConfigBlock[] }>();
+const parseCache = new Map<string, { readonly text: string; readonly blocks: readonly SshConfigBlock[] }>();
 
-async function readBlocks(file: string, from: ReadContext): Promise<readonly ConfigBlock[]> {
+async function readBlocks(file: string, from: ReadContext): Promise<readonly SshConfigBlock[]> {
   const text = await readConfigText(file, from);
   if (typeof text !== "string") return [createGlobalBlock({ file, line: 1 }, [text])];
   const last = parseCache.get(file);
@@ -133,10 +133,10 @@ async function readBlocks(file: string, from: ReadContext): Promise<readonly Con
   return blocks;
 }
 
-async function parseBlocks(text: string, file: string, from: ReadContext): Promise<readonly ConfigBlock[]> {
-  let current: ConfigBlock & { entries: ConfigEntry[] } = createGlobalBlock({ file, line: 1 }, []);
+async function parseBlocks(text: string, file: string, from: ReadContext): Promise<readonly SshConfigBlock[]> {
+  let current: SshConfigBlock & { entries: SshConfigEntry[] } = createGlobalBlock({ file, line: 1 }, []);
   const blocks = [current];
-  const begin = (condition: BlockCondition, at: ConfigLocation, entries: ConfigEntry[] = []): void =>
+  const begin = (condition: SshConfigBlockCondition, at: SshConfigLocation, entries: SshConfigEntry[] = []): void =>
     void blocks.push((current = { condition, at, entries }));
   for (const [index, raw] of text.split("\n").entries()) {
     const line = parseConfigLine(raw);
@@ -177,22 +177,22 @@ function getSettingArguments({ keyword, rest, words }: ConfigLine): readonly str
   return /command$|^proxyjump$/.test(keyword) ? [rest.replace(/^[ \t=]+/, "")] : (words ?? []);
 }
 
-function createGlobalBlock(at: ConfigLocation, entries: ConfigEntry[]): ConfigBlock & { entries: ConfigEntry[] } {
+function createGlobalBlock(at: SshConfigLocation, entries: SshConfigEntry[]): SshConfigBlock & { entries: SshConfigEntry[] } {
   return { condition: { kind: "always" }, at, entries };
 }
 
 function createInvalidEntry(
   at: InvalidConfigEntry["at"],
   problem: string,
-  facts: SettingProblem["facts"] = {},
+  facts: SshConfigProblem["facts"] = {},
 ): InvalidConfigEntry {
   return { kind: "broken", problem, facts, unknown: null, at };
 }
 
 function createInvalidLineEntry(
   { keyword }: ConfigLine,
-  { problem, facts }: SettingProblem,
-  at: ConfigLocation,
+  { problem, facts }: SshConfigProblem,
+  at: SshConfigLocation,
 ): InvalidConfigEntry {
   return {
     ...createInvalidEntry(at, problem, facts),
@@ -202,12 +202,12 @@ function createInvalidLineEntry(
 
 async function readIncluded(
   patterns: readonly string[],
-  at: ConfigLocation,
+  at: SshConfigLocation,
   from: ReadContext,
-): Promise<readonly ConfigBlock[]> {
+): Promise<readonly SshConfigBlock[]> {
   if (from.depth >= maxIncludeDepth) throw new IncludeDepthError(at);
   const systemConfigPath = getSystemSshPath("ssh_config", from.desktop);
-  const blocks: ConfigBlock[] = [];
+  const blocks: SshConfigBlock[] = [];
   for (const pattern of patterns) {
     const expanded = expandHome(pattern, from.desktop);
     // Per ssh_config(5), a relative path is resolved against ~/.ssh in a user config and /etc/ssh in the system config.
@@ -241,10 +241,10 @@ async function readConfigText(file: string, { isOwned, desktop }: ReadContext): 
  * Creates the error for an invalid config. `problem` is either a message code with the parameters `facts`, or a system
  * error text.
  */
-export function createConfigError(
+export function createSshConfigError(
   { file, line }: InvalidConfigEntry["at"],
   problem: string,
-  facts: SettingProblem["facts"] = {},
+  facts: SshConfigProblem["facts"] = {},
 ): SshError {
   return new SshError("config-unreadable", "", { where: line === null ? file : `${file}:${line}`, problem, ...facts });
 }

@@ -1,7 +1,7 @@
 import type { Prompter } from "../prompter";
 import type { HostKeyCheck, HostKeyVerdict } from "./host-key-check";
 import { addKnownHost, formatKnownHostName, lineMatchesHost, readKnownHosts, type KnownHostLine } from "./known-hosts";
-import { findRevokingFile } from "./revoked-keys";
+import { findRevocationListWithKey } from "./revoked-keys";
 import { computeKeyFingerprint, getKeyType } from "../keys/public-key";
 import type { ResolvedLogin } from "../config/resolved-login";
 import { SshError } from "../ssh-error";
@@ -30,7 +30,7 @@ export const hostKeyCheck: HostKeyCheck = {
 
   async verify(login, key, prompter) {
     try {
-      const where = await findRevokingFile(login.revokedHostKeysFiles, key);
+      const where = await findRevocationListWithKey(login.revokedHostKeysFiles, key);
       if (where !== null) return { kind: "revoked", fingerprint: computeKeyFingerprint(key), where };
       const verdict = evaluateHostKey(await readHostLines(login), key);
       return verdict.kind === "unknown" ? await handleUnknownKey(login, key, verdict, prompter) : verdict;
@@ -53,7 +53,7 @@ export async function readKnownKeys(login: ResolvedLogin): Promise<readonly Know
 
 /** Returns true if a host key has been revoked. Throws SshError if a file cannot be read. */
 export async function isHostKeyRevoked(login: ResolvedLogin, key: Buffer): Promise<boolean> {
-  const isListed = (await wrapReadError(login, () => findRevokingFile(login.revokedHostKeysFiles, key))) !== null;
+  const isListed = (await wrapReadError(login, () => findRevocationListWithKey(login.revokedHostKeysFiles, key))) !== null;
   return isListed || evaluateHostKey(await readHostLinesOrThrow(login), key).kind === "revoked";
 }
 

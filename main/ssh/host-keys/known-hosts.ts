@@ -97,7 +97,7 @@ export function lineMatchesHost(line: Pick<KnownHostLine, "names">, name: string
     const negated = pattern.startsWith("!");
     const bare = negated ? pattern.slice(1) : pattern;
     if (bare.length > maxPatternLength) return false;
-    if (!matchesPattern(bare, name)) continue;
+    if (!matchesWildcardPattern(bare, name)) continue;
     if (negated) return false;
     matched = true;
   }
@@ -118,7 +118,7 @@ function hashHostName(name: string, salt: Buffer): string {
 }
 
 /** Matches a pattern with the ssh_config wildcards `*` and `?`, without exponential backtracking. */
-export function matchesPattern(pattern: string, text: string): boolean {
+export function matchesWildcardPattern(pattern: string, text: string): boolean {
   let at = 0;
   let from = 0;
   let star = -1;

@@ -1,4 +1,4 @@
-import { connect, type ConnectionDeps } from "../built-in/connection";
+import { connectWithSsh2, type ConnectionDeps } from "../built-in/connection";
 import { createLoginLimiter } from "../login-limiter";
 import type { HostKeyCheck } from "./host-key-check";
 import { hostKeyAlgorithms, hostKeyCheck } from "./host-keys";
@@ -11,7 +11,7 @@ import { SshError } from "../ssh-error";
  * key is rejected as soon as it is received. Jump hosts are verified and logged in to as usual. Throws SshError if the
  * server is unreachable.
  */
-export async function readPresentedKeys(
+export async function fetchServerHostKeys(
   login: ResolvedLogin,
   deps: Pick<ConnectionDeps, "clock" | "prompter" | "secrets">,
 ): Promise<readonly Buffer[]> {
@@ -27,7 +27,7 @@ export async function readPresentedKeys(
       },
     };
     try {
-      (await connect(login, { ...deps, hostKeys, getLoginLimiter: () => createLoginLimiter() })).close();
+      (await connectWithSsh2(login, { ...deps, hostKeys, getLoginLimiter: () => createLoginLimiter() })).close();
     } catch (error) {
       const isOtherType = error instanceof SshError && error.kind === "no-common-algorithm";
       if (seen.key === null && !isOtherType) throw error;

@@ -24,7 +24,7 @@ class RevocationListError extends Error {
  * Returns the first `RevokedHostKeys` file that revokes a host key, or null if none does. Rejects if a file cannot be
  * read or parsed.
  */
-export async function findRevokingFile(files: readonly string[], key: Buffer): Promise<string | null> {
+export async function findRevocationListWithKey(files: readonly string[], key: Buffer): Promise<string | null> {
   for (const file of files) {
     const bytes = await readFileBytes(file, maxFileBytes).catch((error: unknown) => {
       throw new RevocationListError(file, getErrorText(error));

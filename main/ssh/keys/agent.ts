@@ -1,7 +1,7 @@
 import { stat } from "node:fs/promises";
 import { connect } from "node:net";
-import { runFileOperation } from "../../files/directory-queue";
-import { WireReader, encodeSshString, encodeUint32 } from "./wire-format";
+import { runFileOperationWithTimeout } from "../../files/directory-queue";
+import { SshWireReader, encodeSshString, encodeUint32 } from "./wire-format";
 
 const requestIdentities = 11;
 const identitiesAnswer = 12;
@@ -27,7 +27,7 @@ export interface AgentKey {
 /** Lists the keys in an SSH agent. Rejects if no agent responds on the socket. */
 export async function listAgentKeys(socketPath: string): Promise<readonly AgentKey[]> {
   const response = await sendAgentRequest(socketPath, Buffer.from([requestIdentities]), listTimeoutMs);
-  const reader = new WireReader(response);
+  const reader = new SshWireReader(response);
   if (reader.byte() !== identitiesAnswer) throw new Error("ssh/agent.no-list");
   const count = reader.uint32();
   const keys: AgentKey[] = [];
@@ -53,9 +53,9 @@ export async function signWithAgent(
     encodeSshString(data),
     encodeUint32(flags),
   ]);
-  const reader = new WireReader(await sendAgentRequest(socketPath, message, signTimeoutMs));
+  const reader = new SshWireReader(await sendAgentRequest(socketPath, message, signTimeoutMs));
   if (reader.byte() !== signResponse) throw new Error("ssh/agent.refused");
-  const signature = new WireReader(reader.string());
+  const signature = new SshWireReader(reader.string());
   signature.string();
   return Buffer.from(signature.string());
 }
@@ -64,7 +64,7 @@ export async function signWithAgent(
 async function sendAgentRequest(socketPath: string, message: Buffer, limitMs: number): Promise<Buffer> {
   // Check the path asynchronously first, because `connect` resolves it on the main thread and would block on a hung
   // mount.
-  if (process.platform !== "win32") await runFileOperation(socketPath, () => stat(socketPath));
+  if (process.platform !== "win32") await runFileOperationWithTimeout(socketPath, () => stat(socketPath));
   return new Promise((resolve, reject) => {
     const socket = connect(socketPath);
     let received = Buffer.alloc(0);

@@ -1,6 +1,6 @@
 import { listAgentKeys, signWithAgent, type AgentKey } from "./agent";
 import type { SshIdentity } from "./identity";
-import { readKeyText, readKeyFile } from "./key-file";
+import { readKeyText, parsePrivateKeyText } from "./key-file";
 import type { PrivateKey } from "./private-key";
 import { getKeyType, readPublicKey } from "./public-key";
 import type { ResolvedLogin } from "../config/resolved-login";
@@ -11,7 +11,7 @@ import { readUserCertificate, type UserCertificate } from "./user-certificate";
 /** Unlocks a passphrase-protected key. Rejects with SshError if it cannot be unlocked. */
 export type KeyUnlocker = (identityFile: string, text: string) => Promise<PrivateKey>;
 
-export interface GatheredIdentities {
+export interface CollectedSshIdentities {
   readonly identities: readonly SshIdentity[];
   /** The errors for keys that were found but cannot be offered. */
   readonly problems: readonly SshError[];
@@ -42,16 +42,16 @@ interface CertificateFile {
  * (unless IdentitiesOnly is set), then keys that exist only in files. As in OpenSSH, an unresponsive agent is treated
  * as empty.
  */
-export async function gatherIdentities(login: ResolvedLogin, openKey: KeyUnlocker): Promise<GatheredIdentities> {
+export async function collectSshIdentities(login: ResolvedLogin, openKey: KeyUnlocker): Promise<CollectedSshIdentities> {
   const files = (
     await Promise.all(login.identityFiles.map((path) => readIdentityFile(login.host, path, openKey)))
   ).flatMap((file) => (file === null ? [] : [file]));
   const certificates = await Promise.all(login.certificateFiles.map((path) => readCertificateFile(login.host, path)));
-  const held = login.identityAgent === null ? [] : await tryListAgentKeys(login.identityAgent);
-  const identities = orderIdentities(login, files, certificates, held);
+  const loadedAgentKeys = login.identityAgent === null ? [] : await tryListAgentKeys(login.identityAgent);
+  const identities = orderIdentities(login, files, certificates, loadedAgentKeys);
   const mayOffer = (blob: Buffer): boolean =>
     !login.identitiesOnly || files.some(({ publicKey }) => publicKey?.equals(blob) === true);
-  const hardware = held.filter(({ blob }) => isSecurityKeyType(getKeyType(blob)) && mayOffer(blob));
+  const hardware = loadedAgentKeys.filter(({ blob }) => isSecurityKeyType(getKeyType(blob)) && mayOffer(blob));
   const unsigned = certificates.filter(
     ({ certificate }) =>
       certificate !== null && !identities.some((identity) => identity.certificate?.blob.equals(certificate.blob)),
@@ -80,9 +80,9 @@ function orderIdentities(
   login: ResolvedLogin,
   files: readonly KeyFile[],
   certificates: readonly CertificateFile[],
-  held: readonly AgentKey[],
+  loadedAgentKeys: readonly AgentKey[],
 ): readonly SshIdentity[] {
-  const fromAgent = held.flatMap((key): readonly SshIdentity[] => {
+  const fromAgent = loadedAgentKeys.flatMap((key): readonly SshIdentity[] => {
     const identity = createAgentIdentity(login.identityAgent ?? "", key);
     return identity === null ? [] : [identity];
   });
@@ -148,7 +148,7 @@ async function readIdentityFile(node: string, path: string, openKey: KeyUnlocker
     const text = await readKeyText(path);
     const inlinePublicKey = parsePublicKeyLine(text);
     if (inlinePublicKey !== null) return { ...keyFile, publicKey: inlinePublicKey };
-    const reading = await readKeyFile(text, null);
+    const reading = await parsePrivateKeyText(text, null);
     switch (reading.kind) {
       case "key":
         return { ...keyFile, publicKey: reading.key.publicKey, open: () => Promise.resolve(reading.key) };

@@ -1,6 +1,6 @@
 import { execFile } from "node:child_process";
 import { access } from "node:fs/promises";
-import { runFileOperation } from "../../files/directory-queue";
+import { runFileOperationWithTimeout } from "../../files/directory-queue";
 
 const klistTimeoutMs = 5_000;
 
@@ -17,7 +17,7 @@ export async function hasKerberosTicket(environment: NodeJS.ProcessEnv): Promise
   });
   if (klistResult !== "no klist") return klistResult === "good";
   const cachePath = (environment.KRB5CCNAME ?? `/tmp/krb5cc_${process.getuid?.() ?? ""}`).replace(/^FILE:/, "");
-  return runFileOperation(cachePath, () => access(cachePath)).then(
+  return runFileOperationWithTimeout(cachePath, () => access(cachePath)).then(
     () => true,
     () => false,
   );

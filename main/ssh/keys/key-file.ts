@@ -20,7 +20,7 @@ export async function readKeyText(path: string): Promise<string> {
  * Parses a private key in any format that OpenSSH or PuTTY writes. Invalid content is returned as a result, never
  * thrown.
  */
-export async function readKeyFile(text: string, passphrase: Buffer | null): Promise<KeyParseResult> {
+export async function parsePrivateKeyText(text: string, passphrase: Buffer | null): Promise<KeyParseResult> {
   try {
     const openssh = opensshKeyPattern.exec(text)?.[1];
     if (openssh !== undefined) return await readOpensshKey(Buffer.from(openssh, "base64"), passphrase);

@@ -1,5 +1,5 @@
 import type { Prompter } from "../prompter";
-import { readKeyFile } from "./key-file";
+import { parsePrivateKeyText } from "./key-file";
 import type { PrivateKey } from "./private-key";
 import type { SessionSecrets } from "../session-secrets";
 import { SshError } from "../ssh-error";
@@ -35,7 +35,7 @@ async function promptAndUnlock(
     const answer = await prompter.ask({ kind: "passphrase", node, identityFile, attempt });
     if (answer.kind !== "secret") throw new SshError("passphrase-missing", node, { file: identityFile });
     const passphrase = Buffer.from(answer.secret, "utf8");
-    const reading = await readKeyFile(text, passphrase);
+    const reading = await parsePrivateKeyText(text, passphrase);
     passphrase.fill(0);
     switch (reading.kind) {
       case "key":

@@ -2,7 +2,7 @@ import { createDecipheriv, getCiphers, type CipherGCMTypes } from "node:crypto";
 import { deriveBcryptKey } from "./bcrypt-key";
 import { createEcdsaKey, createEd25519Key, createRsaKey, type KeyParseResult, type PrivateKey } from "./private-key";
 import { getKeyType } from "./public-key";
-import { WireReader } from "./wire-format";
+import { SshWireReader } from "./wire-format";
 
 const magic = "openssh-key-v1\0";
 /**
@@ -47,7 +47,7 @@ const ciphers: Readonly<Record<string, Cipher>> = {
 export async function readOpensshKey(bytes: Buffer, passphrase: Buffer | null): Promise<KeyParseResult> {
   if (bytes.subarray(0, magic.length).toString("latin1") !== magic)
     return { kind: "broken", problem: "ssh/key.no-beginning" };
-  const reader = new WireReader(bytes.subarray(magic.length));
+  const reader = new SshWireReader(bytes.subarray(magic.length));
   const [cipherName, kdfName, kdfOptions] = [reader.text(), reader.text(), reader.string()];
   if (reader.uint32() !== 1) return { kind: "unsupported", facts: { what: "ssh/key.several" } };
   const publicKey = Buffer.from(reader.string());
@@ -59,7 +59,7 @@ export async function readOpensshKey(bytes: Buffer, passphrase: Buffer | null): 
   if (cipher === undefined || kdfName !== "bcrypt" || !getCiphers().includes(cipher.name))
     return { kind: "unsupported", facts: { what: "ssh/key.cipher", cipher: cipherName } };
   if (passphrase === null) return { kind: "locked", publicKey };
-  const options = new WireReader(kdfOptions);
+  const options = new SshWireReader(kdfOptions);
   const [salt, rounds] = [options.string(), options.uint32()];
   if (rounds > maxKdfRounds) return { kind: "unsupported", facts: { what: "ssh/key.rounds", rounds: String(rounds) } };
   const derivedKey = await deriveBcryptKey(passphrase, salt, rounds, cipher.keyBytes + cipher.ivBytes);
@@ -93,7 +93,7 @@ function decrypt(cipher: Cipher, derivedKey: Buffer, encrypted: Buffer, tag: Buf
 }
 
 function parsePrivateSection(plain: Buffer, otherwise: "broken" | "wrong-passphrase"): KeyParseResult {
-  const reader = new WireReader(plain);
+  const reader = new SshWireReader(plain);
   if (plain.length < 8 || reader.uint32() !== reader.uint32())
     return otherwise === "broken" ? { kind: "broken", problem: "ssh/key.check-differs" } : { kind: otherwise };
   const type = reader.text();
@@ -103,7 +103,7 @@ function parsePrivateSection(plain: Buffer, otherwise: "broken" | "wrong-passphr
     : { kind: "key", key };
 }
 
-function readKeyComponents(type: string, reader: WireReader): PrivateKey | null {
+function readKeyComponents(type: string, reader: SshWireReader): PrivateKey | null {
   switch (type) {
     case "ssh-ed25519": {
       const publicHalf = reader.string();

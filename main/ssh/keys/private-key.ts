@@ -79,7 +79,7 @@ function decodeBase64Url(text: string | undefined): Buffer {
   return Buffer.from(text ?? "", "base64url");
 }
 
-export interface RsaNumbers {
+export interface RsaKeyComponents {
   readonly n: Buffer;
   readonly e: Buffer;
   readonly d: Buffer;
@@ -89,7 +89,7 @@ export interface RsaNumbers {
   readonly qi: Buffer;
 }
 
-export function createRsaKey({ n, e, d, p, q, qi }: RsaNumbers): PrivateKey | null {
+export function createRsaKey({ n, e, d, p, q, qi }: RsaKeyComponents): PrivateKey | null {
   const computeCrtExponent = (prime: Buffer): Buffer => hexToBytes((toBigInt(d) % (toBigInt(prime) - 1n)).toString(16));
   return importJwk({
     kty: "RSA",

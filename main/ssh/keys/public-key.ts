@@ -1,5 +1,5 @@
 import { createHash, createPublicKey } from "node:crypto";
-import { WireReader, stripLeadingZeros } from "./wire-format";
+import { SshWireReader, stripLeadingZeros } from "./wire-format";
 
 /** Returns a key's SHA-256 fingerprint, as `ssh-keygen -l` prints it. */
 export function computeKeyFingerprint(key: Buffer): string {
@@ -40,7 +40,7 @@ export function readPublicKey(typeName: string, base64: string): Buffer | null {
 
 function isWellFormedKey(key: Buffer): boolean {
   try {
-    const reader = new WireReader(key);
+    const reader = new SshWireReader(key);
     return hasValidFields(reader.text(), reader) && reader.isAtEnd;
   } catch (error) {
     // Buffer throws either of these errors if the data is truncated.
@@ -53,7 +53,7 @@ function isWellFormedKey(key: Buffer): boolean {
  * Validates the fields of an SSH public key that follow its type name. A certificate is only checked for being
  * non-empty, because it never matches a plain key.
  */
-function hasValidFields(type: string, reader: WireReader): boolean {
+function hasValidFields(type: string, reader: SshWireReader): boolean {
   if (isCertificateType(type)) return reader.string().length > 0 && reader.rest().length > 0;
   switch (type) {
     case "ssh-ed25519":
@@ -83,7 +83,7 @@ function getBitLength(number: Buffer): number {
   return bytes.length === 0 ? 0 : bytes.length * 8 - (Math.clz32(bytes[0] ?? 0) - 24);
 }
 
-function isValidCurvePoint(type: string, reader: WireReader): boolean {
+function isValidCurvePoint(type: string, reader: SshWireReader): boolean {
   const curve = curves[type];
   if (curve === undefined || reader.text() !== curve.name) return false;
   const point = reader.string();

@@ -2,7 +2,7 @@ import { createDecipheriv, createHash, createHmac, timingSafeEqual } from "node:
 import { deriveArgon2Key, type Argon2Cost } from "./argon2-key";
 import { createEcdsaKey, createEd25519Key, createRsaKey, type KeyParseResult, type PrivateKey } from "./private-key";
 import { getKeyType } from "./public-key";
-import { WireReader, encodeSshString } from "./wire-format";
+import { SshWireReader, encodeSshString } from "./wire-format";
 
 const derivations: Readonly<Record<string, Argon2Cost["kind"]>> = {
   Argon2d: "argon2d",
@@ -55,7 +55,7 @@ export async function readPuttyKey(text: string, passphrase: Buffer | null): Pro
   const plain = isEncrypted ? decrypt(secrets, file.sealed) : file.sealed;
   if (!hasValidMac(file, encryption, plain, secrets.mac))
     return isEncrypted ? { kind: "wrong-passphrase" } : { kind: "broken", problem: "ssh/key.putty-mac" };
-  const key = readKeyComponents(file, new WireReader(plain));
+  const key = readKeyComponents(file, new SshWireReader(plain));
   plain.fill(0);
   return key === null
     ? { kind: "unsupported", facts: { what: "ssh/key.of-type", keyType: file.algorithm } }
@@ -125,8 +125,8 @@ function hasValidMac(file: PuttyFile, encryption: string, plain: Buffer, key: Bu
   return written.length === mac.length && timingSafeEqual(written, mac);
 }
 
-function readKeyComponents(file: PuttyFile, secret: WireReader): PrivateKey | null {
-  const open = new WireReader(file.publicKey);
+function readKeyComponents(file: PuttyFile, secret: SshWireReader): PrivateKey | null {
+  const open = new SshWireReader(file.publicKey);
   open.string();
   switch (file.algorithm) {
     case "ssh-ed25519":

@@ -1,5 +1,5 @@
 import { listAgentKeys } from "./agent";
-import { readKeyText, readKeyFile } from "./key-file";
+import { readKeyText, parsePrivateKeyText } from "./key-file";
 import { getKeyType } from "./public-key";
 import type { ResolvedLogin } from "../config/resolved-login";
 
@@ -28,10 +28,10 @@ async function findRequiredSecurityKey(hop: ResolvedLogin): Promise<string | nul
   if (hop.areIdentitiesNamed && first !== undefined) return first.isDevice ? first.file : null;
   if (found.some(({ isDevice }) => !isDevice)) return null;
   // With IdentitiesOnly, agent keys are used only if an identity file refers to them.
-  const held =
+  const agentKeys =
     hop.identitiesOnly || hop.identityAgent === null ? [] : await listAgentKeys(hop.identityAgent).catch(() => []);
   const [device, other] = [true, false].map((isDevice) =>
-    held.find(({ blob }) => isSecurityKeyType(getKeyType(blob)) === isDevice),
+    agentKeys.find(({ blob }) => isSecurityKeyType(getKeyType(blob)) === isDevice),
   );
   return other === undefined ? (first?.file ?? device?.comment ?? null) : null;
 }
@@ -56,7 +56,7 @@ async function isSecurityPublicKeyFile(file: string): Promise<boolean | null> {
 async function isSecurityKeyFile(file: string): Promise<boolean | null> {
   const text = await tryReadKeyText(file);
   if (text === null) return null;
-  return isSecurityKeyType(text.trimStart()) || (await readKeyFile(text, null)).kind === "hardware";
+  return isSecurityKeyType(text.trimStart()) || (await parsePrivateKeyText(text, null)).kind === "hardware";
 }
 
 /**

@@ -1,5 +1,5 @@
 import { computeKeyFingerprint, isCertificateType, getKeyType } from "./public-key";
-import { WireReader, encodeSshString } from "./wire-format";
+import { SshWireReader, encodeSshString } from "./wire-format";
 
 /** An OpenSSH user certificate (PROTOCOL.certkeys). */
 export interface UserCertificate {
@@ -46,7 +46,7 @@ export function readUserCertificate(blob: Buffer): UserCertificate | null {
   const fields = keyFieldCounts[base];
   if (!isCertificateType(type) || fields === undefined) return null;
   try {
-    const reader = new WireReader(blob);
+    const reader = new SshWireReader(blob);
     reader.string();
     reader.string();
     const key = Array.from({ length: fields }, () => encodeSshString(reader.string()));
@@ -78,7 +78,7 @@ export function getBaseKeyType(certificateType: string): string {
 }
 
 function readStringList(bytes: Buffer): readonly string[] {
-  const reader = new WireReader(bytes);
+  const reader = new SshWireReader(bytes);
   const values: string[] = [];
   while (!reader.isAtEnd) values.push(reader.text());
   return values;

@@ -1,5 +1,5 @@
 /** Reads the data types of RFC 4251 section 5 in sequence. Throws RangeError if the data is truncated. */
-export class WireReader {
+export class SshWireReader {
   private at = 0;
   constructor(private readonly bytes: Buffer) {}
 

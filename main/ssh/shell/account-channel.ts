@@ -10,7 +10,7 @@ import { buildSudoListArgs, getSudoPrompt, sudoAuthShellFunction } from "./sudo"
  * Builds the command that starts a shell as another account. It is the only command that sudoers must allow for
  * monitoring.
  */
-export function buildShellCommand(runAs: string): Command {
+export function buildRunAsShellCommand(runAs: string): Command {
   return { argv: ["/bin/sh", "-s"], runAs };
 }
 
@@ -19,12 +19,12 @@ export function buildShellCommand(runAs: string): Command {
  * input. The outer shell stays alive, because without a terminal sudo ties its cached credentials to the parent
  * process.
  */
-export function buildAccountScript(
+export function buildRunAsShellScript(
   runAs: string,
   login: { readonly account: string; readonly isRoot: boolean },
   nonce: string,
 ): string {
-  const command = buildShellCommand(runAs);
+  const command = buildRunAsShellCommand(runAs);
   const line = buildCommandLine(command, login);
   const ticket = needsSudo(command, login)
     ? `exec 3<&0 4>&2; ${line} </dev/null 2>/dev/null || ek_ticket ${nonce} ${buildSudoListArgs(command)} ||

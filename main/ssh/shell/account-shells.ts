@@ -5,18 +5,18 @@ import { TunnelSocket } from "../built-in/tunnel";
 import { SshError } from "../ssh-error";
 import type { SshConnection, ShellChannel } from "../transport";
 import { runWithDeadline } from "../deadline";
-import { buildAccountScript, buildShellCommand, performShellHandshake } from "./account-channel";
+import { buildRunAsShellScript, buildRunAsShellCommand, performShellHandshake } from "./account-channel";
 import { needsSudo } from "./launch";
-import type { SessionManager } from "./sessions";
+import type { SshSessionManager } from "./sessions";
 import { createShellWorker, RequestNotSentError, type ShellWorker } from "./shell-worker";
 import { buildRelayScript } from "./socket-relay";
-import { createSudoError, type SudoPasswords } from "./sudo";
+import { createSudoError, type SudoPasswordCache } from "./sudo";
 
 /**
  * Manages the persistent shells and socket relays that run as other accounts on one connection, so that a poll does not
  * run sudo or start any process.
  */
-export interface AccountShells {
+export interface RunAsShellManager {
   /**
    * Runs a script of shell builtins in the account's persistent shell. If the login is root or that same account, the
    * login's own shell is used.
@@ -28,13 +28,13 @@ export interface AccountShells {
   forgetRefusals(): void;
 }
 
-export interface AccountShellDeps {
+export interface RunAsShellDeps {
   readonly node: string;
   readonly clock: Clock;
   readonly newNonce: () => string;
-  readonly sudo: SudoPasswords;
+  readonly sudo: SudoPasswordCache;
   readonly connection: SshConnection;
-  readonly sessions: SessionManager;
+  readonly sessions: SshSessionManager;
   readonly login: () => { readonly account: string; readonly isRoot: boolean };
 }
 
@@ -44,7 +44,7 @@ const refusalRetryMs = 300_000;
 /** The sessions reserved for commands. A recovery needs one for its lease and one for its step. */
 const reservedSessions = 2;
 
-export function createAccountShells(deps: AccountShellDeps): AccountShells {
+export function createRunAsShellManager(deps: RunAsShellDeps): RunAsShellManager {
   const { node, clock, sessions } = deps;
   const workers = new Map<string, ShellWorker>();
   const starting = new Map<string, Promise<ShellWorker>>();
@@ -84,12 +84,12 @@ export function createAccountShells(deps: AccountShellDeps): AccountShells {
       await performShellHandshake(channel, {
         node,
         nonce,
-        script: buildAccountScript(runAs, login, nonce),
+        script: buildRunAsShellScript(runAs, login, nonce),
         deadlineMs: startTimeoutMs,
         explain: (stderr) =>
           stderr.trim() === ""
             ? new SshError("link-lost", node, { problem: "ssh/connection-closed" })
-            : createSudoError(node, login.account, buildShellCommand(runAs), stderr),
+            : createSudoError(node, login.account, buildRunAsShellCommand(runAs), stderr),
         password: (attempt) => {
           typed.wasAsked = true;
           return deps.sudo.password(node, login.account, attempt);
@@ -125,7 +125,7 @@ export function createAccountShells(deps: AccountShellDeps): AccountShells {
   }
 
   async function read(runAs: string, script: string, limits: CommandLimits): Promise<CommandOutput> {
-    if (!needsSudo(buildShellCommand(runAs), deps.login())) return sessions.read(script, limits);
+    if (!needsSudo(buildRunAsShellCommand(runAs), deps.login())) return sessions.read(script, limits);
     for (;;) {
       try {
         return await (await getWorker(runAs)).read(script, limits);

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
-import type { Command, DurableState, LeaseRequest, CommandLimits, CommandOutput } from "../access";
+import type { Command, DurableCommandState, LeaseRequest, CommandLimits, CommandOutput } from "../access";
 import { durableScript } from "./durable-script";
-import { frameScript } from "./launch";
+import { wrapScriptInMarkers } from "./launch";
 import { createLeaseRefusalError } from "./lease";
 import { parseExitStatus } from "./one-command";
 import { quoteShellArgs } from "../quote";
@@ -15,7 +15,7 @@ export const durableScriptSha256 = createHash("sha256").update(durableScript).di
  * Returns the directory in which a node stores its command records. It survives a reboot and is writable only by the
  * login account.
  */
-export function getRecordDirectory(isRoot: boolean): string {
+export function getCommandRecordDirectory(isRoot: boolean): string {
   // The node's shell expands $HOME. /tmp is not used, because it is world-writable and cleared at boot.
   return isRoot ? "/var/lib/evenkeel" : '"$HOME/.local/state/evenkeel"';
 }
@@ -37,18 +37,18 @@ export interface DurableCommandRequest {
  * Builds the script that starts a durable command. It is a single brace group, so nothing runs if a lost connection
  * truncates it.
  */
-export function buildClaimScript(ask: DurableCommandRequest): string {
+export function buildDurableStartScript(request: DurableCommandRequest): string {
   const values = [
     ["ek_script", durableScript],
-    ["ek_effect", ask.line],
-    ["ek_listing", ask.viaSudo ? buildSudoListArgs(ask.command) : ""],
-    ["ek_spec", formatCommandSpec(ask)],
-    ["ek_stdin", ask.command.stdin ?? ""],
+    ["ek_effect", request.line],
+    ["ek_listing", request.viaSudo ? buildSudoListArgs(request.command) : ""],
+    ["ek_spec", formatCommandSpec(request)],
+    ["ek_stdin", request.command.stdin ?? ""],
   ] as const;
   const set = values.map(([name, value]) => `${name}=${quoteShellArgs([value])}\n`).join("");
-  const args = [ask.id, String(Math.ceil(ask.limits.deadlineMs / 1000)), String(ask.limits.maxBytes), ask.nonce];
-  if (ask.lease !== undefined) args.push(ask.lease.id, String(Math.ceil(ask.lease.livesMs / 1000)));
-  return frameScript(`{\n${set}eval "$ek_script"\nek_claim ${ask.base} ${quoteShellArgs(args)}\n}\n`, ask.nonce);
+  const args = [request.id, String(Math.ceil(request.limits.deadlineMs / 1000)), String(request.limits.maxBytes), request.nonce];
+  if (request.lease !== undefined) args.push(request.lease.id, String(Math.ceil(request.lease.livesMs / 1000)));
+  return wrapScriptInMarkers(`{\n${set}eval "$ek_script"\nek_claim ${request.base} ${quoteShellArgs(args)}\n}\n`, request.nonce);
 }
 
 /** Builds the script that reports on, withdraws or cancels the durable command with this ID. */
@@ -59,7 +59,7 @@ export function buildDurableQueryScript(
   nonce: string,
 ): string {
   checkId(id);
-  return frameScript(
+  return wrapScriptInMarkers(
     `{\nek_script=${quoteShellArgs([durableScript])}\neval "$ek_script"\nek_${act} ${base} ${quoteShellArgs([id])}\n}\n`,
     nonce,
   );
@@ -76,7 +76,7 @@ export function buildSpaceCheckScript(base: string, nonce: string): string {
   // The file name is fixed, so that the next check removes any file left behind by a lost connection.
   const script = `umask 077; mkdir -p ${base} && dd if=/dev/zero of=${base}/room bs=1024 count=${spaceCheckKib}
 code=$?; rm -f ${base}/room; exit "$code"`;
-  return frameScript(`( ${script} ) 2>&1\n`, nonce);
+  return wrapScriptInMarkers(`( ${script} ) 2>&1\n`, nonce);
 }
 
 export function assertSpaceAvailable(node: string, { ending, stdout, tookMs }: CommandOutput): void {
@@ -116,7 +116,7 @@ export function parseDurableState(
   output: CommandOutput,
   account: string,
   command: Command | null,
-): DurableState {
+): DurableCommandState {
   if (output.ending.kind !== "exited") return { kind: "unseen" };
   const at = output.stdout.indexOf("\n");
   const first = at < 0 ? output.stdout : output.stdout.slice(0, at);
@@ -139,7 +139,7 @@ export function parseDurableState(
   }
 }
 
-function parseDoneState([code = "", how, dropped = "held", since]: readonly string[], output: string): DurableState {
+function parseDoneState([code = "", how, dropped = "held", since]: readonly string[], output: string): DurableCommandState {
   const ending = /^\d+$/.test(code) ? parseExitStatus(Number(code)) : null;
   if (ending === null || !(ending.kind === "exited" || ending.kind === "killed" || ending.kind === "start-failed"))
     return { kind: "unseen" };

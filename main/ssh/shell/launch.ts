@@ -1,6 +1,6 @@
 import type { Command } from "../access";
 import { quoteShellArgs } from "../quote";
-import { buildIdentityScript } from "./shell-process";
+import { buildShellIdentityScript } from "./shell-process";
 import { sudoAuthShellFunction } from "./sudo";
 
 /**
@@ -34,9 +34,9 @@ export function buildCommandLine(
  * Builds the setup script for a new persistent shell. The script prints the shell's process identity after `mark`, and
  * defines `ek`, a helper that wraps a function's output in start and end markers without forking.
  */
-export function buildWorkerPreamble(mark: string): string {
+export function buildShellSetupScript(mark: string): string {
   return (
-    `${environmentSetupScript}\n${buildIdentityScript(mark)}` +
+    `${environmentSetupScript}\n${buildShellIdentityScript(mark)}` +
     `ek() { printf '\\n%s\\n' "$1+"; "$2" </dev/null 2>/dev/null; printf '\\n%s %s\\n' "$1-" "$?"; }\n`
   );
 }
@@ -45,12 +45,12 @@ export function buildWorkerPreamble(mark: string): string {
  * Defines a script as a shell function, so that running it again needs only a short line. This matters because bash
  * reads its input one byte per system call.
  */
-export function buildFunctionDefinition(name: string, script: string): string {
+export function buildShellFunctionDefinition(name: string, script: string): string {
   return `${name}() {\n${script}\n}\n`;
 }
 
 /** Builds the shell line that calls a previously defined function and wraps its output in start and end markers. */
-export function buildFramedCall(name: string, nonce: string): string {
+export function buildShellFunctionCall(name: string, nonce: string): string {
   return `ek ${nonce} ${name}\n`;
 }
 
@@ -70,7 +70,7 @@ export function buildFramedCommand(
     sudo === null
       ? ""
       : `ek_ticket ${nonce} ${sudo.listing} || { printf '%s\\n' "$said" >&2; exit 1; }; exec 3<&- 4>&-; `;
-  return frameScript(
+  return wrapScriptInMarkers(
     (sudo === null ? "" : `${sudoAuthShellFunction}\nexec 3<&0 4>&2\n`) +
       `${feed}( ${ticket}eval ${quoteShellArgs([line])}${sudo === null ? "" : '; exit "$?"'} )${input}\n`,
     nonce,
@@ -81,7 +81,7 @@ export function buildFramedCommand(
  * Wraps a script in start and end markers on stdout and stderr. The end marker includes the exit status of the last
  * command.
  */
-export function frameScript(script: string, nonce: string): string {
+export function wrapScriptInMarkers(script: string, nonce: string): string {
   return (
     `${environmentSetupScript}\ncd /\nprintf '\\n%s\\n' ${nonce}+\nprintf '\\n%s\\n' ${nonce}+ >&2\n` +
     script +

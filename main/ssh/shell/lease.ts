@@ -2,7 +2,7 @@ import type { LeaseRequest, LeaseState, CommandOutput } from "../access";
 import { quoteShellArgs } from "../quote";
 import { SshError } from "../ssh-error";
 import { durableScript } from "./durable-script";
-import { frameScript } from "./launch";
+import { wrapScriptInMarkers } from "./launch";
 import { stuckProcessShellFunction } from "./lease-script";
 
 /**
@@ -10,7 +10,7 @@ import { stuckProcessShellFunction } from "./lease-script";
  */
 export function buildLeaseScript({ act, id, livesMs, who }: LeaseRequest, nonce: string): string {
   const args = quoteShellArgs([act, id, String(Math.ceil(livesMs / 1000)), who]);
-  return frameScript(
+  return wrapScriptInMarkers(
     `{\n${durableScript}\n${stuckProcessShellFunction}\nek_lease ${args} || ek_stuck\nprintf '%s\\n' "$said"\n}\n`,
     nonce,
   );

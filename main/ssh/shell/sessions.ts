@@ -2,7 +2,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import type { Clock } from "../../clock";
 import type { CommandLimits, CommandOutput } from "../access";
 import type { Backoff } from "../backoff";
-import { frameScript } from "./launch";
+import { wrapScriptInMarkers } from "./launch";
 import { runFramedScript } from "./one-command";
 import { createLimiter } from "../../limiter";
 import { buildKillScript, type ShellProcess } from "./shell-process";
@@ -15,7 +15,7 @@ import { runWithDeadline } from "../deadline";
  * Manages the sessions of one connection, within the server's limit. One session is for the persistent shell and the
  * others are for commands.
  */
-export interface SessionManager {
+export interface SshSessionManager {
   /** Opens a new session. Rejects with SshError, in which case nothing was sent. */
   open(signal: AbortSignal): Promise<ShellChannel>;
   /** Starts the persistent shell, with its own timeout. Rejects with SshError. */
@@ -42,7 +42,7 @@ const maxSessions = 8;
 const maxRefusals = 10;
 const refusalPauseMs = 50;
 
-export function createSessionManager(
+export function createSshSessionManager(
   connection: SshConnection,
   deps: {
     readonly node: string;
@@ -59,7 +59,7 @@ export function createSessionManager(
     readonly onExhausted: (error: SshError) => void;
   },
   places?: number,
-): SessionManager {
+): SshSessionManager {
   const limiter = createLimiter(places ?? maxSessions);
   let worker: ShellWorker | null = null;
   let startingWorker: Promise<ShellWorker> | null = null;
@@ -176,7 +176,7 @@ export function createSessionManager(
         const channel = await open(AbortSignal.timeout(workerStartTimeoutMs));
         const nonce = deps.newNonce();
         const { clock } = deps;
-        const script = frameScript(buildKillScript(shell), nonce);
+        const script = wrapScriptInMarkers(buildKillScript(shell), nonce);
         const scriptDeps = { clock, nonce, startedAtMs, onLost: connection.onLost };
         const { ending } = await runFramedScript(channel, script, killScriptLimits, scriptDeps);
         // A shell that could not be killed stays on the list for the next attempt, and does not delay the others.

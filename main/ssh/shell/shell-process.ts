@@ -10,7 +10,7 @@ export interface ShellProcess {
  * Builds a script of builtins that prints the shell's process identity. It prints nothing if /proc is missing or
  * belongs to another PID namespace.
  */
-export function buildIdentityScript(mark: string): string {
+export function buildShellIdentityScript(mark: string): string {
   const read =
     'read -r ek_boot </proc/sys/kernel/random/boot_id && read -r ek_self </proc/self/stat && [ "${ek_self%% *}" = $$ ]';
   return `{ ${read}; } 2>/dev/null && printf '\\n%s=%s %s\\n' ${mark} "$ek_boot" "$ek_self"\n`;

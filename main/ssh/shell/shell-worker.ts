@@ -1,7 +1,7 @@
 import type { Clock } from "../../clock";
 import type { CommandLimits, CommandOutput } from "../access";
 import { FrameReader } from "./frame-reader";
-import { buildFramedCall, buildFunctionDefinition, buildWorkerPreamble } from "./launch";
+import { buildShellFunctionCall, buildShellFunctionDefinition, buildShellSetupScript } from "./launch";
 import { createShellExitError } from "./shell-exit";
 import { parseShellIdentity, type ShellProcess } from "./shell-process";
 import { SshError } from "../ssh-error";
@@ -80,7 +80,7 @@ export function createShellWorker(
   let shell: ShellProcess | null = null;
 
   const mark = deps.newNonce();
-  channel.write(buildWorkerPreamble(mark));
+  channel.write(buildShellSetupScript(mark));
   channel.on("data", (chunk: Buffer) => {
     if (!hasAnswered) recordStartupOutput(chunk.toString("utf8"));
     if (current?.reader.push(chunk) === true) finish();
@@ -137,11 +137,11 @@ export function createShellWorker(
 
   function buildRequestText(script: string, nonce: string): string {
     const known = functionNames.get(script);
-    if (known !== undefined) return buildFramedCall(known, nonce);
+    if (known !== undefined) return buildShellFunctionCall(known, nonce);
     if (functionNames.size === maxCachedScripts) functionNames.clear();
     const name = `ek${functionNames.size}`;
     functionNames.set(script, name);
-    return buildFunctionDefinition(name, script) + buildFramedCall(name, nonce);
+    return buildShellFunctionDefinition(name, script) + buildShellFunctionCall(name, nonce);
   }
 
   function finish(): void {

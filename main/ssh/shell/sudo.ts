@@ -1,5 +1,5 @@
 import type { Prompter, SecretResultCallback } from "../prompter";
-import type { Command, DurableState, CommandOutput } from "../access";
+import type { Command, DurableCommandState, CommandOutput } from "../access";
 import { quoteShellArgs } from "../quote";
 import { SshError, type SshErrorKind } from "../ssh-error";
 
@@ -34,7 +34,7 @@ export function buildSudoListArgs(command: Command): string {
   return quoteShellArgs(["-u", command.runAs ?? "root", "--", ...command.argv]);
 }
 
-export interface SudoPasswords {
+export interface SudoPasswordCache {
   /**
    * Returns the sudo password of a login account, or null if the user gave none. `attempt` starts at 1; a higher value
    * means that the previous password was wrong.
@@ -48,7 +48,7 @@ export interface SudoPasswords {
 export const maxSudoAttempts = 2;
 
 /** Creates the sudo password cache. The user is prompted once per session, and passwords are held in memory only. */
-export function createSudoPasswords(prompter: Prompter): SudoPasswords {
+export function createSudoPasswordCache(prompter: Prompter): SudoPasswordCache {
   const known = new Map<string, { readonly secret: string; readonly judged: SecretResultCallback | undefined }>();
   const pendingPrompts = new Map<string, Promise<string | null>>();
 
@@ -114,7 +114,7 @@ export function wasSudoPasswordAccepted({ ending, stderr }: CommandOutput): bool
 }
 
 /** Returns whether sudo accepted the password for a durable command, or null if its state does not show this. */
-export function wasDurableSudoAccepted(state: DurableState): boolean | null {
+export function wasDurableSudoAccepted(state: DurableCommandState): boolean | null {
   switch (state.kind) {
     case "alive":
     case "dead":

@@ -1,9 +1,9 @@
 import { Duplex, Readable } from "node:stream";
 import type { Socket } from "node:net";
 import type { ShellChannel } from "../transport";
-import { sshMessageTypes, muxHello, buildMuxPacket, muxProxy, muxProxyAccepted, muxVersion } from "./system-ssh-wire";
+import { sshMessageTypes, muxHelloMessageType, buildMuxPacket, muxProxyRequestType, muxProxyReplyType, muxProtocolVersion } from "./system-ssh-wire";
 import { PacketSplitter, buildProxyPacket, readProxyPacket } from "./system-ssh-wire";
-import { WireReader, encodeSshString, encodeUint32 } from "../keys/wire-format";
+import { SshWireReader, encodeSshString, encodeUint32 } from "../keys/wire-format";
 
 /** Thrown if the server refuses a channel. The message is the reason that the server gave. */
 export class ChannelRefusedError extends Error {}
@@ -57,12 +57,12 @@ export async function openMuxProxy(socket: Socket, ended: (problem: string) => v
   await new Promise<void>((resolve, reject) => {
     socket.once("close", () => reject(new Error("ssh/system-ssh.socket-closed")));
     receive = (packet) => {
-      const type = new WireReader(packet).uint32();
-      if (type === muxHello) socket.write(buildMuxPacket(muxProxy, 1));
-      else if (type === muxProxyAccepted) resolve();
+      const type = new SshWireReader(packet).uint32();
+      if (type === muxHelloMessageType) socket.write(buildMuxPacket(muxProxyRequestType, 1));
+      else if (type === muxProxyReplyType) resolve();
       else reject(new Error("ssh/system-ssh.no-proxy"));
     };
-    socket.write(buildMuxPacket(muxHello, muxVersion));
+    socket.write(buildMuxPacket(muxHelloMessageType, muxProtocolVersion));
   });
   receive = (packet) => {
     const { message, body } = readProxyPacket(packet);
@@ -145,7 +145,7 @@ class ProxiedChannel extends Duplex implements ShellChannel {
   }
 
   /** Handles a message from the peer. Returns `over` if no more messages can arrive for this channel. */
-  receive(message: number, body: WireReader): "open" | "over" {
+  receive(message: number, body: SshWireReader): "open" | "over" {
     switch (message) {
       case sshMessageTypes.openConfirmation:
         this.remoteId = body.uint32();

@@ -34,7 +34,7 @@ const safeHostPattern = /^[A-Za-z0-9_.:%+[\]][A-Za-z0-9_.:%+[\]-]*$/;
  * disabled on any hop: it is set here for jump hosts and on the command line for the target. Throws SshError if a name
  * contains special characters.
  */
-export function buildMasterConfig(
+export function buildControlMasterConfig(
   host: string,
   hops: readonly ResolvedLogin[],
   configFiles: readonly string[],
@@ -109,7 +109,7 @@ export function buildLoginArgs(login: Login): readonly string[] {
 }
 
 /** Builds the arguments that start ssh as a control master with no session, used only through its control socket. */
-export function buildMasterArgs(options: {
+export function buildControlMasterArgs(options: {
   readonly configPath: string;
   readonly controlPath: string;
   readonly strictHostKeyChecking: string;

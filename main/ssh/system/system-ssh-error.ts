@@ -98,7 +98,7 @@ export function parseSshError(stderr: string, login: ResolvedLogin): SshError {
   const output = stripDebugLines(stderr);
   for (const pattern of sshErrorPatterns) {
     const found = pattern[0].exec(output);
-    if (found !== null) return createErrorFromMatch(pattern, found, stderr, login);
+    if (found !== null) return createSshErrorFromPattern(pattern, found, stderr, login);
   }
   const lines = output.split("\n").filter((line) => line.trim() !== "");
   return new SshError(
@@ -108,7 +108,7 @@ export function parseSshError(stderr: string, login: ResolvedLogin): SshError {
   );
 }
 
-export function createErrorFromMatch(
+export function createSshErrorFromPattern(
   [, read]: ErrorPattern,
   found: readonly string[],
   stderr: string,

@@ -1,6 +1,6 @@
 import type { PromptResponse } from "../../../contract/model/inventory";
 import type { Prompter, SecretResultCallback } from "../prompter";
-import { readKeyText, readKeyFile } from "../keys/key-file";
+import { readKeyText, parsePrivateKeyText } from "../keys/key-file";
 import type { ResolvedLogin } from "../config/resolved-login";
 import type { SessionSecrets } from "../session-secrets";
 import { SshError } from "../ssh-error";
@@ -154,7 +154,7 @@ export function createLoginPromptHandler(
  */
 async function testPassphrase(file: string, getPassphrase: string): Promise<boolean | null> {
   try {
-    const reading = await readKeyFile(await readKeyText(file), Buffer.from(getPassphrase, "utf8"));
+    const reading = await parsePrivateKeyText(await readKeyText(file), Buffer.from(getPassphrase, "utf8"));
     return reading.kind === "key" ? true : reading.kind === "wrong-passphrase" ? false : null;
   } catch {
     // If Evenkeel cannot read the file, leave it to ssh to report any problem.

@@ -1,4 +1,4 @@
-import { WireReader, encodeSshString, encodeUint32 } from "../keys/wire-format";
+import { SshWireReader, encodeSshString, encodeUint32 } from "../keys/wire-format";
 
 /**
  * Constants for the control socket of an ssh master process. The socket first uses OpenSSH's multiplexing protocol
@@ -8,11 +8,11 @@ import { WireReader, encodeSshString, encodeUint32 } from "../keys/wire-format";
  * 0000000a 00 5a …   CHANNEL_OPEN
  * ```
  */
-export const muxHello = 0x00000001;
-export const muxVersion = 4;
-export const muxTerminate = 0x10000005;
-export const muxProxy = 0x1000000f;
-export const muxProxyAccepted = 0x8000000f;
+export const muxHelloMessageType = 0x00000001;
+export const muxProtocolVersion = 4;
+export const muxTerminateRequestType = 0x10000005;
+export const muxProxyRequestType = 0x1000000f;
+export const muxProxyReplyType = 0x8000000f;
 
 export const sshMessageTypes = {
   globalRequest: 80,
@@ -81,8 +81,8 @@ export function buildProxyPacket(message: number, ...fields: readonly Buffer[]):
 }
 
 /** Parses a proxy mode packet into its message number and body. */
-export function readProxyPacket(packet: Buffer): { readonly message: number; readonly body: WireReader } {
-  const body = new WireReader(packet);
+export function readProxyPacket(packet: Buffer): { readonly message: number; readonly body: SshWireReader } {
+  const body = new SshWireReader(packet);
   body.byte();
   return { message: body.byte(), body };
 }

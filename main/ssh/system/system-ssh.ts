@@ -14,12 +14,12 @@ import type { ResolvedLogin } from "../config/resolved-login";
 import { getErrorText, SshError } from "../ssh-error";
 import { installAskpass, type Askpass } from "./system-ssh-askpass";
 import { ChannelRefusedError, openMuxProxy, type ProxiedChannels } from "./system-ssh-channel";
-import { buildMasterConfig, buildLoginArgs, buildMasterArgs, getHostKeyStrictness } from "./system-ssh-config";
+import { buildControlMasterConfig, buildLoginArgs, buildControlMasterArgs, getHostKeyStrictness } from "./system-ssh-config";
 import { parseSshError, countAuthenticatedHops } from "./system-ssh-error";
 import { createLoginPromptHandler, type LoginPromptHandler, type SystemSshPromptDeps } from "./system-ssh-exchange";
 import { runSsh, startSshWatchdog, startSsh, type SshWatchdog } from "./system-ssh-process";
-import { muxHello, buildMuxPacket, muxTerminate, muxVersion } from "./system-ssh-wire";
-import { channelOpenTimeoutMs, createLossNotifier, closeOnAbort, awaitWhileConnected } from "../transport";
+import { muxHelloMessageType, buildMuxPacket, muxTerminateRequestType, muxProtocolVersion } from "./system-ssh-wire";
+import { channelOpenTimeoutMs, createConnectionLossNotifier, closeOnAbort, awaitWhileConnected } from "../transport";
 import type { SshConnection, SshMessageParams, ConnectionLossNotifier, ShellChannel } from "../transport";
 import { TunnelSocket } from "../built-in/tunnel";
 
@@ -180,7 +180,7 @@ function terminateMaster(controlPath: string): Promise<void> {
   return new Promise((resolve) => {
     const socket = connectSocket(controlPath);
     socket.once("connect", () =>
-      socket.end(Buffer.concat([buildMuxPacket(muxHello, muxVersion), buildMuxPacket(muxTerminate, 1)])),
+      socket.end(Buffer.concat([buildMuxPacket(muxHelloMessageType, muxProtocolVersion), buildMuxPacket(muxTerminateRequestType, 1)])),
     );
     socket.resume();
     socket.once("error", () => resolve());
@@ -206,7 +206,7 @@ async function openMaster(
   trackMaster: (exited: Promise<void>) => void,
 ): Promise<SshConnection> {
   const configPath = join(directory, "config");
-  await writeFile(configPath, buildMasterConfig(login.host, resolved.jumps, deps.configFiles), { mode: 0o600 });
+  await writeFile(configPath, buildControlMasterConfig(login.host, resolved.jumps, deps.configFiles), { mode: 0o600 });
   const loginArgs = buildLoginArgs(login);
   const result = await runSsh(["-F", configPath, "-G", ...loginArgs], deps.environment, sshQueryTimeoutMs);
   if (result === null) throw new SshError("deadline", resolved.host, { deadlineMs: sshQueryTimeoutMs });
@@ -216,7 +216,7 @@ async function openMaster(
   const controlPath = getControlPath(directory);
   const settings = { configPath, controlPath, strictHostKeyChecking: getHostKeyStrictness(result.stdout) };
   const master = startSsh(
-    [...buildMasterArgs({ ...settings, connectTimeoutMs: resolved.connectTimeoutMs }), ...loginArgs],
+    [...buildControlMasterArgs({ ...settings, connectTimeoutMs: resolved.connectTimeoutMs }), ...loginArgs],
     {
       ...deps.environment,
       ...askpass.environment,
@@ -227,7 +227,7 @@ async function openMaster(
   trackMaster(
     master.ended.then(() => rm(directory, { recursive: true, force: true, maxRetries: 3 })).catch(() => undefined),
   );
-  const loss = createLossNotifier();
+  const loss = createConnectionLossNotifier();
   const exchange = createLoginPromptHandler(resolved, promptDeps, master);
   void master.ended.then(() => loss.lose(exchange.explain(parseSshError(master.stderr(), resolved))));
   loss.listen(() => master.end());

@@ -1,20 +1,20 @@
 import type { SlotMap } from "../../../contract/model/consistency";
 
-export interface Arc {
+export interface SlotRingArc {
   readonly key: string;
   /** An SVG path on a ring whose centre is 0,0. */
   readonly path: string;
 }
-export interface OwnerArcs {
+export interface SlotOwnerArcs {
   readonly owner: string;
   readonly slotCount: number;
   /** The index of the colour and hatching used for this node's arcs in the ring chart. */
   readonly look: number;
-  readonly arcs: readonly Arc[];
+  readonly arcs: readonly SlotRingArc[];
 }
-export interface Ring {
-  readonly owners: readonly OwnerArcs[];
-  readonly marks: readonly (Arc & { readonly state: SlotMap["marks"][number]["state"] })[];
+export interface SlotRingGeometry {
+  readonly owners: readonly SlotOwnerArcs[];
+  readonly marks: readonly (SlotRingArc & { readonly state: SlotMap["marks"][number]["state"] })[];
 }
 
 const innerRadius = 62;
@@ -25,7 +25,7 @@ export const fillPatternCount = 8;
 /**
  * Converts slot ranges to arcs, clockwise from slot 0 at the top. Very thin arcs are widened so that they stay visible.
  */
-export function buildSlotRing(map: SlotMap): Ring {
+export function buildSlotRing(map: SlotMap): SlotRingGeometry {
   const arc = (from: number, to: number, low: number, high: number): string => {
     const minSlots = map.slotCount / 720;
     const until = Math.max(to + 1, from + minSlots);

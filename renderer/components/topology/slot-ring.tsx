@@ -1,10 +1,10 @@
 import { Alert, Anchor, Card, Group, Stack, Table, Text, Title } from "@mantine/core";
 import { useId, type ReactElement } from "react";
 import type { SlotMap } from "../../../contract/model/consistency";
-import { formatUnit } from "../../../contract/i18n/format";
+import { formatValueWithUnit } from "../../../contract/i18n/format";
 import type { MemberView } from "../../../contract/model/health";
 import { useTranslator } from "../../i18n/translator";
-import { useEvidence } from "../evidence-drawer";
+import { useOpenEvidence } from "../evidence-drawer";
 import { MetricValueText } from "../metric-value-text";
 import { fillPatternCount, buildSlotRing } from "./slot-ring-model";
 
@@ -19,7 +19,7 @@ interface SlotRingProps {
 /** Shows slot ownership as a ring chart, with a table of the same data. */
 export function SlotRing({ map, members }: SlotRingProps): ReactElement {
   const { t, said, language } = useTranslator();
-  const show = useEvidence();
+  const show = useOpenEvidence();
   const id = useId();
   const ring = buildSlotRing(map);
   const [evidence] = map.evidence;
@@ -33,7 +33,7 @@ export function SlotRing({ map, members }: SlotRingProps): ReactElement {
   const getOwnerFill = (owner: string, look: number): string =>
     ({ down: "var(--critical)", unread: "var(--line2)", up: `url(#${id}-${look})` })[readState(owner)];
   const formatSlotAmount = (slots: number): string =>
-    isShare ? formatUnit(slots / map.slotCount, "ratio", language) : formatUnit(slots, "count", language);
+    isShare ? formatValueWithUnit(slots / map.slotCount, "ratio", language) : formatValueWithUnit(slots, "count", language);
   return (
     <Card withBorder className="card" bg="var(--raised)">
       <Title order={2} size="h4">
@@ -86,7 +86,7 @@ export function SlotRing({ map, members }: SlotRingProps): ReactElement {
             </path>
           ))}
           <text textAnchor="middle" y="4" fontSize="15" fill="var(--mantine-color-text)">
-            {formatUnit(isShare ? ring.owners.length : map.slotCount, "count", language)}
+            {formatValueWithUnit(isShare ? ring.owners.length : map.slotCount, "count", language)}
           </text>
           <text textAnchor="middle" y="18" fontSize="9" fill="var(--mantine-color-dimmed)">
             {t(isShare ? "ui/ring-nodes" : "ui/slots")}

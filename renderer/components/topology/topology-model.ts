@@ -48,7 +48,7 @@ export function takeMostSevere<T>(
 }
 
 /** Returns the largest number of text lines below the name in any member box of the group. */
-export function getMaxBoxLines({ members, links }: TopologyGroup): number {
+export function countMemberBoxTextLines({ members, links }: TopologyGroup): number {
   const lines = members.map(
     ({ member, figures, isSuccessor }) =>
       figures.filter(({ figure }) => figure.state === "known").length +

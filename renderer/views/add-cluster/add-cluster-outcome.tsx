@@ -1,13 +1,13 @@
 import { Alert, Autocomplete, Button, Stack, Text } from "@mantine/core";
 import { useEffect, useState, type ReactElement } from "react";
-import type { AddressHosts, Discovery, KnownHost } from "../../../contract/model/inventory";
+import type { AddressToHostMap, Discovery, KnownHost } from "../../../contract/model/inventory";
 import { request } from "../../api";
 import { useTranslator } from "../../i18n/translator";
-import { unwrapReply, useStore } from "../../state/store";
+import { unwrapOrShowError, useStore } from "../../state/store";
 
 export function useKnownHosts(): readonly KnownHost[] {
   const [hosts, setHosts] = useState<readonly KnownHost[]>([]);
-  useEffect(() => void unwrapReply(request("hosts:list", undefined)).then((list) => setHosts(list ?? [])), []);
+  useEffect(() => void unwrapOrShowError(request("hosts:list", undefined)).then((list) => setHosts(list ?? [])), []);
   return hosts;
 }
 
@@ -32,13 +32,13 @@ interface OutcomeProps {
   readonly found: Omit<Discovery, "clusters">;
   readonly hosts: readonly KnownHost[];
   /** Runs the discovery again with the hosts that the operator entered. */
-  readonly retry: (answers: AddressHosts) => void;
+  readonly retry: (answers: AddressToHostMap) => void;
 }
 
 /** Shows the hosts that a discovery tried and its errors, and asks for the SSH host of each unresolved address. */
 export function DiscoveryOutcome({ found, hosts, retry }: OutcomeProps): ReactElement {
   const { t, said } = useTranslator();
-  const [answers, setAnswers] = useState<AddressHosts>({});
+  const [answers, setAnswers] = useState<AddressToHostMap>({});
   const given = Object.entries(answers).flatMap(([address, host]) =>
     host.trim() === "" ? [] : [[address, host.trim()] as const],
   );

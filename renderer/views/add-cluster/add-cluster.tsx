@@ -1,18 +1,18 @@
 import { Alert, Button, Group, Modal, NativeSelect, NumberInput, Stack, Text, TextInput } from "@mantine/core";
 import { useDeferredValue, useState, type SubmitEvent, type ReactElement } from "react";
-import type { AddressHosts, Discovery, Login, ServiceAccess, Transport } from "../../../contract/model/inventory";
+import type { AddressToHostMap, Discovery, Login, ServiceAccess, Transport } from "../../../contract/model/inventory";
 import { request } from "../../api";
 import { useTranslator } from "../../i18n/translator";
 import { ServiceAccessFields } from "../../components/service-access-fields";
-import { TransportSelect } from "../../components/transport-select";
-import { unwrapReply, useStore } from "../../state/store";
+import { SshClientSelect } from "../../components/transport-select";
+import { unwrapOrShowError, useStore } from "../../state/store";
 import { DiscoveryOutcome, DiscoveryProgress, useKnownHosts } from "./add-cluster-outcome";
-import { FoundClusters } from "./found-clusters";
+import { DiscoveredClusterList } from "./found-clusters";
 
 /**
  * A dialog that discovers a cluster from one host and saves it. The form unmounts on close, so it always opens empty.
  */
-export function AddCluster({ isOpen, close }: { readonly isOpen: boolean; readonly close: () => void }): ReactElement {
+export function AddClusterDialog({ isOpen, close }: { readonly isOpen: boolean; readonly close: () => void }): ReactElement {
   const { t } = useTranslator();
   // Delay opening the dialog by one render. Mantine records which element to refocus only when a modal changes from
   // closed to open, and this lazily loaded one could otherwise mount already open.
@@ -38,11 +38,11 @@ function AddClusterForm({ close }: { readonly close: () => void }): ReactElement
   const [port, setPort] = useState<number | string>("");
   const [transport, setTransport] = useState<Transport>("auto");
   const [service, setService] = useState<ServiceAccess>({ user: "", certFile: "", keyFile: "" });
-  const [answered, setAnswered] = useState<AddressHosts>({});
+  const [answered, setAnswered] = useState<AddressToHostMap>({});
   const [isRunning, setRunning] = useState(false);
   const [found, setFound] = useState<Discovery | null>(null);
 
-  async function find(addressHosts: AddressHosts): Promise<void> {
+  async function find(addressHosts: AddressToHostMap): Promise<void> {
     useStore.setState({ progress: [] });
     setFound(null);
     setAnswered(addressHosts);
@@ -54,7 +54,7 @@ function AddClusterForm({ close }: { readonly close: () => void }): ReactElement
       ...(transport !== "auto" && { transport }),
     };
     setFound(
-      await unwrapReply(request("discovery:start", { discoveryId: crypto.randomUUID(), login, service, addressHosts })),
+      await unwrapOrShowError(request("discovery:start", { discoveryId: crypto.randomUUID(), login, service, addressHosts })),
     );
     setRunning(false);
   }
@@ -87,7 +87,7 @@ function AddClusterForm({ close }: { readonly close: () => void }): ReactElement
             <TextInput label={t("ui/user")} value={user} onChange={(event) => setUser(event.currentTarget.value)} />
             <NumberInput label={t("ui/port")} value={port} onChange={setPort} min={1} max={65535} />
           </Group>
-          <TransportSelect value={transport} change={setTransport} isFirst={false} />
+          <SshClientSelect value={transport} change={setTransport} isFirst={false} />
           <ServiceAccessFields value={service} change={setService} />
           {found === null && <Text size="xs">{t("discover/ui.scope")}</Text>}
           <Button
@@ -120,7 +120,7 @@ function AddClusterForm({ close }: { readonly close: () => void }): ReactElement
                 {t("discover/ui.incomplete")}
               </Text>
             )}
-          <FoundClusters clusters={found.clusters} close={close} />
+          <DiscoveredClusterList clusters={found.clusters} close={close} />
         </>
       )}
     </Stack>

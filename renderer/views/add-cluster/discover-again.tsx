@@ -1,12 +1,12 @@
 import { Alert, Button, Checkbox, Code, Group, Modal, Paper, Stack, Text, TextInput } from "@mantine/core";
 import { useEffect, useState, type SubmitEvent, type ReactElement } from "react";
-import type { AddressHosts, Login, MemberChange, Rediscovery, ServiceAccess } from "../../../contract/model/inventory";
+import type { AddressToHostMap, Login, MemberChange, Rediscovery, ServiceAccess } from "../../../contract/model/inventory";
 import type { Message } from "../../../contract/i18n/message";
 import { escapeInvisibleChars } from "../../../contract/logic/escape-invisible";
 import { request } from "../../api";
 import { useTranslator } from "../../i18n/translator";
 import { ServiceAccessFields } from "../../components/service-access-fields";
-import { unwrapReply, useStore } from "../../state/store";
+import { unwrapOrShowError, useStore } from "../../state/store";
 import { DiscoveryOutcome, DiscoveryProgress, useKnownHosts } from "./add-cluster-outcome";
 
 type DiscoveryMode = "again" | "add-server";
@@ -71,7 +71,7 @@ function DiscoveryDialog({ clusterId }: { readonly clusterId: string }): ReactEl
 let unmonitoredCodes: Promise<readonly string[]> | null = null;
 
 async function readUnmonitoredCodes(): Promise<readonly string[]> {
-  const about = await unwrapReply(request("about:read", undefined));
+  const about = await unwrapOrShowError(request("about:read", undefined));
   if (about === null) unmonitoredCodes = null;
   return about?.engines.flatMap(({ unmonitoredFindings = [] }) => unmonitoredFindings) ?? [];
 }
@@ -102,7 +102,7 @@ function RediscoveryForm({ clusterId, mode, close }: FormProps): ReactElement {
   const [service, setService] = useState<ServiceAccess>({ user: "", certFile: "", keyFile: "" });
   const [submitted, setSubmitted] = useState<{
     logins: Login[];
-    addressHosts: AddressHosts;
+    addressHosts: AddressToHostMap;
     service?: ServiceAccess;
   } | null>(mode === "again" ? { logins: [], addressHosts: {} } : null);
   const [found, setFound] = useState<Rediscovery | null>(null);
@@ -121,7 +121,7 @@ function RediscoveryForm({ clusterId, mode, close }: FormProps): ReactElement {
     return () => void (isCurrent = false);
   }, [submitted, clusterId]);
 
-  function start(addressHosts: AddressHosts): void {
+  function start(addressHosts: AddressToHostMap): void {
     const logins = mode === "again" ? [] : [{ host: host.trim(), ...(user.trim() !== "" && { user: user.trim() }) }];
     setFound(null);
     setRefusal(null);

@@ -3,7 +3,7 @@ import { useState, type ReactElement } from "react";
 import type { DiscoveredCluster } from "../../../contract/model/inventory";
 import { request } from "../../api";
 import { useTranslator } from "../../i18n/translator";
-import { unwrapReply } from "../../state/store";
+import { unwrapOrShowError } from "../../state/store";
 import { startPreflightNotice } from "./found-clusters-preflight";
 
 interface FoundProps {
@@ -20,13 +20,13 @@ interface NamedCluster {
  * Lists the discovered clusters so that the user can name and save one or all of them, such as HDFS with its YARN and
  * ZooKeeper.
  */
-export function FoundClusters({ clusters, close }: FoundProps): ReactElement {
+export function DiscoveredClusterList({ clusters, close }: FoundProps): ReactElement {
   const { t } = useTranslator();
   const [remaining, setRemaining] = useState(() => assignUniqueNames(clusters));
 
   async function saveClusters(selected: readonly NamedCluster[]): Promise<void> {
     for (const one of selected) {
-      const added = await unwrapReply(request("discovery:keep", one));
+      const added = await unwrapOrShowError(request("discovery:keep", one));
       if (added === null) return;
       startPreflightNotice(added.clusterId);
       setRemaining((now) => now.filter(({ cluster }) => cluster !== one.cluster));

@@ -1,11 +1,11 @@
 import { Alert, Button, Group, Paper, Stack, Text, Title } from "@mantine/core";
 import { useEffect, useState, type ReactElement } from "react";
-import { channelDefaults, type Channel, type ChannelStatus } from "../../../contract/model/alerts";
+import { alertChannelDefaults, type AlertChannel, type AlertChannelStatus } from "../../../contract/model/alerts";
 import type { Message } from "../../../contract/i18n/message";
 import { request } from "../../api";
 import { useTranslator } from "../../i18n/translator";
-import { unwrapReply } from "../../state/store";
-import { ChannelForm } from "./channel-form";
+import { unwrapOrShowError } from "../../state/store";
+import { AlertChannelForm } from "./channel-form";
 
 /**
  * How often the settings page reloads the status of the alert channels. It must poll, because the alerts may be sent by
@@ -16,16 +16,16 @@ const maxDropsShown = 3;
 
 export function AlertSettings(): ReactElement {
   const { t } = useTranslator();
-  const [statuses, setStatuses] = useState<readonly ChannelStatus[] | null>(null);
-  const [edited, setEdited] = useState<{ readonly channel: Channel; readonly isNew: boolean } | null>(null);
-  const show = (next: readonly ChannelStatus[] | null): void => void (next !== null && setStatuses(next));
+  const [statuses, setStatuses] = useState<readonly AlertChannelStatus[] | null>(null);
+  const [edited, setEdited] = useState<{ readonly channel: AlertChannel; readonly isNew: boolean } | null>(null);
+  const show = (next: readonly AlertChannelStatus[] | null): void => void (next !== null && setStatuses(next));
   useEffect(() => {
-    const refresh = (): void => void unwrapReply(request("alerts:list", undefined)).then(show);
+    const refresh = (): void => void unwrapOrShowError(request("alerts:list", undefined)).then(show);
     refresh();
     const timer = setInterval(refresh, refreshIntervalMs);
     return () => clearInterval(timer);
   }, []);
-  const add = (): void => setEdited({ channel: { ...channelDefaults, name: "", kind: "webhook" }, isNew: true });
+  const add = (): void => setEdited({ channel: { ...alertChannelDefaults, name: "", kind: "webhook" }, isNew: true });
   return (
     <Stack mt="xl" gap="xs">
       <Title order={2} size="h3">
@@ -38,7 +38,7 @@ export function AlertSettings(): ReactElement {
           key={status.channel.name}
           status={status}
           onEdit={() => setEdited({ channel: status.channel, isNew: false })}
-          onRemove={() => void unwrapReply(request("alerts:remove", { name: status.channel.name })).then(show)}
+          onRemove={() => void unwrapOrShowError(request("alerts:remove", { name: status.channel.name })).then(show)}
         />
       ))}
       <Group>
@@ -47,7 +47,7 @@ export function AlertSettings(): ReactElement {
         </Button>
       </Group>
       {edited !== null && (
-        <ChannelForm
+        <AlertChannelForm
           {...edited}
           onClose={(saved) => {
             show(saved);
@@ -60,7 +60,7 @@ export function AlertSettings(): ReactElement {
 }
 
 interface ChannelCardProps {
-  readonly status: ChannelStatus;
+  readonly status: AlertChannelStatus;
   readonly onEdit: () => void;
   readonly onRemove: () => void;
 }
@@ -73,7 +73,7 @@ function ChannelCard({ status, onEdit, onRemove }: ChannelCardProps): ReactEleme
   const [isRemoving, setIsRemoving] = useState(false);
   const sendTest = (): void => {
     setTest("sending");
-    void unwrapReply(request("alerts:test", { name })).then(setTest);
+    void unwrapOrShowError(request("alerts:test", { name })).then(setTest);
   };
   return (
     <Paper withBorder p="sm" role="group" aria-label={name}>

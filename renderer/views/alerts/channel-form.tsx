@@ -14,12 +14,12 @@ import {
 import { useState, type ReactElement } from "react";
 import {
   alertLevels,
-  channelKinds,
+  alertChannelKinds,
   channelNameSchema,
   channelSecretRequirements,
-  type Channel,
-  type ChannelKind,
-  type ChannelStatus,
+  type AlertChannel,
+  type AlertChannelKind,
+  type AlertChannelStatus,
 } from "../../../contract/model/alerts";
 import { environments } from "../../../contract/model/inventory";
 import type { MessageCode, Message } from "../../../contract/i18n/message";
@@ -28,24 +28,24 @@ import { useTranslator } from "../../i18n/translator";
 import { useStore } from "../../state/store";
 
 interface ChannelFormProps {
-  readonly channel: Channel;
+  readonly channel: AlertChannel;
   readonly isNew: boolean;
   /** Called with the updated channels, or with null if nothing was saved. */
-  readonly onClose: (saved: readonly ChannelStatus[] | null) => void;
+  readonly onClose: (saved: readonly AlertChannelStatus[] | null) => void;
 }
 
-const urlLabels: Partial<Record<ChannelKind, MessageCode>> = {
+const urlLabels: Partial<Record<AlertChannelKind, MessageCode>> = {
   email: "alerts/field.url.email",
   pagerduty: "alerts/field.url.pagerduty",
 };
 
-export function ChannelForm({ channel, isNew, onClose }: ChannelFormProps): ReactElement {
+export function AlertChannelForm({ channel, isNew, onClose }: ChannelFormProps): ReactElement {
   const { t, said } = useTranslator();
   const fleet = useStore((state) => state.fleet);
   const [draft, setDraft] = useState(channel);
   const [recipients, setRecipients] = useState(channel.to.join(", "));
   const [problem, setProblem] = useState<Message | null>(null);
-  const change = (changed: Partial<Channel>): void => setDraft({ ...draft, ...changed });
+  const change = (changed: Partial<AlertChannel>): void => setDraft({ ...draft, ...changed });
   const isEmail = draft.kind === "email";
   const needs = channelSecretRequirements[draft.kind];
   const isNameValid = channelNameSchema.safeParse(draft.name).success;
@@ -103,9 +103,9 @@ export function ChannelForm({ channel, isNew, onClose }: ChannelFormProps): Reac
             <NativeSelect
               label={t("alerts/field.kind")}
               disabled={!isNew}
-              data={channelKinds.map((value) => ({ value, label: t(`alerts/kind.${value}`) }))}
+              data={alertChannelKinds.map((value) => ({ value, label: t(`alerts/kind.${value}`) }))}
               value={draft.kind}
-              onChange={(event) => change({ kind: channelKinds[event.currentTarget.selectedIndex] ?? draft.kind })}
+              onChange={(event) => change({ kind: alertChannelKinds[event.currentTarget.selectedIndex] ?? draft.kind })}
             />
           </Group>
           <Text size="sm">{t("alerts/field.secret-help")}</Text>

@@ -13,16 +13,16 @@ import {
 } from "recharts";
 import type { BalanceLimits } from "../../../contract/logic/balance-limits";
 import type { MetricUnit } from "../../../contract/model/metric";
-import { formatUnit } from "../../../contract/i18n/format";
-import { chooseTicks, formatCompactValue } from "../../charts/axis-model";
-import { axisText } from "../../charts/shared";
+import { formatValueWithUnit } from "../../../contract/i18n/format";
+import { chooseAxisTicks, formatCompactValue } from "../../charts/axis-model";
+import { axisTextStyle } from "../../charts/shared";
 import { useTranslator } from "../../i18n/translator";
-import { countBins, maxBars, type ShareBar } from "./balance-model";
+import { buildHistogramBins, maxBalanceBars, type BalanceBar } from "./balance-model";
 
 interface BalanceChartProps {
   readonly label: string;
   readonly unit: MetricUnit;
-  readonly bars: readonly ShareBar[];
+  readonly bars: readonly BalanceBar[];
   readonly limits: BalanceLimits | null;
 }
 
@@ -38,13 +38,13 @@ export const BalanceChart = memo(function BalanceChart(props: BalanceChartProps)
   const { label, unit, bars, limits } = props;
   const { t, language } = useTranslator();
   const max = Math.max(limits?.high ?? 0, ...bars.map(({ value, after }) => Math.max(value ?? 0, after ?? 0)));
-  const ticks = chooseTicks(unit === "ratio" && max <= 1 ? Math.min(1, max * 1.1) : max * 1.1, unit);
+  const ticks = chooseAxisTicks(unit === "ratio" && max <= 1 ? Math.min(1, max * 1.1) : max * 1.1, unit);
   const top = ticks.at(-1) ?? 1;
   const format = (value: number): string => formatCompactValue(value, unit, language);
-  if (bars.length > maxBars) return <Histogram {...props} top={top} />;
+  if (bars.length > maxBalanceBars) return <Histogram {...props} top={top} />;
   const maxLetters = Math.max(4, Math.floor(80 / bars.length));
   // Returns true if the dot that marks a server's value after rebalancing would overlap the label above its bar.
-  const coversLabel = ({ value, after }: ShareBar): boolean =>
+  const coversLabel = ({ value, after }: BalanceBar): boolean =>
     value !== null && after !== null && after > value && (after - value) / top < 0.09;
   const drawBar = ({ x, y, width, height: barHeight, index }: BarShapeProps): ReactElement => {
     const bar = bars[index];
@@ -78,7 +78,7 @@ export const BalanceChart = memo(function BalanceChart(props: BalanceChartProps)
         <CartesianGrid vertical={false} stroke="var(--line)" />
         <XAxis
           dataKey="member"
-          tick={axisText}
+          tick={axisTextStyle}
           tickLine={false}
           stroke="var(--line2)"
           height={22}
@@ -89,7 +89,7 @@ export const BalanceChart = memo(function BalanceChart(props: BalanceChartProps)
           domain={[0, top]}
           ticks={ticks}
           tickFormatter={format}
-          tick={axisText}
+          tick={axisTextStyle}
           tickLine={false}
           axisLine={false}
           width={axisWidth}
@@ -98,7 +98,7 @@ export const BalanceChart = memo(function BalanceChart(props: BalanceChartProps)
           <ReferenceArea y1={limits.low ?? 0} y2={limits.high} fill="var(--ok)" fillOpacity={0.12} />
         )}
         <Bar
-          dataKey={({ value }: ShareBar) => value ?? top}
+          dataKey={({ value }: BalanceBar) => value ?? top}
           maxBarSize={56}
           shape={drawBar}
           isAnimationActive={false}
@@ -110,7 +110,7 @@ export const BalanceChart = memo(function BalanceChart(props: BalanceChartProps)
             label={{
               value: t("ui/chart.limit", { limit: format(limits.high) }),
               position: "right",
-              ...axisText,
+              ...axisTextStyle,
               // Move the label up if the limit is close enough to overlap the mean's label.
               dy: (limits.high - limits.mean) / top < 0.06 ? -12 : 0,
             }}
@@ -165,7 +165,7 @@ function BarTooltip({
   bar,
   unit,
 }: {
-  readonly bar: ShareBar | undefined;
+  readonly bar: BalanceBar | undefined;
   readonly unit: MetricUnit;
 }): ReactElement | null {
   const { t, said, known, language } = useTranslator();
@@ -175,7 +175,7 @@ function BarTooltip({
       <b>{bar.member}</b> <span className="dim">{bar.group}</span>
       <div>{bar.amount.state === "known" ? known(bar.amount) : said(bar.amount.reason)}</div>
       {bar.after !== null && (
-        <div className="dim">{t("ui/balance.after") + t("ui/colon") + formatUnit(bar.after, unit, language)}</div>
+        <div className="dim">{t("ui/balance.after") + t("ui/colon") + formatValueWithUnit(bar.after, unit, language)}</div>
       )}
     </div>
   );
@@ -208,17 +208,17 @@ function Histogram({ label, unit, bars, limits, top }: BalanceChartProps & { rea
   return (
     <>
       <p className="dim small">{notes.join(t("ui/semicolon"))}</p>
-      <BarChart responsive width="100%" height={height} data={countBins(bars, top, binCount)} title={label}>
+      <BarChart responsive width="100%" height={height} data={buildHistogramBins(bars, top, binCount)} title={label}>
         <CartesianGrid vertical={false} stroke="var(--line)" />
         <XAxis
           dataKey="from"
           tickFormatter={format}
-          tick={axisText}
+          tick={axisTextStyle}
           tickLine={false}
           stroke="var(--line2)"
           height={22}
         />
-        <YAxis allowDecimals={false} tick={axisText} tickLine={false} axisLine={false} width={40} />
+        <YAxis allowDecimals={false} tick={axisTextStyle} tickLine={false} axisLine={false} width={40} />
         <Bar dataKey="inside" name={t("ui/balance.inside")} stackId="all" fill="var(--bar)" isAnimationActive={false} />
         <Bar
           dataKey="outside"

@@ -1,11 +1,11 @@
-import type { Balance, BalancePlan, MoveProgress } from "../../../contract/model/balance";
-import { computeLimits, findOutliers, predictShares, readNumber } from "../../../contract/logic/balance-limits";
+import type { Balance, BalancePlan, DataMoveProgress } from "../../../contract/model/balance";
+import { computeBalanceLimits, findImbalancedMembers, predictRebalancedAmounts, getNumericMetricValue } from "../../../contract/logic/balance-limits";
 import type { ObservedMetric } from "../../../contract/model/metric";
 import type { RunRecord } from "../../../contract/model/recovery";
 import { compareSeverity } from "../../../contract/logic/level";
-import { rateBalance } from "../../../contract/logic/verdicts";
+import { getBalanceHealthLevel } from "../../../contract/logic/verdicts";
 
-export interface ShareBar {
+export interface BalanceBar {
   readonly member: string;
   readonly group: string | null;
   readonly amount: ObservedMetric;
@@ -19,13 +19,13 @@ export interface ShareBar {
  * The maximum number of bars in the balance chart. With more servers the bars would be too thin, so a histogram is
  * shown instead.
  */
-export const maxBars = 60;
+export const maxBalanceBars = 60;
 
 /** Builds the bars of the balance chart: one per server that the metric applies to, sorted by rack. */
-export function listBars(balance: Balance): readonly ShareBar[] {
-  const { above, below } = findOutliers(balance);
+export function buildBalanceBars(balance: Balance): readonly BalanceBar[] {
+  const { above, below } = findImbalancedMembers(balance);
   const outside = new Set([...above, ...below]);
-  const predicted = predictShares(balance);
+  const predicted = predictRebalancedAmounts(balance);
   const hasGroups = new Set(balance.shares.flatMap(({ group }) => group ?? [])).size > 1;
   return balance.shares
     .filter(({ amount }) => amount.state !== "none")
@@ -33,7 +33,7 @@ export function listBars(balance: Balance): readonly ShareBar[] {
       member,
       group: hasGroups ? (group ?? null) : null,
       amount,
-      value: readNumber(amount),
+      value: getNumericMetricValue(amount),
       after: predicted.get(member) ?? null,
       isOutside: outside.has(member),
     }))
@@ -41,9 +41,9 @@ export function listBars(balance: Balance): readonly ShareBar[] {
 }
 
 /** Sorts members without data first, then the others by distance from the mean. */
-export function rankBars(balance: Balance, bars: readonly ShareBar[]): readonly ShareBar[] {
-  const mean = computeLimits(balance)?.mean ?? 0;
-  const distance = ({ value }: ShareBar): number => (value === null ? Number.MAX_VALUE : Math.abs(value - mean));
+export function sortBarsByDeviation(balance: Balance, bars: readonly BalanceBar[]): readonly BalanceBar[] {
+  const mean = computeBalanceLimits(balance)?.mean ?? 0;
+  const distance = ({ value }: BalanceBar): number => (value === null ? Number.MAX_VALUE : Math.abs(value - mean));
   return bars.toSorted((one, other) => distance(other) - distance(one));
 }
 
@@ -51,10 +51,10 @@ export function rankBars(balance: Balance, bars: readonly ShareBar[]): readonly 
  * Picks the balance metric that the Balance tab shows first. Prefers the most severely imbalanced metric, then one that
  * has a limit, then any that has values.
  */
-export function pickMeasure(balances: readonly Balance[]): Balance | undefined {
+export function pickDefaultBalanceMetric(balances: readonly Balance[]): Balance | undefined {
   const skewed = balances.filter(({ verdict }) => verdict === "skewed");
   return (
-    skewed.sort((one, other) => compareSeverity(rateBalance(one) ?? "ok", rateBalance(other) ?? "ok"))[0] ??
+    skewed.sort((one, other) => compareSeverity(getBalanceHealthLevel(one) ?? "ok", getBalanceHealthLevel(other) ?? "ok"))[0] ??
     balances.find(({ verdict }) => verdict !== "no-goal") ??
     balances.find(({ shares }) => shares.some(({ amount }) => amount.state === "known")) ??
     balances[0]
@@ -68,7 +68,7 @@ export interface HistogramBin {
 }
 
 /** Counts the members in each of `count` equal-width bins from zero to `top`. */
-export function countBins(bars: readonly ShareBar[], top: number, count: number): readonly HistogramBin[] {
+export function buildHistogramBins(bars: readonly BalanceBar[], top: number, count: number): readonly HistogramBin[] {
   const bins = Array.from({ length: count }, (_, at) => ({ from: (at * top) / count, inside: 0, outside: 0 }));
   for (const { value, isOutside } of bars) {
     const bin = value === null ? undefined : bins[Math.min(count - 1, Math.floor((value / top) * count))];
@@ -81,10 +81,10 @@ export function countBins(bars: readonly ShareBar[], top: number, count: number)
  * Estimates the minimum duration of a rebalance from the server that sends or receives the most bytes. Returns null if
  * the size of any move is unknown.
  */
-export function estimateDurationMs({ moves }: BalancePlan, bytesPerSecond: number): number | null {
+export function estimateRebalanceDurationMs({ moves }: BalancePlan, bytesPerSecond: number): number | null {
   const transferred = new Map<string, number>();
   for (const { from, to, bytes } of moves) {
-    const size = readNumber(bytes);
+    const size = getNumericMetricValue(bytes);
     if (size === null) return null;
     for (const key of [`from ${from}`, `to ${to}`]) transferred.set(key, (transferred.get(key) ?? 0) + size);
   }
@@ -92,7 +92,7 @@ export function estimateDurationMs({ moves }: BalancePlan, bytesPerSecond: numbe
 }
 
 /** Returns the fraction of a data transfer that has completed, from 0 to 1, or null if its progress is unknown. */
-export function computeMovedShare({ leftBytes, totalBytes, first }: MoveProgress): number | null {
+export function computeTransferProgress({ leftBytes, totalBytes, first }: DataMoveProgress): number | null {
   const wholeBytes = totalBytes ?? first?.leftBytes ?? 0;
   return leftBytes === null || wholeBytes === 0 ? null : Math.max(0, 1 - leftBytes / wholeBytes);
 }
@@ -106,8 +106,8 @@ export function isRebalanceRun({ action }: Pick<RunRecord, "action">): boolean {
 }
 
 /** Returns the total bytes that a rebalancing plan moves, or null if the size of any move is unknown. */
-export function sumPlanBytes({ moves }: BalancePlan): number | null {
-  const sizes = moves.map(({ bytes }) => readNumber(bytes));
+export function sumBytesToMove({ moves }: BalancePlan): number | null {
+  const sizes = moves.map(({ bytes }) => getNumericMetricValue(bytes));
   return sizes.includes(null) ? null : sizes.reduce<number>((sum, size) => sum + (size ?? 0), 0);
 }
 
@@ -115,8 +115,8 @@ export function sumPlanBytes({ moves }: BalancePlan): number | null {
  * Each balance metric has its own estimate for a rebalancing action. Returns the estimate for this action that moves
  * the most bytes, because the others are partial. For example, the estimate for Kafka leaders omits follower replicas.
  */
-export function findFullPlan(plan: BalancePlan, balances: readonly Balance[]): BalancePlan {
+export function findLargestRebalancePlan(plan: BalancePlan, balances: readonly Balance[]): BalancePlan {
   return balances
     .flatMap((one) => (one.plan?.action === plan.action && one.plan.target === plan.target ? [one.plan] : []))
-    .reduce((largest, one) => ((sumPlanBytes(one) ?? 0) > (sumPlanBytes(largest) ?? Infinity) ? one : largest), plan);
+    .reduce((largest, one) => ((sumBytesToMove(one) ?? 0) > (sumBytesToMove(largest) ?? Infinity) ? one : largest), plan);
 }

@@ -1,31 +1,31 @@
 import { lazy, Suspense, useMemo, useState, type ReactElement } from "react";
 import type { Assessment } from "../../../contract/model/assessment";
 import type { Balance, BalancePlan } from "../../../contract/model/balance";
-import { computeLimits } from "../../../contract/logic/balance-limits";
+import { computeBalanceLimits } from "../../../contract/logic/balance-limits";
 import { getOptionValue, listOptionProblems } from "../../../contract/logic/recovery-options";
-import type { OptionValues, RecoveryOffer } from "../../../contract/model/recovery";
+import type { RecoveryOptionValues, RecoveryOffer } from "../../../contract/model/recovery";
 import { buildSeriesId } from "../../../contract/model/metric-history";
-import { listMetrics } from "../../../contract/logic/chart-metrics";
-import { evaluateBalance, rateBalance } from "../../../contract/logic/verdicts";
+import { listChartMetrics } from "../../../contract/logic/chart-metrics";
+import { evaluateBalance, getBalanceHealthLevel } from "../../../contract/logic/verdicts";
 import { formatCompactValue } from "../../charts/axis-model";
 import { MetricCard } from "../../charts/metric-card";
 import { useTranslator } from "../../i18n/translator";
 import { MetricValueText } from "../../components/metric-value-text";
 import { LevelIcon } from "../../components/level-icon";
-import { PlanButton } from "../../components/plan-button";
+import { PlanRecoveryButton } from "../../components/plan-button";
 import { VerdictBanner } from "../../components/verdict-banner";
 import {
-  estimateDurationMs,
-  findFullPlan,
-  sumPlanBytes,
-  listBars,
-  maxBars,
-  pickMeasure,
-  rankBars,
-  type ShareBar,
+  estimateRebalanceDurationMs,
+  findLargestRebalancePlan,
+  sumBytesToMove,
+  buildBalanceBars,
+  maxBalanceBars,
+  pickDefaultBalanceMetric,
+  sortBarsByDeviation,
+  type BalanceBar,
 } from "./balance-model";
-import { DiskMap } from "./disk-map";
-import { RunningMoves } from "./running-moves";
+import { DiskUsageHeatMap } from "./disk-map";
+import { DataTransferProgress } from "./running-moves";
 
 const BalanceChart = lazy(() => import("./balance-chart").then((file) => ({ default: file.BalanceChart })));
 const maxListed = 10;
@@ -35,18 +35,18 @@ const maxListed = 10;
  */
 export function BalancePage({ assessment }: { readonly assessment: Assessment }): ReactElement {
   const { balances } = assessment;
-  const [measure, setMeasure] = useState(() => pickMeasure(balances)?.measure);
-  const shown = balances.find((one) => one.measure === measure) ?? pickMeasure(balances);
+  const [measure, setMeasure] = useState(() => pickDefaultBalanceMetric(balances)?.measure);
+  const shown = balances.find((one) => one.measure === measure) ?? pickDefaultBalanceMetric(balances);
   const skewId = buildSeriesId({ kind: "skew", measure: shown?.measure ?? "" });
-  const skew = listMetrics({ ...assessment, members: [], nodes: [] }).find(({ id }) => id === skewId);
+  const skew = listChartMetrics({ ...assessment, members: [], nodes: [] }).find(({ id }) => id === skewId);
   const byDisk = balances.find(({ disks }) => disks !== undefined);
   return (
     <>
       <VerdictBanner verdict={evaluateBalance(assessment)} assessment={assessment} />
-      <RunningMoves assessment={assessment} />
+      <DataTransferProgress assessment={assessment} />
       {shown !== undefined && <MeasurePanel balance={shown} assessment={assessment} choose={setMeasure} />}
       <div className="pair">
-        {byDisk !== undefined && <DiskMap balance={byDisk} assessment={assessment} />}
+        {byDisk !== undefined && <DiskUsageHeatMap balance={byDisk} assessment={assessment} />}
         {skew !== undefined && <MetricCard assessment={assessment} metric={skew} span="week" />}
       </div>
     </>
@@ -61,8 +61,8 @@ interface MeasurePanelProps {
 
 function MeasurePanel({ balance, assessment, choose }: MeasurePanelProps): ReactElement {
   const { t } = useTranslator();
-  const bars = useMemo(() => listBars(balance), [balance]);
-  const limits = useMemo(() => computeLimits(balance), [balance]);
+  const bars = useMemo(() => buildBalanceBars(balance), [balance]);
+  const limits = useMemo(() => computeBalanceLimits(balance), [balance]);
   const renderPlaceholder = (code: string): ReactElement => (
     <p className="chart-empty" style={{ height: 270 }}>
       {t(code)}
@@ -73,7 +73,7 @@ function MeasurePanel({ balance, assessment, choose }: MeasurePanelProps): React
       <section className="card pad chart" aria-label={t("ui/balance")}>
         <div className="row wraps" style={{ gap: 4 }} role="group" aria-label={t("ui/balance.measure")}>
           {assessment.balances.map((one) => {
-            const level = rateBalance(one);
+            const level = getBalanceHealthLevel(one);
             return (
               <button
                 key={one.measure}
@@ -95,7 +95,7 @@ function MeasurePanel({ balance, assessment, choose }: MeasurePanelProps): React
             <BalanceChart label={t(balance.measure)} unit={balance.unit} bars={bars} limits={limits} />
           </Suspense>
         )}
-        <Legend bars={bars} hasLimit={limits?.high != null && bars.length <= maxBars} />
+        <Legend bars={bars} hasLimit={limits?.high != null && bars.length <= maxBalanceBars} />
       </section>
       <section className="card" aria-label={t(balance.measure)}>
         {balance.plan === null ? (
@@ -111,13 +111,13 @@ function MeasurePanel({ balance, assessment, choose }: MeasurePanelProps): React
   );
 }
 
-function Legend({ bars, hasLimit }: { readonly bars: readonly ShareBar[]; readonly hasLimit: boolean }): ReactElement {
+function Legend({ bars, hasLimit }: { readonly bars: readonly BalanceBar[]; readonly hasLimit: boolean }): ReactElement {
   const { t } = useTranslator();
   const entries = [
     ["range", hasLimit],
     ["outside", bars.some(({ isOutside }) => isOutside)],
-    ["after", bars.length <= maxBars && bars.some(({ after }) => after !== null)],
-    ["unread", bars.length <= maxBars && bars.some(({ value }) => value === null)],
+    ["after", bars.length <= maxBalanceBars && bars.some(({ after }) => after !== null)],
+    ["unread", bars.length <= maxBalanceBars && bars.some(({ value }) => value === null)],
   ] as const;
   return (
     <div className="legend">
@@ -142,9 +142,9 @@ function RebalanceEstimate({
   readonly assessment: Assessment;
 }): ReactElement {
   const { t, language } = useTranslator();
-  const fullPlan = findFullPlan(plan, assessment.balances);
+  const fullPlan = findLargestRebalancePlan(plan, assessment.balances);
   const count = plan.moves.reduce((sum, move) => sum + move.count, 0);
-  const totalBytes = sumPlanBytes(fullPlan);
+  const totalBytes = sumBytesToMove(fullPlan);
   return (
     <div className="estimate">
       <h2>{t("ui/balance.estimate")}</h2>
@@ -161,7 +161,7 @@ function RebalanceEstimate({
         </div>
       </div>
       <p className="dim small">{t("ui/balance-plan", { before: plan.skewBefore, after: plan.skewAfter })}</p>
-      <PlanButton
+      <PlanRecoveryButton
         key={plan.action}
         wanted={plan}
         assessment={assessment}
@@ -175,7 +175,7 @@ interface DurationNoteProps {
   readonly plan: BalancePlan;
   readonly offer: RecoveryOffer;
   readonly target: string;
-  readonly values: OptionValues;
+  readonly values: RecoveryOptionValues;
 }
 
 /** Shows the estimated minimum duration of a rebalance at the selected bandwidth limit. */
@@ -194,7 +194,7 @@ function DurationNote({
     throttle === undefined
       ? targets.find((one) => one.target === target)?.bytesPerSecond
       : getOptionValue(throttle, values) * 2 ** 20;
-  const atLeastMs = bytesPerSecond === undefined ? null : estimateDurationMs(plan, bytesPerSecond);
+  const atLeastMs = bytesPerSecond === undefined ? null : estimateRebalanceDurationMs(plan, bytesPerSecond);
   if (bytesPerSecond === undefined || atLeastMs === null) return null;
   return <p className="dim small">{t("ui/balance.duration", { atLeastMs, bytesPerSecond })}</p>;
 }
@@ -204,10 +204,10 @@ function BalanceTable({
   bars,
 }: {
   readonly balance: Balance;
-  readonly bars: readonly ShareBar[];
+  readonly bars: readonly BalanceBar[];
 }): ReactElement {
   const { t, language } = useTranslator();
-  const listed = bars.length > maxListed ? rankBars(balance, bars).slice(0, maxListed) : bars;
+  const listed = bars.length > maxListed ? sortBarsByDeviation(balance, bars).slice(0, maxListed) : bars;
   const hasAfter = bars.some(({ after }) => after !== null);
   return (
     <>

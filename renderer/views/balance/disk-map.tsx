@@ -1,9 +1,9 @@
 import type { ReactElement } from "react";
 import type { Assessment } from "../../../contract/model/assessment";
 import type { Balance } from "../../../contract/model/balance";
-import { formatUnit } from "../../../contract/i18n/format";
+import { formatValueWithUnit } from "../../../contract/i18n/format";
 import { useTranslator } from "../../i18n/translator";
-import { PlanButton } from "../../components/plan-button";
+import { PlanRecoveryButton } from "../../components/plan-button";
 
 interface DiskMapProps {
   readonly balance: Balance;
@@ -11,7 +11,7 @@ interface DiskMapProps {
 }
 
 /** A heat map of disk usage, starting with the server whose disks are most unevenly used. */
-export function DiskMap({ balance: { disks: servers = [], plan }, assessment }: DiskMapProps): ReactElement {
+export function DiskUsageHeatMap({ balance: { disks: servers = [], plan }, assessment }: DiskMapProps): ReactElement {
   const { t, language } = useTranslator();
   return (
     <section className="card">
@@ -28,7 +28,7 @@ export function DiskMap({ balance: { disks: servers = [], plan }, assessment }: 
             </span>
             <span className="row wraps" style={{ gap: 3 }}>
               {disks.map(({ path, used, isOutside }) => {
-                const share = formatUnit(used, "ratio", language);
+                const share = formatValueWithUnit(used, "ratio", language);
                 const text = `${member} ${path}: ${share}${isOutside ? t("ui/comma") + t("ui/balance.outside") : ""}`;
                 return (
                   <span
@@ -51,7 +51,7 @@ export function DiskMap({ balance: { disks: servers = [], plan }, assessment }: 
       </div>
       {plan !== null && (
         <div style={{ padding: "0 14px 12px" }}>
-          <PlanButton wanted={plan} assessment={assessment} />
+          <PlanRecoveryButton wanted={plan} assessment={assessment} />
         </div>
       )}
     </section>

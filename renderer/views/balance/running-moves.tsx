@@ -1,8 +1,8 @@
 import { Button, Progress } from "@mantine/core";
 import type { ReactElement } from "react";
-import { formatUnit } from "../../../contract/i18n/format";
+import { formatValueWithUnit } from "../../../contract/i18n/format";
 import type { Assessment } from "../../../contract/model/assessment";
-import type { MoveProgress } from "../../../contract/model/balance";
+import type { DataMoveProgress } from "../../../contract/model/balance";
 import type { RunRecord } from "../../../contract/model/recovery";
 import { request } from "../../api";
 import { useIsStale } from "../../components/level-icon";
@@ -10,11 +10,11 @@ import { useActionLabels } from "../../i18n/action-labels";
 import { useTranslator } from "../../i18n/translator";
 import { useViewedTime } from "../../state/clock";
 import type { RecoveryChoice } from "../../state/route";
-import { navigate, planAfterAcknowledging, storeRun, unwrapReply, useStore } from "../../state/store";
-import { computeMovedShare, isRebalanceRun } from "./balance-model";
+import { navigate, acknowledgeRunAndOpenPlan, storeRun, unwrapOrShowError, useStore } from "../../state/store";
+import { computeTransferProgress, isRebalanceRun } from "./balance-model";
 
 /** Shows the running data transfers with their progress, and a rebalancing run that is active or paused. */
-export function RunningMoves({ assessment }: { readonly assessment: Assessment }): ReactElement | null {
+export function DataTransferProgress({ assessment }: { readonly assessment: Assessment }): ReactElement | null {
   const { t } = useTranslator();
   const { clusterId, moves = [] } = assessment;
   const isNow = useViewedTime().atMs === undefined;
@@ -79,7 +79,7 @@ function RebalanceRun({ run, newest, assessment, canAct }: RebalanceRunProps): R
   const isPausing = run.acts.at(-1)?.kind === "stop-asked";
   const next = isPaused && canAct ? findResumeStep(run, assessment) : null;
   const pause = async (): Promise<void> => {
-    const stopped = await unwrapReply(request("recovery:stop", { runId: run.runId }));
+    const stopped = await unwrapOrShowError(request("recovery:stop", { runId: run.runId }));
     if (stopped !== null) storeRun(stopped);
   };
   return (
@@ -102,7 +102,7 @@ function RebalanceRun({ run, newest, assessment, canAct }: RebalanceRunProps): R
         <Button
           variant="default"
           flex="none"
-          onClick={() => void planAfterAcknowledging(newest, next, t("ui/acknowledged-by-next", { act: title(next) }))}
+          onClick={() => void acknowledgeRunAndOpenPlan(newest, next, t("ui/acknowledged-by-next", { act: title(next) }))}
         >
           {next.action === run.action ? t("ui/moves.resume") : title(next)}…
         </Button>
@@ -112,7 +112,7 @@ function RebalanceRun({ run, newest, assessment, canAct }: RebalanceRunProps): R
 }
 
 interface MoveRowProps {
-  readonly move: MoveProgress;
+  readonly move: DataMoveProgress;
   readonly pause: RecoveryChoice | null;
   readonly clusterId: string;
   readonly newest: RunRecord | undefined;
@@ -122,18 +122,18 @@ function MoveRow({ move, pause, clusterId, newest }: MoveRowProps): ReactElement
   const { t, said, language } = useTranslator();
   const { title } = useActionLabels();
   const { leftBytes, leftMs } = move;
-  const share = computeMovedShare(move);
+  const share = computeTransferProgress(move);
   const notes =
     leftBytes === null
       ? [t("ui/moves.unread")]
       : [
-          ...(share === null ? [] : [formatUnit(share, "ratio", language)]),
+          ...(share === null ? [] : [formatValueWithUnit(share, "ratio", language)]),
           t("ui/moves.left", { leftBytes }),
           leftMs === null ? t("ui/moves.no-rate") : t("ui/moves.time-left", { leftMs: Math.max(1_000, leftMs) }),
         ];
   const planPause = (wanted: RecoveryChoice): void => {
     if (newest !== undefined)
-      void planAfterAcknowledging(newest, wanted, t("ui/acknowledged-by-next", { act: title(wanted) }));
+      void acknowledgeRunAndOpenPlan(newest, wanted, t("ui/acknowledged-by-next", { act: title(wanted) }));
     else navigate({ kind: "cluster", clusterId, page: "recovery", wanted });
   };
   return (

@@ -12,7 +12,7 @@ interface AreaLineProps {
 }
 
 /** Draws a series as an SVG line with a filled area. An isolated point is drawn as a dot. */
-export function AreaLine({ points, gapMs, x, y, bottom }: AreaLineProps): ReactElement {
+export function AreaChartSeries({ points, gapMs, x, y, bottom }: AreaLineProps): ReactElement {
   const formatCoordinate = (at: number): string => at.toFixed(1);
   return (
     <>

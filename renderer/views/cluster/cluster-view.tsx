@@ -4,10 +4,10 @@ import { lazy, memo, Suspense, useEffect, type ReactElement } from "react";
 import type { Assessment } from "../../../contract/model/assessment";
 import { environments } from "../../../contract/model/inventory";
 import { isStale } from "../../../contract/logic/level";
-import { applyStaleness, statusAspects, unknownStatus } from "../../../contract/model/status";
+import { markStaleStatusUnknown, clusterStatusCategories, unknownStatus } from "../../../contract/model/status";
 import { request } from "../../api";
 import { useTranslator } from "../../i18n/translator";
-import { AutomaticTag } from "../../components/automatic-tag";
+import { AutoRecoveryTag } from "../../components/automatic-tag";
 import { useClock } from "../../state/clock";
 import { ClusterSettings } from "./settings/cluster-settings";
 import { ViewErrorBoundary } from "../../components/view-error-boundary";
@@ -18,8 +18,8 @@ import { MuteNotice, MuteMenu } from "../../components/mute-menu";
 import { ReportMenu } from "../../components/report-menu";
 import { DataAge } from "../../components/time";
 import { tabByAspect, clusterTabs, type ClusterTab, type RecoveryChoice } from "../../state/route";
-import { unwrapReply, navigate, loadCluster, useStore } from "../../state/store";
-import { Overview } from "./overview";
+import { unwrapOrShowError, navigate, loadCluster, useStore } from "../../state/store";
+import { ClusterHealthTab } from "./overview";
 
 const ServersPage = lazy(() => import("./servers-page").then((file) => ({ default: file.ServersPage })));
 const BalancePage = lazy(() => import("../balance/balance-page").then((file) => ({ default: file.BalancePage })));
@@ -110,10 +110,10 @@ function TabStatusIcon({
   readonly clusterId: string;
   readonly page: ClusterTab;
 }): ReactElement | null {
-  const aspect = statusAspects.find((one) => tabByAspect[one] === page);
+  const aspect = clusterStatusCategories.find((one) => tabByAspect[one] === page);
   const row = useStore(({ fleet }) => (aspect === undefined ? undefined : fleet?.get(clusterId)));
   const level = useClock((now) =>
-    aspect === undefined || row === undefined ? "ok" : applyStaleness(row.status ?? unknownStatus, row, now)[aspect],
+    aspect === undefined || row === undefined ? "ok" : markStaleStatusUnknown(row.status ?? unknownStatus, row, now)[aspect],
   );
   return level === "ok" ? null : <LevelIcon level={level} size={15} />;
 }
@@ -146,7 +146,7 @@ const ClusterHeader = memo(function ClusterHeader({ clusterId, isNow }: ClusterH
         <div className="row wraps grow">
           <h1 style={{ overflowWrap: "anywhere" }}>{name}</h1>
           <EnvironmentMenu clusterId={clusterId} />
-          {isNow && <AutomaticTag clusterId={clusterId} />}
+          {isNow && <AutoRecoveryTag clusterId={clusterId} />}
           <span className="dim">
             {has(`${engine}/title`) ? t(`${engine}/title`) : engine}
             {t("ui/comma")}
@@ -160,7 +160,7 @@ const ClusterHeader = memo(function ClusterHeader({ clusterId, isNow }: ClusterH
               variant="default"
               aria-label={t("ui/refresh")}
               title={t("ui/refresh")}
-              onClick={() => void unwrapReply(request("cluster:refresh", { clusterId }))}
+              onClick={() => void unwrapOrShowError(request("cluster:refresh", { clusterId }))}
             >
               <IconRefresh size={16} aria-hidden />
             </ActionIcon>
@@ -206,7 +206,7 @@ function EnvironmentMenu({ clusterId }: { readonly clusterId: string }): ReactEl
         {[...environments, null].map((one) => (
           <Menu.Item
             key={one ?? ""}
-            onClick={() => void unwrapReply(request("cluster:set-environment", { clusterId, environment: one }))}
+            onClick={() => void unwrapOrShowError(request("cluster:set-environment", { clusterId, environment: one }))}
           >
             {t(`ui/environment.${one ?? "none"}`)}
           </Menu.Item>
@@ -234,7 +234,7 @@ interface TabContentProps extends Omit<ClusterViewProps, "clusterId"> {
 function TabContent({ page, assessment, wanted, metric, atMs }: TabContentProps): ReactElement {
   switch (page) {
     case "overview":
-      return <Overview assessment={assessment} atMs={null} />;
+      return <ClusterHealthTab assessment={assessment} atMs={null} />;
     case "servers":
       return <ServersPage assessment={assessment} />;
     case "balance":

@@ -1,24 +1,24 @@
 import { memo, type ReactElement } from "react";
 import type { ClusterSummary } from "../../../contract/model/assessment";
-import { findNeighbours, type Neighbour } from "../../../contract/logic/platform";
+import { findRelatedClusters, type RelatedCluster } from "../../../contract/logic/platform";
 import { formatNameList } from "../../../contract/logic/verdicts";
 import { useTranslator } from "../../i18n/translator";
-import { LevelIcon, useCurrentLevel } from "../../components/level-icon";
+import { LevelIcon, useCurrentHealthLevel } from "../../components/level-icon";
 import { RootCauseAlert } from "../../components/root-cause";
 import { navigate, useStore } from "../../state/store";
-import { usePlatformOf, useRootCauses } from "../../state/use-platforms";
+import { useClusterPlatform, useRootCauses } from "../../state/use-platforms";
 
 const maxNeighbours = 12;
 
-function useNeighbours(clusterId: string): readonly Neighbour<ClusterSummary>[] {
+function useNeighbours(clusterId: string): readonly RelatedCluster<ClusterSummary>[] {
   const fleet = useStore((state) => state.fleet);
   const own = fleet?.get(clusterId);
-  return own === undefined ? [] : findNeighbours(own, fleet?.values() ?? []);
+  return own === undefined ? [] : findRelatedClusters(own, fleet?.values() ?? []);
 }
 
 /** Shows an alert for each failed related cluster or unreachable host that probably causes this cluster's problems. */
-export const LikelyCauses = memo(function LikelyCauses({ clusterId }: { readonly clusterId: string }): ReactElement {
-  const platform = usePlatformOf(clusterId);
+export const LikelyCauseAlerts = memo(function LikelyCauseAlerts({ clusterId }: { readonly clusterId: string }): ReactElement {
+  const platform = useClusterPlatform(clusterId);
   const causes = useRootCauses(platform === undefined ? [] : [platform]).filter(({ affected }) =>
     affected.includes(clusterId),
   );
@@ -39,7 +39,7 @@ export const ColocatedClusters = memo(function ColocatedClusters({
 }): ReactElement | null {
   const { t } = useTranslator();
   const neighbours = useNeighbours(clusterId);
-  const isOnPlatform = usePlatformOf(clusterId) !== undefined;
+  const isOnPlatform = useClusterPlatform(clusterId) !== undefined;
   if (neighbours.length === 0) return null;
   return (
     <section className="card pad">
@@ -63,13 +63,13 @@ export const ColocatedClusters = memo(function ColocatedClusters({
   );
 });
 
-function NeighbourRow({ cluster, sharedHosts, relation }: Neighbour<ClusterSummary>): ReactElement {
+function NeighbourRow({ cluster, sharedHosts, relation }: RelatedCluster<ClusterSummary>): ReactElement {
   const { t, has } = useTranslator();
   const { clusterId, name, engine } = cluster;
   return (
     <li>
       <span className="row">
-        <LevelIcon level={useCurrentLevel(cluster)} />
+        <LevelIcon level={useCurrentHealthLevel(cluster)} />
         <button
           type="button"
           className="plain-button link strong"

@@ -1,18 +1,18 @@
 import type { Assessment } from "../../../contract/model/assessment";
-import type { DetailTableData, MemberAgreement } from "../../../contract/model/consistency";
+import type { DetailTableData, MemberValueComparison } from "../../../contract/model/consistency";
 import type { ObservedMetric } from "../../../contract/model/metric";
 
 /**
  * Sorts the consistency checks: first those on which members disagree, then those with an unknown result, then those
  * that pass.
  */
-export function sortByVerdict(tables: readonly MemberAgreement[]): readonly MemberAgreement[] {
+export function sortDisagreementsFirst(tables: readonly MemberValueComparison[]): readonly MemberValueComparison[] {
   const order = ["broken", "unknown", "holds"];
   return tables.toSorted((one, other) => order.indexOf(one.verdict) - order.indexOf(other.verdict));
 }
 
 /** Returns the value that the most members report, or null if no member reported a value. */
-export function findMostCommonValue({ witnesses }: MemberAgreement): (ObservedMetric & { state: "known" }) | null {
+export function findMostCommonValue({ witnesses }: MemberValueComparison): (ObservedMetric & { state: "known" }) | null {
   const counts = new Map<string, { figure: ObservedMetric & { state: "known" }; count: number }>();
   for (const { says } of witnesses) {
     if (says.state !== "known") continue;

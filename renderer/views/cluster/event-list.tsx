@@ -1,11 +1,11 @@
 import { IconCrown, IconFileText, IconUser } from "@tabler/icons-react";
 import { useState, type ReactElement } from "react";
-import { formatUnit } from "../../../contract/i18n/format";
-import type { TimelineEvent, Takeover } from "../../../contract/logic/timeline";
+import { formatValueWithUnit } from "../../../contract/i18n/format";
+import type { TimelineEvent, LeaderChangeEvent } from "../../../contract/logic/timeline";
 import { useEventText } from "../../i18n/event-text";
 import { useTranslator } from "../../i18n/translator";
 import { LevelIcon } from "../../components/level-icon";
-import { Timestamp, useBriefAge } from "../../components/time";
+import { Timestamp, useElapsedTimeText } from "../../components/time";
 import { FailoverCause } from "./failover-cause";
 
 const collapsedEventCount = 6;
@@ -63,7 +63,7 @@ export function EventList({ clusterId, all, show, showLogs }: EventListProps): R
   );
 }
 
-function FailoverCauseToggle(props: { readonly clusterId: string; readonly takeover: Takeover }): ReactElement {
+function FailoverCauseToggle(props: { readonly clusterId: string; readonly takeover: LeaderChangeEvent }): ReactElement {
   const { t } = useTranslator();
   const [isOpen, setOpen] = useState(false);
   return (
@@ -94,8 +94,8 @@ function EventIcon({ happening }: { readonly happening: TimelineEvent }): ReactE
 function FindingDuration({ fromMs, untilMs, end, times }: Extract<TimelineEvent, { kind: "finding" }>): ReactElement {
   const { t, language } = useTranslator();
   // For an ongoing finding, show the time since it began, updated every second.
-  const age = useBriefAge(fromMs);
-  const length = end === "lasts" ? age : formatUnit(Math.max(1_000, untilMs - fromMs), "duration", language);
+  const age = useElapsedTimeText(fromMs);
+  const length = end === "lasts" ? age : formatValueWithUnit(Math.max(1_000, untilMs - fromMs), "duration", language);
   return (
     <span className="dim">
       {t(`ui/happened.${end}`, { length })}

@@ -1,7 +1,7 @@
 import { useEffect, useState, type ReactElement } from "react";
 import type { EventHistory } from "../../../contract/model/event-history";
 import type { Message } from "../../../contract/i18n/message";
-import type { Takeover } from "../../../contract/logic/timeline";
+import type { LeaderChangeEvent } from "../../../contract/logic/timeline";
 import { escapeInvisibleChars } from "../../../contract/logic/escape-invisible";
 import { explainTakeover, maxLogDelayMs } from "../../../contract/logic/explain-takeover";
 import { request } from "../../api";
@@ -15,7 +15,7 @@ const lookbackMs = 2 * 3_600_000;
 
 interface FailoverCauseProps {
   readonly clusterId: string;
-  readonly takeover: Takeover;
+  readonly takeover: LeaderChangeEvent;
 }
 
 /**

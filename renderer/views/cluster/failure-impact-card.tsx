@@ -3,7 +3,7 @@ import type { Assessment } from "../../../contract/model/assessment";
 import { compareSeverity } from "../../../contract/logic/level";
 import type { FailureImpact, FaultTolerance } from "../../../contract/model/tolerance";
 import { useTranslator } from "../../i18n/translator";
-import { useAutomaticLabel } from "../../components/automatic-tag";
+import { useAutoRecoveryLabel } from "../../components/automatic-tag";
 import { useLastRunDuration } from "../recovery/last-run-duration";
 
 /** The maximum number of distinct failure outcomes shown. */
@@ -17,7 +17,7 @@ export const FailureImpactCard = memo(function FailureImpactCard({
   ifGone,
 }: Pick<Assessment, "clusterId" | "tolerances" | "ifGone">): ReactElement {
   const { t, said } = useTranslator();
-  const isAutomatic = useAutomaticLabel(clusterId) === "ui/auto-failover.on";
+  const isAutomatic = useAutoRecoveryLabel(clusterId) === "ui/auto-failover.on";
   return (
     <section className="card pad">
       <h2>{t("ui/what-if")}</h2>

@@ -3,28 +3,28 @@ import { IconArrowRight, IconChevronDown } from "@tabler/icons-react";
 import { Fragment, memo, type ReactElement } from "react";
 import {
   listSuggestedActions,
-  selectTopActions,
+  selectTopSuggestedActions,
   type SuggestedAction,
 } from "../../../contract/logic/suggested-actions";
 import type { Assessment } from "../../../contract/model/assessment";
 import {
-  listConsequenceChain,
+  listCausedFindingsInOrder,
   listDownMembers,
   getFindingMessage,
-  listRootFindings,
+  listRootCauseFindings,
 } from "../../../contract/logic/findings";
 import { maxEvidencePerFinding, type Finding } from "../../../contract/model/health";
 import { formatNameList } from "../../../contract/logic/verdicts";
 import { useActionLabels } from "../../i18n/action-labels";
 import { useTranslator } from "../../i18n/translator";
 import { useViewedTime } from "../../state/clock";
-import { useEvidence } from "../../components/evidence-drawer";
+import { useOpenEvidence } from "../../components/evidence-drawer";
 import { LevelIcon } from "../../components/level-icon";
-import { Timestamp, useBriefAge } from "../../components/time";
+import { Timestamp, useElapsedTimeText } from "../../components/time";
 import type { RecoveryChoice } from "../../state/route";
 import { navigate, useStore } from "../../state/store";
 import { UnmonitoredMemberActions } from "../add-cluster/discover-again";
-import { useCandidateLagText } from "../recovery/last-lag";
+import { useFailoverTargetLagText } from "../recovery/last-lag";
 import { useLastRunDuration } from "../recovery/last-run-duration";
 
 const maxConsequences = 4;
@@ -35,9 +35,9 @@ type FindingsData = Pick<Assessment, "clusterId" | "findings" | "recoveries"> & 
  * Lists a cluster's findings: the most severe one with related findings and recovery actions, then the others on one
  * line each.
  */
-export const Findings = memo(function Findings(assessment: FindingsData): ReactElement | null {
+export const ClusterFindingList = memo(function ClusterFindingList(assessment: FindingsData): ReactElement | null {
   const { t } = useTranslator();
-  const [worst, ...others] = listRootFindings(assessment.findings);
+  const [worst, ...others] = listRootCauseFindings(assessment.findings);
   if (worst === undefined) return null;
   return (
     <>
@@ -64,7 +64,7 @@ interface FindingProps {
 function WorstFinding({ finding, assessment }: FindingProps): ReactElement {
   const { said, has, t } = useTranslator();
   const isNow = useViewedTime().atMs === undefined && !assessment.isOld;
-  const shown = selectTopActions(finding, assessment.findings, assessment.recoveries);
+  const shown = selectTopSuggestedActions(finding, assessment.findings, assessment.recoveries);
   // Collect the members that are down, to name them under the finding's headline. The headline often names only the
   // affected servers and not the failed ones.
   const all = finding.subject.kind === "member" ? [] : listDownMembers(assessment.findings);
@@ -79,7 +79,7 @@ function WorstFinding({ finding, assessment }: FindingProps): ReactElement {
         </h2>
         {finding.reason !== undefined && <p>{said(finding.reason)}</p>}
         {down.length > 0 && <p className="strong">{t("ui/servers-down", { members: formatNameList(down) })}</p>}
-        <ConsequenceChain links={listConsequenceChain(finding, assessment.findings)} />
+        <ConsequenceChain links={listCausedFindingsInOrder(finding, assessment.findings)} />
         <FindingDetails finding={finding} isRemedyShown={isNow && best === undefined} />
         {isNow && <UnmonitoredMemberActions clusterId={assessment.clusterId} code={finding.code} />}
       </div>
@@ -96,7 +96,7 @@ function WorstFinding({ finding, assessment }: FindingProps): ReactElement {
 
 function FindingAge({ sinceMs }: { readonly sinceMs: number }): ReactElement {
   const { t } = useTranslator();
-  return <span className="tag age">{t("ui/for-age", { age: useBriefAge(sinceMs) })}</span>;
+  return <span className="tag age">{t("ui/for-age", { age: useElapsedTimeText(sinceMs) })}</span>;
 }
 
 /**
@@ -140,7 +140,7 @@ function FindingDetails({
   readonly isRemedyShown: boolean;
 }): ReactElement {
   const { t, said, has } = useTranslator();
-  const show = useEvidence();
+  const show = useOpenEvidence();
   const getFindingText = (part: "meaning" | "remedy"): string => {
     const one = getFindingMessage(finding, has, part);
     return has(one.code) ? said(one) : "";
@@ -234,7 +234,7 @@ function RecoveryCostDetails({
   readonly assessment: Assessment;
   readonly act: RecoveryChoice;
 }): ReactElement {
-  const lag = useCandidateLagText(assessment, act, assessment.takenAt);
+  const lag = useFailoverTargetLagText(assessment, act, assessment.takenAt);
   const lastTime = useLastRunDuration(assessment.clusterId, act.action);
   return (
     <>
@@ -256,7 +256,7 @@ function OtherFinding({ finding, assessment }: FindingProps): ReactElement {
   const { clusterId, findings, recoveries } = assessment;
   const [act] = listSuggestedActions(finding, findings, recoveries).filter(({ objections }) => objections.length === 0);
   const wanted = act?.target == null ? null : { action: act.action, target: act.target };
-  const age = useBriefAge(finding.firstSeenAt);
+  const age = useElapsedTimeText(finding.firstSeenAt);
   return (
     <li className="row" style={{ alignItems: "start" }}>
       <span style={{ paddingTop: 2 }}>
@@ -270,7 +270,7 @@ function OtherFinding({ finding, assessment }: FindingProps): ReactElement {
           <span className="dim small nowrap">{age}</span> <IconChevronDown size={12} className="dim" aria-hidden />
         </summary>
         {finding.reason !== undefined && <p>{said(finding.reason)}</p>}
-        <ConsequenceChain links={listConsequenceChain(finding, findings)} />
+        <ConsequenceChain links={listCausedFindingsInOrder(finding, findings)} />
         <FindingDetails finding={finding} isRemedyShown />
         <UnmonitoredMemberActions clusterId={assessment.clusterId} code={finding.code} />
       </details>

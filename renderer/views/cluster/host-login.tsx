@@ -3,15 +3,15 @@ import { useState, type ReactElement } from "react";
 import type { Login, LoginChange, Node } from "../../../contract/model/inventory";
 import { request } from "../../api";
 import { useTranslator } from "../../i18n/translator";
-import { unwrapReply } from "../../state/store";
-import { TransportSelect } from "../../components/transport-select";
+import { unwrapOrShowError } from "../../state/store";
+import { SshClientSelect } from "../../components/transport-select";
 
 /** A link that opens a dialog for changing a host's SSH user, port and client. */
-export function HostLogin({ clusterId, node }: { readonly clusterId: string; readonly node: string }): ReactElement {
+export function ChangeSshLoginLink({ clusterId, node }: { readonly clusterId: string; readonly node: string }): ReactElement {
   const { t } = useTranslator();
   const [nodes, setNodes] = useState<readonly Node[] | null>(null);
   const kept = nodes?.find((one) => one.node === node);
-  const open = async (): Promise<void> => setNodes(await unwrapReply(request("logins:read", { clusterId })));
+  const open = async (): Promise<void> => setNodes(await unwrapOrShowError(request("logins:read", { clusterId })));
   return (
     <>
       <Anchor
@@ -34,7 +34,7 @@ export function HostLogin({ clusterId, node }: { readonly clusterId: string; rea
             kept={kept.login}
             save={async (change, isForAll) => {
               const names = isForAll ? (nodes ?? []).map((one) => one.node) : [node];
-              const changed = await unwrapReply(request("logins:change", { clusterId, nodes: names, change }));
+              const changed = await unwrapOrShowError(request("logins:change", { clusterId, nodes: names, change }));
               if (changed !== null) setNodes(null);
             }}
           />
@@ -76,7 +76,7 @@ function LoginForm({
     >
       <Stack>
         <Text size="sm">{t("ui/login.help", { host: kept.host })}</Text>
-        <TransportSelect value={transport} change={setTransport} isFirst />
+        <SshClientSelect value={transport} change={setTransport} isFirst />
         <Group grow>
           <TextInput label={t("ui/user")} value={user} onChange={(event) => setUser(event.currentTarget.value)} />
           <NumberInput label={t("ui/port")} value={port} onChange={setPort} min={1} max={65535} allowDecimal={false} />

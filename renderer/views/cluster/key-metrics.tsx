@@ -1,6 +1,6 @@
 import type { ReactElement } from "react";
 import type { Assessment } from "../../../contract/model/assessment";
-import { listMetrics, type ChartMetric } from "../../../contract/logic/chart-metrics";
+import { listChartMetrics, type ChartMetric } from "../../../contract/logic/chart-metrics";
 import { formatCompactValue } from "../../charts/axis-model";
 import { useMetricLabel } from "../../charts/shared";
 import { useTranslator } from "../../i18n/translator";
@@ -13,7 +13,7 @@ export function KeyMetricTiles({ assessment }: { readonly assessment: Assessment
   const { t } = useTranslator();
   return (
     <div className="tiles" role="group" aria-label={t("ui/key-figures")}>
-      {pickKeyMetrics(assessment.engine, listMetrics(assessment)).map((metric) => (
+      {pickKeyMetrics(assessment.engine, listChartMetrics(assessment)).map((metric) => (
         <MetricTile key={metric.id} metric={metric} clusterId={assessment.clusterId} />
       ))}
     </div>

@@ -1,16 +1,16 @@
 import type { ReactElement } from "react";
 import type { Assessment } from "../../../contract/model/assessment";
 import { buildTopology } from "../../../contract/logic/build-topology";
-import type { AspectVerdict } from "../../../contract/logic/verdicts";
+import type { BalanceOrConsistencyVerdict } from "../../../contract/logic/verdicts";
 import { useTranslator } from "../../i18n/translator";
 import { ViewedTimeContext } from "../../state/clock";
 import { useIsStale } from "../../components/level-icon";
 import { TopologyDiagram } from "../../components/topology/topology";
 import { VerdictBanner } from "../../components/verdict-banner";
 import { useStableValue } from "../../state/use-stable-value";
-import { Findings } from "./findings";
+import { ClusterFindingList } from "./findings";
 import { KeyMetricTiles } from "./key-metrics";
-import { LikelyCauses, ColocatedClusters } from "./colocated-clusters";
+import { LikelyCauseAlerts, ColocatedClusters } from "./colocated-clusters";
 import { ServerTable } from "./servers";
 import { Timeline } from "./timeline";
 import { selectWorkloadMetric } from "./timeline-model";
@@ -29,11 +29,11 @@ interface OverviewProps {
  * The Health tab: findings and recoveries, topology, failure impact and the timeline, for the live state or a past
  * time.
  */
-export function Overview({ assessment, atMs }: OverviewProps): ReactElement {
+export function ClusterHealthTab({ assessment, atMs }: OverviewProps): ReactElement {
   const load = useStableValue(selectWorkloadMetric(assessment));
   return (
     <>
-      {atMs === null && assessment.level !== "ok" && <LikelyCauses clusterId={assessment.clusterId} />}
+      {atMs === null && assessment.level !== "ok" && <LikelyCauseAlerts clusterId={assessment.clusterId} />}
       <HealthSummary assessment={assessment} />
       {/* The timeline always ends at the present, even in a historical view. */}
       <ViewedTimeContext.Provider value={null}>
@@ -49,7 +49,7 @@ export function Overview({ assessment, atMs }: OverviewProps): ReactElement {
  * Builds the status banner content for a cluster with no findings. The banner mentions any findings that are suppressed
  * because a host is in maintenance.
  */
-function describeHealthy({ level, members, setAside }: Assessment): AspectVerdict {
+function describeHealthy({ level, members, setAside }: Assessment): BalanceOrConsistencyVerdict {
   const detail =
     setAside.length > 0
       ? { code: "ui/healthy.set-aside", facts: { count: setAside.length } }
@@ -66,7 +66,7 @@ function HealthSummary({ assessment }: { readonly assessment: Assessment }): Rea
   const hasReplication = topology.groups.some(({ title, links }) => title === null && links.length > 0);
   return (
     <>
-      <Findings
+      <ClusterFindingList
         clusterId={clusterId}
         findings={findings}
         isOld={isOld}

@@ -3,9 +3,9 @@ import { useEffect, useState, type ReactElement } from "react";
 import type { RequestReply } from "../../../contract/ipc/channels";
 import type { HealthLevel } from "../../../contract/model/health";
 import {
-  countByStatus,
-  groupBlockers,
-  listWorkingTargets,
+  countPreflightResults,
+  groupPreflightBlockers,
+  listTargetsPassingPreflight,
   type PreflightRecovery,
   type PreflightStatus,
 } from "../../../contract/model/preflight";
@@ -79,7 +79,7 @@ function PreflightReport({ clusterId, result }: ReportProps): ReactElement {
   return (
     <Stack gap="sm">
       <Group justify="space-between" wrap="nowrap">
-        <Text fw={600}>{t("discover/preflight.summary", { name, ...countByStatus(reply.value) })}</Text>
+        <Text fw={600}>{t("discover/preflight.summary", { name, ...countPreflightResults(reply.value) })}</Text>
         {again}
       </Group>
       <Text size="sm">{t("discover/preflight.method")}</Text>
@@ -101,7 +101,7 @@ function PreflightReport({ clusterId, result }: ReportProps): ReactElement {
 export function PreflightNotice(props: { readonly clusterId: string; readonly dismiss: () => void }): ReactElement {
   const { t, said } = useTranslator();
   const [reply] = usePreflight(props.clusterId);
-  const counts = reply?.ok === true ? countByStatus(reply.value) : null;
+  const counts = reply?.ok === true ? countPreflightResults(reply.value) : null;
   const isMissing = reply !== null && (!reply.ok || counts?.blocked !== 0 || reply.value.problems.length > 0);
   return (
     <Alert
@@ -155,7 +155,7 @@ function PreflightRunning(): ReactElement {
 function RecoveryRow({ recovery }: { readonly recovery: PreflightRecovery }): ReactElement {
   const { t, said } = useTranslator();
   const { action, status, checks, reasons } = recovery;
-  const working = listWorkingTargets(recovery);
+  const working = listTargetsPassingPreflight(recovery);
   const scenarios = new Set(checks.flatMap(({ scenario }) => (scenario === null ? [] : [said(scenario)])));
   const warnings = new Set(checks.flatMap((check) => check.warnings.map(said)));
   const planned = working.length === 0 ? [] : [t("discover/preflight.planned-for", { targets: working.join(", ") })];
@@ -171,7 +171,7 @@ function RecoveryRow({ recovery }: { readonly recovery: PreflightRecovery }): Re
         <Text size="sm" fw={600}>
           {t(action)}
         </Text>
-        {groupBlockers(recovery).map(({ blocker, targets }, at) => (
+        {groupPreflightBlockers(recovery).map(({ blocker, targets }, at) => (
           <Text key={at} size="sm" style={wrappingStyle}>
             [{escapeInvisibleChars(targets.join(", "))}] {said(blocker)}
           </Text>

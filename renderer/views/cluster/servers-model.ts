@@ -36,7 +36,7 @@ const isHostMetric = (name: string): boolean => name.startsWith("linux/");
 /**
  * Lists the metric names that can be columns of the server table, with database or service metrics before host metrics.
  */
-export function listColumns(rows: readonly ServerRow[]): readonly string[] {
+export function listServerTableColumns(rows: readonly ServerRow[]): readonly string[] {
   return [...new Set(rows.flatMap(({ figures }) => [...figures.keys()]))]
     .filter((name) => !Object.values(limitMetricNames).some((limit) => name.endsWith(limit)))
     .toSorted((one, other) => Number(isHostMetric(one)) - Number(isHostMetric(other)));
@@ -63,7 +63,7 @@ const defaultHostMetrics = ["linux/figure.cpu", "linux/figure.memoryUsed", "linu
 const maxEngineColumns = 2;
 
 /** Returns the default columns: up to two engine metrics, plus host CPU, memory and disk usage. */
-export function getDefaultColumns(all: readonly string[]): readonly string[] {
+export function getDefaultServerColumns(all: readonly string[]): readonly string[] {
   const own = all.filter((name) => !isHostMetric(name));
   const chosen = preferredMetrics.flatMap((end) => own.filter((name) => name.endsWith(end))).slice(0, maxEngineColumns);
   const first = chosen.length > 0 ? chosen : own.slice(0, maxEngineColumns);

@@ -3,7 +3,7 @@ import { memo, type ReactElement } from "react";
 import type { Assessment } from "../../../contract/model/assessment";
 import type { NodeView } from "../../../contract/model/health";
 import { useTranslator } from "../../i18n/translator";
-import { HostLogin } from "./host-login";
+import { ChangeSshLoginLink } from "./host-login";
 import { LevelIcon } from "../../components/level-icon";
 import { Timestamp } from "../../components/time";
 import { VirtualRows } from "../../components/virtual-rows";
@@ -73,7 +73,7 @@ const HostRow = memo(function HostRow(props: Omit<NodeView, "figures"> & { reado
         >
           {t("ui/stop-host")}
         </Anchor>
-        <HostLogin clusterId={clusterId} node={node} />
+        <ChangeSshLoginLink clusterId={clusterId} node={node} />
       </span>
     </div>
   );

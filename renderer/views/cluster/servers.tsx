@@ -9,12 +9,12 @@ import { LevelIcon } from "../../components/level-icon";
 import { VirtualRows } from "../../components/virtual-rows";
 import { useStableValue } from "../../state/use-stable-value";
 import {
-  listColumns,
+  listServerTableColumns,
   isUtilisationMetric,
   findMetricLimit,
   sortServerRows,
   buildServerRows,
-  getDefaultColumns,
+  getDefaultServerColumns,
   type SortOrder,
   type ServerRow,
 } from "./servers-model";
@@ -24,8 +24,8 @@ import { useSavedColumns } from "./use-saved-columns";
 export function ServerTable({ assessment }: { readonly assessment: Assessment }): ReactElement {
   const { t } = useTranslator();
   const rows = buildServerRows(assessment);
-  const all = useStableValue(listColumns(rows));
-  const [columns, saveColumns] = useSavedColumns(assessment.engine, all, getDefaultColumns);
+  const all = useStableValue(listServerTableColumns(rows));
+  const [columns, saveColumns] = useSavedColumns(assessment.engine, all, getDefaultServerColumns);
   const [order, setOrder] = useState<SortOrder | null>(null);
   const turn = (column: string | null): void =>
     setOrder(order?.column === column && !order.isFalling ? { column, isFalling: true } : { column, isFalling: false });

@@ -3,7 +3,7 @@ import type { MetricUnit } from "../../../contract/model/metric";
 import type { HealthLevel } from "../../../contract/model/health";
 import type { MetricHistory } from "../../../contract/model/metric-history";
 import { compareSeverity } from "../../../contract/logic/level";
-import { listMetrics } from "../../../contract/logic/chart-metrics";
+import { listChartMetrics } from "../../../contract/logic/chart-metrics";
 import { getDateFormat } from "../../../contract/i18n/format";
 import type { Language } from "../../../contract/i18n/message";
 import type { TimeSpan } from "../../charts/history-model";
@@ -29,7 +29,7 @@ const maxLoadSeries = 199;
  * because a partial sum would be misleading.
  */
 export function selectWorkloadMetric(assessment: Assessment): WorkloadMetric | null {
-  const metrics = listMetrics(assessment).filter(
+  const metrics = listChartMetrics(assessment).filter(
     ({ group, lines }) => (group === "servers" || group === "hosts") && lines.length <= maxLoadSeries,
   );
   const [first] = workloadPatterns.flatMap((pattern) => metrics.filter(({ id }) => pattern.test(id)));
@@ -94,7 +94,7 @@ export interface TimelineMarker {
   readonly level: HealthLevel;
 }
 
-export interface PositionedMarker extends TimelineMarker {
+export interface PositionedTimelineMarker extends TimelineMarker {
   readonly x: number;
   /** The marker's label, and whether it is drawn left or right of the marker. Null if there is no room for a label. */
   readonly name: { readonly text: string; readonly side: "left" | "right" } | null;
@@ -110,18 +110,18 @@ const maxMarkers = 24;
  * Computes the x position and label placement of each event marker on the timeline. The most severe events get labels
  * first, and a label that would overlap another is omitted.
  */
-export function positionMarkers(
+export function layOutTimelineMarkers(
   marks: readonly TimelineMarker[],
   range: TimeSpan,
   width: number,
-): readonly PositionedMarker[] {
+): readonly PositionedTimelineMarker[] {
   const x = ({ atMs }: TimelineMarker): number => ((atMs - range.fromMs) / (range.untilMs - range.fromMs)) * width;
   const taken: { from: number; until: number }[] = [];
   return marks
     .filter(({ atMs }) => atMs > range.fromMs && atMs < range.untilMs)
     .toSorted((one, other) => compareSeverity(one.level, other.level) || other.atMs - one.atMs)
     .slice(0, maxMarkers)
-    .map((mark): PositionedMarker => {
+    .map((mark): PositionedTimelineMarker => {
       const at = x(mark);
       const text = mark.text.length > maxLabelLength ? `${mark.text.slice(0, maxLabelLength - 1)}…` : mark.text;
       const length = labelPaddingPx + estimateTextWidth(text);

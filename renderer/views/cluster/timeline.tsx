@@ -2,27 +2,27 @@ import { Alert } from "@mantine/core";
 import { useElementSize } from "@mantine/hooks";
 import { IconHistory } from "@tabler/icons-react";
 import { memo, useState, type ReactElement } from "react";
-import { formatUnit } from "../../../contract/i18n/format";
+import { formatValueWithUnit } from "../../../contract/i18n/format";
 import { buildSeriesId, type MetricHistory } from "../../../contract/model/metric-history";
 import type { EventHistory } from "../../../contract/model/event-history";
 import { buildEventTimeline, getTimelineEventLevel, type TimelineEvent } from "../../../contract/logic/timeline";
 import { useEventText } from "../../i18n/event-text";
 import { useTranslator } from "../../i18n/translator";
-import { AreaLine } from "./area-line";
-import { LevelStrip } from "../../components/day-strip";
-import { buildLevelSpans, getChartTimeSpan, type TimeSpan } from "../../charts/history-model";
+import { AreaChartSeries } from "./area-line";
+import { HealthLevelStrip } from "../../components/day-strip";
+import { buildHealthLevelSpans, getChartTimeSpan, type TimeSpan } from "../../charts/history-model";
 import { useMetricHistory } from "../../state/use-metric-history";
 import { useEventHistory } from "../../state/use-event-history";
 import { navigate, showClusterAtTime, useStore } from "../../state/store";
 import { EventList } from "./event-list";
 import {
   computeWorkloadPoints,
-  positionMarkers,
+  layOutTimelineMarkers,
   formatTimeTick,
   computeTimeTicks,
   type WorkloadMetric,
   type TimelineMarker,
-  type PositionedMarker,
+  type PositionedTimelineMarker,
 } from "./timeline-model";
 
 const spansMs = { hour: 3_600_000, day: 86_400_000, week: 7 * 86_400_000 } as const;
@@ -142,7 +142,7 @@ function TimelineChart({ history, whole, load, marks, atMs, choose }: TimelineCh
   const { ref, width } = useElementSize();
   const x = (atMs: number): number => ((atMs - whole.fromMs) / (whole.untilMs - whole.fromMs)) * width;
   const points = load === null ? [] : computeWorkloadPoints(history, load);
-  const spans = buildLevelSpans(
+  const spans = buildHealthLevelSpans(
     history.series.find(({ series }) => series === levelSeriesId)?.points ?? [],
     history.stepMs,
     history.gapMs,
@@ -155,7 +155,7 @@ function TimelineChart({ history, whole, load, marks, atMs, choose }: TimelineCh
   // Formats a workload value. Counts are rounded to whole numbers, because averaging over a time step can produce
   // fractions.
   const formatValue = (value: number): string =>
-    formatUnit(load?.unit === "count" ? Math.round(value) : value, load?.unit ?? "count", language);
+    formatValueWithUnit(load?.unit === "count" ? Math.round(value) : value, load?.unit ?? "count", language);
   return (
     // This chart is mouse-only. Keyboard users choose a time from the event list below.
     <div
@@ -168,7 +168,7 @@ function TimelineChart({ history, whole, load, marks, atMs, choose }: TimelineCh
       }}
     >
       <div style={{ position: "absolute", top: heights.marks }}>
-        {width > 0 && <LevelStrip whole={whole} spans={spans} width={width} height={heights.strip} />}
+        {width > 0 && <HealthLevelStrip whole={whole} spans={spans} width={width} height={heights.strip} />}
       </div>
       <svg className="timeline" width={width} height={bottom + heights.ticks} aria-hidden>
         {computeTimeTicks(whole)
@@ -181,7 +181,7 @@ function TimelineChart({ history, whole, load, marks, atMs, choose }: TimelineCh
               </text>
             </g>
           ))}
-        <AreaLine points={points} gapMs={history.gapMs} x={x} y={y} bottom={bottom} />
+        <AreaChartSeries points={points} gapMs={history.gapMs} x={x} y={y} bottom={bottom} />
         {load !== null && now !== undefined && (
           <text x={0} y={top - 7}>
             {t(load.figure)}
@@ -192,7 +192,7 @@ function TimelineChart({ history, whole, load, marks, atMs, choose }: TimelineCh
             })}
           </text>
         )}
-        {positionMarkers(marks, whole, width).map((mark) => (
+        {layOutTimelineMarkers(marks, whole, width).map((mark) => (
           <MarkerLine key={`${mark.atMs} ${mark.text}`} mark={mark} bottom={bottom} />
         ))}
         {atMs !== null && atMs >= whole.fromMs && (
@@ -203,7 +203,7 @@ function TimelineChart({ history, whole, load, marks, atMs, choose }: TimelineCh
   );
 }
 
-function MarkerLine({ mark, bottom }: { readonly mark: PositionedMarker; readonly bottom: number }): ReactElement {
+function MarkerLine({ mark, bottom }: { readonly mark: PositionedTimelineMarker; readonly bottom: number }): ReactElement {
   const { x, name } = mark;
   // An unlabelled marker starts lower, so that it does not cross other markers' labels.
   const top = name === null ? heights.marks + heights.strip / 2 : 8;

@@ -1,10 +1,10 @@
 import { IconCheck } from "@tabler/icons-react";
 import { memo, type ReactElement } from "react";
-import type { MemberAgreement } from "../../../contract/model/consistency";
+import type { MemberValueComparison } from "../../../contract/model/consistency";
 import { useTranslator } from "../../i18n/translator";
-import { useEvidence } from "../../components/evidence-drawer";
+import { useOpenEvidence } from "../../components/evidence-drawer";
 import { MetricValueText } from "../../components/metric-value-text";
-import { sortByVerdict, findMostCommonValue } from "../cluster/consistency-tables";
+import { sortDisagreementsFirst, findMostCommonValue } from "../cluster/consistency-tables";
 
 /**
  * The maximum number of per-server columns in the agreement table. With more servers, each row shows only how many
@@ -17,10 +17,10 @@ const maxExceptions = 12;
  * A table that shows, for each consistency check, whether all servers report the same value. It shows no overall health
  * level, because matching values do not prove that the data is intact.
  */
-export const AgreementTable = memo(function AgreementTable({
+export const MemberAgreementTable = memo(function MemberAgreementTable({
   tables,
 }: {
-  readonly tables: readonly MemberAgreement[];
+  readonly tables: readonly MemberValueComparison[];
 }): ReactElement {
   const { t } = useTranslator();
   const all = [...new Set(tables.flatMap(({ witnesses }) => witnesses.map(({ member }) => member)))];
@@ -47,7 +47,7 @@ export const AgreementTable = memo(function AgreementTable({
             </tr>
           </thead>
           <tbody>
-            {sortByVerdict(tables).map((table) => (
+            {sortDisagreementsFirst(tables).map((table) => (
               <AgreementRow key={table.claim} table={table} members={members} />
             ))}
           </tbody>
@@ -61,7 +61,7 @@ function AgreementRow({
   table,
   members,
 }: {
-  readonly table: MemberAgreement;
+  readonly table: MemberValueComparison;
   readonly members: readonly string[];
 }): ReactElement {
   const { t } = useTranslator();
@@ -103,10 +103,10 @@ function AgreementRow({
 function AgreementMark({
   witness,
 }: {
-  readonly witness: MemberAgreement["witnesses"][number] | undefined;
+  readonly witness: MemberValueComparison["witnesses"][number] | undefined;
 }): ReactElement | null {
   const { t, said, known } = useTranslator();
-  const showEvidence = useEvidence();
+  const showEvidence = useOpenEvidence();
   if (witness === undefined) return null;
   const { member, says, agrees } = witness;
   const { evidence } = says;

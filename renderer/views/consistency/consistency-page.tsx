@@ -1,8 +1,8 @@
 import { memo, useMemo, type ReactElement } from "react";
 import type { Assessment } from "../../../contract/model/assessment";
 import type { DetailTableData } from "../../../contract/model/consistency";
-import { listMetrics } from "../../../contract/logic/chart-metrics";
-import { describesReplicas, evaluateConsistency } from "../../../contract/logic/verdicts";
+import { listChartMetrics } from "../../../contract/logic/chart-metrics";
+import { isReplicaStateTable, evaluateConsistency } from "../../../contract/logic/verdicts";
 import { MetricCard } from "../../charts/metric-card";
 import { useTranslator } from "../../i18n/translator";
 import { DataTable, type DataColumn } from "../../components/data-table";
@@ -12,9 +12,9 @@ import { VerdictBanner } from "../../components/verdict-banner";
 import { useStableValue } from "../../state/use-stable-value";
 import { partitionEmptyTables } from "../cluster/consistency-tables";
 import { pickLagMetric } from "../metrics/key-metrics";
-import { AgreementTable } from "./agreement";
-import { Partitions } from "./partitions";
-import { StateCounts } from "./state-counts";
+import { MemberAgreementTable } from "./agreement";
+import { PartitionMapPanel } from "./partitions";
+import { DataStateCounts } from "./state-counts";
 import { TopicTable } from "./topics";
 
 /** The Consistency tab: the state of the data, the agreement between servers, and the engine's detail tables. */
@@ -28,19 +28,19 @@ export function ConsistencyPage({ assessment }: { readonly assessment: Assessmen
     .filter(
       (table) => !integrityTables.includes(table) && !(partitions !== undefined && table.name.endsWith(".partitions")),
     )
-    .toSorted((one, other) => Number(describesReplicas(other)) - Number(describesReplicas(one)));
-  const lag = pickLagMetric(listMetrics(assessment));
+    .toSorted((one, other) => Number(isReplicaStateTable(other)) - Number(isReplicaStateTable(one)));
+  const lag = pickLagMetric(listChartMetrics(assessment));
   const members = useStableValue(assessment.members.map(({ member, role }) => ({ member, role })));
   return (
     <>
       <VerdictBanner verdict={evaluateConsistency(assessment)} assessment={assessment} />
       {states.map((one) =>
         one.of === "partitions" && partitions !== undefined ? (
-          <Partitions key={one.of} states={one} map={partitions} />
+          <PartitionMapPanel key={one.of} states={one} map={partitions} />
         ) : (
           <section key={one.of} className="card pad stack tight">
             <h2>{t(`report/data.${one.of}`)}</h2>
-            <StateCounts states={one} />
+            <DataStateCounts states={one} />
           </section>
         ),
       )}
@@ -51,7 +51,7 @@ export function ConsistencyPage({ assessment }: { readonly assessment: Assessmen
         <DetailTable key={table.name} table={table} />
       ))}
       {lag !== undefined && <MetricCard assessment={assessment} metric={lag} span="hour" />}
-      {witnesses.length > 0 && <AgreementTable tables={witnesses} />}
+      {witnesses.length > 0 && <MemberAgreementTable tables={witnesses} />}
       {partitions !== undefined && partitions.topics.length > 0 && <TopicTable topics={partitions.topics} />}
       {others.map((table) => (
         <DetailTable key={table.name} table={table} />

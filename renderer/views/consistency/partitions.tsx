@@ -1,13 +1,13 @@
 import { useElementSize } from "@mantine/hooks";
 import { useVirtualizer } from "@tanstack/react-virtual";
 import { memo, useMemo, useRef, useState, type KeyboardEvent, type ReactElement } from "react";
-import type { DataStates, PartitionMap } from "../../../contract/model/consistency";
+import type { PartitionOrBlockStateCounts, PartitionMap } from "../../../contract/model/consistency";
 import { useTranslator } from "../../i18n/translator";
-import { useEvidence } from "../../components/evidence-drawer";
+import { useOpenEvidence } from "../../components/evidence-drawer";
 import { LevelIcon } from "../../components/level-icon";
 import { SearchField } from "../../components/search-field";
-import { findWorstPartition, layOutTopics, readPartitionState, type PartitionMapLine } from "./partition-model";
-import { StateCounts } from "./state-counts";
+import { findWorstPartition, buildPartitionMapLines, readPartitionState, type PartitionMapLine } from "./partition-model";
+import { DataStateCounts } from "./state-counts";
 
 interface SelectedPartition {
   readonly topic: string;
@@ -22,20 +22,20 @@ const labelsWidth = 236;
 const stateSymbols = { offline: "×", "below-min-isr": "!", "under-replicated": "–", "in-sync": "" } as const;
 
 interface PartitionsProps {
-  readonly states: DataStates;
+  readonly states: PartitionOrBlockStateCounts;
   readonly map: PartitionMap;
 }
 
 /**
  * Shows each partition as a cell, grouped by topic with the least healthy first, and the selected partition's replicas.
  */
-export const Partitions = memo(function Partitions({ states, map }: PartitionsProps): ReactElement {
+export const PartitionMapPanel = memo(function PartitionMapPanel({ states, map }: PartitionsProps): ReactElement {
   const { t } = useTranslator();
   const [text, setText] = useState("");
   const [picked, pick] = useState<SelectedPartition | null>(null);
   const { ref, width } = useElementSize();
   const perLine = Math.max(8, Math.floor((width - labelsWidth) / cellWidth));
-  const lines = useMemo(() => layOutTopics(map, text, perLine), [map, text, perLine]);
+  const lines = useMemo(() => buildPartitionMapLines(map, text, perLine), [map, text, perLine]);
   const selected = picked ?? findWorstPartition(lines);
   const scroller = useRef<HTMLDivElement>(null);
   const virtual = useVirtualizer({
@@ -69,7 +69,7 @@ export const Partitions = memo(function Partitions({ states, map }: PartitionsPr
           </h2>
           <SearchField label={t("ui/partitions.filter")} text={text} setText={setText} />
         </div>
-        <StateCounts states={states} />
+        <DataStateCounts states={states} />
         <div
           ref={scroller}
           className="partition-map"
@@ -147,7 +147,7 @@ function PartitionDetails({
   states,
 }: PartitionsProps & { readonly selected: SelectedPartition }): ReactElement {
   const { t } = useTranslator();
-  const showEvidence = useEvidence();
+  const showEvidence = useOpenEvidence();
   const { topic, index } = selected;
   const state = readPartitionState(map.topics.find((one) => one.topic === topic)?.states ?? "", index);
   const level = states.counts.find((one) => one.state === state)?.level ?? "unknown";

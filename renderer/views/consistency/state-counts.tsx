@@ -1,6 +1,6 @@
 import type { ReactElement } from "react";
-import { readNumber } from "../../../contract/logic/balance-limits";
-import type { DataStates } from "../../../contract/model/consistency";
+import { getNumericMetricValue } from "../../../contract/logic/balance-limits";
+import type { PartitionOrBlockStateCounts } from "../../../contract/model/consistency";
 import { useTranslator } from "../../i18n/translator";
 import { MetricValueText } from "../../components/metric-value-text";
 
@@ -8,12 +8,12 @@ import { MetricValueText } from "../../components/metric-value-text";
  * Shows the number of partitions or blocks in each state. A problem state is highlighted only if its count is above
  * zero.
  */
-export function StateCounts({ states }: { readonly states: DataStates }): ReactElement {
+export function DataStateCounts({ states }: { readonly states: PartitionOrBlockStateCounts }): ReactElement {
   const { t } = useTranslator();
   return (
     <div className="state-counts">
       {states.counts.map(({ state, level, count }) => (
-        <div key={state} data-level={level !== "ok" && (readNumber(count) ?? 0) > 0 ? level : undefined}>
+        <div key={state} data-level={level !== "ok" && (getNumericMetricValue(count) ?? 0) > 0 ? level : undefined}>
           {states.of === "partitions" && <i className="cell" data-state={state} />}
           <span className={count.state === "known" ? "big" : undefined}>
             <MetricValueText figure={count} />

@@ -15,7 +15,7 @@ interface FirstStepsProps {
  * The welcome page shown while no cluster has been added. It offers "Add a cluster" and "Import hosts", and lists the
  * supported engines.
  */
-export function FirstSteps({ addCluster, importHosts, importButton }: FirstStepsProps): ReactElement {
+export function GettingStartedPanel({ addCluster, importHosts, importButton }: FirstStepsProps): ReactElement {
   const { t, has } = useTranslator();
   const isCoreRunning = useStore((state) => state.isCoreRunning);
   const [engines, setEngines] = useState<readonly string[]>([]);

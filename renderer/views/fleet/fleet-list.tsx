@@ -2,14 +2,14 @@ import { memo, useRef, useState, type ReactElement } from "react";
 import type { ClusterSummary } from "../../../contract/model/assessment";
 import { getFindingMessage } from "../../../contract/logic/findings";
 import { environments, type Environment } from "../../../contract/model/inventory";
-import { applyStaleness, unknownStatus } from "../../../contract/model/status";
+import { markStaleStatusUnknown, unknownStatus } from "../../../contract/model/status";
 import { useTranslator } from "../../i18n/translator";
-import { AutomaticTag } from "../../components/automatic-tag";
+import { AutoRecoveryTag } from "../../components/automatic-tag";
 import { useClock, useViewedTime } from "../../state/clock";
-import { DayStrip } from "../../components/day-strip";
-import { LevelIcon, useIsStale, useCurrentLevel } from "../../components/level-icon";
+import { DailyHealthStrip } from "../../components/day-strip";
+import { LevelIcon, useIsStale, useCurrentHealthLevel } from "../../components/level-icon";
 import { MuteIcon } from "../../components/mute-menu";
-import { Timestamp, useBriefAge } from "../../components/time";
+import { Timestamp, useElapsedTimeText } from "../../components/time";
 import { useFilterShortcut } from "../../search/shortcuts";
 import { navigate } from "../../state/store";
 import { matchesSearch, type FleetStatusGroups } from "./fleet-model";
@@ -122,7 +122,7 @@ const FleetRow = memo(function FleetRow({
   readonly engine: string;
 }): ReactElement {
   const { t } = useTranslator();
-  const level = useCurrentLevel(cluster);
+  const level = useCurrentHealthLevel(cluster);
   const timeFields = useViewedTime();
   const { clusterId, nodes } = cluster;
   const isOld = useIsStale(cluster);
@@ -145,7 +145,7 @@ const FleetRow = memo(function FleetRow({
             {t("ui/environment-short.production")}
           </span>
         )}
-        {timeFields.atMs === undefined && <AutomaticTag clusterId={clusterId} isShort />}
+        {timeFields.atMs === undefined && <AutoRecoveryTag clusterId={clusterId} isShort />}
         <MuteIcon mute={cluster.mute} />
         <span className="dim small cut gives-way" title={engine}>
           {engine}
@@ -156,7 +156,7 @@ const FleetRow = memo(function FleetRow({
       </span>
       <AspectCell cluster={cluster} aspect="balance" />
       <AspectCell cluster={cluster} aspect="consistency" />
-      <span role="cell">{timeFields.atMs === undefined && <DayStrip clusterId={clusterId} />}</span>
+      <span role="cell">{timeFields.atMs === undefined && <DailyHealthStrip clusterId={clusterId} />}</span>
       <span
         role="cell"
         className={tolerates !== null && tolerates <= 0 ? "right strong told" : "right"}
@@ -177,7 +177,7 @@ function AspectCell(props: {
 }): ReactElement {
   const { cluster, aspect } = props;
   const { t } = useTranslator();
-  const level = useClock((now) => applyStaleness(cluster.status ?? unknownStatus, cluster, now)[aspect]);
+  const level = useClock((now) => markStaleStatusUnknown(cluster.status ?? unknownStatus, cluster, now)[aspect]);
   const text = t(`ui/${aspect}`) + t("ui/colon") + t(`ui/level.${level}`);
   return (
     <span role="cell" className="aspect" aria-label={text}>
@@ -249,5 +249,5 @@ function LastPollTime({ atMs }: { readonly atMs: number }): ReactElement | null 
 }
 
 function FindingAge({ atMs }: { readonly atMs: number }): ReactElement {
-  return <span className="dim small nowrap">{useBriefAge(atMs)}</span>;
+  return <span className="dim small nowrap">{useElapsedTimeText(atMs)}</span>;
 }

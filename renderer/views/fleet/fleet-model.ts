@@ -2,7 +2,7 @@ import type { ClusterSummary } from "../../../contract/model/assessment";
 import type { HealthLevel } from "../../../contract/model/health";
 import { environments, type Environment } from "../../../contract/model/inventory";
 import { compareSeverity } from "../../../contract/logic/level";
-import type { Platform } from "../../../contract/logic/platform";
+import type { RelatedClusterGroup } from "../../../contract/logic/platform";
 
 export interface EnvironmentGroup<T> {
   /** Null for clusters that have no environment assigned. */
@@ -35,14 +35,14 @@ type ClusterId = Pick<ClusterSummary, "clusterId">;
  * Groups cluster IDs by platform (a set of related clusters) for the sidebar. Each group takes the position of its
  * first cluster. A cluster without a platform forms a group of one.
  */
-export function gatherPlatforms(
+export function groupClusterIdsByPlatform(
   clusters: readonly ClusterId[],
-  platforms: readonly Platform<ClusterId>[],
+  platforms: readonly RelatedClusterGroup<ClusterId>[],
 ): readonly (readonly string[])[] {
   const platformOf = new Map(
     platforms.flatMap((one) => one.clusters.map(({ clusterId }) => [clusterId, one] as const)),
   );
-  const groups = new Map<Platform<ClusterId> | string, string[]>();
+  const groups = new Map<RelatedClusterGroup<ClusterId> | string, string[]>();
   for (const { clusterId } of clusters) {
     const key = platformOf.get(clusterId) ?? clusterId;
     groups.set(key, [...(groups.get(key) ?? []), clusterId]);

@@ -3,21 +3,21 @@ import { IconFileImport, IconPlus } from "@tabler/icons-react";
 import { lazy, Suspense, useMemo, useRef, useState, type ReactElement } from "react";
 import type { ClusterSummary } from "../../../contract/model/assessment";
 import type { HealthLevel } from "../../../contract/model/health";
-import { getCurrentLevel } from "../../../contract/logic/level";
+import { getLevelWithStaleness } from "../../../contract/logic/level";
 import { useTranslator } from "../../i18n/translator";
 import { useClock } from "../../state/clock";
 import { ReportMenu } from "../../components/report-menu";
 import { RootCauseAlert } from "../../components/root-cause";
 import { useStore } from "../../state/store";
 import { usePlatforms, useRootCauses } from "../../state/use-platforms";
-import { FirstSteps } from "./first-steps";
+import { GettingStartedPanel } from "./first-steps";
 import { groupFleetByStatus } from "./fleet-model";
 import { FleetList } from "./fleet-list";
 import { FleetHeadline } from "./headline";
 import { IncidentCard } from "./incident-card";
-import { SinceLastVisit } from "./since-last-visit";
+import { ProblemsSinceLastVisit } from "./since-last-visit";
 
-const AddCluster = lazy(() => import("../add-cluster/add-cluster").then((file) => ({ default: file.AddCluster })));
+const AddCluster = lazy(() => import("../add-cluster/add-cluster").then((file) => ({ default: file.AddClusterDialog })));
 const ImportHosts = lazy(() => import("../hosts/import-hosts").then((file) => ({ default: file.ImportHosts })));
 
 /** The maximum number of incident cards. Further critical clusters appear as ordinary rows. */
@@ -28,21 +28,21 @@ export function FleetView(): ReactElement {
   const { t } = useTranslator();
   const known = useStore((state) => state.fleet);
   const fleet = useMemo(() => known && [...known.values()], [known]);
-  const levels = useClock((now) => (fleet ?? []).map((one) => getCurrentLevel(one, now)).join(" "));
+  const levels = useClock((now) => (fleet ?? []).map((one) => getLevelWithStaleness(one, now)).join(" "));
   const [dialog, setDialog] = useState<"add" | "import" | null>(null);
   const importButton = useRef<HTMLButtonElement>(null);
-  const parts = groupFleetByStatus(fleet ?? [], levels.split(" ") as HealthLevel[]);
+  const statusGroups = groupFleetByStatus(fleet ?? [], levels.split(" ") as HealthLevel[]);
   const causes = useRootCauses(usePlatforms());
   const isRoot = ({ clusterId }: ClusterSummary): boolean =>
     causes.some((one) => one.kind === "cluster" && one.clusterId === clusterId);
-  const cards = parts.critical
+  const cards = statusGroups.critical
     .toSorted((one, other) => Number(isRoot(other)) - Number(isRoot(one)))
     .slice(0, maxIncidentCards);
   return (
     <>
       <div className="row between" style={{ alignItems: "start" }}>
         <div>
-          <FleetHeadline parts={parts} isRead={fleet !== null} />
+          <FleetHeadline parts={statusGroups} isRead={fleet !== null} />
           {fleet !== null && fleet.length > 0 && <FleetCounts fleet={fleet} />}
         </div>
         {fleet !== null && fleet.length > 0 && (
@@ -63,7 +63,7 @@ export function FleetView(): ReactElement {
         )}
       </div>
       {fleet?.length === 0 && (
-        <FirstSteps
+        <GettingStartedPanel
           addCluster={() => setDialog("add")}
           importHosts={() => setDialog("import")}
           importButton={importButton}
@@ -77,8 +77,8 @@ export function FleetView(): ReactElement {
       ))}
       {fleet !== null && fleet.length > 0 && (
         <div className="fleet-wide stack">
-          <FleetList parts={parts} cards={cards} />
-          <SinceLastVisit fleet={fleet} />
+          <FleetList parts={statusGroups} cards={cards} />
+          <ProblemsSinceLastVisit fleet={fleet} />
         </div>
       )}
       <Suspense>

@@ -4,11 +4,11 @@ import type { ClusterSummary } from "../../../contract/model/assessment";
 import { getFindingMessage } from "../../../contract/logic/findings";
 import { useActionLabels } from "../../i18n/action-labels";
 import { useTranslator } from "../../i18n/translator";
-import { AutomaticTag } from "../../components/automatic-tag";
+import { AutoRecoveryTag } from "../../components/automatic-tag";
 import { useViewedTime } from "../../state/clock";
 import { LevelIcon, useIsStale } from "../../components/level-icon";
 import { MuteNotice } from "../../components/mute-menu";
-import { Timestamp, DataAge, useBriefAge } from "../../components/time";
+import { Timestamp, DataAge, useElapsedTimeText } from "../../components/time";
 import { EnvironmentTag } from "../../components/environment-tag";
 import { navigate } from "../../state/store";
 
@@ -30,7 +30,7 @@ export const IncidentCard = memo(function IncidentCard({
       <div>
         <h2>
           {cluster.name} <EnvironmentTag environment={cluster.environment} />{" "}
-          {timeFields.atMs === undefined && <AutomaticTag clusterId={clusterId} />}
+          {timeFields.atMs === undefined && <AutoRecoveryTag clusterId={clusterId} />}
         </h2>
         <MuteNotice mute={cluster.mute} />
         {worstFinding !== null && (
@@ -71,7 +71,7 @@ function IncidentAge({ sinceMs }: { readonly sinceMs: number }): ReactElement {
   const { t } = useTranslator();
   return (
     <span className="tag age">
-      {t("ui/for-age", { age: useBriefAge(sinceMs) })}
+      {t("ui/for-age", { age: useElapsedTimeText(sinceMs) })}
       {t("ui/comma")}
       {t("ui/since-time")} <Timestamp atMs={sinceMs} />
     </span>

@@ -1,10 +1,10 @@
 import type { ClusterSummary } from "../../../contract/model/assessment";
-import type { LevelSpan } from "../../charts/history-model";
+import type { HealthLevelSpan } from "../../charts/history-model";
 import type { DailyHealth } from "../../state/daily-health";
 
-export interface ProblemSpan {
+export interface UnhealthyPeriod {
   readonly cluster: ClusterSummary;
-  readonly span: LevelSpan;
+  readonly span: HealthLevelSpan;
   /**
    * How the problem ended: `over` (resolved), `changed` (another unhealthy level followed), `lasts` (still ongoing) or
    * `unseen` (monitoring stopped first).
@@ -19,10 +19,10 @@ export function listProblemsSince(
   fleet: readonly ClusterSummary[],
   days: Readonly<Record<string, DailyHealth>>,
   sinceMs: number,
-): readonly ProblemSpan[] {
+): readonly UnhealthyPeriod[] {
   return fleet
     .flatMap((cluster) =>
-      (days[cluster.clusterId]?.spans ?? []).map((span, at, all): ProblemSpan => ({
+      (days[cluster.clusterId]?.spans ?? []).map((span, at, all): UnhealthyPeriod => ({
         cluster,
         span,
         end: classifyProblemEnd(span, all[at + 1], cluster),
@@ -32,7 +32,7 @@ export function listProblemsSince(
     .sort((one, other) => other.span.fromMs - one.span.fromMs);
 }
 
-function classifyProblemEnd(span: LevelSpan, next: LevelSpan | undefined, now: ClusterSummary): ProblemSpan["end"] {
+function classifyProblemEnd(span: HealthLevelSpan, next: HealthLevelSpan | undefined, now: ClusterSummary): UnhealthyPeriod["end"] {
   if (next === undefined) return now.level === span.level && now.staleAfterMs > 0 ? "lasts" : "unseen";
   if (next.fromMs > span.untilMs) return "unseen";
   return problemLevels.includes(next.level) ? "changed" : "over";

@@ -1,6 +1,6 @@
 import { type ReactElement } from "react";
 import type { ClusterSummary } from "../../../contract/model/assessment";
-import { formatUnit } from "../../../contract/i18n/format";
+import { formatValueWithUnit } from "../../../contract/i18n/format";
 import { useTranslator } from "../../i18n/translator";
 import { LevelIcon } from "../../components/level-icon";
 import { Timestamp } from "../../components/time";
@@ -13,7 +13,7 @@ import { useExactDailyHealth } from "./use-exact-daily-health";
 const maxProblems = 8;
 
 /** Lists the problems that occurred since the user's last visit, for example at the start of a shift. */
-export function SinceLastVisit({ fleet }: { readonly fleet: readonly ClusterSummary[] }): ReactElement | null {
+export function ProblemsSinceLastVisit({ fleet }: { readonly fleet: readonly ClusterSummary[] }): ReactElement | null {
   const { t, language } = useTranslator();
   const days = useAllDailyHealth();
   const lastVisitMs = useLastVisit(({ atMs }) => atMs);
@@ -66,7 +66,7 @@ export function SinceLastVisit({ fleet }: { readonly fleet: readonly ClusterSumm
               </button>{" "}
               {t(`ui/since-looked.${end}`, {
                 level: `ui/level.${span.level}`,
-                age: formatUnit(Math.max(1_000, span.untilMs - span.fromMs), "duration", language),
+                age: formatValueWithUnit(Math.max(1_000, span.untilMs - span.fromMs), "duration", language),
               })}
             </span>
           </li>

@@ -11,7 +11,7 @@ import { Timestamp } from "../../components/time";
 import type { ClusterTab } from "../../state/route";
 import { useStore } from "../../state/store";
 import { BalancePage } from "../balance/balance-page";
-import { Overview } from "../cluster/overview";
+import { ClusterHealthTab } from "../cluster/overview";
 import { ServerTable } from "../cluster/servers";
 import { ConsistencyPage } from "../consistency/consistency-page";
 
@@ -72,7 +72,7 @@ function HistoricalTab({
 }: Omit<HistoricalClusterViewProps, "clusterId"> & { readonly assessment: Assessment }): ReactElement {
   switch (page) {
     case "overview":
-      return <Overview assessment={assessment} atMs={atMs} />;
+      return <ClusterHealthTab assessment={assessment} atMs={atMs} />;
     case "servers":
       return <ServerTable assessment={assessment} />;
     case "balance":

@@ -1,10 +1,10 @@
 import { useEffect, useMemo, useState, type ReactElement } from "react";
 import type { ClusterSummary } from "../../../contract/model/assessment";
-import { getCurrentLevel } from "../../../contract/logic/level";
+import { getLevelWithStaleness } from "../../../contract/logic/level";
 import { request } from "../../api";
 import { useTranslator } from "../../i18n/translator";
 import { ViewedTimeContext } from "../../state/clock";
-import { unwrapReply } from "../../state/store";
+import { unwrapOrShowError } from "../../state/store";
 import { FleetList } from "../fleet/fleet-list";
 import { groupFleetByStatus } from "../fleet/fleet-model";
 import { FleetHeadline } from "../fleet/headline";
@@ -19,7 +19,7 @@ export function HistoricalFleetView({ atMs }: { readonly atMs: number }): ReactE
   );
   useEffect(() => {
     let isCancelled = false;
-    void unwrapReply(request("fleet:then", { atMs })).then((fleet) => {
+    void unwrapOrShowError(request("fleet:then", { atMs })).then((fleet) => {
       if (!isCancelled && fleet !== null) setLoaded({ atMs, fleet });
     });
     return () => {
@@ -32,7 +32,7 @@ export function HistoricalFleetView({ atMs }: { readonly atMs: number }): ReactE
       fleet &&
       groupFleetByStatus(
         fleet,
-        fleet.map((one) => getCurrentLevel(one, atMs)),
+        fleet.map((one) => getLevelWithStaleness(one, atMs)),
       ),
     [fleet, atMs],
   );

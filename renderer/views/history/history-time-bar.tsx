@@ -5,7 +5,7 @@ import { useTranslator } from "../../i18n/translator";
 import { useClock } from "../../state/clock";
 import { formatLocalTime, formatInputTime } from "../../charts/time-model";
 import type { Route } from "../../state/route";
-import { navigate, navigateInPlace } from "../../state/store";
+import { navigate, navigateWithoutHistory } from "../../state/store";
 
 interface HistoryTimeBarProps {
   readonly atMs: number;
@@ -46,7 +46,7 @@ export function HistoryTimeBar({ atMs, look }: HistoryTimeBarProps): ReactElemen
           max={latest}
           onChange={(event) => {
             const chosen = new Date(event.currentTarget.value).getTime();
-            if (chosen <= Date.now()) navigateInPlace(look(chosen));
+            if (chosen <= Date.now()) navigateWithoutHistory(look(chosen));
           }}
         />
         <Button size="xs" onClick={() => navigate(now)}>

@@ -1,5 +1,5 @@
 import type { ReactElement } from "react";
-import { listMetrics } from "../../../contract/logic/chart-metrics";
+import { listChartMetrics } from "../../../contract/logic/chart-metrics";
 import { MetricCard } from "../../charts/metric-card";
 import { useStore } from "../../state/store";
 
@@ -18,7 +18,7 @@ export function HostCharts({ node }: { readonly node: string }): ReactElement | 
   const nodes = assessment.nodes.filter((one) => one.node === node);
   return (
     <div className="pair">
-      {listMetrics({ ...assessment, members: [], nodes })
+      {listChartMetrics({ ...assessment, members: [], nodes })
         .filter(({ id }) => chartedMetricIds.includes(id))
         .map((metric) => (
           <MetricCard key={metric.id} assessment={assessment} metric={metric} span="hour" />

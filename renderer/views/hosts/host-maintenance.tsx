@@ -2,13 +2,13 @@ import { Button, SegmentedControl, TextInput } from "@mantine/core";
 import { useState, type ReactElement } from "react";
 import type { Assessment } from "../../../contract/model/assessment";
 import { getFindingMessage } from "../../../contract/logic/findings";
-import { listChangedMembers, type ChangedMember, type Maintenance } from "../../../contract/model/maintenance";
+import { listMemberRoleChanges, type MemberRoleChange, type Maintenance } from "../../../contract/model/maintenance";
 import { request } from "../../api";
 import { useActionLabels } from "../../i18n/action-labels";
 import { useTranslator } from "../../i18n/translator";
 import { useClock } from "../../state/clock";
 import { Timestamp } from "../../components/time";
-import { unwrapReply, navigate, useStore } from "../../state/store";
+import { unwrapOrShowError, navigate, useStore } from "../../state/store";
 
 const durationHours = [1, 4, 8, 24];
 export const hourMs = 3_600_000;
@@ -51,7 +51,7 @@ function StartMaintenanceForm({ node }: { readonly node: string }): ReactElement
         style={{ marginTop: 8 }}
         onSubmit={(event) => {
           event.preventDefault();
-          void unwrapReply(request("maintenance:begin", { node, forMs, reason: reason.trim() }));
+          void unwrapOrShowError(request("maintenance:begin", { node, forMs, reason: reason.trim() }));
         }}
       >
         <TextInput
@@ -102,7 +102,7 @@ function ActiveMaintenance({
 }): ReactElement {
   const { t } = useTranslator();
   const isOver = useClock((now) => known.untilMs <= now);
-  const changed = listChangedMembers(known, assessments);
+  const changed = listMemberRoleChanges(known, assessments);
   return (
     <>
       <div className="row between wraps">
@@ -111,7 +111,7 @@ function ActiveMaintenance({
           {t("ui/colon")}
           {known.reason} <span className="dim">({known.operator})</span>
         </span>
-        <Button variant="default" onClick={() => void unwrapReply(request("maintenance:end", { node: known.node }))}>
+        <Button variant="default" onClick={() => void unwrapOrShowError(request("maintenance:end", { node: known.node }))}>
           {t("ui/maintenance.end")}
         </Button>
       </div>
@@ -158,7 +158,7 @@ function SuppressedFindings({ node, assessments }: Props): ReactElement | null {
 function ChangedServer({
   changed: { clusterId, name, member, before, now, act },
 }: {
-  readonly changed: ChangedMember;
+  readonly changed: MemberRoleChange;
 }): ReactElement {
   const { t, has } = useTranslator();
   const { title } = useActionLabels();

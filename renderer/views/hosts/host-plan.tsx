@@ -1,22 +1,22 @@
 import { Alert, Button, TextInput } from "@mantine/core";
 import { useState, type ReactElement } from "react";
-import type { HostPlan } from "../../../contract/model/maintenance";
+import type { HostMaintenancePlan } from "../../../contract/model/maintenance";
 import type { Message } from "../../../contract/i18n/message";
 import { request } from "../../api";
 import { useActionLabels } from "../../i18n/action-labels";
 import { useTranslator } from "../../i18n/translator";
-import { unwrapReply, navigate, useStore } from "../../state/store";
+import { unwrapOrShowError, navigate, useStore } from "../../state/store";
 import { ApproveButton, TypedConfirmation } from "../recovery/confirm";
-import { RiskText } from "../recovery/offers";
+import { RecoveryRiskLabel } from "../recovery/offers";
 import { PlanSteps } from "../recovery/plan-steps";
 import { MaintenanceDurationPicker, hourMs } from "./host-maintenance";
 
-export interface HostPlanSelection {
-  readonly plan: HostPlan;
+export interface SelectedMaintenancePlan {
+  readonly plan: HostMaintenancePlan;
   readonly way: "away" | "back";
 }
 
-interface Props extends HostPlanSelection {
+interface Props extends SelectedMaintenancePlan {
   readonly node: string;
   /** Closes the host maintenance plan. Receives the error message if the plan failed to complete, or null otherwise. */
   readonly close: (problem: Message | null) => void;
@@ -26,7 +26,7 @@ interface Props extends HostPlanSelection {
  * Shows the actions that prepare a host for maintenance or restore it afterwards, for all clusters on the host. The
  * operator approves them together.
  */
-export function HostPlanView({ node, plan, way, close }: Props): ReactElement {
+export function HostMaintenancePlanView({ node, plan, way, close }: Props): ReactElement {
   const { t, said } = useTranslator();
   const [typed, setTyped] = useState("");
   const [reason, setReason] = useState("");
@@ -36,7 +36,7 @@ export function HostPlanView({ node, plan, way, close }: Props): ReactElement {
 
   async function approve(): Promise<void> {
     setRunning(true);
-    close(await unwrapReply(request("maintenance:approve", { node, hostPlanId, typed, reason: reason.trim(), forMs })));
+    close(await unwrapOrShowError(request("maintenance:approve", { node, hostPlanId, typed, reason: reason.trim(), forMs })));
   }
 
   return (
@@ -88,7 +88,7 @@ function ClusterPlanSection({
   name,
   plan,
   number,
-}: HostPlan["parts"][number] & { readonly number: number }): ReactElement {
+}: HostMaintenancePlan["parts"][number] & { readonly number: number }): ReactElement {
   const { t, said } = useTranslator();
   const { title, effect } = useActionLabels();
   const { clusterId } = plan;
@@ -106,7 +106,7 @@ function ClusterPlanSection({
           {title(plan)}
         </h2>
         <p className="small">
-          <RiskText risk={plan.risk} />
+          <RecoveryRiskLabel risk={plan.risk} />
         </p>
         {plan.warnings.length === 0 && <p>{effect(plan)}</p>}
         {plan.warnings.map((one, at) => (

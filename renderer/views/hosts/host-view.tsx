@@ -9,11 +9,11 @@ import { useTranslator } from "../../i18n/translator";
 import { useNow } from "../../state/clock";
 import { EnvironmentTag } from "../../components/environment-tag";
 import { LevelIcon } from "../../components/level-icon";
-import { unwrapReply, navigate, loadCluster, useStore } from "../../state/store";
+import { unwrapOrShowError, navigate, loadCluster, useStore } from "../../state/store";
 import { HostMaintenance } from "./host-maintenance";
-import { HostPlanView, type HostPlanSelection } from "./host-plan";
+import { HostMaintenancePlanView, type SelectedMaintenancePlan } from "./host-plan";
 import { HostCharts } from "./host-charts";
-import { RiskText } from "../recovery/offers";
+import { RecoveryRiskLabel } from "../recovery/offers";
 
 /**
  * The host page: the impact of stopping the host on each of its clusters, and the actions to take before maintenance.
@@ -21,12 +21,12 @@ import { RiskText } from "../recovery/offers";
 export function HostView({ node }: { readonly node: string }): ReactElement {
   const { t, said } = useTranslator();
   const isReadOnly = useStore((state) => state.preferences.readOnly);
-  const [planned, setPlanned] = useState<HostPlanSelection | "asked" | null>(null);
+  const [planned, setPlanned] = useState<SelectedMaintenancePlan | "asked" | null>(null);
   const [problem, setProblem] = useState<Message | null>(null);
 
-  async function requestPlan(way: HostPlanSelection["way"]): Promise<void> {
+  async function requestPlan(way: SelectedMaintenancePlan["way"]): Promise<void> {
     setPlanned("asked");
-    const plan = await unwrapReply(request("maintenance:plan", { node, way }));
+    const plan = await unwrapOrShowError(request("maintenance:plan", { node, way }));
     setPlanned(plan === null ? null : { plan, way });
   }
   function close(why: Message | null): void {
@@ -34,7 +34,7 @@ export function HostView({ node }: { readonly node: string }): ReactElement {
     setProblem(why);
   }
 
-  if (planned !== null && planned !== "asked") return <HostPlanView node={node} {...planned} close={close} />;
+  if (planned !== null && planned !== "asked") return <HostMaintenancePlanView node={node} {...planned} close={close} />;
   const buttonOf: HostStopImpactProps["buttonOf"] = (way) => (
     <Button disabled={isReadOnly} loading={planned === "asked"} onClick={() => void requestPlan(way)}>
       {t(`ui/host-plan.${way}`, { node })}…
@@ -55,7 +55,7 @@ interface HostStopImpactProps {
    * Renders the button that plans either preparing the host for maintenance (`away`) or restoring it afterwards
    * (`back`).
    */
-  readonly buttonOf: (way: HostPlanSelection["way"]) => ReactElement;
+  readonly buttonOf: (way: SelectedMaintenancePlan["way"]) => ReactElement;
 }
 
 function HostStopImpact({ node, buttonOf }: HostStopImpactProps): ReactElement {
@@ -123,7 +123,7 @@ function PreparationAction({ act, stop: { clusterId, name } }: PreparationAction
     <div>
       <span className="strong">{name}</span>
       <span className="small">
-        <RiskText risk={act.risk} />
+        <RecoveryRiskLabel risk={act.risk} />
         <span style={{ display: "block" }}>{actionLabels.effect(act)}</span>
       </span>
       <Button

@@ -18,7 +18,7 @@ export interface HostRow extends Pick<HostSummary, "cpu" | "memory" | "disk" | "
  * Builds one table row per host across all clusters. Metrics from a cluster with stale data are ignored, and its
  * otherwise healthy hosts get the health level "unknown".
  */
-export function listHosts(fleet: readonly ClusterSummary[], staleIds: ReadonlySet<string>): readonly HostRow[] {
+export function buildHostRows(fleet: readonly ClusterSummary[], staleIds: ReadonlySet<string>): readonly HostRow[] {
   const rows = new Map<string, HostRow>();
   for (const { clusterId, name, nodes, hosts = [] } of fleet) {
     const byName = new Map(hosts.map((host) => [host.node, host]));

@@ -2,7 +2,7 @@ import { useThrottledValue } from "@mantine/hooks";
 import { useMemo, type ReactElement } from "react";
 import type { ClusterSummary } from "../../../contract/model/assessment";
 import type { MetricUnit } from "../../../contract/model/metric";
-import { formatUnit } from "../../../contract/i18n/format";
+import { formatValueWithUnit } from "../../../contract/i18n/format";
 import { compareSeverity, isStale } from "../../../contract/logic/level";
 import { useTranslator } from "../../i18n/translator";
 import { useClock } from "../../state/clock";
@@ -10,7 +10,7 @@ import { DataTable, type DataColumn } from "../../components/data-table";
 import { LevelIcon } from "../../components/level-icon";
 import { Timestamp } from "../../components/time";
 import { navigate, useStore } from "../../state/store";
-import { listHosts, type HostRow } from "./hosts-model";
+import { buildHostRows, type HostRow } from "./hosts-model";
 
 /**
  * The minimum time between redraws of the host list. A large fleet sends many updates per second, and each would
@@ -48,7 +48,7 @@ export function HostTable({
   const staleIds = useClock((now) => fleet.flatMap((one) => (isStale(one, now) ? [one.clusterId] : [])).join("\n"));
   const rows = useMemo(
     () =>
-      listHosts(fleet, new Set(staleIds.split("\n"))).toSorted(
+      buildHostRows(fleet, new Set(staleIds.split("\n"))).toSorted(
         (one, other) =>
           compareSeverity(one.level, other.level) || one.node.localeCompare(other.node, "en", { numeric: true }),
       ),
@@ -89,7 +89,7 @@ function useColumns(): readonly DataColumn<HostRow>[] {
                 <div style={{ width: `${Math.min(100, value * 100)}%` }} />
               </span>
             )}
-            {formatUnit(value, unit, language)}
+            {formatValueWithUnit(value, unit, language)}
           </span>
         ),
     });

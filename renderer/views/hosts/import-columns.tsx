@@ -1,9 +1,9 @@
 import { NativeSelect, SimpleGrid, Title } from "@mantine/core";
 import type { ReactElement } from "react";
 import {
-  columnMeanings,
-  type ColumnChoice,
-  type ColumnMeaning,
+  hostImportColumnTypes,
+  type ImportColumnMapping,
+  type HostImportColumnType,
   type ImportColumn,
 } from "../../../contract/model/hosts";
 import { escapeInvisibleChars } from "../../../contract/logic/escape-invisible";
@@ -11,16 +11,16 @@ import { useTranslator } from "../../i18n/translator";
 
 interface ImportColumnsProps {
   readonly columns: readonly ImportColumn[];
-  readonly change: (columns: readonly ColumnChoice[]) => void;
+  readonly change: (columns: readonly ImportColumnMapping[]) => void;
 }
 
 /** Shows the detected meaning of each column in an imported table, and lets the user correct it. */
-export function ImportColumns({ columns, change }: ImportColumnsProps): ReactElement | null {
+export function ImportColumnMapper({ columns, change }: ImportColumnsProps): ReactElement | null {
   const { t } = useTranslator();
   if (columns.length === 0) return null;
   // Assigns a field, such as address or SSH user, to a column of the imported table. Any other column that had this
   // field is set to "ignore".
-  const choose = (changed: number, chosen: ColumnMeaning): void =>
+  const choose = (changed: number, chosen: HostImportColumnType): void =>
     change(
       columns.map(({ meaning }, index) => ({
         column: String(index + 1),
@@ -40,9 +40,9 @@ export function ImportColumns({ columns, change }: ImportColumnsProps): ReactEle
               label={escapeInvisibleChars(heading) || t("ui/import.column", { number: index + 1 })}
               description={escapeInvisibleChars(example)}
               inputWrapperOrder={["label", "input", "description"]}
-              data={columnMeanings.map((value) => ({ value, label: t(`ui/import.meaning.${value}`) }))}
+              data={hostImportColumnTypes.map((value) => ({ value, label: t(`ui/import.meaning.${value}`) }))}
               value={meaning}
-              onChange={(event) => choose(index, columnMeanings[event.currentTarget.selectedIndex] ?? meaning)}
+              onChange={(event) => choose(index, hostImportColumnTypes[event.currentTarget.selectedIndex] ?? meaning)}
             />
           ),
         )}

@@ -16,8 +16,8 @@ import { useDidUpdate } from "@mantine/hooks";
 import { useRef, useState, type ReactElement, type ReactNode } from "react";
 import {
   importFormats,
-  type ColumnChoice,
-  type HostChange,
+  type ImportColumnMapping,
+  type ImportedHostChange,
   type ImportedHost,
   type ImportFormat,
   type ImportOutcome,
@@ -28,7 +28,7 @@ import type { Message } from "../../../contract/i18n/message";
 import { escapeInvisibleChars } from "../../../contract/logic/escape-invisible";
 import { request } from "../../api";
 import { useTranslator } from "../../i18n/translator";
-import { ImportColumns } from "./import-columns";
+import { ImportColumnMapper } from "./import-columns";
 import { countImportChanges, formatSshLogin } from "./import-hosts-model";
 
 /** The dialog for importing hosts from a file. It shows a preview and changes nothing until the user accepts it. */
@@ -67,7 +67,7 @@ function ImportForm(): ReactElement {
    * Opens the file dialog and previews the hosts in the chosen file. If `columns` is given, rereads the current file
    * with that column mapping instead.
    */
-  async function choose(columns?: readonly ColumnChoice[]): Promise<void> {
+  async function choose(columns?: readonly ImportColumnMapping[]): Promise<void> {
     // Show the loading state only when a file is being chosen. When a column mapping changes, it would take the focus
     // away from that column's drop-down.
     if (columns === undefined) setWork("reading");
@@ -160,7 +160,7 @@ function ImportPreviewPanel({
   changeColumns,
 }: {
   readonly preview: ImportPreview;
-  readonly changeColumns: (columns: readonly ColumnChoice[]) => void;
+  readonly changeColumns: (columns: readonly ImportColumnMapping[]) => void;
 }): ReactElement {
   const { t, said } = useTranslator();
   const { added, changed, gone, unchangedCount, unreadable, notTaken } = preview;
@@ -172,7 +172,7 @@ function ImportPreviewPanel({
         <Code>{escapeInvisibleChars(preview.path)}</Code> {t(`ui/import.format.${preview.format}`)}
         {preview.encoding !== null && ` · ${preview.encoding}`}
       </Text>
-      <ImportColumns columns={preview.columns} change={changeColumns} />
+      <ImportColumnMapper columns={preview.columns} change={changeColumns} />
       {isNothing && (
         <Alert color="orange">{t(unreadable.length > 0 ? "ui/import.nothing-read" : "ui/import.no-hosts")}</Alert>
       )}
@@ -272,7 +272,7 @@ function HostTable({
   );
 }
 
-function FieldChanges({ changes }: { readonly changes: readonly HostChange[] }): ReactElement {
+function FieldChanges({ changes }: { readonly changes: readonly ImportedHostChange[] }): ReactElement {
   const { t } = useTranslator();
   const formatValue = (value: string | null): string =>
     value === null || value === "" ? t("ui/import.left-out") : escapeInvisibleChars(value);

@@ -20,7 +20,7 @@ const icons = {
 };
 
 /** Shows a health level with text, an icon and a colour, so that it never depends on colour alone. */
-export function LevelBadge({
+export function HealthLevelBadge({
   level,
   size = "md",
 }: {

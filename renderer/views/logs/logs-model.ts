@@ -44,20 +44,20 @@ export function appendLogs(known: Logs, update: Logs): Logs {
 }
 
 /** Lists the members whose loaded logs do not reach back to `atMs`. */
-export function listMembersStartingAfter(atMs: number, { sources, lines }: Logs): readonly string[] {
+export function listMembersMissingEarlierLogs(atMs: number, { sources, lines }: Logs): readonly string[] {
   const others = new Set(lines.filter(({ at }) => at !== null && at <= atMs).map(({ member }) => member));
-  for (const member of listUntimedMembers(lines)) others.add(member);
+  for (const member of listMembersWithoutLogTimestamps(lines)) others.add(member);
   return sources.map(({ member }) => member).filter((member) => !others.has(member));
 }
 
 /** Lists the members whose log lines have no timestamps. */
-export function listUntimedMembers(lines: readonly LogLine[]): readonly string[] {
+export function listMembersWithoutLogTimestamps(lines: readonly LogLine[]): readonly string[] {
   const timed = new Set(lines.filter(({ at }) => at !== null).map(({ member }) => member));
   return [...new Set(lines.map(({ member }) => member))].filter((member) => !timed.has(member));
 }
 
 /** Lists the members whose logs were read but cannot be followed for new lines. */
-export function listNonLiveMembers({ sources }: Logs): readonly string[] {
+export function listMembersWithoutLiveLogs({ sources }: Logs): readonly string[] {
   return sources.filter(({ reason, cursor }) => reason === null && cursor === null).map(({ member }) => member);
 }
 
@@ -72,6 +72,6 @@ export function countNewLines(newest: LogLine | undefined, lines: readonly LogLi
  * Returns the index of the newest line at or before `atMs`, or -1 if there is none. `lines` must be sorted newest
  * first.
  */
-export function findLineIndexAt(lines: readonly LogLine[], atMs: number): number {
+export function findLogLineIndexAtTime(lines: readonly LogLine[], atMs: number): number {
   return lines.findIndex(({ at }) => at !== null && at <= atMs);
 }

@@ -3,22 +3,22 @@ import { IconRefresh } from "@tabler/icons-react";
 import { useVirtualizer } from "@tanstack/react-virtual";
 import { useEffect, useRef, useState, type CSSProperties, type ReactElement } from "react";
 import type { Assessment } from "../../../contract/model/assessment";
-import { toValidDate, formatUnit } from "../../../contract/i18n/format";
+import { toValidDate, formatValueWithUnit } from "../../../contract/i18n/format";
 import type { LogLine, Logs } from "../../../contract/model/logs";
 import { escapeInvisibleChars } from "../../../contract/logic/escape-invisible";
 import { useFilterShortcut } from "../../search/shortcuts";
 import { useTranslator } from "../../i18n/translator";
 import { useClock } from "../../state/clock";
-import { LevelBadge } from "./level-badge";
+import { HealthLevelBadge } from "./level-badge";
 import { formatLocalTime, formatPreciseTime } from "../../charts/time-model";
 import {
   isHiddenStackFrame,
   filterLogLines,
   countNewLines,
-  listNonLiveMembers,
-  listMembersStartingAfter,
-  findLineIndexAt,
-  listUntimedMembers,
+  listMembersWithoutLiveLogs,
+  listMembersMissingEarlierLogs,
+  findLogLineIndexAtTime,
+  listMembersWithoutLogTimestamps,
   type LogFilter,
 } from "./logs-model";
 import { useLogs } from "./use-logs";
@@ -109,9 +109,9 @@ interface LogCoverageNotesProps {
 function LogCoverageNotes({ logs, atMs, isLive }: LogCoverageNotesProps): ReactElement {
   const { t, language } = useTranslator();
   const time = useClock((now) => formatLocalTime(atMs ?? now, now, language, true));
-  const late = atMs === null ? [] : listMembersStartingAfter(atMs, logs);
-  const untimed = listUntimedMembers(logs.lines);
-  const unfollowed = isLive ? listNonLiveMembers(logs) : [];
+  const late = atMs === null ? [] : listMembersMissingEarlierLogs(atMs, logs);
+  const untimed = listMembersWithoutLogTimestamps(logs.lines);
+  const unfollowed = isLive ? listMembersWithoutLiveLogs(logs) : [];
   return (
     <>
       {late.length > 0 && <Text size="sm">{t("ui/log-begins-later", { time, members: late.join(", ") })}</Text>}
@@ -136,7 +136,7 @@ function LogLineList({ lines: all, atMs }: LogLineListProps): ReactElement {
   const [frozenLines, setFrozenLines] = useState<readonly LogLine[] | null>(null);
   const lines = frozenLines ?? all;
   const newLineCount = countNewLines(frozenLines?.[0], all);
-  const targetIndex = atMs === null ? null : findLineIndexAt(lines, atMs);
+  const targetIndex = atMs === null ? null : findLogLineIndexAtTime(lines, atMs);
   const oldest = lines.findLast(({ at }) => at !== null)?.at ?? null;
   const isOfToday = useClock(
     (now) => oldest === null || formatPreciseTime(oldest, now).length <= "00:00:00.000".length,
@@ -204,7 +204,7 @@ function LogLineRow({ line }: { readonly line: LogLine }): ReactElement {
         size="xs"
         c="dimmed"
         className="log-time"
-        title={at === undefined ? at : formatUnit(at, "instant", language)}
+        title={at === undefined ? at : formatValueWithUnit(at, "instant", language)}
       >
         {time}
       </Text>
@@ -217,7 +217,7 @@ function LogLineRow({ line }: { readonly line: LogLine }): ReactElement {
         </Text>
         {explanation !== null && (
           <Group gap="xs" pt={2} pb={6}>
-            <LevelBadge level={explanation.level} size="sm" />
+            <HealthLevelBadge level={explanation.level} size="sm" />
             <Text size="xs" fw={600}>
               {t(explanation.code)}
             </Text>

@@ -1,7 +1,7 @@
 import { useEffect, useState } from "react";
 import type { Logs } from "../../../contract/model/logs";
 import { request } from "../../api";
-import { unwrapReply } from "../../state/store";
+import { unwrapOrShowError } from "../../state/store";
 import { appendLogs } from "./logs-model";
 
 /** The delay between a response and the next request for new lines. */
@@ -29,7 +29,7 @@ export function useLogs(clusterId: string, isLive: boolean, atMs: number | null)
   const [readings, setReadings] = useState(0);
   useEffect(() => {
     let isCancelled = false;
-    void unwrapReply(request("logs:read", { clusterId, mostLines, ...(atMs !== null && { atMs }) })).then((answer) => {
+    void unwrapOrShowError(request("logs:read", { clusterId, mostLines, ...(atMs !== null && { atMs }) })).then((answer) => {
       if (isCancelled) return;
       if (answer !== null) {
         setLogs(answer);

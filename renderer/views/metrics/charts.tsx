@@ -5,17 +5,17 @@ import { memo, useDeferredValue, useMemo, useState, type ReactElement } from "re
 import type { MetricHistory } from "../../../contract/model/metric-history";
 import { buildEventTimeline, getTimelineEventLevel } from "../../../contract/logic/timeline";
 import { request } from "../../api";
-import { findPoints, levelSeries, listCsvRows, maxLines, type ChartSpec } from "../../charts/series-model";
+import { findSeriesPoints, healthLevelSeriesId, listCsvRows, maxChartLines, type ChartSpec } from "../../charts/series-model";
 import { plotMargin, useMetricLabel, useOpenLogs } from "../../charts/shared";
 import { TimeChart, type ChartEvent } from "../../charts/time-chart";
 import { ZoomBar } from "../../charts/zoom-bar";
 import { useEventText } from "../../i18n/event-text";
 import { useTranslator } from "../../i18n/translator";
-import { LevelStrip } from "../../components/day-strip";
-import { buildLevelSpans, getChartTimeSpan, type TimeSpan } from "../../charts/history-model";
+import { HealthLevelStrip } from "../../components/day-strip";
+import { buildHealthLevelSpans, getChartTimeSpan, type TimeSpan } from "../../charts/history-model";
 import { useMetricHistory } from "../../state/use-metric-history";
 import { useEventHistory } from "../../state/use-event-history";
-import { unwrapReply, useStore } from "../../state/store";
+import { unwrapOrShowError, useStore } from "../../state/store";
 import { useStableValue } from "../../state/use-stable-value";
 
 const hourMs = 3_600_000;
@@ -44,12 +44,12 @@ export const MetricCharts = memo(function MetricCharts({ clusterId, specs, ...pi
   const [zoom, setZoom] = useState<TimeSpan | null>(null);
   const [isHovered, setHovered] = useState(false);
   const series = specs.flatMap(({ lines }) => lines.map((line) => line.series));
-  const history = useMetricHistory(clusterId, [levelSeries, ...series], spansMs[span], {
+  const history = useMetricHistory(clusterId, [healthLevelSeriesId, ...series], spansMs[span], {
     refreshMs: 30_000,
     isPaused: isHovered || zoom !== null,
   });
   const week = useMetricHistory(clusterId, series, 8 * spansMs.day, { refreshMs: hourMs });
-  const whole = useMemo(() => history && getChartTimeSpan(history, levelSeries, spansMs[span]), [history, span]);
+  const whole = useMemo(() => history && getChartTimeSpan(history, healthLevelSeriesId, spansMs[span]), [history, span]);
   const window = useDeferredValue(zoom) ?? whole;
   const events = useEvents(clusterId, spansMs[span]);
   const openLogs = useOpenLogs(clusterId);
@@ -58,7 +58,7 @@ export const MetricCharts = memo(function MetricCharts({ clusterId, specs, ...pi
 
   async function exportCsv(): Promise<void> {
     if (!isReady) return;
-    const saved = await unwrapReply(request("metrics:export", { rows: listCsvRows(specs, history, window, label) }));
+    const saved = await unwrapOrShowError(request("metrics:export", { rows: listCsvRows(specs, history, window, label) }));
     if (saved !== null) useStore.setState({ written: saved.path });
   }
 
@@ -147,7 +147,7 @@ function HealthStrip({
 }): ReactElement {
   const { t } = useTranslator();
   const { ref, width } = useElementSize();
-  const spans = buildLevelSpans(findPoints(history, levelSeries), history.stepMs, history.gapMs).filter(
+  const spans = buildHealthLevelSpans(findSeriesPoints(history, healthLevelSeriesId), history.stepMs, history.gapMs).filter(
     ({ fromMs, untilMs }) => untilMs > window.fromMs && fromMs < window.untilMs,
   );
   return (
@@ -156,7 +156,7 @@ function HealthStrip({
         {t("ui/health")}
       </span>
       <div ref={ref} className="grow" style={{ overflow: "hidden" }}>
-        {width > 0 && <LevelStrip whole={window} spans={spans} width={width} height={8} />}
+        {width > 0 && <HealthLevelStrip whole={window} spans={spans} width={width} height={8} />}
       </div>
     </div>
   );
@@ -164,7 +164,7 @@ function HealthStrip({
 
 function ServerPicker({ members, servers, setServers }: Omit<ChartsProps, "clusterId" | "specs">): ReactElement {
   const { t } = useTranslator();
-  if (members.length > maxLines)
+  if (members.length > maxChartLines)
     return (
       <MultiSelect
         size="xs"
@@ -172,7 +172,7 @@ function ServerPicker({ members, servers, setServers }: Omit<ChartsProps, "clust
         maw={400}
         searchable
         limit={50}
-        maxValues={maxLines}
+        maxValues={maxChartLines}
         aria-label={t("ui/servers")}
         placeholder={servers === null ? t("ui/metrics.servers-pick") : ""}
         data={[...members]}

@@ -1,4 +1,4 @@
-import { readNumber } from "../../../contract/logic/balance-limits";
+import { getNumericMetricValue } from "../../../contract/logic/balance-limits";
 import type { ChartMetric } from "../../../contract/logic/chart-metrics";
 
 /** The key metrics of each engine, as metric ID suffixes. Engines that are not listed use `defaultKeyMetrics`. */
@@ -54,7 +54,7 @@ export interface MetricSummary {
 export function summarizeMetric({ id, lines }: ChartMetric): MetricSummary {
   const values = lines
     .flatMap(({ subject, figure }) => {
-      const value = readNumber(figure);
+      const value = getNumericMetricValue(figure);
       return value === null ? [] : [{ subject, value }];
     })
     .sort((one, other) => other.value - one.value);

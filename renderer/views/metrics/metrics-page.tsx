@@ -1,6 +1,6 @@
 import { useState, type ReactElement } from "react";
 import type { Assessment } from "../../../contract/model/assessment";
-import { listMetrics, type ChartMetric } from "../../../contract/logic/chart-metrics";
+import { listChartMetrics, type ChartMetric } from "../../../contract/logic/chart-metrics";
 import { formatCompactValue } from "../../charts/axis-model";
 import { useMetricLabel } from "../../charts/shared";
 import { useChartSpecs } from "../../charts/use-chart-specs";
@@ -24,7 +24,7 @@ interface MetricsPageProps {
 
 /** The Metrics tab, which charts any stored metrics on a shared time axis. The selection is saved per engine. */
 export function MetricsPage({ assessment, metric }: MetricsPageProps): ReactElement {
-  const metrics = listMetrics(assessment);
+  const metrics = listChartMetrics(assessment);
   const storageKey = `metrics ${assessment.engine}`;
   const [ids, setIds] = useState(() => {
     const saved = localStorage.getItem(storageKey)?.split("\n") ?? [];

@@ -1,21 +1,21 @@
 import { useId, type ReactElement } from "react";
 import { getFindingMessage } from "../../../contract/logic/findings";
-import type { ClusterHosts, Platform } from "../../../contract/logic/platform";
+import type { ClusterHosts, RelatedClusterGroup } from "../../../contract/logic/platform";
 import type { ClusterSummary } from "../../../contract/model/assessment";
-import { LevelIcon, useCurrentLevel } from "../../components/level-icon";
+import { LevelIcon, useCurrentHealthLevel } from "../../components/level-icon";
 import { useTranslator } from "../../i18n/translator";
 import { navigate, useStore } from "../../state/store";
-import { layOutPlatform, type DiagramCell } from "./platform-model";
+import { layOutDependencyDiagram, type ClusterGridPosition } from "./platform-model";
 
 const box = { width: 250, height: 76 };
 const step = { x: 340, y: 96 };
 
 /** Draws the clusters of a platform, with an arrow from each to the clusters that it relies on. */
-export function PlatformDiagram({ platform }: { readonly platform: Platform<ClusterHosts> }): ReactElement {
+export function PlatformDiagram({ platform }: { readonly platform: RelatedClusterGroup<ClusterHosts> }): ReactElement {
   const { t } = useTranslator();
   const fleet = useStore((state) => state.fleet);
   const arrowId = useId();
-  const cells = layOutPlatform(platform);
+  const cells = layOutDependencyDiagram(platform);
   const width = Math.max(...cells.map(({ column }) => column)) * step.x + box.width;
   const height = Math.max(...cells.map(({ row }) => row)) * step.y + box.height;
   const links = platform.dependencies.flatMap(({ from, on, isConfigured }) => {
@@ -63,16 +63,16 @@ export function PlatformDiagram({ platform }: { readonly platform: Platform<Clus
   );
 }
 
-function buildArrowPath(start: DiagramCell, end: DiagramCell): string {
+function buildArrowPath(start: ClusterGridPosition, end: ClusterGridPosition): string {
   const [x1, y1] = [start.column * step.x, start.row * step.y + box.height / 2];
   const [x2, y2] = [end.column * step.x + box.width, end.row * step.y + box.height / 2];
   const middle = (x1 + x2) / 2;
   return `M${x1} ${y1} C${middle} ${y1} ${middle} ${y2} ${x2} ${y2}`;
 }
 
-function ClusterBox({ cluster, cell }: { readonly cluster: ClusterSummary; readonly cell: DiagramCell }): ReactElement {
+function ClusterBox({ cluster, cell }: { readonly cluster: ClusterSummary; readonly cell: ClusterGridPosition }): ReactElement {
   const { t, said, has } = useTranslator();
-  const level = useCurrentLevel(cluster);
+  const level = useCurrentHealthLevel(cluster);
   const { clusterId, name, engine, worstFinding } = cluster;
   const state = worstFinding === null ? t(`ui/level.${level}`) : said(getFindingMessage(worstFinding, has));
   return (

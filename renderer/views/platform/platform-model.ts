@@ -1,6 +1,6 @@
-import type { ClusterHosts, Platform } from "../../../contract/logic/platform";
+import type { ClusterHosts, RelatedClusterGroup } from "../../../contract/logic/platform";
 
-export interface DiagramCell {
+export interface ClusterGridPosition {
   readonly clusterId: string;
   /**
    * The cluster's column in the dependency diagram. A cluster without dependencies is in column 0; any other is to the
@@ -14,7 +14,7 @@ export interface DiagramCell {
  * Assigns each cluster a column and row in the dependency diagram. If an arrow passes through a column, the first row
  * of that column is left empty for the arrow.
  */
-export function layOutPlatform({ clusters, dependencies }: Platform<ClusterHosts>): readonly DiagramCell[] {
+export function layOutDependencyDiagram({ clusters, dependencies }: RelatedClusterGroup<ClusterHosts>): readonly ClusterGridPosition[] {
   // Returns the length of a cluster's longest dependency chain. The recursion ends because dependencies between engines
   // have no cycles.
   const getDepth = (clusterId: string): number =>

@@ -4,8 +4,8 @@ import type { Assessment } from "../../../contract/model/assessment";
 import {
   autoRecoveryKinds,
   autoRecoveryModes,
-  defaultNoticeSeconds,
-  noticeBoundsSeconds,
+  defaultAutoRecoveryDelaySeconds,
+  autoRecoveryDelayBoundsSeconds,
   type AutoRecoveryStatus,
   type AutoRecoveryKind,
 } from "../../../contract/model/automatic";
@@ -13,11 +13,11 @@ import { request } from "../../api";
 import { useActionLabels } from "../../i18n/action-labels";
 import { useTranslator } from "../../i18n/translator";
 import { Timestamp } from "../../components/time";
-import { unwrapReply, useStore } from "../../state/store";
+import { unwrapOrShowError, useStore } from "../../state/store";
 
-const noticeChoicesSeconds = [noticeBoundsSeconds.least, 10, defaultNoticeSeconds, 60, 300];
+const noticeChoicesSeconds = [autoRecoveryDelayBoundsSeconds.least, 10, defaultAutoRecoveryDelaySeconds, 60, 300];
 
-function NoticeChoice(props: {
+function CancelDelaySelect(props: {
   readonly clusterId: string;
   readonly seconds: number;
   readonly onChanged: (status: AutoRecoveryStatus) => void;
@@ -28,7 +28,7 @@ function NoticeChoice(props: {
   // presets.
   const choices = [...new Set([...noticeChoicesSeconds, props.seconds])].sort((one, other) => one - other);
   const change = (seconds: number): void =>
-    void unwrapReply(request("automatic:set-notice", { clusterId, seconds })).then((now) => now && onChanged(now));
+    void unwrapOrShowError(request("automatic:set-notice", { clusterId, seconds })).then((now) => now && onChanged(now));
   return (
     <div className="row between wraps" style={{ padding: "6px 0" }}>
       <span>{t("ui/by-itself.notice")}</span>
@@ -54,11 +54,11 @@ export function AutoRecoveryCard({ assessment }: { readonly assessment: Assessme
   const [isConfirming, setConfirming] = useState(false);
   const [kindToConfirm, setKindToConfirm] = useState<AutoRecoveryKind>("fail-over");
   const allow = (kind: AutoRecoveryKind, mode: (typeof autoRecoveryModes)[number] | null): void =>
-    void unwrapReply(request("automatic:allow", { clusterId, kind, mode })).then((now) => now && setAutomation(now));
+    void unwrapOrShowError(request("automatic:allow", { clusterId, kind, mode })).then((now) => now && setAutomation(now));
   // Load the automatic recovery settings and log. Reload them whenever a recovery is scheduled, started or cancelled,
   // because that adds a log entry.
   useEffect(
-    () => void unwrapReply(request("automatic:read", { clusterId })).then(setAutomation),
+    () => void unwrapOrShowError(request("automatic:read", { clusterId })).then(setAutomation),
     [clusterId, upcoming],
   );
   const kinds = autoRecoveryKinds.filter((kind) =>
@@ -96,7 +96,7 @@ export function AutoRecoveryCard({ assessment }: { readonly assessment: Assessme
           />
         </div>
       ))}
-      <NoticeChoice clusterId={clusterId} seconds={automation.noticeSeconds} onChanged={setAutomation} />
+      <CancelDelaySelect clusterId={clusterId} seconds={automation.noticeSeconds} onChanged={setAutomation} />
       <Modal
         opened={isConfirming}
         onClose={() => setConfirming(false)}

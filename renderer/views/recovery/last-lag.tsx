@@ -1,8 +1,8 @@
 import type { ReactElement } from "react";
 import type { Assessment } from "../../../contract/model/assessment";
-import { formatUnit } from "../../../contract/i18n/format";
+import { formatValueWithUnit } from "../../../contract/i18n/format";
 import { buildSeriesId } from "../../../contract/model/metric-history";
-import { isHandoverAction } from "../../../contract/logic/build-topology";
+import { isLeaderChangeAction } from "../../../contract/logic/build-topology";
 import { useTranslator } from "../../i18n/translator";
 import { formatLocalTime } from "../../charts/time-model";
 import type { RecoveryChoice } from "../../state/route";
@@ -15,19 +15,19 @@ const lookbackMs = 86_400_000;
  * Describes the failover candidate's last known lag, which indicates the possible data loss. Returns null for other
  * recoveries or if no lag was recorded.
  */
-export function useCandidateLagText(
+export function useFailoverTargetLagText(
   assessment: Assessment,
   { action, target: member }: RecoveryChoice,
   untilMs: number,
 ): string | null {
   const { t, language } = useTranslator();
   const own = assessment.members.find((one) => one.member === member)?.figures ?? [];
-  const figures = isHandoverAction(action) ? selectLagMetrics(own) : [];
+  const figures = isLeaderChangeAction(action) ? selectLagMetrics(own) : [];
   const series = figures.map(({ name }) => buildSeriesId({ kind: "member", name: member, figure: name }));
   const history = useMetricHistory(assessment.clusterId, series, lookbackMs);
   if (figures.length === 0) return null;
   const formatLag = ({ bytes, ms }: ReplicationLag): string =>
-    ms === null ? formatUnit(bytes, "bytes", language) : t("ui/lag-both", { bytes, ms });
+    ms === null ? formatValueWithUnit(bytes, "bytes", language) : t("ui/lag-both", { bytes, ms });
   const now = untilMs >= assessment.takenAt ? getCurrentLag(figures) : null;
   if (now !== null) return t("ui/lag-now", { member, lag: formatLag(now) });
   const last = findLastKnownLag(history?.series ?? [], untilMs);
@@ -37,7 +37,7 @@ export function useCandidateLagText(
 }
 
 /** Shows the last known lag as a list item, or nothing if it is unknown. */
-export function CandidateLagItem({
+export function ReplicationLagListItem({
   text,
   sign,
 }: {

@@ -1,4 +1,4 @@
-import { formatUnit } from "../../../contract/i18n/format";
+import { formatValueWithUnit } from "../../../contract/i18n/format";
 import { useTranslator } from "../../i18n/translator";
 import { useStore } from "../../state/store";
 
@@ -13,6 +13,6 @@ export function useLastRunDuration(clusterId: string, action: string): string | 
     .toSorted((one, other) => other.approvedAt - one.approvedAt);
   const before = done.find((run) => run.clusterId === clusterId) ?? done[0];
   if (before?.endedAt == null) return null;
-  const took = formatUnit(before.endedAt - before.approvedAt, "duration", language);
+  const took = formatValueWithUnit(before.endedAt - before.approvedAt, "duration", language);
   return t("ui/took-last-time", { took, cluster: before.clusterName });
 }

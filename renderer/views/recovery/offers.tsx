@@ -1,12 +1,12 @@
 import { useMemo, useState, type ReactElement } from "react";
 import { listSuggestedActions } from "../../../contract/logic/suggested-actions";
 import type { Assessment } from "../../../contract/model/assessment";
-import { listRootFindings } from "../../../contract/logic/findings";
-import type { OptionValues, RecoveryOffer, Risk } from "../../../contract/model/recovery";
+import { listRootCauseFindings } from "../../../contract/logic/findings";
+import type { RecoveryOptionValues, RecoveryOffer, RecoveryRiskLevel } from "../../../contract/model/recovery";
 import type { RecoveryChoice } from "../../state/route";
 import { useTranslator } from "../../i18n/translator";
-import { OptionFields } from "../../components/option-fields";
-import { TargetPicker } from "../../components/target-picker";
+import { RecoveryOptionFields } from "../../components/option-fields";
+import { RecoveryTargetPicker } from "../../components/target-picker";
 
 const maxFindings = 20;
 const maxBlockers = 8;
@@ -21,7 +21,7 @@ interface OffersProps {
  * Lists a cluster's recoveries: those that resolve a finding, then maintenance actions, then a collapsed list of
  * blocked ones with reasons.
  */
-export function RecoveryOfferList({ assessment, isBlocked, draw }: OffersProps): ReactElement {
+export function RecoveryActionList({ assessment, isBlocked, draw }: OffersProps): ReactElement {
   const { t } = useTranslator();
   const { recoveries, findings } = assessment;
   const suggested = useMemo(() => suggestTargets(findings, recoveries), [findings, recoveries]);
@@ -74,7 +74,7 @@ function suggestTargets(
   recoveries: Assessment["recoveries"],
 ): ReadonlyMap<string, string> {
   const suggested = new Map<string, string>();
-  for (const finding of listRootFindings(findings).slice(0, maxFindings))
+  for (const finding of listRootCauseFindings(findings).slice(0, maxFindings))
     for (const { action, target, objections } of listSuggestedActions(finding, findings, recoveries))
       if (target !== null && objections.length === 0 && !suggested.has(action)) suggested.set(action, target);
   return suggested;
@@ -94,7 +94,7 @@ function RecoveryOfferRow({ offer, suggested, isBlocked, draw }: OfferProps): Re
     <div data-action={action}>
       <span className="strong">{t(action)}</span>
       <div className="small">
-        <RiskText risk={offer.risk} />
+        <RecoveryRiskLabel risk={offer.risk} />
         {blocked.length > 0 && (
           <details className="dim">
             <summary>{t("ui/targets-blocked", { count: blocked.length })}</summary>
@@ -102,7 +102,7 @@ function RecoveryOfferRow({ offer, suggested, isBlocked, draw }: OfferProps): Re
           </details>
         )}
       </div>
-      <TargetPicker offer={offer} suggested={suggested ?? first} isBlocked={isBlocked} plan={draw} />
+      <RecoveryTargetPicker offer={offer} suggested={suggested ?? first} isBlocked={isBlocked} plan={draw} />
     </div>
   );
 }
@@ -124,7 +124,7 @@ function Blockers({ targets }: Pick<RecoveryOffer, "targets">): ReactElement {
   );
 }
 
-export function RiskText({ risk }: { readonly risk: Risk }): ReactElement {
+export function RecoveryRiskLabel({ risk }: { readonly risk: RecoveryRiskLevel }): ReactElement {
   const { t } = useTranslator();
   const level = risk === "R3" ? "critical" : risk === "R2" ? "degraded" : "ok";
   return (
@@ -139,14 +139,14 @@ export function RiskText({ risk }: { readonly risk: Risk }): ReactElement {
  * so that the operator can change the value and plan it.
  */
 function UnblockingOptions({ offer, isBlocked, draw }: Omit<OfferProps, "suggested">): ReactElement | null {
-  const [values, setValues] = useState<OptionValues>({});
+  const [values, setValues] = useState<RecoveryOptionValues>({});
   const { objections, targets, options = [] } = offer;
   const isDecided = objections.every(({ code }) => options.some(({ decides }) => decides === code));
   if (objections.length === 0 || !isDecided || targets[0] === undefined) return null;
   return (
     <div className="row wraps" style={{ alignItems: "end", marginTop: 4 }}>
-      <OptionFields options={options} values={values} change={setValues} />
-      <TargetPicker offer={offer} suggested={targets[0].target} values={values} isBlocked={isBlocked} plan={draw} />
+      <RecoveryOptionFields options={options} values={values} change={setValues} />
+      <RecoveryTargetPicker offer={offer} suggested={targets[0].target} values={values} isBlocked={isBlocked} plan={draw} />
     </div>
   );
 }

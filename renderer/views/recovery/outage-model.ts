@@ -1,5 +1,5 @@
 import type { EventHistory } from "../../../contract/model/event-history";
-import { findPlannedRun, listIncidents, wasRunningAt, type Incident } from "../../../contract/model/period";
+import { findPlannedOutageRun, listIncidents, wasRecoveryRunningAt, type Incident } from "../../../contract/model/period";
 import type { RunRecord } from "../../../contract/model/recovery";
 
 /**
@@ -18,11 +18,11 @@ export function findOutageAt(past: Pick<EventHistory, "episodes">, atMs: number)
  * Returns the outage that was in progress when a recovery run was approved, or else one that began during the run.
  * `isPlanned` is true if planned work, such as a switchover, caused it.
  */
-export function findOutage(
+export function findOutageForRun(
   past: Pick<EventHistory, "episodes">,
   run: RunRecord,
 ): (Incident & { readonly isPlanned: boolean }) | null {
   const outage =
-    findOutageAt(past, run.approvedAt) ?? listIncidents(past, [run]).find(({ fromMs }) => wasRunningAt(run, fromMs));
-  return outage === undefined ? null : { ...outage, isPlanned: findPlannedRun(past, outage) !== undefined };
+    findOutageAt(past, run.approvedAt) ?? listIncidents(past, [run]).find(({ fromMs }) => wasRecoveryRunningAt(run, fromMs));
+  return outage === undefined ? null : { ...outage, isPlanned: findPlannedOutageRun(past, outage) !== undefined };
 }

@@ -81,7 +81,7 @@ function PlanStepItem({ number, step, back, isOpen, turn }: StepProps): ReactEle
       {isOpen && (
         <div className="step-body">
           <CommandBlock text={step.shown} />
-          <CommandLocation {...step} />
+          <CommandHostAndAccount {...step} />
           <ConditionList code="ui/only-while" claims={[...step.preconditions, ...step.awaited]} />
           {step.withinMs !== null && <p className="small">{t("ui/sent-within", { withinMs: step.withinMs })}</p>}
           <ConditionList code="ui/done-when" claims={step.postconditions} />
@@ -110,7 +110,7 @@ function RollbackCommands({
       {undos.map((undo, at) => (
         <div key={at}>
           <CommandBlock text={undo.shown} />
-          <CommandLocation {...undo} />
+          <CommandHostAndAccount {...undo} />
         </div>
       ))}
     </>
@@ -136,7 +136,7 @@ function UndoDetails({ undo }: Pick<PlanStep, "undo">): ReactElement {
 }
 
 /** Shows where a recovery command runs: the host, the account that runs it, and the SSH login used to connect. */
-export function CommandLocation({
+export function CommandHostAndAccount({
   node,
   reachedAs,
   isConnected,

@@ -11,17 +11,17 @@ import { useState, type ReactElement } from "react";
 import { findNewPlanBlockers } from "../../../contract/logic/suggested-actions";
 import type { Assessment } from "../../../contract/model/assessment";
 import { getOptionValue, listOptionProblems } from "../../../contract/logic/recovery-options";
-import type { OptionValues, Plan } from "../../../contract/model/recovery";
+import type { RecoveryOptionValues, Plan } from "../../../contract/model/recovery";
 import type { Message } from "../../../contract/i18n/message";
 import { request } from "../../api";
 import { useActionLabels } from "../../i18n/action-labels";
 import { useTranslator } from "../../i18n/translator";
-import { OptionFields } from "../../components/option-fields";
+import { RecoveryOptionFields } from "../../components/option-fields";
 import { useClock } from "../../state/clock";
-import { useBriefAge } from "../../components/time";
-import { unwrapReply, storeRun } from "../../state/store";
+import { useElapsedTimeText } from "../../components/time";
+import { unwrapOrShowError, storeRun } from "../../state/store";
 import { ApproveButton, TypedConfirmation } from "./confirm";
-import { CandidateLagItem, useCandidateLagText } from "./last-lag";
+import { ReplicationLagListItem, useFailoverTargetLagText } from "./last-lag";
 import { useLastRunDuration } from "./last-run-duration";
 import { CustomCommandField } from "./custom-command-field";
 import { PlanSteps } from "./plan-steps";
@@ -34,7 +34,7 @@ interface PlanViewProps {
   readonly obstacle: Message | null;
   readonly close: () => void;
   /** Recreates the plan with a custom command or other option values. */
-  readonly draw: (change: { readonly command: string } | { readonly options: OptionValues }) => void;
+  readonly draw: (change: { readonly command: string } | { readonly options: RecoveryOptionValues }) => void;
 }
 
 /**
@@ -47,7 +47,7 @@ export function PlanView({ plan, assessment, obstacle, close, draw }: PlanViewPr
   const isExpired = useClock((now) => now >= plan.expiresAt);
   const newBlockers = findNewPlanBlockers(plan, assessment);
   const [typed, setTyped] = useState(plan.command ?? "");
-  const [values, setValues] = useState<OptionValues>(plan.options ?? {});
+  const [values, setValues] = useState<RecoveryOptionValues>(plan.options ?? {});
   const options =
     plan.undoes === null ? (assessment.recoveries.find((one) => one.action === plan.action)?.options ?? []) : [];
   const hasNewValues = options.some((one) => getOptionValue(one, values) !== getOptionValue(one, plan.options));
@@ -65,7 +65,7 @@ export function PlanView({ plan, assessment, obstacle, close, draw }: PlanViewPr
         <div className="stack">
           {options.length > 0 && (
             <section className="card pad row wraps" style={{ alignItems: "end" }} aria-label={t("ui/plan-options")}>
-              <OptionFields options={options} values={values} change={setValues} />
+              <RecoveryOptionFields options={options} values={values} change={setValues} />
               <Button
                 variant="default"
                 disabled={!hasNewValues || listOptionProblems(options, values).length > 0}
@@ -107,7 +107,7 @@ export function PlanView({ plan, assessment, obstacle, close, draw }: PlanViewPr
 function PlanImpact({ plan, assessment }: { readonly plan: Plan; readonly assessment: Assessment }): ReactElement {
   const { t, said } = useTranslator();
   const { effect } = useActionLabels();
-  const lag = useCandidateLagText(assessment, plan, plan.madeAt);
+  const lag = useFailoverTargetLagText(assessment, plan, plan.madeAt);
   const lastTime = useLastRunDuration(assessment.clusterId, plan.action);
   const isFinal = plan.steps.some(({ undo, changes }) => changes && undo.kind === "none");
   return (
@@ -126,7 +126,7 @@ function PlanImpact({ plan, assessment }: { readonly plan: Plan; readonly assess
             <span>{said(one)}</span>
           </li>
         ))}
-        <CandidateLagItem text={lag} sign={<IconHourglassLow size={16} aria-hidden />} />
+        <ReplicationLagListItem text={lag} sign={<IconHourglassLow size={16} aria-hidden />} />
         {lastTime !== null && (
           <li>
             <IconClock size={16} aria-hidden />
@@ -144,7 +144,7 @@ function PlanImpact({ plan, assessment }: { readonly plan: Plan; readonly assess
 
 function PlanChecks({ plan }: { readonly plan: Plan }): ReactElement {
   const { t, said } = useTranslator();
-  const age = useBriefAge(plan.madeAt);
+  const age = useElapsedTimeText(plan.madeAt);
   return (
     <section className="card pad">
       <div className="row between">
@@ -196,7 +196,7 @@ function ApprovalForm({ plan, isOpen, close }: ApprovalProps): ReactElement {
   async function approve(): Promise<void> {
     setAsking(true);
     const { planId, fingerprint } = plan;
-    const run = await unwrapReply(request("recovery:approve", { planId, fingerprint, typed, reason }));
+    const run = await unwrapOrShowError(request("recovery:approve", { planId, fingerprint, typed, reason }));
     if (run !== null) storeRun(run);
     close();
   }

@@ -7,7 +7,7 @@ import { useTranslator } from "../../i18n/translator";
  * Shows the command for practising a recovery on a disposable cluster. The installed app cannot start one because it
  * bundles no servers.
  */
-export function PracticeCard({ recoveries, nodes }: Pick<Assessment, "recoveries" | "nodes">): ReactElement {
+export function RecoveryDrillCard({ recoveries, nodes }: Pick<Assessment, "recoveries" | "nodes">): ReactElement {
   const { t } = useTranslator();
   const [chosen, choose] = useState(recoveries[0]?.action ?? "");
   return (

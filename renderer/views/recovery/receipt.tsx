@@ -12,8 +12,8 @@ import {
 import { useState, type ReactElement } from "react";
 import { listSuggestedActions } from "../../../contract/logic/suggested-actions";
 import type { Assessment } from "../../../contract/model/assessment";
-import { getFindingMessage, listRootFindings } from "../../../contract/logic/findings";
-import { formatUnit } from "../../../contract/i18n/format";
+import { getFindingMessage, listRootCauseFindings } from "../../../contract/logic/findings";
+import { formatValueWithUnit } from "../../../contract/i18n/format";
 import type { EventHistory, TimeInterval } from "../../../contract/model/event-history";
 import type { RunRecord, RunStep } from "../../../contract/model/recovery";
 import { buildEventTimeline } from "../../../contract/logic/timeline";
@@ -25,9 +25,9 @@ import { LevelIcon } from "../../components/level-icon";
 import { formatLocalTime } from "../../charts/time-model";
 import { useEventHistory } from "../../state/use-event-history";
 import type { RecoveryChoice } from "../../state/route";
-import { planAfterAcknowledging, saveReport } from "../../state/store";
-import { useCandidateLagText } from "./last-lag";
-import { findOutage } from "./outage-model";
+import { acknowledgeRunAndOpenPlan, saveReport } from "../../state/store";
+import { useFailoverTargetLagText } from "./last-lag";
+import { findOutageForRun } from "./outage-model";
 import { RunSteps } from "./run-steps";
 
 const hourMs = 3_600_000;
@@ -50,12 +50,12 @@ interface TimelineEntry {
  * Summarises a completed run: the outcome, downtime, possible data loss, timeline and next steps, with buttons for
  * sharing.
  */
-export function RunReceipt({ run, assessment }: ReceiptProps): ReactElement {
+export function CompletedRunSummary({ run, assessment }: ReceiptProps): ReactElement {
   const { t, said, language } = useTranslator();
   const { title } = useActionLabels();
   const timeline = useRunTimeline(run, assessment);
-  const lag = useCandidateLagText(assessment, run, run.approvedAt);
-  const took = formatUnit(Math.max(0, (run.endedAt ?? run.approvedAt) - run.approvedAt), "duration", language);
+  const lag = useFailoverTargetLagText(assessment, run, run.approvedAt);
+  const took = formatValueWithUnit(Math.max(0, (run.endedAt ?? run.approvedAt) - run.approvedAt), "duration", language);
   // Choose the summary's headline: "Rolled back" if the run was undone, or otherwise the plan's first goal, which is
   // its most important.
   const isUndone = run.state === "undone";
@@ -136,9 +136,9 @@ function useRunTimeline(
   // refreshed more often.
   const isRecent = useClock((now) => now - run.approvedAt < hourMs / 2);
   const past = useEventHistory(clusterId, isRecent ? hourMs : dayMs);
-  const outage = past === null ? null : findOutage(past, run);
+  const outage = past === null ? null : findOutageForRun(past, run);
   const cause = useOutageCause(past, outage);
-  const length = outage === null ? null : formatUnit(Math.max(1_000, outage.criticalMs), "duration", language);
+  const length = outage === null ? null : formatValueWithUnit(Math.max(1_000, outage.criticalMs), "duration", language);
   const unplanned = outage?.end === "over" ? "ui/critical-for" : "ui/critical-at-least";
   const lines: readonly (TimelineEntry | null)[] = [
     outage === null || outage.isPlanned
@@ -241,9 +241,9 @@ function NextSteps({
   const { findings, recoveries } = assessment;
   // List the remaining findings only if the cluster has been polled since the run's last step. Older findings still
   // include the problem that the run fixed.
-  const left = isReadSince ? listRootFindings(findings) : [];
+  const left = isReadSince ? listRootCauseFindings(findings) : [];
   const planNext = (wanted: RecoveryChoice): Promise<void> =>
-    planAfterAcknowledging(run, wanted, t("ui/acknowledged-by-next", { act: title(wanted) }));
+    acknowledgeRunAndOpenPlan(run, wanted, t("ui/acknowledged-by-next", { act: title(wanted) }));
   return (
     <section className="card pad">
       <h2>{t("ui/left-to-do")}</h2>

@@ -2,7 +2,7 @@ import { Alert } from "@mantine/core";
 import { useEffect, useState, type ReactElement } from "react";
 import type { Assessment } from "../../../contract/model/assessment";
 import type { RequestReply } from "../../../contract/ipc/channels";
-import { formatUnit } from "../../../contract/i18n/format";
+import { formatValueWithUnit } from "../../../contract/i18n/format";
 import { isStale } from "../../../contract/logic/level";
 import type { Plan, RunRecord } from "../../../contract/model/recovery";
 import { createMessage, type Language, type Message } from "../../../contract/i18n/message";
@@ -12,13 +12,13 @@ import { useTranslator } from "../../i18n/translator";
 import { useNow } from "../../state/clock";
 import { Timestamp } from "../../components/time";
 import type { RecoveryChoice } from "../../state/route";
-import { unwrapReply, navigateInPlace, useStore } from "../../state/store";
+import { unwrapOrShowError, navigateWithoutHistory, useStore } from "../../state/store";
 import { PreflightCard } from "../cluster/preflight";
 import { AutoRecoveryCard } from "./auto-recovery-card";
-import { RecoveryOfferList } from "./offers";
+import { RecoveryActionList } from "./offers";
 import { PlanView } from "./plan-view";
-import { PracticeCard } from "./practise";
-import { AcknowledgePreviousRun, type PlanFollowUp } from "./run-controls";
+import { RecoveryDrillCard } from "./practise";
+import { AcknowledgePreviousRun, type PlanRollbackOrContinue } from "./run-controls";
 import { RunView } from "./run-view";
 
 interface RecoveryViewProps {
@@ -50,11 +50,11 @@ export function RecoveryView({ assessment, wanted }: RecoveryViewProps): ReactEl
 
   async function draw(reply: Promise<RequestReply<"recovery:plan">>): Promise<void> {
     setRefusal([]);
-    const answer = await unwrapReply(reply);
+    const answer = await unwrapOrShowError(reply);
     if (answer?.state === "planned") setPlan(answer.plan);
     if (answer?.state === "refused") setRefusal(answer.objections);
   }
-  const planAfter: PlanFollowUp = ({ runId }, what) => draw(request(`recovery:plan-${what}`, { runId }));
+  const planAfter: PlanRollbackOrContinue = ({ runId }, what) => draw(request(`recovery:plan-${what}`, { runId }));
   useRequestedPlan(clusterId, wanted, draw);
 
   if (plan !== null)
@@ -83,7 +83,7 @@ export function RecoveryView({ assessment, wanted }: RecoveryViewProps): ReactEl
       {refusal.length > 0 && <BlockerAlert reasons={refusal} />}
       {isFirst && <RunView run={newest} assessment={assessment} planAfter={planAfter} />}
       {!(isFirst && isRunUnresolved(newest)) && (
-        <RecoveryOfferList
+        <RecoveryActionList
           assessment={assessment}
           isBlocked={obstacle !== null}
           draw={(chosen) => void draw(request("recovery:plan", { clusterId, ...chosen }))}
@@ -91,7 +91,7 @@ export function RecoveryView({ assessment, wanted }: RecoveryViewProps): ReactEl
       )}
       <PreflightCard clusterId={clusterId} />
       <AutoRecoveryCard assessment={assessment} />
-      <PracticeCard key={clusterId} nodes={assessment.nodes} recoveries={assessment.recoveries} />
+      <RecoveryDrillCard key={clusterId} nodes={assessment.nodes} recoveries={assessment.recoveries} />
       <section className="card">
         <h2 style={{ padding: "10px 14px 6px" }}>{t("ui/runs")}</h2>
         {journal.problem !== null && <Alert color="orange">{t("ui/runs-not-all")}</Alert>}
@@ -121,7 +121,7 @@ function useRequestedPlan(
 ): void {
   useEffect(() => {
     if (wanted === null) return;
-    navigateInPlace({ kind: "cluster", clusterId, page: "recovery" });
+    navigateWithoutHistory({ kind: "cluster", clusterId, page: "recovery" });
     const { action, target, options } = wanted;
     void draw(request("recovery:plan", { clusterId, action, target, ...(options !== undefined && { options }) }));
     // oxlint-disable-next-line react/exhaustive-deps -- `draw` is made anew at every drawing, and a plan is asked for once
@@ -132,7 +132,7 @@ function useRequestedPlan(
 function PastRun(props: {
   readonly run: RunRecord;
   readonly assessment: Assessment;
-  readonly planAfter: PlanFollowUp;
+  readonly planAfter: PlanRollbackOrContinue;
 }): ReactElement {
   const { t } = useTranslator();
   const { title } = useActionLabels();
@@ -172,7 +172,7 @@ function getStalenessBlocker(assessment: Assessment, now: number, language: Lang
   if (!isStale(assessment, now)) return null;
   const ageMs = Math.max(0, now - assessment.takenAt);
   return createMessage("ui/stale-no-recovery", {
-    age: formatUnit(Math.floor(ageMs / 1000) * 1000, "duration", language),
+    age: formatValueWithUnit(Math.floor(ageMs / 1000) * 1000, "duration", language),
   });
 }
 

@@ -5,7 +5,7 @@ import { getRollingProgress } from "../../../contract/logic/rolling-progress";
 import { request } from "../../api";
 import { useActionLabels } from "../../i18n/action-labels";
 import { useTranslator } from "../../i18n/translator";
-import { unwrapReply, storeRun } from "../../state/store";
+import { unwrapOrShowError, storeRun } from "../../state/store";
 
 export const activeRunStates: readonly RunRecord["state"][] = ["approved", "running", "verifying", "undoing"];
 const finishedRunStates: readonly RunRecord["state"][] = ["done", "failed", "stopped"];
@@ -14,11 +14,11 @@ const finishedRunStates: readonly RunRecord["state"][] = ["done", "failed", "sto
  * A callback that creates a plan either to roll back a recovery run (`undo`) or to continue it on the remaining servers
  * (`rest`).
  */
-export type PlanFollowUp = (run: RunRecord, what: "undo" | "rest") => Promise<void>;
+export type PlanRollbackOrContinue = (run: RunRecord, what: "undo" | "rest") => Promise<void>;
 
 interface RunControlsProps {
   readonly run: RunRecord;
-  readonly planAfter: PlanFollowUp;
+  readonly planAfter: PlanRollbackOrContinue;
 }
 
 /** The controls available for a run in its current state: stop, resolve, continue, roll back and acknowledge. */
@@ -27,7 +27,7 @@ export function RunControls({ run, planAfter }: RunControlsProps): ReactElement 
   const { runId, undoObstacle, state } = run;
   const isStopRequested = run.acts.at(-1)?.kind === "stop-asked";
   const put = async (reply: ReturnType<typeof request<"recovery:stop">>): Promise<void> => {
-    const next = await unwrapReply(reply);
+    const next = await unwrapOrShowError(reply);
     if (next !== null) storeRun(next);
   };
   return (
@@ -79,7 +79,7 @@ function ContinueButton({ run, planAfter }: RunControlsProps): ReactElement | nu
   const note = t("ui/turns", { done: turns.done.join(", "), left: turns.left.join(", ") });
   const continueRun = async (): Promise<void> => {
     const acknowledged = run.needsAcknowledgement
-      ? await unwrapReply(request("recovery:acknowledge", { runId: run.runId, note }))
+      ? await unwrapOrShowError(request("recovery:acknowledge", { runId: run.runId, note }))
       : run;
     if (acknowledged === null) return;
     storeRun(acknowledged);
@@ -106,7 +106,7 @@ export function AcknowledgePreviousRun({ run }: { readonly run: RunRecord }): Re
   const { t } = useTranslator();
   const { title } = useActionLabels();
   const put: AcknowledgeProps["put"] = async (reply) => {
-    const next = await unwrapReply(reply);
+    const next = await unwrapOrShowError(reply);
     if (next !== null) storeRun(next);
   };
   return (

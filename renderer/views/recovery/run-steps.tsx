@@ -9,13 +9,13 @@ import {
 } from "@tabler/icons-react";
 import type { ReactElement } from "react";
 import type { Assessment } from "../../../contract/model/assessment";
-import { formatUnit } from "../../../contract/i18n/format";
+import { formatValueWithUnit } from "../../../contract/i18n/format";
 import type { RunStep } from "../../../contract/model/recovery";
 import { useTranslator } from "../../i18n/translator";
 import { useClock } from "../../state/clock";
 import { CommandBlock } from "../../components/command-block";
 import { Timestamp } from "../../components/time";
-import { CommandLocation } from "./plan-steps";
+import { CommandHostAndAccount } from "./plan-steps";
 
 const stepIcons: Readonly<Record<RunStep["state"], ReactElement>> = {
   waiting: <IconCircleDashed size={16} className="dim" aria-hidden />,
@@ -77,7 +77,7 @@ function RunStepLine({
             {t(startedAt === null ? "ui/what-is-to-be-sent" : "ui/what-was-sent")}
           </summary>
           <CommandBlock text={step.step.shown} />
-          <CommandLocation {...step.step} />
+          <CommandHostAndAccount {...step.step} />
           {output !== null && output.trim() !== "" && (
             <>
               <p className="small dim">{t("ui/answered")}</p>
@@ -97,7 +97,7 @@ function StepDuration({ step: { startedAt, endedAt, state } }: { readonly step: 
     const untilMs = endedAt ?? (isUnderWay ? now : null);
     return startedAt === null || untilMs === null
       ? ""
-      : formatUnit(Math.max(0, untilMs - startedAt), "duration", language);
+      : formatValueWithUnit(Math.max(0, untilMs - startedAt), "duration", language);
   });
   return <>{text}</>;
 }

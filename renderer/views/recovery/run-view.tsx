@@ -8,15 +8,15 @@ import { useActionLabels } from "../../i18n/action-labels";
 import { useTranslator } from "../../i18n/translator";
 import { CommandBlock } from "../../components/command-block";
 import { Timestamp } from "../../components/time";
-import { RunReceipt } from "./receipt";
-import { RunControls, activeRunStates, type PlanFollowUp } from "./run-controls";
+import { CompletedRunSummary } from "./receipt";
+import { RunControls, activeRunStates, type PlanRollbackOrContinue } from "./run-controls";
 import { RunSteps } from "./run-steps";
 import { RecoveryStages } from "./stages";
 
 interface RunViewProps {
   readonly run: RunRecord;
   readonly assessment: Assessment;
-  readonly planAfter: PlanFollowUp;
+  readonly planAfter: PlanRollbackOrContinue;
 }
 
 /** Shows a recovery run: its steps and their progress, or a summary once it has completed or been rolled back. */
@@ -39,7 +39,7 @@ export function RunView({ run, assessment, planAfter }: RunViewProps): ReactElem
       )}
       {run.state === "stopped" && <StoppedRunNotice run={run} />}
       {isDone ? (
-        <RunReceipt run={run} assessment={assessment} />
+        <CompletedRunSummary run={run} assessment={assessment} />
       ) : (
         <RunProgress run={run} isLive={activeRunStates.includes(run.state)} assessment={assessment} />
       )}

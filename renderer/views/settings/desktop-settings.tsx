@@ -4,7 +4,7 @@ import type { DesktopState } from "../../../contract/model/desktop";
 import type { Preferences } from "../../../contract/model/preferences";
 import { request } from "../../api";
 import { useTranslator } from "../../i18n/translator";
-import { unwrapReply } from "../../state/store";
+import { unwrapOrShowError } from "../../state/store";
 
 interface DesktopSettingsProps {
   readonly preferences: Preferences;
@@ -15,9 +15,9 @@ interface DesktopSettingsProps {
 export function DesktopSettings({ preferences, change }: DesktopSettingsProps): ReactElement {
   const { t } = useTranslator();
   const [desktop, setDesktop] = useState<DesktopState | null>(null);
-  useEffect(() => void unwrapReply(request("desktop:read", undefined)).then(setDesktop), []);
+  useEffect(() => void unwrapOrShowError(request("desktop:read", undefined)).then(setDesktop), []);
   const setStartAtLogin = async (isOn: boolean): Promise<void> => {
-    const changed = await unwrapReply(request("desktop:start-at-login", { isOn }));
+    const changed = await unwrapOrShowError(request("desktop:start-at-login", { isOn }));
     if (changed !== null) setDesktop(changed);
   };
   const startAtLogin = desktop?.startAtLogin ?? "off";

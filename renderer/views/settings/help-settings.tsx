@@ -2,7 +2,7 @@ import { Button, Group, Stack, Switch, Text, Title } from "@mantine/core";
 import { useEffect, useState, type ReactElement } from "react";
 import { request } from "../../api";
 import { useTranslator } from "../../i18n/translator";
-import { unwrapReply, useStore } from "../../state/store";
+import { unwrapOrShowError, useStore } from "../../state/store";
 
 /** The Help section of Settings: the app version, the debug log switch and the diagnostics export. */
 export function HelpSettings(): ReactElement {
@@ -11,10 +11,10 @@ export function HelpSettings(): ReactElement {
   const [version, setVersion] = useState<string | null>(null);
   const [savedTo, setSavedTo] = useState<string | null>(null);
   useEffect(() => {
-    void unwrapReply(request("about:read", undefined)).then((about) => setVersion(about?.version ?? null));
+    void unwrapOrShowError(request("about:read", undefined)).then((about) => setVersion(about?.version ?? null));
   }, []);
   const save = async (): Promise<void> => {
-    const saved = await unwrapReply(request("diagnostics:save", undefined));
+    const saved = await unwrapOrShowError(request("diagnostics:save", undefined));
     if (saved !== null) setSavedTo(saved.path);
   };
   return (
@@ -27,7 +27,7 @@ export function HelpSettings(): ReactElement {
         label={t("ui/help.debug-log")}
         checked={preferences.debugLog === true}
         onChange={(event) =>
-          void unwrapReply(request("preferences:write", { ...preferences, debugLog: event.currentTarget.checked }))
+          void unwrapOrShowError(request("preferences:write", { ...preferences, debugLog: event.currentTarget.checked }))
         }
       />
       <Text size="sm" c="dimmed">

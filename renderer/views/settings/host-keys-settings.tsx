@@ -5,7 +5,7 @@ import type { HostKeys } from "../../../contract/model/host-keys";
 import { escapeInvisibleChars } from "../../../contract/logic/escape-invisible";
 import { request } from "../../api";
 import { useTranslator } from "../../i18n/translator";
-import { unwrapReply } from "../../state/store";
+import { unwrapOrShowError } from "../../state/store";
 
 /**
  * The Settings section for replacing a known host key (confirmed by typing the host name) and resuming suspended
@@ -18,7 +18,7 @@ export function HostKeysSettings(): ReactElement {
   const [isBusy, setBusy] = useState(false);
   const lookUpKeys = async (): Promise<void> => {
     setBusy(true);
-    setKeys(await unwrapReply(request("host-key:read", { login: { host } })));
+    setKeys(await unwrapOrShowError(request("host-key:read", { login: { host } })));
     setBusy(false);
   };
   return (
@@ -63,7 +63,7 @@ function ReplaceHostKeyForm({
   const isComplete = oldFingerprint !== "" && newFingerprint !== "" && typed === keys.name && reason.trim() !== "";
   const replace = async (): Promise<void> => {
     const replacement = { login: { host }, typed, oldFingerprint, newFingerprint, reason };
-    const now = await unwrapReply(request("host-key:replace", replacement));
+    const now = await unwrapOrShowError(request("host-key:replace", replacement));
     if (now !== null) replaced(now);
   };
   return (
@@ -129,10 +129,10 @@ function SuspendedLogins(): ReactElement | null {
   const { t } = useTranslator();
   const [stopped, setStopped] = useState<RequestOutput<"logins:stopped">>([]);
   useEffect(() => {
-    void unwrapReply(request("logins:stopped", undefined)).then((found) => setStopped(found ?? []));
+    void unwrapOrShowError(request("logins:stopped", undefined)).then((found) => setStopped(found ?? []));
   }, []);
   const resumeLogins = async (): Promise<void> => {
-    await unwrapReply(request("logins:ask-again", undefined));
+    await unwrapOrShowError(request("logins:ask-again", undefined));
     setStopped([]);
   };
   return (

@@ -5,7 +5,7 @@ import { request } from "../../api";
 import { useTranslator } from "../../i18n/translator";
 import { playAlertSound } from "../../state/alarm-sound";
 import { useNotificationResult } from "../../state/notification-result";
-import { unwrapReply } from "../../state/store";
+import { unwrapOrShowError } from "../../state/store";
 
 interface NotificationSettingsProps {
   readonly preferences: Preferences;
@@ -68,7 +68,7 @@ function NotificationTest(): ReactElement {
   return (
     <>
       <Group>
-        <Button variant="default" onClick={() => void unwrapReply(request("desktop:test-notification", undefined))}>
+        <Button variant="default" onClick={() => void unwrapOrShowError(request("desktop:test-notification", undefined))}>
           {t("ui/notifications.test")}
         </Button>
       </Group>

@@ -3,17 +3,17 @@ import { useEffect, useState, type ReactElement } from "react";
 import type { SavedSecrets, SecretName } from "../../../contract/model/secrets";
 import { request } from "../../api";
 import { useTranslator, type Translator } from "../../i18n/translator";
-import { unwrapReply } from "../../state/store";
+import { unwrapOrShowError } from "../../state/store";
 
 /** Lists the saved passwords and passphrases by name, without their values, and lets the user delete them. */
 export function SavedSecretsSettings(): ReactElement {
   const { t, said } = useTranslator();
   const [secrets, setSecrets] = useState<SavedSecrets | null>(null);
   useEffect(() => {
-    void unwrapReply(request("secrets:read", undefined)).then(setSecrets);
+    void unwrapOrShowError(request("secrets:read", undefined)).then(setSecrets);
   }, []);
   const forget = async (name: SecretName | null): Promise<void> => {
-    const now = await unwrapReply(request("secrets:forget", { name }));
+    const now = await unwrapOrShowError(request("secrets:forget", { name }));
     if (now !== null) setSecrets(now);
   };
   return (

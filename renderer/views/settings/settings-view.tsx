@@ -3,7 +3,7 @@ import type { ReactElement } from "react";
 import type { Preferences } from "../../../contract/model/preferences";
 import { request } from "../../api";
 import { useTranslator } from "../../i18n/translator";
-import { unwrapReply, useStore } from "../../state/store";
+import { unwrapOrShowError, useStore } from "../../state/store";
 import { AlertSettings } from "../alerts/alert-settings";
 import { DesktopSettings } from "./desktop-settings";
 import { HelpSettings } from "./help-settings";
@@ -15,7 +15,7 @@ export function SettingsView(): ReactElement {
   const { t } = useTranslator();
   const preferences = useStore((state) => state.preferences);
   const change = (changed: Partial<Preferences>): void =>
-    void unwrapReply(request("preferences:write", { ...preferences, ...changed }));
+    void unwrapOrShowError(request("preferences:write", { ...preferences, ...changed }));
   return (
     <Stack maw={520}>
       <Title order={1}>{t("ui/settings")}</Title>

@@ -5,13 +5,13 @@ import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { Assessment } from "../../../contract/model/assessment";
 import type { RequestOutput, RequestName, RequestInput } from "../../../contract/ipc/channels";
-import { listChangedMembers } from "../../../contract/model/maintenance";
+import { listMemberRoleChanges } from "../../../contract/model/maintenance";
 import type { PlanResponse, RunRecord } from "../../../contract/model/recovery";
 import type { Report } from "../../../contract/model/report";
 import { runCommand } from "../../../main/cli/command";
 import { createCore } from "../../../main/core/core";
 import type { Core } from "../../../main/core/ipc/port";
-import { noKeyStorage } from "../../../main/store/secrets";
+import { unavailableKeyStorage } from "../../../main/store/secrets";
 import {
   describeMissingPrerequisite,
   startEmbeddedCluster,
@@ -43,7 +43,7 @@ describe.skipIf(missing !== null)(`the main workflow on a real cluster ${missing
       version: "0.0.0",
       electron: "none",
       shell: {
-        keyStorage: noKeyStorage,
+        keyStorage: unavailableKeyStorage,
         chooseSavePath: () => whileChoosing().then(() => reportPath),
         chooseOpenPath: () => Promise.resolve(null),
         printPdf: null,
@@ -176,7 +176,7 @@ describe.skipIf(missing !== null)(`the main workflow on a real cluster ${missing
   it("lists what changed during maintenance and how to restore it", async () => {
     const [work] = await ask("maintenance:list", undefined);
     const seen = await read();
-    expect(listChangedMembers(work!, [seen])).toMatchObject([
+    expect(listMemberRoleChanges(work!, [seen])).toMatchObject([
       {
         member: "keel-1",
         before: "postgresql/role.primary",

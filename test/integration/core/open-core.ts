@@ -7,7 +7,7 @@ import type { RequestOutput, RequestName, RequestInput } from "../../../contract
 import type { Cluster } from "../../../contract/model/inventory";
 import type { RunRecord } from "../../../contract/model/recovery";
 import { createCore } from "../../../main/core/core";
-import { noKeyStorage } from "../../../main/store/secrets";
+import { unavailableKeyStorage } from "../../../main/store/secrets";
 
 /** The complete core without a window, for tests. It exposes every UI request and helpers for common workflows. */
 export interface TestCore {
@@ -33,7 +33,7 @@ export function openTestCore(sshConfigPath: string, { watch = false } = {}): Tes
     version: "0.0.0",
     electron: "none",
     shell: {
-      keyStorage: noKeyStorage,
+      keyStorage: unavailableKeyStorage,
       chooseSavePath: () => Promise.resolve(reportPath),
       chooseOpenPath: () => Promise.resolve(null),
       printPdf: null,

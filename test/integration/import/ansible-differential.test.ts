@@ -8,13 +8,13 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { stringify } from "yaml";
 import {
   createInventoryLookup,
-  type FolderVariables,
+  type GroupAndHostVars,
   type AnsibleInventory,
 } from "../../../main/import/ansible-inventory";
 import { readAnsibleIni } from "../../../main/import/ansible-ini";
 import type { AnsibleValue } from "../../../main/import/ansible-value";
 import { readAnsibleYaml } from "../../../main/import/ansible-yaml";
-import { readVariableFolders } from "../../../main/import/variable-folders";
+import { readGroupAndHostVars } from "../../../main/import/variable-folders";
 
 const hasAnsible = spawnSync("ansible-inventory", ["--version"]).status === 0;
 const count = Number(process.env.EVENKEEL_INVENTORIES ?? 500);
@@ -83,7 +83,7 @@ function shown(value: AnsibleValue): unknown {
   }
 }
 
-function byEvenkeel(inventory: AnsibleInventory, folders: FolderVariables): Seen {
+function byEvenkeel(inventory: AnsibleInventory, folders: GroupAndHostVars): Seen {
   // Ansible only warns about an invalid group section and continues reading.
   if (inventory.problems.some(({ what }) => what.code !== "import/yaml-section")) return { hosts: null };
   const lookup = createInventoryLookup(inventory, folders);
@@ -279,7 +279,7 @@ async function compare(
     const path = join(directory, file);
     const inventory = read(text, path);
     const { groups, hosts, budget } = inventory;
-    const folders = await readVariableFolders(directory, [...groups.keys()], [...hosts.keys()], budget);
+    const folders = await readGroupAndHostVars(directory, [...groups.keys()], [...hosts.keys()], budget);
     // Ansible rejects an inventory without hosts here, while Evenkeel treats it as empty.
     if (inventory.hosts.size === 0 && byEvenkeel(inventory, folders.variables).hosts !== null) return false;
     const expected = levelled(await byAnsible(path));

@@ -4,7 +4,7 @@ import { dirname, join, relative } from "node:path";
 import { strToU8, zipSync } from "fflate";
 import iconv from "iconv-lite";
 import { afterAll, describe, expect, it } from "vitest";
-import { readHosts } from "../../../main/import/read-hosts";
+import { readHostsFromFile } from "../../../main/import/read-hosts";
 
 const root = mkdtempSync(join(tmpdir(), "evenkeel-lists-"));
 afterAll(() => rmSync(root, { recursive: true }));
@@ -20,7 +20,7 @@ async function read(files, { path = Object.keys(files)[0], columns = [] } = {}) 
     path: relative(".", join(directory, "config")),
     read: () => Promise.resolve({ hosts: [{ alias: "a" }], refused: [] }),
   };
-  const { format, encoding, found } = await readHosts(join(directory, path), null, own, columns);
+  const { format, encoding, found } = await readHostsFromFile(join(directory, path), null, own, columns);
   const hosts = found.hosts.map(
     ({ name, login: { user, host, port }, groups }) =>
       `${name}=${user ? `${user}@` : ""}${host}${port ? `:${port}` : ""}${groups.length > 0 ? `[${groups}]` : ""}`,

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { ParsedHosts } from "../../../main/import/parse-result";
-import { readHosts } from "../../../main/import/read-hosts";
+import { readHostsFromFile } from "../../../main/import/read-hosts";
 
 let directory: string;
 beforeEach(() => {
@@ -20,7 +20,7 @@ function put(name: string, text: string | Buffer): string {
 }
 
 async function read(path: string): Promise<ParsedHosts> {
-  return (await readHosts(path, null, { path: "/nowhere", read: () => Promise.resolve({ hosts: [], refused: [] }) }))
+  return (await readHostsFromFile(path, null, { path: "/nowhere", read: () => Promise.resolve({ hosts: [], refused: [] }) }))
     .found;
 }
 const codes = (found: ParsedHosts): readonly string[] => found.unreadable.map(({ what }) => what.code);

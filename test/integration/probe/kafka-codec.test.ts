@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { layoutFields } from "../../../main/engine/kafka/parsers";
+import { metadataResponseFields } from "../../../main/engine/kafka/parsers";
 import { decodeResponse, decodeResponseToJson } from "../../../main/probe/wire/kafka/codec";
 import { encodeMetadataResponse, metadataVersion } from "../../../tools/bench/kafka-frames";
 
@@ -18,7 +18,7 @@ const topicOf = (name: string, leaderId: number) => ({
   })),
 });
 const told = (topics: Parameters<typeof encodeMetadataResponse>[1]): string =>
-  decodeResponseToJson("Metadata", metadataVersion, encodeMetadataResponse(brokers, topics), layoutFields);
+  decodeResponseToJson("Metadata", metadataVersion, encodeMetadataResponse(brokers, topics), metadataResponseFields);
 
 describe("a partly decoded response", () => {
   it("produces the same text regardless of the broker's topic order", () => {
@@ -38,7 +38,7 @@ describe("a partly decoded response", () => {
   it("has the same values as the fully decoded response", () => {
     const frame = encodeMetadataResponse(brokers, [topicOf("orders", 1)]);
     const whole = decodeResponse("Metadata", metadataVersion, frame);
-    expect(whole).toMatchObject(decodeResponse("Metadata", metadataVersion, frame, layoutFields));
+    expect(whole).toMatchObject(decodeResponse("Metadata", metadataVersion, frame, metadataResponseFields));
     expect(whole["brokers"]).toMatchObject([{ port: 9092 }, { port: 9092 }]);
   });
 
@@ -46,10 +46,10 @@ describe("a partly decoded response", () => {
     const frame = encodeMetadataResponse(brokers, [topicOf("orders", 1)]);
     for (const length of [1, 20, frame.length - 1])
       expect(() =>
-        decodeResponseToJson("Metadata", metadataVersion, frame.subarray(0, length), layoutFields),
+        decodeResponseToJson("Metadata", metadataVersion, frame.subarray(0, length), metadataResponseFields),
       ).toThrow();
     const claims = Buffer.from(frame);
     claims[5] = 120;
-    expect(() => decodeResponseToJson("Metadata", metadataVersion, claims, layoutFields)).toThrow("a list of");
+    expect(() => decodeResponseToJson("Metadata", metadataVersion, claims, metadataResponseFields)).toThrow("a list of");
   });
 });

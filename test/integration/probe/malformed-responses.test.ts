@@ -1,7 +1,7 @@
 import { createServer, type AddressInfo, type Server, type Socket } from "node:net";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { systemClock } from "../../../main/clock";
-import type { ForwardedCall, Probe } from "../../../main/probe/probe";
+import type { SshForwardedCall, Probe } from "../../../main/probe/probe";
 import { createProbeRunner } from "../../../main/probe/run-probes";
 import { OutcomeUnknownError } from "../../../main/probe/wire/service-login";
 import { createServiceClient, type ServiceClient } from "../../../main/probe/wire/wire";
@@ -19,40 +19,40 @@ const message = (type: string, body: Buffer): Buffer => {
 const wants = (method: number): Buffer => message("R", Buffer.from([0, 0, 0, method]));
 const letIn = Buffer.concat([wants(0), message("Z", Buffer.from("I"))]);
 
-const redis = (port: number): ForwardedCall => ({
+const redis = (port: number): SshForwardedCall => ({
   kind: "redis",
   login: { target: { kind: "tcp", host: "127.0.0.1", port }, user: "" },
   command: ["INFO"],
 });
-const postgres = (port: number): ForwardedCall => ({
+const postgres = (port: number): SshForwardedCall => ({
   kind: "postgres",
   login: { target: { kind: "tcp", host: "127.0.0.1", port }, user: "monitor", database: "postgres" },
   statement: "SELECT 1",
 });
-const http = (port: number): ForwardedCall => ({
+const http = (port: number): SshForwardedCall => ({
   kind: "http",
   login: { service: "etcd", target: { kind: "tcp", host: "127.0.0.1", port }, tls: null },
   method: "GET",
   path: "/health",
 });
-const words = (port: number): ForwardedCall => ({
+const words = (port: number): SshForwardedCall => ({
   kind: "words",
   service: "ZooKeeper",
   target: { kind: "tcp", host: "127.0.0.1", port },
   word: "srvr",
 });
-const znode = (port: number): ForwardedCall => ({
+const znode = (port: number): SshForwardedCall => ({
   kind: "znode",
   service: "ZooKeeper",
   target: { kind: "tcp", host: "127.0.0.1", port },
   path: "/lock",
 });
-const cql = (port: number): ForwardedCall => ({
+const cql = (port: number): SshForwardedCall => ({
   kind: "cql",
   login: { target: { kind: "tcp", host: "127.0.0.1", port }, user: "" },
   statement: "SELECT JSON key FROM system.local",
 });
-const jmx = (port: number): ForwardedCall => ({
+const jmx = (port: number): SshForwardedCall => ({
   kind: "jmx",
   service: "JMX",
   target: { kind: "tcp", host: "127.0.0.1", port },
@@ -73,7 +73,7 @@ const flood = Buffer.alloc(3 << 20, "A");
 /** Each case has the call, the fake service's first and later responses, and the expected outcome. */
 const malformedCases: readonly (readonly [
   string,
-  (port: number) => ForwardedCall,
+  (port: number) => SshForwardedCall,
   string | Buffer,
   string | Buffer,
   string,

@@ -9,7 +9,7 @@ import type { AnyEngine } from "../../../main/engine/api/engine";
 import type { HostDiscoveryResult } from "../../../main/engine/api/discovery";
 import { etcd } from "../../../main/engine/etcd";
 import { postgresql } from "../../../main/engine/postgresql";
-import type { ForwardedCall } from "../../../main/probe/probe";
+import type { SshForwardedCall } from "../../../main/probe/probe";
 import { describeProbeError } from "../../../main/probe/run-probes";
 import type { ServiceClient } from "../../../main/probe/wire/wire";
 import type { NodeAccess } from "../../../main/ssh/access";
@@ -56,7 +56,7 @@ describe.skipIf(isSshdMissing)("databases that require TLS, behind a real sshd",
     await ssh.close();
   });
 
-  const call = (asked: ForwardedCall): Promise<string> => wire.call(node, asked, 10_000);
+  const call = (asked: SshForwardedCall): Promise<string> => wire.call(node, asked, 10_000);
   /** Unrelated servers may also be running on this machine. */
   const look = async (engine: AnyEngine, name: string, user = ""): Promise<HostDiscoveryResult | undefined> =>
     engine.discovery?.look(node, {

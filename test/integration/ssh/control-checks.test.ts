@@ -4,7 +4,7 @@ import { chmodSync, existsSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from "vitest";
 import { readStartFailure } from "../../../main/engine/shared/control/start-failure";
-import { verifyEffects } from "../../../main/engine/shared/control/verify";
+import { verifyPlanCommandsOnHost } from "../../../main/engine/shared/control/verify";
 import { createStartEffect, createStopEffect } from "../../../main/engine/shared/service";
 import type { ServiceControl } from "../../../main/engine/shared/service-control";
 import type { SshdProcess } from "../../../tools/lab/sshd";
@@ -74,19 +74,19 @@ describe.skipIf((isSshdMissing || !hasSudo) && process.env.CI !== "true")(
     it("refuse a stop if sudo would deny the matching start, even if sudo first requires a password", async () => {
       allow("ALL=(root) /usr/bin/true stop");
       const { node, asked } = connect();
-      expect(await verifyEffects(node, [createStopEffect(commands, "app", 0)])).toMatchObject([
+      expect(await verifyPlanCommandsOnHost(node, [createStopEffect(commands, "app", 0)])).toMatchObject([
         {
           code: "control/sudo-missing",
           facts: { sudoers: `${account.name} ALL=(root) NOPASSWD: /usr/bin/true start` },
         },
       ]);
       allow("ALL=(root) /usr/bin/true stop, /usr/bin/true start");
-      expect(await verifyEffects(node, [createStopEffect(commands, "app", 0)])).toEqual([]);
+      expect(await verifyPlanCommandsOnHost(node, [createStopEffect(commands, "app", 0)])).toEqual([]);
       expect(asked).toEqual(["sudo-password"]);
     });
 
     it("print both sudoers lines for a login without any sudo rule", async () => {
-      const [objection] = await verifyEffects(connect().node, [createStopEffect(commands, "app", 0)]);
+      const [objection] = await verifyPlanCommandsOnHost(connect().node, [createStopEffect(commands, "app", 0)]);
       expect(String(objection.facts.sudoers).match(/true \w+$/gm)).toEqual(["true stop", "true start"]);
     });
 
@@ -98,12 +98,12 @@ describe.skipIf((isSshdMissing || !hasSudo) && process.env.CI !== "true")(
       ["control/variables-withheld", ["sleep"], { withheld: ["KAFKA_OPTS"], required: ["KAFKA_OPTS"] }],
     ])("detect a missing prerequisite of the start: %s", async (code, argv, rest) => {
       const effect = createStartEffect(describeServer(argv, rest), account.name);
-      expect(await verifyEffects(connect().node, [effect])).toMatchObject([{ code }]);
+      expect(await verifyPlanCommandsOnHost(connect().node, [effect])).toMatchObject([{ code }]);
     });
 
     it("never signal process 0", async () => {
       const effect = createStopEffect(describeServer(["sleep"]), account.name, 0);
-      expect(await verifyEffects(connect().node, [effect])).toMatchObject([{ code: "control/pid-unknown" }]);
+      expect(await verifyPlanCommandsOnHost(connect().node, [effect])).toMatchObject([{ code: "control/pid-unknown" }]);
     });
 
     it("a start that fails at once shows its output, and ran in the recorded directory and environment", async () => {

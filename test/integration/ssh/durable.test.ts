@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { setImmediate as turn, setTimeout as pause } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { systemClock } from "../../../main/clock";
-import { performDurably, fetchCommandOutcome } from "../../../main/recovery/execute/perform-durably";
+import { runDurableCommand, fetchCommandOutcome } from "../../../main/recovery/execute/perform-durably";
 import type { SshAccess, Command } from "../../../main/ssh/access";
 import { durableScriptSha256 } from "../../../main/ssh/shell/durable-run";
 import { listDescendantPids, type SshdProcess } from "../../../tools/lab/sshd";
@@ -164,7 +164,7 @@ describe.skipIf(isSshdMissing)("a command that changes a node", () => {
     await access.node("node").ready();
     let hurries = 0;
     const counted = { ...parts(access), retryNow: () => void ((hurries += 1), access.retryNow(["node"])) };
-    const working = performDurably(counted, newId(), buildMarkerCommand("away", "sleep 1; exit 5"), 20_000);
+    const working = runDurableCommand(counted, newId(), buildMarkerCommand("away", "sleep 1; exit 5"), 20_000);
     while (effects("away") === 0) await pause(20);
     relay.fail("reset");
     await pause(3_000);
@@ -185,7 +185,7 @@ describe.skipIf(isSshdMissing)("a command that changes a node", () => {
       const relay = await startRelay(sshd.port);
       const { access } = ssh.access(ssh.login(relay.port));
       const startedAt = performance.now();
-      await performDurably(parts(access), newId(), buildMarkerCommand("uncut", "sleep 0.05; exit 5"), 20_000);
+      await runDurableCommand(parts(access), newId(), buildMarkerCommand("uncut", "sleep 0.05; exit 5"), 20_000);
       const wholeMs = performance.now() - startedAt;
       let busy = 0;
       for (let at = 0; at < cuts + busy; at += 1) {
@@ -193,7 +193,7 @@ describe.skipIf(isSshdMissing)("a command that changes a node", () => {
         await access.node("node").ready();
         const id = newId();
         const state = { isRead: false };
-        const working = performDurably(
+        const working = runDurableCommand(
           parts(access),
           id,
           buildMarkerCommand(`cut-${at}`, "sleep 0.05; exit 5"),

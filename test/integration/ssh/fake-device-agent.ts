@@ -1,6 +1,6 @@
 import { createHash, generateKeyPairSync, sign } from "node:crypto";
 import { createServer } from "node:net";
-import { WireReader, encodeSshString } from "../../../main/ssh/keys/wire-format";
+import { SshWireReader, encodeSshString } from "../../../main/ssh/keys/wire-format";
 
 const type = "sk-ssh-ed25519@openssh.com";
 const application = "ssh:";
@@ -36,7 +36,7 @@ export async function startFakeDeviceAgent(path: string): Promise<FakeDeviceAgen
   }
 
   function answer(message: Buffer): Buffer {
-    const reader = new WireReader(message);
+    const reader = new SshWireReader(message);
     switch (reader.byte()) {
       case 11:
         return Buffer.concat([Buffer.from([12, 0, 0, 0, 1]), encodeSshString(blob), encodeSshString("a fake device")]);

@@ -2,7 +2,7 @@ import { userInfo } from "node:os";
 import type { PromptResponse, UserPrompt } from "../../../contract/model/inventory";
 import { systemClock } from "../../../main/clock";
 import type { Prompter } from "../../../main/ssh/prompter";
-import { connect, type ConnectionDeps } from "../../../main/ssh/built-in/connection";
+import { connectWithSsh2, type ConnectionDeps } from "../../../main/ssh/built-in/connection";
 import { createLoginLimiter } from "../../../main/ssh/login-limiter";
 import { hostKeyCheck } from "../../../main/ssh/host-keys/host-keys";
 import type { ResolvedLogin } from "../../../main/ssh/config/resolved-login";
@@ -84,7 +84,7 @@ export function connectWithLogin(login: ResolvedLogin, parts: Partial<Connection
     hostKeys: hostKeyCheck,
     getLoginLimiter: () => createLoginLimiter(),
   };
-  return connect(login, { ...standard, secrets, ...parts });
+  return connectWithSsh2(login, { ...standard, secrets, ...parts });
 }
 
 /** Returns the error from a connection attempt that is expected to fail. */

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { monitorEventLoopDelay } from "node:perf_hooks";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { readKeyFile } from "../../../main/ssh/keys/key-file";
+import { parsePrivateKeyText } from "../../../main/ssh/keys/key-file";
 import { createSessionSecrets } from "../../../main/ssh/session-secrets";
 import { findFreePort } from "../../../tools/lab/free-port";
 import { startSshd, getSshdPath, type SshdProcess } from "../../../tools/lab/sshd";
@@ -125,8 +125,8 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("keys gener
     const opened: string[] = [];
     for (const cipher of ciphers) {
       const path = convertKey("ed25519", "256", "RFC4716", true, "-Z", cipher, "-a", "2");
-      const reading = await readKeyFile(readFileSync(path, "utf8"), Buffer.from(passphrase));
-      const wrong = await readKeyFile(readFileSync(path, "utf8"), Buffer.from("wrong"));
+      const reading = await parsePrivateKeyText(readFileSync(path, "utf8"), Buffer.from(passphrase));
+      const wrong = await parsePrivateKeyText(readFileSync(path, "utf8"), Buffer.from("wrong"));
       if (reading.kind === "key" && wrong.kind === "wrong-passphrase") opened.push(cipher);
     }
     expect(opened).toEqual(ciphers);
@@ -140,7 +140,7 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("keys gener
       let turns = 0;
       const counter = setInterval(() => (turns += 1), 1);
       delay.enable();
-      expect((await readKeyFile(readFileSync(file, "utf8"), Buffer.from(passphrase))).kind).toBe("key");
+      expect((await parsePrivateKeyText(readFileSync(file, "utf8"), Buffer.from(passphrase))).kind).toBe("key");
       delay.disable();
       clearInterval(counter);
       expect(turns).toBeGreaterThan(10);
@@ -207,7 +207,7 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("keys gener
     const text = readFileSync(convertKey("rsa", "2048", "RFC4716", false), "utf8");
     const seen = new Set<string>();
     for (let length = 0; length < text.length; length += 7)
-      seen.add((await readKeyFile(text.slice(0, length), null)).kind);
+      seen.add((await parsePrivateKeyText(text.slice(0, length), null)).kind);
     expect([...seen]).toEqual(["broken"]);
   });
 });

@@ -2,7 +2,7 @@ import { chmodSync, existsSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { NodeAccess } from "../../../main/ssh/access";
-import { frameScript } from "../../../main/ssh/shell/launch";
+import { wrapScriptInMarkers } from "../../../main/ssh/shell/launch";
 import { quoteShellArgs } from "../../../main/ssh/quote";
 import { connectWithLogin } from "./fake-user";
 import type { SshdProcess } from "../../../tools/lab/sshd";
@@ -106,7 +106,7 @@ describe.skipIf((isSshdMissing || !canMakeAccounts || present.length < shells.le
         channel.stderr.resume();
         const closed = new Promise((resolve) => channel.once("close", resolve));
         channel.end(
-          Buffer.from(frameScript(`${quoteShellArgs(["/usr/bin/printf", "%s\\0", ...argv])}\n`, "mark"), "latin1"),
+          Buffer.from(wrapScriptInMarkers(`${quoteShellArgs(["/usr/bin/printf", "%s\\0", ...argv])}\n`, "mark"), "latin1"),
         );
         await closed;
         const framedAnswer = Buffer.concat(pieces).toString("latin1");

@@ -8,7 +8,7 @@ import ssh2 from "ssh2";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { PromptResponse } from "../../../contract/model/inventory";
 import { systemClock } from "../../../main/clock";
-import type { TentativeDetection } from "../../../main/engine/api/rules";
+import type { PossiblyUnconfirmedProblem } from "../../../main/engine/api/rules";
 import { hostEngine } from "../../../main/engine/registry";
 import { gatherReadings } from "../../../main/monitor/gather";
 import { createProbeRunner } from "../../../main/probe/run-probes";
@@ -294,7 +294,7 @@ async function startAgent(socket: string): Promise<{ process: ChildProcess; sock
 }
 
 /** Returns the findings about a login's certificate, by reading the host through that login as a poll does. */
-async function readCertificateFindings(resolved: ResolvedLogin): Promise<readonly TentativeDetection[]> {
+async function readCertificateFindings(resolved: ResolvedLogin): Promise<readonly PossiblyUnconfirmedProblem[]> {
   const access = createSshAccess({
     clock: systemClock,
     random: Math.random,

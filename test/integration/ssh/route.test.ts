@@ -5,8 +5,8 @@ import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { createMessage } from "../../../contract/i18n/message";
 import { systemClock } from "../../../main/clock";
-import type { StepEffect } from "../../../main/engine/api/recovery";
-import { createPerformer } from "../../../main/recovery/execute/perform";
+import type { RecoveryStepCommand } from "../../../main/engine/api/recovery";
+import { createStepPerformer } from "../../../main/recovery/execute/perform";
 import { buildLeaseRequest } from "../../../main/recovery/execute/perform-lease";
 import type { ServiceClient } from "../../../main/probe/wire/wire";
 import type { StepPerformer } from "../../../main/recovery/ports";
@@ -15,7 +15,7 @@ import { hostKeyCheck } from "../../../main/ssh/host-keys/host-keys";
 import { createSshAccess } from "../../../main/ssh/pool";
 import type { ResolvedLogin } from "../../../main/ssh/config/resolved-login";
 import { getNodeRoute, formatSshRoute } from "../../../main/ssh/config/route";
-import { getRecordDirectory } from "../../../main/ssh/shell/durable-run";
+import { getCommandRecordDirectory } from "../../../main/ssh/shell/durable-run";
 import type { SshdProcess } from "../../../tools/lab/sshd";
 import { isSshdMissing, getErrorKind, createSshFixture, type SshFixture } from "./real-node";
 import { createFakeUser } from "./fake-user";
@@ -94,7 +94,7 @@ describe.skipIf(isSshdMissing)("the route to a node", () => {
 
     const recordOf = (id: string): string =>
       join(
-        getRecordDirectory(process.getuid?.() === 0)
+        getCommandRecordDirectory(process.getuid?.() === 0)
           .replace(/"/g, "")
           .replace("$HOME", process.env.HOME ?? "/"),
         id,
@@ -113,8 +113,8 @@ describe.skipIf(isSshdMissing)("the route to a node", () => {
     };
     const performer = (
       wire: ServiceClient["call"] = () => Promise.reject(new Error("nothing is called")),
-    ): StepPerformer => createPerformer({ access, clock: systemClock, wire: { call: wire, close: () => undefined } });
-    const send = (by: StepPerformer, id: string, effect: StepEffect): ReturnType<StepPerformer["perform"]> =>
+    ): StepPerformer => createStepPerformer({ access, clock: systemClock, wire: { call: wire, close: () => undefined } });
+    const send = (by: StepPerformer, id: string, effect: RecoveryStepCommand): ReturnType<StepPerformer["perform"]> =>
       by.perform(
         id,
         { node: "node", reachedAs: routes[0], shown: by.show("node", effect), deadlineMs: 20_000 },

@@ -5,7 +5,7 @@ import { Duplex } from "node:stream";
 import { setImmediate as turn } from "node:timers/promises";
 import { expect, it } from "vitest";
 import { createBackoff } from "../../../main/ssh/backoff";
-import { createSessionManager } from "../../../main/ssh/shell/sessions";
+import { createSshSessionManager } from "../../../main/ssh/shell/sessions";
 import { SshError } from "../../../main/ssh/ssh-error";
 import type { ShellProcess } from "../../../main/ssh/shell/shell-process";
 import type { SshConnection, ShellChannel } from "../../../main/ssh/transport";
@@ -43,7 +43,7 @@ it("backs off from killing an unkillable shell regardless of the read rate, and 
   const bootId = readFileSync("/proc/sys/kernel/random/boot_id", "utf8").trim();
   const startTicks = Number(stat.slice(stat.lastIndexOf(")") + 2).split(" ")[19]);
   const abandoned = new Set<ShellProcess>([{ bootId, pid: hung.pid ?? -1, startTicks }]);
-  const sessions = createSessionManager(connection, {
+  const sessions = createSshSessionManager(connection, {
     node: "node",
     clock,
     newNonce: () => randomBytes(16).toString("hex"),
@@ -98,7 +98,7 @@ it("counts a kill attempt that could not get a session, unless the connection wa
     close: () => undefined,
   };
   const endings = createBackoff(clock, { firstMs: 1_000, longestMs: 4_000 });
-  const sessions = createSessionManager(connection, {
+  const sessions = createSshSessionManager(connection, {
     node: "node",
     clock,
     newNonce: () => randomBytes(16).toString("hex"),

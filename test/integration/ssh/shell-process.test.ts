@@ -1,7 +1,7 @@
 import { execFileSync, spawn } from "node:child_process";
 import { existsSync } from "node:fs";
 import { expect, it } from "vitest";
-import { buildKillScript, parseShellIdentity, buildIdentityScript } from "../../../main/ssh/shell/shell-process";
+import { buildKillScript, parseShellIdentity, buildShellIdentityScript } from "../../../main/ssh/shell/shell-process";
 
 const shells = [["/bin/dash"], ["/bin/bash", "--posix"], ["/bin/busybox", "sh"], ["/bin/mksh"]] as const;
 const ask = (shell: readonly string[], script: string): string => {
@@ -17,7 +17,7 @@ const startBlockedShell = async (): Promise<{
 }> => {
   const child = spawn("/bin/sh", ["-s"], { stdio: ["pipe", "pipe", "inherit"] });
   const ended = new Promise((resolve) => child.once("exit", (_code, signal) => resolve(signal)));
-  child.stdin.write(buildIdentityScript("0123"));
+  child.stdin.write(buildShellIdentityScript("0123"));
   const said = await new Promise<string>((resolve) =>
     child.stdout.once("data", (text: Buffer) => resolve(String(text))),
   );
@@ -28,7 +28,7 @@ for (const shell of shells)
   it.skipIf(!existsSync(shell[0]) && process.env.CI !== "true")(
     `${shell.join(" ")} reports its process identity and kills only the matching process`,
     async () => {
-      const own = parseShellIdentity(`noise${ask(shell, `${buildIdentityScript("0123")}echo $$\n`)}`, "0123");
+      const own = parseShellIdentity(`noise${ask(shell, `${buildShellIdentityScript("0123")}echo $$\n`)}`, "0123");
       expect(own).not.toBeNull();
       const [one, other] = [await startBlockedShell(), await startBlockedShell()];
       const [its, others] = [parseShellIdentity(one.said, "0123"), parseShellIdentity(other.said, "0123")];

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import type { Login } from "../../../contract/model/inventory";
-import { listInvalidLines, resolveLogin } from "../../../main/ssh/config/resolve-login";
+import { listInvalidSshConfigLines, resolveLogin } from "../../../main/ssh/config/resolve-login";
 import type { ResolvedLogin } from "../../../main/ssh/config/resolved-login";
 import type { LocalEnvironment } from "../../../main/ssh/config/local-environment";
 import { readSshConfig } from "../../../main/ssh/config/ssh-config";
@@ -282,7 +282,7 @@ it("Evenkeel resolves a config as ssh -G does, and reports the same lines that s
   for (const { seed, directory, login } of cases) {
     const read = (name: string): string => readFileSync(join(directory, name), "utf8");
     const config = await readSshConfig(join(directory, "config"), desktop);
-    const broken = listInvalidLines(config).map(({ at }) => at.line);
+    const broken = listInvalidSshConfigLines(config).map(({ at }) => at.line);
     const isRefused = broken.length > 0 || read("code") !== "0\n";
     const ours = isRefused ? broken : byEvenkeel(resolveLogin(config, login));
     const theirs = isRefused ? parseRejectedLines(read("err")) : parseSshOutput(read("out"));

@@ -4,7 +4,7 @@ import { homedir, tmpdir, userInfo } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { Login } from "../../../contract/model/inventory";
-import { listInvalidLines, listHosts, resolveLogin } from "../../../main/ssh/config/resolve-login";
+import { listInvalidSshConfigLines, listSshConfigHosts, resolveLogin } from "../../../main/ssh/config/resolve-login";
 import type { ResolvedLogin } from "../../../main/ssh/config/resolved-login";
 import type { LocalEnvironment } from "../../../main/ssh/config/local-environment";
 import { readSshConfig } from "../../../main/ssh/config/ssh-config";
@@ -56,7 +56,7 @@ describe("ssh_config", () => {
       writeFileSync(path, text);
       const config = await readSshConfig(path, desktop);
       return Object.fromEntries(
-        listHosts(config).map(({ alias, hostName, problem }) => [alias, problem?.facts ?? hostName]),
+        listSshConfigHosts(config).map(({ alias, hostName, problem }) => [alias, problem?.facts ?? hostName]),
       );
     };
     const refused = (line: number, problem: string, facts: object): object => ({
@@ -92,7 +92,7 @@ describe("ssh_config", () => {
   it("limits recursive Include to the same depth as ssh", async () => {
     const path = join(directory, "itself");
     writeFileSync(path, `Include ${path}\nInclude ${path}\nHost db1\n`);
-    const [first, ...more] = listInvalidLines(await readSshConfig(path, desktop));
+    const [first, ...more] = listInvalidSshConfigLines(await readSshConfig(path, desktop));
     expect([first?.problem, first?.at, more]).toEqual(["ssh/config.include-deep", { file: path, line: 1 }, []]);
   });
 

@@ -3,7 +3,7 @@ import { chmodSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync
 import { randomUUID } from "node:crypto";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
-import type { SshAccess, Command, DurableState } from "../../../main/ssh/access";
+import type { SshAccess, Command, DurableCommandState } from "../../../main/ssh/access";
 import type { PrompterResult } from "../../../main/ssh/prompter";
 import { buildSudoersRules } from "../../../main/ssh/shell/sudo";
 import type { SshdProcess } from "../../../tools/lab/sshd";
@@ -51,7 +51,7 @@ describe.skipIf((isSshdMissing || !hasSudo) && process.env.CI !== "true")("sudo 
     return { ...reached, node: reached.access.node("node") };
   }
 
-  const durably = (node: ReturnType<SshAccess["node"]>, command = whoAmI): Promise<DurableState> =>
+  const durably = (node: ReturnType<SshAccess["node"]>, command = whoAmI): Promise<DurableCommandState> =>
     node.runDurably(`test-${randomUUID()}`, command, limits);
 
   it("does not prompt if a NOPASSWD rule matches the exact command", async () => {

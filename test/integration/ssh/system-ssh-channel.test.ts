@@ -8,11 +8,11 @@ import { catalogues } from "../../../main/core/catalogue";
 import { getErrorText } from "../../../main/ssh/ssh-error";
 import { openMuxProxy } from "../../../main/ssh/system/system-ssh-channel";
 import {
-  muxHello,
+  muxHelloMessageType,
   buildMuxPacket,
-  muxProxyAccepted,
-  muxTerminate,
-  muxVersion,
+  muxProxyReplyType,
+  muxTerminateRequestType,
+  muxProtocolVersion,
 } from "../../../main/ssh/system/system-ssh-wire";
 
 /** A fake control socket sends responses that a real ssh never would. */
@@ -38,12 +38,12 @@ describe("a control socket that violates the protocol", () => {
 
   it.each([
     ["ssh/system-ssh.not-its-protocol", [Buffer.from("SSH-2.0-OpenSSH_9.2\r\n")]],
-    ["ssh/system-ssh.no-proxy", [buildMuxPacket(muxHello, muxVersion), buildMuxPacket(muxTerminate, 1)]],
+    ["ssh/system-ssh.no-proxy", [buildMuxPacket(muxHelloMessageType, muxProtocolVersion), buildMuxPacket(muxTerminateRequestType, 1)]],
     [
       "ssh/system-ssh.not-its-protocol",
       [
-        buildMuxPacket(muxHello, muxVersion),
-        Buffer.concat([buildMuxPacket(muxProxyAccepted, 1), Buffer.alloc(4, 0xff)]),
+        buildMuxPacket(muxHelloMessageType, muxProtocolVersion),
+        Buffer.concat([buildMuxPacket(muxProxyReplyType, 1), Buffer.alloc(4, 0xff)]),
       ],
     ],
   ])("is reported with a code that is translated in both languages: %s", async (code, answers) => {

@@ -2,14 +2,14 @@ import { describe, expect, it } from "vitest";
 import { formatMessage } from "../../../contract/i18n/format-message";
 import { catalogues } from "../../../main/core/catalogue";
 import { resolveLogin } from "../../../main/ssh/config/resolve-login";
-import { createErrorFromMatch, sshErrorPatterns } from "../../../main/ssh/system/system-ssh-error";
+import { createSshErrorFromPattern, sshErrorPatterns } from "../../../main/ssh/system/system-ssh-error";
 
 describe("an error from the system ssh", () => {
   it("supplies every parameter that its message uses, in both languages", () => {
     const desktop = { homeDirectory: "/home/ops", user: "ops", environment: {} };
     const login = resolveLogin({ desktop, blocks: [] }, { host: "db1" });
     const unfilled = sshErrorPatterns.flatMap((reading) => {
-      const { sentence } = createErrorFromMatch(reading, [], "", login);
+      const { sentence } = createSshErrorFromPattern(reading, [], "", login);
       const said = [
         formatMessage(catalogues.en, "en", sentence),
         formatMessage(catalogues["zh-CN"], "zh-CN", sentence),

@@ -7,7 +7,7 @@ import { formatMessage } from "../../../contract/i18n/format-message";
 import { catalogues } from "../../../main/core/catalogue";
 import { runCommand } from "../../../main/cli/command";
 import type { SystemSshRequirement } from "../../../main/ssh/config/resolved-login";
-import { describeTransport } from "../../../main/ssh/transport";
+import { describeSshClientChoice } from "../../../main/ssh/transport";
 import { getSshdPath } from "../../../tools/lab/sshd";
 import { buildHostConfig, getErrorKind, createTransportFixture, type TransportFixture } from "./transport-fixture";
 
@@ -55,7 +55,7 @@ describe.skipIf(getSshdPath() === null && process.env.CI !== "true")("the transp
       { kind: "setting", keyword: "PKCS11Provider", file: "~/.ssh/config", line: 2, hasOtherAuthMethods: true },
     ];
     const said = needs.map((need) => {
-      const one = describeTransport({ kind: "built-in", isByHand: false, insteadOf: { need, problem } });
+      const one = describeSshClientChoice({ kind: "built-in", isByHand: false, insteadOf: { need, problem } });
       return [formatMessage(catalogues.en, "en", one), formatMessage(catalogues["zh-CN"], "zh-CN", one)];
     });
     const missing = "ssh is not installed on this computer (package openssh-client)";

@@ -1,10 +1,10 @@
 import { createHmac } from "node:crypto";
 import { describe, expect, it } from "vitest";
-import { channelDefaults } from "../../../contract/model/alerts";
+import { alertChannelDefaults } from "../../../contract/model/alerts";
 import { formatMessage } from "../../../contract/i18n/format-message";
 import { createMessage } from "../../../contract/i18n/message";
-import { checkChannel, isLiteralSecret } from "../../../main/alerts/channel-check";
-import { createDispatcher } from "../../../main/alerts/dispatcher";
+import { validateAlertChannel, isLiteralSecret } from "../../../main/alerts/channel-check";
+import { createAlertDispatcher } from "../../../main/alerts/dispatcher";
 import { alertStateSchema, emptyAlertState } from "../../../main/alerts/state";
 import { catalogues } from "../../../main/core/catalogue";
 import { buildFindingAssessment } from "../store/sample-assessments";
@@ -21,10 +21,10 @@ const makeCluster = (name, environment?) => ({ clusterId: name, name, engine: "p
  * -9`.
  */
 function openWorld(given, clusters = [makeCluster("db")]) {
-  const channels = [given].flat().map((channel) => ({ ...channelDefaults, name: "c", kind: "webhook", ...channel }));
+  const channels = [given].flat().map((channel) => ({ ...alertChannelDefaults, name: "c", kind: "webhook", ...channel }));
   let stored = JSON.stringify(emptyAlertState);
   const start = () =>
-    createDispatcher({
+    createAlertDispatcher({
       stored: {
         read: () => alertStateSchema.parse(JSON.parse(stored)),
         write: (state) => Promise.resolve(void (stored = JSON.stringify(state))),
@@ -312,7 +312,7 @@ it.each([
   ],
   [{ kind: "pagerduty", key: "credential:routing-key" }, undefined],
 ])("checks the channel %j: %s", (channel, code) => {
-  expect(checkChannel({ ...channelDefaults, name: "c", ...channel })?.code).toBe(code);
+  expect(validateAlertChannel({ ...alertChannelDefaults, name: "c", ...channel })?.code).toBe(code);
 });
 
 it.each([
@@ -322,5 +322,5 @@ it.each([
   ["alertmanager", "http://127.0.0.1:9093", false],
   ["slack", "env:URL", false],
 ])("treats the %s URL %s as a secret: %s", (kind, url, isSecret) => {
-  expect(isLiteralSecret({ ...channelDefaults, kind, url }, "url")).toBe(isSecret);
+  expect(isLiteralSecret({ ...alertChannelDefaults, kind, url }, "url")).toBe(isSecret);
 });

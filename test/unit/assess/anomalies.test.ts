@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import type { Assessment } from "../../../contract/model/assessment";
-import { listRootFindings } from "../../../contract/logic/findings";
+import { listRootCauseFindings } from "../../../contract/logic/findings";
 import type { NamedMetric } from "../../../contract/model/health";
-import type { HourRange } from "../../../contract/model/metric-history";
+import type { HourlyMetricRange } from "../../../contract/model/metric-history";
 import { formatMessage } from "../../../contract/i18n/format-message";
 import { buildAssessment } from "../../../main/assess/assess";
 import {
@@ -14,10 +14,10 @@ import {
 } from "../../../main/assess/anomalies";
 import { computeBaseline } from "../../../main/assess/baseline";
 import {
-  listWatchedMetrics,
+  listAnomalyCheckedMetrics,
   appendMetricSamples,
   type PolledMetrics,
-  type RecentSamples,
+  type RecentMetricSamples,
 } from "../../../main/assess/watched-metrics";
 import { catalogues } from "../../../main/core/catalogue";
 import { fakeCluster, createFakeEngine } from "../../support/fake-service";
@@ -90,8 +90,8 @@ function seasonal(random: () => number): (atMs: number) => Values {
 }
 
 /** Aggregates a series' minute values into hours, as the store does. */
-function readHourlyMetrics(valueAt: (atMs: number) => number, fromMs: number, untilMs: number): readonly HourRange[] {
-  const hours: HourRange[] = [];
+function readHourlyMetrics(valueAt: (atMs: number) => number, fromMs: number, untilMs: number): readonly HourlyMetricRange[] {
+  const hours: HourlyMetricRange[] = [];
   for (let atMs = fromMs; atMs < untilMs; atMs += hourMs) {
     const means = Array.from({ length: 60 }, (_, minute) => {
       const readings = [0, 15_000, 30_000, 45_000].map((ms) => valueAt(atMs + minute * minuteMs + ms));
@@ -125,7 +125,7 @@ function rounds(
   valuesOf: (node: string, atMs: number) => Values,
   options: { readonly usual?: AnomalyHistory["usual"]; readonly leader?: string; readonly everyMs?: number } = {},
 ): readonly AnomalyDetections[] {
-  let last: RecentSamples = new Map();
+  let last: RecentMetricSamples = new Map();
   let usual = options.usual ?? usualFrom(fromMs);
   return Array.from({ length: count }, (_, round) => {
     const atMs = fromMs + round * (options.everyMs ?? paceMs);
@@ -194,12 +194,12 @@ describe("a synthetic week of six servers", () => {
   it("reports a slowdown of all servers as one finding, even if other metrics rise with it", () => {
     const noon = judgedFrom + 12 * hourMs;
     const usual = usualFrom(noon);
-    let last: RecentSamples = new Map();
+    let last: RecentMetricSamples = new Map();
     for (let round = 0; round < 40; round += 1) {
       const atMs = noon + round * paceMs;
       const now = shown(atMs, (node) => slower(calm(node, atMs), round >= 10 ? 3 : 1));
       const { level, findings } = assessed(now, { usual, last });
-      const told = listRootFindings(findings).map(({ code }) => code);
+      const told = listRootCauseFindings(findings).map(({ code }) => code);
       if (round < 10) expect([level, told]).toEqual(["ok", []]);
       if (round >= 15) expect([level, told]).toEqual(["watch", ["assess/OddTogether"]]);
       last = appendMetricSamples(last, now);
@@ -250,8 +250,8 @@ describe("an anomaly", () => {
 
   it("is not reported for a host with a worse finding, or for servers covering for one that is down", () => {
     const all = shown(start, still({ r3: 41 }));
-    const last: RecentSamples = new Map(
-      listWatchedMetrics(all).map(({ series, who }) => [
+    const last: RecentMetricSamples = new Map(
+      listAnomalyCheckedMetrics(all).map(({ series, who }) => [
         series,
         [4, 3, 2, 1].map((ago) => ({ takenAt: start - ago * paceMs, value: who === "r3" ? 41 : 12 })),
       ]),
@@ -279,7 +279,7 @@ describe("weeks of data from real servers", () => {
    */
   function speaksAt(file: string, notableRise: number): readonly string[] {
     const [began = "", ...lines] = readFileSync(`test/recordings/weeks/${file}.csv`, "utf8").trim().split("\n");
-    const hours = new Map<number, HourRange>();
+    const hours = new Map<number, HourlyMetricRange>();
     return lines.flatMap((line) => {
       const [minute = NaN, value = NaN] = line.split(",").map(Number);
       const atMs = Date.parse(began) + minute * minuteMs;

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import type { DayMean } from "../../../contract/model/metric-history";
+import type { DailyMetricMean } from "../../../contract/model/metric-history";
 import { formatMessage } from "../../../contract/i18n/format-message";
 import { listCapacityMetrics, forecastCapacity, capacityRules } from "../../../main/assess/capacity-forecast";
 import type { ClusterMetrics } from "../../../main/assess/watched-metrics";
@@ -13,9 +13,9 @@ import { replayCase } from "../../../tools/record/case";
 const dayMs = 86_400_000;
 
 /** Builds eight daily means, oldest first. */
-const days = (...means: readonly number[]): readonly DayMean[] =>
+const days = (...means: readonly number[]): readonly DailyMetricMean[] =>
   means.map((mean, at) => ({ daysAgo: means.length - 1 - at, mean, coverage: 1 }));
-const steady = (from: number, perDay: number): readonly DayMean[] =>
+const steady = (from: number, perDay: number): readonly DailyMetricMean[] =>
   days(...Array.from({ length: 8 }, (_, day) => from + day * perDay));
 
 it("forecasts steady growth to the day and ignores a single outlier", () => {

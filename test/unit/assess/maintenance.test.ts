@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import type { Assessment } from "../../../contract/model/assessment";
-import { listChangedMembers, type Maintenance } from "../../../contract/model/maintenance";
+import { listMemberRoleChanges, type Maintenance } from "../../../contract/model/maintenance";
 import { getActiveMaintenance } from "../../../main/assess/maintenance";
 import { engines } from "../../../main/engine/registry";
 import { findAutoRecoveryBlocker } from "../../../main/recovery/automatic/policy";
@@ -59,7 +59,7 @@ it("never hides a full or partial outage during maintenance", () => {
 });
 
 it("lists what changed during maintenance and the action that restores it", () => {
-  expect(listChangedMembers(on("z3", 0), [assessed("zookeeper", "leader-killed", [])])).toMatchObject([
+  expect(listMemberRoleChanges(on("z3", 0), [assessed("zookeeper", "leader-killed", [])])).toMatchObject([
     {
       member: "z3",
       before: "zookeeper/role.leader",
@@ -70,5 +70,5 @@ it("lists what changed during maintenance and the action that restores it", () =
   const [leader] = assessed("zookeeper", "healthy", []).members.filter(
     ({ role }) => role.state === "known" && role.value === "zookeeper/role.leader",
   );
-  expect(listChangedMembers(on(leader?.member ?? "", 0), [assessed("zookeeper", "healthy", [])])).toEqual([]);
+  expect(listMemberRoleChanges(on(leader?.member ?? "", 0), [assessed("zookeeper", "healthy", [])])).toEqual([]);
 });

@@ -1,12 +1,12 @@
 import { expect, it } from "vitest";
-import type { MoveProgress } from "../../../contract/model/balance";
-import { trackMoves } from "../../../main/assess/move-progress";
+import type { DataMoveProgress } from "../../../contract/model/balance";
+import { trackDataMoveProgress } from "../../../main/assess/move-progress";
 
 /** Returns the seconds left after each poll, with one poll a second. */
 function listSecondsLeft(...readings: (number | null)[]) {
-  let moves: MoveProgress[] = [];
+  let moves: DataMoveProgress[] = [];
   return readings.map((leftBytes, at) => {
-    moves = trackMoves([{ id: "one", title: { code: "", facts: {} }, leftBytes, pause: null }], moves, at * 1_000);
+    moves = trackDataMoveProgress([{ id: "one", title: { code: "", facts: {} }, leftBytes, pause: null }], moves, at * 1_000);
     return moves[0]!.leftMs === null ? null : moves[0]!.leftMs / 1_000;
   });
 }

@@ -1,24 +1,24 @@
 import { expect, it } from "vitest";
 import type { Assessment } from "../../../contract/model/assessment";
-import type { DayMean } from "../../../contract/model/metric-history";
+import type { DailyMetricMean } from "../../../contract/model/metric-history";
 import type { HealthLevel } from "../../../contract/model/health";
 import type { FailureImpact } from "../../../contract/model/tolerance";
 import { buildAssessment } from "../../../main/assess/assess";
-import { readinessRules } from "../../../main/assess/readiness";
+import { lostRedundancyRules } from "../../../main/assess/readiness";
 import { fakeCluster, createFakeEngine } from "../../support/fake-service";
 
 const ifGone = (...levels: readonly HealthLevel[]): readonly FailureImpact[] =>
   levels.map((level, at) => ({ member: `r${at + 1}`, level, outcome: { code: "assess/stop.unknown", facts: {} } }));
-const yesterday = (mean: number, coverage = 1): readonly DayMean[] => [
+const yesterday = (mean: number, coverage = 1): readonly DailyMetricMean[] => [
   { daysAgo: 0, mean: 1, coverage: 0.2 },
   { daysAgo: 1, mean, coverage },
 ];
 const told = (
   now: readonly FailureImpact[],
   before: readonly FailureImpact[],
-  days: readonly DayMean[],
+  days: readonly DailyMetricMean[],
 ): readonly unknown[] =>
-  readinessRules.flatMap(({ find }) => find({ now, before, days }).map(({ facts }) => facts["members"]));
+  lostRedundancyRules.flatMap(({ find }) => find({ now, before, days }).map(({ facts }) => facts["members"]));
 
 it("reports members that have lost their failover candidate since yesterday, after two polls confirm it", () => {
   const [ready, lost] = [ifGone("ok", "ok", "watch"), ifGone("critical", "ok", "critical")];

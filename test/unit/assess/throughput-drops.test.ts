@@ -3,10 +3,10 @@ import type { ObservedMetric } from "../../../contract/model/metric";
 import { listUnfilledPlaceholders } from "../../../contract/i18n/format-message";
 import { findThroughputDrops } from "../../../main/assess/throughput-drops";
 import {
-  listThroughput,
+  listThroughputMetrics,
   appendMetricSamples,
   type PolledMetrics,
-  type RecentSamples,
+  type RecentMetricSamples,
 } from "../../../main/assess/watched-metrics";
 import { catalogues } from "../../../main/core/catalogue";
 
@@ -43,8 +43,8 @@ function poll(second: number, rates: Rates): PolledMetrics {
 /** Polls every five seconds for twenty minutes, and returns the polls that report a drop. */
 function watch(rates: Rates, usualLow: number | null = 100) {
   const range = usualLow === null ? null : { low: usualLow, high: 3 * usualLow };
-  const usual = new Map(listThroughput(poll(0, rates)).map(({ series }) => [series, range]));
-  let last: RecentSamples = new Map();
+  const usual = new Map(listThroughputMetrics(poll(0, rates)).map(({ series }) => [series, range]));
+  let last: RecentMetricSamples = new Map();
   return Array.from({ length: 240 }, (_, at) => at * 5).flatMap((second) => {
     const now = poll(second, rates);
     const drops = findThroughputDrops(now, { usual, last });

@@ -7,7 +7,7 @@ import { runCommand } from "../../../main/cli/command";
 import { commandNames } from "../../../main/cli/commands";
 import { createOutput, printTable } from "../../../main/cli/output";
 import { parseCommandLine, splitArguments } from "../../../main/cli/parse";
-import { chooseTarget, findShortcutOffer } from "../../../main/cli/recover-commands";
+import { chooseRecoveryTarget, findFailoverOrSwitchover } from "../../../main/cli/recover-commands";
 import { commandRegistry } from "../../../main/cli/registry";
 import { allowsColour } from "../../../main/cli/terminal";
 import { engines } from "../../../main/engine/registry";
@@ -287,7 +287,7 @@ describe("the shortcut commands", () => {
   ])("of %s are %s and %s", (id, ...expected) => {
     const offers = engines.find((one) => one.id === id)!.open((engine) => engine.recoveries) as never;
     const names = (["failover", "switchover"] as const).map(
-      (one) => findShortcutOffer(offers, one)?.action.split("/")[1],
+      (one) => findFailoverOrSwitchover(offers, one)?.action.split("/")[1],
     );
     expect(names).toEqual(expected);
   });
@@ -298,8 +298,8 @@ describe("the shortcut commands", () => {
         objections: [],
         targets: leaders.map((relieves, at) => ({ target: `r${at}`, relieves, objections: [] })),
       }) as never;
-    expect([chooseTarget(offer("a", "a"), true), chooseTarget(offer("a"), false)]).toEqual(["r0", "r0"]);
-    expect(() => chooseTarget(offer("a", "b"), true)).toThrow("cli/needs-target");
-    expect(() => chooseTarget(offer("a", "a"), false)).toThrow("cli/needs-target");
+    expect([chooseRecoveryTarget(offer("a", "a"), true), chooseRecoveryTarget(offer("a"), false)]).toEqual(["r0", "r0"]);
+    expect(() => chooseRecoveryTarget(offer("a", "b"), true)).toThrow("cli/needs-target");
+    expect(() => chooseRecoveryTarget(offer("a", "a"), false)).toThrow("cli/needs-target");
   });
 });

@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
 import {
-  listConsequenceChain,
-  listConsequences,
+  listCausedFindingsInOrder,
+  listFindingsCausedBy,
   shouldPollAgain,
-  listRootFindings,
+  listRootCauseFindings,
 } from "../../../contract/logic/findings";
 import type { Finding, FindingCode } from "../../../contract/model/health";
 import { kafka } from "../../../main/engine/kafka";
@@ -24,9 +24,9 @@ it("shows the first of several findings that explain each other in a cycle, and 
   const alone = finding("x/Alone", null);
   const circle = [finding("x/A", "x/C"), finding("x/B", "x/A"), finding("x/C", "x/B")];
   const findings = [...circle, alone];
-  expect(listRootFindings(findings)).toEqual([alone, circle[0]]);
-  expect(listConsequences(circle[0]!, findings)).toEqual(circle.slice(1));
-  expect(listConsequences(alone, findings)).toEqual([]);
+  expect(listRootCauseFindings(findings)).toEqual([alone, circle[0]]);
+  expect(listFindingsCausedBy(circle[0]!, findings)).toEqual(circle.slice(1));
+  expect(listFindingsCausedBy(alone, findings)).toEqual([]);
 });
 
 it("nests an unreadable member under its own unreachable host only, even if their errors differ", () => {
@@ -40,7 +40,7 @@ it("nests an unreadable member under its own unreachable host only, even if thei
     reason: { code: "ssh/deadline", facts: { node: "z2", deadlineMs: 3_000 } },
   };
   const findings = [host("z1"), host("z2"), member];
-  expect(findings.map((one) => listConsequences(one, findings))).toEqual([[], [member], []]);
+  expect(findings.map((one) => listFindingsCausedBy(one, findings))).toEqual([[], [member], []]);
 });
 
 it("polls again immediately after a finding becomes critical or a member first stops responding", () => {
@@ -57,7 +57,7 @@ it("polls again immediately after a finding becomes critical or a member first s
 it("starts a cause chain with the stopped server, unless another finding was seen earlier", () => {
   const { findings } = kafka.open((opened) => assessCase(opened, "last-copy-killed"));
   const first = (all: readonly Finding[]): string | undefined =>
-    listConsequenceChain(listRootFindings(all)[0]!, all)[0]?.code;
+    listCausedFindingsInOrder(listRootCauseFindings(all)[0]!, all)[0]?.code;
   expect(first(findings)).toBe("kafka/ServerStopped");
   const lacking = "kafka/PartitionsLackReplicas";
   expect(first(findings.map((one) => (one.code === lacking ? { ...one, firstSeenAt: -1 } : one)))).toBe(lacking);
@@ -65,5 +65,5 @@ it("starts a cause chain with the stopped server, unless another finding was see
 
 it("lists a possible write outage first if standbys receive nothing from an unreachable primary host", () => {
   const { findings } = postgresql.open((engine) => assessCase(engine, "primary-host-gone"));
-  expect(listRootFindings(findings)[0]).toMatchObject({ code: "postgresql/NoPrimary", level: "unknown" });
+  expect(listRootCauseFindings(findings)[0]).toMatchObject({ code: "postgresql/NoPrimary", level: "unknown" });
 });

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { formatUnit, messageFormats } from "../../../contract/i18n/format";
+import { formatValueWithUnit, messageFormats } from "../../../contract/i18n/format";
 import { metricUnitSchema } from "../../../contract/model/metric";
 
 it.each([
@@ -14,8 +14,8 @@ it.each([
   [150.4 * 2 ** 30, "150 GiB"],
   [3 * 2 ** 60, "3,072 PiB"],
 ])("formats %d bytes as %s", (value, said) => {
-  expect(formatUnit(value, "bytes", "en")).toBe(said);
-  expect(formatUnit(value, "bytes-per-second", "en")).toBe(`${said}/s`);
+  expect(formatValueWithUnit(value, "bytes", "en")).toBe(said);
+  expect(formatValueWithUnit(value, "bytes-per-second", "en")).toBe(`${said}/s`);
 });
 
 it.each([
@@ -28,8 +28,8 @@ it.each([
   [8.64e15, "instant", "+275760-09-13 00:00:00 UTC", "+275760-09-13 00:00:00 UTC"],
   [1e300, "count", "1E300", "1E300"],
 ] as const)("formats the implausible value %d with unit %s", (value, unit, en, zh) => {
-  expect(formatUnit(value, unit, "en")).toBe(en);
-  expect(formatUnit(value, unit, "zh-CN")).toBe(zh);
+  expect(formatValueWithUnit(value, unit, "en")).toBe(en);
+  expect(formatValueWithUnit(value, unit, "zh-CN")).toBe(zh);
 });
 
 it("formats every possible number as short text", () => {
@@ -41,7 +41,7 @@ it("formats every possible number as short text", () => {
   fc.assert(
     fc.property(number, fc.constantFrom("en" as const, "zh-CN" as const), (value, language) => {
       const said = [
-        ...metricUnitSchema.options.map((unit) => formatUnit(value, unit, language)),
+        ...metricUnitSchema.options.map((unit) => formatValueWithUnit(value, unit, language)),
         ...Object.values(messageFormats).map((format) => format(value, language)),
       ];
       for (const one of said) expect(one).toMatch(/^.{1,50}$/);

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import type { Finding } from "../../../contract/model/health";
 import { getHistoricalState } from "../../../contract/logic/historical-state";
-import type { EventEpisode, HistoryEvent } from "../../../contract/model/event-history";
+import type { EventInterval, HistoryEvent } from "../../../contract/model/event-history";
 
 const finding: Finding = {
   code: "postgresql/NoPrimary",
@@ -13,7 +13,7 @@ const finding: Finding = {
   firstSeenAt: 100,
 };
 const role = (member: string, name: string): HistoryEvent => ({ kind: "role", member, role: name });
-const episode = (fromMs: number, untilMs: number, end: EventEpisode["end"], told: HistoryEvent): EventEpisode => ({
+const episode = (fromMs: number, untilMs: number, end: EventInterval["end"], told: HistoryEvent): EventInterval => ({
   fromMs,
   untilMs,
   end,

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import type { HealthLevel } from "../../../contract/model/health";
-import { getCurrentLevel, getMostSevereLevel } from "../../../contract/logic/level";
+import { getLevelWithStaleness, getMostSevereLevel } from "../../../contract/logic/level";
 
 it.each<[HealthLevel, ...HealthLevel[]]>([
   ["ok"],
@@ -21,11 +21,11 @@ it.each<[HealthLevel, HealthLevel]>([
   ["critical", "critical"],
 ])("the level %s becomes %s when its reading is stale", (level, now) => {
   const seen = { level, takenAt: 1_000, staleAfterMs: 500 };
-  expect([getCurrentLevel(seen, 1_500), getCurrentLevel(seen, 1_501)]).toEqual([level, now]);
+  expect([getLevelWithStaleness(seen, 1_500), getLevelWithStaleness(seen, 1_501)]).toEqual([level, now]);
   // After this computer was suspended, all earlier readings are stale.
-  expect(getCurrentLevel({ ...seen, staleAfterMs: 0 }, 1_000)).toBe(now);
-  expect(getCurrentLevel({ ...seen, takenAt: null }, 1_000)).toBe(now);
-  expect([getCurrentLevel(seen, seen.takenAt - 2_000), getCurrentLevel(seen, seen.takenAt - 2_001)]).toEqual([
+  expect(getLevelWithStaleness({ ...seen, staleAfterMs: 0 }, 1_000)).toBe(now);
+  expect(getLevelWithStaleness({ ...seen, takenAt: null }, 1_000)).toBe(now);
+  expect([getLevelWithStaleness(seen, seen.takenAt - 2_000), getLevelWithStaleness(seen, seen.takenAt - 2_001)]).toEqual([
     level,
     now,
   ]);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { getPeriodLevel, summarizePeriod } from "../../../contract/model/period";
+import { getWorstLevelInPeriod, summarizePeriod } from "../../../contract/model/period";
 import type { EventHistory } from "../../../contract/model/event-history";
 
 const dayMs = 86_400_000;
@@ -16,7 +16,7 @@ function weekWatchedFor(days: number): EventHistory {
 
 describe("a week without an incident", () => {
   it("is healthy only if the cluster was monitored for most of it", () => {
-    const levels = [0, 1, 3, 4, 7].map((days) => getPeriodLevel(summarizePeriod(weekWatchedFor(days), [])));
+    const levels = [0, 1, 3, 4, 7].map((days) => getWorstLevelInPeriod(summarizePeriod(weekWatchedFor(days), [])));
     expect(levels).toEqual(["unknown", "unknown", "unknown", "ok", "ok"]);
   });
 });

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { findNeighbours, findPlatforms, findRootCauses } from "../../../contract/logic/platform";
+import { findRelatedClusters, groupRelatedClusters, findRootCauses } from "../../../contract/logic/platform";
 import { buildClusterSummary } from "../../../main/core/summary";
-import { listHosts } from "../../../renderer/views/hosts/hosts-model";
+import { buildHostRows } from "../../../renderer/views/hosts/hosts-model";
 import { buildCaseAssessment, buildCaseCluster } from "../../../tools/gallery/recorded-fleet";
 
 function summarize(clusterId: string, engine: string, nodes: string[], settings = {}, state = {}) {
@@ -21,7 +21,7 @@ it("finds the clusters on the same hosts, dependencies first", () => {
     summarize("locks", "zookeeper", ["h1", "z9"]),
     summarize("far", "zookeeper", ["z9"]),
   ];
-  expect(findNeighbours(hdfs, fleet).map((one) => [one.cluster.clusterId, one.relation, one.sharedHosts])).toEqual([
+  expect(findRelatedClusters(hdfs, fleet).map((one) => [one.cluster.clusterId, one.relation, one.sharedHosts])).toEqual([
     ["locks", "dependency", ["h1"]],
     ["jobs", "dependent", ["h2"]],
   ]);
@@ -38,7 +38,7 @@ it.each([
     summarize("events", "kafka", ["k1"], { usesZooKeeper: true, zooKeepers }),
     summarize("locks", "zookeeper", ["z9"]),
   ];
-  expect(findPlatforms(fleet).map(({ dependencies }) => dependencies)).toEqual(
+  expect(groupRelatedClusters(fleet).map(({ dependencies }) => dependencies)).toEqual(
     isMatch ? [[{ from: "events", on: "locks", isConfigured: true }]] : [],
   );
 });
@@ -50,11 +50,11 @@ it("groups KRaft Kafka with the ZooKeeper on its hosts without a dependency, and
     summarize("one", "postgresql", ["p2"]),
     summarize("two", "postgresql", ["p2"]),
   ];
-  expect(findPlatforms(fleet)).toEqual([{ clusters: fleet.slice(0, 2), dependencies: [] }]);
+  expect(groupRelatedClusters(fleet)).toEqual([{ clusters: fleet.slice(0, 2), dependencies: [] }]);
 });
 
 function findCauses(locks: object, files: object, jobs: object, nowMs = 0) {
-  const [platform] = findPlatforms([
+  const [platform] = groupRelatedClusters([
     summarize("locks", "zookeeper", ["z9"], {}, locks),
     summarize("files", "hdfs", ["h1"], { zooKeepers: "z9:2181" }, files),
     summarize("jobs", "yarn", ["h1"], {}, jobs),
@@ -85,12 +85,12 @@ it("lists each host once with its worst level, and shows no values from stale or
   const [healthy, down] = ["postgresql/healthy", "postgresql/primary-killed"].map((id) =>
     buildClusterSummary(buildCaseCluster(id), buildCaseAssessment(id, 0), null),
   );
-  const [first] = listHosts([healthy!, down!], new Set());
+  const [first] = buildHostRows([healthy!, down!], new Set());
   expect(first).toMatchObject({ node: "pg-1", level: "degraded", cpu: expect.any(Number) });
   expect(first?.clusters.map(({ roles }) => roles)).toEqual([["postgresql/role.primary"], ["postgresql/role.stopped"]]);
   const unknown = { level: "unknown", cpu: null, disk: null };
-  expect(listHosts([healthy!], new Set([healthy!.clusterId]))[0]).toMatchObject(unknown);
+  expect(buildHostRows([healthy!], new Set([healthy!.clusterId]))[0]).toMatchObject(unknown);
   expect(
-    listHosts([buildClusterSummary(buildCaseCluster("postgresql/healthy"), null, null)], new Set())[0],
+    buildHostRows([buildClusterSummary(buildCaseCluster("postgresql/healthy"), null, null)], new Set())[0],
   ).toMatchObject(unknown);
 });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { listSuggestedActions, selectTopActions } from "../../../contract/logic/suggested-actions";
-import { listRootFindings } from "../../../contract/logic/findings";
+import { listSuggestedActions, selectTopSuggestedActions } from "../../../contract/logic/suggested-actions";
+import { listRootCauseFindings } from "../../../contract/logic/findings";
 import { engines } from "../../../main/engine/registry";
 import { catalogues } from "../../../main/core/catalogue";
 import { assessCase } from "../../../tools/record/evaluate-case";
@@ -8,7 +8,7 @@ import { assessCase } from "../../../tools/record/evaluate-case";
 function listActionLabels(engine: string, name: string, of = listSuggestedActions): readonly string[] {
   const found = engines.find(({ id }) => id === engine)!;
   const { findings, recoveries } = found.open((opened) => assessCase(opened, name));
-  return of(listRootFindings(findings)[0]!, findings, recoveries).map(
+  return of(listRootCauseFindings(findings)[0]!, findings, recoveries).map(
     ({ action, target, objections }) => `${objections.length === 0 ? "" : "not "}${action.split("/")[1]} ${target}`,
   );
 }
@@ -29,11 +29,11 @@ describe("the suggested actions for a finding", () => {
   });
 
   it("omit follow-up actions from the short list, and omit data-loss actions if a safe one exists", () => {
-    expect(listActionLabels("postgresql", "primary-killed", selectTopActions)).toEqual([
+    expect(listActionLabels("postgresql", "primary-killed", selectTopSuggestedActions)).toEqual([
       "start-primary pg-1",
       "failover pg-2",
     ]);
-    expect(listActionLabels("redis-cluster", "majority-killed", selectTopActions).join()).toMatch(/(?<!not )takeover/);
+    expect(listActionLabels("redis-cluster", "majority-killed", selectTopSuggestedActions).join()).toMatch(/(?<!not )takeover/);
   });
 
   it("target the finding's own subject", () => {

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import type { Finding } from "../../../contract/model/health";
-import type { EventEpisode } from "../../../contract/model/event-history";
-import { listFindingSpans, buildEventTimeline, listTakeovers } from "../../../contract/logic/timeline";
+import type { EventInterval } from "../../../contract/model/event-history";
+import { listFindingSpans, buildEventTimeline, listLeaderChanges } from "../../../contract/logic/timeline";
 import { explainTakeover } from "../../../contract/logic/explain-takeover";
 
 const minuteMs = 60_000;
@@ -10,10 +10,10 @@ function finding(code: Finding["code"], level: Finding["level"], explainedBy: Fi
   return { code, level, subject: { kind: "cluster" }, facts: {}, evidence: [], firstSeenAt: 0, explainedBy };
 }
 /** Builds a finding episode. `from` and `until` are in minutes. */
-function found(from: number, until: number, one: Finding): EventEpisode {
+function found(from: number, until: number, one: Finding): EventInterval {
   return { fromMs: from * minuteMs, untilMs: until * minuteMs, end: "over", told: { kind: "finding", finding: one } };
 }
-function role(from: number, member: string, name: string): EventEpisode {
+function role(from: number, member: string, name: string): EventInterval {
   const told = { kind: "role", member, role: `postgresql/role.${name}` } as const;
   return { fromMs: from * minuteMs, untilMs: 100 * minuteMs, end: "lasts", told };
 }
@@ -46,32 +46,32 @@ it.each([
   ["kafka/role.combined", "kafka/role.combined-leader"],
   ["redis-cluster/role.replica", "redis-cluster/role.master"],
 ])("detects a takeover when the role changes from %s to %s", (before, after) => {
-  const told = (fromMs: number, one: string): EventEpisode => ({
+  const told = (fromMs: number, one: string): EventInterval => ({
     fromMs,
     untilMs: fromMs + 1,
     end: "over",
     told: { kind: "role", member: "m", role: one },
   });
-  expect(listTakeovers({ episodes: [told(0, before), told(1, after), told(2, before)] })).toEqual([
+  expect(listLeaderChanges({ episodes: [told(0, before), told(1, after), told(2, before)] })).toEqual([
     { kind: "leads", fromMs: 1, member: "m", role: after, before: null },
   ]);
 });
 
 it("reports the previous leader and the gap before a takeover, unless the previous leader is ambiguous", () => {
-  const led = (member: string, until: number): EventEpisode => ({
+  const led = (member: string, until: number): EventInterval => ({
     ...role(0, member, "primary"),
     untilMs: until * minuteMs,
     end: "over",
   });
   const next = [role(0, "p2", "standby"), role(8, "p2", "primary")];
-  expect(listTakeovers({ episodes: [led("p1", 5), ...next] })[0]?.before).toEqual({
+  expect(listLeaderChanges({ episodes: [led("p1", 5), ...next] })[0]?.before).toEqual({
     member: "p1",
     gapMs: 3 * minuteMs,
   });
-  expect(listTakeovers({ episodes: [led("p1", 5), led("p3", 6), ...next] })[0]?.before).toBeNull();
+  expect(listLeaderChanges({ episodes: [led("p1", 5), led("p3", 6), ...next] })[0]?.before).toBeNull();
   const onlyUnread = [led("p1", 5), led("p3", 6), ...next, role(9, "p3", "primary")];
-  expect(listTakeovers({ episodes: onlyUnread })[0]?.before?.member).toBe("p1");
-  expect(listTakeovers({ episodes: next })[0]?.before).toBeNull();
+  expect(listLeaderChanges({ episodes: onlyUnread })[0]?.before?.member).toBe("p1");
+  expect(listLeaderChanges({ episodes: next })[0]?.before).toBeNull();
 });
 
 it("lists takeovers, but omits secondary findings and unconfirmed findings that cleared", () => {
@@ -94,7 +94,7 @@ it("lists takeovers, but omits secondary findings and unconfirmed findings that 
   ).toEqual(["postgresql/NoPrimary", "p2"]);
 });
 
-function logged(at: number, member: string, code: string): EventEpisode {
+function logged(at: number, member: string, code: string): EventInterval {
   const atMs = at * minuteMs;
   return {
     fromMs: atMs,
@@ -113,7 +113,7 @@ function logged(at: number, member: string, code: string): EventEpisode {
 }
 
 it("reports the previous leader, the detecting member and the findings for each of two consecutive failovers", () => {
-  const led = (from: number, until: number, member: string): EventEpisode => ({
+  const led = (from: number, until: number, member: string): EventInterval => ({
     ...role(from, member, "primary"),
     untilMs: until * minuteMs,
     end: "over",
@@ -127,7 +127,7 @@ it("reports the previous leader, the detecting member and the findings for each 
     ],
     ...[found(5, 6, finding("postgresql/NoPrimary", "critical")), led(6, 8, "p2"), role(8, "p3", "primary")],
   ];
-  const told = listTakeovers({ episodes }).map((one) => {
+  const told = listLeaderChanges({ episodes }).map((one) => {
     const { noticed, steps } = explainTakeover(one, { episodes }, []);
     return [one.before?.member, noticed?.member, steps.map(({ kind }) => kind)];
   });
@@ -138,14 +138,14 @@ it("reports the previous leader, the detecting member and the findings for each 
 });
 
 it("does not treat a link that broke minutes earlier as the first sign of a failover", () => {
-  const episodes: EventEpisode[] = [
+  const episodes: EventInterval[] = [
     { ...role(0, "p1", "primary"), untilMs: 5 * minuteMs, end: "over" },
     role(0, "p2", "standby"),
     logged(2, "p3", "postgresql/log.link-lost"),
     logged(4.9, "p2", "postgresql/log.link-lost"),
     role(6, "p2", "primary"),
   ];
-  expect(explainTakeover(listTakeovers({ episodes })[0]!, { episodes }, []).noticed?.member).toBe("p2");
+  expect(explainTakeover(listLeaderChanges({ episodes })[0]!, { episodes }, []).noticed?.member).toBe("p2");
 });
 
 it("lists a repeating log line once, at its first occurrence", () => {
@@ -154,9 +154,9 @@ it("lists a repeating log line once, at its first occurrence", () => {
 });
 
 it("searches the entire monitoring gap for the cause of an unobserved failover", () => {
-  const asleep: EventEpisode = { ...role(0, "p2", "standby"), untilMs: 10 * minuteMs, end: "unwatched" };
+  const asleep: EventInterval = { ...role(0, "p2", "standby"), untilMs: 10 * minuteMs, end: "unwatched" };
   const episodes = [asleep, logged(180, "p2", "postgresql/log.link-lost"), role(480, "p2", "primary")];
-  const [takeover] = listTakeovers({ episodes });
+  const [takeover] = listLeaderChanges({ episodes });
   expect(takeover?.unwatchedFromMs).toBe(10 * minuteMs);
   expect(explainTakeover(takeover!, { episodes }, []).noticed?.fromMs).toBe(180 * minuteMs);
 });

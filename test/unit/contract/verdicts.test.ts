@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
 import { assessmentSchema } from "../../../contract/model/assessment";
-import { findOutliers, predictShares } from "../../../contract/logic/balance-limits";
-import { listMetrics } from "../../../contract/logic/chart-metrics";
+import { findImbalancedMembers, predictRebalancedAmounts } from "../../../contract/logic/balance-limits";
+import { listChartMetrics } from "../../../contract/logic/chart-metrics";
 import { listUnfilledPlaceholders } from "../../../contract/i18n/format-message";
 import {
-  assessStatus,
-  assessStatusNow,
+  getStatusAtLastPoll,
+  getCurrentClusterStatus,
   evaluateBalance,
   evaluateConsistency,
   getVerdictHeadline,
@@ -23,15 +23,15 @@ describe("the status of a cluster", () => {
     "is consistent for healthy %s, and unknown once the readings are stale",
     (id) => {
       const healthy = read(`${id}/healthy`);
-      expect(assessStatus(healthy)).toMatchObject({ health: "ok", consistency: "ok" });
-      expect(Object.values(assessStatusNow(healthy, nowMs + 2 * healthy.staleAfterMs))).not.toContain("ok");
+      expect(getStatusAtLastPoll(healthy)).toMatchObject({ health: "ok", consistency: "ok" });
+      expect(Object.values(getCurrentClusterStatus(healthy, nowMs + 2 * healthy.staleAfterMs))).not.toContain("ok");
     },
   );
 
   it.each(listRecordedClusterIds().filter((id) => /\/(?:refused|garbled|one-node-silent)$/.test(id)))(
     "is not fully healthy for %s",
     (id) => {
-      const { balance, consistency } = assessStatus(read(id));
+      const { balance, consistency } = getStatusAtLastPoll(read(id));
       expect([balance, consistency]).not.toEqual(["ok", "ok"]);
     },
   );
@@ -46,7 +46,7 @@ describe("the status of a cluster", () => {
     ["redis-cluster/shard-gone", "critical"],
     ["zookeeper/healthy-own-wildcard", "ok"],
   ])("rates the consistency of %s as %s", (id, level) => {
-    expect(assessStatus(read(id)).consistency).toBe(level);
+    expect(getStatusAtLastPoll(read(id)).consistency).toBe(level);
   });
 
   it("reports a missing block although all servers agree, also in an assessment stored without block counts", () => {
@@ -72,10 +72,10 @@ describe("an uneven cluster", () => {
   it("names the DataNodes outside the balancer's threshold and predicts all of them inside it", () => {
     const uneven = read("hdfs/healthy-uneven");
     const used = uneven.balances[0]!;
-    const { above, below } = findOutliers(used);
+    const { above, below } = findImbalancedMembers(used);
     expect(above.length + below.length).toBeGreaterThan(0);
     expect(evaluateBalance(uneven)).toMatchObject({ level: "degraded", action: { action: "hdfs/start-balancer" } });
-    const predicted = [...predictShares(used).values()];
+    const predicted = [...predictRebalancedAmounts(used).values()];
     expect(predicted).toHaveLength(used.shares.length);
     expect(Math.max(...predicted)).toBeLessThanOrEqual(used.limits!.high! + 1e-6);
   });
@@ -90,7 +90,7 @@ describe("an uneven cluster", () => {
 
 it.each(engines.map(({ id }) => id))("every metric of %s with a value is recorded in the history", (id) => {
   const healthy = read(`${id}/healthy`);
-  const lines = listMetrics(healthy)
+  const lines = listChartMetrics(healthy)
     .flatMap((metric) => metric.lines)
     .filter(({ figure }) => figure.state === "known");
   const stored = extractMetricSamples(healthy);

@@ -4,7 +4,7 @@ import type { Mute } from "../../../contract/model/mutes";
 import { defaultPreferences } from "../../../contract/model/preferences";
 import { createMessage } from "../../../contract/i18n/message";
 import { buildAlarmNotification, createAlarms, isQuietNow } from "../../../main/core/alerts/alarms";
-import { buildAttentionSummary } from "../../../main/core/alerts/attention";
+import { buildTrayStatusSummary } from "../../../main/core/alerts/attention";
 import { catalogues } from "../../../main/core/catalogue";
 import { findActiveMute, replaceMute } from "../../../main/core/handlers/mutes";
 import { buildClusterSummary } from "../../../main/core/summary";
@@ -151,11 +151,11 @@ it.each([
   ["what needs a look", ["watch", "unknown", null], ["unknown", 2, "0 critical, 2 needing attention"]],
 ] as const)("the tray icon counts %s", (_what, levels, expected) => {
   const fleet = levels.map((level) => buildClusterSummary(cluster, buildFindingAssessment(0, level), null));
-  const { level, count, title } = buildAttentionSummary(fleet, 1_000, catalogues.en, "en");
+  const { level, count, title } = buildTrayStatusSummary(fleet, 1_000, catalogues.en, "en");
   expect([level, count, title]).toEqual(expected);
 });
 
 it("a healthy cluster with stale readings is counted as needing attention", () => {
   const fleet = [buildClusterSummary(cluster, buildFindingAssessment(0, null), null)];
-  expect(buildAttentionSummary(fleet, 3_600_000, catalogues.en, "en")).toMatchObject({ level: "unknown", count: 1 });
+  expect(buildTrayStatusSummary(fleet, 3_600_000, catalogues.en, "en")).toMatchObject({ level: "unknown", count: 1 });
 });

@@ -9,7 +9,7 @@ import { systemClock } from "../../../main/clock";
 import { createCore } from "../../../main/core/core";
 import type { Core } from "../../../main/core/ipc/port";
 import { openJournal } from "../../../main/recovery/journal/journal";
-import { noKeyStorage } from "../../../main/store/secrets";
+import { unavailableKeyStorage } from "../../../main/store/secrets";
 
 const leftInDoubt: RunRecord = {
   runId: "left",
@@ -66,7 +66,7 @@ describe("core startup", () => {
       version: "0.0.0",
       electron: "none",
       shell: {
-        keyStorage: noKeyStorage,
+        keyStorage: unavailableKeyStorage,
         chooseSavePath: () => Promise.resolve(null),
         chooseOpenPath: () => Promise.resolve(join(directory, "hosts.conf")),
         printPdf: null,

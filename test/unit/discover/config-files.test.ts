@@ -8,11 +8,11 @@ import type { EngineDiscovery } from "../../../main/engine/api/discovery";
 import { etcdDiscovery } from "../../../main/engine/etcd/discovery";
 import { hdfsDiscovery } from "../../../main/engine/hdfs/discovery";
 import { kafkaDiscovery } from "../../../main/engine/kafka/discovery";
-import { configurationScript, parseConfiguration as parsePatroni } from "../../../main/engine/patroni/configuration";
+import { readPatroniConfigScript, parsePatroniConfig as parsePatroni } from "../../../main/engine/patroni/configuration";
 import { parseFilteredYaml } from "../../../main/engine/shared/config-files/yaml";
 import { buildYamlFilter } from "../../../main/engine/shared/config-files/yaml-filter";
-import { parseConfiguration } from "../../../main/engine/shared/hadoop/configuration";
-import { defineSiteFilter } from "../../../main/engine/shared/hadoop/site-filter";
+import { parseHadoopConfiguration } from "../../../main/engine/shared/hadoop/configuration";
+import { buildSiteXmlFilterScript } from "../../../main/engine/shared/hadoop/site-filter";
 import { zookeeperDiscovery } from "../../../main/engine/zookeeper/discovery";
 import type { Command } from "../../../main/ssh/access";
 
@@ -119,7 +119,7 @@ postgresql:
 `,
     "b.yaml": "scope: lab\n",
   });
-  const sent = execFileSync("/bin/sh", ["-c", configurationScript, "sh", String(process.pid), folder]).toString();
+  const sent = execFileSync("/bin/sh", ["-c", readPatroniConfigScript, "sh", String(process.pid), folder]).toString();
   expect(sent).not.toContain("hunter2");
   expect(parsePatroni(sent)).toMatchObject({
     scope: "lab",
@@ -221,11 +221,11 @@ describe("Hadoop's site files", () => {
       "site.xml": `<?xml version="1.0"?>\n<configuration>${site}</configuration>`,
       ...others,
     });
-    const script = `${defineSiteFilter(["a", "dfs.ha.*"])}\nhx_read "" "$1"`;
+    const script = `${buildSiteXmlFilterScript(["a", "dfs.ha.*"])}\nhx_read "" "$1"`;
     // An empty PATH proves that only builtins are used.
     const sent = execFileSync("/bin/sh", ["-c", script, "sh", `${folder}/site.xml`], { env: { PATH: "" } }).toString();
     expect(sent).not.toContain("hunter2");
-    return parseConfiguration(sent);
+    return parseHadoopConfiguration(sent);
   }
   const included = {
     "more/b.xml": `<configuration>${property("a", "1")}${property("key", "hunter2")}</configuration>`,
@@ -269,7 +269,7 @@ describe("Hadoop's site files", () => {
 
   it("expand system properties and environment variables", () => {
     const variables = { properties: new Map([["user.name", "hdfs"]]), environment: new Map([["A", "x"]]) };
-    const { setting } = parseConfiguration(property("a", "/${user.name}/${env.A}/${env.B:-y}"), variables);
+    const { setting } = parseHadoopConfiguration(property("a", "/${user.name}/${env.A}/${env.B:-y}"), variables);
     expect(setting("a")).toBe("/hdfs/x/y");
   });
 

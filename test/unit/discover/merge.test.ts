@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { Cluster, DiscoveredCluster, Member } from "../../../contract/model/inventory";
-import { rankCandidates } from "../../../main/discover/match-address";
+import { rankSimilarHosts } from "../../../main/discover/match-address";
 import { mergeDiscovery } from "../../../main/discover/merge";
 
 function listNodes(members: readonly Member[]) {
@@ -75,11 +75,11 @@ describe("known hosts that are checked for an address", () => {
       { alias: "prod-2", hostName: "10.1.0.2" },
       ...cluster,
     ];
-    expect(rankCandidates(known, cluster)).toEqual(["prod-2", "web"]);
+    expect(rankSimilarHosts(known, cluster)).toEqual(["prod-2", "web"]);
   });
 
   it("are limited to twelve", () => {
     const known = Array.from({ length: 200 }, (_, at) => ({ alias: `prod-${at}`, hostName: `10.0.0.${at}` }));
-    expect(rankCandidates(known, cluster)).toHaveLength(12);
+    expect(rankSimilarHosts(known, cluster)).toHaveLength(12);
   });
 });

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { parseProcesses } from "../../../main/discover/processes";
-import { toDialAddress, mapPathToHost } from "../../../main/engine/shared/control/container";
+import { toHostReachableAddress, mapPathToHost } from "../../../main/engine/shared/control/container";
 import { findControlBlockers } from "../../../main/engine/shared/control/blockers";
-import { evaluateUnitCheck } from "../../../main/engine/shared/control/unit-check";
+import { listSystemdUnitBlockers } from "../../../main/engine/shared/control/unit-check";
 import { parseProcessTable } from "../../../main/engine/shared/control/process-table";
 import {
   applyOperatorCommands,
@@ -124,7 +124,7 @@ describe("a stored process control string", () => {
 
 describe("the check of a unit before a restart", () => {
   const judge = (shown: string, rows: string[], pid = 20) =>
-    evaluateUnitCheck(
+    listSystemdUnitBlockers(
       { unit: "kv.service" },
       { node: "n1", account: "app", pid, stops: true, needsStart: true },
       `LoadState=loaded\nMainPID=20\n${shown}`,
@@ -157,7 +157,7 @@ it("paths and addresses of a container are mapped to the host's", () => {
   const control = { kind: "container", container } as never;
   const paths = ["/data", "/data/wal/0.wal", "/database"].map((path) => mapPathToHost(control, path));
   expect(paths).toEqual(["/srv/data", "/fast/wal/0.wal", null]);
-  expect([2379, 2381].map((port) => toDialAddress(control, "127.0.0.1", port))).toEqual([
+  expect([2379, 2381].map((port) => toHostReachableAddress(control, "127.0.0.1", port))).toEqual([
     { host: "127.0.0.1", port: 12379 },
     { host: "172.17.0.2", port: 2381 },
   ]);

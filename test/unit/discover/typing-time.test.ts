@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { createPasswordCache } from "../../../main/core/credentials/passwords";
 import { createPromptQueue } from "../../../main/core/credentials/prompts";
-import { startCallTimer } from "../../../main/probe/wire/call-timer";
+import { startDeadlineCountdown } from "../../../main/probe/wire/call-timer";
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
@@ -12,7 +12,7 @@ const openQuestions = () =>
 it("does not count the time spent typing a password against a call's deadline", async () => {
   const questions = openQuestions();
   const passwords = createPasswordCache(questions, () => "shop");
-  const remainingMs = startCallTimer(5_000, passwords, "db-1");
+  const remainingMs = startDeadlineCountdown(5_000, passwords, "db-1");
   const taken = passwords.take("db-1", { service: "Redis", user: "", target: { kind: "socket", path: "/run/r" } });
   await vi.advanceTimersByTimeAsync(20_000);
   questions.answer("q", { kind: "secret", secret: "right", keep: false });

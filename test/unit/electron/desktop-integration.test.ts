@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { getAutostartPath, isAutostartEnabled, writeAutostartEntry } from "../../../main/electron/autostart-entry";
-import { createTranslate } from "../../../main/electron/labels";
+import { createLabelTranslator } from "../../../main/electron/labels";
 import en from "../../../main/electron/labels.en.json";
 import zhCN from "../../../main/electron/labels.zh-CN.json";
 import { readLoginShellEnvironment } from "../../../main/electron/login-shell";
@@ -46,7 +46,7 @@ it("the menus of macOS have the standard items and Cmd keys", () => {
   const ignore = () => undefined;
   const menus = buildMenu(
     "darwin",
-    createTranslate(() => "en"),
+    createLabelTranslator(() => "en"),
     { choose: ignore, showAbout: ignore, quit: ignore },
   );
   expect(menus.map(({ label }) => label)).toEqual(["Evenkeel", "File", "Edit", "View", "Go", "Window", "Help"]);

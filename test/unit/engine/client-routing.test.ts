@@ -4,7 +4,7 @@ import {
   checkClientsReachLeader,
   createClientAddressRules,
 } from "../../../main/engine/shared/client-routing/client-address";
-import { addClientRouting } from "../../../main/engine/shared/client-routing/promotion";
+import { addClientRoutingSteps } from "../../../main/engine/shared/client-routing/promotion";
 
 const evidence = { id: "e" };
 const value = (answer) => ({ kind: "value", value: answer, evidence });
@@ -61,7 +61,7 @@ describe("the client address", () => {
 describe("a promotion", () => {
   const promote = { title: { code: "promote" }, node: "b", preconditions: [{ code: "no-leader" }] };
   const plan = (members, kind) =>
-    addClientRouting("postgresql", members, { kind, target: "b" }, { steps: [promote], warnings: [], goal: [] });
+    addClientRoutingSteps("postgresql", members, { kind, target: "b" }, { steps: [promote], warnings: [], goal: [] });
   const listSteps = ({ steps }) => steps.map(({ title, node }) => `${title.code.split(".").at(-1)} ${node}`);
   const settings = { beforePromotionCommand: "x", afterPromotionCommand: "y", fenceCommand: "z" };
   const lostLeader = cluster(null, {

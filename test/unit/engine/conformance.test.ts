@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { describe, expect, it } from "vitest";
-import { listConsequences, listRootFindings } from "../../../contract/logic/findings";
+import { listFindingsCausedBy, listRootCauseFindings } from "../../../contract/logic/findings";
 import type { Step } from "../../../main/engine/api/recovery";
 import { engines, hostEngine } from "../../../main/engine/registry";
 import { ValueUnavailableError, ParseError } from "../../../main/probe/probe";
@@ -51,7 +51,7 @@ describe.each([hostEngine, ...engines].map((engine) => ({ id: engine.id, engine 
 
   it.each(names)("%s shows every finding, either directly or under the finding that explains it", (name) => {
     const { findings } = engine.open((opened) => assessCase(opened, name));
-    const told = new Set(listRootFindings(findings).flatMap((one) => [one, ...listConsequences(one, findings)]));
+    const told = new Set(listRootCauseFindings(findings).flatMap((one) => [one, ...listFindingsCausedBy(one, findings)]));
     expect(findings.filter((one) => !told.has(one))).toEqual([]);
   });
 

@@ -4,11 +4,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { cassandra } from "../../../main/engine/cassandra";
-import { findCassandraControl } from "../../../main/engine/cassandra/launch";
+import { findCassandraServiceControl } from "../../../main/engine/cassandra/launch";
 import type { HostProcess } from "../../../main/engine/api/discovery";
-import { findKafkaControl, findStartScript } from "../../../main/engine/kafka/launch";
-import { findHadoopControl } from "../../../main/engine/shared/hadoop/launch";
-import { mapAddress, mapToHost } from "../../../main/engine/shared/java-process";
+import { findKafkaServiceControl, findStartScript } from "../../../main/engine/kafka/launch";
+import { detectHadoopServiceControl } from "../../../main/engine/shared/hadoop/launch";
+import { mapServerAddressToHost, mapServerPathsToHost } from "../../../main/engine/shared/java-process";
 import { editCase } from "../../support/field-cases";
 
 function startByHand(words: string, environment: Record<string, string> = {}): HostProcess {
@@ -44,7 +44,7 @@ describe("a manually started Hadoop daemon", () => {
   });
 
   it("is started by its script, without the variables that the script added to the environment", () => {
-    const control = findHadoopControl(daemon, scripts);
+    const control = detectHadoopServiceControl(daemon, scripts);
     expect(control).toMatchObject({
       start: ["/h/bin/hdfs", "--config", "/conf", "--daemon", "start", "datanode"],
       workingDirectory: "/srv/app",
@@ -57,13 +57,13 @@ describe("a manually started Hadoop daemon", () => {
   });
 
   it("is started by hadoop-daemon.sh on Hadoop 2", () => {
-    expect(findHadoopControl(daemon, { ...scripts, isHadoop2: true })).toMatchObject({
+    expect(detectHadoopServiceControl(daemon, { ...scripts, isHadoop2: true })).toMatchObject({
       start: ["/h/sbin/hadoop-daemon.sh", "--config", "/conf", "start", "datanode"],
     });
   });
 
   it("keeps its own arguments and class path if there is no script", () => {
-    expect(findHadoopControl(daemon, { ...scripts, tool: "" })).toBe(daemon.service);
+    expect(detectHadoopServiceControl(daemon, { ...scripts, tool: "" })).toBe(daemon.service);
   });
 });
 
@@ -73,7 +73,7 @@ it.each([
   ["/usr/bin/../share/java/kafka/*", "/usr/bin/kafka-server-start"],
 ])("starts a broker with the class path %s using %s", (classPath, script) => {
   const broker = startByHand(`-Dkafka.logs.dir=logs -cp ${classPath} kafka.Kafka config/s.properties --override a=b`);
-  expect(findKafkaControl(broker, findStartScript(broker))).toMatchObject({
+  expect(findKafkaServiceControl(broker, findStartScript(broker))).toMatchObject({
     start: [script, "-daemon", "config/s.properties", "--override", "a=b"],
   });
 });
@@ -81,10 +81,10 @@ it.each([
 it("starts a Cassandra node by its script with its own properties, but never again as a replacement", () => {
   const words =
     "-Dlogback.configurationFile=logback.xml -Dcassandra-pidfile=/p -Dcassandra.config=file:/c.yaml -Dcassandra.replace_address=192.0.2.1";
-  expect(findCassandraControl(startByHand(words), "/c/bin/cassandra")).toMatchObject({
+  expect(findCassandraServiceControl(startByHand(words), "/c/bin/cassandra")).toMatchObject({
     start: ["/c/bin/cassandra", "-p", "/p", "-Dcassandra.config=file:/c.yaml"],
   });
-  expect(findCassandraControl(startByHand(words, { JVM_OPTS: "-Xmx1g" }), "/c/bin/cassandra").kind).toBe("plain");
+  expect(findCassandraServiceControl(startByHand(words, { JVM_OPTS: "-Xmx1g" }), "/c/bin/cassandra").kind).toBe("plain");
 });
 
 it("maps a container's ports and volumes to its host", () => {
@@ -94,11 +94,11 @@ it("maps a container's ports and volumes to its host", () => {
     mounts: [{ source: "/srv/data", destination: "/data" }],
   };
   const server = { ...startByHand("kafka.Kafka"), service: { kind: "container", container } } as never;
-  expect([mapAddress(server, "kafka", 9092), mapAddress(server, "kafka", 9093)]).toEqual([
+  expect([mapServerAddressToHost(server, "kafka", 9092), mapServerAddressToHost(server, "kafka", 9093)]).toEqual([
     { host: "127.0.0.1", port: 19092 },
     { host: "192.0.2.2", port: 9093 },
   ]);
-  expect(mapToHost(server, "/data/a,/tmp/b")).toBe("/srv/data/a");
+  expect(mapServerPathsToHost(server, "/data/a,/tmp/b")).toBe("/srv/data/a");
 });
 
 describe("nodetool", () => {

@@ -1,19 +1,19 @@
 import { expect, it } from "vitest";
-import { findMajorityValue, findMostReported } from "../../../main/engine/shared/majority";
+import { findMajorityValue, findMostReportedValue } from "../../../main/engine/shared/majority";
 
 const account = (says: string, epoch = 0) => ({ says, text: says, epoch });
 
 it("returns the value that most members report, even if an outlier has a higher epoch", () => {
-  expect(findMostReported([account("odd", 9), account("right", 1), account("right", 2)])).toBe("right");
+  expect(findMostReportedValue([account("odd", 9), account("right", 1), account("right", 2)])).toBe("right");
 });
 
 it("breaks a tie in favour of the newer value", () => {
-  expect(findMostReported([account("old", 3), account("new", 4)])).toBe("new");
-  expect(findMostReported([account("new", 4), account("old", 3)])).toBe("new");
+  expect(findMostReportedValue([account("old", 3), account("new", 4)])).toBe("new");
+  expect(findMostReportedValue([account("new", 4), account("old", 3)])).toBe("new");
 });
 
 it("returns null if there are no reports", () => {
-  expect(findMostReported([])).toBeNull();
+  expect(findMostReportedValue([])).toBeNull();
 });
 
 it("distinguishes a majority from a tie", () => {

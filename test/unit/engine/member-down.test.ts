@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { createMessage } from "../../../contract/i18n/message";
-import { planMemberFencing, type ReplacedMember } from "../../../main/engine/shared/fencing";
+import { planMemberFencing, type MemberToFence } from "../../../main/engine/shared/fencing";
 import { parseServiceManagerState, type ServiceManagerState } from "../../../main/engine/shared/service-manager";
 import {
   listControlBlockers,
-  classifyNotServing,
+  classifyUnresponsiveMember,
   type LivenessEvidence,
 } from "../../../main/engine/shared/member-process";
 import type { ProcessActivityStats } from "../../../main/engine/shared/process-activity";
@@ -28,7 +28,7 @@ describe("a member that does not respond", () => {
     receivers: [],
   };
   const standing = (changed: Partial<LivenessEvidence>, reason = silence): readonly unknown[] => {
-    const seen = classifyNotServing("etcd", "e1", reason, { ...still, ...changed });
+    const seen = classifyUnresponsiveMember("etcd", "e1", reason, { ...still, ...changed });
     return [seen.kind, "reason" in seen ? seen.reason.code : null];
   };
 
@@ -46,7 +46,7 @@ describe("a member that does not respond", () => {
 });
 
 describe("a replaced member", () => {
-  const keptBy = (keeper: Partial<ServiceManagerState>): ReplacedMember => ({
+  const keptBy = (keeper: Partial<ServiceManagerState>): MemberToFence => ({
     member: "e1",
     node: "a",
     memberConfig: { settings: { control: "systemd:etcd.service", account: "etcd" } },

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { chooseTrials } from "../../../main/core/handlers/preflight-checks";
+import { choosePreflightTestCases } from "../../../main/core/handlers/preflight-checks";
 import type { AnyEngine } from "../../../main/engine/api/engine";
 import { engines } from "../../../main/engine/registry";
 import { createObservation } from "../../../main/recovery/execute/observe";
@@ -16,7 +16,7 @@ function planTrials(
 ): Record<string, readonly (readonly string[])[]> {
   return engine.open((opened) =>
     Object.fromEntries(
-      chooseTrials(opened, replayCase(opened, name, alter)).map(({ action, trials, blockers }) => {
+      choosePreflightTestCases(opened, replayCase(opened, name, alter)).map(({ action, trials, blockers }) => {
         const recovery = opened.recoveries.find((one) => one.action === action);
         const results = trials.map(({ target, snapshot }) => {
           const own = recovery?.targets(snapshot).find((one) => one.target === target);

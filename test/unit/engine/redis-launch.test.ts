@@ -3,8 +3,8 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { buildConfigFileCommand, parseConfigFile } from "../../../main/engine/shared/redis-server/config-file";
-import { reconstructLaunch } from "../../../main/engine/shared/redis-server/launch-options";
+import { buildRedisConfigScanCommand, parseRedisConfigScan } from "../../../main/engine/shared/redis-server/config-file";
+import { reconstructRedisStartOptions } from "../../../main/engine/shared/redis-server/launch-options";
 import { migrateLegacyStartCommand } from "../../../main/engine/shared/redis-server/settings";
 import { parseServiceControl } from "../../../main/engine/shared/service-control";
 import { ValueUnavailableError } from "../../../main/probe/probe";
@@ -13,7 +13,7 @@ function readConfig(files) {
   const directory = mkdtempSync(join(tmpdir(), "evenkeel-redis-"));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   for (const [name, text] of Object.entries<string>(files)) writeFileSync(join(directory, name), text);
-  const [program, ...words] = buildConfigFileCommand(join(directory, "redis.conf"), directory, ["user"]);
+  const [program, ...words] = buildRedisConfigScanCommand(join(directory, "redis.conf"), directory, ["user"]);
   return execFileSync(program, words, { encoding: "utf8" });
 }
 
@@ -26,20 +26,20 @@ describe("a configuration file", () => {
       "my dump.rdb": "REDIS",
     });
     expect(output).not.toContain("hunter");
-    const { directives, roleFiles, dataFiles } = parseConfigFile(output);
+    const { directives, roleFiles, dataFiles } = parseRedisConfigScan(output);
     expect(Object.fromEntries(directives)).toMatchObject({ replicaof: "10.0.0.1 6379", "master-login": "set" });
     expect(roleFiles).toHaveLength(2);
     expect(dataFiles).toEqual({ snapshotAgeSeconds: expect.any(Number), hasAppendOnlyFile: false });
   });
 
   it.each(["missing.conf", "redis.conf"])("counts as unreadable if it includes %s", (name) => {
-    expect(() => parseConfigFile(readConfig({ "redis.conf": `include ${name}\n` }))).toThrow(ValueUnavailableError);
+    expect(() => parseRedisConfigScan(readConfig({ "redis.conf": `include ${name}\n` }))).toThrow(ValueUnavailableError);
   });
 });
 
 describe("the start command of a manually started server", () => {
   const reconstruct = (saved, running = {}, requiresPassword = false) =>
-    reconstructLaunch({
+    reconstructRedisStartOptions({
       configFile: "/etc/redis.conf",
       saved: new Map(Object.entries(saved)),
       running: new Map(Object.entries(running)),

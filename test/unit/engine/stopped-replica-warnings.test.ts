@@ -5,7 +5,7 @@ import type { PlannedSteps } from "../../../main/engine/api/recovery";
 import { createPostgresqlProbes, type PostgresqlProbes } from "../../../main/engine/postgresql/probes";
 import { failoverAction, attestedFailoverAction } from "../../../main/engine/postgresql/recovery/failover";
 import { postgresqlSettings } from "../../../main/engine/postgresql/settings";
-import { buildServersSnapshot } from "../../../main/engine/postgresql/snapshot";
+import { buildPostgresClusterSnapshot } from "../../../main/engine/postgresql/snapshot";
 import { createRedisClusterProbes, type RedisClusterProbes } from "../../../main/engine/redis-cluster/probes";
 import { forcedFailoverAction } from "../../../main/engine/redis-cluster/recovery/failover";
 import { redisClusterSettings } from "../../../main/engine/redis-cluster/settings";
@@ -29,13 +29,13 @@ describe("a failover plan warns that a stopped replica may have acknowledged wri
       replayCase(parts as unknown as Engine<typeof postgresqlSettings, PostgresqlProbes, unknown>, name);
     const killed = recorded("primary-killed");
     const crashed = recorded("standby-stopped").find(({ memberConfig }) => memberConfig.member === "pg-3");
-    const both = buildServersSnapshot(
+    const both = buildPostgresClusterSnapshot(
       killed.map((one) => (one.memberConfig.member === "pg-3" ? (crashed ?? one) : one)),
     );
     expect(failoverAction.objections(both)).toEqual([]);
     for (const recovery of [failoverAction, attestedFailoverAction])
       expect(told(recovery.plan(both, "pg-2"))).toEqual([{ member: "pg-2", members: "pg-3" }, "R3"]);
-    expect(told(failoverAction.plan(buildServersSnapshot(killed), "pg-2"))).toEqual([undefined, undefined]);
+    expect(told(failoverAction.plan(buildPostgresClusterSnapshot(killed), "pg-2"))).toEqual([undefined, undefined]);
   });
 
   it("for a Redis replica that failed with its master, but not for one that failed long before", () => {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { engines } from "../../../main/engine/registry";
-import { compareVersion, isInRange } from "../../../main/engine/shared/versions";
+import { compareVersion, isProductVersionInRange } from "../../../main/engine/shared/versions";
 import { assessCase } from "../../../tools/record/evaluate-case";
 
 function assessAs(id: string, name: string, version: string) {
@@ -26,7 +26,7 @@ describe("version ranges", () => {
     ["", false],
     ["unstable", false],
   ])("3.4 to 3.6 contains %j: %s", (version, expected) => {
-    expect(isInRange(version, ["3.4", "3.6"])).toBe(expected);
+    expect(isProductVersionInRange(version, ["3.4", "3.6"])).toBe(expected);
   });
 
   it("compares numbers, not text", () => {

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { engines } from "../../../main/engine/registry";
 import { buildMemberConfig } from "../../../main/monitor/gather";
-import { startLivenessWatch } from "../../../main/monitor/liveness";
+import { startLivenessMonitor } from "../../../main/monitor/liveness";
 import { buildLivenessProbes } from "../../../main/probe/liveness-probes";
 
 beforeEach(() => void vi.useFakeTimers());
@@ -11,7 +11,7 @@ const hangs = () => new Promise(() => undefined);
 
 function startWatch() {
   const [now, soon] = [[], []];
-  const watch = startLivenessWatch({ pollNow: (id) => now.push(id), pollSoon: (id) => soon.push(id) });
+  const watch = startLivenessMonitor({ pollNow: (id) => now.push(id), pollSoon: (id) => soon.push(id) });
   const arm = (clusterId, answer, count = 1) => {
     const send = vi.fn(answer);
     watch.arm(

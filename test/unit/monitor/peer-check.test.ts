@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { createPeerCheck } from "../../../main/monitor/peer-check";
+import { createPeerReachabilityCheck } from "../../../main/monitor/peer-check";
 import { SshError } from "../../../main/ssh/ssh-error";
 
 beforeEach(() => void vi.useFakeTimers());
@@ -22,7 +22,7 @@ function createScene({ p2 = never, p3 = p2, roundTripMs = 1, primaryMs = 3_600_0
     abandon: (_, error) => (primary = { state: "broken", error }),
     retryNow: vi.fn(),
   };
-  const check = createPeerCheck({ access, isRecovering: () => isRecovering });
+  const check = createPeerReachabilityCheck({ access, isRecovering: () => isRecovering });
   check.note(["p2", "p3"].map((from) => ({ from, to: "p1", target: { kind: "tcp", host: "10.0.0.1", port: 5432 } })));
   const poll = async (polled = never()) => {
     await Promise.all([check.run(polled), vi.advanceTimersByTimeAsync(30_000)]);

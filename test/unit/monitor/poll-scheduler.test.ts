@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from "vitest";
-import { createPollScheduler, createPollCostMeter, computePollPausesMs } from "../../../main/monitor/poll-scheduler";
+import { createPollScheduler, createPollCpuTimeMeter, computePollIntervalsMs } from "../../../main/monitor/poll-scheduler";
 
 describe("a cluster's poll scheduler", () => {
   it("continues after a poll throws, reports the error, and rejects only the caller that requested that poll", async () => {
@@ -25,9 +25,9 @@ describe("a cluster's poll scheduler", () => {
 
 it("polls a thousand servers as often as 10% of one CPU allows, based on the measured cost per reading", () => {
   let usedMs = 0;
-  const cost = createPollCostMeter(() => usedMs);
+  const cost = createPollCpuTimeMeter(() => usedMs);
   const pauseSeconds = (members: number): number =>
-    Math.round(computePollPausesMs(5_000, { close: 0, calm: members }, cost.costMs()).calm / 1_000);
+    Math.round(computePollIntervalsMs(5_000, { close: 0, calm: members }, cost.costMs()).calm / 1_000);
   expect([pauseSeconds(100), pauseSeconds(1_000)]).toEqual([5, 35]);
   for (let turn = 0; turn < 200; turn += 1) {
     usedMs += 6 * 100;
@@ -43,7 +43,7 @@ it("polls a thousand servers as often as 10% of one CPU allows, based on the mea
 it.each([0, 6, 60, 1_000, 1_900, 2_000])(
   "with %i of 2,000 servers polled closely, all polling uses less than 10% of one CPU",
   (close) => {
-    const pauses = computePollPausesMs(5_000, { close, calm: 2_000 - close }, 5);
+    const pauses = computePollIntervalsMs(5_000, { close, calm: 2_000 - close }, 5);
     expect(5 * (close / pauses.close + (2_000 - close) / pauses.calm)).toBeCloseTo(0.085);
     expect(pauses.close).toBeLessThanOrEqual(close <= 6 ? 5_000 : pauses.calm);
   },

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import type { RunRecord } from "../../../contract/model/recovery";
 import { createMessage } from "../../../contract/i18n/message";
 import type { StepOutcome } from "../../../main/recovery/ports";
-import { canTransition, wasSent } from "../../../main/recovery/journal/run-state";
+import { canTransition, wasStepSent } from "../../../main/recovery/journal/run-state";
 import { SimulatedCrashError } from "../../support/fake-journal";
 import { type SendFault, type FakeStep } from "../../support/fake-service";
 import { chooseLength } from "../../../tools/setup/property-runs";
@@ -127,7 +127,7 @@ function breaches({ here, breaches: seen }: Simulation): readonly string[] {
       }
       if (
         last !== undefined &&
-        wasSent(last.steps[at] ?? step) &&
+        wasStepSent(last.steps[at] ?? step) &&
         was !== "sent" &&
         was !== "unknown" &&
         step.state !== was
@@ -165,7 +165,7 @@ function listFalseStates({ here, pending }: Simulation, said: ReadonlyMap<string
   if (run.state === "undone" && isNew(run.runId, "undone") && !isSo(run.origin))
     found.push("undone, and it is not as before");
   for (const [at, { state, step }] of run.steps.entries()) {
-    const isLater = run.steps.some((one) => one.undoes === at && (wasSent(one) || one.state === "already"));
+    const isLater = run.steps.some((one) => one.undoes === at && (wasStepSent(one) || one.state === "already"));
     if (state === "kept" && isNew(`${run.runId} ${at}`, state) && !isLater && !isSo(step.postconditions))
       found.push(`${step.shown} kept, and not so`);
   }

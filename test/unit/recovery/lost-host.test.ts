@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { createFenceWatcher } from "../../../main/core/automatic/fence-watcher";
-import { openLeaderMemory } from "../../../main/core/automatic/leader-memory";
+import { openLastLeaderStore } from "../../../main/core/automatic/leader-memory";
 import { buildClusterSummary } from "../../../main/core/summary";
 import { engines } from "../../../main/engine/registry";
 import { listPendingFences } from "../../../main/recovery/automatic/deferred-fences";
@@ -79,7 +79,7 @@ describe("the memory of leaders", () => {
     const { clusterId } = healthy;
     const path = join(directory, "leaders.json");
     const open = () =>
-      openLeaderMemory({ path, care: { nowMs: () => 0, noted: () => {} }, listClusterIds: () => [clusterId] });
+      openLastLeaderStore({ path, care: { nowMs: () => 0, noted: () => {} }, listClusterIds: () => [clusterId] });
     for (const assessment of [healthy, { ...healthy, takenAt: 5 }, killed]) {
       const memory = open();
       memory.note({ ...assessment, clusterId });

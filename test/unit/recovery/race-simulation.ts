@@ -4,11 +4,11 @@ import type { RunRecord } from "../../../contract/model/recovery";
 import { createMessage } from "../../../contract/i18n/message";
 import type { Clock } from "../../../main/clock";
 import type { AnyEngine } from "../../../main/engine/api/engine";
-import type { StepEffect } from "../../../main/engine/api/recovery";
+import type { RecoveryStepCommand } from "../../../main/engine/api/recovery";
 import type { Journal } from "../../../main/recovery/journal/journal";
-import { createLeases, leaseTtlMs, type LeaseResponse } from "../../../main/recovery/lease/lease";
+import { createLeaseManager, leaseTtlMs, type LeaseResponse } from "../../../main/recovery/lease/lease";
 import type { LeaseHolder, LeaseManager, StepOutcome } from "../../../main/recovery/ports";
-import { createRunner, type Runner } from "../../../main/recovery/runner";
+import { createRecoveryRunner, type RecoveryRunner } from "../../../main/recovery/runner";
 import { fakeLeases } from "../../support/fake-leases";
 
 /** A seeded generator (mulberry32), so that the rounds are reproducible. */
@@ -104,7 +104,7 @@ export interface RaceEnvironment {
   readonly carryOut: (
     id: string,
     node: string,
-    effect: StepEffect,
+    effect: RecoveryStepCommand,
     hop: (ms?: number) => Promise<void>,
   ) => Promise<StepOutcome>;
   /** The nodes' records of the commands that they received. */
@@ -125,7 +125,7 @@ export function createRacingInstance(
   announce: (run: RunRecord) => void,
   journal: Journal = createMemoryJournal(),
   diesAt = Infinity,
-): Runner {
+): RecoveryRunner {
   const { timeline, random, hostOf, reaches } = race;
   let asleepUntil = 0;
   const clock: Clock = { nowMs: () => 1_790_000_000_000 + timeline.now, monotonicMs: () => timeline.now };
@@ -141,7 +141,7 @@ export function createRacingInstance(
     if (timeline.now >= diesAt) await new Promise(() => undefined);
   };
   const unseen = { kind: "unseen", reason: createMessage("fake/link-lost") } as const;
-  const leases: LeaseManager = createLeases({
+  const leases: LeaseManager = createLeaseManager({
     clock,
     ask: async (node, act, id, holder) => {
       await hop();
@@ -164,7 +164,7 @@ export function createRacingInstance(
       return () => beating.clear();
     },
   });
-  return createRunner({
+  return createRecoveryRunner({
     journal,
     observer: {
       observe: async () => {

@@ -4,7 +4,7 @@ import type { Plan, RunRecord } from "../../../contract/model/recovery";
 import { createMessage } from "../../../contract/i18n/message";
 import type { AnyEngine } from "../../../main/engine/api/engine";
 import type { Lease } from "../../../main/recovery/ports";
-import { createRunner, type Runner } from "../../../main/recovery/runner";
+import { createRecoveryRunner, type RecoveryRunner } from "../../../main/recovery/runner";
 import { createFreshnessTracker, type FreshnessTracker } from "../../../main/recovery/execute/freshness";
 import { createFakeClock, type FakeClock } from "../../support/fake-clock";
 import { createFakeJournal, type FakeJournal } from "../../support/fake-journal";
@@ -49,7 +49,7 @@ export interface RunnerHarness {
     /** Whether the run still holds its host leases after a process restart. */
     isStillHeld: boolean;
   };
-  runner: Runner;
+  runner: RecoveryRunner;
   trust: FreshnessTracker;
   /** Creates and returns a plan. Throws with the blockers if the plan is refused. */
   plan(): Promise<Plan>;
@@ -97,9 +97,9 @@ export function createRunnerHarness(
   let ids = 0;
   let journal = createFakeJournal();
 
-  function build(): { runner: Runner; trust: FreshnessTracker } {
+  function build(): { runner: RecoveryRunner; trust: FreshnessTracker } {
     const trust = createFreshnessTracker({ clock, tilted: () => runner.dropPlans() });
-    const runner: Runner = createRunner({
+    const runner: RecoveryRunner = createRecoveryRunner({
       journal,
       observer: service.observer,
       performer: service.performer,
@@ -180,7 +180,7 @@ export function createRunnerHarness(
   return made;
 }
 
-function requirePlan(answer: Awaited<ReturnType<Runner["plan"]>>): Plan {
+function requirePlan(answer: Awaited<ReturnType<RecoveryRunner["plan"]>>): Plan {
   if (answer.state === "refused") throw new Error(answer.objections.map(({ code }) => code).join(", "));
   return answer.plan;
 }

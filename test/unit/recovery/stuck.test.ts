@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { createLeases } from "../../../main/recovery/lease/lease";
+import { createLeaseManager } from "../../../main/recovery/lease/lease";
 import { createFakeClock } from "../../support/fake-clock";
 import { fakeCluster } from "../../support/fake-service";
 
@@ -7,7 +7,7 @@ it("a run is refused if a killed command still holds a host, and the refusal nam
   const clock = createFakeClock();
   const holder = { runId: "r1", operator: "ann", desktop: "desk", action: "fake/turn-all-on", cluster: "orders" };
   const stuck = { pid: 4711, name: "cp", ageMs: 300_000 };
-  const leases = createLeases({
+  const leases = createLeaseManager({
     clock,
     ask: () => Promise.resolve({ kind: "other", id: "x", ageMs: 400_000, holder, stuck }),
     awaySince: () => null,

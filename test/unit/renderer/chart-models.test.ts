@@ -1,17 +1,17 @@
 import { describe, expect, it } from "vitest";
 import type { MetricHistory } from "../../../contract/model/metric-history";
-import { listMetrics } from "../../../contract/logic/chart-metrics";
+import { listChartMetrics } from "../../../contract/logic/chart-metrics";
 import { formatCsv } from "../../../main/report/csv";
-import { chooseTicks } from "../../../renderer/charts/axis-model";
+import { chooseAxisTicks } from "../../../renderer/charts/axis-model";
 import {
   buildChartRows,
-  findGaps,
+  findMonitoringGaps,
   createBaselineLookup,
   listCsvRows,
   buildChartSpec,
 } from "../../../renderer/charts/series-model";
-import { countBins, listBars } from "../../../renderer/views/balance/balance-model";
-import { findWorstPartition, layOutTopics } from "../../../renderer/views/consistency/partition-model";
+import { buildHistogramBins, buildBalanceBars } from "../../../renderer/views/balance/balance-model";
+import { findWorstPartition, buildPartitionMapLines } from "../../../renderer/views/consistency/partition-model";
 import { pickKeyMetrics, summarizeMetric } from "../../../renderer/views/metrics/key-metrics";
 import { listRecordedClusterIds, buildCaseAssessment } from "../../../tools/gallery/recorded-fleet";
 
@@ -32,14 +32,14 @@ const window = { fromMs: 0, untilMs: 110 };
 describe("a time chart", () => {
   it("breaks a line where its server was not read and where the cluster was not polled", () => {
     expect(buildChartRows(history, ["a"], window).map(({ values }) => values[0])).toEqual([1, null, 3, null, 4, 5]);
-    expect(findGaps(history, window)).toEqual([{ fromMs: 20, untilMs: 100 }]);
+    expect(findMonitoringGaps(history, window)).toEqual([{ fromMs: 20, untilMs: 100 }]);
   });
 
   it("has round ticks in the unit of the metric", () => {
-    expect(chooseTicks(100 * 2 ** 20, "bytes").map((tick) => tick / 2 ** 20)).toEqual([0, 32, 64, 96, 128]);
-    expect(chooseTicks(100_000, "duration")).toEqual([0, 30_000, 60_000, 90_000, 120_000]);
-    expect(chooseTicks(0.97, "ratio")).toEqual([0, 0.25, 0.5, 0.75, 1]);
-    expect([chooseTicks(0, "count"), chooseTicks(NaN, "count")]).toEqual([
+    expect(chooseAxisTicks(100 * 2 ** 20, "bytes").map((tick) => tick / 2 ** 20)).toEqual([0, 32, 64, 96, 128]);
+    expect(chooseAxisTicks(100_000, "duration")).toEqual([0, 30_000, 60_000, 90_000, 120_000]);
+    expect(chooseAxisTicks(0.97, "ratio")).toEqual([0, 0.25, 0.5, 0.75, 1]);
+    expect([chooseAxisTicks(0, "count"), chooseAxisTicks(NaN, "count")]).toEqual([
       [0, 1],
       [0, 1],
     ]);
@@ -55,7 +55,7 @@ describe("a time chart", () => {
   });
 
   it("keeps a server's colour, and exports names as text and no row for a gap", () => {
-    const [metric] = listMetrics(read("postgresql/healthy")).filter(({ id }) => id.endsWith("figure.connections"));
+    const [metric] = listChartMetrics(read("postgresql/healthy")).filter(({ id }) => id.endsWith("figure.connections"));
     const spec = buildChartSpec(metric!, ["pg-3"], ["pg-1", "pg-2", "pg-3"]);
     expect(spec).toMatchObject({ limit: 60, lines: [{ subject: "pg-3", colour: 2 }] });
     const hostile = { ...spec, lines: [{ subject: "=cmd()", series: "a", colour: 0 }] };
@@ -72,33 +72,33 @@ describe("key metrics", () => {
     "of %s include engine-specific metrics",
     (id) => {
       const { engine } = read(id);
-      const own = pickKeyMetrics(engine, listMetrics(read(id))).filter(({ group }) => group !== "hosts");
+      const own = pickKeyMetrics(engine, listChartMetrics(read(id))).filter(({ group }) => group !== "hosts");
       expect(own.length).toBeGreaterThanOrEqual(2);
     },
   );
 
   it("count the servers that are missing from a total", () => {
-    const metric = listMetrics(read("postgresql/standby-stopped")).find(({ id }) => id.endsWith("figure.connections"));
+    const metric = listChartMetrics(read("postgresql/standby-stopped")).find(({ id }) => id.endsWith("figure.connections"));
     expect(summarizeMetric(metric!)).toMatchObject({ isTotal: true, unreadCount: 1 });
   });
 });
 
 describe("balance bars", () => {
   it("are grouped by rack, and a histogram counts each bar once", () => {
-    const bars = listBars(read("hdfs/healthy-uneven").balances[0]!);
+    const bars = buildBalanceBars(read("hdfs/healthy-uneven").balances[0]!);
     expect(bars.map(({ group }) => group)).toEqual(["/rack-1", "/rack-2", "/rack-2"]);
-    expect(countBins(bars, 0.5, 2).map(({ inside, outside }) => inside + outside)).toEqual([2, 1]);
+    expect(buildHistogramBins(bars, 0.5, 2).map(({ inside, outside }) => inside + outside)).toEqual([2, 1]);
   });
 
   it("have no value for a server that was not read", () => {
-    const bars = listBars(read("postgresql/standby-stopped").balances[0]!);
+    const bars = buildBalanceBars(read("postgresql/standby-stopped").balances[0]!);
     expect(bars.filter(({ value }) => value === null).map(({ member }) => member)).toEqual(["pg-3"]);
   });
 });
 
 describe("the partition map", () => {
   it("puts the worst topic first and wraps long ones", () => {
-    const lines = layOutTopics(read("kafka/two-brokers-killed").consistency.partitions!, "", 4);
+    const lines = buildPartitionMapLines(read("kafka/two-brokers-killed").consistency.partitions!, "", 4);
     expect(lines.slice(0, 3).map(({ topic, states }) => `${topic} ${states}`)).toEqual([
       "drafts 0",
       "orders 1111",

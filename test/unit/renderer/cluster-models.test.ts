@@ -1,14 +1,14 @@
 import { describe, expect, it } from "vitest";
 import type { Assessment } from "../../../contract/model/assessment";
-import type { EventEpisode } from "../../../contract/model/event-history";
+import type { EventInterval } from "../../../contract/model/event-history";
 import { engines } from "../../../main/engine/registry";
 import { formatBriefAge, formatLocalTime } from "../../../renderer/charts/time-model";
 import {
-  listColumns,
+  listServerTableColumns,
   findMetricLimit,
   sortServerRows,
   buildServerRows,
-  getDefaultColumns,
+  getDefaultServerColumns,
 } from "../../../renderer/views/cluster/servers-model";
 import { splitAtGaps } from "../../../renderer/charts/history-model";
 import { selectWorkloadMetric, computeWorkloadPoints } from "../../../renderer/views/cluster/timeline-model";
@@ -27,12 +27,12 @@ describe("the server table", () => {
   it("shows a limit next to its metric, not in a separate column", () => {
     const rows = buildServerRows(recorded("postgresql", "connections-near-limit"));
     expect(findMetricLimit("postgresql/figure.connections", rows[0]!)).toBe(60);
-    expect(listColumns(rows)).not.toContain("postgresql/figure.connectionLimit");
+    expect(listServerTableColumns(rows)).not.toContain("postgresql/figure.connectionLimit");
   });
 
   it("has few default columns for every engine", () => {
     for (const { id } of engines) {
-      const chosen = getDefaultColumns(listColumns(buildServerRows(recorded(id, "healthy"))));
+      const chosen = getDefaultServerColumns(listServerTableColumns(buildServerRows(recorded(id, "healthy"))));
       expect([id, chosen.length > 0 && chosen.length <= 5]).toEqual([id, true]);
     }
   });
@@ -85,8 +85,8 @@ describe("outage duration", () => {
     level: "ok" | "critical",
     fromMs: number,
     untilMs: number,
-    end: EventEpisode["end"] = "over",
-  ): EventEpisode => ({
+    end: EventInterval["end"] = "over",
+  ): EventInterval => ({
     fromMs,
     untilMs,
     end,

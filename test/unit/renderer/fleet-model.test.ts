@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import type { ClusterSummary } from "../../../contract/model/assessment";
 import type { HealthLevel } from "../../../contract/model/health";
-import { getCurrentLevel } from "../../../contract/logic/level";
-import { serializeLastKnown, applyLastKnown } from "../../../renderer/state/last-known";
+import { getLevelWithStaleness } from "../../../contract/logic/level";
+import { serializeClusterStates, applySavedClusterStates } from "../../../renderer/state/last-known";
 import { reuseUnchangedParts, reuseUnchangedRows } from "../../../renderer/state/structural-sharing";
 import { groupByEnvironment, matchesSearch, groupFleetByStatus } from "../../../renderer/views/fleet/fleet-model";
 import { listProblemsSince } from "../../../renderer/views/fleet/problem-spans";
@@ -34,16 +34,16 @@ const names = (rows: readonly ClusterSummary[]): readonly string[] => rows.map((
 describe("the fleet", () => {
   it("starts with the last known state, but shows nothing as healthy and offers no recovery until it is polled", () => {
     const act = { action: "postgresql/failover", target: "b" };
-    const kept = serializeLastKnown([
+    const kept = serializeClusterStates([
       cluster("well", "ok"),
       cluster("down", "critical", { act }),
       cluster("read", "critical"),
     ]);
     const unread = ["well", "down", "new"].map((name) => cluster(name, "unknown", { takenAt: null, staleAfterMs: 0 }));
-    const rows = applyLastKnown([...unread, cluster("read", "ok")], kept);
+    const rows = applySavedClusterStates([...unread, cluster("read", "ok")], kept);
     const parts = groupFleetByStatus(
       rows,
-      rows.map((one) => getCurrentLevel(one, 1_001)),
+      rows.map((one) => getLevelWithStaleness(one, 1_001)),
     );
     expect([parts.critical, parts.needLook, parts.unread, parts.well].map(names)).toEqual([
       ["down"],
@@ -53,7 +53,7 @@ describe("the fleet", () => {
     ]);
     expect(parts.critical[0]).toMatchObject({ takenAt: 1_000, act: null });
     for (const damaged of [null, "[{", '[{"clusterId":"well"}]'])
-      expect(applyLastKnown(unread, damaged)).toEqual(unread);
+      expect(applySavedClusterStates(unread, damaged)).toEqual(unread);
   });
 
   const fleet = [cluster("b", "ok"), cluster("a", "watch"), cluster("d", "critical"), cluster("c", "unknown")];

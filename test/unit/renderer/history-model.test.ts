@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { levelsByRank } from "../../../contract/model/metric-history";
-import { listMetrics } from "../../../contract/logic/chart-metrics";
-import { findTimeGaps, buildLevelSpans, splitAtGaps } from "../../../renderer/charts/history-model";
+import { healthLevelsBestFirst } from "../../../contract/model/metric-history";
+import { listChartMetrics } from "../../../contract/logic/chart-metrics";
+import { findTimeGaps, buildHealthLevelSpans, splitAtGaps } from "../../../renderer/charts/history-model";
 import { buildLagAssessment } from "../store/sample-assessments";
 
 const point = (atMs: number, value = 1) => ({ atMs, low: value, mean: value, high: value });
@@ -22,9 +22,9 @@ describe("a metric's history", () => {
   });
 
   it("merges adjacent periods with the same level, but never across a gap", () => {
-    const at = (atMs: number, level: (typeof levelsByRank)[number]) => point(atMs, levelsByRank.indexOf(level));
+    const at = (atMs: number, level: (typeof healthLevelsBestFirst)[number]) => point(atMs, healthLevelsBestFirst.indexOf(level));
     expect(
-      buildLevelSpans([at(0, "ok"), at(10, "ok"), at(20, "critical"), at(100, "critical"), at(110, "unknown")], 10, 25),
+      buildHealthLevelSpans([at(0, "ok"), at(10, "ok"), at(20, "critical"), at(100, "critical"), at(110, "unknown")], 10, 25),
     ).toEqual([
       { level: "ok", fromMs: 0, untilMs: 20 },
       { level: "critical", fromMs: 20, untilMs: 30 },
@@ -38,7 +38,7 @@ describe("a metric's history", () => {
     const [member] = assessment.members;
     const figure = { state: "missing", reason: { code: "probe/not-told", facts: {} }, evidence: null } as const;
     const listWith = (more: object) =>
-      listMetrics({ ...assessment, members: [{ ...member!, figures: [{ ...member!.figures[0]!, ...more }] }] }).filter(
+      listChartMetrics({ ...assessment, members: [{ ...member!, figures: [{ ...member!.figures[0]!, ...more }] }] }).filter(
         ({ group }) => group === "servers",
       );
     const lag = [{ unit: "bytes", lines: [{ subject: "db-2", series: "member/postgresql/figure.lagBytes/db-2" }] }];

@@ -3,8 +3,8 @@ import type { LogLine, Logs } from "../../../contract/model/logs";
 import {
   filterLogLines,
   countNewLines,
-  listMembersStartingAfter,
-  listUntimedMembers,
+  listMembersMissingEarlierLogs,
+  listMembersWithoutLogTimestamps,
 } from "../../../renderer/views/logs/logs-model";
 
 const line = (member: string, at: number | null, text = ""): LogLine => ({
@@ -27,12 +27,12 @@ describe("logs at an earlier time", () => {
   const logs: Logs = { takenAt: 50, lines, sources: ["untimed", "old", "young", "silent"].map(source) };
 
   it("lists each member whose log was not read that far back", () => {
-    expect(listMembersStartingAfter(20, logs)).toEqual(["young", "silent"]);
-    expect(listMembersStartingAfter(5, logs)).toEqual(["old", "young", "silent"]);
+    expect(listMembersMissingEarlierLogs(20, logs)).toEqual(["young", "silent"]);
+    expect(listMembersMissingEarlierLogs(5, logs)).toEqual(["old", "young", "silent"]);
   });
 
   it("separately lists members whose lines have no timestamps", () => {
-    expect(listUntimedMembers(lines)).toEqual(["untimed"]);
+    expect(listMembersWithoutLogTimestamps(lines)).toEqual(["untimed"]);
   });
 });
 

@@ -1,10 +1,10 @@
 import { expect, it } from "vitest";
-import { convertReport } from "../../../main/core/handlers/report-compatibility";
+import { convertReportToSchema } from "../../../main/core/handlers/report-compatibility";
 import { createRunnerHarness } from "../recovery/runner-harness";
 
 it.each([1, 2])("schema %i gives a run the same keys wherever it appears", async (version) => {
   const runs = [await createRunnerHarness([{ name: "a", undo: "by" }]).run()];
-  const report = convertReport(
+  const report = convertReportToSchema(
     { runs, period: { incidents: [{ runs }], planned: [{ runs }], between: { runs } } },
     version,
   );

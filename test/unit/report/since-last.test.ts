@@ -5,7 +5,7 @@ import { formatMessage } from "../../../contract/i18n/format-message";
 import { getReportStartMs } from "../../../main/core/handlers/export-report";
 import { catalogues } from "../../../main/core/catalogue";
 import { postgresql } from "../../../main/engine/postgresql";
-import { compareReports, findPreviousReport, toReportRecord, addReportRecord } from "../../../main/report/since-last";
+import { compareReports, findPreviousReport, toReportBaseline, addReportBaseline } from "../../../main/report/since-last";
 import { assessCase } from "../../../tools/record/evaluate-case";
 
 const minuteMs = 60_000;
@@ -29,7 +29,7 @@ it("counts a report saved in several formats once, and ignores reports of other 
   let kept = [at(0), at(5, "payments")];
   for (const minutes of [100, 110, 122]) {
     expect(findPreviousReport(kept, "orders", minutes * minuteMs)).toEqual(at(0));
-    kept = addReportRecord(kept, at(minutes));
+    kept = addReportBaseline(kept, at(minutes));
   }
   expect(kept).toEqual([at(5, "payments"), at(0), at(122)]);
   expect(findPreviousReport(kept, "orders", 200 * minuteMs)).toEqual(at(122));
@@ -38,7 +38,7 @@ it("counts a report saved in several formats once, and ignores reports of other 
 });
 
 function said(before: Assessment, now: Assessment) {
-  const { joined, left, others } = compareReports(toReportRecord(before, 0), toReportRecord(now, 1));
+  const { joined, left, others } = compareReports(toReportBaseline(before, 0), toReportBaseline(now, 1));
   return { joined, left, others: others.map((one) => formatMessage(catalogues.en, "en", one)) };
 }
 

@@ -5,7 +5,7 @@ import { afterEach, beforeEach, expect, it } from "vitest";
 import { createCore } from "../../../main/core/core";
 import { currentFormatVersion } from "../../../main/files/format-version";
 import { createDebugLog } from "../../../main/store/debug-log";
-import { noKeyStorage } from "../../../main/store/secrets";
+import { unavailableKeyStorage } from "../../../main/store/secrets";
 import { defaultPreferences } from "../../../contract/model/preferences";
 
 let directory: string;
@@ -51,7 +51,7 @@ it("is included in the core's saved diagnostics, without any password", async ()
     version: "1.2.3",
     electron: "none",
     shell: {
-      keyStorage: noKeyStorage,
+      keyStorage: unavailableKeyStorage,
       chooseSavePath: () => Promise.resolve(saved),
       chooseOpenPath: () => Promise.resolve(null),
       printPdf: null,

@@ -5,8 +5,8 @@ import { hostname, tmpdir, uptime } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { z } from "zod";
-import { openDocument } from "../../../main/store/durable-file";
-import { createLocalSystem } from "../../../main/store/local-system";
+import { openJsonDocument } from "../../../main/store/durable-file";
+import { createLocalSystemInfo } from "../../../main/store/local-system";
 import { tryAcquireLock } from "../../../main/store/lock";
 
 let directory: string;
@@ -77,7 +77,7 @@ describe("a lock", () => {
 
 describe.skipIf(process.platform === "win32")("a lock on a system without /proc", () => {
   // `ps` reports a start time on Linux as it does on macOS. Only the hardware ID has to be supplied.
-  const mac = { ...createLocalSystem("darwin"), readMachineId: () => "this-mac" };
+  const mac = { ...createLocalSystemInfo("darwin"), readMachineId: () => "this-mac" };
   const acquireAfter = (changed: object, system = mac) => {
     rmSync(path, { force: true });
     tryAcquireLock(path, "other", mac);
@@ -153,8 +153,8 @@ it.each([
 });
 
 describe("a document that two processes write", () => {
-  const open = (): ReturnType<typeof openDocument<string[]>> =>
-    openDocument(join(directory, "inventory.json"), z.array(z.string()), [], {
+  const open = (): ReturnType<typeof openJsonDocument<string[]>> =>
+    openJsonDocument(join(directory, "inventory.json"), z.array(z.string()), [], {
       nowMs: () => 1,
       noted: () => undefined,
     });
@@ -193,7 +193,7 @@ describe("a document that two processes write", () => {
       try {
         const path = join(disk, "inventory.json");
         const care = { nowMs: () => 1, noted: () => undefined };
-        const document = openDocument<string[]>(path, z.array(z.string()), [], care);
+        const document = openJsonDocument<string[]>(path, z.array(z.string()), [], care);
         let now = ["first"];
         await document.write(now);
         let refused = 0;

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { DatabaseSync } from "@photostructure/sqlite";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { levelsByRank, buildSeriesId } from "../../../contract/model/metric-history";
+import { healthLevelsBestFirst, buildSeriesId } from "../../../contract/model/metric-history";
 import { createMetricHistoryStore, type MetricHistoryStore } from "../../../main/store/metrics";
 import { buildLagAssessment, cpuSeriesId, lagSeriesId } from "./sample-assessments";
 
@@ -99,7 +99,7 @@ describe("the metric history", () => {
     now = start + 40_000;
     const read = await history.read("one", [lagSeriesId, buildSeriesId({ kind: "level" })], start, 10_000);
     expect(read.series[0]?.points.map(({ atMs }) => atMs - start)).toEqual([0, 30_000]);
-    expect(read.series[1]?.points.map(({ high }) => levelsByRank[high])).toEqual(["ok", "unknown", "unknown", "ok"]);
+    expect(read.series[1]?.points.map(({ high }) => healthLevelsBestFirst[high])).toEqual(["ok", "unknown", "unknown", "ok"]);
     await history.close();
   });
 

@@ -13,7 +13,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { SecretName } from "../../../contract/model/secrets";
-import { createSecretVault, noKeyStorage, type KeyStorage, type SecretVault } from "../../../main/store/secrets";
+import { createSecretVault, unavailableKeyStorage, type KeyStorage, type SecretVault } from "../../../main/store/secrets";
 import { createFakeKeyStorage } from "../../support/fake-key-storage";
 
 const secret = "correct horse battery staple";
@@ -121,7 +121,7 @@ describe("without secure key storage", () => {
     ["unavailable", "store/secrets-unavailable"],
     ["plain-text", "store/secrets-plain-text"],
   ] as const)("nothing is saved or written: %s", async (why, code) => {
-    const storage = why === "no-desktop" ? noKeyStorage : createFakeKeyStorage("me");
+    const storage = why === "no-desktop" ? unavailableKeyStorage : createFakeKeyStorage("me");
     if ("is" in storage) storage.is = { kind: "none", why };
     const vault = openTestVault(storage);
     await expect(saveSecret(vault, ofHost)).rejects.toMatchObject({ sentence: { code } });
@@ -132,7 +132,7 @@ describe("without secure key storage", () => {
   it("previously saved secrets are listed and can be deleted, but are not decrypted", async () => {
     await saveSecret(openTestVault(createFakeKeyStorage("me")), ofHost);
     const before = readFileSync(path, "utf8");
-    const vault = openTestVault(noKeyStorage);
+    const vault = openTestVault(unavailableKeyStorage);
     expect(await found(vault, ofHost)).toBeUndefined();
     expect(await vault.read()).toMatchObject({
       kept: [{ name: ofHost }],

@@ -6,8 +6,8 @@ import { gunzipSync } from "node:zlib";
 import { onTestFinished, vi } from "vitest";
 import { runCommand } from "../../../main/cli/command";
 import { createCore } from "../../../main/core/core";
-import { buildChainedLine, initialChainDigest } from "../../../main/files/hash-chain";
-import { noKeyStorage } from "../../../main/store/secrets";
+import { buildHashChainedLine, initialChainDigest } from "../../../main/files/hash-chain";
+import { unavailableKeyStorage } from "../../../main/store/secrets";
 
 export const releasedFormats = [1, 2];
 
@@ -70,7 +70,7 @@ export function openFixture(format: number) {
     appendLine(name: string, content: object) {
       const text = readdirSync(data).includes(name) ? read(name) : "";
       const head = text.trimEnd().split("\n").at(-1)?.slice(0, 64) || initialChainDigest;
-      write(name, text + buildChainedLine(head, content).line.toString());
+      write(name, text + buildHashChainedLine(head, content).line.toString());
     },
     /** The digest of every file by its path. */
     digests: () =>
@@ -97,7 +97,7 @@ export function openFixture(format: number) {
         version: "1.2.3",
         electron: "none",
         shell: {
-          keyStorage: noKeyStorage,
+          keyStorage: unavailableKeyStorage,
           chooseSavePath: () => Promise.resolve(null),
           chooseOpenPath: () => Promise.resolve(null),
           printPdf: null,

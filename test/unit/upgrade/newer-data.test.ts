@@ -4,7 +4,7 @@ import { DatabaseSync } from "@photostructure/sqlite";
 import { describe, expect, it } from "vitest";
 import { commandNames } from "../../../main/cli/commands";
 import { currentFormatVersion } from "../../../main/files/format-version";
-import { findNewerFormatFile, readDatabaseFormat } from "../../../main/store/newer-data";
+import { findNewerFormatFile, readDatabaseFormatVersion } from "../../../main/store/newer-data";
 import { openFixture } from "./fixture";
 
 const format = currentFormatVersion + 1;
@@ -134,7 +134,7 @@ describe("data written by this version", () => {
       debug: JSON.parse(fixture.read("debug.log").split("\n")[0]!).format,
       lock: fixture.readJson("journal.lock").format,
       ...Object.fromEntries(
-        ["history", "past", "known"].map((name) => [name, readDatabaseFormat(join(fixture.data, `${name}.sqlite`))]),
+        ["history", "past", "known"].map((name) => [name, readDatabaseFormatVersion(join(fixture.data, `${name}.sqlite`))]),
       ),
     };
     expect(Object.entries(formats).filter(([, number]) => number !== currentFormatVersion)).toEqual([]);

@@ -1,6 +1,6 @@
 import { connect } from "node:net";
 import { setTimeout as pause } from "node:timers/promises";
-import type { KafkaFields } from "../../../main/probe/wire/kafka/codec";
+import type { KafkaMessageFields } from "../../../main/probe/wire/kafka/codec";
 import { openKafkaSession, type KafkaSession } from "../../../main/probe/wire/kafka/session";
 import type { ClusterRecipe, HostWithAddress } from "./cluster-recipe";
 
@@ -232,8 +232,8 @@ async function waitUntilHealthy(brokers: readonly HostWithAddress[], voters: num
   throw new Error(`Kafka is not whole after ${startupTimeoutMs / 1000} s: ${missing}`);
 }
 
-const getListField = (fields: KafkaFields | undefined, name: string): readonly KafkaFields[] =>
-  (fields?.[name] ?? []) as readonly KafkaFields[];
+const getListField = (fields: KafkaMessageFields | undefined, name: string): readonly KafkaMessageFields[] =>
+  (fields?.[name] ?? []) as readonly KafkaMessageFields[];
 
 /**
  * Describes why the cluster is not yet healthy according to this broker, or returns an empty string if it is healthy.

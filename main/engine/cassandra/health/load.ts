@@ -28,7 +28,7 @@ const defineNodeRule = createMemberRuleFactory<
 );
 
 /** Health rules that detect an overloaded node. */
-export const loadRules: readonly HealthRule<CassandraSnapshot>[] = [
+export const overloadHealthRules: readonly HealthRule<CassandraSnapshot>[] = [
   defineNodeRule("cassandra/MessagesDropped", "watch", (node, { places }) => {
     const { inbound, outbound } = node.readings;
     const before = node.previous;

@@ -1,9 +1,9 @@
-import type { Detection, HealthRule } from "../../api/rules";
+import type { DetectedProblem, HealthRule } from "../../api/rules";
 import { isLoopback } from "../../shared/loopback";
 import {
   isConfirmedDown,
-  isServing,
-  listClientKeyspaces,
+  isServingClients,
+  listKeyspacesUsedByClients,
   type CassandraSnapshot,
   type CassandraNode,
   type DistributedKeyspace,
@@ -37,7 +37,7 @@ export function listUnknownDataCentres(
   );
 }
 
-export const serviceRules: readonly HealthRule<CassandraSnapshot>[] = [
+export const clientAccessHealthRules: readonly HealthRule<CassandraSnapshot>[] = [
   {
     code: "cassandra/LoginsUnavailable",
     level: "critical",
@@ -61,7 +61,7 @@ export const serviceRules: readonly HealthRule<CassandraSnapshot>[] = [
     code: "cassandra/DataCentreUnknown",
     level: "degraded",
     find: (snapshot) =>
-      listClientKeyspaces(snapshot).flatMap((keyspace): readonly Detection[] => {
+      listKeyspacesUsedByClients(snapshot).flatMap((keyspace): readonly DetectedProblem[] => {
         const unknown = listUnknownDataCentres(snapshot, keyspace);
         if (unknown.length === 0) return [];
         const known = [...new Set(snapshot.places.map(({ told }) => told.dataCentre))].sort().join(", ");
@@ -79,7 +79,7 @@ export const serviceRules: readonly HealthRule<CassandraSnapshot>[] = [
     code: "cassandra/AdvertisesLoopback",
     level: "degraded",
     find: ({ nodes }) =>
-      nodes.flatMap(({ member, node, local }): readonly Detection[] =>
+      nodes.flatMap(({ member, node, local }): readonly DetectedProblem[] =>
         local.kind === "value" && isLoopback(local.value.clientAddress) && nodes.some((other) => other.node !== node)
           ? [
               {
@@ -98,7 +98,7 @@ export const serviceRules: readonly HealthRule<CassandraSnapshot>[] = [
     level: "watch",
     find: ({ nodes, places }) => {
       const known = new Set([...places.map(({ told }) => told.address), ...nodes.map(({ address }) => address)]);
-      return nodes.filter(isServing).flatMap(({ member, readings: { peers }, views }): readonly Detection[] => {
+      return nodes.filter(isServingClients).flatMap(({ member, readings: { peers }, views }): readonly DetectedProblem[] => {
         if (peers.kind !== "value" || places.length === 0) return [];
         // A peer is stale only if it is both missing from the ring and not seen as up, because a node that has just
         // joined is not listed everywhere yet.

@@ -1,7 +1,7 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction, Step } from "../../api/recovery";
-import { listRoleAssumptions } from "../../shared/member-process";
-import { listClientKeyspaces, type CassandraSnapshot, type CassandraNode } from "../snapshot";
+import { listCurrentRoleConditions } from "../../shared/member-process";
+import { listKeyspacesUsedByClients, type CassandraSnapshot, type CassandraNode } from "../snapshot";
 import { checks, conditions, listNodetoolBlockers } from "./conditions";
 import { buildNodetoolCommand } from "./nodetool";
 import { listSkippedNodeWarnings, listRingNodes } from "./whole-ring";
@@ -18,7 +18,7 @@ const cleanupTimeoutMs = 24 * 3_600_000;
  * Runs `nodetool cleanup` on one node at a time, to remove the data that nodes no longer own after new nodes were
  * added.
  */
-export const cleanUp: RecoveryAction<CassandraSnapshot> = {
+export const nodetoolCleanupAction: RecoveryAction<CassandraSnapshot> = {
   action: "cassandra/clean-up",
   risk: "R2",
   answers: [],
@@ -28,7 +28,7 @@ export const cleanUp: RecoveryAction<CassandraSnapshot> = {
     const notUpReason = checks.allUp(snapshot);
     const serving = listRingNodes(snapshot).map(({ member }) => member);
     const tables = snapshot.tables.filter(({ keyspace }) =>
-      listClientKeyspaces(snapshot).some(({ name }) => name === keyspace),
+      listKeyspacesUsedByClients(snapshot).some(({ name }) => name === keyspace),
     );
     return [
       ...(notUpReason === null ? [] : [notUpReason]),
@@ -44,7 +44,7 @@ export const cleanUp: RecoveryAction<CassandraSnapshot> = {
     return {
       steps,
       warnings: [createMessage("cassandra/warning.clean-up"), ...listSkippedNodeWarnings(snapshot)],
-      assumptions: listRoleAssumptions("cassandra", snapshot.nodes),
+      assumptions: listCurrentRoleConditions("cassandra", snapshot.nodes),
       // At the end of the run, verify only the last node's cleanup. Earlier nodes were verified after their own steps,
       // and their logs may have rotated since.
       goal: steps.at(-1)?.postconditions ?? [],

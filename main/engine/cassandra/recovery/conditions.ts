@@ -1,21 +1,21 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import { defineConditions, type MemberParams } from "../../shared/conditions";
+import { defineConditions, type MemberConditionParams } from "../../shared/conditions";
 import { createProcessChecks } from "../../shared/member-process";
-import { getReplicasForLevel } from "../availability";
+import { getReplicasForConsistencyLevel } from "../availability";
 import { listSuccessfulRepairs } from "../repair-status";
-import { isServing, findNode, findRingMember, type CassandraSnapshot } from "../snapshot";
+import { isServingClients, findNode, findRingMember, type CassandraSnapshot } from "../snapshot";
 import { formatTokenSpan } from "../subranges";
-import { ringChecks } from "./ring-checks";
+import { ringMembershipChecks } from "./ring-checks";
 import {
-  listTolerancesAtLevel,
-  getLevelTolerances,
-  formatKeyspaceLevels,
-  type LevelTolerance,
+  listTolerancesAtConsistency,
+  getConsistencyLevelTolerances,
+  formatKeyspaceConsistencyLevels,
+  type ConsistencyLevelTolerance,
 } from "./level-tolerance";
 import { checkRingStable } from "./whole-ring";
 
 /** The parameters for checking that a node has completed a new repair of the given token subranges. */
-interface RepairParams extends MemberParams {
+interface RepairParams extends MemberConditionParams {
   readonly keyspace: string;
   /**
    * Only repairs that started after this time (by the node's clock) count. It is 0 if the node had no earlier repair.
@@ -32,26 +32,26 @@ export const {
   judges: cassandraEvaluators,
 } = defineConditions<CassandraSnapshot>("cassandra")({
   ...createProcessChecks("cassandra", findNode),
-  ...ringChecks,
-  othersUp: (now, facts: MemberParams): Message | null => ringChecks.othersUp(now, facts) ?? checkGossipRead(now),
+  ...ringMembershipChecks,
+  othersUp: (now, facts: MemberConditionParams): Message | null => ringMembershipChecks.othersUp(now, facts) ?? checkGossipReadable(now),
   /**
    * Passes when the node responds to CQL in the normal state. Used to verify a node's start if gossip cannot be read.
    */
-  answers: (now, { member }: MemberParams) =>
+  answers: (now, { member }: MemberConditionParams) =>
     findNode(now, member)?.memberState.kind === "normal" ? null : createMessage("cassandra/does-not-serve", { member }),
   /** Passes when the node's process is running, even if the node has not joined the ring yet. */
-  runs: (now, { member }: MemberParams) => {
+  runs: (now, { member }: MemberConditionParams) => {
     const liveness = findNode(now, member)?.liveness;
     return liveness?.kind === "value" && liveness.value.kind === "running"
       ? null
       : createMessage("cassandra/does-not-run", { member });
   },
   /** Passes when the node accepts requests and every other serving node sees it as up. */
-  serves: (now, { member }: MemberParams) => {
+  serves: (now, { member }: MemberConditionParams) => {
     const [node, place] = [findNode(now, member), findRingMember(now, member)];
     if (node?.memberState.kind !== "normal" || place === null)
       return createMessage("cassandra/does-not-serve", { member });
-    const unawareNodes = now.nodes.filter((one) => one !== node && isServing(one) && !place.seenAliveBy.includes(one));
+    const unawareNodes = now.nodes.filter((one) => one !== node && isServingClients(one) && !place.seenAliveBy.includes(one));
     return unawareNodes.length === 0
       ? null
       : createMessage("cassandra/not-heard-yet", { member, by: unawareNodes.map((one) => one.member).join(", ") });
@@ -60,32 +60,32 @@ export const {
    * Passes if, without this node, all rows stay available at quorum and keep a live replica. Ignores keyspaces that
    * cannot tolerate the loss of any node.
    */
-  rowsWithout: (now, { member }: MemberParams) =>
+  rowsWithout: (now, { member }: MemberConditionParams) =>
     checkLevelsWithout(
       now,
       member,
-      getLevelTolerances(now).filter(
+      getConsistencyLevelTolerances(now).filter(
         ({ maySpare, isMajority, level }) => maySpare && (isMajority || level.name === "ONE"),
       ),
     ),
-  levelWithout: (now, { member, level }: MemberParams & { readonly level: string }) =>
-    checkLevelsWithout(now, member, listTolerancesAtLevel(now, level)),
+  levelWithout: (now, { member, level }: MemberConditionParams & { readonly level: string }) =>
+    checkLevelsWithout(now, member, listTolerancesAtConsistency(now, level)),
   /**
    * Passes if all nodes outside this rack are serving, see each other as up, and can serve every row at the given
    * consistency level.
    */
   rackSpared: (now, { members, level }: { readonly members: string; readonly level: string }): Message | null => {
     const own = members.split(", ");
-    const isOwn = (node: MemberParams | null | undefined): boolean => own.includes(node?.member ?? "");
+    const isOwn = (node: MemberConditionParams | null | undefined): boolean => own.includes(node?.member ?? "");
     const away = now.places.filter(({ node, state, missedBy }) =>
       node === null ? state !== "up" : !isOwn(node) && (node.memberState.kind !== "normal" || !missedBy.every(isOwn)),
     );
     if (away.length > 0)
       return createMessage("cassandra/not-all-up", { members: away.map(({ name }) => name).join(", ") });
-    const levels = listTolerancesAtLevel(now, level).map((one) => ({
+    const levels = listTolerancesAtConsistency(now, level).map((one) => ({
       ...one,
       refusesWithout: () =>
-        getReplicasForLevel(now, one.keyspace, one.level).some(
+        getReplicasForConsistencyLevel(now, one.keyspace, one.level).some(
           (nodes) => nodes.filter((at) => !isOwn(now.places[at]?.node)).length < one.level.needs,
         ),
     }));
@@ -97,7 +97,7 @@ export const {
     );
     if (now.places.length === 0) return createMessage("cassandra/no-ring");
     return away.length === 0
-      ? (checkRingStable(now) ?? checkGossipRead(now))
+      ? (checkRingStable(now) ?? checkGossipReadable(now))
       : createMessage("cassandra/not-all-up", { members: away.map(({ name }) => name).join(", ") });
   },
   repaired: (now, { member, keyspace, after, subranges }: RepairParams) => {
@@ -116,23 +116,23 @@ export const {
  * Fails if gossip cannot be read from a serving node. A node that responds to CQL may still be partitioned or have
  * gossip disabled, so it cannot be counted as a live replica without gossip.
  */
-export function checkGossipRead({ nodes }: CassandraSnapshot): Message | null {
+export function checkGossipReadable({ nodes }: CassandraSnapshot): Message | null {
   const nodesWithoutGossip = nodes
-    .filter(isServing)
+    .filter(isServingClients)
     .filter(({ readings }) => readings.gossip.kind !== "value" || readings.outbound.kind !== "value");
   return nodesWithoutGossip.length === 0
     ? null
     : createMessage("cassandra/gossip-unread", { members: nodesWithoutGossip.map(({ member }) => member).join(", ") });
 }
 
-function checkLevelsWithout(now: CassandraSnapshot, member: string, levels: readonly LevelTolerance[]): Message | null {
+function checkLevelsWithout(now: CassandraSnapshot, member: string, levels: readonly ConsistencyLevelTolerance[]): Message | null {
   if (now.ring === null) return createMessage("cassandra/no-ring");
   // Cassandra always has system keyspaces, so an empty list means that the keyspaces could not be read.
   if (now.keyspaces.length === 0) return createMessage("cassandra/table.keyspaces.empty");
   const refused = levels.filter((one) => one.refusesWithout(member));
   return refused.length === 0
-    ? checkGossipRead(now)
-    : createMessage("cassandra/rows-at-risk", { member, keyspaces: formatKeyspaceLevels(refused) });
+    ? checkGossipReadable(now)
+    : createMessage("cassandra/rows-at-risk", { member, keyspaces: formatKeyspaceConsistencyLevels(refused) });
 }
 
 /** Returns a blocker for each of the given members that has no nodetool path configured. */

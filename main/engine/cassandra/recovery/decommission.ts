@@ -1,6 +1,6 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction, Step } from "../../api/recovery";
-import { listControlBlockers, listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
+import { listControlBlockers, listCurrentRoleConditions, emptyPlannedSteps } from "../../shared/member-process";
 import {
   ringUnknownMessage,
   findRingMember,
@@ -11,7 +11,7 @@ import {
 import { checks, conditions, listNodetoolBlockers } from "./conditions";
 import { streamingTimeoutMs, getNodeIdentity, listKeyspacesShortOfNodes, previewNodeRemoval } from "./leaving";
 import { buildNodetoolCommand } from "./nodetool";
-import { nodeSteps } from "./steps";
+import { cassandraProcessSteps } from "./steps";
 
 /**
  * Decommissions a live node, which streams its data to the other nodes and leaves the ring, and then stops the node.
@@ -37,7 +37,7 @@ export const decommissionNode: RecoveryAction<CassandraSnapshot> = {
     return {
       steps: [buildDecommissionStep(place, place.node), buildStopStep(place, place.node)],
       warnings: [...preview.warnings, createMessage("cassandra/warning.clients-know", { member: target })],
-      assumptions: listRoleAssumptions("cassandra", snapshot.nodes),
+      assumptions: listCurrentRoleConditions("cassandra", snapshot.nodes),
       goal: [conditions.left(getNodeIdentity(place)), conditions.stopped(target)],
       objections: preview.objections,
     };
@@ -77,6 +77,6 @@ function buildDecommissionStep(place: RingMember, target: CassandraNode): Step {
  * Stops the process, which keeps running after the decommission although it no longer holds data or serves requests.
  */
 function buildStopStep(place: RingMember, node: CassandraNode): Step {
-  const { takesBack: _, ...stop } = nodeSteps.stop(node, [conditions.left(getNodeIdentity(place))]);
+  const { takesBack: _, ...stop } = cassandraProcessSteps.stop(node, [conditions.left(getNodeIdentity(place))]);
   return { ...stop, undo: { kind: "none", reason: createMessage("cassandra/no-undo.left", { member: node.member }) } };
 }

@@ -1,7 +1,7 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import { listWeakenedLevels, estimateStreaming, simulateNodeRemoval, type StreamingEstimate } from "../moves";
+import { listFaultToleranceReductions, estimateStreaming, simulateNodeRemoval, type StreamingEstimate } from "../moves";
 import { getReplicationFactor } from "../ring";
-import { listClientKeyspaces, type CassandraSnapshot, type RingMember, type DistributedKeyspace } from "../snapshot";
+import { listKeyspacesUsedByClients, type CassandraSnapshot, type RingMember, type DistributedKeyspace } from "../snapshot";
 import type { NodeIdentityParams } from "./ring-checks";
 
 /** The timeout for streaming a node's data when it leaves or is replaced. Streaming a full disk can take days. */
@@ -33,7 +33,7 @@ export function listKeyspacesShortOfNodes(
  * of some of its rows.
  */
 export function listDataLossWarnings(snapshot: CassandraSnapshot, member: string): readonly Message[] {
-  const keyspaces = listClientKeyspaces(snapshot)
+  const keyspaces = listKeyspacesUsedByClients(snapshot)
     .filter(({ replication }) => getReplicationFactor(replication) === 1)
     .map(({ name }) => name)
     .join(", ");
@@ -50,11 +50,11 @@ export function previewNodeRemoval(
 ): { readonly warnings: readonly Message[]; readonly objections: readonly Message[] } {
   const after = simulateNodeRemoval(snapshot, place);
   const moves = estimateStreaming(snapshot, place, after);
-  const weaker = listWeakenedLevels(snapshot, after);
+  const weaker = listFaultToleranceReductions(snapshot, after);
   return {
     warnings: [
       describeStreamingEstimate(moves, place.name),
-      ...listUnknownSpaceWarnings(
+      ...listUnknownDiskSpaceWarnings(
         moves.receivers.filter(({ name }) => getFreeBytes(snapshot, name) === null).map(({ name }) => name),
       ),
       ...(weaker.length === 0
@@ -82,7 +82,7 @@ function getFreeBytes({ places }: CassandraSnapshot, member: string): number | n
 }
 
 /** Returns a warning that names the members whose free disk space could not be read, or nothing if there are none. */
-export function listUnknownSpaceWarnings(members: readonly string[]): readonly Message[] {
+export function listUnknownDiskSpaceWarnings(members: readonly string[]): readonly Message[] {
   return members.length === 0 ? [] : [createMessage("cassandra/warning.room-unread", { members: members.join(", ") })];
 }
 

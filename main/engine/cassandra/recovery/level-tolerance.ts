@@ -1,16 +1,16 @@
 import {
-  getReplicasForLevel,
+  getReplicasForConsistencyLevel,
   listConsistencyLevels,
   formatConsistencyLevel,
   listQuorumLevels,
-  getNetworkSides,
+  getPartitionSides,
   type ConsistencyLevel,
 } from "../availability";
 import { getReplicationFactor } from "../ring";
-import { listClientKeyspaces, type CassandraSnapshot, type DistributedKeyspace } from "../snapshot";
+import { listKeyspacesUsedByClients, type CassandraSnapshot, type DistributedKeyspace } from "../snapshot";
 
 /** Describes which nodes a keyspace can lose and still satisfy one consistency level. */
-export interface LevelTolerance {
+export interface ConsistencyLevelTolerance {
   readonly keyspace: DistributedKeyspace;
   readonly level: ConsistencyLevel;
   /** True for a quorum level, which most clients use. */
@@ -25,12 +25,12 @@ export interface LevelTolerance {
  * Caches the consistency level tolerances of each snapshot. Computing them scans the whole ring, and they are needed
  * for every node on every poll.
  */
-const toleranceCache = new WeakMap<CassandraSnapshot, readonly LevelTolerance[]>();
+const toleranceCache = new WeakMap<CassandraSnapshot, readonly ConsistencyLevelTolerance[]>();
 
-export function getLevelTolerances(now: CassandraSnapshot): readonly LevelTolerance[] {
+export function getConsistencyLevelTolerances(now: CassandraSnapshot): readonly ConsistencyLevelTolerance[] {
   const all =
     toleranceCache.get(now) ??
-    listClientKeyspaces(now)
+    listKeyspacesUsedByClients(now)
       .filter(({ replicas }) => replicas.length > 0)
       .flatMap((keyspace) =>
         listConsistencyLevels(keyspace.replication).map((level) => buildLevelTolerance(now, keyspace, level)),
@@ -43,9 +43,9 @@ function buildLevelTolerance(
   now: CassandraSnapshot,
   keyspace: DistributedKeyspace,
   level: ConsistencyLevel,
-): LevelTolerance {
-  const [side] = getNetworkSides(now);
-  const counted = getReplicasForLevel(now, keyspace, level);
+): ConsistencyLevelTolerance {
+  const [side] = getPartitionSides(now);
+  const counted = getReplicasForConsistencyLevel(now, keyspace, level);
   const live = counted.map((nodes) => nodes.filter((at) => side?.reaches[at] === true));
   const isRefused = live.some(({ length }) => length < level.needs);
   const needed = new Set(live.filter(({ length }) => length === level.needs).flat());
@@ -62,19 +62,19 @@ function buildLevelTolerance(
  * Lists each keyspace's fault tolerance at the consistency level that the operator chose. Skips keyspaces with one
  * replica, which cannot stay available during a restart and are reported in a warning instead.
  */
-export function listTolerancesAtLevel(now: CassandraSnapshot, chosen: string): readonly LevelTolerance[] {
-  return getLevelTolerances(now).filter(
+export function listTolerancesAtConsistency(now: CassandraSnapshot, chosen: string): readonly ConsistencyLevelTolerance[] {
+  return getConsistencyLevelTolerances(now).filter(
     ({ keyspace, level, isMajority }) =>
       getReplicationFactor(keyspace.replication) > 1 &&
       (chosen === "LOCAL_QUORUM" ? isMajority : level.name === chosen),
   );
 }
 
-export function formatKeyspaceLevels(levels: readonly LevelTolerance[]): string {
+export function formatKeyspaceConsistencyLevels(levels: readonly ConsistencyLevelTolerance[]): string {
   return levels.map(({ keyspace, level }) => `${keyspace.name} ${formatConsistencyLevel(level)}`).join(", ");
 }
 
 /** Returns a comma-separated list of the keyspaces that have too few replicas to keep quorum when one node is down. */
-export function describeIntolerantKeyspaces(now: CassandraSnapshot): string {
-  return formatKeyspaceLevels(getLevelTolerances(now).filter(({ isMajority, maySpare }) => isMajority && !maySpare));
+export function formatKeyspacesWithoutQuorumSpare(now: CassandraSnapshot): string {
+  return formatKeyspaceConsistencyLevels(getConsistencyLevelTolerances(now).filter(({ isMajority, maySpare }) => isMajority && !maySpare));
 }

@@ -1,9 +1,9 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction, Step } from "../../api/recovery";
 import { planMemberFencing } from "../../shared/fencing";
-import { listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
+import { listCurrentRoleConditions, emptyPlannedSteps } from "../../shared/member-process";
 import {
-  isServing,
+  isServingClients,
   ringUnknownMessage,
   type CassandraSnapshot,
   type CassandraNode,
@@ -59,7 +59,7 @@ export const removeNode: RecoveryAction<CassandraSnapshot> = {
           : [createMessage("cassandra/warning.too-few-nodes", { keyspaces: wide.map(({ name }) => name).join(", ") })]),
         ...(down?.warnings ?? []),
       ],
-      assumptions: listRoleAssumptions("cassandra", snapshot.nodes),
+      assumptions: listCurrentRoleConditions("cassandra", snapshot.nodes),
       goal: [
         conditions.left(getNodeIdentity(place)),
         ...(down?.goal ?? []),
@@ -74,7 +74,7 @@ export const removeNode: RecoveryAction<CassandraSnapshot> = {
 
 /** Returns the first serving node that has nodetool configured. */
 function findNodetoolNode(snapshot: CassandraSnapshot): CassandraNode | undefined {
-  return listRingNodes(snapshot).find((node) => isServing(node) && node.memberConfig.settings.nodetool !== "");
+  return listRingNodes(snapshot).find((node) => isServingClients(node) && node.memberConfig.settings.nodetool !== "");
 }
 
 function listBlockers(snapshot: CassandraSnapshot, place: RingMember): readonly Message[] {
@@ -84,7 +84,7 @@ function listBlockers(snapshot: CassandraSnapshot, place: RingMember): readonly 
     checks.othersUp(snapshot, { member }),
     checks.copiedElsewhere(snapshot, { member }),
   ].filter((reason) => reason !== null);
-  const serving = snapshot.nodes.filter(isServing).map((node) => node.member);
+  const serving = snapshot.nodes.filter(isServingClients).map((node) => node.member);
   return [...reasons, ...(findNodetoolNode(snapshot) === undefined ? listNodetoolBlockers(snapshot, serving) : [])];
 }
 

@@ -1,9 +1,9 @@
 import { getMetricNumber } from "../../shared/metric-values";
-import type { Repair } from "../parsers";
-import { getLoadMetric } from "../members";
+import type { CassandraRepair } from "../parsers";
+import { getDataSizeMetric } from "../members";
 import { listSuccessfulRepairs } from "../repair-status";
 import type { CassandraSnapshot, CassandraNode } from "../snapshot";
-import { isSpanWithin, splitIntoSubranges, type TokenSpan } from "../subranges";
+import { isTokenSpanWithin, splitIntoSubranges, type TokenSpan } from "../subranges";
 
 /** The token range repaired by one nodetool call, and the node that coordinates the repair. */
 export interface RepairSubrange extends TokenSpan {
@@ -37,7 +37,7 @@ export function listSubrangesToRepair(
   const replicas = keyspaces.find(({ name }) => name === keyspace)?.replicas;
   if (ring === null || replicas === undefined) return [];
   // Assume that a node of unknown size is large.
-  const bytes = places.reduce((sum, { node }) => sum + ((node && getMetricNumber(getLoadMetric(node))) ?? Infinity), 0);
+  const bytes = places.reduce((sum, { node }) => sum + ((node && getMetricNumber(getDataSizeMetric(node))) ?? Infinity), 0);
   const count = Math.min(maxSubranges, 2 ** Math.ceil(Math.log2(bytes / subrangeBytes)));
   return splitIntoSubranges(ring, count).flatMap((spans, at) => {
     const [by, ...others] = (replicas[at] ?? []).map((holder) => places[holder]?.node);
@@ -55,7 +55,7 @@ export function listRemainingSubranges(
   all: readonly RepairSubrange[],
 ): readonly RepairSubrange[] {
   const rest = listCurrentRoundRepairs(snapshot, keyspace).reduce((open, { ranges }) => {
-    const left = open.filter((one) => !ranges.some((range) => isSpanWithin(one, range)));
+    const left = open.filter((one) => !ranges.some((range) => isTokenSpanWithin(one, range)));
     return left.length === 0 ? all : left;
   }, all);
   // Repair everything again if the first subrange has no repair record. In that case the remaining records come from a
@@ -69,7 +69,7 @@ export function listRemainingSubranges(
  * be newer than every node's start and every table's creation, and must have covered the current number of replicas.
  * Repairs that are soon due again are left out.
  */
-function listCurrentRoundRepairs(snapshot: CassandraSnapshot, keyspace: string): readonly Repair[] {
+function listCurrentRoundRepairs(snapshot: CassandraSnapshot, keyspace: string): readonly CassandraRepair[] {
   const tables = snapshot.tables.filter((table) => table.keyspace === keyspace);
   const graceMs = Math.min(...tables.map((table) => table.graceMs).filter((ms) => ms > 0));
   const withinMs = Math.min(maxRoundMs, Math.max(minRoundMs, graceMs / 2));

@@ -1,11 +1,11 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction, Step } from "../../api/recovery";
 import { planMemberFencing } from "../../shared/fencing";
-import { listControlBlockers, listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
+import { listControlBlockers, listCurrentRoleConditions, emptyPlannedSteps } from "../../shared/member-process";
 import { createControlEffect } from "../../shared/service";
 import { parseServiceControl } from "../../shared/service-control";
-import { isRemoved } from "../downtime";
-import { findGossipedLoadBytes } from "../moves";
+import { isRemovedFromRing } from "../downtime";
+import { findGossipDataSizeBytes } from "../moves";
 import {
   ringUnknownMessage,
   findRingMember,
@@ -14,11 +14,11 @@ import {
   type RingMember,
 } from "../snapshot";
 import { checks, conditions } from "./conditions";
-import { streamingTimeoutMs, getNodeIdentity, listUnknownSpaceWarnings, listDataLossWarnings } from "./leaving";
+import { streamingTimeoutMs, getNodeIdentity, listUnknownDiskSpaceWarnings, listDataLossWarnings } from "./leaving";
 import {
-  wrapWithSeedRemoval,
+  addSeedListRemovalSteps,
   isFreeSpaceKnown,
-  buildMoveAsideSteps,
+  buildDataDirectoryBackupSteps,
   getNextBackupSuffix,
   listStorageBlockers,
 } from "./storage-steps";
@@ -44,24 +44,24 @@ export const replaceNode: RecoveryAction<CassandraSnapshot> = {
     const node = place?.node ?? null;
     if (place === null || node === null) return emptyPlannedSteps;
     const suffix = getNextBackupSuffix(node);
-    const aside = buildMoveAsideSteps(node, suffix);
-    const bytes = findGossipedLoadBytes(snapshot, place);
+    const aside = buildDataDirectoryBackupSteps(node, suffix);
+    const bytes = findGossipDataSizeBytes(snapshot, place);
     const join = buildReplacementStartStep(place, node);
     const lost = listDataLossWarnings(snapshot, target);
     return {
-      steps: [...planMemberFencing("cassandra", node).steps, ...aside, ...wrapWithSeedRemoval(node, [join])],
+      steps: [...planMemberFencing("cassandra", node).steps, ...aside, ...addSeedListRemovalSteps(node, [join])],
       warnings: [
         ...lost,
         bytes === null
           ? createMessage("cassandra/warning.copied-back-untold", { member: target })
           : createMessage("cassandra/warning.copied-back", { member: target, bytes }),
-        ...listUnknownSpaceWarnings(isFreeSpaceKnown(node) ? [] : [target]),
+        ...listUnknownDiskSpaceWarnings(isFreeSpaceKnown(node) ? [] : [target]),
         ...(aside.length === 0
           ? []
           : [createMessage("cassandra/warning.kept-aside", { member: target, kept: `*${suffix}` })]),
         createMessage("cassandra/warning.repair-after", { member: target }),
       ],
-      assumptions: listRoleAssumptions("cassandra", snapshot.nodes),
+      assumptions: listCurrentRoleConditions("cassandra", snapshot.nodes),
       goal: [...join.postconditions, conditions.serves(target)],
       objections: listStorageBlockers(node, bytes),
       ...(lost.length > 0 && { risk: "R3" as const }),
@@ -72,7 +72,7 @@ export const replaceNode: RecoveryAction<CassandraSnapshot> = {
 function listBlockers(snapshot: CassandraSnapshot, node: CassandraNode): readonly Message[] {
   const { member, memberConfig } = node;
   const place = findRingMember(snapshot, member);
-  if (place === null || isRemoved(snapshot, node)) return [createMessage("cassandra/has-no-tokens", { member })];
+  if (place === null || isRemovedFromRing(snapshot, node)) return [createMessage("cassandra/has-no-tokens", { member })];
   const control = parseServiceControl(memberConfig.settings.control);
   // Automatic replacement requires a systemd system unit, because the `replace_address_first_boot` option is passed in
   // a drop-in file.

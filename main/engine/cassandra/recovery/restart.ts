@@ -1,10 +1,10 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../api/recovery";
-import { listControlBlockers, listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
-import { findExcessiveDowntime, hasServedFor, isRemoved, getOldestHintAgeMs } from "../downtime";
-import { findNode, countSchemaAgreement, type CassandraSnapshot, type CassandraNode } from "../snapshot";
-import { checks, conditions, checkGossipRead } from "./conditions";
-import { describeIntolerantKeyspaces } from "./level-tolerance";
+import { listControlBlockers, listCurrentRoleConditions, emptyPlannedSteps } from "../../shared/member-process";
+import { findDowntimeBeyondGcGrace, hasNodeWithMinUptime, isRemovedFromRing, getOldestHintAgeMs } from "../downtime";
+import { findNode, countNodesWithSameSchema, type CassandraSnapshot, type CassandraNode } from "../snapshot";
+import { checks, conditions, checkGossipReadable } from "./conditions";
+import { formatKeyspacesWithoutQuorumSpare } from "./level-tolerance";
 import { buildRestartSteps, startupTimeoutMs } from "./steps";
 import { getTopologyChange } from "./whole-ring";
 
@@ -33,20 +33,20 @@ export const restartNode: RecoveryAction<CassandraSnapshot> = {
     if (node === null) return emptyPlannedSteps;
     const isRunning = node.memberState.kind === "normal";
     const recoveredConditions = [
-      checkGossipRead(snapshot) === null ? conditions.serves(target) : conditions.answers(target),
+      checkGossipReadable(snapshot) === null ? conditions.serves(target) : conditions.answers(target),
     ];
     return {
       steps: buildRestartSteps(node, isRunning ? [conditions.rowsWithout(target)] : [], recoveredConditions),
       warnings: isRunning ? listStopWarnings(snapshot, target) : listStartWarnings(snapshot, node),
-      assumptions: listRoleAssumptions("cassandra", snapshot.nodes),
+      assumptions: listCurrentRoleConditions("cassandra", snapshot.nodes),
       goal: recoveredConditions,
-      ...(!isRunning && findExcessiveDowntime(snapshot, node) !== null && { risk: "R3" as const }),
+      ...(!isRunning && findDowntimeBeyondGcGrace(snapshot, node) !== null && { risk: "R3" as const }),
     };
   },
 };
 
 function listStopWarnings(snapshot: CassandraSnapshot, member: string): readonly Message[] {
-  const [keyspaces, changing] = [describeIntolerantKeyspaces(snapshot), getTopologyChange(snapshot)];
+  const [keyspaces, changing] = [formatKeyspacesWithoutQuorumSpare(snapshot), getTopologyChange(snapshot)];
   return [
     ...(keyspaces === "" ? [] : [createMessage("cassandra/warning.few-copies", { member, keyspaces })]),
     ...(changing === null ? [] : [createMessage("cassandra/warning.ring-changes", { ...changing })]),
@@ -54,7 +54,7 @@ function listStopWarnings(snapshot: CassandraSnapshot, member: string): readonly
 }
 
 function listStartWarnings(snapshot: CassandraSnapshot, node: CassandraNode): readonly Message[] {
-  const tooLong = findExcessiveDowntime(snapshot, node);
+  const tooLong = findDowntimeBeyondGcGrace(snapshot, node);
   if (tooLong !== null) return [createMessage("cassandra/warning.away-too-long", { ...tooLong })];
   return getOldestHintAgeMs(snapshot, node) === null
     ? [createMessage("cassandra/warning.time-away", { member: node.member })]
@@ -66,7 +66,7 @@ function listStartWarnings(snapshot: CassandraSnapshot, node: CassandraNode): re
  * without it (4.1), and fetches the current schema when it restarts.
  */
 function sortByRarestSchema({ nodes }: CassandraSnapshot): readonly CassandraNode[] {
-  const sharers = countSchemaAgreement(nodes);
+  const sharers = countNodesWithSameSchema(nodes);
   const rank = (node: CassandraNode): number => sharers.get(node) ?? nodes.length;
   return nodes.toSorted((one, other) => rank(one) - rank(other));
 }
@@ -105,14 +105,14 @@ function listBlockers(snapshot: CassandraSnapshot, node: CassandraNode): readonl
 function listStaleDataBlockers(snapshot: CassandraSnapshot, node: CassandraNode): readonly Message[] {
   const { member } = node;
   const { storage } = node.readings;
-  if (isRemoved(snapshot, node)) return [createMessage("cassandra/is-removed", { member })];
+  if (isRemovedFromRing(snapshot, node)) return [createMessage("cassandra/is-removed", { member })];
   if (storage.kind === "value" && storage.value.isBarred) return [createMessage("cassandra/is-barred", { member })];
-  const tooLong = findExcessiveDowntime(snapshot, node);
+  const tooLong = findDowntimeBeyondGcGrace(snapshot, node);
   if (tooLong === null) return [];
   // Do not block the start after an outage of the whole ring. Every node has then been down too long and none can be
   // replaced, so the operator must decide.
   const mayBeReplaced = checks.othersUp(snapshot, { member }) === null;
-  return mayBeReplaced || hasServedFor(snapshot, tooLong.graceMs)
+  return mayBeReplaced || hasNodeWithMinUptime(snapshot, tooLong.graceMs)
     ? [createMessage("cassandra/away-too-long", { ...tooLong })]
     : [];
 }

@@ -1,12 +1,12 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { MemberParams } from "../../shared/conditions";
-import { isServiceResponse } from "../../shared/member-process";
-import { isPossiblyPartitioned, listConsistencyLevels, computeLevelTolerance } from "../availability";
+import type { MemberConditionParams } from "../../shared/conditions";
+import { isErrorFromOpenPort } from "../../shared/member-process";
+import { isPossiblyPartitioned, listConsistencyLevels, computeConsistencyFaultTolerance } from "../availability";
 import { getReplicationFactor } from "../ring";
 import {
-  isServing,
+  isServingClients,
   findNode,
-  listClientKeyspaces,
+  listKeyspacesUsedByClients,
   type CassandraSnapshot,
   type CassandraNode,
   type RingMember,
@@ -16,18 +16,18 @@ import { describeStreamingProgress } from "./streaming-progress";
 import { checkRingStable } from "./whole-ring";
 
 /** Identifies a ring member by host ID, because another node may take over its address or name. */
-export interface NodeIdentityParams extends MemberParams {
+export interface NodeIdentityParams extends MemberConditionParams {
   readonly hostId: string;
 }
 
 /** The tokens that a node must still own after it is replaced. */
-export interface TokenParams extends MemberParams {
+export interface TokenOwnershipParams extends MemberConditionParams {
   readonly firstToken: string;
   readonly tokenCount: number;
 }
 
 /** The parameters of the condition that a new cleanup has finished on every table. */
-export interface CleanupParams extends MemberParams {
+export interface CleanupConditionParams extends MemberConditionParams {
   /** The timestamp of the node's last logged cleanup at planning time. Only later cleanups count. */
   readonly after: string;
   /** The creation time of the newest table at planning time. Tables created later have nothing to clean up. */
@@ -44,16 +44,16 @@ export function findRingMemberByName({ places }: CassandraSnapshot, name: string
  * port proves that it is running.
  */
 function mayBeDown({ memberState }: CassandraNode): boolean {
-  return memberState.kind === "stopped" || (memberState.kind === "unseen" && !isServiceResponse(memberState.reason));
+  return memberState.kind === "stopped" || (memberState.kind === "unseen" && !isErrorFromOpenPort(memberState.reason));
 }
 
 /** The conditions that are checked when a node joins or leaves the ring. */
-export const ringChecks = {
+export const ringMembershipChecks = {
   /**
    * Passes if all other nodes are serving, see each other as up, and are not joining, leaving or moving. Any of them
    * may have to send or receive data.
    */
-  othersUp: (now: CassandraSnapshot, { member }: MemberParams): Message | null => {
+  othersUp: (now: CassandraSnapshot, { member }: MemberConditionParams): Message | null => {
     const others = now.places.filter(({ name }) => name !== member);
     if (others.length === 0) return createMessage("cassandra/no-ring");
     const unavailableNodes = others.filter(({ node, state, missedBy }) =>
@@ -81,7 +81,7 @@ export const ringChecks = {
   },
   /** Passes when no serving node lists this node as a peer. */
   left: (now: CassandraSnapshot, { member, hostId }: NodeIdentityParams): Message | null => {
-    const servingNodes = now.nodes.filter((node) => isServing(node) && node.member !== member);
+    const servingNodes = now.nodes.filter((node) => isServingClients(node) && node.member !== member);
     const unreadableNode = servingNodes.find(({ readings: { peers } }) => peers.kind !== "value");
     if (servingNodes.length === 0 || unreadableNode !== undefined)
       return createMessage("cassandra/ring-not-read", { member: unreadableNode?.member ?? member });
@@ -94,7 +94,7 @@ export const ringChecks = {
    * Passes when the node is serving with all its previous tokens. The host ID is not checked, because a node replaced
    * at the same address keeps it (4.1).
    */
-  tokensTaken: (now: CassandraSnapshot, { member, firstToken, tokenCount }: TokenParams): Message | null => {
+  tokensTaken: (now: CassandraSnapshot, { member, firstToken, tokenCount }: TokenOwnershipParams): Message | null => {
     const holder = now.places.find(({ node }) => node?.member === member);
     const hasTokens = holder?.told.tokens[0] === firstToken && holder.told.tokens.length === tokenCount;
     return hasTokens && holder.node?.memberState.kind === "normal"
@@ -102,12 +102,12 @@ export const ringChecks = {
       : describeStreamingProgress(now, createMessage("cassandra/tokens-not-taken", { member }));
   },
   /** Passes if every row with more than one replica has a live replica on another node. */
-  copiedElsewhere: (now: CassandraSnapshot, { member }: MemberParams): Message | null => {
+  copiedElsewhere: (now: CassandraSnapshot, { member }: MemberConditionParams): Message | null => {
     const lost = now.keyspaces.filter((keyspace) => {
       const [one] = listConsistencyLevels(keyspace.replication);
       const isCopied =
         getReplicationFactor(keyspace.replication) > 1 && keyspace.replicas.length > 0 && one !== undefined;
-      return isCopied && computeLevelTolerance(now, keyspace, one, "node", member).tolerates < 0;
+      return isCopied && computeConsistencyFaultTolerance(now, keyspace, one, "node", member).tolerates < 0;
     });
     if (now.ring === null) return createMessage("cassandra/no-ring");
     return lost.length === 0
@@ -115,7 +115,7 @@ export const ringChecks = {
       : createMessage("cassandra/no-other-copy", { member, keyspaces: lost.map(({ name }) => name).join(", ") });
   },
   /** Passes when the node's data directories are empty, so that it cannot start with its old identity. */
-  emptied: (now: CassandraSnapshot, { member }: MemberParams): Message | null => {
+  emptied: (now: CassandraSnapshot, { member }: MemberConditionParams): Message | null => {
     const storage = findNode(now, member)?.readings.storage;
     if (storage?.kind !== "value") return storage?.reason ?? createMessage("cassandra/data-there", { member });
     const closed = storage.value.directories.find(({ holds }) => holds === "closed");
@@ -124,36 +124,36 @@ export const ringChecks = {
       ? null
       : createMessage("cassandra/data-there", { member });
   },
-  hasData: (now: CassandraSnapshot, { member }: MemberParams): Message | null => {
+  hasData: (now: CassandraSnapshot, { member }: MemberConditionParams): Message | null => {
     const storage = findNode(now, member)?.readings.storage;
     return storage?.kind === "value" && storage.value.directories[0]?.holds === "files"
       ? null
       : createMessage("cassandra/data-not-back", { member });
   },
   /** Passes when the node's configuration prevents it from starting with its old data. */
-  barred: (now: CassandraSnapshot, { member }: MemberParams): Message | null => {
+  barred: (now: CassandraSnapshot, { member }: MemberConditionParams): Message | null => {
     const storage = findNode(now, member)?.readings.storage;
     return storage?.kind === "value" && storage.value.isBarred
       ? null
       : createMessage("cassandra/may-start", { member });
   },
-  notBarred: (now: CassandraSnapshot, { member }: MemberParams): Message | null => {
+  notBarred: (now: CassandraSnapshot, { member }: MemberConditionParams): Message | null => {
     const storage = findNode(now, member)?.readings.storage;
     return storage?.kind === "value" && !storage.value.isBarred
       ? null
       : createMessage("cassandra/is-barred", { member });
   },
-  seedsAre: (now: CassandraSnapshot, { member, line }: MemberParams & { readonly line: string }): Message | null => {
+  seedsAre: (now: CassandraSnapshot, { member, line }: MemberConditionParams & { readonly line: string }): Message | null => {
     const storage = findNode(now, member)?.readings.storage;
     return storage?.kind === "value" && storage.value.seeds?.line === line
       ? null
       : createMessage("cassandra/seeds-differ", { member });
   },
-  cleaned: (now: CassandraSnapshot, { member, after, newestTableAt }: CleanupParams): Message | null => {
+  cleaned: (now: CassandraSnapshot, { member, after, newestTableAt }: CleanupConditionParams): Message | null => {
     const cleanups = findNode(now, member)?.readings.cleanups;
     if (cleanups?.kind !== "value")
       return cleanups?.reason ?? createMessage("cassandra/not-cleaned", { member, tables: "" });
-    const own = new Set(listClientKeyspaces(now).map(({ name }) => name));
+    const own = new Set(listKeyspacesUsedByClients(now).map(({ name }) => name));
     const open = now.tables
       .filter(({ keyspace, createdAt }) => own.has(keyspace) && (createdAt ?? 0) <= newestTableAt)
       .map(({ keyspace, table }) => `${keyspace}.${table}`)

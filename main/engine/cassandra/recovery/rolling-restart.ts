@@ -1,10 +1,10 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../api/recovery";
-import { listControlBlockers, listRoleAssumptions } from "../../shared/member-process";
-import { groupMembersByRack, toMemberListParams, tagMemberSteps } from "../../shared/rolling-restart";
+import { listControlBlockers, listCurrentRoleConditions } from "../../shared/member-process";
+import { groupMembersByRack, toMemberListParams, assignStepsToMember } from "../../shared/rolling-restart";
 import type { CassandraSnapshot, CassandraNode } from "../snapshot";
 import { checks, conditions } from "./conditions";
-import { getLevelTolerances, describeIntolerantKeyspaces } from "./level-tolerance";
+import { getConsistencyLevelTolerances, formatKeyspacesWithoutQuorumSpare } from "./level-tolerance";
 import { buildRestartSteps, startupTimeoutMs } from "./steps";
 import { listSkippedNodeWarnings, listRingNodes } from "./whole-ring";
 
@@ -24,7 +24,7 @@ export const rollingRestart: RecoveryAction<CassandraSnapshot> = {
     return listRingNodes(snapshot).flatMap((node) => listControlBlockers("cassandra", node));
   },
   targets: (snapshot) => {
-    const isSpread = getLevelTolerances(snapshot).some(({ level }) => level.name === "LOCAL_QUORUM");
+    const isSpread = getConsistencyLevelTolerances(snapshot).some(({ level }) => level.name === "LOCAL_QUORUM");
     return [...(isSpread ? ["LOCAL_QUORUM"] : []), "QUORUM", "ONE"].map((level) => ({
       target: level,
       objections: snapshot.nodes
@@ -34,10 +34,10 @@ export const rollingRestart: RecoveryAction<CassandraSnapshot> = {
   },
 
   plan: (snapshot, level) => {
-    const thin = describeIntolerantKeyspaces(snapshot);
+    const thin = formatKeyspacesWithoutQuorumSpare(snapshot);
     return {
       steps: listRingNodes(snapshot).flatMap((node) =>
-        tagMemberSteps(
+        assignStepsToMember(
           node.member,
           buildRestartSteps(
             node,
@@ -50,7 +50,7 @@ export const rollingRestart: RecoveryAction<CassandraSnapshot> = {
         ...(thin === "" ? [] : [createMessage("cassandra/warning.few-copies-each", { keyspaces: thin })]),
         ...listSkippedNodeWarnings(snapshot),
       ],
-      assumptions: listRoleAssumptions("cassandra", snapshot.nodes),
+      assumptions: listCurrentRoleConditions("cassandra", snapshot.nodes),
       goal: [conditions.allUp()],
     };
   },
@@ -75,7 +75,7 @@ export const rollingRestartByRack: RecoveryAction<CassandraSnapshot> = {
           node === rack.at(-1) || node === racks[0]?.[0]
             ? [...rack.map(({ member }) => conditions.serves(member)), conditions.allUp()]
             : [conditions.runs(node.member)];
-        return tagMemberSteps(
+        return assignStepsToMember(
           node.member,
           buildRestartSteps(
             node,

@@ -12,7 +12,7 @@ export const startupTimeoutMs = 900_000;
  * Builders for the steps that stop, start and restart a Cassandra node. The stop timeout is long because draining
  * flushes all memtables to disk.
  */
-export const nodeSteps = createProcessSteps("cassandra", conditions, { stopMs: 600_000, startMs: startupTimeoutMs });
+export const cassandraProcessSteps = createProcessSteps("cassandra", conditions, { stopMs: 600_000, startMs: startupTimeoutMs });
 
 /** Shell script that runs two commands separated by `--then`. The second runs even if the first fails. */
 const runInSequenceScript = `(first=1; for word; do [ -z "$first" ] || set --; first=; [ "$word" != --then ] || break; set -- "$@" "$word"; done; "$@")
@@ -24,7 +24,7 @@ while [ "$1" != --then ]; do shift; done; shift; exec "$@"`;
  * discovered process.
  */
 function buildDrainAndStopStep(node: CassandraNode, preconditions: readonly Condition[]): Step {
-  const stop = nodeSteps.stop(node, preconditions);
+  const stop = cassandraProcessSteps.stop(node, preconditions);
   if (node.memberConfig.settings.nodetool === "" || stop.effect.kind !== "run") return stop;
   const { command } = stop.effect;
   const { argv, runAs } = buildNodetoolCommand(node, "drain");
@@ -50,6 +50,6 @@ export function buildRestartSteps(
   postconditions: readonly Condition[],
 ): readonly Step[] {
   if (node.memberState.kind === "stopped" || getHungPid(node) !== null)
-    return nodeSteps.restart(node, preconditions, postconditions);
-  return [buildDrainAndStopStep(node, preconditions), nodeSteps.start(node, postconditions)];
+    return cassandraProcessSteps.restart(node, preconditions, postconditions);
+  return [buildDrainAndStopStep(node, preconditions), cassandraProcessSteps.start(node, postconditions)];
 }

@@ -1,13 +1,13 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { StepEffect, Operation, Step } from "../../api/recovery";
+import type { RecoveryStepCommand, Operation, Step } from "../../api/recovery";
 import { buildRewriteFileArgv } from "../../shared/rewrite-file";
 import type { CassandraNode } from "../snapshot";
-import { startupBlockLine, type NodeStorage } from "../storage";
+import { startupBlockingConfigLine, type NodeStorageState } from "../storage";
 import { conditions } from "./conditions";
 
 const fileEditTimeoutMs = 30_000;
 
-const getStorage = ({ readings: { storage } }: CassandraNode): NodeStorage | null =>
+const getStorage = ({ readings: { storage } }: CassandraNode): NodeStorageState | null =>
   storage.kind === "value" ? storage.value : null;
 
 /**
@@ -61,12 +61,12 @@ for one; do [ "$renamed" = 0 ] && break; mv -T "$one$to" "$one$from"; renamed=$(
 exit 1`;
 
 /** Builds the step that renames each non-empty data directory by appending `suffix`. Nothing is deleted. */
-export function buildMoveAsideSteps(node: CassandraNode, suffix: string): readonly Step[] {
+export function buildDataDirectoryBackupSteps(node: CassandraNode, suffix: string): readonly Step[] {
   const { member, memberConfig } = node;
   const filled = (getStorage(node)?.directories ?? []).filter(({ holds: content }) => content === "files");
   if (filled.length === 0) return [];
   const paths = filled.map(({ path }) => path);
-  const rename = (from: string, to: string): StepEffect => ({
+  const rename = (from: string, to: string): RecoveryStepCommand => ({
     kind: "run",
     command: { argv: ["/bin/sh", "-c", renameScript, "sh", from, to, ...paths], runAs: memberConfig.settings.account },
   });
@@ -100,7 +100,7 @@ const replaceLineProgram = "$0 == word[1] { $0 = word[2]; found++ } { print } EN
  * Surrounds the `join` steps with steps that remove the node from its own seed list and restore the list afterwards.
  * Cassandra refuses to bootstrap a replacement node that lists itself as a seed.
  */
-export function wrapWithSeedRemoval(node: CassandraNode, join: readonly Step[]): readonly Step[] {
+export function addSeedListRemovalSteps(node: CassandraNode, join: readonly Step[]): readonly Step[] {
   const seeds = getStorage(node)?.seeds;
   if (seeds === undefined || seeds === null || seeds.lineWithout === null) return join;
   const { member, memberConfig } = node;
@@ -137,9 +137,9 @@ export function buildBlockStartupStep(node: CassandraNode): Step | undefined {
   if (getStorage(node) === null) return undefined;
   const { member, memberConfig } = node;
   const file = memberConfig.settings.configFile;
-  const write = (program: string): StepEffect => ({
+  const write = (program: string): RecoveryStepCommand => ({
     kind: "run",
-    command: { argv: buildRewriteFileArgv(file, program, [startupBlockLine]), runAs: "root" },
+    command: { argv: buildRewriteFileArgv(file, program, [startupBlockingConfigLine]), runAs: "root" },
   });
   const common = { node: node.node, deadlineMs: fileEditTimeoutMs, preconditions: [conditions.stopped(member)] };
   return {

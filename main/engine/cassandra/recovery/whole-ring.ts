@@ -1,5 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import { isServing, parseRingChange, type CassandraSnapshot, type CassandraNode } from "../snapshot";
+import { isServingClients, parseGossipTopologyChange, type CassandraSnapshot, type CassandraNode } from "../snapshot";
 
 /**
  * Lists the monitored nodes that are in the token ring. This excludes removed nodes that are still in the inventory,
@@ -42,9 +42,9 @@ export function getTopologyChange(snapshot: CassandraSnapshot): TopologyChange |
 }
 
 function findTopologyChange(nodes: readonly CassandraNode[]): TopologyChange | null {
-  for (const { readings, views } of nodes.filter(isServing))
+  for (const { readings, views } of nodes.filter(isServingClients))
     for (const { address, status } of readings.gossip.kind === "value" ? readings.gossip.value : []) {
-      const change = parseRingChange(status);
+      const change = parseGossipTopologyChange(status);
       if (change === null || change === "left" || views.get(address) === "down") continue;
       const member = nodes.find((node) => node.address === address)?.member ?? address;
       return { member, standing: `cassandra/role.${change}` };

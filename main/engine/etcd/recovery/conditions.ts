@@ -1,5 +1,5 @@
 import { createMessage, type Message, type MessageCode } from "../../../../contract/i18n/message";
-import { defineConditions, type MemberParams } from "../../shared/conditions";
+import { defineConditions, type MemberConditionParams } from "../../shared/conditions";
 import * as memberProcess from "../../shared/member-process";
 import { parseServiceControl } from "../../shared/service-control";
 import { createQuorumChecks } from "../../shared/voting";
@@ -8,7 +8,7 @@ import type { DataDirectory } from "../directory";
 import {
   listAlarms,
   listRespondingMembers,
-  etcdVoting,
+  etcdQuorumModel,
   findEtcdLeader,
   findEtcdMember,
   getMemberNameById,
@@ -25,7 +25,7 @@ import { getEtcdDataDirectory } from "../settings";
 const maxLagEntries = 100;
 const maxQuotaRatio = 0.9;
 
-interface MovedDataParams extends MemberParams {
+interface MovedDataParams extends MemberConditionParams {
   readonly kept: string;
 }
 
@@ -36,9 +36,9 @@ export const {
   judges: etcdConditionChecks,
 } = defineConditions<EtcdSnapshot>("etcd")({
   ...memberProcess.createProcessChecks("etcd", findEtcdMember),
-  ...createQuorumChecks("etcd", etcdVoting),
+  ...createQuorumChecks("etcd", etcdQuorumModel),
   /** The member is the leader, or a follower or learner that has caught up with it. */
-  inSync: (now, { member }: MemberParams) => {
+  inSync: (now, { member }: MemberConditionParams) => {
     const leader = findEtcdLeader(now);
     const own = listRespondingMembers(now).find((one) => one.member === member);
     const isClose =
@@ -47,7 +47,7 @@ export const {
       leader.memberState.status.index - own.memberState.status.appliedIndex <= maxLagEntries;
     return isClose ? null : createMessage("etcd/not-in-sync", { member });
   },
-  runs: (now, { member }: MemberParams) =>
+  runs: (now, { member }: MemberConditionParams) =>
     listRespondingMembers(now).some((one) => one.member === member)
       ? null
       : createMessage("etcd/does-not-answer", { member }),
@@ -56,12 +56,12 @@ export const {
     const at = leader?.metrics.kind === "value" ? leader.metrics.value.compactRevision : null;
     return at !== null && at >= revision ? null : createMessage("etcd/not-compacted", { revision, at: at ?? "?" });
   },
-  compact: (now, { member }: MemberParams) => {
+  compact: (now, { member }: MemberConditionParams) => {
     const status = findEtcdMember(now, member)?.status;
     if (status?.kind !== "value") return createMessage("etcd/does-not-answer", { member });
     return isDefragmented(status.value) ? null : createMessage("etcd/not-compact", { member });
   },
-  roomToDefragment: (now, { member }: MemberParams) => {
+  roomToDefragment: (now, { member }: MemberConditionParams) => {
     const own = listRespondingMembers(now).find((one) => one.member === member);
     if (own === undefined) return createMessage("etcd/does-not-answer", { member });
     return own.room.kind === "value"
@@ -100,14 +100,14 @@ export const {
    * a peer connection since planning.
    */
   linksKept: (now, { member, without, pid, breaks }: StableLinksParams) => {
-    const links = getPeerLinkState(now, member, without);
+    const links = getPeerConnectionState(now, member, without);
     if ("code" in links) return links;
     return links.pid === pid && links.breaks === breaks
       ? null
       : createMessage("etcd/link-broke", { member, before: breaks, breaks: links.breaks });
   },
   /** Passes if the member is connected to enough voters to form a quorum, which it needs to become the leader. */
-  reachesMajority: (now, { member }: MemberParams) => {
+  reachesMajority: (now, { member }: MemberConditionParams) => {
     const own = findEtcdMember(now, member);
     const needs = getQuorumSize(now);
     if (own?.metrics.kind !== "value" || needs === null) return createMessage("etcd/links-unknown", { member });
@@ -116,7 +116,7 @@ export const {
     return linked >= needs ? null : createMessage("etcd/reaches-too-few", { member, linked, needs });
   },
   /** The member's data is not known to be corrupt. This matters for a leader, because new members copy its data. */
-  soundKeys: (now, { member }: MemberParams) => {
+  soundKeys: (now, { member }: MemberConditionParams) => {
     const isAlarmed = listAlarms(now).some(
       ({ kind, memberId }) => kind === "CORRUPT" && getMemberNameById(now, memberId) === member,
     );
@@ -128,12 +128,12 @@ export const {
    * Passes if `member` has no connection to the member `id` that is about to be removed. A connection would prove that
    * it is still alive.
    */
-  notLinked: (now, { member, id }: MemberParams & { readonly id: string }) => {
+  notLinked: (now, { member, id }: MemberConditionParams & { readonly id: string }) => {
     const metrics = findEtcdMember(now, member)?.metrics;
     if (metrics?.kind !== "value") return createMessage("etcd/links-unknown", { member });
     return metrics.value.links.get(id)?.isUp === true ? createMessage("etcd/link-up", { member, id }) : null;
   },
-  votes: (now, { member }: MemberParams) => {
+  votes: (now, { member }: MemberConditionParams) => {
     const id = findEtcdMember(now, member)?.id;
     return listVoters(now).some((voter) => voter.id === id) ? null : createMessage("etcd/does-not-vote", { member });
   },
@@ -142,16 +142,16 @@ export const {
     checkDataDirectory(now, facts, ({ isThere, kept }, name) => !isThere && kept.includes(name), "etcd/not-kept-aside"),
   putBack: (now, facts: MovedDataParams) =>
     checkDataDirectory(now, facts, ({ isThere, kept }, name) => isThere && !kept.includes(name), "etcd/not-put-back"),
-  emptied: (now, facts: MemberParams) => checkDataDirectory(now, facts, ({ isThere }) => !isThere, "etcd/data-there"),
+  emptied: (now, facts: MemberConditionParams) => checkDataDirectory(now, facts, ({ isThere }) => !isThere, "etcd/data-there"),
   /** The member's account has permission to rename its data directory. */
-  mayRename: (now, { member }: MemberParams) => {
+  mayRename: (now, { member }: MemberConditionParams) => {
     const own = findEtcdMember(now, member);
     if (own?.rights.kind !== "value") return createMessage("etcd/rights-not-seen", { member });
     return own.rights.value.mayRename ? null : describeRenameDenied(own);
   },
 });
 
-interface StableLinksParams extends MemberParams {
+interface StableLinksParams extends MemberConditionParams {
   readonly without: string;
   readonly pid: number;
   readonly breaks: string;
@@ -165,7 +165,7 @@ export function describeRenameDenied({ member, memberConfig }: EtcdMember): Mess
 
 function checkDataDirectory(
   now: EtcdSnapshot,
-  facts: MemberParams & Partial<MovedDataParams>,
+  facts: MemberConditionParams & Partial<MovedDataParams>,
   predicate: (directory: DataDirectory, name: string) => boolean,
   otherwise: MessageCode,
 ): Message | null {
@@ -182,7 +182,7 @@ function checkDataDirectory(
  * polls prove that the connections stayed up. This matters because etcd 3.4 adds a voter only after five seconds of
  * stable connections.
  */
-export function getPeerLinkState(
+export function getPeerConnectionState(
   now: EtcdSnapshot,
   member: string,
   without: string,
@@ -246,8 +246,8 @@ export function listDefragmentWarnings(members: readonly RespondingMember[]): re
     );
 }
 
-export function listLayoutAssumptions({ members }: EtcdSnapshot): readonly Message[] {
-  return memberProcess.listRoleAssumptions("etcd", members);
+export function listEtcdRoleAssumptions({ members }: EtcdSnapshot): readonly Message[] {
+  return memberProcess.listCurrentRoleConditions("etcd", members);
 }
 
 /** Returns the reasons why a member cannot be stopped or started. */

@@ -1,10 +1,10 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction, Step } from "../../api/recovery";
 import { emptyPlannedSteps } from "../../shared/member-process";
-import { tagMemberSteps } from "../../shared/rolling-restart";
+import { assignStepsToMember } from "../../shared/rolling-restart";
 import { findEtcdLeader, type EtcdMember, type EtcdSnapshot } from "../snapshot";
-import { checks, listEtcdControlBlockers, conditions, listLayoutAssumptions, chooseNextLeader } from "./conditions";
-import { memberSteps, buildMoveLeaderStep } from "./steps";
+import { checks, listEtcdControlBlockers, conditions, listEtcdRoleAssumptions, chooseNextLeader } from "./conditions";
+import { etcdProcessSteps, buildMoveLeaderStep } from "./steps";
 
 /** This recovery has a single target: all members. */
 const allMembersTarget = "all";
@@ -41,26 +41,26 @@ export const rollingRestart: RecoveryAction<EtcdSnapshot> = {
     const candidate = chooseNextLeader(snapshot);
     if (leader === null || candidate === null) return emptyPlannedSteps;
     const restart = (target: EtcdMember): readonly Step[] => [
-      memberSteps.stop(target, [
+      etcdProcessSteps.stop(target, [
         conditions.allInSync(),
         conditions.majorityWithout(target.member),
         // Never stop the current leader. The member may have been elected since the plan was made.
         conditions.anotherLeads(target.member),
       ]),
-      memberSteps.start(target, [conditions.inSync(target.member), conditions.allInSync()]),
+      etcdProcessSteps.start(target, [conditions.inSync(target.member), conditions.allInSync()]),
     ];
     return {
       steps: [
         ...snapshot.members
           .filter(({ member }) => member !== leader.member)
-          .flatMap((one) => tagMemberSteps(one.member, restart(one))),
-        ...tagMemberSteps(leader.member, [
+          .flatMap((one) => assignStepsToMember(one.member, restart(one))),
+        ...assignStepsToMember(leader.member, [
           buildMoveLeaderStep(leader, candidate, [conditions.allInSync()]),
           ...restart(leader),
         ]),
       ],
       warnings: [createMessage("etcd/warning.each-moves")],
-      assumptions: listLayoutAssumptions(snapshot),
+      assumptions: listEtcdRoleAssumptions(snapshot),
       goal: [conditions.allInSync(), ...snapshot.members.map(({ member }) => conditions.inSync(member))],
     };
   },

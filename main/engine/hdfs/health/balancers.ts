@@ -1,12 +1,12 @@
-import { listRunningBalancers, getDiskPlan, estimateBytesToMove } from "../utilization";
+import { listRunningBalancers, getDiskBalancerPlan, estimateBytesToMove } from "../utilization";
 import { findActiveNameNode } from "../snapshot";
-import { each, type HdfsRule } from "./rules";
+import { each, type HdfsHealthRule } from "./rules";
 
 /**
  * Health rules that report the progress of a running HDFS balancer or disk balancer, whether or not Evenkeel started
  * it.
  */
-export const balancerRules: readonly HdfsRule[] = [
+export const balancerProgressRules: readonly HdfsHealthRule[] = [
   {
     code: "hdfs/BalancerRunning",
     level: "watch",
@@ -22,7 +22,7 @@ export const balancerRules: readonly HdfsRule[] = [
     },
   },
   each("hdfs/DiskBalancerRunning", "watch", (daemon) => {
-    const plan = getDiskPlan(daemon);
+    const plan = getDiskBalancerPlan(daemon);
     return plan?.isRunning === true ? { facts: { movedBytes: plan.movedBytes, totalBytes: plan.totalBytes } } : null;
   }),
 ];

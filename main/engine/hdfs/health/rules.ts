@@ -1,70 +1,70 @@
 import type { FindingCode, FindingSubject } from "../../../../contract/model/health";
-import type { Detection, HealthRule } from "../../api/rules";
-import { createDaemonRules } from "../../shared/hadoop/health";
-import type { ListedDataNode, NameNodeView } from "../name-node";
-import { serviceNames } from "../settings";
+import type { DetectedProblem, HealthRule } from "../../api/rules";
+import { createHadoopDaemonHealthRules } from "../../shared/hadoop/health";
+import type { NameNodeDataNodeEntry, NameNodeStatus } from "../name-node";
+import { hdfsDaemonDisplayNames } from "../settings";
 import {
   findActiveNameNode,
   findDaemon,
-  findDataNodeMember,
-  getFileSystemView,
+  findDataNodeMemberName,
+  getActiveNameNodeStatus,
   type HdfsDaemon,
   type HdfsSnapshot,
   type NameNode,
 } from "../snapshot";
 
-export type HdfsRule = HealthRule<HdfsSnapshot>;
+export type HdfsHealthRule = HealthRule<HdfsSnapshot>;
 
-export const clusterSubject: FindingSubject = { kind: "cluster" };
+export const clusterFindingSubject: FindingSubject = { kind: "cluster" };
 export const joinMemberNames = (daemons: readonly HdfsDaemon[]): string =>
   daemons.map(({ member }) => member).join(", ");
 
-export const { each, hung, notRead, keepsRestarting } = createDaemonRules<HdfsSnapshot, HdfsDaemon>(
+export const { each, hung, notRead, keepsRestarting } = createHadoopDaemonHealthRules<HdfsSnapshot, HdfsDaemon>(
   "hdfs",
   ({ daemons }) => daemons,
-  ({ kind }) => serviceNames[kind],
+  ({ kind }) => hdfsDaemonDisplayNames[kind],
 );
 
 /** Creates a rule that checks the file system status reported by the active NameNode. */
-export function createFileSystemRule(
+export function createFileSystemHealthRule(
   code: FindingCode,
-  level: NonNullable<Detection["level"]>,
-  detect: (view: NameNodeView, takenAt: number) => Pick<Detection, "facts" | "level"> | null,
+  level: NonNullable<DetectedProblem["level"]>,
+  detect: (view: NameNodeStatus, takenAt: number) => Pick<DetectedProblem, "facts" | "level"> | null,
   explains: readonly FindingCode[] = [],
-): HdfsRule {
+): HdfsHealthRule {
   return {
     code,
     level,
     explains,
     find: (snapshot) => {
       const active = findActiveNameNode(snapshot);
-      const view = getFileSystemView(snapshot);
+      const view = getActiveNameNodeStatus(snapshot);
       if (active === null || view === null) return [];
       const seen = detect(view, active.answer.evidence.takenAt);
-      return seen === null ? [] : [{ subject: clusterSubject, evidence: [active.answer.evidence.id], ...seen }];
+      return seen === null ? [] : [{ subject: clusterFindingSubject, evidence: [active.answer.evidence.id], ...seen }];
     },
   };
 }
 
 /** Creates a rule that checks every DataNode listed by the active NameNode, whether or not Evenkeel can reach it. */
-export function createDataNodeRule(
+export function createDataNodeHealthRule(
   code: FindingCode,
-  level: NonNullable<Detection["level"]>,
+  level: NonNullable<DetectedProblem["level"]>,
   detect: (
-    node: ListedDataNode,
+    node: NameNodeDataNodeEntry,
     isDown: boolean,
     active: NameNode,
     snapshot: HdfsSnapshot,
-  ) => Detection["facts"] | null,
-): HdfsRule {
+  ) => DetectedProblem["facts"] | null,
+): HdfsHealthRule {
   return {
     code,
     level,
     find: (snapshot) => {
       const active = findActiveNameNode(snapshot);
       if (active === null) return [];
-      return (getFileSystemView(snapshot)?.dataNodes ?? []).flatMap((node): readonly Detection[] => {
-        const member = findDataNodeMember(snapshot, node);
+      return (getActiveNameNodeStatus(snapshot)?.dataNodes ?? []).flatMap((node): readonly DetectedProblem[] => {
+        const member = findDataNodeMemberName(snapshot, node);
         const state = member === null ? null : findDaemon(snapshot, member)?.memberState.kind;
         const facts = detect(node, state === "stopped" || state === "hung", active, snapshot);
         if (facts === null) return [];

@@ -1,16 +1,16 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import { parseAddress } from "../../shared/hadoop/configuration";
 import { isLoopback } from "../../shared/loopback";
-import { createUnmonitoredRule } from "../../shared/unmonitored";
-import { getOfflineDataNodes, findForeignClusterId, listServingDataNodes } from "../offline-data-nodes";
+import { createUnmonitoredMemberRule } from "../../shared/unmonitored";
+import { getOfflineDataNodes, findMismatchedClusterId, listServingDataNodes } from "../offline-data-nodes";
 import {
   findActiveNameNode,
-  findDataNodeMember,
-  getFileSystemView,
+  findDataNodeMemberName,
+  getActiveNameNodeStatus,
   getDefaultReplication,
   type HdfsSnapshot,
 } from "../snapshot";
-import { clusterSubject, each, createFileSystemRule, type HdfsRule, createDataNodeRule } from "./rules";
+import { clusterFindingSubject, each, createFileSystemHealthRule, type HdfsHealthRule, createDataNodeHealthRule } from "./rules";
 
 /**
  * Warn if this many transactions have been written since the last checkpoint. It is five times the default of
@@ -21,21 +21,21 @@ const maxUncheckpointedTransactions = 5_000_000;
 /**
  * Returns the number of transactions that a starting NameNode must replay, if it is far above normal; otherwise null.
  */
-export function findEditsBacklog(snapshot: HdfsSnapshot): number | null {
-  const count = getFileSystemView(snapshot)?.uncheckpointedTransactions ?? null;
+export function findExcessiveEditLogBacklog(snapshot: HdfsSnapshot): number | null {
+  const count = getActiveNameNodeStatus(snapshot)?.uncheckpointedTransactions ?? null;
   return count !== null && count >= maxUncheckpointedTransactions ? count : null;
 }
 
 /** Rules that check whether clients can read and write, and whether checkpoints are being written. */
-export const serviceRules: readonly HdfsRule[] = [
+export const hdfsAvailabilityRules: readonly HdfsHealthRule[] = [
   {
     code: "hdfs/NoDataNode",
     level: "critical",
     find: (snapshot) => {
       const active = findActiveNameNode(snapshot);
-      if (active === null || getFileSystemView(snapshot) === null) return [];
+      if (active === null || getActiveNameNodeStatus(snapshot) === null) return [];
       if (listServingDataNodes(snapshot).some(({ state }) => state === "In Service")) return [];
-      return [{ subject: clusterSubject, facts: { member: active.member }, evidence: [active.answer.evidence.id] }];
+      return [{ subject: clusterFindingSubject, facts: { member: active.member }, evidence: [active.answer.evidence.id] }];
     },
   },
   {
@@ -46,7 +46,7 @@ export const serviceRules: readonly HdfsRule[] = [
     find: (snapshot) => {
       const [active, view, serving] = [
         findActiveNameNode(snapshot),
-        getFileSystemView(snapshot),
+        getActiveNameNodeStatus(snapshot),
         listServingDataNodes(snapshot),
       ];
       if (active === null || view === null || serving.length === 0) return [];
@@ -55,18 +55,18 @@ export const serviceRules: readonly HdfsRule[] = [
       const replication = getDefaultReplication(snapshot);
       if (total === 0 || missing + unreported > 0 || offline.length < replication) return [];
       const facts = { members: offline.join(", "), replication };
-      const seen = { subject: clusterSubject, facts, evidence: [active.answer.evidence.id] };
+      const seen = { subject: clusterFindingSubject, facts, evidence: [active.answer.evidence.id] };
       const isProven = serving.reduce((sum, { blocks }) => sum + (blocks ?? Infinity), 0) < total;
       return [isProven ? seen : { ...seen, cannotTell: createMessage("hdfs/replicas-not-recounted") }];
     },
   },
   each("hdfs/DataNodeOfOtherCluster", "degraded", (daemon, snapshot) => {
-    const stored = daemon.kind === "datanode" ? findForeignClusterId(snapshot, daemon) : null;
+    const stored = daemon.kind === "datanode" ? findMismatchedClusterId(snapshot, daemon) : null;
     return stored === null
       ? null
-      : { of: "liveness", facts: { stored, clusterId: getFileSystemView(snapshot)?.clusterId ?? "" } };
+      : { of: "liveness", facts: { stored, clusterId: getActiveNameNodeStatus(snapshot)?.clusterId ?? "" } };
   }),
-  createDataNodeRule("hdfs/AdvertisesLoopback", "degraded", ({ address, isDead }, _isGone, _active, { daemons }) =>
+  createDataNodeHealthRule("hdfs/AdvertisesLoopback", "degraded", ({ address, isDead }, _isGone, _active, { daemons }) =>
     !isDead && isLoopback(parseAddress(address, 0).host) && daemons.some(({ node }) => node !== daemons[0]?.node)
       ? { address }
       : null,
@@ -74,7 +74,7 @@ export const serviceRules: readonly HdfsRule[] = [
   each("hdfs/SecondaryStopped", "degraded", ({ kind, memberState }) =>
     kind === "secondarynamenode" && memberState.kind === "stopped" ? { of: "liveness" } : null,
   ),
-  createFileSystemRule(
+  createFileSystemHealthRule(
     "hdfs/EditsPileUp",
     "degraded",
     ({ uncheckpointedTransactions: count, checkpointAt }, takenAt) =>
@@ -83,9 +83,9 @@ export const serviceRules: readonly HdfsRule[] = [
         : { facts: { count, ageMs: takenAt - checkpointAt } },
     ["hdfs/CheckpointOld"],
   ),
-  createUnmonitoredRule((snapshot: HdfsSnapshot) => {
-    const listed = (getFileSystemView(snapshot)?.dataNodes ?? []).filter(({ isDead }) => !isDead);
-    const unmatched = listed.filter((one) => findDataNodeMember(snapshot, one) === null);
+  createUnmonitoredMemberRule((snapshot: HdfsSnapshot) => {
+    const listed = (getActiveNameNodeStatus(snapshot)?.dataNodes ?? []).filter(({ isDead }) => !isDead);
+    const unmatched = listed.filter((one) => findDataNodeMemberName(snapshot, one) === null);
     // Lists configured DataNodes that do not respond and whose names the NameNode does not list. They may be the
     // NameNode's unmatched DataNodes under other names, so those are reported as unmonitored only if they outnumber
     // these.

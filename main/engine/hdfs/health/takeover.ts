@@ -1,28 +1,28 @@
 import type { FindingCode } from "../../../../contract/model/health";
-import { findNoOpMethod, checkKeyAuthorized, usesSsh, canFenceWithoutSsh, type SshFault } from "../fencing";
-import { findLostNameNode } from "../lost-name-node";
-import { getHealthCheckError } from "../probes";
-import { findStandbyLag, listReadinessBlockers, type NameNode } from "../snapshot";
+import { findNoOpFencingMethod, checkSshFenceKeyAuthorized, usesSshFence, canFenceWithoutSsh, type SshFenceProblem } from "../fencing";
+import { findUnreachableNameNode } from "../lost-name-node";
+import { getNameNodeHealthCheckError } from "../probes";
+import { findStandbyLag, listFailoverReadinessBlockers, type NameNode } from "../snapshot";
 import {
   lacksZooKeeperSession,
   reliesOnSshFence,
   listUnfenceableNameNodes,
-  listServersWithoutQuorum,
+  listZooKeepersWithoutQuorum,
 } from "../takeover";
-import { clusterSubject, each, joinMemberNames, type HdfsRule } from "./rules";
+import { clusterFindingSubject, each, joinMemberNames, type HdfsHealthRule } from "./rules";
 
 /** Rules that check whether a failover would succeed now, one for each prerequisite. */
-export const takeoverRules: readonly HdfsRule[] = [
+export const failoverReadinessRules: readonly HdfsHealthRule[] = [
   {
     code: "hdfs/NobodyTookOver",
     level: "critical",
     explains: ["hdfs/NoActiveNameNode"],
     find: (snapshot) => {
-      const lost = findLostNameNode(snapshot);
+      const lost = findUnreachableNameNode(snapshot);
       if (lost === null) return [];
       const { nameNode, silentMs, witnesses } = lost;
       const evidence = [...snapshot.nameNodes, ...witnesses.slice(0, 5)].map(({ answer }) => answer.evidence.id);
-      return [{ subject: clusterSubject, facts: { member: nameNode.member, node: nameNode.node, silentMs }, evidence }];
+      return [{ subject: clusterFindingSubject, facts: { member: nameNode.member, node: nameNode.node, silentMs }, evidence }];
     },
   },
   {
@@ -32,10 +32,10 @@ export const takeoverRules: readonly HdfsRule[] = [
     // re-establish its ZooKeeper session.
     explains: ["hdfs/NoZooKeeper", "hdfs/FailoverControllerStopped"],
     find: ({ controllers }) => {
-      const out = listServersWithoutQuorum(controllers);
+      const out = listZooKeepersWithoutQuorum(controllers);
       if (out.length === 0) return [];
       const facts = { servers: out.map(({ name }) => name).join(", ") };
-      return [{ subject: clusterSubject, facts, evidence: out.map(({ answer }) => answer.evidence.id) }];
+      return [{ subject: clusterFindingSubject, facts, evidence: out.map(({ answer }) => answer.evidence.id) }];
     },
   },
   {
@@ -46,7 +46,7 @@ export const takeoverRules: readonly HdfsRule[] = [
       const lost = snapshot.controllers.filter((one) => lacksZooKeeperSession(snapshot, one));
       if (lost.length === 0) return [];
       const evidence = lost.map(({ zooKeepers, answer }) => (zooKeepers ?? answer).evidence.id);
-      return [{ subject: clusterSubject, facts: { members: joinMemberNames(lost), count: lost.length }, evidence }];
+      return [{ subject: clusterFindingSubject, facts: { members: joinMemberNames(lost), count: lost.length }, evidence }];
     },
   },
   createFencingFaultRule("hdfs/FencingCannotWork", "host-key"),
@@ -56,9 +56,9 @@ export const takeoverRules: readonly HdfsRule[] = [
     level: "watch",
     find: ({ nameNodes }) =>
       nameNodes.flatMap(({ member, fencing }) => {
-        if (fencing.kind !== "value" || !fencing.value.isAutomatic || !usesSsh(fencing.value)) return [];
+        if (fencing.kind !== "value" || !fencing.value.isAutomatic || !usesSshFence(fencing.value)) return [];
         return nameNodes
-          .filter((other) => other.member !== member && checkKeyAuthorized(fencing.value, other) === false)
+          .filter((other) => other.member !== member && checkSshFenceKeyAuthorized(fencing.value, other) === false)
           .map(
             (other) =>
               ({
@@ -80,7 +80,7 @@ export const takeoverRules: readonly HdfsRule[] = [
       );
       if (sshOnly.length === 0) return [];
       const evidence = sshOnly.map(({ fencing }) => fencing.evidence.id);
-      return [{ subject: clusterSubject, facts: { members: joinMemberNames(sshOnly) }, evidence }];
+      return [{ subject: clusterFindingSubject, facts: { members: joinMemberNames(sshOnly) }, evidence }];
     },
   },
   {
@@ -91,7 +91,7 @@ export const takeoverRules: readonly HdfsRule[] = [
       const [method] = idle.flatMap((one) => listNoOpMethods(one, nameNodes));
       if (method === undefined) return [];
       const evidence = nameNodes.map(({ fencing }) => fencing.evidence.id);
-      return [{ subject: clusterSubject, facts: { members: joinMemberNames(idle), method }, evidence }];
+      return [{ subject: clusterFindingSubject, facts: { members: joinMemberNames(idle), method }, evidence }];
     },
   },
   each("hdfs/StandbyNotReady", "degraded", (daemon, snapshot) => {
@@ -100,8 +100,8 @@ export const takeoverRules: readonly HdfsRule[] = [
     // With Kerberos the readiness RPC is unavailable, so the safe mode status from JMX is the only source.
     const safeMode = answer.kind === "value" && answer.value.safeMode !== "" ? answer.value.safeMode : null;
     const said =
-      (readiness?.kind === "value" ? readiness.value.notReady : null) ?? getHealthCheckError(health) ?? safeMode;
-    return said === null || listReadinessBlockers(snapshot, daemon).length === 0 ? null : { facts: { said } };
+      (readiness?.kind === "value" ? readiness.value.notReady : null) ?? getNameNodeHealthCheckError(health) ?? safeMode;
+    return said === null || listFailoverReadinessBlockers(snapshot, daemon).length === 0 ? null : { facts: { said } };
   }),
   each("hdfs/StandbyBehind", "degraded", (daemon, snapshot) => {
     const lag = daemon.kind === "namenode" ? findStandbyLag(snapshot, daemon) : null;
@@ -113,10 +113,10 @@ function listNoOpMethods({ member, fencing }: NameNode, all: readonly NameNode[]
   if (fencing.kind !== "value" || !fencing.value.isAutomatic) return [];
   return all
     .filter((other) => other.member !== member)
-    .flatMap((other) => findNoOpMethod(fencing.value, other.fencing) ?? []);
+    .flatMap((other) => findNoOpFencingMethod(fencing.value, other.fencing) ?? []);
 }
 
-function createFencingFaultRule(code: FindingCode, expectedFault: SshFault): HdfsRule {
+function createFencingFaultRule(code: FindingCode, expectedFault: SshFenceProblem): HdfsHealthRule {
   return {
     code,
     level: "degraded",

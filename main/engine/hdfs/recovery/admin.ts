@@ -1,17 +1,17 @@
 import type { HadoopCall } from "../../../probe/probe";
-import type { StepEffect } from "../../api/recovery";
-import { buildRpcOrCliEffect, createKerberosWrapper } from "../../shared/hadoop/command-line";
-import { getDaemonKind, buildRpcLogin, type HdfsMemberConfig } from "../settings";
+import type { RecoveryStepCommand } from "../../api/recovery";
+import { buildHadoopRpcOrCliOperation, createKerberosCheckWrapper } from "../../shared/hadoop/command-line";
+import { getDaemonKind, buildHdfsRpcLogin, type HdfsMemberConfig } from "../settings";
 import type { HdfsSnapshot } from "../snapshot";
 
 /** Builds a recovery step's `hdfs dfsadmin` operation on one NameNode, as either a direct RPC or a command line. */
-export function buildDfsAdminEffect(
+export function buildDfsAdminOperation(
   memberConfig: HdfsMemberConfig,
   call: Pick<HadoopCall, "method" | "request">,
   ...args: readonly string[]
-): StepEffect {
+): RecoveryStepCommand {
   const protocol = "org.apache.hadoop.hdfs.protocol.ClientProtocol";
-  return buildRpcOrCliEffect(memberConfig, { kind: "hadoop", login: buildRpcLogin(memberConfig), protocol, ...call }, [
+  return buildHadoopRpcOrCliOperation(memberConfig, { kind: "hadoop", login: buildHdfsRpcLogin(memberConfig), protocol, ...call }, [
     ...buildDfsAdminArgs(memberConfig),
     ...args,
   ]);
@@ -23,7 +23,7 @@ const buildDfsAdminArgs = ({ settings }: HdfsMemberConfig): readonly string[] =>
   `hdfs://${settings.name}`,
 ];
 
-export const addKerberosCheck = createKerberosWrapper<HdfsSnapshot, HdfsMemberConfig>(
+export const addKerberosTicketCheck = createKerberosCheckWrapper<HdfsSnapshot, HdfsMemberConfig>(
   "hdfs",
   ({ nameNodes, dataNodes }) => [...nameNodes, ...dataNodes].map(({ memberConfig }) => memberConfig),
   (memberConfig) =>

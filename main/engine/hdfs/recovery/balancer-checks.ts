@@ -1,26 +1,26 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { MemberParams, ProcessParams } from "../../shared/conditions";
-import { listRunningBalancers, getDiskPlan, estimateBytesToMove, listDataNodeStores } from "../utilization";
+import type { MemberConditionParams, ProcessConditionParams } from "../../shared/conditions";
+import { listRunningBalancers, getDiskBalancerPlan, estimateBytesToMove, listDataNodeStorageUsage } from "../utilization";
 import { findDaemon, findNameNode, type HdfsSnapshot } from "../snapshot";
 
 /** The conditions that recoveries check for the balancer and the disk balancer. */
-export const balancerChecks = {
+export const balancerConditionChecks = {
   /** Passes if every monitored, in-service DataNode reports the new bandwidth limit. */
   bandwidth: (now: HdfsSnapshot, { bytesPerSecond }: { readonly bytesPerSecond: number }): Message | null => {
     if (estimateBytesToMove(now) === null) return createMessage("hdfs/no-one-active");
-    const serving = new Set(listDataNodeStores(now).map(({ member }) => member));
+    const serving = new Set(listDataNodeStorageUsage(now).map(({ member }) => member));
     const other = now.dataNodes.find(
       ({ member, bandwidth }) =>
         serving.has(member) && (bandwidth?.kind !== "value" || bandwidth.value !== bytesPerSecond),
     );
     return other === undefined ? null : createMessage("hdfs/other-bandwidth", { member: other.member });
   },
-  noBalancer: (now: HdfsSnapshot, { member }: MemberParams): Message | null => {
+  noBalancer: (now: HdfsSnapshot, { member }: MemberConditionParams): Message | null => {
     const balancer = findNameNode(now, member)?.balancer;
     if (balancer?.kind !== "value") return balancer?.reason ?? createMessage("hdfs/not-read", { member });
     return balancer.value.kind === "running" ? createMessage("hdfs/balancer-runs", { member }) : null;
   },
-  balancerIs: (now: HdfsSnapshot, { member, pid }: ProcessParams): Message | null =>
+  balancerIs: (now: HdfsSnapshot, { member, pid }: ProcessConditionParams): Message | null =>
     listRunningBalancers(now).some((one) => one.beside.member === member && one.pid === pid)
       ? null
       : createMessage("hdfs/no-balancer"),
@@ -32,13 +32,13 @@ export const balancerChecks = {
     listRunningBalancers(now).length > 0 || estimateBytesToMove(now, points) === 0
       ? null
       : createMessage("hdfs/no-balancer"),
-  disksIdle: (now: HdfsSnapshot, { member }: MemberParams): Message | null => {
-    const plan = getDiskPlan(findDaemon(now, member));
+  disksIdle: (now: HdfsSnapshot, { member }: MemberConditionParams): Message | null => {
+    const plan = getDiskBalancerPlan(findDaemon(now, member));
     if (plan === null) return createMessage("hdfs/disk-balancer-off", { member });
     return plan.isRunning ? createMessage("hdfs/disk-balancer-runs", { member }) : null;
   },
-  newDiskPlan: (now: HdfsSnapshot, { member, before }: MemberParams & { readonly before: string }): Message | null => {
-    const plan = getDiskPlan(findDaemon(now, member));
+  newDiskPlan: (now: HdfsSnapshot, { member, before }: MemberConditionParams & { readonly before: string }): Message | null => {
+    const plan = getDiskBalancerPlan(findDaemon(now, member));
     return plan !== null && plan.id !== "" && plan.id !== before
       ? null
       : createMessage("hdfs/no-new-disk-plan", { member });

@@ -1,21 +1,21 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { getOptionValue } from "../../../../contract/logic/recovery-options";
-import type { OptionValues, RecoveryOption } from "../../../../contract/model/recovery";
+import type { RecoveryOptionValues, RecoveryOption } from "../../../../contract/model/recovery";
 import type { RecoveryAction, Step } from "../../api/recovery";
-import { buildCliEffect, listCliBlockers } from "../../shared/hadoop/command-line";
-import { listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
+import { buildHadoopCliOperation, checkHadoopCliAvailable } from "../../shared/hadoop/command-line";
+import { listCurrentRoleConditions, emptyPlannedSteps } from "../../shared/member-process";
 import { mostRounds, startBalancerScript } from "../balancer-process";
 import { balanceThresholdPercent, listRunningBalancers, estimateBytesToMove } from "../utilization";
-import { findActiveNameNode, getFileSystemView, type HdfsSnapshot, type NameNode } from "../snapshot";
-import { buildDfsAdminEffect } from "./admin";
+import { findActiveNameNode, getActiveNameNodeStatus, type HdfsSnapshot, type NameNode } from "../snapshot";
+import { buildDfsAdminOperation } from "./admin";
 import { checks, conditions } from "./conditions";
 
 const deadlineMs = 60_000;
 
-export const lowestBandwidth = "10 MiB/s";
+export const lowestBalancerBandwidthLabel = "10 MiB/s";
 /** The bandwidth limits offered to the operator, in bytes per second per DataNode. Hadoop's default is 100 MiB/s. */
 const bandwidths: Readonly<Record<string, number>> = {
-  [lowestBandwidth]: 10 << 20,
+  [lowestBalancerBandwidthLabel]: 10 << 20,
   "50 MiB/s": 50 << 20,
   "100 MiB/s": 100 << 20,
   "250 MiB/s": 250 << 20,
@@ -63,24 +63,24 @@ export const startBalancer: RecoveryAction<HdfsSnapshot> = {
         createMessage("hdfs/warning.rounds", { mostRounds }),
         ...listStaleWarnings(snapshot),
       ],
-      assumptions: listRoleAssumptions("hdfs", snapshot.nameNodes),
+      assumptions: listCurrentRoleConditions("hdfs", snapshot.nameNodes),
       goal: [conditions.balancing({ points })],
     };
   },
 };
 
 function listStaleWarnings(snapshot: HdfsSnapshot): readonly Message[] {
-  const count = getFileSystemView(snapshot)?.staleStorages ?? 0;
+  const count = getActiveNameNodeStatus(snapshot)?.staleStorages ?? 0;
   return count === 0 ? [] : [createMessage("hdfs/warning.stale-storages", { count })];
 }
 
-function listBalancerBlockers(snapshot: HdfsSnapshot, options?: OptionValues): readonly Message[] {
+function listBalancerBlockers(snapshot: HdfsSnapshot, options?: RecoveryOptionValues): readonly Message[] {
   const active = findActiveNameNode(snapshot);
   if (active === null) return [createMessage("hdfs/no-one-active")];
   const points = getOptionValue(thresholdOption, options);
   if (estimateBytesToMove(snapshot, points) === 0) return [createMessage("hdfs/is-balanced", { points })];
   return [
-    ...listCliBlockers("hdfs", active.memberConfig),
+    ...checkHadoopCliAvailable("hdfs", active.memberConfig),
     checks.active(snapshot, active),
     checks.safeModeOff(snapshot, active),
     // The balancer is not started while blocks are under-replicated, because it would compete with re-replication for
@@ -88,7 +88,7 @@ function listBalancerBlockers(snapshot: HdfsSnapshot, options?: OptionValues): r
     checks.blocksWhole(snapshot),
     // The balancer is not started during an unfinalized upgrade, because moved blocks would not be deleted from their
     // source.
-    getFileSystemView(snapshot)?.isUpgradeOpen === true ? createMessage("hdfs/UpgradeNotFinalized") : null,
+    getActiveNameNodeStatus(snapshot)?.isUpgradeOpen === true ? createMessage("hdfs/UpgradeNotFinalized") : null,
     ...snapshot.nameNodes.map((one) => checks.noBalancer(snapshot, one)),
   ].filter((one) => one !== null);
 }
@@ -98,7 +98,7 @@ function buildBandwidthStep({ member, node, memberConfig }: NameNode, bytesPerSe
   return {
     title: createMessage("hdfs/step.bandwidth", { bytesPerSecond }),
     node,
-    effect: buildDfsAdminEffect(memberConfig, call, "-setBalancerBandwidth", String(bytesPerSecond)),
+    effect: buildDfsAdminOperation(memberConfig, call, "-setBalancerBandwidth", String(bytesPerSecond)),
     changes: true,
     deadlineMs,
     preconditions: [conditions.active(member)],
@@ -121,7 +121,7 @@ function buildStartStep(
   return {
     title: createMessage("hdfs/step.startBalancer", { node }),
     node,
-    effect: buildCliEffect(
+    effect: buildHadoopCliOperation(
       memberConfig,
       ["balancer", "-threshold", String(points)],
       `${limitCommand}${startBalancerScript}`,

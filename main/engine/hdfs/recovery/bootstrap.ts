@@ -1,14 +1,14 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction, Step } from "../../api/recovery";
 import { findContainer } from "../../shared/control/container";
-import { listCliBlockers } from "../../shared/hadoop/command-line";
+import { checkHadoopCliAvailable } from "../../shared/hadoop/command-line";
 import { splitCommaList } from "../../shared/hadoop/configuration";
 import { planMemberFencing } from "../../shared/fencing";
-import { listControlBlockers, listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
+import { listControlBlockers, listCurrentRoleConditions, emptyPlannedSteps } from "../../shared/member-process";
 import { parseServiceControl } from "../../shared/service-control";
-import { findActiveNameNode, hasNoImage, findNameNode, type HdfsSnapshot, type NameNode } from "../snapshot";
+import { findActiveNameNode, isStoppedWithoutFsImage, findNameNode, type HdfsSnapshot, type NameNode } from "../snapshot";
 import { conditions } from "./conditions";
-import { daemonSteps } from "./restart";
+import { hdfsDaemonStepBuilders } from "./restart";
 
 /**
  * A script that runs `hdfs namenode -bootstrapStandby` and starts the NameNode if that succeeds. Arguments: `$1` the
@@ -51,8 +51,8 @@ export const bootstrapStandby: RecoveryAction<HdfsSnapshot> = {
     const step = buildBootstrapStep(nameNode, active);
     return {
       steps: [...planMemberFencing("hdfs", nameNode).steps, step],
-      warnings: hasNoImage(nameNode) ? [] : [createMessage("hdfs/warning.has-image", { member: target })],
-      assumptions: listRoleAssumptions("hdfs", snapshot.nameNodes),
+      warnings: isStoppedWithoutFsImage(nameNode) ? [] : [createMessage("hdfs/warning.has-image", { member: target })],
+      assumptions: listCurrentRoleConditions("hdfs", snapshot.nameNodes),
       goal: step.postconditions,
     };
   },
@@ -63,7 +63,7 @@ function listBootstrapBlockers(nameNode: NameNode): readonly Message[] {
   const { nameDirectories, configurationDirectory } = memberConfig.settings;
   return [
     ...listControlBlockers("hdfs", nameNode),
-    ...listCliBlockers("hdfs", memberConfig),
+    ...checkHadoopCliAvailable("hdfs", memberConfig),
     ...(findContainer(parseServiceControl(memberConfig.settings.control)) === null
       ? []
       : [createMessage("hdfs/not-in-container", { member })]),
@@ -76,7 +76,7 @@ function listBootstrapBlockers(nameNode: NameNode): readonly Message[] {
 function buildBootstrapStep(nameNode: NameNode, active: NameNode): Step {
   const { member, memberConfig } = nameNode;
   const { account, configurationDirectory, tool, nameDirectories } = memberConfig.settings;
-  const start = daemonSteps.start(nameNode, [conditions.standby(member)]);
+  const start = hdfsDaemonStepBuilders.start(nameNode, [conditions.standby(member)]);
   if (start.effect.kind !== "run") return start;
   const { argv, runAs } = start.effect.command;
   const startArgv = runAs === "root" || runAs === undefined ? argv : ["runuser", "-u", runAs, "--", ...argv];

@@ -1,8 +1,8 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction, Step } from "../../api/recovery";
-import { buildCliEffect, listCliBlockers } from "../../shared/hadoop/command-line";
+import { buildHadoopCliOperation, checkHadoopCliAvailable } from "../../shared/hadoop/command-line";
 import { emptyPlannedSteps } from "../../shared/member-process";
-import { findActiveNameNode, getFileSystemView, type HdfsSnapshot } from "../snapshot";
+import { findActiveNameNode, getActiveNameNodeStatus, type HdfsSnapshot } from "../snapshot";
 import { conditions } from "./conditions";
 
 /** Limits the duration of fsck, because no other recovery can run on this cluster meanwhile. */
@@ -29,7 +29,7 @@ END { exit !whole }'`;
  * The recovery action that runs `hdfs fsck` to list files with missing, corrupt, under-replicated or misplaced blocks.
  * It runs only on request, because fsck scans the entire namespace.
  */
-export const checkFiles: RecoveryAction<HdfsSnapshot> = {
+export const runHdfsFsck: RecoveryAction<HdfsSnapshot> = {
   action: "hdfs/check-files",
   risk: "R0",
   answers: [
@@ -43,9 +43,9 @@ export const checkFiles: RecoveryAction<HdfsSnapshot> = {
 
   objections: (snapshot) => {
     const active = findActiveNameNode(snapshot);
-    const files = getFileSystemView(snapshot)?.files ?? 0;
+    const files = getActiveNameNodeStatus(snapshot)?.files ?? 0;
     if (files > maxFsckFiles) return [createMessage("hdfs/too-many-files", { files })];
-    return active === null ? [createMessage("hdfs/no-one-active")] : listCliBlockers("hdfs", active.memberConfig);
+    return active === null ? [createMessage("hdfs/no-one-active")] : checkHadoopCliAvailable("hdfs", active.memberConfig);
   },
   targets: () => [{ target: "/", objections: [] }],
 
@@ -56,7 +56,7 @@ export const checkFiles: RecoveryAction<HdfsSnapshot> = {
     const step: Step = {
       title: createMessage("hdfs/check-files.on", { target }),
       node: active.node,
-      effect: buildCliEffect(active.memberConfig, ["fsck", target], fsckScript),
+      effect: buildHadoopCliOperation(active.memberConfig, ["fsck", target], fsckScript),
       changes: false,
       deadlineMs: mostMs + 30_000,
       preconditions,

@@ -1,5 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import { defineConditions, type MemberParams } from "../../shared/conditions";
+import { defineConditions, type MemberConditionParams } from "../../shared/conditions";
 import { parseAddress } from "../../shared/hadoop/configuration";
 import {
   createExcludeFileChecks,
@@ -9,27 +9,27 @@ import {
 } from "../../shared/hadoop/exclude-file";
 import { isUnknownState, createProcessChecks } from "../../shared/member-process";
 import { getOfflineDataNodes } from "../offline-data-nodes";
-import type { ListedDataNode } from "../name-node";
+import type { NameNodeDataNodeEntry } from "../name-node";
 import { listUnmonitoredNameNodes } from "../unmonitored";
 import {
   listActiveNameNodes,
   findActiveNameNode,
   findFailoverController,
   findDaemon,
-  getFileSystemView,
+  getActiveNameNodeStatus,
   isJournalUnformatted,
   getJournalQuorumSize,
   listInSyncJournalNodes,
-  countWritableJournals,
+  countWritableJournalNodes,
   findNameNode,
-  heartbeatWarningMs,
-  findContactLoss,
-  listReadinessBlockers,
+  dataNodeHeartbeatWarningMs,
+  findNameNodeContactLoss,
+  listFailoverReadinessBlockers,
   type HdfsSnapshot,
 } from "../snapshot";
 import { lacksZooKeeperSession } from "../takeover";
-import { balancerChecks } from "./balancer-checks";
-import { takeOverChecks } from "./take-over-checks";
+import { balancerConditionChecks } from "./balancer-checks";
+import { nameNodeTakeoverChecks } from "./take-over-checks";
 
 function getDataNodeAdminState(now: HdfsSnapshot, member: string, name: string): string | undefined {
   const answer = findNameNode(now, member)?.answer;
@@ -37,7 +37,7 @@ function getDataNodeAdminState(now: HdfsSnapshot, member: string, name: string):
 }
 
 /** Lists the forms in which an exclude file may name a DataNode: host name or IP address, with or without the port. */
-export function listDataNodeAliases({ name, address }: Pick<ListedDataNode, "name" | "address">): readonly string[] {
+export function listDataNodeExcludeFileNames({ name, address }: Pick<NameNodeDataNodeEntry, "name" | "address">): readonly string[] {
   return [name, address].flatMap((one) => [one, parseAddress(one, 0).host]);
 }
 
@@ -45,12 +45,12 @@ export function listDataNodeAliases({ name, address }: Pick<ListedDataNode, "nam
  * Returns the entries of a NameNode's exclude file for this DataNode and for the others; null if the file could not be
  * read.
  */
-export function readDataNodeExclusion(
+export function readDataNodeExcludeEntries(
   now: HdfsSnapshot,
   { member, name }: ExcludeEntryParams,
 ): ExcludeFileEntries | null {
-  const dataNode = getFileSystemView(now)?.dataNodes.find((one) => one.name === name) ?? { name, address: name };
-  return partitionExcludeEntries(findNameNode(now, member)?.excluded ?? null, listDataNodeAliases(dataNode));
+  const dataNode = getActiveNameNodeStatus(now)?.dataNodes.find((one) => one.name === name) ?? { name, address: name };
+  return partitionExcludeEntries(findNameNode(now, member)?.excluded ?? null, listDataNodeExcludeFileNames(dataNode));
 }
 
 /**
@@ -80,13 +80,13 @@ export const {
   judges: hdfsEvaluators,
 } = defineConditions<HdfsSnapshot>("hdfs")({
   ...createProcessChecks("hdfs", findDaemon),
-  ...balancerChecks,
-  ...takeOverChecks,
+  ...balancerConditionChecks,
+  ...nameNodeTakeoverChecks,
   /**
    * Passes if the member is the only active NameNode. All other NameNodes must be readable, because an unreadable one
    * may also be active.
    */
-  active: (now, { member }: MemberParams): Message | null => {
+  active: (now, { member }: MemberConditionParams): Message | null => {
     const unreadable = checkNameNodesReadable(now);
     if (unreadable !== null) return unreadable;
     const active = listActiveNameNodes(now).map((one) => one.member);
@@ -98,16 +98,16 @@ export const {
   noneActive: (now): Message | null =>
     listActiveNameNodes(now).length === 0 ? checkRolesKnown(now) : createMessage("hdfs/one-is-active"),
   rolesTold: checkRolesKnown,
-  standby: (now, { member }: MemberParams) =>
+  standby: (now, { member }: MemberConditionParams) =>
     findDaemon(now, member)?.memberState.kind === "standby" ? null : createMessage("hdfs/not-standby", { member }),
-  observer: (now, { member }: MemberParams) =>
+  observer: (now, { member }: MemberConditionParams) =>
     findDaemon(now, member)?.memberState.kind === "observer" ? null : createMessage("hdfs/not-observer", { member }),
   /**
    * Passes if no block is missing and no counted replica is on an offline DataNode. A NameNode that starts with missing
    * blocks stays in safe mode.
    */
   noneMissing: (now): Message | null => {
-    const view = getFileSystemView(now);
+    const view = getActiveNameNodeStatus(now);
     if (view === null) return createMessage("hdfs/no-one-active");
     const [missing, away] = [view.blocks.missing + view.blocks.unreported, getOfflineDataNodes(now).counted.length];
     return missing + away === 0 ? null : createMessage("hdfs/would-stay-in-safe-mode", { missing, away });
@@ -116,7 +116,7 @@ export const {
    * Passes if the NameNode reports that it is ready to become active and a quorum of JournalNodes has the latest
    * transactions.
    */
-  ready: (now, { member }: MemberParams): Message | null => {
+  ready: (now, { member }: MemberConditionParams): Message | null => {
     const nameNode = findNameNode(now, member);
     if (nameNode === null) return createMessage("hdfs/not-standby", { member });
     const active = findActiveNameNode(now);
@@ -124,15 +124,15 @@ export const {
       one?.answer.kind === "value" ? one.answer.value.clusterId : null,
     );
     if (own !== theirs && own !== null && theirs !== null) return createMessage("hdfs/of-another-cluster", { member });
-    const [reason] = listReadinessBlockers(now, nameNode);
+    const [reason] = listFailoverReadinessBlockers(now, nameNode);
     if (reason !== undefined || active === null) return reason ?? null;
     // Checks that the hosts of the standby and the active NameNode can reach each other. During a failover, the
     // standby's failover controller must ask the other controller to step down.
-    const silence = findContactLoss(now, nameNode, active);
+    const silence = findNameNodeContactLoss(now, nameNode, active);
     return silence === null ? null : createMessage("hdfs/unheard", { ...silence });
   },
   /** Passes if the NameNode's failover controller is running and has a ZooKeeper session. */
-  controlled: (now, { member }: MemberParams): Message | null => {
+  controlled: (now, { member }: MemberConditionParams): Message | null => {
     const nameNode = findNameNode(now, member);
     const controller = nameNode === null ? null : findFailoverController(now, nameNode);
     if (controller?.memberState.kind !== "running") return createMessage("hdfs/not-controlled", { member });
@@ -149,7 +149,7 @@ export const {
     const members = [...left.map(({ member }) => member), ...listUnmonitoredNameNodes(now, false)].join(", ");
     return members === "" ? null : createMessage("hdfs/may-be-controlled", { members });
   },
-  runs: (now, { member }: MemberParams): Message | null => {
+  runs: (now, { member }: MemberConditionParams): Message | null => {
     const daemon = findDaemon(now, member);
     const kind = daemon?.memberState.kind;
     const isRunning = kind === "running" || kind === "active" || kind === "standby" || kind === "observer";
@@ -163,7 +163,7 @@ export const {
    * counts replicas on an offline DataNode.
    */
   blocksWhole: (now): Message | null => {
-    const view = getFileSystemView(now);
+    const view = getActiveNameNodeStatus(now);
     if (view === null) return createMessage("hdfs/no-one-active");
     const lowRedundancy = view.blocks.lowRedundancy + view.blocks.pending;
     const missing = view.blocks.missing + view.blocks.unreported;
@@ -178,18 +178,18 @@ export const {
    * Passes if the active NameNode has had a recent heartbeat from the DataNode. Being listed is not enough, because a
    * stopped DataNode stays listed for ten minutes or more.
    */
-  heard: (now, { member }: MemberParams): Message | null => {
+  heard: (now, { member }: MemberConditionParams): Message | null => {
     const dataNode = findDaemon(now, member);
     const name = dataNode?.kind === "datanode" && dataNode.answer.kind === "value" ? dataNode.answer.value.name : null;
-    const isListed = getFileSystemView(now)?.dataNodes.some(
-      (one) => one.name === name && !one.isDead && one.silentMs < heartbeatWarningMs,
+    const isListed = getActiveNameNodeStatus(now)?.dataNodes.some(
+      (one) => one.name === name && !one.isDead && one.silentMs < dataNodeHeartbeatWarningMs,
     );
     return isListed === true ? null : createMessage("hdfs/not-heard", { member });
   },
   ...createExcludeFileChecks<HdfsSnapshot>(
     "hdfs",
     (now, member) => findNameNode(now, member)?.excluded ?? null,
-    readDataNodeExclusion,
+    readDataNodeExcludeEntries,
   ),
   /** Passes if the NameNode reports the DataNode as decommissioning or decommissioned. */
   emptying: (now, { member, name }: ExcludeEntryParams): Message | null =>
@@ -201,7 +201,7 @@ export const {
       ? null
       : createMessage("hdfs/not-in-service", { member, name }),
   /** Passes if the other JournalNodes that have the latest transactions form a quorum without this one. */
-  journalsWithout: (now, { member }: MemberParams): Message | null => {
+  journalsWithout: (now, { member }: MemberConditionParams): Message | null => {
     const has = listInSyncJournalNodes(now).filter((one) => one.member !== member).length;
     const needs = getJournalQuorumSize(now) ?? 0;
     return has < needs ? createMessage("hdfs/journals-short", { has, needs }) : null;
@@ -211,7 +211,7 @@ export const {
    * next write.
    */
   journalMajority: (now): Message | null => {
-    const has = Math.min(listInSyncJournalNodes(now).length, countWritableJournals(now) ?? Infinity);
+    const has = Math.min(listInSyncJournalNodes(now).length, countWritableJournalNodes(now) ?? Infinity);
     const needs = getJournalQuorumSize(now) ?? 0;
     return has < needs ? createMessage("hdfs/journals-short", { has, needs }) : null;
   },
@@ -219,27 +219,27 @@ export const {
    * Passes if the NameNode has received more than `after` `rollEdits` calls. The edit log segment number is not used,
    * because it also advances automatically.
    */
-  rolled: (now, { member, after }: MemberParams & { readonly after: number }): Message | null => {
+  rolled: (now, { member, after }: MemberConditionParams & { readonly after: number }): Message | null => {
     const answer = findNameNode(now, member)?.answer;
     if (answer?.kind !== "value") return createMessage("hdfs/not-read", { member });
     return answer.value.manualRollCount > after ? null : createMessage("hdfs/not-rolled", { member });
   },
   /** Passes if the JournalNode has received transactions since it started. */
-  takesWrites: (now, { member }: MemberParams): Message | null => {
+  takesWrites: (now, { member }: MemberConditionParams): Message | null => {
     const answer = now.journalNodes.find((one) => one.member === member)?.answer;
     const taken = answer?.kind === "value" ? answer.value.taken : 0;
     return taken > 0 ? null : createMessage("hdfs/takes-nothing", { member });
   },
-  emptied: (now, { member }: MemberParams): Message | null =>
+  emptied: (now, { member }: MemberConditionParams): Message | null =>
     now.journalNodes.some((one) => one.member === member && isJournalUnformatted(one))
       ? null
       : createMessage("hdfs/has-journal", { member }),
-  formatted: (now, { member }: MemberParams): Message | null => {
+  formatted: (now, { member }: MemberConditionParams): Message | null => {
     const answer = now.journalNodes.find((one) => one.member === member)?.answer;
     return answer?.kind === "value" ? null : (answer?.reason ?? createMessage("hdfs/does-not-run", { member }));
   },
   /** Passes if the DataNode has sent a block report to every reachable NameNode since it started. */
-  reported: (now, { member }: MemberParams): Message | null => {
+  reported: (now, { member }: MemberConditionParams): Message | null => {
     const dataNode = findDaemon(now, member);
     const answer = dataNode?.kind === "datanode" ? dataNode.answer : null;
     if (answer?.kind !== "value") return createMessage("hdfs/not-reported", { member });
@@ -258,17 +258,17 @@ export const {
    */
   allWell: (now): Message | null => checkClusterHealthy(now),
   /** Passes if the NameNode has written a checkpoint later than `after`. */
-  checkpointed: (now, { member, after }: MemberParams & { readonly after: number }): Message | null => {
+  checkpointed: (now, { member, after }: MemberConditionParams & { readonly after: number }): Message | null => {
     const answer = findNameNode(now, member)?.answer;
     if (answer?.kind !== "value") return createMessage("hdfs/not-read", { member });
     return answer.value.checkpointAt > after ? null : createMessage("hdfs/not-checkpointed", { member });
   },
-  safeModeOn: (now, { member }: MemberParams): Message | null => {
+  safeModeOn: (now, { member }: MemberConditionParams): Message | null => {
     const answer = findNameNode(now, member)?.answer;
     if (answer?.kind !== "value") return createMessage("hdfs/not-read", { member });
     return answer.value.safeMode === "" ? createMessage("hdfs/no-safe-mode", { member }) : null;
   },
-  safeModeOff: (now, { member }: MemberParams): Message | null => {
+  safeModeOff: (now, { member }: MemberConditionParams): Message | null => {
     const answer = findNameNode(now, member)?.answer;
     if (answer?.kind !== "value") return createMessage("hdfs/not-read", { member });
     return answer.value.safeMode === "" ? null : createMessage("hdfs/in-safe-mode", { member });

@@ -1,21 +1,21 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { PlannedSteps, RecoveryAction, Step } from "../../api/recovery";
 import { buildExcludeEditStep, type ExcludeFileEdit } from "../../shared/hadoop/exclude-file";
-import { listPendingChangeBlockers, type WorkerNode } from "../../shared/hadoop/refresh";
-import { listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
-import type { ListedDataNode } from "../name-node";
+import { checkUnappliedExcludeEdits, type WorkerDecommissionState } from "../../shared/hadoop/refresh";
+import { listCurrentRoleConditions, emptyPlannedSteps } from "../../shared/member-process";
+import type { NameNodeDataNodeEntry } from "../name-node";
 import { listUnmonitoredNameNodes } from "../unmonitored";
-import { serviceNames } from "../settings";
+import { hdfsDaemonDisplayNames } from "../settings";
 import {
   findActiveNameNode,
-  findDataNodeMember,
-  getFileSystemView,
+  findDataNodeMemberName,
+  getActiveNameNodeStatus,
   getDefaultReplication,
   type HdfsSnapshot,
   type NameNode,
 } from "../snapshot";
-import { buildDfsAdminEffect } from "./admin";
-import { checks, conditions, readDataNodeExclusion, listDataNodeAliases } from "./conditions";
+import { buildDfsAdminOperation } from "./admin";
+import { checks, conditions, readDataNodeExcludeEntries, listDataNodeExcludeFileNames } from "./conditions";
 
 const deadlineMs = 30_000;
 
@@ -52,7 +52,7 @@ export const decommissionDataNode: RecoveryAction<HdfsSnapshot> = {
   risk: "R1",
   answers: [],
   verifyWithinMs: 60_000,
-  objections: listRefreshBlockers,
+  objections: listRefreshNodesBlockers,
   targets: (snapshot) => {
     const serving = listDataNodes(snapshot)
       .filter(({ isDead, state }) => !isDead && state === "In Service")
@@ -64,7 +64,7 @@ export const decommissionDataNode: RecoveryAction<HdfsSnapshot> = {
       objections: [
         ...(one.space === null ? [createMessage("probe/not-told")] : []),
         ...checkErasureCoding(snapshot, serving.length),
-        ...listCapacityBlockers({
+        ...listDecommissionCapacityBlockers({
           ...others,
           roomBytes: roomBytes - (one.space?.remainingBytes ?? 0),
           neededBytes: one.space?.usedBytes ?? 0,
@@ -81,7 +81,7 @@ export const recommissionDataNode: RecoveryAction<HdfsSnapshot> = {
   risk: "R1",
   answers: ["hdfs/DataNodeEmptying"],
   verifyWithinMs: 60_000,
-  objections: listRefreshBlockers,
+  objections: listRefreshNodesBlockers,
   targets: (snapshot) =>
     listDataNodes(snapshot)
       .filter(({ state }) => state.startsWith("Decommission"))
@@ -89,21 +89,21 @@ export const recommissionDataNode: RecoveryAction<HdfsSnapshot> = {
   plan: (snapshot, target) => planExcludeChange(snapshot, target, recommissionChange),
 };
 
-const listDataNodes = (snapshot: HdfsSnapshot): readonly ListedDataNode[] =>
-  getFileSystemView(snapshot)?.dataNodes ?? [];
-const getTargetName = (snapshot: HdfsSnapshot, one: ListedDataNode): string =>
-  findDataNodeMember(snapshot, one) ?? one.name;
+const listDataNodes = (snapshot: HdfsSnapshot): readonly NameNodeDataNodeEntry[] =>
+  getActiveNameNodeStatus(snapshot)?.dataNodes ?? [];
+const getTargetName = (snapshot: HdfsSnapshot, one: NameNodeDataNodeEntry): string =>
+  findDataNodeMemberName(snapshot, one) ?? one.name;
 
-export function listDataNodeWorkers(snapshot: HdfsSnapshot): readonly WorkerNode[] {
+export function listDataNodeDecommissionStates(snapshot: HdfsSnapshot): readonly WorkerDecommissionState[] {
   return listDataNodes(snapshot).map((one) => ({
     name: one.name,
-    ways: listDataNodeAliases(one),
+    ways: listDataNodeExcludeFileNames(one),
     isServing: !one.isDead && one.state === "In Service",
     isOnlyExcluded: !one.isDead && one.state.startsWith("Decommission"),
   }));
 }
 
-export function listRefreshBlockers(snapshot: HdfsSnapshot): readonly Message[] {
+export function listRefreshNodesBlockers(snapshot: HdfsSnapshot): readonly Message[] {
   const { nameNodes } = snapshot;
   const active = findActiveNameNode(snapshot);
   if (active === null) return [createMessage("hdfs/no-one-active")];
@@ -111,7 +111,7 @@ export function listRefreshBlockers(snapshot: HdfsSnapshot): readonly Message[] 
   // service after the next failover.
   const unmonitored = listUnmonitoredNameNodes(snapshot, false);
   return [
-    ...unmonitored.map((name) => createMessage("hdfs/DaemonNotFound", { service: serviceNames.namenode, name })),
+    ...unmonitored.map((name) => createMessage("hdfs/DaemonNotFound", { service: hdfsDaemonDisplayNames.namenode, name })),
     ...nameNodes.flatMap(({ member }) => checks.runs(snapshot, { member }) ?? []),
     ...nameNodes
       .filter(({ memberConfig }) => memberConfig.settings.excludeFile === "")
@@ -124,7 +124,7 @@ export function listRefreshBlockers(snapshot: HdfsSnapshot): readonly Message[] 
  * block of a group needs its own DataNode. A policy that needs more is ignored, because it cannot be in full use.
  */
 function checkErasureCoding(snapshot: HdfsSnapshot, servingCount: number): readonly Message[] {
-  const widths = (getFileSystemView(snapshot)?.erasureCoding ?? []).map(({ data, parity }) => data + parity);
+  const widths = (getActiveNameNodeStatus(snapshot)?.erasureCoding ?? []).map(({ data, parity }) => data + parity);
   return widths.includes(servingCount)
     ? [createMessage("hdfs/too-few-for-erasure-coding", { width: servingCount })]
     : [];
@@ -134,7 +134,7 @@ function checkErasureCoding(snapshot: HdfsSnapshot, servingCount: number): reado
  * Lists the reasons why decommissioning a DataNode could never finish: fewer DataNodes would remain than the
  * replication factor, or they have too little free space.
  */
-export function listCapacityBlockers({
+export function listDecommissionCapacityBlockers({
   left,
   replication,
   roomBytes,
@@ -154,11 +154,11 @@ function planExcludeChange(snapshot: HdfsSnapshot, target: string, change: Exclu
   const { name } = dataNode;
   const lists = nameNodes.map((master) => {
     const { member } = master;
-    const others = readDataNodeExclusion(snapshot, { member, name })?.others ?? "";
+    const others = readDataNodeExcludeEntries(snapshot, { member, name })?.others ?? "";
     return {
       master,
       name,
-      ways: listDataNodeAliases(dataNode),
+      ways: listDataNodeExcludeFileNames(dataNode),
       othersKept: conditions.othersKept({ member, name, others }),
     };
   });
@@ -170,13 +170,13 @@ function planExcludeChange(snapshot: HdfsSnapshot, target: string, change: Exclu
   return {
     steps,
     warnings: [createMessage("hdfs/warning.exclude-file", { files }), createMessage("hdfs/warning.include-file")],
-    objections: listPendingChangeBlockers(
+    objections: checkUnappliedExcludeEdits(
       "hdfs",
       findActiveNameNode(snapshot)?.excluded ?? null,
-      listDataNodeWorkers(snapshot),
+      listDataNodeDecommissionStates(snapshot),
       name,
     ),
-    assumptions: listRoleAssumptions("hdfs", nameNodes),
+    assumptions: listCurrentRoleConditions("hdfs", nameNodes),
     // Lists the last step's postconditions first, because the first goal is shown as the headline of the recovery
     // result.
     goal: steps.toReversed().flatMap(({ postconditions }) => postconditions),
@@ -191,7 +191,7 @@ function buildRefreshStep(
   return {
     title: createMessage("hdfs/step.refreshNodes", { member }),
     node,
-    effect: buildDfsAdminEffect(memberConfig, { method: "refreshNodes" }, "-refreshNodes"),
+    effect: buildDfsAdminOperation(memberConfig, { method: "refreshNodes" }, "-refreshNodes"),
     changes: true,
     deadlineMs,
     preconditions: [conditions.runs(member), change.written({ member, name }), othersKept],

@@ -1,18 +1,18 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction, Step } from "../../api/recovery";
-import { buildCliEffect, buildRpcOrCliEffect, listCliBlockers } from "../../shared/hadoop/command-line";
+import { buildHadoopCliOperation, buildHadoopRpcOrCliOperation, checkHadoopCliAvailable } from "../../shared/hadoop/command-line";
 import { parseAddress, formatAddress } from "../../shared/hadoop/configuration";
-import { listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
+import { listCurrentRoleConditions, emptyPlannedSteps } from "../../shared/member-process";
 import {
   balanceThresholdPercent,
   sumMovedBytes,
-  getDiskPlan,
-  planBlockMoves,
-  computeMaxDeviation,
-  listVolumeStores,
+  getDiskBalancerPlan,
+  planHdfsBlockMoves,
+  computeMaxUtilizationDeviation,
+  listVolumeStorageUsage,
 } from "../utilization";
-import { dataNodeProtocol } from "../probes";
-import { buildRpcLogin, type HdfsMemberConfig } from "../settings";
+import { dataNodeRpcProtocolName } from "../probes";
+import { buildHdfsRpcLogin, type HdfsMemberConfig } from "../settings";
 import { findActiveNameNode, findDaemon, type HdfsSnapshot } from "../snapshot";
 import { checks, conditions } from "./conditions";
 
@@ -52,23 +52,23 @@ export const startDiskBalancer: RecoveryAction<HdfsSnapshot> = {
   },
   targets: (snapshot) =>
     snapshot.dataNodes
-      .filter((one) => computeMaxDeviation(listVolumeStores(one)) > balanceThresholdPercent)
+      .filter((one) => computeMaxUtilizationDeviation(listVolumeStorageUsage(one)) > balanceThresholdPercent)
       .map((one) => ({
         target: one.member,
-        objections: [...listCliBlockers("hdfs", one.memberConfig), checks.disksIdle(snapshot, one)].filter(
+        objections: [...checkHadoopCliAvailable("hdfs", one.memberConfig), checks.disksIdle(snapshot, one)].filter(
           (why) => why !== null,
         ),
       })),
 
   plan: (snapshot, target) => {
     const dataNode = findDaemon(snapshot, target);
-    const before = getDiskPlan(dataNode);
+    const before = getDiskBalancerPlan(dataNode);
     if (dataNode?.kind !== "datanode" || before === null) return emptyPlannedSteps;
     const { node, memberConfig } = dataNode;
     const step: Step = {
       title: createMessage("hdfs/start-disk-balancer.on", { target }),
       node,
-      effect: buildCliEffect(
+      effect: buildHadoopCliOperation(
         memberConfig,
         ["diskbalancer", "-plan", getHostName(memberConfig), "-thresholdPercentage", String(planThresholdPercent)],
         diskBalancerScript,
@@ -83,10 +83,10 @@ export const startDiskBalancer: RecoveryAction<HdfsSnapshot> = {
       steps: [step],
       warnings: [
         createMessage("hdfs/warning.disk-balancer", {
-          totalBytes: sumMovedBytes(planBlockMoves(listVolumeStores(dataNode), 0)),
+          totalBytes: sumMovedBytes(planHdfsBlockMoves(listVolumeStorageUsage(dataNode), 0)),
         }),
       ],
-      assumptions: listRoleAssumptions("hdfs", [dataNode]),
+      assumptions: listCurrentRoleConditions("hdfs", [dataNode]),
       goal: step.postconditions,
     };
   },
@@ -100,23 +100,23 @@ export const stopDiskBalancer: RecoveryAction<HdfsSnapshot> = {
   objections: () => [],
   targets: ({ dataNodes }) =>
     dataNodes
-      .filter((one) => getDiskPlan(one)?.isRunning === true)
+      .filter((one) => getDiskBalancerPlan(one)?.isRunning === true)
       .map(({ member }) => ({ target: member, objections: [] })),
 
   plan: (snapshot, target) => {
     const dataNode = findDaemon(snapshot, target);
-    const plan = getDiskPlan(dataNode);
+    const plan = getDiskBalancerPlan(dataNode);
     if (dataNode === null || plan === null) return emptyPlannedSteps;
     const { node, memberConfig } = dataNode;
     const step: Step = {
       title: createMessage("hdfs/stop-disk-balancer.on", { target }),
       node,
-      effect: buildRpcOrCliEffect(
+      effect: buildHadoopRpcOrCliOperation(
         memberConfig,
         {
           kind: "hadoop",
-          login: buildRpcLogin(memberConfig),
-          protocol: dataNodeProtocol,
+          login: buildHdfsRpcLogin(memberConfig),
+          protocol: dataNodeRpcProtocolName,
           method: "cancelDiskBalancerPlan",
           request: { 1: plan.id },
         },
@@ -137,7 +137,7 @@ export const stopDiskBalancer: RecoveryAction<HdfsSnapshot> = {
     return {
       steps: [step],
       warnings: [],
-      assumptions: listRoleAssumptions("hdfs", [dataNode]),
+      assumptions: listCurrentRoleConditions("hdfs", [dataNode]),
       goal: step.postconditions,
     };
   },

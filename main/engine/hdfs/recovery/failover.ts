@@ -1,8 +1,8 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { StepEffect, RecoveryAction } from "../../api/recovery";
-import { buildRpcOrCliEffect } from "../../shared/hadoop/command-line";
-import { listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
-import { buildRpcLogin } from "../settings";
+import type { RecoveryStepCommand, RecoveryAction } from "../../api/recovery";
+import { buildHadoopRpcOrCliOperation } from "../../shared/hadoop/command-line";
+import { listCurrentRoleConditions, emptyPlannedSteps } from "../../shared/member-process";
+import { buildHdfsRpcLogin } from "../settings";
 import {
   findActiveNameNode,
   findFailoverController,
@@ -58,7 +58,7 @@ export const failover: RecoveryAction<HdfsSnapshot> = {
     if (from === null || to === null) return emptyPlannedSteps;
     const plan = {
       warnings: [createMessage("hdfs/warning.clients-wait", { member: target })],
-      assumptions: listRoleAssumptions("hdfs", snapshot.nameNodes),
+      assumptions: listCurrentRoleConditions("hdfs", snapshot.nameNodes),
       goal: [conditions.active(to.member), conditions.standby(from.member)],
     };
     if (isAutoFailoverEnabled(snapshot) === false) return { ...plan, steps: buildManualFailoverSteps(from, to) };
@@ -92,15 +92,15 @@ function buildGracefulFailover(
   { memberConfig }: FailoverController,
   source: NameNode,
   candidate: NameNode,
-): StepEffect {
+): RecoveryStepCommand {
   const call = {
     kind: "hadoop",
-    login: buildRpcLogin(memberConfig),
+    login: buildHdfsRpcLogin(memberConfig),
     protocol: "org.apache.hadoop.ha.ZKFCProtocol",
     method: "gracefulFailover",
   } as const;
   const ids = [source, candidate].map((one) => one.memberConfig.settings.nameNodeId);
-  return buildRpcOrCliEffect(candidate.memberConfig, call, [
+  return buildHadoopRpcOrCliOperation(candidate.memberConfig, call, [
     "haadmin",
     "-ns",
     memberConfig.settings.nameservice,

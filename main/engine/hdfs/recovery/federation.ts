@@ -19,7 +19,7 @@ const nameserviceLocalActions = [
  * Wraps a recovery action so that, in a federated cluster, it refuses to change a running DataNode or JournalNode.
  * Those daemons also serve other nameservices, whose health is not checked here.
  */
-export function limitInFederation(recovery: RecoveryAction<HdfsSnapshot>): RecoveryAction<HdfsSnapshot> {
+export function blockUnsafeFederatedRecovery(recovery: RecoveryAction<HdfsSnapshot>): RecoveryAction<HdfsSnapshot> {
   if (nameserviceLocalActions.includes(recovery.action)) return recovery;
   const isFederated = ({ daemons }: HdfsSnapshot): boolean =>
     daemons.some(({ memberConfig }) => memberConfig.settings.otherNameNodes !== "");

@@ -1,8 +1,8 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { StepEffect, PlannedSteps, RecoveryAction, Step } from "../../api/recovery";
-import { listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
+import type { RecoveryStepCommand, PlannedSteps, RecoveryAction, Step } from "../../api/recovery";
+import { listCurrentRoleConditions, emptyPlannedSteps } from "../../shared/member-process";
 import type { JournalStorageInfo } from "../journal-node";
-import { getJournalId, buildRpcLogin } from "../settings";
+import { getJournalId, buildHdfsRpcLogin } from "../settings";
 import {
   listActiveNameNodes,
   findActiveNameNode,
@@ -12,7 +12,7 @@ import {
   type JournalNode,
   type NameNode,
 } from "../snapshot";
-import { buildDfsAdminEffect } from "./admin";
+import { buildDfsAdminOperation } from "./admin";
 import { checks, conditions } from "./conditions";
 
 /** The timeout of a JournalNode recovery step. It allows for JournalNode metrics being up to ten seconds old. */
@@ -22,7 +22,7 @@ const deadlineMs = 60_000;
  * Builds a step that starts a new edit log segment, like `hdfs dfsadmin -rollEdits`. A JournalNode can rejoin only at
  * the start of a segment.
  */
-export function buildNewSegmentStep(active: NameNode, taker: string): Step {
+export function buildJournalResyncStep(active: NameNode, taker: string): Step {
   const { member } = active;
   return {
     ...buildRollEditsStep(active),
@@ -66,7 +66,7 @@ export const rollEdits: RecoveryAction<HdfsSnapshot> = {
     return {
       steps: [step],
       warnings: [],
-      assumptions: listRoleAssumptions("hdfs", snapshot.nameNodes),
+      assumptions: listCurrentRoleConditions("hdfs", snapshot.nameNodes),
       goal: step.postconditions,
     };
   },
@@ -78,7 +78,7 @@ function buildRollEditsStep({
 }: NameNode): Omit<Step, "title" | "preconditions" | "postconditions"> {
   return {
     node,
-    effect: buildDfsAdminEffect(memberConfig, { method: "rollEdits" }, "-rollEdits"),
+    effect: buildDfsAdminOperation(memberConfig, { method: "rollEdits" }, "-rollEdits"),
     changes: true,
     deadlineMs,
     undo: { kind: "needless", reason: createMessage("hdfs/no-undo.segment") },
@@ -135,9 +135,9 @@ function planJournalFormat(snapshot: HdfsSnapshot, target: string): PlannedSteps
     undo: { kind: "needless", reason: createMessage("hdfs/no-undo.formatted", { member: target }) },
   };
   return {
-    steps: [formatStep, buildNewSegmentStep(active, target)],
+    steps: [formatStep, buildJournalResyncStep(active, target)],
     warnings: [createMessage("hdfs/warning.history", { member: target })],
-    assumptions: listRoleAssumptions("hdfs", snapshot.nameNodes),
+    assumptions: listCurrentRoleConditions("hdfs", snapshot.nameNodes),
     goal: [conditions.formatted(target), conditions.takesWrites(target)],
   };
 }
@@ -155,7 +155,7 @@ function findAgreedStorageInfo(snapshot: HdfsSnapshot): JournalStorageInfo | nul
 function buildFormatEffect(
   { memberConfig }: JournalNode,
   mark: JournalStorageInfo & { readonly blockPoolId: string; readonly version: string },
-): StepEffect {
+): RecoveryStepCommand {
   const storage = {
     // The negative layout version is sent as an unsigned 32-bit integer (two's complement).
     1: mark.layoutVersion + 2 ** 32,
@@ -165,7 +165,7 @@ function buildFormatEffect(
   };
   return {
     kind: "hadoop",
-    login: buildRpcLogin(memberConfig),
+    login: buildHdfsRpcLogin(memberConfig),
     protocol: "org.apache.hadoop.hdfs.qjournal.protocol.QJournalProtocol",
     method: "format",
     request: {

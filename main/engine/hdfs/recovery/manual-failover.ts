@@ -1,9 +1,9 @@
 import { createMessage } from "../../../../contract/i18n/message";
-import type { StepEffect, Operation, RecoveryAction, Step } from "../../api/recovery";
-import { buildCliEffect } from "../../shared/hadoop/command-line";
+import type { RecoveryStepCommand, Operation, RecoveryAction, Step } from "../../api/recovery";
+import { buildHadoopCliOperation } from "../../shared/hadoop/command-line";
 import { planMemberFencing } from "../../shared/fencing";
-import { listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
-import { buildRpcLogin } from "../settings";
+import { listCurrentRoleConditions, emptyPlannedSteps } from "../../shared/member-process";
+import { buildHdfsRpcLogin } from "../settings";
 import { listActiveNameNodes, findNameNode, type HdfsSnapshot, type NameNode } from "../snapshot";
 import { isAutoFailoverEnabled } from "../takeover";
 import { checks, conditions } from "./conditions";
@@ -14,7 +14,7 @@ const deadlineMs = 60_000;
  * Makes a standby NameNode active, like `hdfs haadmin -transitionToActive`. Without failover controllers, every
  * NameNode starts as a standby and stays one until an operator does this.
  */
-export const makeActive: RecoveryAction<HdfsSnapshot> = {
+export const makeNameNodeActive: RecoveryAction<HdfsSnapshot> = {
   action: "hdfs/make-active",
   risk: "R2",
   answers: ["hdfs/NoActiveNameNode"],
@@ -41,14 +41,14 @@ export const makeActive: RecoveryAction<HdfsSnapshot> = {
     const nameNode = findNameNode(snapshot, target);
     if (nameNode === null) return emptyPlannedSteps;
     const step: Step = {
-      ...buildTransitionToActive(nameNode),
+      ...buildActivateNameNodeOperation(nameNode),
       changes: true,
       undo: { kind: "by", ...buildTransitionToStandby(nameNode) },
     };
     return {
       steps: [step],
       warnings: [],
-      assumptions: listRoleAssumptions("hdfs", snapshot.nameNodes),
+      assumptions: listCurrentRoleConditions("hdfs", snapshot.nameNodes),
       goal: step.postconditions,
     };
   },
@@ -59,7 +59,7 @@ export const makeActive: RecoveryAction<HdfsSnapshot> = {
  * It is refused while any controller is running, because that controller may be activating its own NameNode at the same
  * time.
  */
-export const forceActive: RecoveryAction<HdfsSnapshot> = {
+export const forceNameNodeActive: RecoveryAction<HdfsSnapshot> = {
   action: "hdfs/force-active",
   risk: "R3",
   answers: ["hdfs/NoActiveNameNode"],
@@ -71,7 +71,7 @@ export const forceActive: RecoveryAction<HdfsSnapshot> = {
       (isAutoFailoverEnabled(snapshot) === true ? checks.uncontrolled(snapshot) : createMessage("hdfs/not-automatic"));
     return reason === null ? [] : [reason];
   },
-  targets: (snapshot) => makeActive.targets(snapshot),
+  targets: (snapshot) => makeNameNodeActive.targets(snapshot),
 
   plan: (snapshot, target) => {
     const nameNode = findNameNode(snapshot, target);
@@ -82,7 +82,7 @@ export const forceActive: RecoveryAction<HdfsSnapshot> = {
       preconditions: [...operation.preconditions, conditions.uncontrolled()],
     });
     const step: Step = {
-      ...forceOperation(buildTransitionToActive(nameNode), "transitionToActive"),
+      ...forceOperation(buildActivateNameNodeOperation(nameNode), "transitionToActive"),
       changes: true,
       undo: { kind: "by", ...forceOperation(buildTransitionToStandby(nameNode), "transitionToStandby") },
     };
@@ -94,7 +94,7 @@ export const forceActive: RecoveryAction<HdfsSnapshot> = {
     return {
       steps: [...fencePlans.flatMap(({ steps }) => steps), step],
       warnings: [createMessage("hdfs/warning.forced", { member: target })],
-      assumptions: listRoleAssumptions("hdfs", snapshot.nameNodes),
+      assumptions: listCurrentRoleConditions("hdfs", snapshot.nameNodes),
       goal: step.postconditions,
     };
   },
@@ -109,13 +109,13 @@ export function buildManualFailoverSteps(from: NameNode, to: NameNode): readonly
       preconditions: [...demotion.preconditions, conditions.ready(to.member), conditions.rolesTold()],
       changes: true,
       takesBack: true,
-      undo: { kind: "by", ...buildTransitionToActive(from) },
+      undo: { kind: "by", ...buildActivateNameNodeOperation(from) },
     },
-    { ...buildTransitionToActive(to), changes: true, undo: { kind: "by", ...buildTransitionToStandby(to) } },
+    { ...buildActivateNameNodeOperation(to), changes: true, undo: { kind: "by", ...buildTransitionToStandby(to) } },
   ];
 }
 
-export function buildTransitionToActive(nameNode: NameNode): Operation {
+export function buildActivateNameNodeOperation(nameNode: NameNode): Operation {
   const { member, node } = nameNode;
   return {
     title: createMessage("hdfs/step.makeActive", { member }),
@@ -141,16 +141,16 @@ function buildTransitionToStandby(nameNode: NameNode): Operation {
 
 type Transition = "transitionToActive" | "transitionToStandby";
 
-function buildTransitionEffect({ memberConfig }: NameNode, method: Transition, isForced = false): StepEffect {
+function buildTransitionEffect({ memberConfig }: NameNode, method: Transition, isForced = false): RecoveryStepCommand {
   const { kerberos, nameservice, nameNodeId } = memberConfig.settings;
   const args = ["haadmin", "-ns", nameservice, `-${method}`];
   // Pipes `Y` to `hdfs haadmin`, because `--forcemanual` prompts for confirmation.
   if (kerberos && isForced)
-    return buildCliEffect(memberConfig, [...args, "--forcemanual", nameNodeId], 'echo Y | "$0" "$@"');
-  if (kerberos) return buildCliEffect(memberConfig, [...args, nameNodeId]);
+    return buildHadoopCliOperation(memberConfig, [...args, "--forcemanual", nameNodeId], 'echo Y | "$0" "$@"');
+  if (kerberos) return buildHadoopCliOperation(memberConfig, [...args, nameNodeId]);
   return {
     kind: "hadoop",
-    login: buildRpcLogin(memberConfig),
+    login: buildHdfsRpcLogin(memberConfig),
     protocol: "org.apache.hadoop.ha.HAServiceProtocol",
     method,
     // The request source is USER (0) or USER_FORCED (1). With automatic failover enabled, a NameNode rejects an

@@ -1,12 +1,12 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { PlannedSteps, RecoveryAction, Step } from "../../api/recovery";
 import { formatExcludeList } from "../../shared/hadoop/exclude-file";
-import { previewNodeRefresh } from "../../shared/hadoop/refresh";
-import { listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
-import { findActiveNameNode, getFileSystemView, getDefaultReplication, type HdfsSnapshot } from "../snapshot";
-import { buildDfsAdminEffect } from "./admin";
+import { previewExcludeFileReload } from "../../shared/hadoop/refresh";
+import { listCurrentRoleConditions, emptyPlannedSteps } from "../../shared/member-process";
+import { findActiveNameNode, getActiveNameNodeStatus, getDefaultReplication, type HdfsSnapshot } from "../snapshot";
+import { buildDfsAdminOperation } from "./admin";
 import { checks, conditions } from "./conditions";
-import { listRefreshBlockers, listCapacityBlockers, listDataNodeWorkers } from "./decommission";
+import { listRefreshNodesBlockers, listDecommissionCapacityBlockers, listDataNodeDecommissionStates } from "./decommission";
 
 const rejectionWatchMs = 10_000;
 
@@ -19,7 +19,7 @@ export const refreshNodes: RecoveryAction<HdfsSnapshot> = {
   risk: "R2",
   answers: [],
   verifyWithinMs: 60_000,
-  objections: listRefreshBlockers,
+  objections: listRefreshNodesBlockers,
   targets: () => [{ target: "all", objections: [] }],
   plan: planRefreshNodes,
 };
@@ -29,13 +29,13 @@ function planRefreshNodes(snapshot: HdfsSnapshot): PlannedSteps {
   const excluded = findActiveNameNode(snapshot)?.excluded ?? null;
   if (excluded === null) return emptyPlannedSteps;
   if (excluded.kind !== "value") return { ...emptyPlannedSteps, objections: [excluded.reason] };
-  const { leaving, returning, warnings } = previewNodeRefresh("hdfs", excluded.value, listDataNodeWorkers(snapshot));
+  const { leaving, returning, warnings } = previewExcludeFileReload("hdfs", excluded.value, listDataNodeDecommissionStates(snapshot));
   const lists = nameNodes.map(({ member }) => ({ member, names: formatExcludeList(excluded.value) }));
   const listsMatch = lists.map((one) => conditions.listIs(one));
   const steps = nameNodes.map(({ member, node, memberConfig }): Step => ({
     title: createMessage("hdfs/step.readLists", { member }),
     node,
-    effect: buildDfsAdminEffect(memberConfig, { method: "refreshNodes" }, "-refreshNodes"),
+    effect: buildDfsAdminOperation(memberConfig, { method: "refreshNodes" }, "-refreshNodes"),
     changes: leaving.length + returning.length > 0,
     deadlineMs: 30_000,
     preconditions: [conditions.runs(member), ...listsMatch],
@@ -61,7 +61,7 @@ function planRefreshNodes(snapshot: HdfsSnapshot): PlannedSteps {
       ...lists.flatMap((one) => checks.listIs(snapshot, one) ?? []),
       ...listDecommissionBlockers(snapshot, leaving, returning),
     ],
-    assumptions: listRoleAssumptions("hdfs", nameNodes),
+    assumptions: listCurrentRoleConditions("hdfs", nameNodes),
     goal: [...steps.flatMap(({ postconditions }) => postconditions), ...listsMatch, ...stillRunning],
   };
 }
@@ -72,12 +72,12 @@ function listDecommissionBlockers(
   returning: readonly string[],
 ): readonly Message[] {
   if (leaving.length === 0) return [];
-  const all = getFileSystemView(snapshot)?.dataNodes ?? [];
+  const all = getActiveNameNodeStatus(snapshot)?.dataNodes ?? [];
   const staying = all.filter(
     ({ name, isDead, state }) =>
       returning.includes(name) || (!isDead && state === "In Service" && !leaving.includes(name)),
   );
-  return listCapacityBlockers({
+  return listDecommissionCapacityBlockers({
     left: staying.length,
     replication: getDefaultReplication(snapshot),
     roomBytes: staying.reduce((sum, { space }) => sum + (space?.remainingBytes ?? 0), 0),

@@ -4,12 +4,12 @@ import {
   listControlBlockers,
   getHungPid,
   isUnknownState,
-  listRoleAssumptions,
+  listCurrentRoleConditions,
   emptyPlannedSteps,
   createProcessSteps,
 } from "../../shared/member-process";
-import { findForeignClusterId } from "../offline-data-nodes";
-import { findEditsBacklog } from "../health/service";
+import { findMismatchedClusterId } from "../offline-data-nodes";
+import { findExcessiveEditLogBacklog } from "../health/service";
 import {
   findActiveNameNode,
   findFailoverController,
@@ -22,13 +22,13 @@ import {
   hasSingleNameNode,
 } from "../snapshot";
 import { checks, conditions } from "./conditions";
-import { buildNewSegmentStep, findRollEditsBlocker } from "./journals";
+import { buildJournalResyncStep, findRollEditsBlocker } from "./journals";
 
 /**
  * The builders of the steps that stop, start and restart an HDFS daemon. The start timeout is ten minutes, because a
  * NameNode loads its entire fsimage before it responds.
  */
-export const daemonSteps = createProcessSteps("hdfs", conditions, { stopMs: 100_000, startMs: 600_000 });
+export const hdfsDaemonStepBuilders = createProcessSteps("hdfs", conditions, { stopMs: 100_000, startMs: 600_000 });
 
 /** Restarts a running daemon, starts a stopped one, or kills and restarts a hung one. */
 export const restartDaemon: RecoveryAction<HdfsSnapshot> = {
@@ -83,26 +83,26 @@ export const restartDaemon: RecoveryAction<HdfsSnapshot> = {
       active !== null &&
       findRollEditsBlocker(snapshot, target) === null &&
       (isRunning || !active.memberConfig.settings.kerberos)
-        ? [buildNewSegmentStep(active, target)]
+        ? [buildJournalResyncStep(active, target)]
         : [];
     const goal = [...recovered, ...segment.flatMap(({ postconditions }) => postconditions)];
     const peerWarnings = listUnreadablePeerWarnings(snapshot, daemon);
     return {
       steps: [
-        ...daemonSteps.restart(daemon, isRunning ? listStopPreconditions(snapshot, daemon) : [], recovered),
+        ...hdfsDaemonStepBuilders.restart(daemon, isRunning ? listStopPreconditions(snapshot, daemon) : [], recovered),
         ...segment,
       ],
-      warnings: daemon.kind === "namenode" ? listNameNodeWarnings(snapshot, daemon) : peerWarnings,
+      warnings: daemon.kind === "namenode" ? listNameNodeRestartWarnings(snapshot, daemon) : peerWarnings,
       ...(peerWarnings.length > 0 && { risk: "R3" }),
-      assumptions: listRoleAssumptions("hdfs", snapshot.nameNodes),
+      assumptions: listCurrentRoleConditions("hdfs", snapshot.nameNodes),
       goal,
     };
   },
 };
 
 /** Lists the warnings shown before a NameNode is stopped or started. */
-export function listNameNodeWarnings(snapshot: HdfsSnapshot, { member, memberState }: HdfsDaemon): readonly Message[] {
-  const count = findEditsBacklog(snapshot);
+export function listNameNodeRestartWarnings(snapshot: HdfsSnapshot, { member, memberState }: HdfsDaemon): readonly Message[] {
+  const count = findExcessiveEditLogBacklog(snapshot);
   const slowStart = count === null ? [] : [createMessage("hdfs/warning.slow-start", { member, count })];
   if (memberState.kind === "stopped" || memberState.kind === "hung") return slowStart;
   if (hasSingleNameNode(snapshot)) return [createMessage("hdfs/warning.only-namenode", { member }), ...slowStart];
@@ -141,7 +141,7 @@ function listRestartBlockers(snapshot: HdfsSnapshot, daemon: HdfsDaemon): readon
   const { member, memberState } = daemon;
   const controlBlockers = listControlBlockers("hdfs", daemon);
   if (isUnknownState(memberState)) return [...controlBlockers, createMessage("hdfs/not-read", { member })];
-  if (daemon.kind === "datanode" && findForeignClusterId(snapshot, daemon) !== null)
+  if (daemon.kind === "datanode" && findMismatchedClusterId(snapshot, daemon) !== null)
     return [...controlBlockers, createMessage("hdfs/of-another-cluster", { member })];
   const needs = getJournalQuorumSize(snapshot) ?? 0;
   const has = countJournalNodes(snapshot) - listFailedJournalNodes(snapshot).length;

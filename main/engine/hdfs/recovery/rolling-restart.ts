@@ -1,12 +1,12 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../api/recovery";
-import { listControlBlockers, listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
+import { listControlBlockers, listCurrentRoleConditions, emptyPlannedSteps } from "../../shared/member-process";
 import {
-  buildLeaderTurn,
+  buildRollingLeaderPlan,
   createRollingRecovery,
-  tagMemberSteps,
-  buildRollingTurns,
-  type RollingTurn,
+  assignStepsToMember,
+  buildRollingMemberPlans,
+  type RollingMemberPlan,
 } from "../../shared/rolling-restart";
 import {
   findActiveNameNode,
@@ -17,7 +17,7 @@ import {
 } from "../snapshot";
 import { checks, conditions } from "./conditions";
 import { failover } from "./failover";
-import { daemonSteps, restartDaemon, listNameNodeWarnings } from "./restart";
+import { hdfsDaemonStepBuilders, restartDaemon, listNameNodeRestartWarnings } from "./restart";
 
 /** The target name that stands for all DataNodes in the "restart all DataNodes" recovery. */
 const allDataNodesTarget = "all";
@@ -45,9 +45,9 @@ export const restartDataNodes: RecoveryAction<HdfsSnapshot> = {
 
   plan: (snapshot) => {
     const steps = snapshot.dataNodes.flatMap((one) =>
-      tagMemberSteps(
+      assignStepsToMember(
         one.member,
-        daemonSteps.restart(
+        hdfsDaemonStepBuilders.restart(
           one,
           [conditions.blocksWhole()],
           [
@@ -62,7 +62,7 @@ export const restartDataNodes: RecoveryAction<HdfsSnapshot> = {
     return {
       steps,
       warnings: [createMessage("hdfs/warning.one-replica")],
-      assumptions: listRoleAssumptions("hdfs", snapshot.nameNodes),
+      assumptions: listCurrentRoleConditions("hdfs", snapshot.nameNodes),
       goal: [conditions.blocksWhole(), ...snapshot.dataNodes.map(({ member }) => conditions.reported(member))],
     };
   },
@@ -78,15 +78,15 @@ export const rollingRestart = createRollingRecovery<HdfsSnapshot>({
     const active = findActiveNameNode(snapshot);
     if (active === null) return [];
     if (hasSingleNameNode(snapshot))
-      return buildRollingTurns(restartDaemon, snapshot, [...snapshot.daemons.filter((one) => one !== active), active]);
+      return buildRollingMemberPlans(restartDaemon, snapshot, [...snapshot.daemons.filter((one) => one !== active), active]);
     const others = snapshot.nameNodes.filter((one) => one !== active);
     const standbys = others.filter(({ memberState }) => memberState.kind !== "observer");
     const last = buildStandbyTurn(snapshot, active);
     return [
-      ...buildRollingTurns(restartDaemon, snapshot, snapshot.journalNodes),
+      ...buildRollingMemberPlans(restartDaemon, snapshot, snapshot.journalNodes),
       ...others.map((one) => buildStandbyTurn(snapshot, one)),
-      ...buildRollingTurns(restartDaemon, snapshot, snapshot.dataNodes),
-      buildLeaderTurn(active.member, buildRollingTurns(failover, snapshot, standbys), last.objections, ({ steps }) => [
+      ...buildRollingMemberPlans(restartDaemon, snapshot, snapshot.dataNodes),
+      buildRollingLeaderPlan(active.member, buildRollingMemberPlans(failover, snapshot, standbys), last.objections, ({ steps }) => [
         ...steps,
         ...last.plan().steps,
       ]),
@@ -98,7 +98,7 @@ export const rollingRestart = createRollingRecovery<HdfsSnapshot>({
  * Builds the rolling restart steps for one standby NameNode and its failover controller. They are restarted together,
  * so that resuming an interrupted restart never has to restart the controller of an active NameNode.
  */
-function buildStandbyTurn(snapshot: HdfsSnapshot, nameNode: NameNode): RollingTurn {
+function buildStandbyTurn(snapshot: HdfsSnapshot, nameNode: NameNode): RollingMemberPlan {
   const { member, memberState } = nameNode;
   const isObserver = memberState.kind === "observer";
   const role = isObserver ? conditions.observer(member) : conditions.standby(member);
@@ -110,9 +110,9 @@ function buildStandbyTurn(snapshot: HdfsSnapshot, nameNode: NameNode): RollingTu
       ...emptyPlannedSteps,
       steps: (isObserver ? both.toReversed() : both).flatMap((one) =>
         // An observer restarts as a standby unless configured otherwise, so its failover controller is restarted first.
-        daemonSteps.restart(one, [role], [conditions.runs(one.member)]),
+        hdfsDaemonStepBuilders.restart(one, [role], [conditions.runs(one.member)]),
       ),
-      warnings: listNameNodeWarnings(snapshot, nameNode),
+      warnings: listNameNodeRestartWarnings(snapshot, nameNode),
     }),
   };
 }

@@ -1,9 +1,9 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { StepEffect, RecoveryAction, Step } from "../../api/recovery";
-import { listRoleAssumptions } from "../../shared/member-process";
-import { getHealthCheckError } from "../probes";
-import { findActiveNameNode, getFileSystemView, type HdfsSnapshot, type NameNode } from "../snapshot";
-import { buildDfsAdminEffect } from "./admin";
+import type { RecoveryStepCommand, RecoveryAction, Step } from "../../api/recovery";
+import { listCurrentRoleConditions } from "../../shared/member-process";
+import { getNameNodeHealthCheckError } from "../probes";
+import { findActiveNameNode, getActiveNameNodeStatus, type HdfsSnapshot, type NameNode } from "../snapshot";
+import { buildDfsAdminOperation } from "./admin";
 import { checks, conditions } from "./conditions";
 
 const deadlineMs = 30_000;
@@ -42,7 +42,7 @@ export const leaveSafeMode: RecoveryAction<HdfsSnapshot> = {
       warnings: members
         .filter((one) => isInSafeModeFor(one, safeModeReasons.bySomebody))
         .map(({ member }) => createMessage("hdfs/warning.safe-mode", { member })),
-      assumptions: listRoleAssumptions("hdfs", snapshot.nameNodes),
+      assumptions: listCurrentRoleConditions("hdfs", snapshot.nameNodes),
       goal: members.map(({ member }) => conditions.safeModeOff(member)),
     };
   },
@@ -71,7 +71,7 @@ function buildLeaveStep(nameNode: NameNode): Step {
   return {
     title: createMessage("hdfs/step.leaveSafeMode", { member }),
     node,
-    effect: buildSafeModeEffect(nameNode, "leave"),
+    effect: buildSetSafeModeOperation(nameNode, "leave"),
     changes: true,
     deadlineMs,
     preconditions: [role, conditions.safeModeOn(member)],
@@ -80,7 +80,7 @@ function buildLeaveStep(nameNode: NameNode): Step {
       kind: "by",
       title: createMessage("hdfs/step.enterSafeMode", { member }),
       node,
-      effect: buildSafeModeEffect(nameNode, "enter"),
+      effect: buildSetSafeModeOperation(nameNode, "enter"),
       deadlineMs,
       preconditions: [role, conditions.safeModeOff(member)],
       postconditions: [conditions.safeModeOn(member)],
@@ -92,8 +92,8 @@ function listLeaveBlockers(snapshot: HdfsSnapshot, nameNode: NameNode): readonly
   const { member, answer } = nameNode;
   const isOff = checks.safeModeOn(snapshot, { member });
   if (isOff !== null || answer.kind !== "value") return [isOff ?? createMessage("hdfs/not-read", { member })];
-  const missing = (getFileSystemView(snapshot)?.blocks.missing ?? 0) + answer.value.blocks.unreported;
-  const unfit = getHealthCheckError(nameNode.health);
+  const missing = (getActiveNameNodeStatus(snapshot)?.blocks.missing ?? 0) + answer.value.blocks.unreported;
+  const unfit = getNameNodeHealthCheckError(nameNode.health);
   return [
     // Refuses to leave safe mode if the NameNode fails its health check, because it would re-enter safe mode
     // immediately.
@@ -116,7 +116,7 @@ function checkFreeSpace(nameNode: NameNode): Message | null {
   if (
     !isInSafeModeFor(nameNode, safeModeReasons.forWantOfRoom) ||
     health?.kind === "value" ||
-    getHealthCheckError(health) !== null
+    getNameNodeHealthCheckError(health) !== null
   )
     return null;
   if (freeBytes === null) return createMessage("hdfs/no-name-directories", { member });
@@ -127,8 +127,8 @@ function checkFreeSpace(nameNode: NameNode): Message | null {
     : createMessage("hdfs/disk-still-low", { member, freeBytes: freeBytes.value, reservedBytes });
 }
 
-export function buildSafeModeEffect({ memberConfig }: NameNode, action: keyof typeof safeModeActions): StepEffect {
-  return buildDfsAdminEffect(
+export function buildSetSafeModeOperation({ memberConfig }: NameNode, action: keyof typeof safeModeActions): RecoveryStepCommand {
+  return buildDfsAdminOperation(
     memberConfig,
     { method: "setSafeMode", request: { 1: safeModeActions[action], 2: 0 } },
     "-safemode",

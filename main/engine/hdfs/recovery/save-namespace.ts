@@ -1,10 +1,10 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction, Step } from "../../api/recovery";
-import { listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
+import { listCurrentRoleConditions, emptyPlannedSteps } from "../../shared/member-process";
 import { findActiveNameNode, findNameNode, type HdfsSnapshot, type NameNode, hasSingleNameNode } from "../snapshot";
-import { buildDfsAdminEffect } from "./admin";
+import { buildDfsAdminOperation } from "./admin";
 import { checks, conditions } from "./conditions";
-import { buildSafeModeEffect } from "./safe-mode";
+import { buildSetSafeModeOperation } from "./safe-mode";
 
 const deadlineMs = 30_000;
 /** Saving a large namespace takes minutes. */
@@ -43,7 +43,7 @@ export const saveNamespace: RecoveryAction<HdfsSnapshot> = {
             })
           : createMessage("hdfs/warning.no-takeover", { member: target }),
       ],
-      assumptions: listRoleAssumptions("hdfs", snapshot.nameNodes),
+      assumptions: listCurrentRoleConditions("hdfs", snapshot.nameNodes),
       goal: [saved, conditions.safeModeOff(target)],
       ...(isActive && { risk: "R2" as const }),
     };
@@ -58,7 +58,7 @@ function buildLeaveStep(nameNode: NameNode): Step {
   return {
     title: createMessage("hdfs/step.leaveSafeMode", { member }),
     node,
-    effect: buildSafeModeEffect(nameNode, "leave"),
+    effect: buildSetSafeModeOperation(nameNode, "leave"),
     changes: true,
     deadlineMs,
     preconditions: [],
@@ -73,7 +73,7 @@ function buildEnterStep(nameNode: NameNode): Step {
   return {
     title: createMessage("hdfs/step.holdWrites", { member }),
     node,
-    effect: buildSafeModeEffect(nameNode, "enter"),
+    effect: buildSetSafeModeOperation(nameNode, "enter"),
     changes: true,
     deadlineMs,
     preconditions: [buildRoleCondition(nameNode), conditions.safeModeOff(member)],
@@ -87,7 +87,7 @@ function buildSaveStep({ member, node, memberConfig }: NameNode, postconditions:
   return {
     title: createMessage("hdfs/step.saveNamespace", { member }),
     node,
-    effect: buildDfsAdminEffect(memberConfig, { method: "saveNamespace" }, "-saveNamespace"),
+    effect: buildDfsAdminOperation(memberConfig, { method: "saveNamespace" }, "-saveNamespace"),
     changes: true,
     deadlineMs: saveMs,
     preconditions: [conditions.safeModeOn(member)],

@@ -1,17 +1,17 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { MemberParams } from "../../shared/conditions";
-import { findLostNameNode } from "../lost-name-node";
+import type { MemberConditionParams } from "../../shared/conditions";
+import { findUnreachableNameNode } from "../lost-name-node";
 import { findActiveNameNode, findNameNode, type HdfsSnapshot } from "../snapshot";
 
 /** The conditions for taking over from an unreachable NameNode. */
-export const takeOverChecks = {
-  lost: (now: HdfsSnapshot, { member }: MemberParams): Message | null =>
-    findLostNameNode(now)?.nameNode.member === member ? null : createMessage("hdfs/none-lost"),
+export const nameNodeTakeoverChecks = {
+  lost: (now: HdfsSnapshot, { member }: MemberConditionParams): Message | null =>
+    findUnreachableNameNode(now)?.nameNode.member === member ? null : createMessage("hdfs/none-lost"),
   /**
    * Passes if the NameNode does not hold the ZooKeeper election lock. Holding the lock would prove that it is alive and
    * that its failover controller considers it healthy.
    */
-  lockLeft: (now: HdfsSnapshot, { member }: MemberParams): Message | null => {
+  lockLeft: (now: HdfsSnapshot, { member }: MemberConditionParams): Message | null => {
     const id = findNameNode(now, member)?.memberConfig.settings.nameNodeId;
     const holders = now.controllers.flatMap(({ servers }) =>
       servers.flatMap(({ lock }) => (lock.kind === "value" ? [lock.value] : [])),
@@ -23,7 +23,7 @@ export const takeOverChecks = {
    * Passes if ZooKeeper records no last active NameNode. The record is read from this failover controller's host, and
    * only while the controller is stopped.
    */
-  nobodyToFence: (now: HdfsSnapshot, { member }: MemberParams): Message | null => {
+  nobodyToFence: (now: HdfsSnapshot, { member }: MemberConditionParams): Message | null => {
     const servers = now.controllers.find((one) => one.member === member)?.servers ?? [];
     const lastActiveIds = servers.flatMap(({ lastActive }) => (lastActive.kind === "value" ? [lastActive.value] : []));
     return lastActiveIds.length > 0 && lastActiveIds.every((id) => id === "")
@@ -31,6 +31,6 @@ export const takeOverChecks = {
       : createMessage("hdfs/still-noted");
   },
   /** Passes if the member is the only active NameNode among those that could be read. */
-  tookOver: (now: HdfsSnapshot, { member }: MemberParams): Message | null =>
+  tookOver: (now: HdfsSnapshot, { member }: MemberConditionParams): Message | null =>
     findActiveNameNode(now)?.member === member ? null : createMessage("hdfs/not-taken-over", { member }),
 };

@@ -1,14 +1,14 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction, Step } from "../../api/recovery";
-import { buildCliEffect, listCliBlockers } from "../../shared/hadoop/command-line";
+import { buildHadoopCliOperation, checkHadoopCliAvailable } from "../../shared/hadoop/command-line";
 import {
   listControlBlockers,
   isUnknownState,
-  listRoleAssumptions,
+  listCurrentRoleConditions,
   emptyPlannedSteps,
 } from "../../shared/member-process";
 import { canFenceWithoutSsh } from "../fencing";
-import { findLostNameNode, type LostNameNode } from "../lost-name-node";
+import { findUnreachableNameNode, type UnreachableNameNode } from "../lost-name-node";
 import { listUnmonitoredNameNodes } from "../unmonitored";
 import {
   findFailoverController,
@@ -17,9 +17,9 @@ import {
   type HdfsSnapshot,
   type NameNode,
 } from "../snapshot";
-import { buildTransitionToActive } from "./manual-failover";
+import { buildActivateNameNodeOperation } from "./manual-failover";
 import { checks, conditions } from "./conditions";
-import { daemonSteps } from "./restart";
+import { hdfsDaemonStepBuilders } from "./restart";
 
 /**
  * The time allowed for automatic fencing before a manual takeover is permitted. After a power failure, a failover
@@ -32,19 +32,19 @@ const fencedWithinMs = 120_000;
  * automatic failover has not happened. The operator must confirm that the host is off, because Evenkeel cannot prove
  * it. If the old NameNode is still running, the JournalNodes reject its writes.
  */
-export const takeOver: RecoveryAction<HdfsSnapshot> = {
+export const promoteStandbyWithoutFencing: RecoveryAction<HdfsSnapshot> = {
   action: "hdfs/take-over",
   risk: "R3",
   answers: ["hdfs/NobodyTookOver"],
   verifyWithinMs: 90_000,
 
   objections: (snapshot) => {
-    if (findLostNameNode(snapshot) === null) return [createMessage("hdfs/none-lost")];
+    if (findUnreachableNameNode(snapshot) === null) return [createMessage("hdfs/none-lost")];
     const members = listUnmonitoredNameNodes(snapshot, false).join(", ");
     return members === "" ? [] : [createMessage("hdfs/not-all-seen", { members })];
   },
   targets: (snapshot) => {
-    const lost = findLostNameNode(snapshot);
+    const lost = findUnreachableNameNode(snapshot);
     if (lost === null) return [];
     return snapshot.nameNodes
       .filter(({ memberState }) => memberState.kind === "standby")
@@ -57,11 +57,11 @@ export const takeOver: RecoveryAction<HdfsSnapshot> = {
   },
 
   plan: (snapshot, target) => {
-    const [lost, candidate] = [findLostNameNode(snapshot)?.nameNode, findNameNode(snapshot, target)];
+    const [lost, candidate] = [findUnreachableNameNode(snapshot)?.nameNode, findNameNode(snapshot, target)];
     if (lost === undefined || candidate?.fencing.kind !== "value") return emptyPlannedSteps;
     const goal = [conditions.tookOver(target)];
     const manualStep: Step = {
-      ...buildTransitionToActive(candidate),
+      ...buildActivateNameNodeOperation(candidate),
       changes: true,
       preconditions: [conditions.lost(lost.member), conditions.ready(target)],
       postconditions: goal,
@@ -71,7 +71,7 @@ export const takeOver: RecoveryAction<HdfsSnapshot> = {
     return {
       steps: isAutomatic ? buildReelectionSteps(snapshot, lost, candidate) : [manualStep],
       warnings: [createMessage("hdfs/warning.unfenced", { member: lost.member, node: lost.node })],
-      assumptions: listRoleAssumptions("hdfs", snapshot.nameNodes),
+      assumptions: listCurrentRoleConditions("hdfs", snapshot.nameNodes),
       goal,
     };
   },
@@ -79,7 +79,7 @@ export const takeOver: RecoveryAction<HdfsSnapshot> = {
 
 function listTakeoverBlockers(
   snapshot: HdfsSnapshot,
-  lost: LostNameNode,
+  lost: UnreachableNameNode,
   candidate: NameNode,
 ): readonly (Message | null)[] {
   const { member, fencing } = candidate;
@@ -91,7 +91,7 @@ function listTakeoverBlockers(
   return [
     mayYetFence ? createMessage("hdfs/may-yet-fence", { member, fencedWithinMs }) : null,
     checks.lockLeft(snapshot, lost.nameNode),
-    ...listCliBlockers("hdfs", own.memberConfig),
+    ...checkHadoopCliAvailable("hdfs", own.memberConfig),
     ...listSurvivingControllers(snapshot, lost.nameNode).flatMap((one) =>
       isUnknownState(one.memberState)
         ? [createMessage("hdfs/not-read", { member: one.member })]
@@ -121,7 +121,7 @@ function buildReelectionSteps(snapshot: HdfsSnapshot, lost: NameNode, candidate:
   const formatZkStep: Step = {
     title: createMessage("hdfs/step.forgetActive", { member: lost.member }),
     node: own.node,
-    effect: buildCliEffect(own.memberConfig, ["zkfc", "-formatZK", "-force"]),
+    effect: buildHadoopCliOperation(own.memberConfig, ["zkfc", "-formatZK", "-force"]),
     changes: true,
     deadlineMs: 120_000,
     preconditions: [...safetyConditions, ...left.map(({ member }) => conditions.stopped(member))],
@@ -129,15 +129,15 @@ function buildReelectionSteps(snapshot: HdfsSnapshot, lost: NameNode, candidate:
     undo: { kind: "needless", reason: createMessage("hdfs/no-undo.forgotten") },
   };
   return [
-    ...left.flatMap((one) => daemonSteps.restart(one, safetyConditions, []).slice(0, -1)),
+    ...left.flatMap((one) => hdfsDaemonStepBuilders.restart(one, safetyConditions, []).slice(0, -1)),
     formatZkStep,
     // Starts the chosen standby's failover controller before the others, because the first controller to start makes
     // its own NameNode active.
-    daemonSteps.start(
+    hdfsDaemonStepBuilders.start(
       own,
       [conditions.runs(own.member), conditions.tookOver(candidate.member)],
       "hdfs/no-undo.taken-over",
     ),
-    ...left.filter((one) => one !== own).map((one) => daemonSteps.start(one, [conditions.runs(one.member)])),
+    ...left.filter((one) => one !== own).map((one) => hdfsDaemonStepBuilders.start(one, [conditions.runs(one.member)])),
   ];
 }

@@ -1,16 +1,16 @@
 import type { FindingCode, FindingSubject } from "../../../../contract/model/health";
 import type { MessageParam } from "../../../../contract/i18n/message";
-import type { Detection, HealthRule } from "../../api/rules";
+import type { DetectedProblem, HealthRule } from "../../api/rules";
 import {
-  estimateLagMs,
+  estimateConsumerLagMs,
   isGroupAbandoned,
-  computeGroupProgress,
+  computeConsumerGroupProgress,
   listStalledPartitions,
   type ConsumerGroup,
-  type PartitionProgress,
+  type ConsumerPartitionProgress,
 } from "../groups";
 import type { KafkaSnapshot } from "../snapshot";
-import { formatShortList } from "../name-lists";
+import { formatTruncatedList } from "../name-lists";
 import { groupHangingTransactions, listPossiblyHangingTransactions, type OpenTransaction } from "../transactions";
 
 type Rule = HealthRule<KafkaSnapshot>;
@@ -52,11 +52,11 @@ export const consumerGroupRules: readonly Rule[] = [
   ),
   defineGroupRule("kafka/GroupLeftAlone", (group) => {
     if (!isGroupAbandoned(group) || group.since === null || group.since.seconds < minStallSeconds) return null;
-    return { waiting: computeGroupProgress(group)?.waiting ?? 0, forMs: Math.round(group.since.seconds * 1000) };
+    return { waiting: computeConsumerGroupProgress(group)?.waiting ?? 0, forMs: Math.round(group.since.seconds * 1000) };
   }),
   defineGroupRule("kafka/GroupFallsBehind", (group) => {
-    const progress = computeGroupProgress(group);
-    const behind = estimateLagMs(group);
+    const progress = computeConsumerGroupProgress(group);
+    const behind = estimateConsumerLagMs(group);
     if (progress === null || behind === null || behind < lagWatchMs) return null;
     const { read, waiting, waitingBefore } = progress;
     return read > 0 && waiting > waitingBefore ? { waiting, behindMs: Math.round(behind) } : null;
@@ -66,7 +66,7 @@ export const consumerGroupRules: readonly Rule[] = [
 function buildTransactionDetection(
   { partition, leader, startOffset, evidence }: OpenTransaction,
   name: string,
-): Detection {
+): DetectedProblem {
   return {
     subject: { kind: "object", object: partition, member: leader },
     facts: { partition, name, startOffset },
@@ -90,10 +90,10 @@ function defineGroupRule(
   };
 }
 
-function buildStallParams({ since }: ConsumerGroup, stalled: readonly PartitionProgress[]): FindingParams | null {
+function buildStallParams({ since }: ConsumerGroup, stalled: readonly ConsumerPartitionProgress[]): FindingParams | null {
   if (stalled.length === 0 || since === null || since.seconds < minStallSeconds) return null;
   return {
-    partitions: formatShortList(stalled.map(({ partition }) => partition)),
+    partitions: formatTruncatedList(stalled.map(({ partition }) => partition)),
     waiting: stalled.reduce((sum, { waiting }) => sum + waiting, 0),
     forMs: Math.round(since.seconds * 1000),
   };
@@ -103,6 +103,6 @@ function buildStallParams({ since }: ConsumerGroup, stalled: readonly PartitionP
  * Returns true if the group has consumed up to the start of an open transaction, which is where a `read_committed`
  * consumer stops.
  */
-function isBlockedByTransaction({ transactions }: KafkaSnapshot, { partition, at }: PartitionProgress): boolean {
+function isBlockedByTransaction({ transactions }: KafkaSnapshot, { partition, at }: ConsumerPartitionProgress): boolean {
   return transactions.some((one) => one.partition === partition && one.startOffset === at);
 }

@@ -1,8 +1,8 @@
 import { createMessage } from "../../../../contract/i18n/message";
-import type { Detection, HealthRule } from "../../api/rules";
+import type { DetectedProblem, HealthRule } from "../../api/rules";
 import { isLoopback } from "../../shared/loopback";
 import { listUnmonitoredBrokers, type KafkaSnapshot } from "../snapshot";
-import { formatShortList } from "../name-lists";
+import { formatTruncatedList } from "../name-lists";
 
 type Rule = HealthRule<KafkaSnapshot>;
 
@@ -18,7 +18,7 @@ const uncompactedWatchBytes = 5 * 2 ** 30;
 const uncompactedDegradedBytes = 50 * 2 ** 30;
 
 /** Health rules that check whether clients can reach the data and whether Kafka's internal topics are healthy. */
-export const serviceRules: readonly Rule[] = [
+export const availabilityHealthRules: readonly Rule[] = [
   {
     code: "kafka/NoBroker",
     level: "critical",
@@ -26,7 +26,7 @@ export const serviceRules: readonly Rule[] = [
       const brokers = snapshot.servers.filter(({ memberConfig }) => memberConfig.settings.isBroker);
       if (brokers.length === 0 || listUnmonitoredBrokers(snapshot).length > 0) return [];
       if (!brokers.every(({ nodeId }) => snapshot.gone.has(nodeId))) return [];
-      const members = formatShortList(brokers.map(({ member }) => member));
+      const members = formatTruncatedList(brokers.map(({ member }) => member));
       return [{ subject: cluster, facts: { members }, evidence: brokers.map(({ liveness }) => liveness.evidence.id) }];
     },
   },
@@ -48,7 +48,7 @@ export const serviceRules: readonly Rule[] = [
     find: ({ servers, layout }) => {
       // A single-host cluster may be meant for local clients only, so the finding is less severe there.
       const isSingleHost = new Set(servers.map(({ node }) => node)).size === 1;
-      return servers.flatMap(({ member, nodeId, misadvertised }): readonly Detection[] => {
+      return servers.flatMap(({ member, nodeId, misadvertised }): readonly DetectedProblem[] => {
         const subject = { kind: "member", member } as const;
         if (misadvertised.kind === "value" && misadvertised.value.length > 0) {
           const facts = { member, address: misadvertised.value.join(", ") };
@@ -70,7 +70,7 @@ export const serviceRules: readonly Rule[] = [
     find: ({ layout }) => {
       const moving = layout?.from.moving;
       if (moving?.kind !== "value" || moving.value.size === 0) return [];
-      const facts = { count: moving.value.size, partitions: formatShortList([...moving.value.keys()].sort()) };
+      const facts = { count: moving.value.size, partitions: formatTruncatedList([...moving.value.keys()].sort()) };
       return [{ subject: cluster, facts, evidence: [moving.evidence.id] }];
     },
   },
@@ -92,7 +92,7 @@ export const serviceRules: readonly Rule[] = [
     code: "kafka/OffsetsNotCompacted",
     level: "watch",
     find: (snapshot) =>
-      snapshot.servers.flatMap(({ member, directories }): readonly Detection[] => {
+      snapshot.servers.flatMap(({ member, directories }): readonly DetectedProblem[] => {
         if (directories.kind !== "value") return [];
         const sizes = directories.value.flatMap((directory) => [...(directory.sizes.get(offsetsTopic) ?? [])]);
         const [index = 0, bytes = 0] = sizes.sort(([, one], [, other]) => other - one)[0] ?? [];

@@ -1,28 +1,28 @@
 import type { FindingCode } from "../../../../contract/model/health";
-import type { Detection, HealthRule } from "../../api/rules";
+import type { DetectedProblem, HealthRule } from "../../api/rules";
 import { createDisagreementRule } from "../../shared/member-rule";
-import { markUnmonitoredRule } from "../../shared/unmonitored";
+import { markAsUnmonitoredMemberRule } from "../../shared/unmonitored";
 import { listQuorumEvidence } from "../quorum";
 import {
   getServerName,
   listUnmonitoredServerNames,
   usesZooKeeper,
   type KafkaSnapshot,
-  isControllerConfirmed,
+  isControllerConfirmedByZooKeeper,
 } from "../snapshot";
-import { formatShortList } from "../name-lists";
+import { formatTruncatedList } from "../name-lists";
 
 type Rule = HealthRule<KafkaSnapshot>;
 
 /** Health rules for configuration problems that may cause trouble later. */
-export const setupRules: readonly Rule[] = [
-  markUnmonitoredRule(
+export const configurationHealthRules: readonly Rule[] = [
+  markAsUnmonitoredMemberRule(
     defineClusterRule("kafka/ServersUnwatched", (snapshot) => {
       const unwatched = listUnmonitoredServerNames(snapshot);
       if (unwatched.length === 0) return null;
       const reported = snapshot.layout === null ? [] : [snapshot.layout.from.layout.evidence.id];
       return {
-        facts: { members: formatShortList(unwatched) },
+        facts: { members: formatTruncatedList(unwatched) },
         evidence: [...reported, ...listQuorumEvidence(snapshot)],
       };
     }),
@@ -32,7 +32,7 @@ export const setupRules: readonly Rule[] = [
     if (configs?.kind !== "value" || configs.value.unclean.length === 0) return null;
     const { unclean } = configs.value;
     return {
-      facts: { count: unclean.length, topics: formatShortList(unclean.toSorted()) },
+      facts: { count: unclean.length, topics: formatTruncatedList(unclean.toSorted()) },
       evidence: [configs.evidence.id],
     };
   }),
@@ -40,7 +40,7 @@ export const setupRules: readonly Rule[] = [
     const { layout } = snapshot;
     const without = (layout?.brokers ?? []).filter(({ rack }) => rack === null);
     if (layout === null || without.length === 0 || without.length === layout.brokers.length) return null;
-    const members = formatShortList(without.map(({ id }) => getServerName(snapshot, id)));
+    const members = formatTruncatedList(without.map(({ id }) => getServerName(snapshot, id)));
     return { facts: { members }, evidence: [layout.from.layout.evidence.id] };
   }),
   createDisagreementRule("kafka/VersionsDiffer", "watch", (snapshot) =>
@@ -58,7 +58,7 @@ export const setupRules: readonly Rule[] = [
     return { facts: { release, finalized }, evidence: reported.map(({ evidence }) => evidence) };
   }),
   defineClusterRule("kafka/RunsWithZooKeeper", (snapshot) =>
-    usesZooKeeper(snapshot) && snapshot.zooKeeperOutage === null && !isControllerConfirmed(snapshot)
+    usesZooKeeper(snapshot) && snapshot.zooKeeperOutage === null && !isControllerConfirmedByZooKeeper(snapshot)
       ? { facts: {}, evidence: snapshot.servers.map(({ served }) => served.evidence.id) }
       : null,
   ),
@@ -66,7 +66,7 @@ export const setupRules: readonly Rule[] = [
 
 function defineClusterRule(
   code: FindingCode,
-  detect: (snapshot: KafkaSnapshot) => Pick<Detection, "facts" | "evidence"> | null,
+  detect: (snapshot: KafkaSnapshot) => Pick<DetectedProblem, "facts" | "evidence"> | null,
 ): Rule {
   return {
     code,

@@ -1,9 +1,9 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction, Step } from "../../api/recovery";
 import { emptyPlannedSteps } from "../../shared/member-process";
-import { buildKafkaCall } from "../settings";
-import { findServer, findMissingReadingReason, type KafkaSnapshot, type KafkaServer } from "../snapshot";
-import { formatShortList } from "../name-lists";
+import { buildKafkaRequest } from "../settings";
+import { findServer, findBrokerProbeError, type KafkaSnapshot, type KafkaServer } from "../snapshot";
+import { formatTruncatedList } from "../name-lists";
 import { groupHangingTransactions, type HangingTransaction, type OpenTransaction } from "../transactions";
 import { conditions } from "./conditions";
 
@@ -22,7 +22,7 @@ export const abortTransaction: RecoveryAction<KafkaSnapshot> = {
   objections: ({ transactions, servers }) =>
     transactions.length > 0
       ? []
-      : [findMissingReadingReason(servers, ({ openWrites }) => openWrites) ?? createMessage("kafka/none-open")],
+      : [findBrokerProbeError(servers, ({ openWrites }) => openWrites) ?? createMessage("kafka/none-open")],
   targets: ({ transactions }) => {
     const hanging = groupHangingTransactions(transactions);
     return [...new Map(transactions.map((one) => [one.partition, one]))].map(([target, open]) => ({
@@ -43,7 +43,7 @@ export const abortTransaction: RecoveryAction<KafkaSnapshot> = {
           : createMessage("kafka/warning.aborts", { partition, startOffset, heldBack }),
         ...(groups.length === 0
           ? []
-          : [createMessage("kafka/warning.groups-wait", { partition, groups: formatShortList(groups) })]),
+          : [createMessage("kafka/warning.groups-wait", { partition, groups: formatTruncatedList(groups) })]),
         createMessage("kafka/warning.producer-may-write", { partition, name }),
       ]),
       assumptions: [
@@ -83,7 +83,7 @@ function buildAbortStep(leader: KafkaServer, transaction: HangingTransaction): S
   return {
     title: createMessage("kafka/step.abort-transaction", { partition, startOffset, producerId: String(producerId) }),
     node: leader.node,
-    effect: buildKafkaCall(leader.memberConfig, { request: "WriteTxnMarkers", body: { markers: [marker] } }),
+    effect: buildKafkaRequest(leader.memberConfig, { request: "WriteTxnMarkers", body: { markers: [marker] } }),
     changes: true,
     deadlineMs: abortTimeoutMs,
     preconditions: [conditions.transactionHangs(getTransactionKey(transaction))],

@@ -1,14 +1,14 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import { defineConditions, type MemberParams } from "../../shared/conditions";
+import { defineConditions, type MemberConditionParams } from "../../shared/conditions";
 import { createProcessChecks } from "../../shared/member-process";
 import { createQuorumChecks } from "../../shared/voting";
-import { formatPartitionName, type Throttle } from "../parsers";
-import { listFailedDirectories } from "../directories";
-import type { DirectoryOnDisk } from "../on-disk";
-import { computeCopyProgress, listMisplacedPartitions, checkPlacementCapacity } from "../placement";
+import { formatPartitionName, type ReplicationThrottleSetting } from "../parsers";
+import { listFailedLogDirectories } from "../directories";
+import type { LogDirectoryDiskState } from "../on-disk";
+import { computeReplicaCopyProgress, listMisplacedPartitions, checkDiskSpaceForPlacement } from "../placement";
 import { checkThrottlesRemoved, checkThrottlesSet } from "../throttle";
 import type { OpenTransaction } from "../transactions";
-import { kafkaVoting, isMetadataCaughtUp } from "../quorum";
+import { kafkaQuorumModel, isMetadataCaughtUp } from "../quorum";
 import {
   listControllers,
   getPartitionCounts,
@@ -35,11 +35,11 @@ interface TransactionParams {
   readonly startOffset: number;
 }
 
-interface DirectoryParams extends MemberParams {
+interface DirectoryParams extends MemberConditionParams {
   readonly path: string;
 }
 
-const voting = createQuorumChecks("kafka", kafkaVoting);
+const voting = createQuorumChecks("kafka", kafkaQuorumModel);
 const servingStates = ["broker", "controller", "combined"];
 
 /** The preconditions and postconditions used by Kafka's recovery actions. */
@@ -49,9 +49,9 @@ export const {
   judges: kafkaEvaluators,
 } = defineConditions<KafkaSnapshot>("kafka")({
   ...createProcessChecks("kafka", findServer),
-  majorityWithout: (now, { member }: MemberParams): Message | null =>
+  majorityWithout: (now, { member }: MemberConditionParams): Message | null =>
     listControllers(now).some((one) => one.member === member) ? voting.majorityWithout(now, { member }) : null,
-  runs: (now, { member }: MemberParams) =>
+  runs: (now, { member }: MemberConditionParams) =>
     [...servingStates, "fenced"].includes(findServer(now, member)?.memberState.kind ?? "")
       ? null
       : createMessage("kafka/does-not-run", { member }),
@@ -59,7 +59,7 @@ export const {
    * Passes when the server is in service. A broker must appear in the cluster metadata. A controller must have caught
    * up, because it responds long before it has joined the quorum.
    */
-  serves: (now, { member }: MemberParams) => {
+  serves: (now, { member }: MemberConditionParams) => {
     const server = findServer(now, member);
     if (server === null || !servingStates.includes(server.memberState.kind))
       return createMessage("kafka/does-not-serve", { member });
@@ -68,7 +68,7 @@ export const {
     return isMetadataCaughtUp(now, server.nodeId) ? null : createMessage("kafka/does-not-serve", { member });
   },
   /** Passes if no partition would reject writes or go offline while this server is down. */
-  writesWithout: (now, { member }: MemberParams) => {
+  writesWithout: (now, { member }: MemberConditionParams) => {
     const server = findServer(now, member);
     if (server === null || !server.memberConfig.settings.isBroker) return null;
     if (now.layout === null) return createMessage("kafka/partitions-untold");
@@ -102,7 +102,7 @@ export const {
    * Passes if all replicas are in sync, apart from those on the given broker. Used when draining a broker, which may
    * already be dead.
    */
-  noneLackingElsewhere: (now, { member }: MemberParams) => {
+  noneLackingElsewhere: (now, { member }: MemberConditionParams) => {
     if (now.layout === null) return createMessage("kafka/partitions-untold");
     const nodeId = findServer(now, member)?.nodeId;
     const count = now.partitions.filter(({ lacking }) => lacking.some((id) => id !== nodeId)).length;
@@ -113,7 +113,7 @@ export const {
     const count = listNonPreferredLeaders(now).length;
     return count === 0 ? null : createMessage("kafka/others-lead", { count });
   },
-  handedOver: (now, { member, placement }: MemberParams & PlacementParams) => {
+  handedOver: (now, { member, placement }: MemberConditionParams & PlacementParams) => {
     if (now.layout === null) return createMessage("kafka/partitions-untold");
     const nodeId = findServer(now, member)?.nodeId;
     const count = listMisplacedPartitions(now, placement, ({ leader }) => leader >= 0 && leader !== nodeId).length;
@@ -134,7 +134,7 @@ export const {
     return count === 0 ? null : createMessage("kafka/still-offline", { count });
   },
   /** Fails if the server is running but fenced or not responding normally, because it may soon return with its data. */
-  notComingBack: (now, { member }: MemberParams) =>
+  notComingBack: (now, { member }: MemberConditionParams) =>
     ["fenced", "refusing", "silent"].includes(findServer(now, member)?.memberState.kind ?? "")
       ? createMessage("kafka/may-come-back", { member })
       : null,
@@ -159,11 +159,11 @@ export const {
     const count = listMisplacedPartitions(now, placement, ({ leader }) => leader >= 0).length;
     return count === 0 ? null : createMessage("kafka/nobody-sends", { count });
   },
-  room: (now, { placement }: PlacementParams) => checkPlacementCapacity(now, placement),
+  room: (now, { placement }: PlacementParams) => checkDiskSpaceForPlacement(now, placement),
   throttleSet: (now, { settings }: ThrottleParams) =>
-    checkThrottlesSet(now, JSON.parse(settings) as readonly Throttle[]),
+    checkThrottlesSet(now, JSON.parse(settings) as readonly ReplicationThrottleSetting[]),
   throttleGone: (now, { settings }: ThrottleParams) =>
-    checkThrottlesRemoved(now, JSON.parse(settings) as readonly Throttle[]),
+    checkThrottlesRemoved(now, JSON.parse(settings) as readonly ReplicationThrottleSetting[]),
   transactionHangs: (now, wanted: TransactionParams) => {
     const found = findTransaction(now, wanted);
     if (found?.memberState.kind === "hanging") return null;
@@ -181,11 +181,11 @@ export const {
       ? null
       : createMessage("kafka/transaction-still-open", { partition });
   },
-  directoriesWork: (now, { member }: MemberParams) => {
+  directoriesWork: (now, { member }: MemberConditionParams) => {
     const server = findServer(now, member);
     if (server?.directories.kind !== "value")
       return server?.directories.reason ?? createMessage("kafka/does-not-run", { member });
-    const failed = listFailedDirectories(server).map(({ path }) => path);
+    const failed = listFailedLogDirectories(server).map(({ path }) => path);
     return failed.length === 0 ? null : createMessage("kafka/still-failed", { member, directories: failed.join(", ") });
   },
   emptyDirectory: (now, { member, path }: DirectoryParams) => {
@@ -205,7 +205,7 @@ export const {
   noThrottle: (now) => checkThrottlesRemoved(now, "any"),
 });
 
-function findDirectoryOnDisk(now: KafkaSnapshot, member: string, path: string): DirectoryOnDisk | Message {
+function findDirectoryOnDisk(now: KafkaSnapshot, member: string, path: string): LogDirectoryDiskState | Message {
   const reading = findServer(now, member)?.onDisk;
   if (reading?.kind !== "value") return reading?.reason ?? createMessage("kafka/does-not-run", { member });
   return reading.value.find((one) => one.path === path) ?? createMessage("kafka/directory-unknown", { member, path });
@@ -227,5 +227,5 @@ function checkPlacement(
   if (now.layout === null) return createMessage("kafka/partitions-untold");
   const missing = listMisplacedPartitions(now, placement, isPlaced);
   if (missing.length === 0) return null;
-  return createMessage("kafka/not-placed", { missing: missing.length, count, ...computeCopyProgress(now, missing) });
+  return createMessage("kafka/not-placed", { missing: missing.length, count, ...computeReplicaCopyProgress(now, missing) });
 }

@@ -1,14 +1,14 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../api/recovery";
 import { emptyPlannedSteps } from "../../shared/member-process";
-import { listPartitionPlacements, formatPlacement } from "../placement";
-import { listLiveInSync } from "../partitions";
-import { getPartitionCounts, findServer, findAdminBroker, type KafkaSnapshot } from "../snapshot";
+import { listPartitionPlacements, formatReplicaPlacement } from "../placement";
+import { listLiveInSyncReplicas } from "../partitions";
+import { getPartitionCounts, findServer, findBrokerForAdminRequests, type KafkaSnapshot } from "../snapshot";
 import { planBrokerDemotion } from "../rebalance";
 import { summarizePartitions } from "../name-lists";
 import { checks, conditions } from "./conditions";
 import { buildReassignmentPlan } from "./moves";
-import { buildElectionStep } from "./steps";
+import { buildPreferredElectionStep } from "./steps";
 
 /**
  * Moves partition leadership off a broker, for example while it is slow. The broker keeps its replicas and no data is
@@ -30,10 +30,10 @@ export const demoteBroker: RecoveryAction<KafkaSnapshot> = {
       }),
 
   plan: (snapshot, member) => {
-    const [server, adminBroker] = [findServer(snapshot, member), findAdminBroker(snapshot)];
+    const [server, adminBroker] = [findServer(snapshot, member), findBrokerForAdminRequests(snapshot)];
     if (server === null || adminBroker === null || snapshot.layout === null) return emptyPlannedSteps;
     const alone = snapshot.partitions.filter(
-      (one) => one.leader === server.nodeId && listLiveInSync(one, snapshot.gone).length <= 1,
+      (one) => one.leader === server.nodeId && listLiveInSyncReplicas(one, snapshot.gone).length <= 1,
     );
     const stays =
       alone.length === 0 ? [] : [createMessage("kafka/warning.leads-alone", { member, ...summarizePartitions(alone) })];
@@ -44,7 +44,7 @@ export const demoteBroker: RecoveryAction<KafkaSnapshot> = {
     // If the broker is not the preferred leader of any affected partition, a preferred leader election is enough.
     const plan =
       moves.length === 0
-        ? { ...emptyPlannedSteps, steps: [buildElectionStep(adminBroker, null)] }
+        ? { ...emptyPlannedSteps, steps: [buildPreferredElectionStep(adminBroker, null)] }
         : buildReassignmentPlan(
             adminBroker,
             moves,
@@ -55,7 +55,7 @@ export const demoteBroker: RecoveryAction<KafkaSnapshot> = {
     return {
       ...plan,
       warnings: [...plan.warnings, ...stays, createMessage("kafka/warning.demoted", { member })],
-      goal: [...plan.goal, conditions.handedOver({ member, count: all.length, placement: formatPlacement(all) })],
+      goal: [...plan.goal, conditions.handedOver({ member, count: all.length, placement: formatReplicaPlacement(all) })],
     };
   },
 };

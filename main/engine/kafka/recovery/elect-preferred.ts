@@ -1,9 +1,9 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../api/recovery";
 import { emptyPlannedSteps } from "../../shared/member-process";
-import { listNonPreferredLeaders, findAdminBroker, type KafkaSnapshot } from "../snapshot";
+import { listNonPreferredLeaders, findBrokerForAdminRequests, type KafkaSnapshot } from "../snapshot";
 import { conditions } from "./conditions";
-import { buildElectionStep } from "./steps";
+import { buildPreferredElectionStep } from "./steps";
 
 /** The target name of the preferred leader election, which always covers all affected partitions. */
 const allPartitionsTarget = "all";
@@ -25,10 +25,10 @@ export const electPreferredLeaders: RecoveryAction<KafkaSnapshot> = {
   targets: () => [{ target: allPartitionsTarget, objections: [] }],
 
   plan: (snapshot) => {
-    const adminBroker = findAdminBroker(snapshot);
+    const adminBroker = findBrokerForAdminRequests(snapshot);
     if (adminBroker === null) return emptyPlannedSteps;
     return {
-      steps: [buildElectionStep(adminBroker, listNonPreferredLeaders(snapshot))],
+      steps: [buildPreferredElectionStep(adminBroker, listNonPreferredLeaders(snapshot))],
       warnings: [createMessage("kafka/warning.leaders-change")],
       assumptions: [conditions.serves(adminBroker.member)],
       goal: [conditions.preferredLead()],

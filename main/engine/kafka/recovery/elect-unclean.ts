@@ -2,11 +2,11 @@ import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../api/recovery";
 import { emptyPlannedSteps } from "../../shared/member-process";
 import type { OfflinePartition } from "../offline";
-import { formatPlacement } from "../placement";
-import { getServerName, findServer, findAdminBroker, type KafkaSnapshot } from "../snapshot";
+import { formatReplicaPlacement } from "../placement";
+import { getServerName, findServer, findBrokerForAdminRequests, type KafkaSnapshot } from "../snapshot";
 import { summarizePartitions } from "../name-lists";
 import { checks, conditions } from "./conditions";
-import { buildElectionCall, electionTimeoutMs } from "./steps";
+import { buildElectLeadersRequest, electionTimeoutMs } from "./steps";
 
 /**
  * The target name that selects all topics for an unclean election. It cannot clash with a topic, because `*` is not a
@@ -38,12 +38,12 @@ export const electUncleanLeaders: RecoveryAction<KafkaSnapshot> = {
   },
 
   plan: (snapshot, target) => {
-    const adminBroker = findAdminBroker(snapshot);
+    const adminBroker = findBrokerForAdminRequests(snapshot);
     if (adminBroker === null) return emptyPlannedSteps;
     const elected = filterOfflineByTarget(snapshot, target).filter(hasLiveReplica);
     const left = filterOfflineByTarget(snapshot, target).filter((one) => !hasLiveReplica(one));
     const candidates = elected.map((one) => ({ ...one, replicas: one.copies.slice(0, 1).map(({ id }) => id) }));
-    const facts = { count: elected.length, placement: formatPlacement(candidates) };
+    const facts = { count: elected.length, placement: formatReplicaPlacement(candidates) };
     const holders = listEligibleBrokerNames(snapshot, elected);
     const assumptions = [conditions.wouldLead(facts), ...holders.map((member) => conditions.notComingBack(member))];
     return {
@@ -51,7 +51,7 @@ export const electUncleanLeaders: RecoveryAction<KafkaSnapshot> = {
         {
           title: createMessage("kafka/step.elect-unclean", summarizePartitions(elected)),
           node: adminBroker.node,
-          effect: buildElectionCall(adminBroker, elected, "unclean"),
+          effect: buildElectLeadersRequest(adminBroker, elected, "unclean"),
           changes: true,
           deadlineMs: electionTimeoutMs,
           preconditions: assumptions,

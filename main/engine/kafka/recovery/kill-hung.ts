@@ -1,7 +1,7 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../api/recovery";
 import { planMemberFencing } from "../../shared/fencing";
-import { getHungPid, listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
+import { getHungPid, listCurrentRoleConditions, emptyPlannedSteps } from "../../shared/member-process";
 import { getPartitionCounts, findServer, type KafkaSnapshot } from "../snapshot";
 import { checks } from "./conditions";
 
@@ -28,6 +28,6 @@ export const killHungServer: RecoveryAction<KafkaSnapshot> = {
       getPartitionCounts(snapshot, server.nodeId).dependent > 0 ||
       checks.majorityWithout(snapshot, { member: target }) !== null;
     const needed = isNeeded ? [createMessage("kafka/warning.is-needed", { member: target })] : [];
-    return { ...fencePlan, warnings: [...needed, ...warnings], assumptions: listRoleAssumptions("kafka", [server]) };
+    return { ...fencePlan, warnings: [...needed, ...warnings], assumptions: listCurrentRoleConditions("kafka", [server]) };
   },
 };

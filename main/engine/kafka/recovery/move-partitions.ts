@@ -1,14 +1,14 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { OptionValues } from "../../../../contract/model/recovery";
+import type { RecoveryOptionValues } from "../../../../contract/model/recovery";
 import type { PlannedSteps, RecoveryAction } from "../../api/recovery";
 import { emptyPlannedSteps } from "../../shared/member-process";
-import { listPartitionPlacements, listPlacementBrokers } from "../placement";
-import { compareWithReassignTool } from "../preview";
-import { getPartitionCounts, findServer, findAdminBroker, type KafkaSnapshot, type KafkaServer } from "../snapshot";
-import { maxMovesPerRun, type PlacementBroker, type PartitionPlacement } from "../placement-model";
-import { planBrokerDrain, planRebalance, isUneven, planBrokerOffload, type RebalanceResult } from "../rebalance";
+import { listPartitionPlacements, listBrokerCapacities } from "../placement";
+import { describeReassignToolCost } from "../preview";
+import { getPartitionCounts, findServer, findBrokerForAdminRequests, type KafkaSnapshot, type KafkaServer } from "../snapshot";
+import { maxPartitionMovesPerRun, type BrokerCapacity, type PartitionPlacement } from "../placement-model";
+import { planBrokerDrain, planPartitionRebalance, isPartitionDistributionUneven, planBrokerOffload, type RebalanceResult } from "../rebalance";
 import { checks, conditions } from "./conditions";
-import { buildReassignmentPlan, reassignmentOptions } from "./moves";
+import { buildReassignmentPlan, partitionReassignmentOptions } from "./moves";
 
 /** The target name of the rebalance action, which always covers all partitions. */
 export const allPartitionsTarget = "all";
@@ -22,7 +22,7 @@ export const drainBroker: RecoveryAction<KafkaSnapshot> = {
   risk: "R2",
   answers: [],
   verifyWithinMs: 60_000,
-  options: reassignmentOptions,
+  options: partitionReassignmentOptions,
 
   objections: listReassignmentBlockers,
   targets: (snapshot) => {
@@ -45,12 +45,12 @@ export const drainBroker: RecoveryAction<KafkaSnapshot> = {
 const overloadFactor = 1.2;
 
 /** Moves data off a broker whose disk is filling up while other brokers have space. */
-export const offloadBroker: RecoveryAction<KafkaSnapshot> = {
+export const moveDataOffBroker: RecoveryAction<KafkaSnapshot> = {
   action: "kafka/relieve-broker",
   risk: "R2",
   answers: ["kafka/LogDirectoryFull"],
   verifyWithinMs: 60_000,
-  options: reassignmentOptions,
+  options: partitionReassignmentOptions,
 
   objections: (snapshot) => {
     const lacking = snapshot.layout === null ? null : checks.noneLacking(snapshot);
@@ -86,24 +86,24 @@ export const rebalancePartitions: RecoveryAction<KafkaSnapshot> = {
   risk: "R2",
   answers: ["kafka/BrokerEmpty", "kafka/PartitionsShareRack"],
   verifyWithinMs: 60_000,
-  options: reassignmentOptions,
+  options: partitionReassignmentOptions,
 
   objections: (snapshot) => {
-    const places = listPlacementBrokers(snapshot);
+    const places = listBrokerCapacities(snapshot);
     const sharesRacks = (snapshot.racks?.crowded.length ?? 0) > 0;
-    const isEven = !("code" in places) && !sharesRacks && !isUneven(snapshot.partitions, places);
+    const isEven = !("code" in places) && !sharesRacks && !isPartitionDistributionUneven(snapshot.partitions, places);
     const lacking = snapshot.layout === null ? null : checks.noneLacking(snapshot);
     const even = isEven ? createMessage("kafka/even-already") : null;
     return [...listReassignmentBlockers(snapshot), ...[lacking, even].filter((one) => one !== null)];
   },
   targets: () => [{ target: allPartitionsTarget, objections: [] }],
-  plan: (snapshot, _target, options) => buildPlan(snapshot, planRebalance, options),
+  plan: (snapshot, _target, options) => buildPlan(snapshot, planPartitionRebalance, options),
 };
 
 /** Lists the blockers that prevent any partition reassignment. */
 function listReassignmentBlockers(snapshot: KafkaSnapshot): readonly Message[] {
   if (snapshot.layout === null) return [createMessage("kafka/partitions-untold")];
-  const places = listPlacementBrokers(snapshot);
+  const places = listBrokerCapacities(snapshot);
   return [
     checks.noneMoving(snapshot),
     checks.noThrottle(snapshot),
@@ -131,16 +131,16 @@ function listDrainBlockers(
   ].filter((one) => one !== null);
 }
 
-type MovePlanner = (partitions: readonly PartitionPlacement[], places: readonly PlacementBroker[]) => RebalanceResult;
+type MovePlanner = (partitions: readonly PartitionPlacement[], places: readonly BrokerCapacity[]) => RebalanceResult;
 
 function buildPlan(
   snapshot: KafkaSnapshot,
   spread: MovePlanner,
-  options: OptionValues | undefined,
+  options: RecoveryOptionValues | undefined,
   leaving: KafkaServer | null = null,
 ): PlannedSteps {
-  const places = listPlacementBrokers(snapshot);
-  const adminBroker = findAdminBroker(snapshot);
+  const places = listBrokerCapacities(snapshot);
+  const adminBroker = findBrokerForAdminRequests(snapshot);
   if (adminBroker === null || "code" in places) return emptyPlannedSteps;
   const partitions = listPartitionPlacements(snapshot);
   const { moves, stuck } = spread(partitions, places);
@@ -154,6 +154,6 @@ function buildPlan(
   const staying = places.map(({ id }) => id).filter((id) => id !== leaving?.nodeId);
   const plan = buildReassignmentPlan(adminBroker, moves, partitions, places, complete, options);
   const more =
-    moves.length < maxMovesPerRun ? [] : [createMessage("kafka/warning.more-moves", { count: moves.length })];
-  return { ...plan, warnings: [...plan.warnings, compareWithReassignTool(partitions, staying), ...more] };
+    moves.length < maxPartitionMovesPerRun ? [] : [createMessage("kafka/warning.more-moves", { count: moves.length })];
+  return { ...plan, warnings: [...plan.warnings, describeReassignToolCost(partitions, staying), ...more] };
 }

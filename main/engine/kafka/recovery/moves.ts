@@ -1,16 +1,16 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import { getOptionValue } from "../../../../contract/logic/recovery-options";
-import type { OptionValues, RecoveryOption } from "../../../../contract/model/recovery";
+import type { RecoveryOptionValues, RecoveryOption } from "../../../../contract/model/recovery";
 import type { KafkaCall } from "../../../probe/probe";
 import type { Condition, Operation, PlannedSteps, Step } from "../../api/recovery";
-import { formatPlacement } from "../placement";
-import { listAddedReplicas, sumBytesToCopy, previewMoves } from "../preview";
-import { buildKafkaCall } from "../settings";
+import { formatReplicaPlacement } from "../placement";
+import { listAddedReplicas, sumBytesToCopy, describePartitionMoves } from "../preview";
+import { buildKafkaRequest } from "../settings";
 import type { KafkaServer } from "../snapshot";
-import type { PartitionMove, PlacementBroker, PartitionPlacement } from "../placement-model";
+import type { PartitionMove, BrokerCapacity, PartitionPlacement } from "../placement-model";
 import { conditions } from "./conditions";
-import { buildElectionCall, buildElectionStep } from "./steps";
-import { buildRemoveThrottlesCall, buildSetThrottlesCall, buildThrottles } from "./throttles";
+import { buildElectLeadersRequest, buildPreferredElectionStep } from "./steps";
+import { buildRemoveThrottlesRequest, buildSetThrottlesRequest, buildReplicationThrottleSettings } from "./throttles";
 
 /** The replication throttle per broker and direction. The default is less than half of a 1 Gbit/s link. */
 const throttleOption: RecoveryOption = { name: "throttleMiBPerSecond", default: 50, min: 1, max: 10_240 };
@@ -19,7 +19,7 @@ const throttleOption: RecoveryOption = { name: "throttleMiBPerSecond", default: 
  * pause only between batches.
  */
 const batchOption: RecoveryOption = { name: "partitionsPerBatch", default: 50, min: 1, max: 50 };
-export const reassignmentOptions = [throttleOption, batchOption];
+export const partitionReassignmentOptions = [throttleOption, batchOption];
 const requestTimeoutMs = 60_000;
 /** The timeout for copying one batch of partitions. A large partition may take a day at the throttled rate. */
 const copyTimeoutMs = 24 * 3_600_000;
@@ -33,7 +33,7 @@ const toPlacementParams = (
   partitions: readonly Placement[],
 ): { readonly count: number; readonly placement: string } => ({
   count: partitions.length,
-  placement: formatPlacement(partitions),
+  placement: formatReplicaPlacement(partitions),
 });
 
 /**
@@ -44,9 +44,9 @@ export function buildReassignmentPlan(
   by: KafkaServer,
   moves: readonly PartitionMove[],
   partitions: readonly PartitionPlacement[],
-  places: readonly PlacementBroker[],
+  places: readonly BrokerCapacity[],
   complete: Condition,
-  options?: OptionValues,
+  options?: RecoveryOptionValues,
 ): PlannedSteps {
   const copyBytesPerSecond = getOptionValue(throttleOption, options) * 2 ** 20;
   const movesPerBatch = getOptionValue(batchOption, options);
@@ -60,11 +60,11 @@ export function buildReassignmentPlan(
       ...(copied.length === 0 ? batches.map((batch) => buildReorderStep(by, batch)) : []),
       ...(copied.length === 0 ? [] : [begin, ...batches.flatMap((batch) => buildCopySteps(by, batch, complete)), end]),
       {
-        ...buildElectionStep(by, null),
+        ...buildPreferredElectionStep(by, null),
         undo: { kind: "needless", reason: createMessage("kafka/no-undo.elected-anew") },
       },
     ],
-    warnings: previewMoves(moves, partitions, places, copyBytesPerSecond),
+    warnings: describePartitionMoves(moves, partitions, places, copyBytesPerSecond),
     assumptions: [conditions.placed(toPlacementParams(moves)), conditions.noThrottle()],
     goal: [
       conditions.placed(toPlacementParams(toTargetPlacements(moves))),
@@ -81,7 +81,7 @@ function buildReassignCall(by: KafkaServer, partitions: readonly Assignment[]): 
   const topics = new Map<string, { partitionIndex: number; replicas: Assignment["replicas"] }[]>();
   for (const { topic, index, replicas } of partitions)
     topics.set(topic, [...(topics.get(topic) ?? []), { partitionIndex: index, replicas }]);
-  return buildKafkaCall(by.memberConfig, {
+  return buildKafkaRequest(by.memberConfig, {
     request: "AlterPartitionReassignments",
     body: {
       timeoutMs: requestTimeoutMs,
@@ -129,7 +129,7 @@ function buildMoveStep(
  */
 function buildReorderStep(by: KafkaServer, batch: readonly PartitionMove[]): Step {
   const { undo, ...step } = buildMoveStep(by, batch);
-  const calls = [buildReassignCall(by, batch), buildElectionCall(by, null)] as const;
+  const calls = [buildReassignCall(by, batch), buildElectLeadersRequest(by, null)] as const;
   const postconditions = [...undo.postconditions, conditions.preferredLead()];
   const title = createMessage("kafka/step.order", { count: batch.length });
   return { ...step, title, undo: { ...undo, effect: { kind: "calls", calls }, postconditions } };
@@ -155,7 +155,7 @@ function buildCopySteps(by: KafkaServer, batch: readonly PartitionMove[], comple
     {
       title: createMessage("kafka/step.await-copies", { count: batch.length }),
       node: by.node,
-      effect: buildKafkaCall(by.memberConfig, { request: "ListPartitionReassignments", body: { topics: null } }),
+      effect: buildKafkaRequest(by.memberConfig, { request: "ListPartitionReassignments", body: { topics: null } }),
       changes: false,
       deadlineMs: copyTimeoutMs,
       preconditions: [],
@@ -174,18 +174,18 @@ function buildThrottleSteps(
   copied: readonly PartitionMove[],
   copyBytesPerSecond: number,
 ): readonly [begin: Step, end: Step] {
-  const throttles = buildThrottles(copied, copyBytesPerSecond);
+  const throttles = buildReplicationThrottleSettings(copied, copyBytesPerSecond);
   const settings = JSON.stringify(throttles);
   const gone = conditions.throttleGone({ settings });
   const begin = {
     title: createMessage("kafka/step.throttle", { bytesPerSecond: copyBytesPerSecond }),
     node: by.node,
-    effect: buildSetThrottlesCall(by, throttles),
+    effect: buildSetThrottlesRequest(by, throttles),
     deadlineMs: requestTimeoutMs,
     preconditions: [conditions.noThrottle()],
     postconditions: [conditions.throttleSet({ settings })],
   };
-  const lift = buildRemoveThrottlesCall(by, throttles);
+  const lift = buildRemoveThrottlesRequest(by, throttles);
   const end = {
     title: createMessage("kafka/step.unthrottle"),
     node: by.node,
@@ -197,7 +197,7 @@ function buildThrottleSteps(
   const liftAndElect: Operation = {
     ...end,
     title: createMessage("kafka/step.unthrottle-and-elect"),
-    effect: { kind: "calls", calls: [lift, buildElectionCall(by, null)] },
+    effect: { kind: "calls", calls: [lift, buildElectLeadersRequest(by, null)] },
     postconditions: [gone, conditions.preferredLead()],
   };
   return [

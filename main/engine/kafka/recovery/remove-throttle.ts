@@ -1,11 +1,11 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction, Step } from "../../api/recovery";
 import { emptyPlannedSteps } from "../../shared/member-process";
-import type { Throttle } from "../parsers";
-import { findAdminBroker, type KafkaSnapshot, type KafkaServer } from "../snapshot";
+import type { ReplicationThrottleSetting } from "../parsers";
+import { findBrokerForAdminRequests, type KafkaSnapshot, type KafkaServer } from "../snapshot";
 import { groupThrottlesByBroker, listThrottles } from "../throttle";
 import { checks, conditions } from "./conditions";
-import { buildRemoveThrottlesCall, buildSetThrottlesCall } from "./throttles";
+import { buildRemoveThrottlesRequest, buildSetThrottlesRequest } from "./throttles";
 
 /** The target name of the throttle removal, which always covers all brokers and topics. */
 const allResourcesTarget = "all";
@@ -35,7 +35,7 @@ export const removeThrottle: RecoveryAction<KafkaSnapshot> = {
 
   plan: (snapshot) => {
     const throttles = listThrottles(snapshot);
-    const adminBroker = findAdminBroker(snapshot);
+    const adminBroker = findBrokerForAdminRequests(snapshot);
     if (adminBroker === null || "code" in throttles) return emptyPlannedSteps;
     return {
       steps: groupThrottlesByBroker(snapshot, throttles, adminBroker).map(([by, own]) => buildRemoveStep(by, own)),
@@ -46,14 +46,14 @@ export const removeThrottle: RecoveryAction<KafkaSnapshot> = {
   },
 };
 
-function buildRemoveStep(by: KafkaServer, throttles: readonly Throttle[]): Step {
+function buildRemoveStep(by: KafkaServer, throttles: readonly ReplicationThrottleSetting[]): Step {
   const settings = JSON.stringify(throttles);
   const [set, gone] = [conditions.throttleSet({ settings }), conditions.throttleGone({ settings })];
   const { node, member } = by;
   return {
     title: createMessage("kafka/step.remove-throttle", { member }),
     node,
-    effect: buildRemoveThrottlesCall(by, throttles),
+    effect: buildRemoveThrottlesRequest(by, throttles),
     changes: true,
     deadlineMs: requestTimeoutMs,
     preconditions: [set],
@@ -62,7 +62,7 @@ function buildRemoveStep(by: KafkaServer, throttles: readonly Throttle[]): Step 
       kind: "by",
       title: createMessage("kafka/step.throttle-again", { member }),
       node,
-      effect: buildSetThrottlesCall(by, throttles),
+      effect: buildSetThrottlesRequest(by, throttles),
       deadlineMs: requestTimeoutMs,
       preconditions: [gone],
       postconditions: [set],

@@ -4,12 +4,12 @@ import type { RecoveryAction } from "../../api/recovery";
 import {
   listControlBlockers,
   isUnknownState,
-  listRoleAssumptions,
+  listCurrentRoleConditions,
   emptyPlannedSteps,
 } from "../../shared/member-process";
-import { findServer, type KafkaSnapshot, type KafkaServer, isControllerConfirmed } from "../snapshot";
+import { findServer, type KafkaSnapshot, type KafkaServer, isControllerConfirmedByZooKeeper } from "../snapshot";
 import { checks, conditions } from "./conditions";
-import { serverSteps } from "./steps";
+import { kafkaProcessSteps } from "./steps";
 
 /**
  * Restarts a running server if the cluster can tolerate it, starts a stopped server, or kills and restarts a hung
@@ -34,18 +34,18 @@ export const restartServer: RecoveryAction<KafkaSnapshot> = {
     // If there is no active controller, the restart succeeds as soon as the server is running. It cannot enter service
     // until the quorum is back.
     const recoveredCondition =
-      snapshot.quorum === null && !isControllerConfirmed(snapshot)
+      snapshot.quorum === null && !isControllerConfirmedByZooKeeper(snapshot)
         ? conditions.runs(target)
         : conditions.serves(target);
     const isDown = server.memberState.kind === "stopped" || server.memberState.kind === "hung";
     return {
-      steps: serverSteps.restart(
+      steps: kafkaProcessSteps.restart(
         server,
         isDown ? [] : [conditions.writesWithout(target), conditions.majorityWithout(target)],
         [recoveredCondition],
       ),
       warnings: isDown ? [] : [createMessage("kafka/warning.leaders-move", { member: target })],
-      assumptions: listRoleAssumptions("kafka", snapshot.servers),
+      assumptions: listCurrentRoleConditions("kafka", snapshot.servers),
       goal: [recoveredCondition],
     };
   },

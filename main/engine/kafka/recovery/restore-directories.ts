@@ -1,12 +1,12 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction, Step } from "../../api/recovery";
-import { listControlBlockers, listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
-import { listFailedDirectories, listLostReplicas } from "../directories";
-import type { DirectoryOnDisk } from "../on-disk";
-import { findServer, findMissingReadingReason, type KafkaSnapshot, type KafkaServer } from "../snapshot";
-import { formatShortList } from "../name-lists";
+import { listControlBlockers, listCurrentRoleConditions, emptyPlannedSteps } from "../../shared/member-process";
+import { listFailedLogDirectories, listLostReplicas } from "../directories";
+import type { LogDirectoryDiskState } from "../on-disk";
+import { findServer, findBrokerProbeError, type KafkaSnapshot, type KafkaServer } from "../snapshot";
+import { formatTruncatedList } from "../name-lists";
 import { checks, conditions } from "./conditions";
-import { serverSteps } from "./steps";
+import { kafkaProcessSteps } from "./steps";
 
 const formatTimeoutMs = 30_000;
 
@@ -18,12 +18,12 @@ export const restoreLogDirectories: RecoveryAction<KafkaSnapshot> = {
   verifyWithinMs: 120_000,
 
   objections: ({ servers }) =>
-    servers.some((one) => listFailedDirectories(one).length > 0)
+    servers.some((one) => listFailedLogDirectories(one).length > 0)
       ? []
-      : [findMissingReadingReason(servers, ({ directories }) => directories) ?? createMessage("kafka/none-failed")],
+      : [findBrokerProbeError(servers, ({ directories }) => directories) ?? createMessage("kafka/none-failed")],
   targets: (snapshot) =>
     snapshot.servers
-      .filter((server) => listFailedDirectories(server).length > 0)
+      .filter((server) => listFailedLogDirectories(server).length > 0)
       .map((server) => ({ target: server.member, objections: listBlockers(snapshot, server) })),
 
   plan: (snapshot, target) => {
@@ -33,7 +33,7 @@ export const restoreLogDirectories: RecoveryAction<KafkaSnapshot> = {
     if (onDisk.kind !== "value") return { ...emptyPlannedSteps, objections: [onDisk.reason] };
     if (served.kind !== "value") return { ...emptyPlannedSteps, objections: [served.reason] };
     const { clusterId } = served.value;
-    const paths = listFailedDirectories(server).map(({ path }) => path);
+    const paths = listFailedLogDirectories(server).map(({ path }) => path);
     const unknown = paths.filter((path) => !onDisk.value.some((one) => one.path === path));
     const objections = [
       ...unknown.map((path) => createMessage("kafka/directory-unknown", { member, path })),
@@ -51,7 +51,7 @@ export const restoreLogDirectories: RecoveryAction<KafkaSnapshot> = {
           .map(({ path, holds: what }) =>
             what === "nothing" ? buildFormatStep(server, path, clusterId) : buildWriteTestStep(server, path),
           ),
-        ...serverSteps.restart(
+        ...kafkaProcessSteps.restart(
           server,
           [conditions.writesWithout(member), conditions.majorityWithout(member)],
           [conditions.serves(member), works],
@@ -64,12 +64,12 @@ export const restoreLogDirectories: RecoveryAction<KafkaSnapshot> = {
               createMessage("kafka/warning.copies-lost", {
                 member,
                 count: lost.length,
-                partitions: formatShortList(lost),
+                partitions: formatTruncatedList(lost),
               }),
             ]),
         createMessage("kafka/warning.leaders-move", { member }),
       ],
-      assumptions: listRoleAssumptions("kafka", snapshot.servers),
+      assumptions: listCurrentRoleConditions("kafka", snapshot.servers),
       goal: [conditions.serves(member), works],
     };
   },
@@ -85,7 +85,7 @@ function listBlockers(snapshot: KafkaSnapshot, server: KafkaServer): readonly Me
 function checkDirectoryUsable(
   { member, nodeId }: KafkaServer,
   clusterId: string,
-  found: DirectoryOnDisk,
+  found: LogDirectoryDiskState,
 ): Message | null {
   const { path, missingMount } = found;
   if (missingMount !== null) return createMessage("kafka/directory-not-mounted", { member, path, mount: missingMount });

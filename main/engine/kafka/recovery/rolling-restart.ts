@@ -3,21 +3,21 @@ import type { PlannedSteps, RecoveryAction, Step } from "../../api/recovery";
 import {
   listControlBlockers,
   isUnknownState,
-  listRoleAssumptions,
+  listCurrentRoleConditions,
   emptyPlannedSteps,
 } from "../../shared/member-process";
-import { groupMembersByRack, toMemberListParams, tagMemberSteps } from "../../shared/rolling-restart";
+import { groupMembersByRack, toMemberListParams, assignStepsToMember } from "../../shared/rolling-restart";
 import {
   listControllers,
-  findAdminBroker,
+  findBrokerForAdminRequests,
   listUnmonitoredServerNames,
   type KafkaSnapshot,
   type KafkaServer,
   usesZooKeeper,
 } from "../snapshot";
-import { formatShortList } from "../name-lists";
+import { formatTruncatedList } from "../name-lists";
 import { checks, conditions } from "./conditions";
-import { buildElectionStep, rollingRestartSteps } from "./steps";
+import { buildPreferredElectionStep, rollingRestartSteps } from "./steps";
 
 /** The target name of the rolling restart, which always covers all brokers and controllers. */
 const allServersTarget = "all";
@@ -77,18 +77,18 @@ export const rollingRestartByRack: RecoveryAction<KafkaSnapshot> = {
 };
 
 function buildPlan(snapshot: KafkaSnapshot, batches: readonly (readonly KafkaServer[])[]): PlannedSteps {
-  const adminBroker = findAdminBroker(snapshot);
+  const adminBroker = findBrokerForAdminRequests(snapshot);
   if (adminBroker === null) return emptyPlannedSteps;
   const unwatched = listUnmonitoredServerNames(snapshot);
   const leftOut =
-    unwatched.length === 0 ? [] : [createMessage("kafka/warning.unwatched", { members: formatShortList(unwatched) })];
+    unwatched.length === 0 ? [] : [createMessage("kafka/warning.unwatched", { members: formatTruncatedList(unwatched) })];
   // End with a preferred leader election only in KRaft mode. In ZooKeeper mode the request must go to the controller,
   // which is unknown until the restarts finish.
   const elects = !usesZooKeeper(snapshot);
   return {
-    steps: [...batches.flatMap(buildBatchSteps), ...(elects ? [buildElectionStep(adminBroker, null)] : [])],
+    steps: [...batches.flatMap(buildBatchSteps), ...(elects ? [buildPreferredElectionStep(adminBroker, null)] : [])],
     warnings: [...leftOut, createMessage(elects ? "kafka/warning.each-moves" : "kafka/warning.elect-afterwards")],
-    assumptions: listRoleAssumptions("kafka", snapshot.servers),
+    assumptions: listCurrentRoleConditions("kafka", snapshot.servers),
     goal: [
       conditions.noneLacking(),
       ...snapshot.servers.map(({ member }) => conditions.serves(member)),
@@ -111,7 +111,7 @@ function buildBatchSteps(batch: readonly KafkaServer[], batchAt: number): readon
     // Wait for full recovery after the last server of each batch. Do the same after the first server of the whole
     // restart, so that a startup problem is caught early.
     const postconditions = server === batch.at(-1) || batchAt + at === 0 ? allBack : [conditions.runs(member)];
-    return tagMemberSteps(member, [
+    return assignStepsToMember(member, [
       rollingRestartSteps.stop(server, isSafe),
       rollingRestartSteps.start(server, postconditions),
     ]);

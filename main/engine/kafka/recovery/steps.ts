@@ -3,12 +3,12 @@ import type { KafkaCall } from "../../../probe/probe";
 import type { Step } from "../../api/recovery";
 import { createProcessSteps } from "../../shared/member-process";
 import type { Partition } from "../parsers";
-import { buildKafkaCall } from "../settings";
+import { buildKafkaRequest } from "../settings";
 import type { KafkaServer } from "../snapshot";
 import { conditions } from "./conditions";
 
 /** The stop and start steps for one server. The start timeout allows for log recovery after an unclean shutdown. */
-export const serverSteps = createProcessSteps("kafka", conditions, { stopMs: 150_000, startMs: 180_000 });
+export const kafkaProcessSteps = createProcessSteps("kafka", conditions, { stopMs: 150_000, startMs: 180_000 });
 
 /**
  * The stop and start steps for rolling restarts. The start timeout is long because the broker must catch up on all its
@@ -22,7 +22,7 @@ const electionTypes = { preferred: 0, unclean: 1 };
 type ElectionTargets = readonly Pick<Partition, "topic" | "index">[] | null;
 
 /** Builds an `ElectLeaders` request for the given partitions, or for all partitions if the list is null. */
-export function buildElectionCall(
+export function buildElectLeadersRequest(
   { memberConfig }: KafkaServer,
   of: ElectionTargets,
   election: keyof typeof electionTypes = "preferred",
@@ -31,15 +31,15 @@ export function buildElectionCall(
   for (const { topic, index } of of ?? []) wanted.set(topic, [...(wanted.get(topic) ?? []), index]);
   const topicPartitions = of === null ? null : [...wanted].map(([topic, partitions]) => ({ topic, partitions }));
   const body = { electionType: electionTypes[election], topicPartitions, timeoutMs: electionTimeoutMs };
-  return buildKafkaCall(memberConfig, { request: "ElectLeaders", body });
+  return buildKafkaRequest(memberConfig, { request: "ElectLeaders", body });
 }
 
-export function buildElectionStep(by: KafkaServer, of: ElectionTargets): Step {
+export function buildPreferredElectionStep(by: KafkaServer, of: ElectionTargets): Step {
   return {
     title:
       of === null ? createMessage("kafka/step.elect-all") : createMessage("kafka/step.elect", { count: of.length }),
     node: by.node,
-    effect: buildElectionCall(by, of),
+    effect: buildElectLeadersRequest(by, of),
     changes: true,
     deadlineMs: electionTimeoutMs,
     preconditions: [],

@@ -4,9 +4,9 @@ import {
   throttledReplicaSettings,
   throttleRateSettings,
   topicResourceType,
-  type Throttle,
+  type ReplicationThrottleSetting,
 } from "../parsers";
-import { buildKafkaCall } from "../settings";
+import { buildKafkaRequest } from "../settings";
 import type { KafkaServer } from "../snapshot";
 import type { PartitionMove } from "../placement-model";
 
@@ -16,7 +16,7 @@ const [set, remove] = [0, 1];
  * Builds the same throttle settings as Kafka's reassignment tool, with one default rate for all brokers. Old and new
  * replicas are throttled in both directions, so that a rollback is throttled too.
  */
-export function buildThrottles(moves: readonly PartitionMove[], bytesPerSecond: number): readonly Throttle[] {
+export function buildReplicationThrottleSettings(moves: readonly PartitionMove[], bytesPerSecond: number): readonly ReplicationThrottleSetting[] {
   const replicas = new Map<string, string[]>();
   for (const { topic, index, replicas: from, to } of moves) {
     const copies = [...new Set([...from, ...to])].map((id) => `${index}:${id}`);
@@ -40,18 +40,18 @@ export function buildThrottles(moves: readonly PartitionMove[], bytesPerSecond: 
   ];
 }
 
-export function buildSetThrottlesCall(by: KafkaServer, throttles: readonly Throttle[]): KafkaCall {
+export function buildSetThrottlesRequest(by: KafkaServer, throttles: readonly ReplicationThrottleSetting[]): KafkaCall {
   return buildAlterConfigsCall(by, throttles, ({ name, value }) => ({ name, configOperation: set, value }));
 }
 
-export function buildRemoveThrottlesCall(by: KafkaServer, throttles: readonly Throttle[]): KafkaCall {
+export function buildRemoveThrottlesRequest(by: KafkaServer, throttles: readonly ReplicationThrottleSetting[]): KafkaCall {
   return buildAlterConfigsCall(by, throttles, ({ name }) => ({ name, configOperation: remove, value: null }));
 }
 
 function buildAlterConfigsCall(
   by: KafkaServer,
-  throttles: readonly Throttle[],
-  change: (throttle: Throttle) => object,
+  throttles: readonly ReplicationThrottleSetting[],
+  change: (throttle: ReplicationThrottleSetting) => object,
 ): KafkaCall {
   const resources = new Map<string, { resourceType: number; resourceName: string; configs: object[] }>();
   for (const throttle of throttles) {
@@ -61,7 +61,7 @@ function buildAlterConfigsCall(
     resource.configs.push(change(throttle));
     resources.set(key, resource);
   }
-  return buildKafkaCall(by.memberConfig, {
+  return buildKafkaRequest(by.memberConfig, {
     request: "IncrementalAlterConfigs",
     body: { resources: [...resources.values()], validateOnly: false },
   });

@@ -1,6 +1,6 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../api/recovery";
-import { isControllerConfirmed, usesZooKeeper, type KafkaSnapshot } from "../snapshot";
+import { isControllerConfirmedByZooKeeper, usesZooKeeper, type KafkaSnapshot } from "../snapshot";
 
 /** The recoveries that work in ZooKeeper mode. The others depend on KRaft's requests, throttles or storage format. */
 const zooKeeperModeActions = [
@@ -16,11 +16,11 @@ const zooKeeperModeActions = [
  * clusters.
  */
 export function checkZooKeeperController(now: KafkaSnapshot): Message | null {
-  if (!usesZooKeeper(now) || isControllerConfirmed(now)) return null;
+  if (!usesZooKeeper(now) || isControllerConfirmedByZooKeeper(now)) return null;
   return createMessage(now.zooKeeperOutage === null ? "kafka/controller-unconfirmed" : "kafka/zookeeper-first");
 }
 
-export function limitInZooKeeperMode(recovery: RecoveryAction<KafkaSnapshot>): RecoveryAction<KafkaSnapshot> {
+export function addZooKeeperModeBlockers(recovery: RecoveryAction<KafkaSnapshot>): RecoveryAction<KafkaSnapshot> {
   const findBlocker = (now: KafkaSnapshot): Message | null => {
     if (!usesZooKeeper(now)) return null;
     if (!zooKeeperModeActions.includes(recovery.action)) return createMessage("kafka/zookeeper-mode");

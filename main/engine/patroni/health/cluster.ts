@@ -1,15 +1,15 @@
 import { createMessage } from "../../../../contract/i18n/message";
-import { listFailoverCandidates, listSynchronousStandbys, listPossibleCandidates } from "../candidates";
+import { listFailoverCandidates, listSynchronousStandbys, listUnverifiedCandidates } from "../candidates";
 import {
   createMemberRule,
   listEvidenceIds,
   joinMemberNames,
   createClusterRule,
-  createUnconfirmedClusterRule,
+  createTentativeClusterRule,
   type PatroniHealthRule,
 } from "./rule";
 import { listRespondingMembers, findSoleLeader } from "../snapshot";
-import { isDcsDown, hasValidDcsCheck, assessDcs } from "../dcs";
+import { isDcsDown, hasValidDcsCheck, assessDcsAvailability } from "../dcs";
 
 const flappingChangesPerDay = 3;
 const dayMs = 24 * 60 * 60_000;
@@ -20,12 +20,12 @@ const dayMs = 24 * 60 * 60_000;
 const clockToleranceMs = 60_000;
 
 /** Health rules for failover readiness and cluster configuration. */
-export const clusterRules: readonly PatroniHealthRule[] = [
-  createUnconfirmedClusterRule("patroni/NoCandidate", "degraded", (snapshot) => {
+export const clusterHealthRules: readonly PatroniHealthRule[] = [
+  createTentativeClusterRule("patroni/NoCandidate", "degraded", (snapshot) => {
     const leader = findSoleLeader(snapshot);
     const others = snapshot.members.filter(({ member }) => member !== leader?.member);
     if (leader === null || others.length === 0 || listFailoverCandidates(snapshot).length > 0) return null;
-    const possibleCandidates = listPossibleCandidates(snapshot).join(", ");
+    const possibleCandidates = listUnverifiedCandidates(snapshot).join(", ");
     return possibleCandidates === ""
       ? { facts: { leader: leader.member, others: joinMemberNames(others) } }
       : {
@@ -70,7 +70,7 @@ export const clusterRules: readonly PatroniHealthRule[] = [
     code: "patroni/StoreUnwell",
     level: "watch",
     find: (snapshot) => {
-      const { lost, isLost } = assessDcs(snapshot);
+      const { lost, isLost } = assessDcsAvailability(snapshot);
       if (lost === 0 || isLost) return [];
       return snapshot.members
         .filter((member) => hasValidDcsCheck(member) && isDcsDown(member.store))

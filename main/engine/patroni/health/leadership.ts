@@ -5,13 +5,13 @@ import {
   listEvidenceIds,
   joinMemberNames,
   createClusterRule,
-  createUnconfirmedClusterRule,
+  createTentativeClusterRule,
   type PatroniHealthRule,
 } from "./rule";
 import {
   listRespondingMembers,
   getLeaderName,
-  toInventoryName,
+  toInventoryMemberName,
   listReportedLeaders,
   isReceivingWal,
   findStandbyLeader,
@@ -20,7 +20,7 @@ import {
   listWritableMembers,
 } from "../snapshot";
 import { listSystemIdentifiers } from "../candidates";
-import { assessDcs } from "../dcs";
+import { assessDcsAvailability } from "../dcs";
 import { findMajorityValue } from "../../shared/majority";
 
 const leaderLossSymptoms: readonly FindingCode[] = [
@@ -33,12 +33,12 @@ const leaderLossSymptoms: readonly FindingCode[] = [
 ];
 
 /** Health rules for the writable primary, the leader key and the DCS. */
-export const leadershipRules: readonly PatroniHealthRule[] = [
+export const leadershipHealthRules: readonly PatroniHealthRule[] = [
   createClusterRule(
     "patroni/StoreLost",
     "critical",
     (snapshot) => {
-      const { asked, isLost } = assessDcs(snapshot);
+      const { asked, isLost } = assessDcsAvailability(snapshot);
       if (!isLost) return null;
       const isFailsafe = snapshot.settings?.isFailsafe === true;
       const kind =
@@ -79,7 +79,7 @@ export const leadershipRules: readonly PatroniHealthRule[] = [
       return {
         facts: {
           members: writableMembers.map((member) => `${member.member} (${getTimeline(member) ?? "?"})`).join(", "),
-          named: named.map((name) => toInventoryName(snapshot, name)).join(", "),
+          named: named.map((name) => toInventoryMemberName(snapshot, name)).join(", "),
           others: joinMemberNames(writableMembers.filter(({ name }) => !named.includes(name))),
         },
         evidence: listEvidenceIds(writableMembers, "status", "postmaster", "server"),
@@ -95,7 +95,7 @@ export const leadershipRules: readonly PatroniHealthRule[] = [
       "patroni/NotListed",
     ],
   ),
-  createUnconfirmedClusterRule(
+  createTentativeClusterRule(
     "patroni/NoLeader",
     "critical",
     (snapshot) => {
@@ -107,7 +107,7 @@ export const leadershipRules: readonly PatroniHealthRule[] = [
       const named = listReportedLeaders(snapshot).filter((name) => name !== null);
       const missing = listPossiblyWritableMembers(snapshot);
       const unmonitoredLeaders = named.filter((name) => !snapshot.members.some((member) => member.name === name));
-      const facts = { named: named.map((name) => toInventoryName(snapshot, name)).join(", ") };
+      const facts = { named: named.map((name) => toInventoryMemberName(snapshot, name)).join(", ") };
       const evidence = listEvidenceIds(snapshot.members, "status", "cluster", "postmaster");
       if (unmonitoredLeaders.length > 0)
         return {
@@ -123,7 +123,7 @@ export const leadershipRules: readonly PatroniHealthRule[] = [
     },
     leaderLossSymptoms,
   ),
-  createUnconfirmedClusterRule("patroni/StandbyClusterUnfed", "degraded", (snapshot) => {
+  createTentativeClusterRule("patroni/StandbyClusterUnfed", "degraded", (snapshot) => {
     const leader = findStandbyLeader(snapshot);
     const receives = leader === null ? true : isReceivingWal(leader);
     if (leader === null || receives === true) return null;

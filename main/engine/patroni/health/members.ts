@@ -1,14 +1,14 @@
 import type { EvidenceId } from "../../../../contract/model/metric";
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { UnconfirmedDetection } from "../../api/rules";
+import type { UnconfirmedProblem } from "../../api/rules";
 import type { MemberStatus } from "../parsers";
 import { isUnknownState } from "../../shared/member-process";
 import { createMemberRule, type PatroniHealthRule } from "./rule";
 import {
   listRespondingMembers,
-  isBeingCreated,
+  isReplicaBeingCreated,
   getLagBytes,
-  mayStreamFromUnreachable,
+  mayHaveUnreachableUpstream,
   getReplayLagBytes,
   findSoleLeader,
   findStandbyLeader,
@@ -19,7 +19,7 @@ import {
 
 const lagDegradedBytes = 1 << 30;
 
-function buildPartialReadFinding(member: string, evidence: EvidenceId, reason: Message): UnconfirmedDetection {
+function buildPartialReadFinding(member: string, evidence: EvidenceId, reason: Message): UnconfirmedProblem {
   return {
     subject: { kind: "object", object: evidence, member },
     facts: { member },
@@ -36,7 +36,7 @@ function isReplayingWal(
 }
 
 /** Health rules for individual members: whether each is running, could be read, and is replicating from the leader. */
-export const memberRules: readonly PatroniHealthRule[] = [
+export const memberHealthRules: readonly PatroniHealthRule[] = [
   createMemberRule("patroni/PatroniStopped", "degraded", ({ memberState }) =>
     memberState.kind === "stopped" ? { of: "liveness" } : null,
   ),
@@ -47,7 +47,7 @@ export const memberRules: readonly PatroniHealthRule[] = [
     code: "patroni/MemberNotRead",
     level: "unknown",
     find: ({ members }) =>
-      members.flatMap(({ member, memberState, status }): readonly UnconfirmedDetection[] =>
+      members.flatMap(({ member, memberState, status }): readonly UnconfirmedProblem[] =>
         isUnknownState(memberState) && "reason" in memberState
           ? [
               {
@@ -76,31 +76,31 @@ export const memberRules: readonly PatroniHealthRule[] = [
       ]),
   },
   createMemberRule("patroni/ServerNotRunning", "degraded", (member) =>
-    member.memberState.kind === "serverless" && !isBeingCreated(member)
+    member.memberState.kind === "serverless" && !isReplicaBeingCreated(member)
       ? { facts: { state: member.memberState.status.state } }
       : null,
   ),
-  createMemberRule("patroni/ReplicaBeingCreated", "watch", (member) => (isBeingCreated(member) ? {} : null)),
+  createMemberRule("patroni/ReplicaBeingCreated", "watch", (member) => (isReplicaBeingCreated(member) ? {} : null)),
   createMemberRule(
     "patroni/TimelineBehind",
     "degraded",
     (member, snapshot) => {
       const leader = findSoleLeader(snapshot) ?? findStandbyLeader(snapshot);
-      const [own, wanted] = [
+      const [own, expectedTimeline] = [
         member.listed?.timeline ?? getTimeline(member),
         leader === null ? null : getTimeline(leader),
       ];
-      if (leader === null || member.memberState.kind !== "replica" || own === null || wanted === null || own === wanted)
+      if (leader === null || member.memberState.kind !== "replica" || own === null || expectedTimeline === null || own === expectedTimeline)
         return null;
       const { state } = member.memberState.status;
-      return { facts: { timeline: own, leader: leader.member, leaderTimeline: wanted, state }, of: "cluster" };
+      return { facts: { timeline: own, leader: leader.member, leaderTimeline: expectedTimeline, state }, of: "cluster" };
     },
     ["patroni/NotStreaming", "patroni/ReplicaLagging"],
   ),
   createMemberRule("patroni/NotStreaming", "degraded", (member, snapshot) => {
     const leader = findSoleLeader(snapshot) ?? findStandbyLeader(snapshot);
     if (leader === null || member.memberState.kind !== "replica" || isStreaming(snapshot, member)) return null;
-    if (mayStreamFromUnreachable(snapshot, member)) return null;
+    if (mayHaveUnreachableUpstream(snapshot, member)) return null;
     // A member tagged nostream deliberately fetches WAL from the archive (Patroni 3.3 and newer).
     if (member.listed?.tags.includes("nostream") === true) return null;
     return { facts: { leader: leader.member } };

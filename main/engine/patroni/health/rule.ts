@@ -1,10 +1,10 @@
 import type { FindingCode, FindingSubject } from "../../../../contract/model/health";
-import type { Detection, UnconfirmedFindingCode, TentativeDetection, HealthRule } from "../../api/rules";
+import type { DetectedProblem, UnconfirmedFindingCode, PossiblyUnconfirmedProblem, HealthRule } from "../../api/rules";
 import { createMemberRuleFactory } from "../../shared/member-rule";
 import type { PatroniMember, PatroniSnapshot } from "../snapshot";
 
 export type PatroniHealthRule = HealthRule<PatroniSnapshot>;
-type Level = NonNullable<Detection["level"]>;
+type Level = NonNullable<DetectedProblem["level"]>;
 type MemberReadings = Pick<
   PatroniMember,
   "status" | "cluster" | "settings" | "history" | "server" | "postmaster" | "liveness" | "store"
@@ -26,7 +26,7 @@ export const createMemberRule = createMemberRuleFactory<keyof MemberReadings, Pa
 
 type ClusterDetection<D> = Omit<D, "subject" | "evidence"> & { readonly evidence?: readonly string[] };
 
-function toClusterDetector<D extends TentativeDetection>(
+function toClusterDetector<D extends PossiblyUnconfirmedProblem>(
   detect: (snapshot: PatroniSnapshot) => ClusterDetection<D> | null,
 ): (snapshot: PatroniSnapshot) => readonly (ClusterDetection<D> & Pick<D, "subject" | "evidence">)[] {
   return (snapshot) => {
@@ -41,18 +41,18 @@ function toClusterDetector<D extends TentativeDetection>(
 export function createClusterRule(
   code: FindingCode,
   level: Level,
-  detect: (snapshot: PatroniSnapshot) => ClusterDetection<Detection> | null,
+  detect: (snapshot: PatroniSnapshot) => ClusterDetection<DetectedProblem> | null,
   explains: readonly FindingCode[] = [],
 ): PatroniHealthRule {
-  return { code, level, explains, find: toClusterDetector<Detection>(detect) };
+  return { code, level, explains, find: toClusterDetector<DetectedProblem>(detect) };
 }
 
 /** Creates a cluster-wide health rule whose finding may be unconfirmed. */
-export function createUnconfirmedClusterRule(
+export function createTentativeClusterRule(
   code: UnconfirmedFindingCode,
   level: Level,
-  detect: (snapshot: PatroniSnapshot) => ClusterDetection<TentativeDetection> | null,
+  detect: (snapshot: PatroniSnapshot) => ClusterDetection<PossiblyUnconfirmedProblem> | null,
   explains: readonly FindingCode[] = [],
 ): PatroniHealthRule {
-  return { code, level, explains, find: toClusterDetector<TentativeDetection>(detect) };
+  return { code, level, explains, find: toClusterDetector<PossiblyUnconfirmedProblem>(detect) };
 }

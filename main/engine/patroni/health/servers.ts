@@ -1,4 +1,4 @@
-import { createSlotRules, createWorkloadRules, type PostgresqlServer } from "../../shared/postgresql-server/health";
+import { createSlotHealthRules, createWorkloadHealthRules, type PostgresqlServer } from "../../shared/postgresql-server/health";
 import type { PatroniSnapshot } from "../snapshot";
 import type { PatroniHealthRule } from "./rule";
 
@@ -7,9 +7,9 @@ import type { PatroniHealthRule } from "./rule";
  * rule for archiver failures, which can also use the process title. A slot is not reported only for being inactive,
  * because Patroni keeps a slot even for members that stream from another replica.
  */
-export const serverRules: readonly PatroniHealthRule[] = [
-  ...createSlotRules("patroni", toPostgresqlServers),
-  ...createWorkloadRules("patroni", toPostgresqlServers),
+export const postgresServerHealthRules: readonly PatroniHealthRule[] = [
+  ...createSlotHealthRules("patroni", toPostgresqlServers),
+  ...createWorkloadHealthRules("patroni", toPostgresqlServers),
 ];
 
 function toPostgresqlServers({ members }: PatroniSnapshot): readonly PostgresqlServer[] {

@@ -1,17 +1,17 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { Condition } from "../../api/recovery";
-import { defineConditions, type MemberParams, type ProcessParams } from "../../shared/conditions";
-import { listRoleAssumptions, createProcessChecks } from "../../shared/member-process";
-import { isSynchronous, listSynchronousStandbys, listPromotionBlockers } from "../candidates";
-import { assessDcs } from "../dcs";
+import { defineConditions, type MemberConditionParams, type ProcessConditionParams } from "../../shared/conditions";
+import { listCurrentRoleConditions, createProcessChecks } from "../../shared/member-process";
+import { isSynchronousStandby, listSynchronousStandbys, listPromotionBlockers } from "../candidates";
+import { assessDcsAvailability } from "../dcs";
 import {
   listRespondingMembers,
-  isBeingCreated,
+  isReplicaBeingCreated,
   isPaused,
   getLagBytes,
   getLeaderName,
   findMember,
-  toInventoryName,
+  toInventoryMemberName,
   listReportedLeaders,
   getPostmasterPid,
   findSoleLeader,
@@ -31,11 +31,11 @@ export const {
   judges: patroniConditionChecks,
 } = defineConditions<PatroniSnapshot>("patroni")({
   ...createProcessChecks("patroni", findMember),
-  leads: (now, { member }: MemberParams) => checkIsLeader(now, member),
-  timeline: (now, { member, timeline: wanted }: MemberParams & { readonly timeline: number }) => {
+  leads: (now, { member }: MemberConditionParams) => checkIsLeader(now, member),
+  timeline: (now, { member, timeline: expected }: MemberConditionParams & { readonly timeline: number }) => {
     const target = findMember(now, member);
     const timeline = target === null ? null : getTimeline(target);
-    return timeline === wanted
+    return timeline === expected
       ? null
       : createMessage("patroni/timeline-moved", { member, timeline: String(timeline ?? "?") });
   },
@@ -46,21 +46,21 @@ export const {
     return timeline > before ? null : createMessage("patroni/timeline-as-before", { timeline });
   },
   noLeader: (now) => checkNoLeader(now),
-  candidate: (now, { member }: MemberParams) => {
+  candidate: (now, { member }: MemberConditionParams) => {
     const target = findMember(now, member);
     return target === null
       ? createMessage("patroni/is-not-replica", { member })
       : (listPromotionBlockers(now, target)[0] ?? null);
   },
-  streamsFromLeader: (now, { member }: MemberParams) => {
+  streamsFromLeader: (now, { member }: MemberConditionParams) => {
     const target = findMember(now, member);
     return target === null ? createMessage("patroni/is-not-replica", { member }) : checkStreamsFromLeader(now, target);
   },
-  mostAdvanced: (now, { member }: MemberParams) => {
+  mostAdvanced: (now, { member }: MemberConditionParams) => {
     const target = findMember(now, member);
-    return target === null ? createMessage("patroni/is-not-replica", { member }) : checkMostAdvanced(now, target);
+    return target === null ? createMessage("patroni/is-not-replica", { member }) : checkMostAdvancedReplica(now, target);
   },
-  follows: (now, { member }: MemberParams) => checkFollowsLeader(now, member),
+  follows: (now, { member }: MemberConditionParams) => checkFollowsLeader(now, member),
   /**
    * Passes if there is one leader, all other members stream from it, and Patroni is not paused. A paused Patroni would
    * leave PostgreSQL running when it stops.
@@ -85,22 +85,22 @@ export const {
       ? null
       : createMessage(now.settings === null ? "patroni/settings-unread" : "patroni/synchronous-is-off"),
   asynchronous: (now) => (now.settings?.isSynchronous === false ? null : createMessage("patroni/synchronous-is-on")),
-  startedAfter: (now, { member, startedAt: before }: MemberParams & { readonly startedAt: number }) => {
+  startedAfter: (now, { member, startedAt: before }: MemberConditionParams & { readonly startedAt: number }) => {
     const status = findMember(now, member)?.status;
     const startedAt = status?.kind === "value" ? status.value.startedAt : null;
     return startedAt !== null && startedAt > before ? null : createMessage("patroni/not-started-anew", { member });
   },
-  takesWrites: (now, { member }: MemberParams) =>
+  takesWrites: (now, { member }: MemberConditionParams) =>
     findMember(now, member)?.takesWrites === true ? null : createMessage("patroni/does-not-take-writes", { member }),
-  takesNoWrites: (now, { member }: MemberParams) =>
+  takesNoWrites: (now, { member }: MemberConditionParams) =>
     findMember(now, member)?.takesWrites === false ? null : createMessage("patroni/may-take-writes", { member }),
-  anotherTakesWrites: (now, { member }: MemberParams) => checkOtherLeaderWritable(now, member),
-  writesAs: (now, { member, pid }: ProcessParams) =>
+  anotherTakesWrites: (now, { member }: MemberConditionParams) => checkOtherLeaderWritable(now, member),
+  writesAs: (now, { member, pid }: ProcessConditionParams) =>
     listWritableMembers(now).some((one) => one.member === member && getPostmasterPid(one) === pid)
       ? null
       : createMessage("patroni/does-not-take-writes", { member }),
-  replaced: (now, { member }: MemberParams) => checkOtherLeaderWritable(now, member) ?? checkWasReplaced(now, member),
-  answers: (now, { member }: MemberParams) =>
+  replaced: (now, { member }: MemberConditionParams) => checkOtherLeaderWritable(now, member) ?? checkWasReplaced(now, member),
+  answers: (now, { member }: MemberConditionParams) =>
     findMember(now, member)?.status.kind === "value" ? null : createMessage("patroni/does-not-answer", { member }),
 });
 
@@ -134,7 +134,7 @@ function checkIsLeader(now: PatroniSnapshot, member: string): Message | null {
 
 function formatReportedLeaders(now: PatroniSnapshot): string {
   return listReportedLeaders(now)
-    .map((name) => (name === null ? "-" : toInventoryName(now, name)))
+    .map((name) => (name === null ? "-" : toInventoryMemberName(now, name)))
     .join(", ");
 }
 
@@ -154,7 +154,7 @@ export function checkNoLeader(now: PatroniSnapshot): Message | null {
     listRespondingMembers(now).every(({ memberState }) => memberState.status.isUnlocked);
   return named.length === 0 && isUnlocked
     ? null
-    : createMessage("patroni/leader-is-named", { leader: named.map((name) => toInventoryName(now, name)).join(", ") });
+    : createMessage("patroni/leader-is-named", { leader: named.map((name) => toInventoryMemberName(now, name)).join(", ") });
 }
 
 function checkFollowsLeader(now: PatroniSnapshot, member: string): Message | null {
@@ -163,25 +163,25 @@ function checkFollowsLeader(now: PatroniSnapshot, member: string): Message | nul
   if (leader === null) return createMessage("patroni/no-sole-leader");
   if (target?.memberState.kind !== "replica") return createMessage("patroni/is-not-replica", { member });
   if (!isStreaming(now, target)) return createMessage("patroni/does-not-stream", { member, leader: leader.member });
-  const [timeline, wanted] = [getTimeline(target), getTimeline(leader)];
+  const [timeline, expected] = [getTimeline(target), getTimeline(leader)];
   const listed = target.listed?.timeline ?? timeline;
-  return timeline === wanted && listed === wanted
+  return timeline === expected && listed === expected
     ? null
-    : createMessage("patroni/other-timeline", { member, timeline: listed ?? 0, leaderTimeline: wanted ?? 0 });
+    : createMessage("patroni/other-timeline", { member, timeline: listed ?? 0, leaderTimeline: expected ?? 0 });
 }
 
 /**
  * Checks the pause flag both in the DCS and in each member's own status, because a member applies the change only in
  * its next HA loop.
  */
-function checkPauseState(now: PatroniSnapshot, wanted: boolean): Message | null {
+function checkPauseState(now: PatroniSnapshot, expected: boolean): Message | null {
   const pauseFlags = now.members.flatMap(({ cluster, status }) =>
     [cluster, status].flatMap((reading) => (reading.kind === "value" ? [reading.value.isPaused] : [])),
   );
   if (pauseFlags.length === 0) return createMessage("patroni/nobody-answers");
-  return pauseFlags.every((isPaused) => isPaused === wanted)
+  return pauseFlags.every((isPaused) => isPaused === expected)
     ? null
-    : createMessage(wanted ? "patroni/is-not-paused" : "patroni/is-paused");
+    : createMessage(expected ? "patroni/is-not-paused" : "patroni/is-paused");
 }
 
 export function checkOtherLeaderWritable(now: PatroniSnapshot, member: string): Message | null {
@@ -214,7 +214,7 @@ function checkWasReplaced(now: PatroniSnapshot, member: string): Message | null 
  * Passes if no responding replica has a later timeline or more WAL than the target. WAL that the target lacks would be
  * lost.
  */
-export function checkMostAdvanced(now: PatroniSnapshot, target: PatroniMember): Message | null {
+export function checkMostAdvancedReplica(now: PatroniSnapshot, target: PatroniMember): Message | null {
   const own = getWalProgress(target);
   if (own === null) return createMessage("patroni/lag-unknown", { member: target.member });
   for (const other of listRespondingMembers(now)) {
@@ -249,7 +249,7 @@ export function listTopologyConditions(snapshot: PatroniSnapshot): readonly Cond
   const leader = findSoleLeader(snapshot);
   const timeline = leader === null ? null : getTimeline(leader);
   return [
-    ...listRoleAssumptions("patroni", snapshot.members),
+    ...listCurrentRoleConditions("patroni", snapshot.members),
     ...(leader === null ? [] : [conditions.leads(leader.member)]),
     ...(leader === null || timeline === null ? [] : [conditions.timeline({ member: leader.member, timeline })]),
   ];
@@ -270,21 +270,21 @@ export function listRestApiBlockers({ memberConfig, member, status }: PatroniMem
  * into the same data directory.
  */
 export function listReplicaCreationBlockers(target: PatroniMember): readonly Message[] {
-  return isBeingCreated(target) ? [createMessage("patroni/being-created", { member: target.member })] : [];
+  return isReplicaBeingCreated(target) ? [createMessage("patroni/being-created", { member: target.member })] : [];
 }
 
 /** Blocks an action if the DCS is down, because no request to Patroni can take effect then. */
-export function listDcsBlockers(snapshot: PatroniSnapshot): readonly Message[] {
-  return assessDcs(snapshot).isLost ? [createMessage("patroni/store-has-no-majority")] : [];
+export function listDcsOutageBlockers(snapshot: PatroniSnapshot): readonly Message[] {
+  return assessDcsAvailability(snapshot).isLost ? [createMessage("patroni/store-has-no-majority")] : [];
 }
 
 /**
  * Warns if the target is the only synchronous replica. While it is stopped, commits block in strict mode and are
  * asynchronous otherwise.
  */
-export function listSynchronousWarnings(snapshot: PatroniSnapshot, target: PatroniMember): readonly Message[] {
+export function listOnlySyncStandbyWarnings(snapshot: PatroniSnapshot, target: PatroniMember): readonly Message[] {
   const isOnlyOne =
-    isSynchronous(target) && listSynchronousStandbys(snapshot).every(({ name }) => name === target.name);
+    isSynchronousStandby(target) && listSynchronousStandbys(snapshot).every(({ name }) => name === target.name);
   if (snapshot.settings?.isSynchronous !== true || !isOnlyOne) return [];
   const code = snapshot.settings.isStrict
     ? "patroni/warning.commits-wait"
@@ -296,7 +296,7 @@ export function listSynchronousWarnings(snapshot: PatroniSnapshot, target: Patro
  * Warns about lagging replicas that can delay a switchover. A clean shutdown waits until every replica has received all
  * WAL or has been unresponsive for wal_sender_timeout (PostgreSQL 15).
  */
-export function listShutdownWarnings(snapshot: PatroniSnapshot, target: string): readonly Message[] {
+export function listSlowShutdownWarnings(snapshot: PatroniSnapshot, target: string): readonly Message[] {
   const allowedBytes = snapshot.settings?.allowedLagBytes ?? 0;
   const behind = snapshot.members.filter(
     (other) =>
@@ -308,6 +308,6 @@ export function listShutdownWarnings(snapshot: PatroniSnapshot, target: string):
 }
 
 /** Warns that, while Patroni is paused, no other member is promoted if the target fails to become leader. */
-export function listPauseWarnings(snapshot: PatroniSnapshot, target: string): readonly Message[] {
+export function listPatroniPausedWarnings(snapshot: PatroniSnapshot, target: string): readonly Message[] {
   return isPaused(snapshot) ? [createMessage("patroni/warning.paused-meanwhile", { member: target })] : [];
 }

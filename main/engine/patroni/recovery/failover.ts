@@ -1,10 +1,10 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../api/recovery";
 import { emptyPlannedSteps } from "../../shared/member-process";
-import { findPausedReplayBlocker, isSynchronous, listSynchronousStandbys, mayMissQuorumCommits } from "../candidates";
+import { findPausedReplayBlocker, isSynchronousStandby, listSynchronousStandbys, mayMissQuorumCommits } from "../candidates";
 import {
   findMember,
-  toInventoryName,
+  toInventoryMemberName,
   listPossiblyWritableMembers,
   type PatroniMember,
   type PatroniSnapshot,
@@ -13,10 +13,10 @@ import {
   listRestApiBlockers,
   conditions,
   listTopologyConditions,
-  checkMostAdvanced,
+  checkMostAdvancedReplica,
   checkNoLeader,
-  listPauseWarnings,
-  listDcsBlockers,
+  listPatroniPausedWarnings,
+  listDcsOutageBlockers,
 } from "./conditions";
 import { buildFailoverStep } from "./steps";
 
@@ -35,13 +35,13 @@ export const failoverAction: RecoveryAction<PatroniSnapshot> = {
     const unknownWriterBlockers = listPossiblyWritableMembers(snapshot).map(({ member }) =>
       createMessage("patroni/may-take-writes", { member }),
     );
-    return [...(reason === null ? [] : [reason]), ...unknownWriterBlockers, ...listDcsBlockers(snapshot)];
+    return [...(reason === null ? [] : [reason]), ...unknownWriterBlockers, ...listDcsOutageBlockers(snapshot)];
   },
   targets: (snapshot) =>
     snapshot.members
       .filter(({ memberState }) => memberState.kind === "replica")
       .map((target) => {
-        const reason = checkMostAdvanced(snapshot, target);
+        const reason = checkMostAdvancedReplica(snapshot, target);
         const pauseBlocker = findPausedReplayBlocker(target);
         const isExcluded = target.listed?.isKeptFromLeading === true;
         return {
@@ -63,10 +63,10 @@ export const failoverAction: RecoveryAction<PatroniSnapshot> = {
       steps: [buildFailoverStep(target)],
       warnings: [
         createMessage("patroni/warning.unchecked", { member: target.member }),
-        ...(snapshot.settings?.isSynchronous === true && (!isSynchronous(target) || mayMissQuorumCommits(snapshot))
+        ...(snapshot.settings?.isSynchronous === true && (!isSynchronousStandby(target) || mayMissQuorumCommits(snapshot))
           ? [createMessage("patroni/warning.commits-lost", { member: target.member })]
           : []),
-        ...listPauseWarnings(snapshot, target.member),
+        ...listPatroniPausedWarnings(snapshot, target.member),
       ],
       assumptions: listTopologyConditions(snapshot),
       goal: [
@@ -84,7 +84,7 @@ export const failoverAction: RecoveryAction<PatroniSnapshot> = {
  * is guaranteed to have every acknowledged commit.
  */
 function listSynchronousBlockers(snapshot: PatroniSnapshot, target: PatroniMember): readonly Message[] {
-  if (snapshot.settings?.isSynchronous !== true || isSynchronous(target)) return [];
+  if (snapshot.settings?.isSynchronous !== true || isSynchronousStandby(target)) return [];
   const better = listSynchronousStandbys(snapshot).find(({ name }) => {
     const monitoredMember = snapshot.members.find((member) => member.name === name);
     return monitoredMember === undefined || monitoredMember.memberState.kind === "replica";
@@ -94,7 +94,7 @@ function listSynchronousBlockers(snapshot: PatroniSnapshot, target: PatroniMembe
     : [
         createMessage("patroni/another-is-synchronous", {
           member: target.member,
-          other: toInventoryName(snapshot, better.name),
+          other: toInventoryMemberName(snapshot, better.name),
         }),
       ];
 }

@@ -13,7 +13,7 @@ import {
   type PatroniSnapshot,
 } from "../snapshot";
 import { checks, conditions } from "./conditions";
-import { markIrreversible, patroniProcessSteps } from "./steps";
+import { buildIrreversibleUndo, patroniProcessSteps } from "./steps";
 
 const killTimeoutMs = 30_000;
 
@@ -94,7 +94,7 @@ function buildKillServerStep({ member, node, memberConfig, memberState }: Patron
       conditions.replaced(member),
     ],
     postconditions: [conditions.takesNoWrites(member)],
-    undo: markIrreversible("patroni/no-undo.fenced", member),
+    undo: buildIrreversibleUndo("patroni/no-undo.fenced", member),
   };
 }
 
@@ -106,5 +106,5 @@ function buildKillPatroniSteps(target: PatroniMember): readonly Step[] {
   const pid = getHungPid(target);
   if (pid === null) return [];
   const { takesBack: _, ...end } = patroniProcessSteps.endHung(target, pid);
-  return [{ ...end, undo: markIrreversible("patroni/no-undo.fenced", target.member) }];
+  return [{ ...end, undo: buildIrreversibleUndo("patroni/no-undo.fenced", target.member) }];
 }

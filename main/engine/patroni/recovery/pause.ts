@@ -8,17 +8,17 @@ import {
   type RespondingMember,
   type PatroniSnapshot,
 } from "../snapshot";
-import { listRestApiBlockers, conditions, listTopologyConditions, listDcsBlockers } from "./conditions";
+import { listRestApiBlockers, conditions, listTopologyConditions, listDcsOutageBlockers } from "./conditions";
 import { buildPauseStep } from "./steps";
 
 /** Puts Patroni in maintenance mode. No member is promoted or demoted until Patroni is resumed. */
-export const pauseAction: RecoveryAction<PatroniSnapshot> = {
+export const pausePatroniAction: RecoveryAction<PatroniSnapshot> = {
   ...createPauseAction("patroni/pause", true),
   answers: [],
 };
 
 /** Takes Patroni out of maintenance mode. Patroni resumes managing the cluster immediately. */
-export const resumeAction: RecoveryAction<PatroniSnapshot> = {
+export const resumePatroniAction: RecoveryAction<PatroniSnapshot> = {
   ...createPauseAction("patroni/resume", false),
   answers: ["patroni/Paused"],
 };
@@ -34,7 +34,7 @@ function createPauseAction(action: string, paused: boolean): Omit<RecoveryAction
       const isPaused = snapshot.view?.isPaused === true;
       const already =
         isPaused === paused ? [createMessage(paused ? "patroni/is-paused" : "patroni/is-not-paused")] : [];
-      return [...already, ...listRestApiBlockers(apiMember), ...listDcsBlockers(snapshot)];
+      return [...already, ...listRestApiBlockers(apiMember), ...listDcsOutageBlockers(snapshot)];
     },
     targets: (snapshot) => {
       const apiMember = chooseApiMember(snapshot);

@@ -2,14 +2,14 @@ import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../api/recovery";
 import { emptyPlannedSteps } from "../../shared/member-process";
 import { listRespondingMembers, findSoleLeader, type RespondingMember, type PatroniSnapshot } from "../snapshot";
-import { listFailoverCandidates, listCloneBlockers } from "../candidates";
+import { listFailoverCandidates, listCloneSourceBlockers } from "../candidates";
 import {
   listRestApiBlockers,
   listReplicaCreationBlockers,
   conditions,
   listTopologyConditions,
-  listDcsBlockers,
-  listSynchronousWarnings,
+  listDcsOutageBlockers,
+  listOnlySyncStandbyWarnings,
 } from "./conditions";
 import { buildReinitializeStep } from "./steps";
 
@@ -27,7 +27,7 @@ export const reinitializeReplica: RecoveryAction<PatroniSnapshot> = {
     const leader = findSoleLeader(snapshot);
     return leader === null
       ? [createMessage("patroni/no-sole-leader")]
-      : [...listDcsBlockers(snapshot), ...listCloneBlockers(snapshot, leader.member)];
+      : [...listDcsOutageBlockers(snapshot), ...listCloneSourceBlockers(snapshot, leader.member)];
   },
   targets: (snapshot) =>
     listRespondingMembers(snapshot)
@@ -43,7 +43,7 @@ export const reinitializeReplica: RecoveryAction<PatroniSnapshot> = {
       steps: [buildReinitializeStep(target, leader)],
       warnings: [
         createMessage("patroni/warning.data-thrown-away", { member: targetName, leader: leader.member }),
-        ...listSynchronousWarnings(snapshot, target),
+        ...listOnlySyncStandbyWarnings(snapshot, target),
         ...(isLastCandidate
           ? [createMessage("patroni/warning.no-candidate-meanwhile", { leader: leader.member })]
           : []),

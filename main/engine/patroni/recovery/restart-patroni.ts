@@ -14,8 +14,8 @@ import {
   listReplicaCreationBlockers,
   conditions,
   listTopologyConditions,
-  listDcsBlockers,
-  listSynchronousWarnings,
+  listDcsOutageBlockers,
+  listOnlySyncStandbyWarnings,
 } from "./conditions";
 import { patroniProcessSteps } from "./steps";
 
@@ -55,7 +55,7 @@ export const restartPatroni: RecoveryAction<PatroniSnapshot> = {
         ...(isRunning && !isPaused(snapshot)
           ? [
               createMessage("patroni/warning.server-stops-too", { member }),
-              ...listSynchronousWarnings(snapshot, target),
+              ...listOnlySyncStandbyWarnings(snapshot, target),
             ]
           : []),
         ...(mayHaveDiverged ? [createMessage("patroni/warning.may-not-follow", { member })] : []),
@@ -140,7 +140,7 @@ function listTargetBlockers(snapshot: PatroniSnapshot, target: PatroniMember): r
         ...controlBlockers,
         ...listReplicaCreationBlockers(target),
         ...(findSoleLeader(snapshot) === null ? [createMessage("patroni/no-sole-leader")] : []),
-        ...listDcsBlockers(snapshot),
+        ...listDcsOutageBlockers(snapshot),
       ];
   }
 }

@@ -6,23 +6,23 @@ import {
   listRestApiBlockers,
   conditions,
   listTopologyConditions,
-  listShutdownWarnings,
-  listDcsBlockers,
-  listSynchronousWarnings,
+  listSlowShutdownWarnings,
+  listDcsOutageBlockers,
+  listOnlySyncStandbyWarnings,
 } from "./conditions";
 import { buildRestartServerStep } from "./steps";
 
 /**
  * Restarts PostgreSQL on one member through Patroni, for example to apply a pending restart. The member keeps its role.
  */
-export const restartMember: RecoveryAction<PatroniSnapshot> = {
+export const restartPostgresAction: RecoveryAction<PatroniSnapshot> = {
   action: "patroni/restart-server",
   risk: "R2",
   answers: ["patroni/PendingRestart", "patroni/ConnectionsNearLimit"],
   verifyWithinMs: 60_000,
 
   objections: (snapshot) =>
-    findSoleLeader(snapshot) === null ? [createMessage("patroni/no-sole-leader")] : listDcsBlockers(snapshot),
+    findSoleLeader(snapshot) === null ? [createMessage("patroni/no-sole-leader")] : listDcsOutageBlockers(snapshot),
   targets: (snapshot) =>
     listRespondingMembers(snapshot).map((target) => ({
       target: target.member,
@@ -49,12 +49,12 @@ export const restartMember: RecoveryAction<PatroniSnapshot> = {
       warnings: isLeader
         ? [
             createMessage("patroni/warning.writes-stop", { leader: targetName }),
-            ...listShutdownWarnings(snapshot, targetName),
+            ...listSlowShutdownWarnings(snapshot, targetName),
             isPaused(snapshot)
               ? createMessage("patroni/warning.paused-meanwhile", { member: targetName })
               : createMessage("patroni/warning.restart-may-fail-over"),
           ]
-        : listSynchronousWarnings(snapshot, target),
+        : listOnlySyncStandbyWarnings(snapshot, target),
       assumptions: listTopologyConditions(snapshot),
       goal: [...recoveredConditions, conditions.leads(leader.member)],
     };

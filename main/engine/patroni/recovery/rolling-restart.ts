@@ -1,19 +1,19 @@
 import { listControlBlockers } from "../../shared/member-process";
-import { buildLeaderTurn, createRollingRecovery, buildRollingTurns } from "../../shared/rolling-restart";
-import { isSynchronous } from "../candidates";
+import { buildRollingLeaderPlan, createRollingRecovery, buildRollingMemberPlans } from "../../shared/rolling-restart";
+import { isSynchronousStandby } from "../candidates";
 import { findSoleLeader, type PatroniMember, type PatroniSnapshot } from "../snapshot";
 import { checks, conditions } from "./conditions";
 import { restartPatroni } from "./restart-patroni";
-import { restartMember } from "./restart-server";
+import { restartPostgresAction } from "./restart-server";
 import { patroniProcessSteps } from "./steps";
 import { switchoverAction } from "./switchover";
 
 /** Restarts PostgreSQL on each member in turn, with the leader last. */
-export const rollingRestart = createRollingRecovery<PatroniSnapshot>({
+export const postgresRollingRestartAction = createRollingRecovery<PatroniSnapshot>({
   action: "patroni/rolling-restart",
   turns: (snapshot) => {
     const leader = findSoleLeader(snapshot);
-    return buildRollingTurns(restartMember, snapshot, [
+    return buildRollingMemberPlans(restartPostgresAction, snapshot, [
       ...listReplicasToRestart(snapshot),
       ...(leader === null ? [] : [leader]),
     ]);
@@ -32,10 +32,10 @@ export const patroniRollingRestart = createRollingRecovery<PatroniSnapshot>({
     if (leader === null) return [];
     const { member } = leader;
     return [
-      ...buildRollingTurns(restartPatroni, snapshot, replicas),
-      buildLeaderTurn(
+      ...buildRollingMemberPlans(restartPatroni, snapshot, replicas),
+      buildRollingLeaderPlan(
         member,
-        buildRollingTurns(switchoverAction, snapshot, replicas),
+        buildRollingMemberPlans(switchoverAction, snapshot, replicas),
         listControlBlockers("patroni", leader),
         ({ steps, goal }) => [
           // Wait for the switchover's preconditions instead of checking them once, because a restarted replica needs
@@ -60,5 +60,5 @@ export const patroniRollingRestart = createRollingRecovery<PatroniSnapshot>({
 function listReplicasToRestart(snapshot: PatroniSnapshot): readonly PatroniMember[] {
   return snapshot.members
     .filter(({ member }) => member !== findSoleLeader(snapshot)?.member)
-    .toSorted((one, other) => Number(isSynchronous(other)) - Number(isSynchronous(one)));
+    .toSorted((one, other) => Number(isSynchronousStandby(other)) - Number(isSynchronousStandby(one)));
 }

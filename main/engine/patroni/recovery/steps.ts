@@ -1,5 +1,5 @@
 import { createMessage, type MessageCode } from "../../../../contract/i18n/message";
-import type { Condition, StepEffect, Step } from "../../api/recovery";
+import type { Condition, RecoveryStepCommand, Step } from "../../api/recovery";
 import { createProcessSteps } from "../../shared/member-process";
 import { buildRestRequest } from "../settings";
 import { getTimeline, type RespondingMember, type PatroniMember } from "../snapshot";
@@ -28,7 +28,7 @@ export const patroniProcessSteps = createProcessSteps(
   { stopMs: 100_000, startMs: 90_000 },
 );
 
-export function markIrreversible(code: MessageCode, member: string): Step["undo"] {
+export function buildIrreversibleUndo(code: MessageCode, member: string): Step["undo"] {
   return { kind: "none", reason: createMessage(code, { member }) };
 }
 
@@ -38,8 +38,8 @@ export function markIrreversible(code: MessageCode, member: string): Step["undo"
  */
 export function buildSwitchoverStep(leader: RespondingMember, candidate: PatroniMember): Step {
   const timeline = getTimeline(leader) ?? 0;
-  const buildRequest = (by: PatroniMember, from: PatroniMember, to: PatroniMember): StepEffect =>
-    buildRestRequest(by.memberConfig, "POST", "/switchover", { leader: from.name, candidate: to.name });
+  const buildRequest = (apiMember: PatroniMember, from: PatroniMember, to: PatroniMember): RecoveryStepCommand =>
+    buildRestRequest(apiMember.memberConfig, "POST", "/switchover", { leader: from.name, candidate: to.name });
   return {
     title: createMessage("patroni/step.switchOver", { from: leader.member, to: candidate.member }),
     node: leader.node,
@@ -78,26 +78,26 @@ export function buildFailoverStep(candidate: PatroniMember): Step {
     deadlineMs: leaderChangeTimeoutMs,
     preconditions: [conditions.noLeader(), conditions.mostAdvanced(member)],
     postconditions: [conditions.leads(member)],
-    undo: markIrreversible("patroni/no-undo.promoted", member),
+    undo: buildIrreversibleUndo("patroni/no-undo.promoted", member),
   };
 }
 
-export function buildPauseStep(by: PatroniMember, paused: boolean): Step {
+export function buildPauseStep(apiMember: PatroniMember, paused: boolean): Step {
   const on = { title: createMessage("patroni/step.pause"), shown: conditions.paused() };
   const off = { title: createMessage("patroni/step.resume"), shown: conditions.notPaused() };
-  return buildConfigToggleStep(by, "pause", { wanted: paused, before: paused ? null : true }, { on, off });
+  return buildConfigToggleStep(apiMember, "pause", { wanted: paused, before: paused ? null : true }, { on, off });
 }
 
 /**
  * Builds the step that turns synchronous mode on or off. `before` is the original raw value, so that a rollback
  * restores `quorum` (Patroni 4 and newer) instead of `true`.
  */
-export function buildSynchronousModeStep(by: PatroniMember, synchronous: boolean, before: ConfigValue): Step {
+export function buildSynchronousModeStep(apiMember: PatroniMember, synchronous: boolean, before: ConfigValue): Step {
   // Check only that the setting is on, not that a synchronous replica exists. Otherwise synchronous mode could not be
   // turned off when no replica is available.
   const on = { title: createMessage("patroni/step.synchronousOn"), shown: conditions.synchronousModeOn() };
   const off = { title: createMessage("patroni/step.synchronousOff"), shown: conditions.asynchronous() };
-  return buildConfigToggleStep(by, "synchronous_mode", { wanted: synchronous, before }, { on, off });
+  return buildConfigToggleStep(apiMember, "synchronous_mode", { wanted: synchronous, before }, { on, off });
 }
 
 /** A value in Patroni's dynamic configuration. `null` removes the setting. */
@@ -110,17 +110,17 @@ interface ToggleState {
 
 /** Builds a step that toggles a setting in Patroni's dynamic configuration. */
 function buildConfigToggleStep(
-  by: PatroniMember,
+  apiMember: PatroniMember,
   name: string,
   { wanted, before: valueBefore }: { readonly wanted: boolean; readonly before: ConfigValue },
   { on, off }: { readonly on: ToggleState; readonly off: ToggleState },
 ): Step {
-  const effect = (value: ConfigValue): StepEffect =>
-    buildRestRequest(by.memberConfig, "PATCH", "/config", { [name]: value });
+  const effect = (value: ConfigValue): RecoveryStepCommand =>
+    buildRestRequest(apiMember.memberConfig, "PATCH", "/config", { [name]: value });
   const [after, before] = wanted ? [on, off] : [off, on];
   return {
     title: after.title,
-    node: by.node,
+    node: apiMember.node,
     effect: effect(wanted ? true : null),
     changes: true,
     deadlineMs: configChangeTimeoutMs,
@@ -129,7 +129,7 @@ function buildConfigToggleStep(
     undo: {
       kind: "by",
       title: before.title,
-      node: by.node,
+      node: apiMember.node,
       effect: effect(valueBefore),
       deadlineMs: configChangeTimeoutMs,
       preconditions: [after.shown],
@@ -156,7 +156,7 @@ export function buildReinitializeStep(target: RespondingMember, leader: PatroniM
       conditions.follows(member),
       ...(startedAt === null ? [] : [conditions.startedAfter({ member, startedAt })]),
     ],
-    undo: markIrreversible("patroni/no-undo.reinitialized", member),
+    undo: buildIrreversibleUndo("patroni/no-undo.reinitialized", member),
   };
 }
 

@@ -15,9 +15,9 @@ import {
   conditions,
   listTopologyConditions,
   checkStreamsFromLeader,
-  listPauseWarnings,
-  listShutdownWarnings,
-  listDcsBlockers,
+  listPatroniPausedWarnings,
+  listSlowShutdownWarnings,
+  listDcsOutageBlockers,
 } from "./conditions";
 import { buildSwitchoverStep } from "./steps";
 
@@ -40,7 +40,7 @@ export const switchoverAction: RecoveryAction<PatroniSnapshot> = {
     const unknownMembers = listPossiblyWritableMembers(snapshot).map(({ member }) => member);
     return [
       ...listRestApiBlockers(leader),
-      ...listDcsBlockers(snapshot),
+      ...listDcsOutageBlockers(snapshot),
       ...(unknownMembers.length === 0
         ? []
         : [createMessage("patroni/not-all-told", { members: unknownMembers.join(", ") })]),
@@ -71,8 +71,8 @@ export const switchoverAction: RecoveryAction<PatroniSnapshot> = {
         ...(snapshot.settings?.isSynchronous === true
           ? []
           : [createMessage("patroni/warning.link-may-break", { member: target.member, leader: leader.member })]),
-        ...listShutdownWarnings(snapshot, target.member),
-        ...listPauseWarnings(snapshot, target.member),
+        ...listSlowShutdownWarnings(snapshot, target.member),
+        ...listPatroniPausedWarnings(snapshot, target.member),
         ...listScheduleWarnings(snapshot),
       ],
       assumptions: listTopologyConditions(snapshot),

@@ -2,7 +2,7 @@ import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../api/recovery";
 import { emptyPlannedSteps } from "../../shared/member-process";
 import { findSoleLeader, isStreaming, type PatroniSnapshot } from "../snapshot";
-import { listRestApiBlockers, conditions, listTopologyConditions, listDcsBlockers } from "./conditions";
+import { listRestApiBlockers, conditions, listTopologyConditions, listDcsOutageBlockers } from "./conditions";
 import { buildSynchronousModeStep } from "./steps";
 
 /**
@@ -14,7 +14,7 @@ export const enableSynchronousMode = createSynchronousModeAction("patroni/synchr
 /** Disables synchronous mode, so that commits no longer wait for a replica. */
 export const disableSynchronousMode = createSynchronousModeAction("patroni/synchronous-off", false);
 
-function createSynchronousModeAction(action: string, wanted: boolean): RecoveryAction<PatroniSnapshot> {
+function createSynchronousModeAction(action: string, shouldEnable: boolean): RecoveryAction<PatroniSnapshot> {
   return {
     action,
     risk: "R1",
@@ -25,13 +25,13 @@ function createSynchronousModeAction(action: string, wanted: boolean): RecoveryA
       const leader = findSoleLeader(snapshot);
       if (leader === null) return [createMessage("patroni/no-sole-leader")];
       if (snapshot.settings === null) return [createMessage("patroni/settings-unread")];
-      const already = snapshot.settings.isSynchronous === wanted;
-      const isAlone = wanted && !snapshot.members.some((one) => one !== leader && isStreaming(snapshot, one));
+      const already = snapshot.settings.isSynchronous === shouldEnable;
+      const isAlone = shouldEnable && !snapshot.members.some((one) => one !== leader && isStreaming(snapshot, one));
       return [
-        ...(already ? [createMessage(wanted ? "patroni/synchronous-is-on" : "patroni/synchronous-is-off")] : []),
+        ...(already ? [createMessage(shouldEnable ? "patroni/synchronous-is-on" : "patroni/synchronous-is-off")] : []),
         ...(isAlone ? [createMessage("patroni/nobody-streams", { leader: leader.member })] : []),
         ...listRestApiBlockers(leader),
-        ...listDcsBlockers(snapshot),
+        ...listDcsOutageBlockers(snapshot),
       ];
     },
     targets: (snapshot) => {
@@ -42,10 +42,10 @@ function createSynchronousModeAction(action: string, wanted: boolean): RecoveryA
       const leader = findSoleLeader(snapshot);
       if (leader === null || snapshot.settings === null) return emptyPlannedSteps;
       return {
-        steps: [buildSynchronousModeStep(leader, wanted, snapshot.settings.synchronousMode)],
-        warnings: [createMessage(wanted ? "patroni/warning.commits-slower" : "patroni/warning.commits-alone")],
+        steps: [buildSynchronousModeStep(leader, shouldEnable, snapshot.settings.synchronousMode)],
+        warnings: [createMessage(shouldEnable ? "patroni/warning.commits-slower" : "patroni/warning.commits-alone")],
         assumptions: listTopologyConditions(snapshot),
-        goal: [wanted ? conditions.synchronous() : conditions.asynchronous()],
+        goal: [shouldEnable ? conditions.synchronous() : conditions.asynchronous()],
       };
     },
   };

@@ -1,19 +1,19 @@
 import { createMessage } from "../../../../contract/i18n/message";
-import type { Detection, TentativeDetection, HealthRule } from "../../api/rules";
+import type { DetectedProblem, PossiblyUnconfirmedProblem, HealthRule } from "../../api/rules";
 import { countSynchronousStandbys, getSynchronousRequirement } from "../commits";
-import { listStandbysOfClones } from "../system-identifiers";
+import { listStandbysOfClonedPrimary } from "../system-identifiers";
 import {
   isLogShippingStandby,
-  isDelayed,
+  isDelayedStandby,
   isReplayPaused,
   listPrimaries,
   getReceivedWalPosition,
   findSolePrimary,
   listStandbys,
   formatUpstreamName,
-  explainMissingReceiver,
-  type Server,
-  type ServersSnapshot,
+  explainMissingWalReceiver,
+  type PostgresServerSnapshot,
+  type PostgresClusterSnapshot,
 } from "../snapshot";
 import { toMemberSubject } from "./subjects";
 
@@ -24,7 +24,7 @@ const replayLagWatchMs = 60_000;
 const replayLagDegradedMs = 10 * 60_000;
 
 /** Health rules that check whether the standbys are keeping up with the primary. */
-export const replicationRules: readonly HealthRule<ServersSnapshot>[] = [
+export const replicationHealthRules: readonly HealthRule<PostgresClusterSnapshot>[] = [
   {
     code: "postgresql/StandbyNotStreaming",
     level: "degraded",
@@ -42,7 +42,7 @@ export const replicationRules: readonly HealthRule<ServersSnapshot>[] = [
           },
           evidence: [server.state.evidence.id],
           ...(server.memberState.state.activity === null && {
-            cannotTell: explainMissingReceiver(server.memberState.state),
+            cannotTell: explainMissingWalReceiver(server.memberState.state),
           }),
         })),
   },
@@ -50,7 +50,7 @@ export const replicationRules: readonly HealthRule<ServersSnapshot>[] = [
     code: "postgresql/FollowsAnother",
     level: "degraded",
     find: (snapshot) =>
-      listStandbysOfClones(snapshot).map((server) => {
+      listStandbysOfClonedPrimary(snapshot).map((server) => {
         const { state } = server;
         const upstream = state.kind === "value" ? formatUpstreamName(state.value, snapshot.servers) : "?";
         const primary = findSolePrimary(snapshot)?.member ?? "?";
@@ -68,7 +68,7 @@ export const replicationRules: readonly HealthRule<ServersSnapshot>[] = [
     find: (snapshot) => {
       const primary = findSolePrimary(snapshot);
       if (primary === null) return [];
-      return listStandbys(snapshot).flatMap((server): readonly Detection[] => {
+      return listStandbys(snapshot).flatMap((server): readonly DetectedProblem[] => {
         const { timeline } = server.memberState.state;
         if (timeline === null || timeline === primary.memberState.state.timeline) return [];
         const facts = {
@@ -90,7 +90,7 @@ export const replicationRules: readonly HealthRule<ServersSnapshot>[] = [
       const primary = findSolePrimary(snapshot);
       if (primary?.memberState.state.writeBytes == null) return [];
       const { writeBytes } = primary.memberState.state;
-      return listStandbys(snapshot).flatMap((server): readonly Detection[] => {
+      return listStandbys(snapshot).flatMap((server): readonly DetectedProblem[] => {
         const received = getReceivedWalPosition(server);
         if (received === null || writeBytes - received < lagWatchBytes) return [];
         const lagBytes = writeBytes - received;
@@ -122,11 +122,11 @@ export const replicationRules: readonly HealthRule<ServersSnapshot>[] = [
     code: "postgresql/ReplayBehind",
     level: "watch",
     find: (snapshot) =>
-      listStandbys(snapshot).flatMap((server): readonly Detection[] => {
+      listStandbys(snapshot).flatMap((server): readonly DetectedProblem[] => {
         const bytes = getReplayLagBytes(server);
         const lateMs = getExcessReplayLagMs(server);
         // A delayed standby always has a replay backlog, so it is reported only if it lags beyond its configured delay.
-        if (isDelayed(server) && lateMs < replayLagWatchMs) return [];
+        if (isDelayedStandby(server) && lateMs < replayLagWatchMs) return [];
         if (bytes < lagWatchBytes && lateMs < replayLagWatchMs) return [];
         return [
           {
@@ -142,7 +142,7 @@ export const replicationRules: readonly HealthRule<ServersSnapshot>[] = [
     code: "postgresql/CommitsHang",
     level: "critical",
     find: (snapshot) =>
-      listPrimaries(snapshot).flatMap((server): readonly Detection[] => {
+      listPrimaries(snapshot).flatMap((server): readonly DetectedProblem[] => {
         const { member, hungCommits } = server;
         if (hungCommits === null || hungCommits === 0 || lacksSynchronousStandbys(server)) return [];
         const facts = { member, waiting: hungCommits, wanted: server.memberState.state.synchronousStandbyNames };
@@ -153,17 +153,17 @@ export const replicationRules: readonly HealthRule<ServersSnapshot>[] = [
     code: "postgresql/SynchronousStandbyMissing",
     level: "critical",
     find: (snapshot) =>
-      listPrimaries(snapshot).flatMap((server): readonly TentativeDetection[] => {
-        const awaited = getSynchronousRequirement(server.memberState.state);
-        if (awaited === null || server.replication.kind !== "value") return [];
+      listPrimaries(snapshot).flatMap((server): readonly PossiblyUnconfirmedProblem[] => {
+        const syncRequirement = getSynchronousRequirement(server.memberState.state);
+        if (syncRequirement === null || server.replication.kind !== "value") return [];
         const has = countSynchronousStandbys(server.replication.value);
-        const { needs } = awaited;
+        const { needs } = syncRequirement;
         const { activity } = server.memberState.state;
         const detection = {
           subject: toMemberSubject(server),
           evidence: [server.replication.evidence.id, server.state.evidence.id],
         };
-        const params = { member: server.member, ...awaited };
+        const params = { member: server.member, ...syncRequirement };
         if (activity === null) {
           const cannotTell = createMessage("postgresql/sessions-not-seen");
           return [{ ...detection, facts: { ...params, has: "?", waiting: "?" }, cannotTell }];
@@ -176,7 +176,7 @@ export const replicationRules: readonly HealthRule<ServersSnapshot>[] = [
 /**
  * Returns true if fewer synchronous standbys are streaming from the primary than `synchronous_standby_names` requires.
  */
-function lacksSynchronousStandbys({ memberState, replication }: Server): boolean {
+function lacksSynchronousStandbys({ memberState, replication }: PostgresServerSnapshot): boolean {
   if (memberState.kind !== "primary" || replication.kind !== "value") return false;
   return countSynchronousStandbys(replication.value) < (getSynchronousRequirement(memberState.state)?.needs ?? 0);
 }
@@ -185,12 +185,12 @@ function lacksSynchronousStandbys({ memberState, replication }: Server): boolean
  * Chooses the remedy message for a standby whose WAL replay is paused. If a recovery target is set, the message warns
  * that resuming replay would promote the standby to a second primary.
  */
-function getResumeAdvice({ replay }: Server): Readonly<Record<string, string>> {
+function getResumeAdvice({ replay }: PostgresServerSnapshot): Readonly<Record<string, string>> {
   const target = replay.kind === "value" ? replay.value.target : null;
   return target === null ? { next: "postgresql/replay.resume" } : { next: "postgresql/replay.at-target", target };
 }
 
-function getReplayLagBytes({ memberState }: Server): number {
+function getReplayLagBytes({ memberState }: PostgresServerSnapshot): number {
   if (memberState.kind !== "standby") return 0;
   const { receiveBytes, replayBytes } = memberState.state;
   return receiveBytes === null || replayBytes === null ? 0 : Math.max(0, receiveBytes - replayBytes);
@@ -201,6 +201,6 @@ function getReplayLagBytes({ memberState }: Server): number {
  * WAL received by the previous poll has been replayed, because an idle server's last transaction is old even without
  * lag.
  */
-function getExcessReplayLagMs({ replay, replayStoodStill }: Server): number {
+function getExcessReplayLagMs({ replay, replayStoodStill }: PostgresServerSnapshot): number {
   return replay.kind !== "value" || !replayStoodStill ? 0 : (replay.value.lagMs ?? 0) - replay.value.delayMs;
 }

@@ -1,24 +1,24 @@
 import type { EvidenceId } from "../../../../contract/model/metric";
 import { createMessage, type MessageCode, type Message } from "../../../../contract/i18n/message";
-import type { UnconfirmedDetection, HealthRule } from "../../api/rules";
-import { isUnknownState, listUnknownMembers } from "../../shared/member-process";
-import { buildLockCommands } from "../recovery/start-lock";
+import type { UnconfirmedProblem, HealthRule } from "../../api/rules";
+import { isUnknownState, listMembersInUnknownState } from "../../shared/member-process";
+import { buildStartLockCommands } from "../recovery/start-lock";
 import { isOutOfConnections } from "../../shared/postgresql-server/health";
 import {
   isPrimaryAtConnectionLimit,
   isPrimaryStartingOrStopping,
   listPrimaries,
   detectUnmonitoredPrimary,
-  type Server,
-  type ServersSnapshot,
+  type PostgresServerSnapshot,
+  type PostgresClusterSnapshot,
 } from "../snapshot";
-import { findIdentifierMismatches } from "../system-identifiers";
-import { clusterSubject, detectPerServer, toMemberSubject } from "./subjects";
+import { findSystemIdMismatches } from "../system-identifiers";
+import { clusterFindingSubject, createPerServerDetector, toMemberSubject } from "./subjects";
 
-const joinServerNames = (servers: readonly Server[]): string => servers.map((server) => server.member).join(", ");
+const joinServerNames = (servers: readonly PostgresServerSnapshot[]): string => servers.map((server) => server.member).join(", ");
 
 /** Health rules for the state of each server and for the number of primaries. */
-export const serverRules: readonly HealthRule<ServersSnapshot>[] = [
+export const serverStateHealthRules: readonly HealthRule<PostgresClusterSnapshot>[] = [
   {
     code: "postgresql/NoPrimary",
     level: "critical",
@@ -26,13 +26,13 @@ export const serverRules: readonly HealthRule<ServersSnapshot>[] = [
     find: (snapshot) => {
       if (listPrimaries(snapshot).length > 0 || snapshot.servers.some(isPrimaryAtConnectionLimit)) return [];
       const evidence = snapshot.servers.flatMap((server) => [server.state.evidence.id, server.liveness.evidence.id]);
-      const unknown = listUnknownMembers(snapshot.servers).filter((one) => !isPrimaryStartingOrStopping(one));
+      const unknown = listMembersInUnknownState(snapshot.servers).filter((one) => !isPrimaryStartingOrStopping(one));
       const downServers = snapshot.servers.filter((one) => isDown(one) || isPrimaryStartingOrStopping(one));
       const facts = { gone: joinServerNames(downServers), ...describeUnknownServers(unknown) };
       const elsewhere = detectUnmonitoredPrimary(snapshot);
-      if (unknown.length === 0 && elsewhere === null) return [{ subject: clusterSubject, facts, evidence }];
+      if (unknown.length === 0 && elsewhere === null) return [{ subject: clusterFindingSubject, facts, evidence }];
       const cannotTell = elsewhere ?? createMessage("postgresql/not-all-seen", { members: joinServerNames(unknown) });
-      return [{ subject: clusterSubject, facts, evidence, cannotTell }];
+      return [{ subject: clusterFindingSubject, facts, evidence, cannotTell }];
     },
   },
   {
@@ -44,7 +44,7 @@ export const serverRules: readonly HealthRule<ServersSnapshot>[] = [
       if (primaries.length < 2) return [];
       return [
         {
-          subject: clusterSubject,
+          subject: clusterFindingSubject,
           facts: { members: joinServerNames(primaries) },
           evidence: primaries.map((server) => server.state.evidence.id),
         },
@@ -56,23 +56,23 @@ export const serverRules: readonly HealthRule<ServersSnapshot>[] = [
     level: "critical",
     explains: ["postgresql/StandbyNotStreaming"],
     find: (snapshot) => {
-      const strangers = findIdentifierMismatches(snapshot);
-      if (strangers?.length === 0) return [];
+      const mismatchedServers = findSystemIdMismatches(snapshot);
+      if (mismatchedServers?.length === 0) return [];
       const identifiers = snapshot.servers.flatMap((server) =>
         server.state.kind === "value" ? [{ server, id: server.state.value.systemIdentifier }] : [],
       );
       const facts = {
-        who: `postgresql/strangers.${strangers === null ? "undecided" : "odd"}`,
-        odd: joinServerNames(strangers ?? []),
+        who: `postgresql/strangers.${mismatchedServers === null ? "undecided" : "odd"}`,
+        odd: joinServerNames(mismatchedServers ?? []),
         members: identifiers.map(({ server, id }) => `${server.member}: ${id}`).join(", "),
       };
-      return [{ subject: clusterSubject, facts, evidence: identifiers.map(({ server }) => server.state.evidence.id) }];
+      return [{ subject: clusterFindingSubject, facts, evidence: identifiers.map(({ server }) => server.state.evidence.id) }];
     },
   },
   {
     code: "postgresql/ServerStopped",
     level: "degraded",
-    find: detectPerServer((server) =>
+    find: createPerServerDetector((server) =>
       server.memberState.kind === "stopped"
         ? [
             {
@@ -87,7 +87,7 @@ export const serverRules: readonly HealthRule<ServersSnapshot>[] = [
   {
     code: "postgresql/ServerHung",
     level: "degraded",
-    find: detectPerServer((server) =>
+    find: createPerServerDetector((server) =>
       server.memberState.kind === "hung"
         ? [
             {
@@ -102,18 +102,18 @@ export const serverRules: readonly HealthRule<ServersSnapshot>[] = [
   {
     code: "postgresql/ServerWillNotStart",
     level: "degraded",
-    find: detectPerServer((server) => {
+    find: createPerServerDetector((server) => {
       const { liveness, memberConfig, node } = server;
       const [lock] = liveness.kind === "value" && liveness.value.kind === "running" ? liveness.value.locks : [];
       if (lock === undefined) return [];
-      const facts = { member: server.member, node, back: buildLockCommands(memberConfig, lock).back };
+      const facts = { member: server.member, node, back: buildStartLockCommands(memberConfig, lock).back };
       return [{ subject: toMemberSubject(server), facts, evidence: [liveness.evidence.id] }];
     }),
   },
   {
     code: "postgresql/KeepsRestarting",
     level: "degraded",
-    find: detectPerServer((server) =>
+    find: createPerServerDetector((server) =>
       server.keepsRestarting
         ? [
             {
@@ -128,7 +128,7 @@ export const serverRules: readonly HealthRule<ServersSnapshot>[] = [
   {
     code: "postgresql/ServerNotRead",
     level: "unknown",
-    find: detectPerServer((server) =>
+    find: createPerServerDetector((server) =>
       isUnknownState(server.memberState) && "reason" in server.memberState && !isOutOfConnections(server.state)
         ? [
             {
@@ -146,7 +146,7 @@ export const serverRules: readonly HealthRule<ServersSnapshot>[] = [
     level: "unknown",
     // Reports each probe that failed on a responding server, so that the server is not shown as healthy. For example, a
     // slot that could not be read may be filling the disk.
-    find: detectPerServer((server) =>
+    find: createPerServerDetector((server) =>
       server.state.kind !== "value"
         ? []
         : [
@@ -167,7 +167,7 @@ export const serverRules: readonly HealthRule<ServersSnapshot>[] = [
   },
 ];
 
-function isDown({ memberState }: Server): boolean {
+function isDown({ memberState }: PostgresServerSnapshot): boolean {
   return memberState.kind === "stopped" || memberState.kind === "hung";
 }
 
@@ -175,7 +175,7 @@ function isDown({ memberState }: Server): boolean {
  * Builds the message parameters that name the servers whose state is unknown. If a standby still streams from such a
  * server, the message says that the server is running.
  */
-function describeUnknownServers(unknown: readonly Server[]): {
+function describeUnknownServers(unknown: readonly PostgresServerSnapshot[]): {
   readonly members: string;
   readonly receivers: string;
   witness: MessageCode;
@@ -188,7 +188,7 @@ function describeUnknownServers(unknown: readonly Server[]): {
   };
 }
 
-function buildPartialReadFinding(server: Server, evidence: EvidenceId, cannotTell: Message): UnconfirmedDetection {
+function buildPartialReadFinding(server: PostgresServerSnapshot, evidence: EvidenceId, cannotTell: Message): UnconfirmedProblem {
   return {
     subject: { kind: "object", object: evidence, member: server.member },
     facts: { member: server.member },

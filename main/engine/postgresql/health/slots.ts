@@ -1,22 +1,22 @@
 import type { HealthRule } from "../../api/rules";
-import { detectPerSlot, createSlotRules as sharedRules } from "../../shared/postgresql-server/health";
-import { isLeftoverSlot, listStandbys, type ServersSnapshot } from "../snapshot";
+import { createPerSlotDetector, createSlotHealthRules as sharedRules } from "../../shared/postgresql-server/health";
+import { isLeftoverSlot, listStandbys, type PostgresClusterSnapshot } from "../snapshot";
 import { toPostgresqlServers } from "./subjects";
 
 /** Health rules for the WAL that replication slots retain and the disk space that remains. */
-export const slotRules: readonly HealthRule<ServersSnapshot>[] = [
+export const replicationSlotHealthRules: readonly HealthRule<PostgresClusterSnapshot>[] = [
   ...sharedRules("postgresql", toPostgresqlServers),
   {
     code: "postgresql/SlotInactive",
     level: "watch",
-    find: detectPerSlot(toPostgresqlServers, ({ role }, { isActive, walStatus }) =>
+    find: createPerSlotDetector(toPostgresqlServers, ({ role }, { isActive, walStatus }) =>
       role === "primary" && !isActive && walStatus !== null && walStatus !== "lost" ? { facts: {} } : null,
     ),
   },
   {
     code: "postgresql/SlotLeftOver",
     level: "watch",
-    find: detectPerSlot(toPostgresqlServers, ({ member }, slot, snapshot) => {
+    find: createPerSlotDetector(toPostgresqlServers, ({ member }, slot, snapshot) => {
       const standby = listStandbys(snapshot).find((one) => one.member === member);
       return standby !== undefined && isLeftoverSlot(snapshot, standby, slot) ? { facts: {} } : null;
     }),

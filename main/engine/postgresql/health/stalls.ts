@@ -1,17 +1,17 @@
-import type { Detection, HealthRule } from "../../api/rules";
+import type { DetectedProblem, HealthRule } from "../../api/rules";
 import {
   getReceivedWalPosition,
   findSolePrimary,
   listStandbys,
   findUpstreamServer,
-  type ServersSnapshot,
+  type PostgresClusterSnapshot,
 } from "../snapshot";
 import { toMemberSubject } from "./subjects";
 
 const silenceLimitMs = 10_000;
 
 /** Detects a broken replication link while both servers respond and the connection still shows as streaming. */
-export const stallRules: readonly HealthRule<ServersSnapshot>[] = [
+export const stalledReplicationRules: readonly HealthRule<PostgresClusterSnapshot>[] = [
   {
     code: "postgresql/StandbySilent",
     level: "degraded",
@@ -21,7 +21,7 @@ export const stallRules: readonly HealthRule<ServersSnapshot>[] = [
       // primary's latest write.
       const sentBytes = primary?.previousState?.flushBytes ?? null;
       if (primary === null || sentBytes === null) return [];
-      return listStandbys(snapshot).flatMap((server): readonly Detection[] => {
+      return listStandbys(snapshot).flatMap((server): readonly DetectedProblem[] => {
         const { state } = server.memberState;
         const silentMs = state.receiverSilentMs ?? 0;
         const bytes = sentBytes - (getReceivedWalPosition(server) ?? sentBytes);

@@ -1,15 +1,15 @@
 import type { FindingSubject } from "../../../../contract/model/health";
-import type { TentativeDetection } from "../../api/rules";
+import type { PossiblyUnconfirmedProblem } from "../../api/rules";
 import type { PostgresqlServer } from "../../shared/postgresql-server/health";
-import type { Server, ServersSnapshot } from "../snapshot";
+import type { PostgresServerSnapshot, PostgresClusterSnapshot } from "../snapshot";
 
-export const clusterSubject: FindingSubject = { kind: "cluster" };
-export const toMemberSubject = (server: Server): FindingSubject => ({ kind: "member", member: server.member });
+export const clusterFindingSubject: FindingSubject = { kind: "cluster" };
+export const toMemberSubject = (server: PostgresServerSnapshot): FindingSubject => ({ kind: "member", member: server.member });
 
 /** Wraps a per-server health check in a function that runs it on every server in the snapshot. */
-export function detectPerServer<D extends TentativeDetection>(
-  detect: (server: Server, snapshot: ServersSnapshot) => readonly D[],
-): (snapshot: ServersSnapshot) => readonly D[] {
+export function createPerServerDetector<D extends PossiblyUnconfirmedProblem>(
+  detect: (server: PostgresServerSnapshot, snapshot: PostgresClusterSnapshot) => readonly D[],
+): (snapshot: PostgresClusterSnapshot) => readonly D[] {
   return (snapshot) => snapshot.servers.flatMap((server) => detect(server, snapshot));
 }
 
@@ -17,7 +17,7 @@ export function detectPerServer<D extends TentativeDetection>(
  * Returns whether the server is a primary or a standby, or null if unknown. A server that refuses connections counts as
  * a standby if it has a standby.signal file.
  */
-function getServerRole({ memberState, liveness }: Server): PostgresqlServer["role"] {
+function getServerRole({ memberState, liveness }: PostgresServerSnapshot): PostgresqlServer["role"] {
   if (memberState.kind === "primary" || memberState.kind === "standby") return memberState.kind;
   return memberState.kind === "refusing" && liveness.kind === "value" && liveness.value.standbyMark !== null
     ? "standby"
@@ -25,7 +25,7 @@ function getServerRole({ memberState, liveness }: Server): PostgresqlServer["rol
 }
 
 /** Converts the snapshot to the input of the health rules that are shared with the Patroni engine. */
-export function toPostgresqlServers({ servers }: ServersSnapshot): readonly PostgresqlServer[] {
+export function toPostgresqlServers({ servers }: PostgresClusterSnapshot): readonly PostgresqlServer[] {
   return servers.map((server) => ({
     ...server,
     role: getServerRole(server),

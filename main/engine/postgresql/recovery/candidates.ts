@@ -1,12 +1,12 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { isLoopback } from "../../shared/loopback";
 import {
-  isDelayed,
+  isDelayedStandby,
   isReplayPaused,
   getReceivedWalPosition,
   listStandbys,
-  type Server,
-  type ServersSnapshot,
+  type PostgresServerSnapshot,
+  type PostgresClusterSnapshot,
 } from "../snapshot";
 import { compareTimelines } from "../timelines";
 
@@ -14,15 +14,15 @@ import { compareTimelines } from "../timelines";
  * Returns true if the standby's WAL replay is paused or has an apply delay. Such a standby is never promoted
  * automatically, because an operator deliberately keeps it behind.
  */
-export function isPausedOrDelayed(server: Server): boolean {
-  return isReplayPaused(server) || isDelayed(server);
+export function isPausedOrDelayed(server: PostgresServerSnapshot): boolean {
+  return isReplayPaused(server) || isDelayedStandby(server);
 }
 
 /**
  * Sorts the standbys by preference: those that are neither paused nor delayed first, then by latest timeline, then by
  * most WAL received.
  */
-export function rankStandbys(snapshot: ServersSnapshot): ReturnType<typeof listStandbys> {
+export function rankStandbys(snapshot: PostgresClusterSnapshot): ReturnType<typeof listStandbys> {
   return [...listStandbys(snapshot)].sort(
     (one, other) =>
       Number(isPausedOrDelayed(one)) - Number(isPausedOrDelayed(other)) ||
@@ -36,7 +36,7 @@ export function rankStandbys(snapshot: ServersSnapshot): ReturnType<typeof listS
  * standby cannot replay all WAL, and shuts down if it is promoted. If the primary's settings are unknown, a paused
  * standby is compared with the other standbys.
  */
-export function findTooLowSetting({ servers }: ServersSnapshot, server: Server): Message | null {
+export function findStandbySettingTooLow({ servers }: PostgresClusterSnapshot, server: PostgresServerSnapshot): Message | null {
   if (server.memberState.kind !== "standby") return null;
   const { limits, receiveBytes, replayBytes } = server.memberState.state;
   const isPaused = isReplayPaused(server);
@@ -63,7 +63,7 @@ export function findTooLowSetting({ servers }: ServersSnapshot, server: Server):
  * Lists the standbys that have more WAL or a newer timeline than the promotion target. They would need pg_rewind before
  * they could replicate from it.
  */
-export function listStandbysAhead(snapshot: ServersSnapshot, target: Server): readonly Server[] {
+export function listStandbysAheadOfTarget(snapshot: PostgresClusterSnapshot, target: PostgresServerSnapshot): readonly PostgresServerSnapshot[] {
   return listStandbys(snapshot).filter(
     (other) =>
       (getReceivedWalPosition(other) ?? 0) > (getReceivedWalPosition(target) ?? 0) ||
@@ -75,9 +75,9 @@ export function listStandbysAhead(snapshot: ServersSnapshot, target: Server): re
  * Returns a blocker if the candidate listens only on loopback, because the other servers would then be configured to
  * connect to themselves.
  */
-export function findUnreachableListener(
-  { servers }: ServersSnapshot,
-  { memberConfig, member }: Server,
+export function findLoopbackOnlyBlocker(
+  { servers }: PostgresClusterSnapshot,
+  { memberConfig, member }: PostgresServerSnapshot,
 ): Message | null {
   const { host } = memberConfig.settings;
   return isLoopback(host) && servers.some((other) => !isLoopback(other.memberConfig.settings.host))

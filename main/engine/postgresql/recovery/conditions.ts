@@ -1,36 +1,36 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { Condition } from "../../api/recovery";
-import { defineConditions, type MemberParams, type ProcessParams } from "../../shared/conditions";
-import { listRoleAssumptions, createProcessChecks } from "../../shared/member-process";
+import { defineConditions, type MemberConditionParams, type ProcessConditionParams } from "../../shared/conditions";
+import { listCurrentRoleConditions, createProcessChecks } from "../../shared/member-process";
 import {
   doesPromotionResumeReplay,
   type PreparedTransaction,
   type ReplicationSlot,
 } from "../../shared/postgresql-server/probes";
-import type { StartLock } from "../on-disk";
+import type { StartupBlocker } from "../on-disk";
 import {
-  isDelayed,
+  isDelayedStandby,
   isReplayPaused,
   isStreamingFrom,
   listPrimaries,
   getReceivedWalPosition,
   findSolePrimary,
   listStandbys,
-  type Server,
-  type ServersSnapshot,
+  type PostgresServerSnapshot,
+  type PostgresClusterSnapshot,
   type PostgresqlMemberState,
 } from "../snapshot";
 import { countSynchronousStandbys, getSynchronousRequirement } from "../commits";
-import { parseConnection } from "../conninfo";
-import { checkSameIdentifier } from "../system-identifiers";
+import { parseConninfo } from "../conninfo";
+import { checkSameSystemId } from "../system-identifiers";
 import { compareTimelines } from "../timelines";
 import { isPausedOrDelayed } from "./candidates";
-import { maxCheckpointRecordBytes, checkNotReplaced } from "./replacement-checks";
+import { maxCheckpointRecordBytes, checkPrimaryNotReplaced } from "./replacement-checks";
 
 interface TimelineParams {
   readonly timeline: number;
 }
-interface SlotParams extends MemberParams {
+interface SlotParams extends MemberConditionParams {
   readonly slot: string;
 }
 
@@ -39,10 +39,10 @@ export const {
   conditions,
   checks,
   judges: postgresqlConditionChecks,
-} = defineConditions<ServersSnapshot>("postgresql")({
+} = defineConditions<PostgresClusterSnapshot>("postgresql")({
   ...createProcessChecks("postgresql", findServer),
-  primary: (now, { member }: MemberParams) => checkIsPrimary(now, member),
-  solePrimary: (now, { member }: MemberParams) => {
+  primary: (now, { member }: MemberConditionParams) => checkIsPrimary(now, member),
+  solePrimary: (now, { member }: MemberConditionParams) => {
     const primaries = listPrimaries(now).map(getMemberName);
     return primaries.length === 1 && primaries[0] === member
       ? null
@@ -53,21 +53,21 @@ export const {
    * Passes if every server other than this member is confirmed not to be a primary. An unreachable server fails the
    * check.
    */
-  noOtherPrimary: (now, { member }: MemberParams) => checkNoOtherPrimary(now, member, []),
+  noOtherPrimary: (now, { member }: MemberConditionParams) => checkNoOtherPrimary(now, member, []),
   /** Passes if the member is a stopped primary and no other server has been promoted in its place. */
-  notReplaced: (now, { member }: MemberParams) => {
+  notReplaced: (now, { member }: MemberConditionParams) => {
     const lost = findServer(now, member);
     return lost?.memberState.kind === "stopped"
-      ? checkNotReplaced(now, lost)
+      ? checkPrimaryNotReplaced(now, lost)
       : createMessage("postgresql/not-proven-stopped", { member });
   },
   /**
    * Passes if no other server is or may be a primary, ignoring hosts that have been unreachable for 15 seconds or more.
    * Without that exception, a lost host would prevent the primary from ever being restarted.
    */
-  noOtherPrimaryInReach: (now, { member }: MemberParams) => checkNoReachablePrimary(now, member),
+  noOtherPrimaryInReach: (now, { member }: MemberConditionParams) => checkNoOtherReachablePrimary(now, member),
   /** Passes if a server other than this member responds as a primary. A server whose role is unknown does not count. */
-  anotherPrimary: (now, { member }: MemberParams) =>
+  anotherPrimary: (now, { member }: MemberConditionParams) =>
     listPrimaries(now).some((server) => server.member !== member)
       ? null
       : createMessage("postgresql/no-other-primary-seen", { member }),
@@ -84,24 +84,24 @@ export const {
    * Passes if no other server is or may be a primary, ignoring unreachable servers that the operator has confirmed are
    * powered off.
    */
-  noOtherPrimaryAttested: (now, { member, attested }: MemberParams & { readonly attested: string }) =>
+  noOtherPrimaryAttested: (now, { member, attested }: MemberConditionParams & { readonly attested: string }) =>
     checkNoOtherPrimary(now, member, attested.split(", ")),
-  standby: (now, { member }: MemberParams) => checkIsStandby(now, member),
-  unseen: (now, { member }: MemberParams) => {
+  standby: (now, { member }: MemberConditionParams) => checkIsStandby(now, member),
+  unseen: (now, { member }: MemberConditionParams) => {
     const kind = findServer(now, member)?.memberState.kind;
     return kind === "unseen" || kind === "stopped" ? null : createMessage("postgresql/came-back", { member });
   },
   /** Passes if the server still has this PID and does not respond to Evenkeel. It may still be serving clients. */
-  silentAs: (now, { member, pid }: ProcessParams) => {
+  silentAs: (now, { member, pid }: ProcessConditionParams) => {
     const memberState = findServer(now, member)?.memberState;
     return (memberState?.kind === "silent" || memberState?.kind === "hung") && memberState.pid === pid
       ? null
       : createMessage("postgresql/no-longer-hung", { member, pid });
   },
   /** Passes if a recovery.conf file prevents the server from starting. */
-  locked: (now, { member }: MemberParams) =>
+  locked: (now, { member }: MemberConditionParams) =>
     listFileLocks(findServer(now, member)).length > 0 ? null : createMessage("postgresql/not-locked", { member }),
-  unlocked: (now, { member }: MemberParams) => {
+  unlocked: (now, { member }: MemberConditionParams) => {
     const server = findServer(now, member);
     return server?.liveness.kind === "value" && listFileLocks(server).length === 0
       ? null
@@ -113,24 +113,24 @@ export const {
       member,
       timeline,
       systemIdentifier,
-    }: MemberParams & { readonly timeline: number; readonly systemIdentifier: string },
+    }: MemberConditionParams & { readonly timeline: number; readonly systemIdentifier: string },
   ) => {
     const state = getServerState(now, member);
     return state?.timeline === timeline && state.systemIdentifier === systemIdentifier
       ? null
       : createMessage("postgresql/other-history", { member, timeline: String(state?.timeline ?? "?") });
   },
-  streams: (now, { member, primary }: MemberParams & { readonly primary: string }) =>
+  streams: (now, { member, primary }: MemberConditionParams & { readonly primary: string }) =>
     checkStreamsFrom(now, member, primary),
   /** The primary has the synchronous standbys that its commits wait for. */
-  commitsComplete: (now, { member }: MemberParams) => {
+  commitsComplete: (now, { member }: MemberConditionParams) => {
     const server = findServer(now, member);
     if (server?.memberState.kind !== "primary") return createMessage("postgresql/is-not-primary", { member });
-    const awaited = getSynchronousRequirement(server.memberState.state);
-    if (awaited === null) return null;
+    const syncRequirement = getSynchronousRequirement(server.memberState.state);
+    if (syncRequirement === null) return null;
     if (server.replication.kind !== "value") return server.replication.reason;
     const has = countSynchronousStandbys(server.replication.value);
-    return has >= awaited.needs ? null : createMessage("postgresql/commits-wait", { member, ...awaited, has });
+    return has >= syncRequirement.needs ? null : createMessage("postgresql/commits-wait", { member, ...syncRequirement, has });
   },
   /**
    * Passes if there is one primary and every other server is a streaming or delayed standby. A standby may stream from
@@ -140,7 +140,7 @@ export const {
     const primary = findSolePrimary(now)?.member;
     if (primary === undefined) return createMessage("postgresql/no-sole-primary");
     const streamingStandbys = listStandbys(now).filter(
-      (one) => one.memberState.state.receiver?.status === "streaming" || isDelayed(one),
+      (one) => one.memberState.state.receiver?.status === "streaming" || isDelayedStandby(one),
     );
     const other = now.servers.find(
       ({ member }) => member !== primary && !streamingStandbys.some((one) => one.member === member),
@@ -171,13 +171,13 @@ export const {
   // this name-only check.
   prepared: (now, facts: PreparedNameParams & { readonly database: string }) => checkIsPrepared(now, facts),
   notPrepared: (now, facts: PreparedNameParams) => checkNotPrepared(now, facts),
-  near: (now, { member, allowedBytes }: MemberParams & { readonly allowedBytes: number }) =>
+  near: (now, { member, allowedBytes }: MemberConditionParams & { readonly allowedBytes: number }) =>
     checkReplayLag(now, member, allowedBytes),
   /**
    * Passes if WAL replay is not paused on the standby. Promoting a paused standby may fail and leave the cluster
    * without a primary.
    */
-  replays: (now, { member }: MemberParams) => {
+  replays: (now, { member }: MemberConditionParams) => {
     const server = findServer(now, member);
     if (server?.replay.kind !== "value")
       return server?.replay.reason ?? createMessage("postgresql/is-not-standby", { member });
@@ -187,26 +187,26 @@ export const {
    * Passes if the standby has received all but `allowedBytes` of the primary's WAL, or is not streaming. Replay lag is
    * ignored, because a primary's shutdown waits only until its standbys have received the WAL.
    */
-  receivesClosely: (now, { member, allowedBytes }: MemberParams & { readonly allowedBytes: number }) =>
+  receivesClosely: (now, { member, allowedBytes }: MemberConditionParams & { readonly allowedBytes: number }) =>
     checkReceiveLag(now, member, allowedBytes),
   // Passes if the standby has received WAL up to the given position. Only recovery runs saved by older Evenkeel
   // versions use this check.
-  received: (now, { member, bytes }: MemberParams & { readonly bytes: number }) => {
+  received: (now, { member, bytes }: MemberConditionParams & { readonly bytes: number }) => {
     const received = getServerState(now, member)?.receiveBytes ?? null;
     if (received === null) return createMessage("postgresql/lag-unknown", { member });
     return bytes <= received ? null : createMessage("postgresql/not-received-all", { member, bytes: bytes - received });
   },
-  receivedAll: (now, { member, primary }: MemberParams & { readonly primary: string }) =>
+  receivedAll: (now, { member, primary }: MemberConditionParams & { readonly primary: string }) =>
     checkReceivedAllWal(now, member, findServer(now, primary)),
-  mostAdvanced: (now, { member }: MemberParams) => {
+  mostAdvanced: (now, { member }: MemberConditionParams) => {
     const target = findServer(now, member);
-    return target === null ? createMessage("postgresql/is-not-standby", { member }) : checkMostAdvanced(now, target);
+    return target === null ? createMessage("postgresql/is-not-standby", { member }) : checkMostAdvancedStandby(now, target);
   },
-  pointsAt: (now, { member, connection }: MemberParams & { readonly connection: string }) => {
+  pointsAt: (now, { member, connection }: MemberConditionParams & { readonly connection: string }) => {
     const set = getServerState(now, member)?.primaryConnection ?? null;
     return set === connection ? null : createMessage("postgresql/points-elsewhere", { member, connection: set ?? "?" });
   },
-  setAsStandby: (now, { member, mark }: MemberParams & { readonly mark: string }) => {
+  setAsStandby: (now, { member, mark }: MemberConditionParams & { readonly mark: string }) => {
     const liveness = findServer(now, member)?.liveness;
     return liveness?.kind === "value" && liveness.value.kind === "not-running" && liveness.value.standbyMark === mark
       ? null
@@ -218,9 +218,9 @@ export const {
  * Lists the conditions that every PostgreSQL recovery plan expects to still be true when it starts: each server's role,
  * which standbys are streaming, and the primary's timeline and system identifier.
  */
-export function listTopologyConditions(snapshot: ServersSnapshot): readonly Condition[] {
+export function listTopologyConditions(snapshot: PostgresClusterSnapshot): readonly Condition[] {
   const primary = findSolePrimary(snapshot);
-  const roleConditions = listRoleAssumptions("postgresql", snapshot.servers);
+  const roleConditions = listCurrentRoleConditions("postgresql", snapshot.servers);
   if (primary === null) return roleConditions;
   const { timeline, systemIdentifier } = primary.memberState.state;
   const streaming = listStandbys(snapshot).filter(({ memberState }) =>
@@ -233,7 +233,7 @@ export function listTopologyConditions(snapshot: ServersSnapshot): readonly Cond
   ];
 }
 
-interface PreparedNameParams extends MemberParams {
+interface PreparedNameParams extends MemberConditionParams {
   readonly gid: string;
 }
 /**
@@ -246,7 +246,7 @@ interface PreparedTransactionParams extends PreparedNameParams {
 }
 
 function checkIsPrepared(
-  now: ServersSnapshot,
+  now: PostgresClusterSnapshot,
   facts: (PreparedNameParams | PreparedTransactionParams) & { readonly database: string },
 ): Message | null {
   const { member, gid, database } = facts;
@@ -257,7 +257,7 @@ function checkIsPrepared(
     : createMessage("postgresql/not-prepared", { member, gid });
 }
 
-function checkNotPrepared(now: ServersSnapshot, facts: PreparedNameParams | PreparedTransactionParams): Message | null {
+function checkNotPrepared(now: PostgresClusterSnapshot, facts: PreparedNameParams | PreparedTransactionParams): Message | null {
   const { member, gid } = facts;
   const prepared = findServer(now, member)?.prepared;
   if (prepared?.kind !== "value") return createMessage("postgresql/prepared-not-read", { member });
@@ -278,13 +278,13 @@ function isSameTransaction(
  * Lists the recovery.conf files that prevent the server from starting, whether Evenkeel or an operator created them. A
  * masked systemd unit is not included.
  */
-function listFileLocks(server: Server | null): readonly StartLock[] {
+function listFileLocks(server: PostgresServerSnapshot | null): readonly StartupBlocker[] {
   const locks = server?.liveness.kind === "value" ? server.liveness.value.locks : [];
   return locks.filter((lock) => lock !== "masked");
 }
 
 /** Returns a blocker unless the standby has received all WAL of the cleanly stopped old primary. */
-function checkReceivedAllWal(now: ServersSnapshot, member: string, old: Server | null): Message | null {
+function checkReceivedAllWal(now: PostgresClusterSnapshot, member: string, old: PostgresServerSnapshot | null): Message | null {
   const target = findServer(now, member);
   const received = target === null ? null : getReceivedWalPosition(target);
   if (received === null) return createMessage("postgresql/lag-unknown", { member });
@@ -304,14 +304,14 @@ function checkReceivedAllWal(now: ServersSnapshot, member: string, old: Server |
 }
 
 function getServerState(
-  snapshot: ServersSnapshot,
+  snapshot: PostgresClusterSnapshot,
   member: string,
 ): (PostgresqlMemberState & { kind: "primary" | "standby" })["state"] | null {
   const memberState = findServer(snapshot, member)?.memberState;
   return memberState?.kind === "primary" || memberState?.kind === "standby" ? memberState.state : null;
 }
 
-export function findServer(snapshot: ServersSnapshot, member: string): Server | null {
+export function findServer(snapshot: PostgresClusterSnapshot, member: string): PostgresServerSnapshot | null {
   return snapshot.servers.find((server) => server.member === member) ?? null;
 }
 
@@ -319,32 +319,32 @@ export function findServer(snapshot: ServersSnapshot, member: string): Server | 
  * Returns a blocker if any other server is or may be a primary. A server that the operator has attested is powered off
  * is ignored as long as it stays unreachable.
  */
-function checkNoOtherPrimary(now: ServersSnapshot, member: string, attested: readonly string[]): Message | null {
+function checkNoOtherPrimary(now: PostgresClusterSnapshot, member: string, attested: readonly string[]): Message | null {
   if (listPrimaries(now).some((server) => server.member !== member))
     return createMessage("postgresql/a-primary-is-there");
   const undetermined = now.servers.filter(
     (server) =>
       server.member !== member &&
       mayBePrimary(server) &&
-      !(attested.includes(server.member) && canBeAttestedOff(server)),
+      !(attested.includes(server.member) && canBeConfirmedPoweredOff(server)),
   );
   return undetermined.length === 0
     ? null
     : createMessage("postgresql/may-be-primary", { members: undetermined.map(getMemberName).join(", ") });
 }
 
-export function checkNoReachablePrimary(now: ServersSnapshot, member: string): Message | null {
+export function checkNoOtherReachablePrimary(now: PostgresClusterSnapshot, member: string): Message | null {
   return checkNoOtherPrimary(now, member, now.servers.filter(isHostLost).map(getMemberName));
 }
 
 /** Returns a blocker if a standby is streaming on a later timeline, which means that another server was promoted. */
-export function checkNoLaterTimeline(now: ServersSnapshot, timeline: number): Message | null {
+export function checkNoLaterTimeline(now: PostgresClusterSnapshot, timeline: number): Message | null {
   const member = findStandbyOnLaterTimeline(now, timeline)?.member;
   return member === undefined ? null : createMessage("postgresql/on-later-timeline", { member, timeline });
 }
 
 /** Finds a standby on a later timeline. A standby reports its timeline only while it is streaming. */
-function findStandbyOnLaterTimeline(now: ServersSnapshot, timeline: number): Server | null {
+function findStandbyOnLaterTimeline(now: PostgresClusterSnapshot, timeline: number): PostgresServerSnapshot | null {
   return listStandbys(now).find(({ memberState: { state } }) => (state.timeline ?? 0) > timeline) ?? null;
 }
 
@@ -352,7 +352,7 @@ function findStandbyOnLaterTimeline(now: ServersSnapshot, timeline: number): Ser
  * Returns true if the server is a primary or its role is unknown, because it may have been promoted without Evenkeel
  * seeing it.
  */
-export function mayBePrimary({ memberState }: Server): boolean {
+export function mayBePrimary({ memberState }: PostgresServerSnapshot): boolean {
   switch (memberState.kind) {
     case "primary":
     case "unseen":
@@ -369,7 +369,7 @@ export function mayBePrimary({ memberState }: Server): boolean {
 /**
  * Returns true if the server's host is unreachable. Only then may the operator confirm that the server is powered off.
  */
-export function canBeAttestedOff({ memberState, reachability }: Server): boolean {
+export function canBeConfirmedPoweredOff({ memberState, reachability }: PostgresServerSnapshot): boolean {
   return memberState.kind === "unseen" && reachability.state !== "reachable";
 }
 
@@ -378,27 +378,27 @@ export function canBeAttestedOff({ memberState, reachability }: Server): boolean
  */
 const hostLostAfterMs = 15_000;
 
-function isHostLost({ reachability, state }: Server): boolean {
+function isHostLost({ reachability, state }: PostgresServerSnapshot): boolean {
   return reachability.state === "unreachable" && state.evidence.takenAt - reachability.since >= hostLostAfterMs;
 }
 
-function getMemberName({ member }: Server): string {
+function getMemberName({ member }: PostgresServerSnapshot): string {
   return member;
 }
 
-function checkIsPrimary(snapshot: ServersSnapshot, member: string): Message | null {
+function checkIsPrimary(snapshot: PostgresClusterSnapshot, member: string): Message | null {
   return findServer(snapshot, member)?.memberState.kind === "primary"
     ? null
     : createMessage("postgresql/is-not-primary", { member });
 }
 
-function checkIsStandby(snapshot: ServersSnapshot, member: string): Message | null {
+function checkIsStandby(snapshot: PostgresClusterSnapshot, member: string): Message | null {
   return findServer(snapshot, member)?.memberState.kind === "standby"
     ? null
     : createMessage("postgresql/is-not-standby", { member });
 }
 
-function checkStreamsFrom(now: ServersSnapshot, member: string, primaryMember: string): Message | null {
+function checkStreamsFrom(now: PostgresClusterSnapshot, member: string, primaryMember: string): Message | null {
   const primary = findServer(now, primaryMember)?.memberState;
   const standby = findServer(now, member)?.memberState;
   if (primary?.kind !== "primary") return createMessage("postgresql/is-not-primary", { member: primaryMember });
@@ -409,11 +409,11 @@ function checkStreamsFrom(now: ServersSnapshot, member: string, primaryMember: s
 }
 
 /** Returns the named slot, or null if it does not exist or the slots could not be read. */
-export function findSlot(server: Server | null, slot: string): ReplicationSlot | null {
+export function findSlot(server: PostgresServerSnapshot | null, slot: string): ReplicationSlot | null {
   return (server?.slots.kind === "value" ? server.slots.value.find(({ name }) => name === slot) : null) ?? null;
 }
 
-export function checkReplayLag(snapshot: ServersSnapshot, member: string, allowedBytes: number): Message | null {
+export function checkReplayLag(snapshot: PostgresClusterSnapshot, member: string, allowedBytes: number): Message | null {
   const written = findSolePrimary(snapshot)?.memberState.state.writeBytes ?? null;
   const memberState = findServer(snapshot, member)?.memberState;
   if (written === null || memberState?.kind !== "standby" || memberState.state.replayBytes === null)
@@ -426,7 +426,7 @@ export function checkReplayLag(snapshot: ServersSnapshot, member: string, allowe
  * Returns a blocker if a streaming standby's receive lag is too high. A standby that is not streaming passes, because
  * the primary's shutdown does not wait for it.
  */
-export function checkReceiveLag(snapshot: ServersSnapshot, member: string, allowedBytes: number): Message | null {
+export function checkReceiveLag(snapshot: PostgresClusterSnapshot, member: string, allowedBytes: number): Message | null {
   const primary = findSolePrimary(snapshot);
   const server = findServer(snapshot, member);
   const written = primary?.memberState.state.writeBytes ?? null;
@@ -440,12 +440,12 @@ export function checkReceiveLag(snapshot: ServersSnapshot, member: string, allow
 }
 
 /** Returns a blocker if a responding standby has received more WAL than the target, because that WAL would be lost. */
-export function checkMostAdvanced(snapshot: ServersSnapshot, target: Server): Message | null {
+export function checkMostAdvancedStandby(snapshot: PostgresClusterSnapshot, target: PostgresServerSnapshot): Message | null {
   const own = getReceivedWalPosition(target);
   if (own === null) return createMessage("postgresql/lag-unknown", { member: target.member });
   for (const other of listStandbys(snapshot)) {
     // Skip a standby with a different system identifier, because its WAL positions are not comparable.
-    if (checkSameIdentifier(target, other).length > 0) continue;
+    if (checkSameSystemId(target, other).length > 0) continue;
     // A paused or delayed standby does not block the promotion. If it has more WAL than the target, the failover plan
     // warns about data loss instead.
     if (isPausedOrDelayed(other) && !isPausedOrDelayed(target)) continue;
@@ -466,7 +466,7 @@ export function checkMostAdvanced(snapshot: ServersSnapshot, target: Server): Me
 }
 
 /** Returns a blocker if paused replay would prevent promotion. Since PostgreSQL 13, promotion ends the pause. */
-export function findPausedReplayBlocker(server: Server): Message | null {
+export function findPausedReplayBlocker(server: PostgresServerSnapshot): Message | null {
   const { state, member } = server;
   return isReplayPaused(server) && state.kind === "value" && !doesPromotionResumeReplay(state.value.versionNumber)
     ? createMessage("postgresql/replay-paused-holds", { member })
@@ -474,6 +474,6 @@ export function findPausedReplayBlocker(server: Server): Message | null {
 }
 
 /** Returns whether the server has a readable `primary_conninfo` that another standby can copy. */
-export function hasReadableConninfo({ state }: Server): boolean {
-  return state.kind === "value" && parseConnection(state.value.primaryConnection).size > 0;
+export function hasReadableConninfo({ state }: PostgresServerSnapshot): boolean {
+  return state.kind === "value" && parseConninfo(state.value.primaryConnection).size > 0;
 }

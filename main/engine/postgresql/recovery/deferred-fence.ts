@@ -1,37 +1,37 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { PlannedSteps } from "../../api/recovery";
 import { emptyPlannedSteps } from "../../shared/member-process";
-import { listPrimaries, type Server, type ServersSnapshot } from "../snapshot";
-import { checkSameIdentifier } from "../system-identifiers";
+import { listPrimaries, type PostgresServerSnapshot, type PostgresClusterSnapshot } from "../snapshot";
+import { checkSameSystemId } from "../system-identifiers";
 import { compareTimelines, findTimeline } from "../timelines";
 import { checks, conditions, findServer } from "./conditions";
 import { listFileAccessBlockers } from "./join-context";
 import { wouldStartAsPrimary } from "./lost-primary";
-import { lockReplacedPrimary } from "./start-lock";
-import { buildStopStep, markIrreversible } from "./steps";
+import { buildLockReplacedPrimaryStep } from "./start-lock";
+import { buildStopStep, buildIrreversibleUndo } from "./steps";
 
 /**
  * Plans fencing an old primary whose host has come back after a failover: prevents the server from starting, then stops
  * it. Refuses unless another server is on a later timeline, because an operator may have changed the roles manually
  * since the failover.
  */
-export function planDeferredFence(snapshot: ServersSnapshot, member: string): PlannedSteps {
+export function planDeferredFence(snapshot: PostgresClusterSnapshot, member: string): PlannedSteps {
   const server = findServer(snapshot, member);
   if (server === null || server.memberState.kind === "standby") return emptyPlannedSteps;
   const unreadable = listFileAccessBlockers(server);
-  if (unreadable.length > 0) return refuse(unreadable);
+  if (unreadable.length > 0) return buildBlockedPlan(unreadable);
   const isFenced = checks.locked(snapshot, { member }) === null && server.memberState.kind === "stopped";
   if (isFenced || !(server.memberState.kind === "primary" || wouldStartAsPrimary(server))) return emptyPlannedSteps;
   const successor = snapshot.servers.find((other) => compareTimelines(other, server) > 0);
   if (successor === undefined)
-    return leadsAgain(snapshot, server)
+    return isSolePrimaryAgain(snapshot, server)
       ? emptyPlannedSteps
-      : refuse([createMessage("postgresql/not-proven-replaced", { member })]);
+      : buildBlockedPlan([createMessage("postgresql/not-proven-replaced", { member })]);
   const { title, node, effect, deadlineMs, postconditions } = buildStopStep(server, []);
-  const undo = markIrreversible("postgresql/no-undo.fenced", member);
+  const undo = buildIrreversibleUndo("postgresql/no-undo.fenced", member);
   return {
     steps: [
-      lockReplacedPrimary(server, []),
+      buildLockReplacedPrimaryStep(server, []),
       {
         title,
         node,
@@ -46,15 +46,15 @@ export function planDeferredFence(snapshot: ServersSnapshot, member: string): Pl
     warnings: [createMessage("postgresql/warning.fences", { member, primary: successor.member })],
     assumptions: [],
     goal: [conditions.stopped(member), conditions.locked(member)],
-    objections: checkSameIdentifier(successor, server),
+    objections: checkSameSystemId(successor, server),
   };
 }
 
-function leadsAgain(snapshot: ServersSnapshot, server: Server): boolean {
+function isSolePrimaryAgain(snapshot: PostgresClusterSnapshot, server: PostgresServerSnapshot): boolean {
   const [primary, ...others] = listPrimaries(snapshot);
   return primary === server && others.length === 0 && snapshot.servers.every((one) => findTimeline(one) !== null);
 }
 
-function refuse(objections: readonly Message[]): PlannedSteps {
+function buildBlockedPlan(objections: readonly Message[]): PlannedSteps {
   return { ...emptyPlannedSteps, objections };
 }

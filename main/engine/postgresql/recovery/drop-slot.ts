@@ -6,18 +6,18 @@ import {
   findSolePrimary,
   listStandbys,
   getConfiguredSlot,
-  type Server,
-  type ServersSnapshot,
+  type PostgresServerSnapshot,
+  type PostgresClusterSnapshot,
 } from "../snapshot";
 import { conditions, listTopologyConditions } from "./conditions";
-import { buildDropSlotStep, getSlotName, dropIdleSlot } from "./steps";
+import { buildDropSlotStep, getSlotName, buildDropInactiveSlotStep } from "./steps";
 import { emptyPlannedSteps } from "../../shared/member-process";
 
 /**
  * Drops an inactive replication slot to free the WAL that it retains. If the slot is on the primary, its consumer must
  * be resynchronized afterwards. Slots left over on a former primary can be dropped too.
  */
-export const dropSlotAction: RecoveryAction<ServersSnapshot> = {
+export const dropSlotAction: RecoveryAction<PostgresClusterSnapshot> = {
   action: "postgresql/drop-slot",
   risk: "R3",
   answers: [
@@ -78,11 +78,11 @@ export const dropSlotAction: RecoveryAction<ServersSnapshot> = {
 interface LeftoverSlot {
   /** The slot name with the member name appended, because standbys often have slots with the same name. */
   readonly target: string;
-  readonly server: Server;
+  readonly server: PostgresServerSnapshot;
   readonly slot: string;
 }
 
-function listLeftoverSlots(snapshot: ServersSnapshot): readonly LeftoverSlot[] {
+function listLeftoverSlots(snapshot: PostgresClusterSnapshot): readonly LeftoverSlot[] {
   return listStandbys(snapshot).flatMap((server) =>
     server.slots.kind !== "value"
       ? []
@@ -96,10 +96,10 @@ function listLeftoverSlots(snapshot: ServersSnapshot): readonly LeftoverSlot[] {
  * Plans dropping a leftover slot on a standby. The risk is lower than on the primary, because no cluster member streams
  * through the slot.
  */
-function planLeftoverSlotDrop(snapshot: ServersSnapshot, { server, slot }: LeftoverSlot): PlannedSteps {
+function planLeftoverSlotDrop(snapshot: PostgresClusterSnapshot, { server, slot }: LeftoverSlot): PlannedSteps {
   const { member } = server;
   return {
-    steps: [dropIdleSlot(server, slot)],
+    steps: [buildDropInactiveSlotStep(server, slot)],
     warnings: [createMessage("postgresql/warning.drops-slot", { slot, member })],
     assumptions: [
       ...listTopologyConditions(snapshot),
@@ -111,13 +111,13 @@ function planLeftoverSlotDrop(snapshot: ServersSnapshot, { server, slot }: Lefto
   };
 }
 
-function listInactiveSlots(snapshot: ServersSnapshot): readonly ReplicationSlot[] {
+function listInactiveSlots(snapshot: PostgresClusterSnapshot): readonly ReplicationSlot[] {
   const slots = findSolePrimary(snapshot)?.slots;
   return slots?.kind === "value" ? slots.value.filter(({ isActive }) => !isActive) : [];
 }
 
 /** Blocks dropping a slot that a server is configured to use, or will use when it rejoins. */
-function listTargetBlockers(snapshot: ServersSnapshot, { name, walStatus }: ReplicationSlot): readonly Message[] {
+function listTargetBlockers(snapshot: PostgresClusterSnapshot, { name, walStatus }: ReplicationSlot): readonly Message[] {
   const user = snapshot.servers.find((server) => (getConfiguredSlot(server) ?? getSlotName(server)) === name);
   // Allow the drop if no server uses the slot or the slot is already invalidated. A standby gets a new slot when it is
   // rebuilt.

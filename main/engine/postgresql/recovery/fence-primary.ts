@@ -1,20 +1,20 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../api/recovery";
 import { emptyPlannedSteps } from "../../shared/member-process";
-import { listPrimaries, listStandbys, findUpstreamServer, type Server, type ServersSnapshot } from "../snapshot";
-import { checkSameIdentifier } from "../system-identifiers";
+import { listPrimaries, listStandbys, findUpstreamServer, type PostgresServerSnapshot, type PostgresClusterSnapshot } from "../snapshot";
+import { checkSameSystemId } from "../system-identifiers";
 import { compareTimelines } from "../timelines";
 import { listFileAccessBlockers } from "./join-context";
 import { conditions, listTopologyConditions, findServer } from "./conditions";
 import { planDeferredFence } from "./deferred-fence";
-import { lockRunningPrimary } from "./start-lock";
-import { markIrreversible, buildStopStep } from "./steps";
+import { buildLockRunningPrimaryStep } from "./start-lock";
+import { buildIrreversibleUndo, buildStopStep } from "./steps";
 import { planCommitsOnPrimary } from "./synchronous";
 
 /**
  * Ends a split brain by stopping one of the primaries and preventing it from starting again. Its data is not changed.
  */
-export const fencePrimary: RecoveryAction<ServersSnapshot> = {
+export const fencePrimary: RecoveryAction<PostgresClusterSnapshot> = {
   action: "postgresql/fence-primary",
   risk: "R2",
   answers: ["postgresql/TwoPrimaries"],
@@ -30,7 +30,7 @@ export const fencePrimary: RecoveryAction<ServersSnapshot> = {
           target: server.member,
           objections: [
             ...listFileAccessBlockers(server),
-            ...checkSameIdentifier(findSurvivingPrimary(snapshot, server) ?? server, server),
+            ...checkSameSystemId(findSurvivingPrimary(snapshot, server) ?? server, server),
           ],
         }));
   },
@@ -58,11 +58,11 @@ export const fencePrimary: RecoveryAction<ServersSnapshot> = {
         : [createMessage("postgresql/warning.fences-followed", { ...facts, members: followers.join(", ") })]),
     ];
     const { title, node, effect, deadlineMs, postconditions } = buildStopStep(target, []);
-    const undo = markIrreversible("postgresql/no-undo.fenced", member);
+    const undo = buildIrreversibleUndo("postgresql/no-undo.fenced", member);
     const commits = planCommitsOnPrimary(snapshot, survivor);
     return {
       steps: [
-        lockRunningPrimary(target, survives),
+        buildLockRunningPrimaryStep(target, survives),
         { title, node, effect, deadlineMs, postconditions, preconditions: survives, changes: true, undo },
       ],
       warnings: [...risks, createMessage("postgresql/warning.fences", facts), ...commits.warnings],
@@ -74,7 +74,7 @@ export const fencePrimary: RecoveryAction<ServersSnapshot> = {
 };
 
 /** Returns the primary with the latest timeline, excluding the one to be fenced. */
-function findSurvivingPrimary(snapshot: ServersSnapshot, fenced: Server): Server | undefined {
+function findSurvivingPrimary(snapshot: PostgresClusterSnapshot, fenced: PostgresServerSnapshot): PostgresServerSnapshot | undefined {
   return listPrimaries(snapshot)
     .filter(({ member }) => member !== fenced.member)
     .sort(compareTimelines)

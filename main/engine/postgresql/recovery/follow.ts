@@ -1,16 +1,16 @@
 import { createMessage } from "../../../../contract/i18n/message";
-import type { Condition, StepEffect, Step } from "../../api/recovery";
-import { getConfiguredSlot, type Server } from "../snapshot";
+import type { Condition, RecoveryStepCommand, Step } from "../../api/recovery";
+import { getConfiguredSlot, type PostgresServerSnapshot } from "../snapshot";
 import { findTimeline } from "../timelines";
 import { isOlderThan } from "../versions";
 import { isPausedOrDelayed } from "./candidates";
 import { conditions } from "./conditions";
-import { quoteSqlLiteral, markIrreversible, getSlotName, buildStartStep, buildSqlCall, buildStopStep } from "./steps";
+import { quoteSqlLiteral, buildIrreversibleUndo, getSlotName, buildStartStep, buildSqlCall, buildStopStep } from "./steps";
 import {
-  buildSettingsEffect,
-  buildUpstream,
-  findCurrentUpstream,
-  readConnection,
+  buildWriteStandbySettingsEffect,
+  buildUpstreamConnection,
+  getUpstreamConnection,
+  getPrimaryConninfo,
   type UpstreamConnection,
 } from "./upstream";
 
@@ -20,7 +20,7 @@ const joinTimeoutMs = 60_000;
  * Lists the conditions that confirm that a standby replicates from the primary. A delayed or paused standby only has to
  * be running, because it does not stream until it has replayed the WAL that it already has.
  */
-export function listJoinedConditions(standby: Server, primary: Server): readonly Condition[] {
+export function listStandbyJoinedConditions(standby: PostgresServerSnapshot, primary: PostgresServerSnapshot): readonly Condition[] {
   const { member } = standby;
   return isPausedOrDelayed(standby)
     ? [conditions.standby(member)]
@@ -31,19 +31,19 @@ export function listJoinedConditions(standby: Server, primary: Server): readonly
  * Builds the steps that point a running standby at a primary without changing its other settings. On PostgreSQL 12 the
  * standby is restarted, because `primary_conninfo` is read only at startup.
  */
-export function buildRepointSteps(standby: Server, primary: Server): readonly Step[] {
+export function buildRepointSteps(standby: PostgresServerSnapshot, primary: PostgresServerSnapshot): readonly Step[] {
   const { member, node } = standby;
-  const upstream = buildUpstream(primary, standby);
+  const upstream = buildUpstreamConnection(primary, standby);
   const { connection } = upstream;
   const isPrimary = [conditions.solePrimary(primary.member)];
-  const joined = [conditions.pointsAt({ member, connection }), ...listJoinedConditions(standby, primary)];
+  const joined = [conditions.pointsAt({ member, connection }), ...listStandbyJoinedConditions(standby, primary)];
   if (isOlderThan(standby, 13))
     return [
       buildStopStep(standby, [conditions.standby(member), ...isPrimary]),
-      buildMakeStandbyStep(standby, upstream, getConfiguredSlot(standby) ?? ""),
+      buildConfigureStandbyStep(standby, upstream, getConfiguredSlot(standby) ?? ""),
       buildStartStep(standby, isPrimary, joined),
     ];
-  const before = findCurrentUpstream(standby);
+  const before = getUpstreamConnection(standby);
   const step: Step = {
     title: createMessage("postgresql/step.pointAt", { member, primary: primary.member }),
     node,
@@ -53,8 +53,8 @@ export function buildRepointSteps(standby: Server, primary: Server): readonly St
     preconditions: [conditions.standby(member), ...isPrimary],
     postconditions: joined,
     undo:
-      readConnection(standby) === null
-        ? markIrreversible("postgresql/no-undo.connection-unread", member)
+      getPrimaryConninfo(standby) === null
+        ? buildIrreversibleUndo("postgresql/no-undo.connection-unread", member)
         : {
             kind: "by",
             title: createMessage("postgresql/step.pointBack", { member }),
@@ -81,9 +81,9 @@ export const appendSettingsScript = '{ echo; settings; } >>"$data/postgresql.aut
  * Builds the command that changes a standby's `primary_conninfo`. If the value contains a password,
  * postgresql.auto.conf is written directly, because ALTER SYSTEM could put the password in the server log.
  */
-function buildRepointEffect(standby: Server, upstream: UpstreamConnection): StepEffect {
+function buildRepointEffect(standby: PostgresServerSnapshot, upstream: UpstreamConnection): RecoveryStepCommand {
   const script = `${appendSettingsScript} && "$bin/pg_ctl" reload -D "$data"`;
-  if (upstream.secretsFrom !== null) return buildSettingsEffect(standby, upstream, { script, state: "running" });
+  if (upstream.secretsFrom !== null) return buildWriteStandbySettingsEffect(standby, upstream, { script, state: "running" });
   // ALTER SYSTEM cannot be sent in the same query string as another statement.
   return {
     kind: "calls",
@@ -95,20 +95,20 @@ function buildRepointEffect(standby: Server, upstream: UpstreamConnection): Step
 }
 
 /** Makes a stopped server start as a standby. */
-export function buildMakeStandbyStep(server: Server, upstream: UpstreamConnection, slot: string): Step {
+export function buildConfigureStandbyStep(server: PostgresServerSnapshot, upstream: UpstreamConnection, slot: string): Step {
   // Write a marker into standby.signal, so that a later poll can verify that this step completed. PostgreSQL ignores
   // the file's content.
-  const mark = buildStandbyMarker(server, upstream.connection, slot);
+  const mark = buildStandbySignalMarker(server, upstream.connection, slot);
   return {
     title: createMessage("postgresql/step.makeStandby", { member: server.member }),
     node: server.node,
-    effect: buildSettingsEffect(server, upstream, {
+    effect: buildWriteStandbySettingsEffect(server, upstream, {
       script: `${appendSettingsScript} && printf '%s\\n' "$1" >"$data/standby.signal"`,
       args: [mark],
       otherSettings: { primary_slot_name: slot },
       state: "stopped",
     }),
-    undo: markIrreversible("postgresql/no-undo.standby", server.member),
+    undo: buildIrreversibleUndo("postgresql/no-undo.standby", server.member),
     changes: true,
     deadlineMs: 30_000,
     preconditions: [conditions.stopped(server.member)],
@@ -120,19 +120,19 @@ export function buildMakeStandbyStep(server: Server, upstream: UpstreamConnectio
  * Builds the text that is written to standby.signal as proof that the standby settings were saved. It always differs
  * from the file's current content, so that a failed step cannot look successful.
  */
-export function buildStandbyMarker({ liveness }: Server, connection: string, slot: string): string {
+export function buildStandbySignalMarker({ liveness }: PostgresServerSnapshot, connection: string, slot: string): string {
   // Replace spaces and special characters, so that the shell's `read` returns the standby.signal marker unchanged.
   const mark = `${connection} ${slot}`.replace(/[^A-Za-z0-9_.:=-]+/g, "/");
   return liveness.kind === "value" && liveness.value.standbyMark === mark ? `${mark}/again` : mark;
 }
 
 /** Builds the standby.signal marker for a server that was rewound or rebuilt. */
-export function buildResyncMarker(
+export function buildResyncSignalMarker(
   how: string,
-  server: Server,
-  primary: Server,
+  server: PostgresServerSnapshot,
+  primary: PostgresServerSnapshot,
   connection: string,
   slot: string,
 ): string {
-  return buildStandbyMarker(server, `${how}/${findTimeline(primary) ?? "?"}/${connection}`, slot);
+  return buildStandbySignalMarker(server, `${how}/${findTimeline(primary) ?? "?"}/${connection}`, slot);
 }

@@ -1,14 +1,14 @@
-import type { Risk } from "../../../../contract/model/recovery";
+import type { RecoveryRiskLevel } from "../../../../contract/model/recovery";
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { ServersSnapshot } from "../snapshot";
+import type { PostgresClusterSnapshot } from "../snapshot";
 
 /**
  * Warns if another HA manager, such as repmgr or Pacemaker, is running, and marks the plan as one that may lose data.
  * That manager may promote a different server, and Evenkeel cannot detect whether it is paused.
  */
-export function assessHaManagerRisk({ servers }: ServersSnapshot): {
+export function assessHaManagerRisk({ servers }: PostgresClusterSnapshot): {
   readonly warnings: readonly Message[];
-  readonly risk?: Risk & "R3";
+  readonly risk?: RecoveryRiskLevel & "R3";
 } {
   const found = servers.flatMap(({ managers, node }) =>
     managers.kind === "value" ? managers.value.map((manager) => `${manager} (${node})`) : [],
@@ -22,7 +22,7 @@ export function assessHaManagerRisk({ servers }: ServersSnapshot): {
  * Warns about reachable hosts that hide other users' processes (`hidepid`), because another HA manager may be running
  * there undetected.
  */
-export function warnOfHiddenHaManagers({ servers }: ServersSnapshot): readonly Message[] {
+export function listUncheckedHaManagerWarnings({ servers }: PostgresClusterSnapshot): readonly Message[] {
   const uncheckedServers = servers.filter(
     ({ managers, reachability }) => managers.kind !== "value" && reachability.state === "reachable",
   );

@@ -2,52 +2,52 @@ import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { pgCtlControl } from "../settings";
 import type { Condition } from "../../api/recovery";
 import {
-  isDelayed,
+  isDelayedStandby,
   findSolePrimary,
   listStandbys,
   findUpstreamServer,
   getConfiguredSlot,
-  type Server,
-  type ServersSnapshot,
+  type PostgresServerSnapshot,
+  type PostgresClusterSnapshot,
 } from "../snapshot";
-import { checkMajorityIdentifier } from "../system-identifiers";
+import { checkMajoritySystemId } from "../system-identifiers";
 import { hasReadableConninfo, findServer, findSlot } from "./conditions";
-import { buildLockCommands } from "./start-lock";
-import { chooseStandbyName } from "../standby-names";
-import { listJoinedConditions } from "./follow";
+import { buildStartLockCommands } from "./start-lock";
+import { chooseStandbyApplicationName } from "../standby-names";
+import { listStandbyJoinedConditions } from "./follow";
 import { getSlotName } from "./steps";
-import { buildUpstream, findCurrentUpstream, canReadOwnSecrets, type UpstreamConnection } from "./upstream";
+import { buildUpstreamConnection, getUpstreamConnection, canReadConninfoPasswordFromDisk, type UpstreamConnection } from "./upstream";
 
 /** The parameters for making a server a standby of the current primary, shared by rejoin, rewind and rebuild. */
-export interface JoinContext {
-  readonly primary: Server;
-  readonly target: Server;
+export interface StandbyJoinContext {
+  readonly primary: PostgresServerSnapshot;
+  readonly target: PostgresServerSnapshot;
   readonly upstream: UpstreamConnection;
   readonly slot: string;
   readonly joined: readonly Condition[];
 }
 
-export function buildJoinContext(snapshot: ServersSnapshot, targetName: string): JoinContext | null {
+export function buildStandbyJoinContext(snapshot: PostgresClusterSnapshot, targetName: string): StandbyJoinContext | null {
   const primary = findSolePrimary(snapshot);
   const target = findServer(snapshot, targetName);
   if (primary === null || target === null) return null;
-  const conninfoSource = findConninfoSource(snapshot, primary, target);
+  const conninfoSource = findServerToCopyConninfo(snapshot, primary, target);
   if (conninfoSource === undefined) return null;
   return {
     primary,
     target,
-    upstream: buildUpstream(primary, conninfoSource, chooseStandbyName(target, primary, snapshot.servers)),
+    upstream: buildUpstreamConnection(primary, conninfoSource, chooseStandbyApplicationName(target, primary, snapshot.servers)),
     slot: getSlotName(target),
-    joined: listJoinedConditions(target, primary),
+    joined: listStandbyJoinedConditions(target, primary),
   };
 }
 
-export function listJoinBlockers(snapshot: ServersSnapshot): readonly Message[] {
+export function listStandbyJoinBlockers(snapshot: PostgresClusterSnapshot): readonly Message[] {
   const primary = findSolePrimary(snapshot);
   if (primary === null) return [createMessage("postgresql/no-sole-primary")];
   return [
-    ...checkMajorityIdentifier(snapshot, primary),
-    ...(findConninfoSource(snapshot, primary) === undefined ? [createMessage("postgresql/no-connection-to-copy")] : []),
+    ...checkMajoritySystemId(snapshot, primary),
+    ...(findServerToCopyConninfo(snapshot, primary) === undefined ? [createMessage("postgresql/no-connection-to-copy")] : []),
   ];
 }
 
@@ -55,7 +55,7 @@ export function listJoinBlockers(snapshot: ServersSnapshot): readonly Message[] 
  * Blocks an action if the data directory is unreadable, because its files are the only way to verify that a step
  * succeeded.
  */
-export function listFileAccessBlockers({ liveness, node }: Server): readonly Message[] {
+export function listFileAccessBlockers({ liveness, node }: PostgresServerSnapshot): readonly Message[] {
   return liveness.kind === "value" && !liveness.value.isDirectoryClosed
     ? []
     : [createMessage("postgresql/files-not-seen", { node })];
@@ -66,7 +66,7 @@ export function listFileAccessBlockers({ liveness, node }: Server): readonly Mes
  * stops the server or changes its files. Evenkeel's own fencing file on a stopped server does not count, because the
  * plan removes it.
  */
-export function listStartBlockers({ liveness, member, node, memberConfig }: Server): readonly Message[] {
+export function listStartBlockers({ liveness, member, node, memberConfig }: PostgresServerSnapshot): readonly Message[] {
   const { control, archiveVariables: names } = memberConfig.settings;
   const losesVariables = control === pgCtlControl && names !== "";
   const environment = losesVariables ? [createMessage("postgresql/start-loses-variables", { member, names })] : [];
@@ -75,7 +75,7 @@ export function listStartBlockers({ liveness, member, node, memberConfig }: Serv
   return [
     ...environment,
     ...locks.map((lock) =>
-      createMessage("postgresql/kept-down", { member, node, back: buildLockCommands(memberConfig, lock).back }),
+      createMessage("postgresql/kept-down", { member, node, back: buildStartLockCommands(memberConfig, lock).back }),
     ),
   ];
 }
@@ -84,7 +84,7 @@ export function listStartBlockers({ liveness, member, node, memberConfig }: Serv
  * Blocks an action if the server's slot was invalidated. The WAL that it needs has been removed and a new slot would
  * not restore it, so the server must be rebuilt.
  */
-export function listLostSlotBlockers(snapshot: ServersSnapshot, server: Server): readonly Message[] {
+export function listInvalidatedSlotBlockers(snapshot: PostgresClusterSnapshot, server: PostgresServerSnapshot): readonly Message[] {
   const lost = findLostSlot(snapshot, server);
   return lost !== null && mayUseSlotOnPrimary(lost.primary, server, snapshot)
     ? [createMessage("postgresql/slot-is-lost-for", lost.facts)]
@@ -95,7 +95,7 @@ export function listLostSlotBlockers(snapshot: ServersSnapshot, server: Server):
  * Warns if the primary has an invalidated slot named for this server that the server does not use, because it uses no
  * slot or streams from another standby.
  */
-export function listLostSlotWarnings(snapshot: ServersSnapshot, server: Server): readonly Message[] {
+export function listInvalidatedSlotWarnings(snapshot: PostgresClusterSnapshot, server: PostgresServerSnapshot): readonly Message[] {
   const lost = findLostSlot(snapshot, server);
   return lost !== null && !mayUseSlotOnPrimary(lost.primary, server, snapshot)
     ? [createMessage("postgresql/warning.lost-slot-left-over", lost.facts)]
@@ -103,9 +103,9 @@ export function listLostSlotWarnings(snapshot: ServersSnapshot, server: Server):
 }
 
 function findLostSlot(
-  snapshot: ServersSnapshot,
-  server: Server,
-): { readonly primary: Server; readonly facts: Message["facts"] } | null {
+  snapshot: PostgresClusterSnapshot,
+  server: PostgresServerSnapshot,
+): { readonly primary: PostgresServerSnapshot; readonly facts: Message["facts"] } | null {
   const primary = findSolePrimary(snapshot);
   const slot = getSlotName(server);
   return primary === null || findSlot(primary, slot)?.walStatus !== "lost"
@@ -117,7 +117,7 @@ function findLostSlot(
  * Returns whether the server may use a slot on this primary. A stopped server's files show the slot name but not which
  * server holds the slot.
  */
-function mayUseSlotOnPrimary(primary: Server, server: Server, { servers }: ServersSnapshot): boolean {
+function mayUseSlotOnPrimary(primary: PostgresServerSnapshot, server: PostgresServerSnapshot, { servers }: PostgresClusterSnapshot): boolean {
   if (getConfiguredSlot(server) === "") return false;
   if (server.memberState.kind !== "standby") return true;
   const upstream = findUpstreamServer(server.memberState.state, servers);
@@ -129,18 +129,18 @@ function mayUseSlotOnPrimary(primary: Server, server: Server, { servers }: Serve
  * other standbys, then the primary. The target qualifies only if its password can be read from its files, because it is
  * stopped when the password is needed.
  */
-export function findConninfoSource(snapshot: ServersSnapshot, primary: Server, target?: Server): Server | undefined {
-  const isUsable = (server: Server): boolean =>
+export function findServerToCopyConninfo(snapshot: PostgresClusterSnapshot, primary: PostgresServerSnapshot, target?: PostgresServerSnapshot): PostgresServerSnapshot | undefined {
+  const isUsable = (server: PostgresServerSnapshot): boolean =>
     hasReadableConninfo(server) &&
-    (server !== target || findCurrentUpstream(server).secretsFrom === null || canReadOwnSecrets(server));
+    (server !== target || getUpstreamConnection(server).secretsFrom === null || canReadConninfoPasswordFromDisk(server));
   return [...(target === undefined ? [] : [target]), ...listStandbys(snapshot), primary].find(isUsable);
 }
 
 /**
  * Blocks repairing a delayed standby that still has WAL to replay. It is normal for such a standby not to be streaming.
  */
-export function listApplyDelayBlockers(server: Server): readonly Message[] {
-  if (server.memberState.kind !== "standby" || !isDelayed(server)) return [];
+export function listApplyDelayBlockers(server: PostgresServerSnapshot): readonly Message[] {
+  if (server.memberState.kind !== "standby" || !isDelayedStandby(server)) return [];
   const { receiveBytes, replayBytes } = server.memberState.state;
   return (receiveBytes ?? 0) > (replayBytes ?? 0)
     ? [createMessage("postgresql/waits-out-delay", { member: server.member })]

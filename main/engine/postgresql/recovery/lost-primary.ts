@@ -1,25 +1,25 @@
 import {
   listStandbys,
   findUpstreamServer,
-  wasStandby,
-  findUpstreamAddressOwner,
-  type Server,
-  type ServersSnapshot,
+  hasStandbySignalFile,
+  findServerAtUpstreamAddress,
+  type PostgresServerSnapshot,
+  type PostgresClusterSnapshot,
 } from "../snapshot";
 import { findTimeline } from "../timelines";
 import { isOlderThan } from "../versions";
 import { mayBePrimary } from "./conditions";
 
-export function isDown({ memberState }: Server): boolean {
+export function isServerDown({ memberState }: PostgresServerSnapshot): boolean {
   return memberState.kind === "stopped" || memberState.kind === "hung";
 }
 
 /** Lists the servers, other than the failed primary, that may already have been promoted. */
-export function listOtherPossiblePrimaries({ servers }: ServersSnapshot, lost: Server): readonly Server[] {
+export function listOtherPossiblePrimaries({ servers }: PostgresClusterSnapshot, lost: PostgresServerSnapshot): readonly PostgresServerSnapshot[] {
   return servers.filter((server) => server !== lost && mayBePrimary(server));
 }
 
-export function joinServerNames(servers: readonly Server[]): string {
+export function joinServerNames(servers: readonly PostgresServerSnapshot[]): string {
   return servers.map(({ member }) => member).join(", ");
 }
 
@@ -27,9 +27,9 @@ export function joinServerNames(servers: readonly Server[]): string {
  * Returns whether the server would start as a primary, according to its files or, if they are unreadable, its last
  * known state.
  */
-export function wouldStartAsPrimary(server: Server): boolean {
+export function wouldStartAsPrimary(server: PostgresServerSnapshot): boolean {
   const { liveness, lastState, ledTimeline } = server;
-  if (liveness.kind === "value" && !liveness.value.isDirectoryClosed) return !wasStandby(server);
+  if (liveness.kind === "value" && !liveness.value.isDirectoryClosed) return !hasStandbySignalFile(server);
   return lastState === null ? ledTimeline !== null : !lastState.isInRecovery;
 }
 
@@ -38,8 +38,8 @@ export function wouldStartAsPrimary(server: Server): boolean {
  * primary with the latest timeline. If the timelines are inconclusive, the standbys' configured upstream is used; it is
  * less reliable, because a standby may have missed a failover.
  */
-export function findFailedPrimary(snapshot: ServersSnapshot): Server | null {
-  const followed = listDownUpstreams(snapshot);
+export function findFailedPrimary(snapshot: PostgresClusterSnapshot): PostgresServerSnapshot | null {
+  const downUpstreams = listDownUpstreams(snapshot);
   const down = snapshot.servers.filter(
     ({ memberState }) => memberState.kind !== "primary" && memberState.kind !== "standby",
   );
@@ -50,16 +50,16 @@ export function findFailedPrimary(snapshot: ServersSnapshot): Server | null {
   const isAddressHidden = listStandbys(snapshot).every(
     (one) => isOlderThan(one, 12) && one.memberState.state.receiver === null,
   );
-  if (followed.length === 0 && !(isAddressHidden && listStandbys(snapshot).length > 0))
+  if (downUpstreams.length === 0 && !(isAddressHidden && listStandbys(snapshot).length > 0))
     return findPrimaryAfterVipMove(snapshot);
-  const isFollowedUnread = followed.some((server) => findTimeline(server) === null);
+  const isFollowedUnread = downUpstreams.some((server) => findTimeline(server) === null);
   const hasStandbyOnNewest = listStandbys(snapshot).some((standby) => findTimeline(standby) === newest);
   // If the standbys' only upstream has an unknown timeline and a standby is on the newest timeline, treat that upstream
   // as the failed primary.
-  if (isFollowedUnread && hasStandbyOnNewest && followed.length === 1) return followed[0] ?? null;
+  if (isFollowedUnread && hasStandbyOnNewest && downUpstreams.length === 1) return downUpstreams[0] ?? null;
   if (latest.length === 1) return latest[0] ?? null;
-  const isOutdated = (server: Server): boolean => (findTimeline(server) ?? newest) < newest;
-  const current = followed.filter((server) => !isOutdated(server) && (latest.length === 0 || latest.includes(server)));
+  const isOutdated = (server: PostgresServerSnapshot): boolean => (findTimeline(server) ?? newest) < newest;
+  const current = downUpstreams.filter((server) => !isOutdated(server) && (latest.length === 0 || latest.includes(server)));
   if (current.length > 0 || latest.length > 0) return current.length === 1 ? (current[0] ?? null) : null;
   // No server with a known timeline created the newest one. If exactly one down server has an unknown timeline, it must
   // be the failed primary.
@@ -68,7 +68,7 @@ export function findFailedPrimary(snapshot: ServersSnapshot): Server | null {
 }
 
 /** Lists the servers that standbys are configured to stream from but that are not serving. */
-function listDownUpstreams(snapshot: ServersSnapshot): readonly Server[] {
+function listDownUpstreams(snapshot: PostgresClusterSnapshot): readonly PostgresServerSnapshot[] {
   const named = listStandbys(snapshot).map((server) => findUpstreamServer(server.memberState.state, snapshot.servers));
   return [...new Set(named)]
     .filter((server) => server !== null)
@@ -79,20 +79,20 @@ function listDownUpstreams(snapshot: ServersSnapshot): readonly Server[] {
  * Finds the failed primary after its virtual IP has moved to a standby's host, which makes the standbys appear to point
  * at a standby. If no standby is streaming, returns the only down server that was not a standby.
  */
-function findPrimaryAfterVipMove(snapshot: ServersSnapshot): Server | null {
+function findPrimaryAfterVipMove(snapshot: PostgresClusterSnapshot): PostgresServerSnapshot | null {
   const { servers } = snapshot;
   const hasMoved = (standby: StandbyServer): boolean => {
     const { state } = standby.memberState;
     return (
       state.activity !== null &&
       !isStreaming(standby) &&
-      findUpstreamAddressOwner(state, servers)?.memberState.kind === "standby"
+      findServerAtUpstreamAddress(state, servers)?.memberState.kind === "standby"
     );
   };
   const downServers = servers.filter(
     (server) =>
-      isDown(server) &&
-      !wasStandby(server) &&
+      isServerDown(server) &&
+      !hasStandbySignalFile(server) &&
       server.liveness.kind === "value" &&
       !server.liveness.value.isDirectoryClosed,
   );
@@ -105,7 +105,7 @@ type StandbyServer = ReturnType<typeof listStandbys>[number];
  * Finds a standby that is still streaming from a server that may be the primary. Cascading standbys are ignored,
  * because they keep streaming after the primary fails.
  */
-export function findStreamingStandby(snapshot: ServersSnapshot): StandbyServer | undefined {
+export function findStreamingStandby(snapshot: PostgresClusterSnapshot): StandbyServer | undefined {
   return listStandbys(snapshot).find((one) => isStreaming(one) && !isStreamingFromStandby(snapshot, one));
 }
 
@@ -121,13 +121,13 @@ const idleSilenceMs = 35_000;
  * running. The `streaming` status is not enough, because it persists for a minute after a power failure. A message
  * counts for 10 seconds, or for 35 if it arrived after the host became unreachable.
  */
-export function findLiveReceiver(snapshot: ServersSnapshot, { reachability }: Server): StandbyServer | undefined {
+export function findRecentlyStreamingStandby(snapshot: PostgresClusterSnapshot, { reachability }: PostgresServerSnapshot): StandbyServer | undefined {
   return listStandbys(snapshot).find((one) => {
     if (!isStreaming(one) || isStreamingFromStandby(snapshot, one)) return false;
     const silentMs = one.memberState.state.receiverSilentMs ?? 0;
-    const wasHeardSince =
+    const isMessageAfterOutage =
       reachability.state !== "unreachable" || one.state.evidence.takenAt - silentMs > reachability.since;
-    return silentMs < (wasHeardSince ? idleSilenceMs : busySilenceMs);
+    return silentMs < (isMessageAfterOutage ? idleSilenceMs : busySilenceMs);
   });
 }
 
@@ -135,10 +135,10 @@ export function findLiveReceiver(snapshot: ServersSnapshot, { reachability }: Se
  * Returns true if the server is a cascading standby: it streams from another running standby, and `isSource` returns
  * true for that upstream.
  */
-export function isCascading(
-  snapshot: ServersSnapshot,
+export function isCascadingStandby(
+  snapshot: PostgresClusterSnapshot,
   server: StandbyServer,
-  isSource: (source: Server) => boolean,
+  isSource: (source: PostgresServerSnapshot) => boolean,
 ): boolean {
   const source = findUpstreamServer(server.memberState.state, snapshot.servers);
   return source !== null && isSource(source) && isStreaming(server) && isStreamingFromStandby(snapshot, server);
@@ -148,7 +148,7 @@ export function isCascading(
  * Returns true if this standby streams from another standby and that upstream lists it in pg_stat_replication. The
  * configured address alone is not enough, because a virtual IP may have moved since the connection was opened.
  */
-function isStreamingFromStandby({ servers }: ServersSnapshot, { memberState, addresses }: StandbyServer): boolean {
+function isStreamingFromStandby({ servers }: PostgresClusterSnapshot, { memberState, addresses }: StandbyServer): boolean {
   const source = findUpstreamServer(memberState.state, servers);
   if (source?.memberState.kind !== "standby" || source.replication.kind !== "value" || addresses.kind !== "value")
     return false;

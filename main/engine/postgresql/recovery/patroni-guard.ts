@@ -1,13 +1,13 @@
 import { createMessage, type Message, type MessageCode } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../api/recovery";
-import type { Server, ServersSnapshot } from "../snapshot";
+import type { PostgresServerSnapshot, PostgresClusterSnapshot } from "../snapshot";
 
 /**
  * Wraps a recovery so that it is blocked if Patroni manages, or may manage, any server. Patroni would undo the change
  * or promote a second primary. Unreachable hosts are ignored here, because each recovery has its own rules for them and
  * the operator may attest that they are powered off.
  */
-export function blockIfPatroniManaged(recovery: RecoveryAction<ServersSnapshot>): RecoveryAction<ServersSnapshot> {
+export function blockIfPatroniManaged(recovery: RecoveryAction<PostgresClusterSnapshot>): RecoveryAction<PostgresClusterSnapshot> {
   return {
     ...recovery,
     objections: (snapshot) => {
@@ -17,7 +17,7 @@ export function blockIfPatroniManaged(recovery: RecoveryAction<ServersSnapshot>)
   };
 }
 
-function listPatroniBlockers({ servers }: ServersSnapshot): readonly Message[] {
+function listPatroniBlockers({ servers }: PostgresClusterSnapshot): readonly Message[] {
   const reachable = servers.filter(({ reachability }) => reachability.state === "reachable");
   return [
     ...buildMemberBlockers(
@@ -31,10 +31,10 @@ function listPatroniBlockers({ servers }: ServersSnapshot): readonly Message[] {
   ];
 }
 
-function isManagedByPatroni({ liveness }: Server): boolean | null {
+function isManagedByPatroni({ liveness }: PostgresServerSnapshot): boolean | null {
   return liveness.kind === "value" ? liveness.value.isKeptByPatroni : null;
 }
 
-function buildMemberBlockers(code: MessageCode, servers: readonly Server[]): readonly Message[] {
+function buildMemberBlockers(code: MessageCode, servers: readonly PostgresServerSnapshot[]): readonly Message[] {
   return servers.length === 0 ? [] : [createMessage(code, { members: servers.map(({ member }) => member).join(", ") })];
 }

@@ -1,11 +1,11 @@
 import type { Command } from "../../../ssh/access";
 import { quoteShellArgs } from "../../../ssh/quote";
-import type { StepEffect } from "../../api/recovery";
+import type { RecoveryStepCommand } from "../../api/recovery";
 import { createControlEffect, createStartEffect, createStopEffect } from "../../shared/service";
 import { parseServiceControl, type ServiceControl } from "../../shared/service-control";
 import type { PostgresqlMemberConfig } from "../settings";
-import type { Server } from "../snapshot";
-import { buildServerCommand, isInContainer } from "../tools";
+import type { PostgresServerSnapshot } from "../snapshot";
+import { buildPostgresAccountCommand, isInContainer } from "../tools";
 
 /**
  * A shell script that starts a server with pg_ctl, reusing the options in postmaster.opts. It reads that file on the
@@ -22,7 +22,7 @@ case $config in ""|"$data/postgresql.conf") ;; *) case $options in *config[_-]fi
 
 export function buildPgCtlCommand(memberConfig: PostgresqlMemberConfig, ...words: readonly string[]): Command {
   const { binDirectory, dataDirectory } = memberConfig.settings;
-  return buildServerCommand(memberConfig, [`${binDirectory}/pg_ctl`, ...words, "-D", dataDirectory], "running");
+  return buildPostgresAccountCommand(memberConfig, [`${binDirectory}/pg_ctl`, ...words, "-D", dataDirectory], "running");
 }
 
 /**
@@ -43,7 +43,7 @@ function describePgCtlControl({
   };
 }
 
-export function buildStartEffect(memberConfig: PostgresqlMemberConfig, withinMs: number): StepEffect {
+export function buildStartEffect(memberConfig: PostgresqlMemberConfig, withinMs: number): RecoveryStepCommand {
   const { control, logFile, binDirectory, dataDirectory, configFile, account, port, environment } =
     memberConfig.settings;
   const service = parseServiceControl(control);
@@ -58,7 +58,7 @@ export function buildStartEffect(memberConfig: PostgresqlMemberConfig, withinMs:
   return createControlEffect(command, "start", describePgCtlControl(memberConfig), account);
 }
 
-export function buildStopEffect({ memberConfig, liveness }: Server): StepEffect {
+export function buildStopEffect({ memberConfig, liveness }: PostgresServerSnapshot): RecoveryStepCommand {
   const pid = liveness.kind === "value" && liveness.value.kind === "running" ? liveness.value.pid : 0;
   const { control, account } = memberConfig.settings;
   const service = parseServiceControl(control);
@@ -77,7 +77,7 @@ export function buildStopEffect({ memberConfig, liveness }: Server): StepEffect 
  * PostgreSQL waits for its clients until it is killed. pg_ctl runs after the container stop has begun, so that a
  * restart policy does not restart the container. Its failure is ignored, because the server may have exited already.
  */
-function addFastShutdown(memberConfig: PostgresqlMemberConfig, stop: StepEffect): StepEffect {
+function addFastShutdown(memberConfig: PostgresqlMemberConfig, stop: RecoveryStepCommand): RecoveryStepCommand {
   const fast = buildPgCtlCommand(memberConfig, "stop", "-m", "fast", "-W");
   if (!isInContainer(memberConfig) || stop.kind !== "run" || stop.command.runAs !== fast.runAs) return stop;
   const script = `${quoteShellArgs(stop.command.argv)} & sleep 2; ${quoteShellArgs(fast.argv)} >/dev/null 2>&1; wait $!`;
@@ -88,7 +88,7 @@ function addFastShutdown(memberConfig: PostgresqlMemberConfig, stop: StepEffect)
  * Extends a supervisor or runit stop command to send SIGINT after two seconds, which requests a fast shutdown. Their
  * own SIGTERM would make PostgreSQL wait for all clients to disconnect.
  */
-function addSigint(stop: StepEffect, pid: number): StepEffect {
+function addSigint(stop: RecoveryStepCommand, pid: number): RecoveryStepCommand {
   if (stop.kind !== "run") return stop;
   const script = `${quoteShellArgs(stop.command.argv)} & sleep 2; kill -INT ${pid} 2>/dev/null; wait $!`;
   return { ...stop, command: { ...stop.command, argv: ["/bin/sh", "-c", script] } };

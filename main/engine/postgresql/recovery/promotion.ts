@@ -1,15 +1,15 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { PlannedSteps } from "../../api/recovery";
-import { isDelayed, listStandbys, type Server, type ServersSnapshot } from "../snapshot";
+import { isDelayedStandby, listStandbys, type PostgresServerSnapshot, type PostgresClusterSnapshot } from "../snapshot";
 import { isPausedOrDelayed } from "./candidates";
-import { buildRepointSteps, listJoinedConditions } from "./follow";
+import { buildRepointSteps, listStandbyJoinedConditions } from "./follow";
 import { hasReadableConninfo, conditions } from "./conditions";
-import { isCascading } from "./lost-primary";
-import { buildCheckpointStep, ensureConfiguredSlot } from "./steps";
+import { isCascadingStandby } from "./lost-primary";
+import { buildCheckpointStep, planEnsureStandbySlot } from "./steps";
 
 export interface StandbyRepointPlan extends Pick<PlannedSteps, "steps" | "warnings" | "goal"> {
   /** Standbys that will stream directly from the new primary as soon as the steps are done. */
-  readonly direct: readonly Server[];
+  readonly direct: readonly PostgresServerSnapshot[];
 }
 
 /**
@@ -17,54 +17,54 @@ export interface StandbyRepointPlan extends Pick<PlannedSteps, "steps" | "warnin
  * upstream. `diverged` standbys cannot replicate from the new primary and are left unchanged.
  */
 export function planStandbyRepoint(
-  snapshot: ServersSnapshot,
-  target: Server,
+  snapshot: PostgresClusterSnapshot,
+  target: PostgresServerSnapshot,
   oldPrimary: string,
-  diverged: readonly Server[] = [],
+  diverged: readonly PostgresServerSnapshot[] = [],
 ): StandbyRepointPlan {
   const others = listStandbys(snapshot).filter(
     (server) => server.member !== target.member && server.member !== oldPrimary && !diverged.includes(server),
   );
-  const canBeUpstream = (source: Server): boolean =>
+  const canBeUpstream = (source: PostgresServerSnapshot): boolean =>
     source.member === target.member ||
     (hasReadableConninfo(source) && !isPausedOrDelayed(source) && !diverged.includes(source));
-  const cascading = others.filter((server) => isCascading(snapshot, server, canBeUpstream));
+  const cascading = others.filter((server) => isCascadingStandby(snapshot, server, canBeUpstream));
   const moved = others.filter((server) => !cascading.includes(server) && hasReadableConninfo(server));
   const stranded = others.filter((server) => !cascading.includes(server) && !moved.includes(server));
   const belowTarget = cascading.filter((server) =>
-    isCascading(snapshot, server, ({ member }) => member === target.member),
+    isCascadingStandby(snapshot, server, ({ member }) => member === target.member),
   );
   return {
     steps: [
       buildCheckpointStep(target),
-      ...moved.flatMap((other) => ensureConfiguredSlot(target, other)),
+      ...moved.flatMap((other) => planEnsureStandbySlot(target, other)),
       ...moved.flatMap((other) => buildRepointSteps(other, target)),
     ],
     warnings: [
       ...stranded.map(({ member }) => createMessage("postgresql/warning.not-repointed", { member })),
-      ...moved.flatMap((other) => warnOfDelay(other, target)),
+      ...moved.flatMap((other) => listDelayedStandbyWarnings(other, target)),
     ],
     goal: [
       conditions.solePrimary(target.member),
-      ...[...moved, ...cascading].flatMap((other) => listJoinedConditions(other, target)),
+      ...[...moved, ...cascading].flatMap((other) => listStandbyJoinedConditions(other, target)),
     ],
     direct: [...moved, ...belowTarget].filter((other) => !isPausedOrDelayed(other)),
   };
 }
 
-export function warnOfDelay(standby: Server, primary: Server): readonly Message[] {
+export function listDelayedStandbyWarnings(standby: PostgresServerSnapshot, primary: PostgresServerSnapshot): readonly Message[] {
   if (!isPausedOrDelayed(standby)) return [];
   const facts = { member: standby.member, primary: primary.member };
   return [
     createMessage(
-      isDelayed(standby) ? "postgresql/warning.delayed-follower" : "postgresql/warning.paused-follower",
+      isDelayedStandby(standby) ? "postgresql/warning.delayed-follower" : "postgresql/warning.paused-follower",
       facts,
     ),
   ];
 }
 
 /** Warns that the server's unlogged tables will be empty on the new primary, because they are not replicated. */
-export function warnOfUnloggedTables({ unlogged, member }: Server): readonly Message[] {
+export function listUnloggedTableWarnings({ unlogged, member }: PostgresServerSnapshot): readonly Message[] {
   if (unlogged.kind === "value")
     return unlogged.value.length === 0
       ? []

@@ -1,29 +1,29 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../api/recovery";
-import type { ServersSnapshot } from "../snapshot";
+import type { PostgresClusterSnapshot } from "../snapshot";
 import { conditions, listTopologyConditions } from "./conditions";
 import {
-  buildJoinContext,
+  buildStandbyJoinContext,
   listFileAccessBlockers,
-  listJoinBlockers,
-  listLostSlotBlockers,
+  listStandbyJoinBlockers,
+  listInvalidatedSlotBlockers,
   listStartBlockers,
-  listLostSlotWarnings,
+  listInvalidatedSlotWarnings,
 } from "./join-context";
-import { buildMakeStandbyStep, buildStandbyMarker } from "./follow";
-import { ensureSlot, buildStartStep, dropLeftoverSlots } from "./steps";
-import { unlockIfLocked } from "./start-lock";
+import { buildConfigureStandbyStep, buildStandbySignalMarker } from "./follow";
+import { planEnsureReplicationSlot, buildStartStep, planDropLeftoverSlots } from "./steps";
+import { planStartLockRemoval } from "./start-lock";
 import { emptyPlannedSteps } from "../../shared/member-process";
 
 /** Starts a stopped server as a standby of the current primary. */
-export const rejoinAsStandby: RecoveryAction<ServersSnapshot> = {
+export const rejoinAsStandby: RecoveryAction<PostgresClusterSnapshot> = {
   action: "postgresql/rejoin-as-standby",
   risk: "R2",
   answers: ["postgresql/ServerStopped"],
   verifyWithinMs: 60_000,
   byItself: { kind: "rejoin", answers: ["postgresql/ServerStopped"] },
 
-  objections: listJoinBlockers,
+  objections: listStandbyJoinBlockers,
   targets: (snapshot) =>
     snapshot.servers
       .filter(({ memberState }) => memberState.kind === "stopped")
@@ -32,32 +32,32 @@ export const rejoinAsStandby: RecoveryAction<ServersSnapshot> = {
         objections: [
           ...listFileAccessBlockers(server),
           ...listStartBlockers(server),
-          ...listLostSlotBlockers(snapshot, server),
+          ...listInvalidatedSlotBlockers(snapshot, server),
         ],
       })),
 
   plan: (snapshot, targetName) => {
-    const joinContext = buildJoinContext(snapshot, targetName);
+    const joinContext = buildStandbyJoinContext(snapshot, targetName);
     if (joinContext === null) return emptyPlannedSteps;
     const { primary, target, upstream, slot, joined } = joinContext;
     return {
       steps: [
-        ...ensureSlot(primary, slot),
-        buildMakeStandbyStep(target, upstream, slot),
+        ...planEnsureReplicationSlot(primary, slot),
+        buildConfigureStandbyStep(target, upstream, slot),
         // Remove the fencing file that prevents startup. This is safe, because the server is now configured as a
         // standby.
-        ...unlockIfLocked(target, [
+        ...planStartLockRemoval(target, [
           conditions.setAsStandby({
             member: target.member,
-            mark: buildStandbyMarker(target, upstream.connection, slot),
+            mark: buildStandbySignalMarker(target, upstream.connection, slot),
           }),
         ]),
         buildStartStep(target, [conditions.solePrimary(primary.member)], joined),
-        ...dropLeftoverSlots(snapshot, target),
+        ...planDropLeftoverSlots(snapshot, target),
       ],
       warnings: [
         createMessage("postgresql/warning.may-have-diverged", { member: target.member, primary: primary.member }),
-        ...listLostSlotWarnings(snapshot, target),
+        ...listInvalidatedSlotWarnings(snapshot, target),
       ],
       assumptions: listTopologyConditions(snapshot),
       goal: [conditions.solePrimary(primary.member), ...joined],

@@ -5,9 +5,9 @@ import {
   listStandbys,
   formatUpstreamName,
   findUpstreamServer,
-  wasStandby,
-  type Server,
-  type ServersSnapshot,
+  hasStandbySignalFile,
+  type PostgresServerSnapshot,
+  type PostgresClusterSnapshot,
 } from "../snapshot";
 import { compareTimelines } from "../timelines";
 import { isOlderThan } from "../versions";
@@ -19,11 +19,11 @@ export const maxCheckpointRecordBytes = 1 << 20;
  * Returns a message describing evidence that another server was promoted after this primary stopped, or null if there
  * is none. It also detects a promoted server that has since gone down, using timeline history files if they were read.
  */
-export function findReplacementEvidence(snapshot: ServersSnapshot, lost: Server): Message | null {
-  const others = snapshot.servers.filter((one) => one !== lost);
+export function findPrimaryReplacementEvidence(snapshot: PostgresClusterSnapshot, stoppedPrimary: PostgresServerSnapshot): Message | null {
+  const others = snapshot.servers.filter((one) => one !== stoppedPrimary);
   const reasons = [
-    ...listStandbys(snapshot).map((one) => checkStandbyUpstream(one, lost, snapshot.servers)),
-    ...others.map((one) => checkTimelineHistory(one, lost)),
+    ...listStandbys(snapshot).map((one) => checkStandbyUpstream(one, stoppedPrimary, snapshot.servers)),
+    ...others.map((one) => checkTimelineHistory(one, stoppedPrimary)),
   ];
   return reasons.find((one) => one !== null) ?? null;
 }
@@ -33,13 +33,13 @@ export function findReplacementEvidence(snapshot: ServersSnapshot, lost: Server)
  * a promotion, or if its control file or any server's timeline history could not be read. A single-server cluster
  * always passes.
  */
-export function checkNotReplaced(snapshot: ServersSnapshot, lost: Server): Message | null {
+export function checkPrimaryNotReplaced(snapshot: PostgresClusterSnapshot, stoppedPrimary: PostgresServerSnapshot): Message | null {
   if (snapshot.servers.length === 1) return null;
-  const unread = [lost.controlFile, ...snapshot.servers.map(({ latestTimeline }) => latestTimeline)].find(
+  const unread = [stoppedPrimary.controlFile, ...snapshot.servers.map(({ latestTimeline }) => latestTimeline)].find(
     ({ kind }) => kind !== "value",
   );
   return (
-    findReplacementEvidence(snapshot, lost) ?? (unread !== undefined && unread.kind !== "value" ? unread.reason : null)
+    findPrimaryReplacementEvidence(snapshot, stoppedPrimary) ?? (unread !== undefined && unread.kind !== "value" ? unread.reason : null)
   );
 }
 
@@ -47,54 +47,54 @@ export function checkNotReplaced(snapshot: ServersSnapshot, lost: Server): Messa
  * Returns a message if another server's timeline history shows that the stopped primary may have been replaced. History
  * files are reliable evidence, because only a promotion creates one and it is never removed.
  */
-function checkTimelineHistory(other: Server, lost: Server): Message | null {
-  if (other.latestTimeline.kind !== "value" || lost.latestTimeline.kind !== "value") return null;
-  const [timeline, own] = [other.latestTimeline.value, lost.latestTimeline.value];
-  const facts = { member: other.member, primary: lost.member };
+function checkTimelineHistory(other: PostgresServerSnapshot, stoppedPrimary: PostgresServerSnapshot): Message | null {
+  if (other.latestTimeline.kind !== "value" || stoppedPrimary.latestTimeline.kind !== "value") return null;
+  const [timeline, own] = [other.latestTimeline.value, stoppedPrimary.latestTimeline.value];
+  const facts = { member: other.member, primary: stoppedPrimary.member };
   if (timeline > own) return createMessage("postgresql/knows-later-timeline", { ...facts, timeline });
   // If another stopped server without standby.signal is on the same timeline, either server could have been the last
   // primary.
-  const mayHaveBeenPrimary = other.memberState.kind === "stopped" && !wasStandby(other);
+  const mayHaveBeenPrimary = other.memberState.kind === "stopped" && !hasStandbySignalFile(other);
   return mayHaveBeenPrimary && timeline === own ? createMessage("postgresql/either-was-primary", facts) : null;
 }
 
 function checkStandbyUpstream(
   standby: ReturnType<typeof listStandbys>[number],
-  lost: Server,
-  servers: readonly Server[],
+  stoppedPrimary: PostgresServerSnapshot,
+  servers: readonly PostgresServerSnapshot[],
 ): Message | null {
   const { member, memberState } = standby;
   const { state } = memberState;
-  const facts = { member, primary: lost.member };
+  const facts = { member, primary: stoppedPrimary.member };
   if (state.activity === null) return createMessage("postgresql/sessions-not-seen");
   // Before PostgreSQL 12, a standby that is not streaming does not show its upstream, so check only its data. A
   // promotion would still be detected from the timeline history files.
   if (isOlderThan(standby, 12) && state.receiver === null)
-    return lost.controlFile.kind === "value" ? checkStandbyData(standby, lost, lost.controlFile.value) : null;
+    return stoppedPrimary.controlFile.kind === "value" ? checkStandbyData(standby, stoppedPrimary, stoppedPrimary.controlFile.value) : null;
   if (state.primaryConnection === null) return createMessage("postgresql/connection-not-readable", { member });
   const upstream = findUpstreamServer(state, servers);
-  if (upstream === lost && state.receiver?.status === "streaming")
+  if (upstream === stoppedPrimary && state.receiver?.status === "streaming")
     return createMessage("postgresql/standby-still-receives", facts);
   const hasNoUpstream = state.receiver === null && (isLogShippingStandby(state) || state.primaryConnection === "");
   // An upstream on an older timeline is an earlier primary. It only means that this standby missed a previous failover.
-  const isPredecessor = upstream !== null && compareTimelines(upstream, lost) < 0;
-  if (upstream !== lost && upstream?.memberState.kind !== "standby" && !hasNoUpstream && !isPredecessor)
+  const isPredecessor = upstream !== null && compareTimelines(upstream, stoppedPrimary) < 0;
+  if (upstream !== stoppedPrimary && upstream?.memberState.kind !== "standby" && !hasNoUpstream && !isPredecessor)
     return createMessage("postgresql/may-follow-another", { ...facts, upstream: formatUpstreamName(state, servers) });
-  return lost.controlFile.kind === "value" ? checkStandbyData(standby, lost, lost.controlFile.value) : null;
+  return stoppedPrimary.controlFile.kind === "value" ? checkStandbyData(standby, stoppedPrimary, stoppedPrimary.controlFile.value) : null;
 }
 
 function checkStandbyData(
   standby: ReturnType<typeof listStandbys>[number],
-  lost: Server,
-  { systemIdentifier, isShutDown, checkpointBytes }: Extract<Server["controlFile"], { kind: "value" }>["value"],
+  stoppedPrimary: PostgresServerSnapshot,
+  { systemIdentifier, isShutDown, checkpointBytes }: Extract<PostgresServerSnapshot["controlFile"], { kind: "value" }>["value"],
 ): Message | null {
   const { member, memberState } = standby;
   if (memberState.state.systemIdentifier !== systemIdentifier)
-    return createMessage("postgresql/other-cluster", { member, primary: lost.member });
+    return createMessage("postgresql/other-cluster", { member, primary: stoppedPrimary.member });
   // Report a standby with WAL far beyond the primary's last checkpoint, but only after a clean shutdown. After a crash,
   // pg_control does not show where the WAL ends.
   return isShutDown &&
-    compareTimelines(standby, lost) >= 0 &&
+    compareTimelines(standby, stoppedPrimary) >= 0 &&
     (getReceivedWalPosition(standby) ?? 0) - checkpointBytes > maxCheckpointRecordBytes
     ? createMessage("postgresql/has-other-wal", { member })
     : null;

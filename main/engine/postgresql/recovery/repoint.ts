@@ -5,18 +5,18 @@ import {
   findSolePrimary,
   listStandbys,
   findUpstreamServer,
-  type ServersSnapshot,
+  type PostgresClusterSnapshot,
 } from "../snapshot";
-import { checkSameIdentifier } from "../system-identifiers";
+import { checkSameSystemId } from "../system-identifiers";
 import { hasReadableConninfo, conditions, listTopologyConditions, findServer } from "./conditions";
-import { listApplyDelayBlockers, listLostSlotBlockers, listLostSlotWarnings } from "./join-context";
-import { buildRepointSteps, listJoinedConditions } from "./follow";
-import { warnOfDelay } from "./promotion";
-import { ensureConfiguredSlot } from "./steps";
+import { listApplyDelayBlockers, listInvalidatedSlotBlockers, listInvalidatedSlotWarnings } from "./join-context";
+import { buildRepointSteps, listStandbyJoinedConditions } from "./follow";
+import { listDelayedStandbyWarnings } from "./promotion";
+import { planEnsureStandbySlot } from "./steps";
 import { emptyPlannedSteps } from "../../shared/member-process";
 
 /** Points a standby at the current primary if it is not streaming from it, for example because it missed a failover. */
-export const repointStandby: RecoveryAction<ServersSnapshot> = {
+export const repointStandby: RecoveryAction<PostgresClusterSnapshot> = {
   action: "postgresql/point-at-primary",
   risk: "R1",
   answers: ["postgresql/StandbyNotStreaming"],
@@ -36,8 +36,8 @@ export const repointStandby: RecoveryAction<ServersSnapshot> = {
           ...(hasReadableConninfo(server)
             ? []
             : [createMessage("postgresql/connection-not-readable", { member: server.member })]),
-          ...(primary === null ? [] : checkSameIdentifier(primary, server)),
-          ...listLostSlotBlockers(snapshot, server),
+          ...(primary === null ? [] : checkSameSystemId(primary, server)),
+          ...listInvalidatedSlotBlockers(snapshot, server),
           ...(findUpstreamServer(server.memberState.state, snapshot.servers) === primary
             ? listApplyDelayBlockers(server)
             : []),
@@ -51,17 +51,17 @@ export const repointStandby: RecoveryAction<ServersSnapshot> = {
     if (primary === null || target?.memberState.kind !== "standby") return emptyPlannedSteps;
     const before = target.memberState.state.primaryConnection;
     return {
-      steps: [...ensureConfiguredSlot(primary, target), ...buildRepointSteps(target, primary)],
+      steps: [...planEnsureStandbySlot(primary, target), ...buildRepointSteps(target, primary)],
       warnings: [
         createMessage("postgresql/warning.may-have-diverged", { member: target.member, primary: primary.member }),
-        ...warnOfDelay(target, primary),
-        ...listLostSlotWarnings(snapshot, target),
+        ...listDelayedStandbyWarnings(target, primary),
+        ...listInvalidatedSlotWarnings(snapshot, target),
       ],
       assumptions: [
         ...listTopologyConditions(snapshot),
         ...(before === null ? [] : [conditions.pointsAt({ member: target.member, connection: before })]),
       ],
-      goal: [conditions.solePrimary(primary.member), ...listJoinedConditions(target, primary)],
+      goal: [conditions.solePrimary(primary.member), ...listStandbyJoinedConditions(target, primary)],
     };
   },
 };

@@ -2,7 +2,7 @@ import { createMessage, type MessageCode } from "../../../../contract/i18n/messa
 import type { RecoveryAction, Step } from "../../api/recovery";
 import type { PreparedTransaction } from "../../shared/postgresql-server/probes";
 import { buildPostgresLogin } from "../settings";
-import { findSolePrimary, type Server, type ServersSnapshot } from "../snapshot";
+import { findSolePrimary, type PostgresServerSnapshot, type PostgresClusterSnapshot } from "../snapshot";
 import { conditions, listTopologyConditions } from "./conditions";
 import { quoteSqlLiteral } from "./steps";
 import { emptyPlannedSteps } from "../../shared/member-process";
@@ -11,12 +11,12 @@ import { emptyPlannedSteps } from "../../shared/member-process";
  * The recovery action that commits a prepared transaction manually, for use when its transaction manager is
  * unavailable. Committing against the manager's decision leaves the participating systems inconsistent.
  */
-export const commitPrepared = createResolveAction(
+export const commitPreparedAction = createResolveAction(
   "postgresql/commit-prepared",
   "COMMIT PREPARED",
   "postgresql/warning.commits",
 );
-export const rollBackPrepared = createResolveAction(
+export const rollbackPreparedAction = createResolveAction(
   "postgresql/roll-back-prepared",
   "ROLLBACK PREPARED",
   "postgresql/warning.rolls-back",
@@ -34,7 +34,7 @@ function createResolveAction(
   action: ResolveActionId,
   sqlCommand: string,
   warning: MessageCode,
-): RecoveryAction<ServersSnapshot> {
+): RecoveryAction<PostgresClusterSnapshot> {
   return {
     action,
     risk: "R3",
@@ -75,7 +75,7 @@ function createResolveAction(
 function buildResolveStep(
   action: ResolveActionId,
   sqlCommand: string,
-  primary: Server,
+  primary: PostgresServerSnapshot,
   transaction: PreparedTransaction,
 ): Step {
   const { gid, database } = transaction;
@@ -102,13 +102,13 @@ function buildResolveStep(
 
 /** Returns the fields that distinguish this transaction from a later one with the same name. */
 function identifyTransaction(
-  { member }: Server,
+  { member }: PostgresServerSnapshot,
   { gid, transactionId, preparedAt }: PreparedTransaction,
 ): { readonly member: string; readonly gid: string; readonly transactionId: string; readonly preparedAt: number } {
   return { member, gid, transactionId, preparedAt };
 }
 
-function listPreparedTransactions(snapshot: ServersSnapshot): readonly PreparedTransaction[] {
+function listPreparedTransactions(snapshot: PostgresClusterSnapshot): readonly PreparedTransaction[] {
   const prepared = findSolePrimary(snapshot)?.prepared;
   return prepared?.kind === "value" ? prepared.value : [];
 }

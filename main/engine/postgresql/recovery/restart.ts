@@ -1,15 +1,15 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../api/recovery";
 import { getSynchronousRequirement } from "../commits";
-import { isDelayed, isStreamingFrom, findSolePrimary, type Server, type ServersSnapshot } from "../snapshot";
-import { checks, conditions, listTopologyConditions, checkNoReachablePrimary, findServer } from "./conditions";
+import { isDelayedStandby, isStreamingFrom, findSolePrimary, type PostgresServerSnapshot, type PostgresClusterSnapshot } from "../snapshot";
+import { checks, conditions, listTopologyConditions, checkNoOtherReachablePrimary, findServer } from "./conditions";
 import { listStartBlockers } from "./join-context";
 import { getPrimaryRestartConditions, buildPreStopCheckpointStep, buildStartStep, buildStopStep } from "./steps";
-import { assessHaManagerRisk, warnOfHiddenHaManagers } from "./ha-manager-warnings";
+import { assessHaManagerRisk, listUncheckedHaManagerWarnings } from "./ha-manager-warnings";
 import { emptyPlannedSteps } from "../../shared/member-process";
 
 /** Restarts a responding server in the same role. */
-export const restartServerAction: RecoveryAction<ServersSnapshot> = {
+export const restartServerAction: RecoveryAction<PostgresClusterSnapshot> = {
   action: "postgresql/restart-server",
   risk: "R2",
   answers: ["postgresql/ConnectionsNearLimit"],
@@ -32,7 +32,7 @@ export const restartServerAction: RecoveryAction<ServersSnapshot> = {
     const isPrimary = memberState.kind === "primary";
     const streamed =
       memberState.kind === "standby" &&
-      !isDelayed(server) &&
+      !isDelayedStandby(server) &&
       isStreamingFrom(memberState.state, primary.memberState.state);
     const roleConditions = isPrimary
       ? [conditions.solePrimary(member)]
@@ -67,7 +67,7 @@ export const restartServerAction: RecoveryAction<ServersSnapshot> = {
         ...(isPrimary
           ? [
               createMessage("postgresql/warning.writes-stop-meanwhile", { primary: member }),
-              ...warnOfHiddenHaManagers(snapshot),
+              ...listUncheckedHaManagerWarnings(snapshot),
             ]
           : []),
       ],
@@ -79,8 +79,8 @@ export const restartServerAction: RecoveryAction<ServersSnapshot> = {
 };
 
 /** Blocks stopping a primary that could not be started again because another server's role is unknown. */
-function listRoleBlockers(snapshot: ServersSnapshot, { memberState, member }: Server): readonly Message[] {
+function listRoleBlockers(snapshot: PostgresClusterSnapshot, { memberState, member }: PostgresServerSnapshot): readonly Message[] {
   if (findSolePrimary(snapshot) === null) return [createMessage("postgresql/no-sole-primary")];
-  const other = memberState.kind === "primary" ? checkNoReachablePrimary(snapshot, member) : null;
+  const other = memberState.kind === "primary" ? checkNoOtherReachablePrimary(snapshot, member) : null;
   return other === null ? [] : [other];
 }

@@ -1,14 +1,14 @@
 import { createMessage, type MessageCode } from "../../../../contract/i18n/message";
 import type { Step } from "../../api/recovery";
-import { formatConnection, parseConnection } from "../conninfo";
-import { wasStandby, type Server } from "../snapshot";
+import { formatConninfo, parseConninfo } from "../conninfo";
+import { hasStandbySignalFile, type PostgresServerSnapshot } from "../snapshot";
 import { findTimeline } from "../timelines";
 import { isInContainer } from "../tools";
 import { isOlderThan } from "../versions";
-import { appendSettingsScript, buildResyncMarker } from "./follow";
-import type { JoinContext } from "./join-context";
+import { appendSettingsScript, buildResyncSignalMarker } from "./follow";
+import type { StandbyJoinContext } from "./join-context";
 import { conditions } from "./conditions";
-import { buildSettingsEffect } from "./upstream";
+import { buildWriteStandbySettingsEffect } from "./upstream";
 
 const rewindTimeoutMs = 60 * 60_000;
 const baseBackupTimeoutMs = 12 * 60 * 60_000;
@@ -44,19 +44,19 @@ ${finishAsStandbyScript}`;
  * itself, but its checkpoint would recycle WAL that the rewind needs. In a container the stale pid file is removed
  * first, because it names PID 1, which always exists.
  */
-function buildCrashRecovery(target: Server): string {
+function buildCrashRecovery(target: PostgresServerSnapshot): string {
   const { memberState, controlFile, memberConfig } = target;
-  if (memberState.kind !== "stopped" || wasStandby(target)) return "";
+  if (memberState.kind !== "stopped" || hasStandbySignalFile(target)) return "";
   if (controlFile.kind === "value" && controlFile.value.isShutDown) return "";
   const keepWal = isOlderThan(target, 13) ? "wal_keep_segments=65536" : "wal_keep_size=1TB";
   const removePid = isInContainer(memberConfig) ? 'rm -f "$data/postmaster.pid" && ' : "";
   return `${removePid}"$bin/postgres" --single -D "$data" \${config:+-c "config_file=$config"} -c ${keepWal} template1 </dev/null >/dev/null &&\n`;
 }
 
-export function buildRewindStep(joinContext: JoinContext): Step {
+export function buildRewindStep(joinContext: StandbyJoinContext): Step {
   const { target, primary, upstream, slot } = joinContext;
   const { dataDirectory, configFile } = target.memberConfig.settings;
-  const mark = buildResyncMarker("rewound", target, primary, upstream.connection, slot);
+  const mark = buildResyncSignalMarker("rewound", target, primary, upstream.connection, slot);
   const isConfigExternal = configFile !== "" && !configFile.startsWith(`${dataDirectory}/`);
   const login = chooseRewindLogin(joinContext);
   const prepare = `${login.isReplicationUser ? "use_secret; " : ""}${buildCrashRecovery(target)}`;
@@ -94,9 +94,9 @@ fi
  move "$data/pg_wal" "$wal" && rmdir "$data/pg_wal" && ln -s "$wal" "$data/pg_wal"; } || exit 1
 ${finishAsStandbyScript}`;
 
-export function buildBaseBackupStep(joinContext: JoinContext): Step {
+export function buildBaseBackupStep(joinContext: StandbyJoinContext): Step {
   const { target, primary, upstream, slot } = joinContext;
-  const mark = buildResyncMarker("copied", target, primary, upstream.connection, slot);
+  const mark = buildResyncSignalMarker("copied", target, primary, upstream.connection, slot);
   return buildResyncStep("postgresql/step.copy", "postgresql/no-undo.copied", joinContext, {
     deadlineMs: baseBackupTimeoutMs,
     mark,
@@ -119,7 +119,7 @@ interface ResyncCommand {
 function buildResyncStep(
   title: MessageCode,
   noUndo: MessageCode,
-  { target, primary, upstream, slot }: JoinContext,
+  { target, primary, upstream, slot }: StandbyJoinContext,
   { script, args, mark, deadlineMs }: ResyncCommand,
 ): Step {
   const { member, node } = target;
@@ -127,7 +127,7 @@ function buildResyncStep(
   return {
     title: createMessage(title, { member, primary: primary.member }),
     node,
-    effect: buildSettingsEffect(target, upstream, { script, args, otherSettings, state: "stopped" }),
+    effect: buildWriteStandbySettingsEffect(target, upstream, { script, args, otherSettings, state: "stopped" }),
     undo: { kind: "none", reason: createMessage(noUndo, { member }) },
     changes: true,
     deadlineMs,
@@ -140,7 +140,7 @@ function buildResyncStep(
  * Returns the server's own recovery_min_apply_delay, so that it can be restored after the primary's configuration files
  * are copied over.
  */
-function findApplyDelay({ replay, storedSettings }: Server): string {
+function findApplyDelay({ replay, storedSettings }: PostgresServerSnapshot): string {
   if (replay.kind === "value") return String(replay.value.delayMs);
   return (storedSettings.kind === "value" ? storedSettings.value.applyDelay : null) ?? "0";
 }
@@ -150,21 +150,21 @@ function findApplyDelay({ replay, storedSettings }: Server): string {
  * because its credentials are known to work. Otherwise it uses Evenkeel's database user, whose password must be in the
  * passfile of the server's OS account.
  */
-export function chooseRewindLogin({ primary, upstream }: JoinContext): {
+export function chooseRewindLogin({ primary, upstream }: StandbyJoinContext): {
   readonly connection: string;
   readonly user: string;
   readonly isReplicationUser: boolean;
 } {
   const { host, port, user, database } = primary.memberConfig.settings;
-  const options = new Map(parseConnection(upstream.connection));
+  const options = new Map(parseConninfo(upstream.connection));
   const replicationUser = options.get("user") ?? "";
   const capable = primary.rewindRoles.kind === "value" ? primary.rewindRoles.value : [];
   if (capable.includes(replicationUser)) {
     options.delete("application_name");
     options.set("dbname", database);
-    return { connection: formatConnection(options), user: replicationUser, isReplicationUser: true };
+    return { connection: formatConninfo(options), user: replicationUser, isReplicationUser: true };
   }
   const passfile = options.get("passfile");
   const login = { host, port: String(port), user, dbname: database, ...(passfile !== undefined && { passfile }) };
-  return { connection: formatConnection(Object.entries(login)), user, isReplicationUser: false };
+  return { connection: formatConninfo(Object.entries(login)), user, isReplicationUser: false };
 }

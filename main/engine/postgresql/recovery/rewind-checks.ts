@@ -1,12 +1,12 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import { parseConnection } from "../conninfo";
-import { rewindFunctions } from "../recovery-probes";
-import type { Server } from "../snapshot";
-import type { JoinContext } from "./join-context";
+import { parseConninfo } from "../conninfo";
+import { pgRewindRequiredFunctions } from "../recovery-probes";
+import type { PostgresServerSnapshot } from "../snapshot";
+import type { StandbyJoinContext } from "./join-context";
 import { chooseRewindLogin } from "./resync-steps";
 
 export function checkProgramInstalled(
-  { missingPrograms, node, memberConfig }: Server,
+  { missingPrograms, node, memberConfig }: PostgresServerSnapshot,
   program: "pg_rewind" | "pg_basebackup",
 ): readonly Message[] {
   return missingPrograms.kind === "value" && missingPrograms.value.includes(program)
@@ -15,7 +15,7 @@ export function checkProgramInstalled(
 }
 
 /** Lists the problems that would certainly make pg_rewind fail. They do not affect a rebuild. */
-export function listRewindBlockers(joinContext: JoinContext): readonly Message[] {
+export function listRewindBlockers(joinContext: StandbyJoinContext): readonly Message[] {
   const { primary, target } = joinContext;
   const isLockedOut = primary.isLocalOnlyUser.kind === "value" && primary.isLocalOnlyUser.value;
   return [
@@ -26,7 +26,7 @@ export function listRewindBlockers(joinContext: JoinContext): readonly Message[]
   ];
 }
 
-export function warnOfRewindLogin(joinContext: JoinContext): readonly Message[] {
+export function listRewindLoginWarnings(joinContext: StandbyJoinContext): readonly Message[] {
   return describeRewindLogin(joinContext, "postgresql/warning.rewind-login");
 }
 
@@ -34,7 +34,7 @@ export function warnOfRewindLogin(joinContext: JoinContext): readonly Message[] 
  * Returns true if the server has neither data checksums nor wal_log_hints, one of which pg_rewind needs. If the server
  * was never queried and its files do not enable wal_log_hints, the primary's setting is assumed.
  */
-function lacksHintLogging({ primary, target: { lastState, storedSettings } }: JoinContext): boolean {
+function lacksHintLogging({ primary, target: { lastState, storedSettings } }: StandbyJoinContext): boolean {
   if (storedSettings.kind === "value" && storedSettings.value.logsHints) return false;
   return (lastState ?? primary.lastState)?.logsHints === false;
 }
@@ -44,14 +44,14 @@ function lacksHintLogging({ primary, target: { lastState, storedSettings } }: Jo
  * installation, where `postgres` has no password for remote logins.
  */
 function describeRewindLogin(
-  joinContext: JoinContext,
+  joinContext: StandbyJoinContext,
   code: "postgresql/rewind-cannot-log-in" | "postgresql/warning.rewind-login",
 ): readonly Message[] {
   const { primary, target, upstream } = joinContext;
   const { user, isReplicationUser } = chooseRewindLogin(joinContext);
   if (isReplicationUser) return [];
-  const role = parseConnection(upstream.connection).get("user") ?? target.memberConfig.settings.account;
-  const grant = `GRANT EXECUTE ON FUNCTION ${rewindFunctions.join(", ")} TO "${role.replaceAll('"', '""')}";`;
+  const role = parseConninfo(upstream.connection).get("user") ?? target.memberConfig.settings.account;
+  const grant = `GRANT EXECUTE ON FUNCTION ${pgRewindRequiredFunctions.join(", ")} TO "${role.replaceAll('"', '""')}";`;
   const { database } = primary.memberConfig.settings;
   return [createMessage(code, { member: target.member, primary: primary.member, database, user, role, grant })];
 }

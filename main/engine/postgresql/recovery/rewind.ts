@@ -4,24 +4,24 @@ import {
   isLogShippingStandby,
   isConfirmedNotStreaming,
   findSolePrimary,
-  type Server,
-  type ServersSnapshot,
+  type PostgresServerSnapshot,
+  type PostgresClusterSnapshot,
 } from "../snapshot";
-import { checkSameIdentifier } from "../system-identifiers";
-import { canBeAttestedOff, conditions, listTopologyConditions, mayBePrimary } from "./conditions";
+import { checkSameSystemId } from "../system-identifiers";
+import { canBeConfirmedPoweredOff, conditions, listTopologyConditions, mayBePrimary } from "./conditions";
 import {
-  findConninfoSource,
-  buildJoinContext,
+  findServerToCopyConninfo,
+  buildStandbyJoinContext,
   listApplyDelayBlockers,
   listFileAccessBlockers,
-  listJoinBlockers,
-  listLostSlotBlockers,
+  listStandbyJoinBlockers,
+  listInvalidatedSlotBlockers,
   listStartBlockers,
-  listLostSlotWarnings,
+  listInvalidatedSlotWarnings,
 } from "./join-context";
 import { chooseRewindLogin, buildBaseBackupStep, buildRewindStep } from "./resync-steps";
-import { checkProgramInstalled, listRewindBlockers, warnOfRewindLogin } from "./rewind-checks";
-import { buildCheckpointStep, ensureSlot, buildStartStep, buildStopStep, dropLeftoverSlots } from "./steps";
+import { checkProgramInstalled, listRewindBlockers, listRewindLoginWarnings } from "./rewind-checks";
+import { buildCheckpointStep, planEnsureReplicationSlot, buildStartStep, buildStopStep, planDropLeftoverSlots } from "./steps";
 import { emptyPlannedSteps } from "../../shared/member-process";
 
 /**
@@ -36,11 +36,11 @@ const configFileMinVersion = 150_000;
  */
 export const rewindAction = createResyncAction("postgresql/rewind-to-primary");
 /** Rebuilds a server with pg_basebackup when a rewind is not possible. The old data is kept next to the new copy. */
-export const rebuildAction = createResyncAction("postgresql/rebuild-from-primary");
+export const rebuildStandbyAction = createResyncAction("postgresql/rebuild-from-primary");
 
 function createResyncAction(
   action: "postgresql/rewind-to-primary" | "postgresql/rebuild-from-primary",
-): RecoveryAction<ServersSnapshot> {
+): RecoveryAction<PostgresClusterSnapshot> {
   const isRewind = action === "postgresql/rewind-to-primary";
   return {
     action,
@@ -48,7 +48,7 @@ function createResyncAction(
     answers: ["postgresql/ServerStopped", "postgresql/StandbyNotStreaming", "postgresql/TimelineDiffers"],
     verifyWithinMs: 120_000,
 
-    objections: (snapshot) => [...listJoinBlockers(snapshot), ...listSourceBlockers(snapshot)],
+    objections: (snapshot) => [...listStandbyJoinBlockers(snapshot), ...listSourceBlockers(snapshot)],
     targets: (snapshot) =>
       snapshot.servers
         .filter((server) => mayNeedResync(snapshot, server))
@@ -65,7 +65,7 @@ function createResyncAction(
         })),
 
     plan: (snapshot, targetName) => {
-      const joinContext = buildJoinContext(snapshot, targetName);
+      const joinContext = buildStandbyJoinContext(snapshot, targetName);
       if (joinContext === null) return emptyPlannedSteps;
       const { primary, target, slot, joined } = joinContext;
       const { member } = target;
@@ -73,13 +73,13 @@ function createResyncAction(
       return {
         steps: [
           ...(target.memberState.kind === "standby" ? [buildStopStep(target, isPrimary, isPrimary)] : []),
-          ...ensureSlot(primary, slot),
+          ...planEnsureReplicationSlot(primary, slot),
           // Run a checkpoint on the primary before pg_rewind. Without one after a promotion, pg_rewind 13 to 15 sees
           // the old timeline on both servers and wrongly reports that no rewind is required.
           ...(isRewind ? [buildCheckpointStep(primary)] : []),
           isRewind ? buildRewindStep(joinContext) : buildBaseBackupStep(joinContext),
           buildStartStep(target, isPrimary, joined),
-          ...(isRewind ? dropLeftoverSlots(snapshot, target) : []),
+          ...(isRewind ? planDropLeftoverSlots(snapshot, target) : []),
         ],
         warnings: [
           createMessage(isRewind ? "postgresql/warning.rewinds" : "postgresql/warning.rebuilds", {
@@ -88,7 +88,7 @@ function createResyncAction(
             user: chooseRewindLogin(joinContext).user,
             account: target.memberConfig.settings.account,
           }),
-          ...(isRewind ? [...warnOfRewindLogin(joinContext), ...listLostSlotWarnings(snapshot, target)] : []),
+          ...(isRewind ? [...listRewindLoginWarnings(joinContext), ...listInvalidatedSlotWarnings(snapshot, target)] : []),
         ],
         assumptions: listTopologyConditions(snapshot),
         goal: [...isPrimary, ...joined],
@@ -101,16 +101,16 @@ function createResyncAction(
  * Blocks a rebuild if the cluster has tablespaces outside the data directory. pg_basebackup needs those directories to
  * be empty, and Evenkeel moves only the data directory out of the way.
  */
-function checkTablespaces(snapshot: ServersSnapshot, { member }: Server): readonly Message[] {
+function checkTablespaces(snapshot: PostgresClusterSnapshot, { member }: PostgresServerSnapshot): readonly Message[] {
   const tablespaces = findSolePrimary(snapshot)?.tablespaces;
   if (tablespaces?.kind !== "value" || tablespaces.value.length === 0) return [];
   return [createMessage("postgresql/rebuild-has-tablespaces", { member, tablespaces: tablespaces.value.join(", ") })];
 }
 
-function listConninfoBlockers(snapshot: ServersSnapshot, server: Server): readonly Message[] {
+function listConninfoBlockers(snapshot: PostgresClusterSnapshot, server: PostgresServerSnapshot): readonly Message[] {
   const primary = findSolePrimary(snapshot);
-  const isOnlyConninfoSource = primary !== null && findConninfoSource(snapshot, primary) === server;
-  return isOnlyConninfoSource && findConninfoSource(snapshot, primary, server) === undefined
+  const isOnlyConninfoSource = primary !== null && findServerToCopyConninfo(snapshot, primary) === server;
+  return isOnlyConninfoSource && findServerToCopyConninfo(snapshot, primary, server) === undefined
     ? [createMessage("postgresql/no-connection-to-copy")]
     : [];
 }
@@ -119,36 +119,36 @@ function listConninfoBlockers(snapshot: ServersSnapshot, server: Server): readon
  * Blocks a rewind or rebuild if any reachable server's role is unknown. That server may be the real primary, so no data
  * should be discarded yet.
  */
-function listSourceBlockers({ servers }: ServersSnapshot): readonly Message[] {
+function listSourceBlockers({ servers }: PostgresClusterSnapshot): readonly Message[] {
   const others = servers.filter(
-    (server) => server.memberState.kind !== "primary" && mayBePrimary(server) && !canBeAttestedOff(server),
+    (server) => server.memberState.kind !== "primary" && mayBePrimary(server) && !canBeConfirmedPoweredOff(server),
   );
   const members = others.map(({ member }) => member).join(", ");
   return others.length === 0 ? [] : [createMessage("postgresql/may-be-primary", { members })];
 }
 
 /** Returns true if the server is confirmed stopped, or is a standby that is not streaming from the primary. */
-function mayNeedResync(snapshot: ServersSnapshot, { memberState }: Server): boolean {
+function mayNeedResync(snapshot: PostgresClusterSnapshot, { memberState }: PostgresServerSnapshot): boolean {
   const primary = findSolePrimary(snapshot);
   if (memberState.kind === "stopped") return true;
   if (memberState.kind !== "standby" || isLogShippingStandby(memberState.state)) return false;
   return primary !== null && isConfirmedNotStreaming(memberState.state, primary.memberState.state);
 }
 
-function listRewindTargetBlockers(snapshot: ServersSnapshot, server: Server): readonly Message[] {
+function listRewindTargetBlockers(snapshot: PostgresClusterSnapshot, server: PostgresServerSnapshot): readonly Message[] {
   const { member, memberConfig } = server;
   const { configFile, dataDirectory } = memberConfig.settings;
   const primary = findSolePrimary(snapshot);
-  const joinContext = buildJoinContext(snapshot, member);
+  const joinContext = buildStandbyJoinContext(snapshot, member);
   const cannotFindConfig =
     primary !== null &&
     configFile !== "" &&
     !configFile.startsWith(`${dataDirectory}/`) &&
     primary.memberState.state.versionNumber < configFileMinVersion;
   return [
-    ...(primary === null ? [] : checkSameIdentifier(primary, server)),
+    ...(primary === null ? [] : checkSameSystemId(primary, server)),
     ...(cannotFindConfig ? [createMessage("postgresql/rewind-finds-no-configuration", { member, configFile })] : []),
-    ...listLostSlotBlockers(snapshot, server),
+    ...listInvalidatedSlotBlockers(snapshot, server),
     ...(joinContext === null ? [] : listRewindBlockers(joinContext)),
   ];
 }

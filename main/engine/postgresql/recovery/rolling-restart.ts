@@ -1,19 +1,19 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../api/recovery";
-import { createRollingRecovery, buildRollingTurns } from "../../shared/rolling-restart";
+import { createRollingRecovery, buildRollingMemberPlans } from "../../shared/rolling-restart";
 import { getSynchronousRequirement } from "../commits";
-import { findSolePrimary, listStandbys, type ServersSnapshot } from "../snapshot";
+import { findSolePrimary, listStandbys, type PostgresClusterSnapshot } from "../snapshot";
 import { checks, conditions } from "./conditions";
 import { restartServerAction } from "./restart";
 
-const baseRollingRestart = createRollingRecovery<ServersSnapshot>({
+const baseRollingRestart = createRollingRecovery<PostgresClusterSnapshot>({
   action: "postgresql/rolling-restart",
   between: { holds: conditions.allStream, check: checks.allStream },
   turns: (snapshot) => {
     const primary = findSolePrimary(snapshot);
     return primary === null
       ? []
-      : buildRollingTurns(restartServerAction, snapshot, [...listStandbys(snapshot), primary]);
+      : buildRollingMemberPlans(restartServerAction, snapshot, [...listStandbys(snapshot), primary]);
   },
 });
 
@@ -21,7 +21,7 @@ const baseRollingRestart = createRollingRecovery<ServersSnapshot>({
  * Restarts every server in turn. The primary goes last and keeps its role, because this plan does not redirect clients
  * to another server.
  */
-export const rollingRestart: RecoveryAction<ServersSnapshot> = {
+export const rollingRestart: RecoveryAction<PostgresClusterSnapshot> = {
   ...baseRollingRestart,
   plan: (snapshot, target) => {
     const [plan, primary] = [baseRollingRestart.plan(snapshot, target), findSolePrimary(snapshot)];

@@ -1,13 +1,13 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import { quoteShellArgs } from "../../../ssh/quote";
-import type { Condition, StepEffect, Operation, Step, RollbackConditions } from "../../api/recovery";
+import type { Condition, RecoveryStepCommand, Operation, Step, RollbackConditions } from "../../api/recovery";
 import { parseServiceControl } from "../../shared/service-control";
-import { failoverLockPrefix, type StartLock } from "../on-disk";
+import { fencingFileHeader, type StartupBlocker } from "../on-disk";
 import type { PostgresqlMemberConfig } from "../settings";
-import type { Server } from "../snapshot";
-import { findHostAccount, findHostDataDirectory } from "../tools";
+import type { PostgresServerSnapshot } from "../snapshot";
+import { getDataDirectoryOsAccount, findHostDataDirectory } from "../tools";
 import { conditions } from "./conditions";
-import { getPrimaryRestartConditions, markIrreversible } from "./steps";
+import { getPrimaryRestartConditions, buildIrreversibleUndo } from "./steps";
 
 const lockTimeoutMs = 15_000;
 
@@ -15,9 +15,9 @@ const lockTimeoutMs = 15_000;
  * Returns the commands that an operator can run on the host to prevent a server from starting, even after a reboot, and
  * to allow it again.
  */
-export function buildLockCommands(
+export function buildStartLockCommands(
   memberConfig: PostgresqlMemberConfig,
-  lock: StartLock,
+  lock: StartupBlocker,
 ): { readonly command: string; readonly back: string } {
   const file = `${findHostDataDirectory(memberConfig)}/recovery.conf`;
   const service = parseServiceControl(memberConfig.settings.control);
@@ -29,7 +29,7 @@ export function buildLockCommands(
     : { command: quoteShellArgs(["touch", file]), back: quoteShellArgs(["rm", file]) };
 }
 
-const lockText = `${failoverLockPrefix} this server is kept down while another takes over. Check which server is the primary before you remove this file.`;
+const lockText = `${fencingFileHeader} this server is kept down while another takes over. Check which server is the primary before you remove this file.`;
 
 /**
  * A shell script that prevents a server from starting by creating recovery.conf, unless that file already exists. It
@@ -48,11 +48,11 @@ sync recovery.conf || exit 1`;
 const killOrphansScript = `
 for p in /proc/[0-9]*; do name=; [ "$p/cwd" -ef . ] && read -r name <"$p/comm"
  case $name in postgres|postmaster) kill -KILL "\${p#/proc/}";; esac; done 2>/dev/null; exit 0`;
-const unlockScript = `cd "$1" && read -r line <recovery.conf && case $line in ${quoteShellArgs([failoverLockPrefix])}*) rm recovery.conf ;; esac`;
+const unlockScript = `cd "$1" && read -r line <recovery.conf && case $line in ${quoteShellArgs([fencingFileHeader])}*) rm recovery.conf ;; esac`;
 
-function buildScriptEffect({ memberConfig }: Server, script: string, ...words: readonly string[]): StepEffect {
+function buildScriptEffect({ memberConfig }: PostgresServerSnapshot, script: string, ...words: readonly string[]): RecoveryStepCommand {
   const argv = ["/bin/sh", "-c", script, "sh", findHostDataDirectory(memberConfig), ...words] as const;
-  return { kind: "run", command: { argv, runAs: findHostAccount(memberConfig) } };
+  return { kind: "run", command: { argv, runAs: getDataDirectoryOsAccount(memberConfig) } };
 }
 
 /**
@@ -61,7 +61,7 @@ function buildScriptEffect({ memberConfig }: Server, script: string, ...words: r
  * server is stopped.
  */
 function buildLockStep(
-  server: Server,
+  server: PostgresServerSnapshot,
   running: number | null,
   preconditions: readonly Condition[],
   rollback: Pick<Operation, "preconditions"> & RollbackConditions,
@@ -94,7 +94,7 @@ function buildLockStep(
  * Builds the step that prevents a down or unresponsive primary from starting again. It can be rolled back as long as no
  * other server has been promoted.
  */
-export function lockFailedPrimary(lost: Server): Step {
+export function buildLockFailedPrimaryStep(lost: PostgresServerSnapshot): Step {
   const { member, memberState } = lost;
   const rollback = { preconditions: [conditions.noOtherPrimary(member)] };
   return memberState.kind === "hung" || memberState.kind === "silent"
@@ -108,7 +108,7 @@ export function lockFailedPrimary(lost: Server): Step {
 }
 
 /** Builds the step that prevents a primary from starting again after a switchover has stopped it. */
-export function lockStoppedPrimary(primary: Server): Step {
+export function buildLockStoppedPrimaryStep(primary: PostgresServerSnapshot): Step {
   return buildLockStep(
     primary,
     null,
@@ -121,7 +121,7 @@ export function lockStoppedPrimary(primary: Server): Step {
  * Builds the step that prevents a running second primary from starting again once it is stopped. This step does not
  * stop it.
  */
-export function lockRunningPrimary(primary: Server, preconditions: readonly Condition[]): Step {
+export function buildLockRunningPrimaryStep(primary: PostgresServerSnapshot, preconditions: readonly Condition[]): Step {
   const { liveness, member } = primary;
   const pid = liveness.kind === "value" && liveness.value.kind === "running" ? liveness.value.pid : 0;
   return buildLockStep(primary, pid, [conditions.primary(member), ...preconditions], {
@@ -138,18 +138,18 @@ sync recovery.conf`;
  * Builds the step that prevents an old primary from starting when its host comes back after a failover. It works
  * whether the server is stopped, starting or running, because the state can change while the host boots.
  */
-export function lockReplacedPrimary(server: Server, preconditions: readonly Condition[]): Step {
+export function buildLockReplacedPrimaryStep(server: PostgresServerSnapshot, preconditions: readonly Condition[]): Step {
   return {
     ...buildLockStep(server, null, preconditions, { preconditions: [] }),
     effect: buildScriptEffect(server, lockAnyStateScript, lockText),
-    undo: markIrreversible("postgresql/no-undo.fenced", server.member),
+    undo: buildIrreversibleUndo("postgresql/no-undo.fenced", server.member),
   };
 }
 
 /**
  * Builds the step that lets a stopped server start again by removing the recovery.conf that Evenkeel wrote to fence it.
  */
-export function buildUnlockStep(server: Server, preconditions: readonly Condition[]): Step {
+export function buildRemoveStartLockStep(server: PostgresServerSnapshot, preconditions: readonly Condition[]): Step {
   const { member, node } = server;
   return {
     title: createMessage("postgresql/step.unlock", { member }),
@@ -159,14 +159,14 @@ export function buildUnlockStep(server: Server, preconditions: readonly Conditio
     deadlineMs: lockTimeoutMs,
     preconditions: [conditions.stopped(member), ...preconditions],
     postconditions: [conditions.unlocked(member)],
-    undo: markIrreversible("postgresql/no-undo.unlocked", member),
+    undo: buildIrreversibleUndo("postgresql/no-undo.unlocked", member),
   };
 }
 
 /** Returns the step that removes Evenkeel's recovery.conf fencing file, or no steps if the server does not have one. */
-export function unlockIfLocked(server: Server, preconditions: readonly Condition[]): readonly Step[] {
+export function planStartLockRemoval(server: PostgresServerSnapshot, preconditions: readonly Condition[]): readonly Step[] {
   const { liveness } = server;
   return liveness.kind === "value" && liveness.value.locks.includes("own")
-    ? [buildUnlockStep(server, preconditions)]
+    ? [buildRemoveStartLockStep(server, preconditions)]
     : [];
 }

@@ -6,23 +6,23 @@ import {
   getReceivedWalPosition,
   listStandbys,
   findUpstreamServer,
-  wasStandby,
+  hasStandbySignalFile,
   detectUnmonitoredPrimary,
-  type Server,
-  type ServersSnapshot,
+  type PostgresServerSnapshot,
+  type PostgresClusterSnapshot,
 } from "../snapshot";
-import { findStandbyName } from "../standby-names";
+import { getStandbyApplicationName } from "../standby-names";
 import { isPausedOrDelayed } from "./candidates";
-import { assessHaManagerRisk, warnOfHiddenHaManagers } from "./ha-manager-warnings";
-import { listJoinedConditions } from "./follow";
+import { assessHaManagerRisk, listUncheckedHaManagerWarnings } from "./ha-manager-warnings";
+import { listStandbyJoinedConditions } from "./follow";
 import { listStartBlockers } from "./join-context";
 import { conditions, listTopologyConditions, findServer } from "./conditions";
 import { findFailedPrimary, joinServerNames, listOtherPossiblePrimaries } from "./lost-primary";
-import { assessUnknownSlots } from "./unknown-slots";
-import { findReplacementEvidence } from "./replacement-checks";
-import { buildLockCommands } from "./start-lock";
+import { assessUnmonitoredSlotRisk } from "./unknown-slots";
+import { findPrimaryReplacementEvidence } from "./replacement-checks";
+import { buildStartLockCommands } from "./start-lock";
 import { buildStartStep } from "./steps";
-import { planCommitsAfterStart } from "./synchronous";
+import { planSyncReplicationCheck } from "./synchronous";
 
 /**
  * How long to wait for a restarted primary to finish crash recovery. The limit exists because no failover can run
@@ -31,7 +31,7 @@ import { planCommitsAfterStart } from "./synchronous";
 const crashRecoveryTimeoutMs = 180_000;
 
 /** Starts a stopped primary again if no other server has replaced it. No data is lost. */
-export const startPrimary: RecoveryAction<ServersSnapshot> = {
+export const startPrimary: RecoveryAction<PostgresClusterSnapshot> = {
   action: "postgresql/start-primary",
   risk: "R2",
   answers: ["postgresql/NoPrimary", "postgresql/ServerStopped"],
@@ -61,11 +61,11 @@ export const startPrimary: RecoveryAction<ServersSnapshot> = {
       conditions.notReplaced(member),
     ];
     const haManagerRisk = assessHaManagerRisk(snapshot);
-    const slots = assessUnknownSlots(snapshot, target);
+    const slots = assessUnmonitoredSlotRisk(snapshot, target);
     const followers = listStandbys(snapshot).filter(
       (one) => findUpstreamServer(one.memberState.state, snapshot.servers) === target && !isPausedOrDelayed(one),
     );
-    const commits = planCommitsAfterStart(target, followers.map(findStandbyName));
+    const commits = planSyncReplicationCheck(target, followers.map(getStandbyApplicationName));
     return {
       steps: [buildStartStep(target, startPreconditions, [conditions.solePrimary(member)], crashRecoveryTimeoutMs)],
       warnings: [
@@ -75,12 +75,12 @@ export const startPrimary: RecoveryAction<ServersSnapshot> = {
           ? createMessage("postgresql/warning.was-shut-down", { primary: member })
           : createMessage("postgresql/warning.recovers-first", { primary: member }),
         ...commits.warnings,
-        ...warnOfHiddenHaManagers(snapshot),
+        ...listUncheckedHaManagerWarnings(snapshot),
       ],
       assumptions: [...listTopologyConditions(snapshot), ...startPreconditions],
       goal: [
         conditions.solePrimary(member),
-        ...listRecentStandbys(snapshot, target).flatMap((one) => listJoinedConditions(one, target)),
+        ...listRecentStandbys(snapshot, target).flatMap((one) => listStandbyJoinedConditions(one, target)),
         ...commits.goal,
       ],
       ...((haManagerRisk.risk ?? slots.risk) !== undefined && { risk: "R3" }),
@@ -92,10 +92,10 @@ export const startPrimary: RecoveryAction<ServersSnapshot> = {
  * Finds the server that was last the primary, or returns a message explaining why that is unknown. If no standby is
  * running, it is the only server without standby.signal.
  */
-function findLastPrimary(snapshot: ServersSnapshot): Server | Message {
+function findLastPrimary(snapshot: PostgresClusterSnapshot): PostgresServerSnapshot | Message {
   if (listStandbys(snapshot).length > 0)
     return findFailedPrimary(snapshot) ?? createMessage("postgresql/lost-primary-unknown");
-  const unmarked = snapshot.servers.filter((server) => !wasStandby(server));
+  const unmarked = snapshot.servers.filter((server) => !hasStandbySignalFile(server));
   const [only] = unmarked;
   return only !== undefined && unmarked.length === 1
     ? only
@@ -104,21 +104,21 @@ function findLastPrimary(snapshot: ServersSnapshot): Server | Message {
       });
 }
 
-function listTargetBlockers(snapshot: ServersSnapshot, last: Server): readonly Message[] {
+function listTargetBlockers(snapshot: PostgresClusterSnapshot, last: PostgresServerSnapshot): readonly Message[] {
   const { member, node, memberConfig, memberState, liveness, keeper } = last;
   if (memberState.kind !== "stopped" || liveness.kind !== "value")
     return [createMessage("postgresql/not-proven-stopped", { member })];
   const { isDirectoryClosed, locks } = liveness.value;
   if (isDirectoryClosed) return [createMessage("postgresql/role-not-seen", { member, node })];
-  if (wasStandby(last)) return [createMessage("postgresql/was-standby", { member })];
+  if (hasStandbySignalFile(last)) return [createMessage("postgresql/was-standby", { member })];
   const undetermined = listOtherPossiblePrimaries(snapshot, last);
   if (undetermined.length > 0)
     return [createMessage("postgresql/may-be-primary", { members: joinServerNames(undetermined) })];
-  const masked = buildLockCommands(memberConfig, "masked");
-  const replaced = findReplacementEvidence(snapshot, last);
+  const masked = buildStartLockCommands(memberConfig, "masked");
+  const replaced = findPrimaryReplacementEvidence(snapshot, last);
   return [
     ...(locks.includes("own")
-      ? [createMessage("postgresql/was-replaced", { member, node, back: buildLockCommands(memberConfig, "own").back })]
+      ? [createMessage("postgresql/was-replaced", { member, node, back: buildStartLockCommands(memberConfig, "own").back })]
       : []),
     ...listStartBlockers(last),
     // Also block the start if the service manager reports the unit as masked. This catches `systemctl mask --runtime`,
@@ -134,7 +134,7 @@ function listTargetBlockers(snapshot: ServersSnapshot, last: Server): readonly M
  * Lists the standbys that were streaming until the primary stopped, identified by having WAL past its last checkpoint.
  * Only these are expected to reconnect, because the others may have been broken for a long time.
  */
-function listRecentStandbys(snapshot: ServersSnapshot, primary: Server): readonly Server[] {
+function listRecentStandbys(snapshot: PostgresClusterSnapshot, primary: PostgresServerSnapshot): readonly PostgresServerSnapshot[] {
   const { controlFile } = primary;
   if (controlFile.kind !== "value") return [];
   return listStandbys(snapshot).filter(

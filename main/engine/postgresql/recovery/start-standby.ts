@@ -1,7 +1,7 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../api/recovery";
 import { emptyPlannedSteps } from "../../shared/member-process";
-import { wasStandby, type ServersSnapshot } from "../snapshot";
+import { hasStandbySignalFile, type PostgresClusterSnapshot } from "../snapshot";
 import { listStartBlockers } from "./join-context";
 import { conditions, listTopologyConditions, findServer } from "./conditions";
 import { buildStartStep } from "./steps";
@@ -10,7 +10,7 @@ import { buildStartStep } from "./steps";
  * Starts a stopped standby without changing its settings. It cannot become a second primary, whichever server is the
  * primary now.
  */
-export const startStandby: RecoveryAction<ServersSnapshot> = {
+export const startStandby: RecoveryAction<PostgresClusterSnapshot> = {
   action: "postgresql/start-standby",
   risk: "R2",
   answers: ["postgresql/ServerStopped"],
@@ -20,12 +20,12 @@ export const startStandby: RecoveryAction<ServersSnapshot> = {
   objections: () => [],
   targets: (snapshot) =>
     snapshot.servers
-      .filter((server) => server.memberState.kind === "stopped" && wasStandby(server))
+      .filter((server) => server.memberState.kind === "stopped" && hasStandbySignalFile(server))
       .map((server) => ({ target: server.member, objections: listStartBlockers(server) })),
 
   plan: (snapshot, targetName) => {
     const target = findServer(snapshot, targetName);
-    if (target?.memberState.kind !== "stopped" || !wasStandby(target)) return emptyPlannedSteps;
+    if (target?.memberState.kind !== "stopped" || !hasStandbySignalFile(target)) return emptyPlannedSteps;
     const isStandby = [conditions.standby(target.member)];
     return {
       steps: [buildStartStep(target, [conditions.unlocked(target.member)], isStandby)],

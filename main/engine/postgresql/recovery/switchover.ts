@@ -1,13 +1,13 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../api/recovery";
 import {
-  isDelayed,
+  isDelayedStandby,
   isReplayPaused,
   isStreamingFrom,
   findSolePrimary,
   listStandbys,
-  type Server,
-  type ServersSnapshot,
+  type PostgresServerSnapshot,
+  type PostgresClusterSnapshot,
 } from "../snapshot";
 import {
   hasReadableConninfo,
@@ -19,24 +19,24 @@ import {
   checkReplayLag,
 } from "./conditions";
 import { listFileAccessBlockers, listStartBlockers } from "./join-context";
-import { chooseStandbyName, findStandbyName } from "../standby-names";
-import { findTooLowSetting, findUnreachableListener } from "./candidates";
-import { listJoinedConditions, buildMakeStandbyStep, buildStandbyMarker } from "./follow";
-import { planStandbyRepoint, warnOfDelay, warnOfUnloggedTables } from "./promotion";
-import { findSynchronousShortage, warnOfAsynchronousCommits } from "./synchronous";
-import { buildUpstream } from "./upstream";
+import { chooseStandbyApplicationName, getStandbyApplicationName } from "../standby-names";
+import { findStandbySettingTooLow, findLoopbackOnlyBlocker } from "./candidates";
+import { listStandbyJoinedConditions, buildConfigureStandbyStep, buildStandbySignalMarker } from "./follow";
+import { planStandbyRepoint, listDelayedStandbyWarnings, listUnloggedTableWarnings } from "./promotion";
+import { findSyncStandbyShortage, listAsyncReplicationWarnings } from "./synchronous";
+import { buildUpstreamConnection } from "./upstream";
 import {
   buildPreStopCheckpointStep,
   buildPromoteStep,
-  ensureSlot,
+  planEnsureReplicationSlot,
   getSlotName,
   buildStartStep,
   buildStopStep,
-  dropLeftoverSlots,
+  planDropLeftoverSlots,
 } from "./steps";
-import { listStandbysOfClones } from "../system-identifiers";
-import { lockStoppedPrimary, buildUnlockStep } from "./start-lock";
-import { assessHaManagerRisk, warnOfHiddenHaManagers } from "./ha-manager-warnings";
+import { listStandbysOfClonedPrimary } from "../system-identifiers";
+import { buildLockStoppedPrimaryStep, buildRemoveStartLockStep } from "./start-lock";
+import { assessHaManagerRisk, listUncheckedHaManagerWarnings } from "./ha-manager-warnings";
 import { emptyPlannedSteps } from "../../shared/member-process";
 
 /**
@@ -46,7 +46,7 @@ import { emptyPlannedSteps } from "../../shared/member-process";
 const maxSwitchoverLagBytes = 16 << 20;
 
 /** Moves the primary role to the chosen standby in a healthy cluster, without data loss. */
-export const switchoverAction: RecoveryAction<ServersSnapshot> = {
+export const switchoverAction: RecoveryAction<PostgresClusterSnapshot> = {
   action: "postgresql/switchover",
   risk: "R2",
   answers: [],
@@ -66,10 +66,10 @@ export const switchoverAction: RecoveryAction<ServersSnapshot> = {
     const primary = findSolePrimary(snapshot);
     const target = findServer(snapshot, targetName);
     if (primary === null || target?.memberState.kind !== "standby") return emptyPlannedSteps;
-    const rejoined = listJoinedConditions(primary, target);
+    const rejoined = listStandbyJoinedConditions(primary, target);
     const slot = getSlotName(primary);
     const haManagerRisk = assessHaManagerRisk(snapshot);
-    const upstream = buildUpstream(target, target, chooseStandbyName(primary, target, snapshot.servers));
+    const upstream = buildUpstreamConnection(target, target, chooseStandbyApplicationName(primary, target, snapshot.servers));
     const repointPlan = planStandbyRepoint(snapshot, target, primary.member);
     return {
       steps: [
@@ -84,7 +84,7 @@ export const switchoverAction: RecoveryAction<ServersSnapshot> = {
             .map(({ member }) => conditions.receivesClosely({ member, allowedBytes: maxSwitchoverLagBytes })),
         ]),
         // Prevent the old primary from starting until it has been reconfigured as a standby.
-        lockStoppedPrimary(primary),
+        buildLockStoppedPrimaryStep(primary),
         buildPromoteStep(target, [
           conditions.stopped(primary.member),
           // Check again that there is no other primary. Another operator or an HA manager may have promoted a standby
@@ -95,26 +95,26 @@ export const switchoverAction: RecoveryAction<ServersSnapshot> = {
           conditions.receivedAll({ member: target.member, primary: primary.member }),
         ]),
         ...repointPlan.steps,
-        ...ensureSlot(target, slot),
-        buildMakeStandbyStep(primary, upstream, slot),
-        buildUnlockStep(primary, [
+        ...planEnsureReplicationSlot(target, slot),
+        buildConfigureStandbyStep(primary, upstream, slot),
+        buildRemoveStartLockStep(primary, [
           conditions.setAsStandby({
             member: primary.member,
-            mark: buildStandbyMarker(primary, upstream.connection, slot),
+            mark: buildStandbySignalMarker(primary, upstream.connection, slot),
           }),
         ]),
         buildStartStep(primary, [conditions.solePrimary(target.member)], rejoined),
-        ...dropLeftoverSlots(snapshot, primary),
+        ...planDropLeftoverSlots(snapshot, primary),
       ],
       warnings: [
         ...haManagerRisk.warnings,
         createMessage("postgresql/warning.writes-stop", { primary: primary.member }),
         ...repointPlan.warnings,
-        ...warnOfDelay(primary, target),
-        ...warnOfAsynchronousCommits(primary, target),
-        ...warnOfUnloggedTables(primary),
+        ...listDelayedStandbyWarnings(primary, target),
+        ...listAsyncReplicationWarnings(primary, target),
+        ...listUnloggedTableWarnings(primary),
         ...listLogicalSlotWarnings(primary, target),
-        ...warnOfHiddenHaManagers(snapshot),
+        ...listUncheckedHaManagerWarnings(snapshot),
       ],
       assumptions: listTopologyConditions(snapshot),
       goal: [...repointPlan.goal, ...rejoined, conditions.commitsComplete(target.member)],
@@ -124,7 +124,7 @@ export const switchoverAction: RecoveryAction<ServersSnapshot> = {
 };
 
 /** Warns that logical slots do not move to the new primary, so their consumers must be set up again. */
-function listLogicalSlotWarnings({ slots, member }: Server, target: Server): readonly Message[] {
+function listLogicalSlotWarnings({ slots, member }: PostgresServerSnapshot, target: PostgresServerSnapshot): readonly Message[] {
   const logical = slots.kind === "value" ? slots.value.filter(({ kind }) => kind === "logical") : [];
   const names = logical.map(({ name }) => name).join(", ");
   return logical.length === 0
@@ -138,7 +138,7 @@ function listLogicalSlotWarnings({ slots, member }: Server, target: Server): rea
       ];
 }
 
-function listTargetBlockers(snapshot: ServersSnapshot, server: Server): readonly Message[] {
+function listTargetBlockers(snapshot: PostgresClusterSnapshot, server: PostgresServerSnapshot): readonly Message[] {
   const primary = findSolePrimary(snapshot);
   const { member } = server;
   if (primary === null || server.memberState.kind !== "standby")
@@ -148,7 +148,7 @@ function listTargetBlockers(snapshot: ServersSnapshot, server: Server): readonly
   if (promoted !== null) reasons.push(promoted);
   if (!isStreamingFrom(server.memberState.state, primary.memberState.state))
     reasons.push(createMessage("postgresql/does-not-stream", { member, primary: primary.member }));
-  if (listStandbysOfClones(snapshot).includes(server))
+  if (listStandbysOfClonedPrimary(snapshot).includes(server))
     reasons.push(createMessage("postgresql/follows-another", { member, primary: primary.member }));
   const behind = checkReplayLag(snapshot, member, maxSwitchoverLagBytes);
   if (behind !== null) reasons.push(behind);
@@ -160,16 +160,16 @@ function listTargetBlockers(snapshot: ServersSnapshot, server: Server): readonly
   // Refuse a standby with paused replay. It may have paused because its settings are lower than the primary's, and
   // promoting it would then fail.
   if (isReplayPaused(server)) reasons.push(createMessage("postgresql/replay-is-paused", { member }));
-  if (isDelayed(server)) reasons.push(createMessage("postgresql/is-delayed", { member }));
+  if (isDelayedStandby(server)) reasons.push(createMessage("postgresql/is-delayed", { member }));
   const names = [
-    chooseStandbyName(primary, server, snapshot.servers),
-    ...planStandbyRepoint(snapshot, server, primary.member).direct.map(findStandbyName),
+    chooseStandbyApplicationName(primary, server, snapshot.servers),
+    ...planStandbyRepoint(snapshot, server, primary.member).direct.map(getStandbyApplicationName),
   ];
   reasons.push(
     ...[
-      findTooLowSetting(snapshot, server),
-      findUnreachableListener(snapshot, server),
-      findSynchronousShortage(server, names),
+      findStandbySettingTooLow(snapshot, server),
+      findLoopbackOnlyBlocker(snapshot, server),
+      findSyncStandbyShortage(server, names),
     ].filter((one) => one !== null),
   );
   if (!hasReadableConninfo(server)) reasons.push(createMessage("postgresql/connection-not-readable", { member }));

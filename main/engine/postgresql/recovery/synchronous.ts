@@ -1,7 +1,7 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { PlannedSteps, Step } from "../../api/recovery";
-import { isListedAsSynchronous, getSynchronousRequirement, parseSynchronousCount } from "../commits";
-import type { Server, ServersSnapshot } from "../snapshot";
+import { isListedAsSynchronous, getSynchronousRequirement, parseRequiredStandbyCount } from "../commits";
+import type { PostgresServerSnapshot, PostgresClusterSnapshot } from "../snapshot";
 import { checks, conditions } from "./conditions";
 import { quoteSqlLiteral, buildSqlCall } from "./steps";
 
@@ -9,7 +9,7 @@ import { quoteSqlLiteral, buildSqlCall } from "./steps";
  * Returns an error message if commits would hang on this server after its promotion, because too few of the given
  * standby names match its `synchronous_standby_names`.
  */
-export function findSynchronousShortage({ state, member }: Server, names: readonly string[]): Message | null {
+export function findSyncStandbyShortage({ state, member }: PostgresServerSnapshot, names: readonly string[]): Message | null {
   const awaited = state.kind === "value" ? getSynchronousRequirement(state.value) : null;
   if (awaited === null) return null;
   const has = names.filter((name) => isListedAsSynchronous(awaited.wanted, name)).length;
@@ -19,7 +19,7 @@ export function findSynchronousShortage({ state, member }: Server, names: readon
 }
 
 /** The `synchronous_standby_names` that a server's commits wait for, from its last known state or else its files. */
-function findAwaitedStandbys({ storedSettings, lastState }: Server): string {
+function findSyncStandbyNames({ storedSettings, lastState }: PostgresServerSnapshot): string {
   if (lastState !== null) return getSynchronousRequirement(lastState)?.wanted ?? "";
   return storedSettings.kind === "value" ? storedSettings.value.synchronousStandbyNames : "";
 }
@@ -29,23 +29,23 @@ function findAwaitedStandbys({ storedSettings, lastState }: Server): string {
  * `synchronous_standby_names`, the plan verifies that commits complete. Otherwise it only warns, because the missing
  * standbys may need the primary in order to recover.
  */
-export function planCommitsAfterStart(
-  primary: Server,
+export function planSyncReplicationCheck(
+  primary: PostgresServerSnapshot,
   names: readonly string[],
 ): Pick<PlannedSteps, "warnings" | "goal"> {
-  const wanted = findAwaitedStandbys(primary);
+  const wanted = findSyncStandbyNames(primary);
   if (wanted === "") return { warnings: [], goal: [] };
   const { member } = primary;
   const has = names.filter((name) => isListedAsSynchronous(wanted, name)).length;
-  return has >= parseSynchronousCount(wanted)
+  return has >= parseRequiredStandbyCount(wanted)
     ? { warnings: [], goal: [conditions.commitsComplete(member)] }
     : { warnings: [createMessage("postgresql/warning.commits-will-wait", { member, wanted })], goal: [] };
 }
 
 /** For a recovery that keeps the primary: requires its commits to complete afterwards, or warns if they hang already. */
 export function planCommitsOnPrimary(
-  snapshot: ServersSnapshot,
-  primary: Server,
+  snapshot: PostgresClusterSnapshot,
+  primary: PostgresServerSnapshot,
 ): Pick<PlannedSteps, "warnings" | "goal"> {
   const { member, memberState } = primary;
   const awaited = memberState.kind === "primary" ? getSynchronousRequirement(memberState.state) : null;
@@ -62,8 +62,8 @@ export function planCommitsOnPrimary(
  * Warns if the target would commit asynchronously. `synchronous_standby_names` is not replicated, so a value set only
  * on the old primary stops applying after the promotion.
  */
-export function warnOfAsynchronousCommits(old: Server, target: Server): readonly Message[] {
-  const wanted = findAwaitedStandbys(old);
+export function listAsyncReplicationWarnings(old: PostgresServerSnapshot, target: PostgresServerSnapshot): readonly Message[] {
+  const wanted = findSyncStandbyNames(old);
   return wanted === "" || target.lastState === null || getSynchronousRequirement(target.lastState) !== null
     ? []
     : [
@@ -79,11 +79,11 @@ export function warnOfAsynchronousCommits(old: Server, target: Server): readonly
  * Plans disabling synchronous replication if a failover leaves too few synchronous standbys, because writes would
  * otherwise stay blocked. The plan is then marked as one that may lose data.
  */
-export function planDisablingSynchronous(
-  target: Server,
+export function planDisableSyncReplication(
+  target: PostgresServerSnapshot,
   names: readonly string[],
 ): Pick<PlannedSteps, "steps" | "warnings" | "risk"> {
-  const shortage = findSynchronousShortage(target, names);
+  const shortage = findSyncStandbyShortage(target, names);
   if (shortage === null) return { steps: [], warnings: [] };
   const { member, node } = target;
   const wanted = String(shortage.facts["wanted"]);

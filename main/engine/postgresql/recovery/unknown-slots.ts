@@ -1,15 +1,15 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { PlannedSteps } from "../../api/recovery";
-import { getConfiguredSlot, type Server, type ServersSnapshot } from "../snapshot";
+import { getConfiguredSlot, type PostgresServerSnapshot, type PostgresClusterSnapshot } from "../snapshot";
 import { getSlotName } from "./steps";
 
 /**
  * Warns about slots on the primary that no monitored server uses. Such a slot may belong to an unmonitored standby,
  * which could have been promoted or have more WAL.
  */
-export function assessUnknownSlots(
-  { servers }: ServersSnapshot,
-  primary: Server,
+export function assessUnmonitoredSlotRisk(
+  { servers }: PostgresClusterSnapshot,
+  primary: PostgresServerSnapshot,
 ): Pick<PlannedSteps, "warnings" | "risk"> {
   const known = new Set(servers.flatMap((server) => [getConfiguredSlot(server), getSlotName(server)]));
   const slots = listSlotNames(primary).filter((name) => !known.has(name));
@@ -19,7 +19,7 @@ export function assessUnknownSlots(
 }
 
 /** Lists a server's replication slot names, from its data directory if it is stopped and from SQL if it is running. */
-function listSlotNames({ liveness, slots }: Server): readonly string[] {
+function listSlotNames({ liveness, slots }: PostgresServerSnapshot): readonly string[] {
   if (liveness.kind === "value" && liveness.value.kind === "not-running") return liveness.value.keptSlots;
   return slots.kind === "value" ? slots.value.map(({ name }) => name) : [];
 }

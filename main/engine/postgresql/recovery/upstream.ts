@@ -1,26 +1,26 @@
-import type { StepEffect } from "../../api/recovery";
-import { formatConnection, isConnectionUri, parseConnection, secretKeywords, conninfoSecretsSql } from "../conninfo";
+import type { RecoveryStepCommand } from "../../api/recovery";
+import { formatConninfo, isConnectionUri, parseConninfo, secretConninfoKeywords, conninfoSecretsSql } from "../conninfo";
 import { buildPostgresLogin } from "../settings";
-import type { Server } from "../snapshot";
-import { buildServerCommand } from "../tools";
+import type { PostgresServerSnapshot } from "../snapshot";
+import { buildPostgresAccountCommand } from "../tools";
 
 /** How a server connects to its primary. */
 export interface UpstreamConnection {
   /** `primary_conninfo` without its secrets. */
   readonly connection: string;
   /** The server whose `primary_conninfo` holds the secrets; null if there are none. */
-  readonly secretsFrom: Server | null;
+  readonly secretsFrom: PostgresServerSnapshot | null;
 }
 
-export function readConnection({ state }: Server): string | null {
+export function getPrimaryConninfo({ state }: PostgresServerSnapshot): string | null {
   return state.kind === "value" ? state.value.primaryConnection : null;
 }
 
 /** Returns the server's current connection to its upstream. */
-export function findCurrentUpstream(server: Server): UpstreamConnection {
+export function getUpstreamConnection(server: PostgresServerSnapshot): UpstreamConnection {
   const hasSecrets = server.state.kind === "value" && server.state.value.primaryConnectionHasPassword;
   return {
-    connection: formatConnection(parseConnection(readConnection(server))),
+    connection: formatConninfo(parseConninfo(getPrimaryConninfo(server))),
     secretsFrom: hasSecrets ? server : null,
   };
 }
@@ -29,33 +29,33 @@ export function findCurrentUpstream(server: Server): UpstreamConnection {
  * Builds a standby's connection string by copying that of `conninfoSource` and replacing the host and port with the
  * primary's. If `name` is given, it replaces `application_name`.
  */
-export function buildUpstream(primary: Server, conninfoSource: Server, name?: string): UpstreamConnection {
-  const options = new Map(parseConnection(readConnection(conninfoSource)));
+export function buildUpstreamConnection(primary: PostgresServerSnapshot, conninfoSource: PostgresServerSnapshot, name?: string): UpstreamConnection {
+  const options = new Map(parseConninfo(getPrimaryConninfo(conninfoSource)));
   const applicationName = name ?? options.get("application_name");
   for (const keyword of ["host", "hostaddr", "port", "application_name"]) options.delete(keyword);
   const { host, port } = primary.memberConfig.settings;
-  const connection = formatConnection([
+  const connection = formatConninfo([
     ["host", host],
     ["port", String(port)],
     ...(applicationName === undefined ? [] : [["application_name", applicationName] as const]),
     ...options,
   ]);
-  return { ...findCurrentUpstream(conninfoSource), connection };
+  return { ...getUpstreamConnection(conninfoSource), connection };
 }
 
 /**
  * Returns true if the password in the server's `primary_conninfo` can be read from its own files while it is stopped.
  * This works for the keyword form, but not for the URI form.
  */
-export function canReadOwnSecrets(server: Server): boolean {
-  return !isConnectionUri(readConnection(server) ?? "");
+export function canReadConninfoPasswordFromDisk(server: PostgresServerSnapshot): boolean {
+  return !isConnectionUri(getPrimaryConninfo(server) ?? "");
 }
 
 /**
  * A shell snippet that sets `$hidden` to the secret options of the connection string in `$given`, one per line.
  * `printf` is a builtin, so the secrets do not appear in `ps`.
  */
-const extractSecretsScript = String.raw`hidden=$(printf '%s\n' "$given" | grep -oE "[a-z_]+ *= *('([^'\\\\]|\\\\.)*'|([^ \\\\]|\\\\.)*)" | grep -E '^(${secretKeywords}) *=') ||
+const extractSecretsScript = String.raw`hidden=$(printf '%s\n' "$given" | grep -oE "[a-z_]+ *= *('([^'\\\\]|\\\\.)*'|([^ \\\\]|\\\\.)*)" | grep -E '^(${secretConninfoKeywords}) *=') ||
  { echo "The secret of primary_conninfo was not found." >&2; exit 1; }
 use_secret() { IFS= read -r PGPASSWORD <<END
 $(printf '%s\n' "$hidden" | sed -n "s/^password *= *//p" | sed "s/^'\(.*\)'$/\1/; s/\\\\\(.\)/\1/g")
@@ -71,8 +71,8 @@ const noSecretsScript = "use_secret() { :; }; settings() { cat; }";
  * password is read on the host if the server has its own. Otherwise another member's password is passed on standard
  * input.
  */
-export function buildSettingsEffect(
-  server: Server,
+export function buildWriteStandbySettingsEffect(
+  server: PostgresServerSnapshot,
   { connection, secretsFrom }: UpstreamConnection,
   run: {
     readonly script: string;
@@ -80,9 +80,9 @@ export function buildSettingsEffect(
     readonly otherSettings?: Readonly<Record<string, string>>;
     readonly state: "running" | "stopped";
   },
-): StepEffect {
+): RecoveryStepCommand {
   const { binDirectory, dataDirectory, configFile } = server.memberConfig.settings;
-  const isOwn = secretsFrom?.member === server.member && canReadOwnSecrets(server);
+  const isOwn = secretsFrom?.member === server.member && canReadConninfoPasswordFromDisk(server);
   const readOwn = `given=$("$bin/postgres" -D "$data" \${config:+-c "config_file=$config"} -C primary_conninfo </dev/null) || exit 1`;
   const functions =
     secretsFrom === null ? noSecretsScript : `${isOwn ? readOwn : "IFS= read -r given"}\n${extractSecretsScript}`;
@@ -91,7 +91,7 @@ export function buildSettingsEffect(
   const stdin = Object.entries({ primary_conninfo: connection, ...run.otherSettings })
     .map(([name, value]) => `${name} = '${value.replace(/['\\]/g, "$&$&")}'\n`)
     .join("");
-  const command = { ...buildServerCommand(server.memberConfig, argv, run.state), stdin };
+  const command = { ...buildPostgresAccountCommand(server.memberConfig, argv, run.state), stdin };
   if (secretsFrom === null || isOwn) return { kind: "run", command };
   const call = {
     kind: "postgres",

@@ -1,10 +1,10 @@
 import { createMessage } from "../../../../contract/i18n/message";
-import type { Detection } from "../../api/rules";
+import type { DetectedProblem } from "../../api/rules";
 import { getMetricNumber } from "../../shared/metric-values";
-import { isFullSyncInProgress, buildLinkDownParams, createMemberSubject } from "../../shared/redis-server/health";
-import { detectLag } from "../../shared/redis-server/replica-health";
+import { isFullSyncInProgress, buildLinkDownMessageParams, createMemberSubject } from "../../shared/redis-server/health";
+import { detectReplicaLag } from "../../shared/redis-server/replica-health";
 import { getReplicationInfo } from "../../shared/redis-server/server";
-import { getClusterLagMetric } from "../members";
+import { getClusterReplicaLagMetric } from "../members";
 import {
   canAutoFailOver,
   isPromotableReplica,
@@ -16,19 +16,19 @@ import {
 } from "../snapshot";
 import { formatSlotRanges } from "../topology";
 import { listShardEvidence } from "./shards";
-import { clusterSubject, type RedisClusterRule, listViewEvidence } from "./views";
+import { clusterFindingSubject, type RedisClusterRule, listClusterStateEvidence } from "./views";
 
 export const replicaLinkDownRule: RedisClusterRule = {
   code: "redis-cluster/ReplicaLinkDown",
   level: "degraded",
   find: (snapshot) =>
-    snapshot.nodes.flatMap((node): readonly Detection[] => {
+    snapshot.nodes.flatMap((node): readonly DetectedProblem[] => {
       const replication = getReplicationInfo(node);
       if (replication?.role !== "replica" || replication.isLinkUp || isFullSyncInProgress(replication)) return [];
       const facts = {
         member: node.member,
         master: node.own?.masterId == null ? "?" : getNodeNameById(snapshot, node.own.masterId),
-        ...buildLinkDownParams("redis-cluster", replication),
+        ...buildLinkDownMessageParams("redis-cluster", replication),
       };
       return [{ subject: createMemberSubject(node), facts, evidence: [node.info.evidence.id] }];
     }),
@@ -38,8 +38,8 @@ export const replicaLaggingRule: RedisClusterRule = {
   code: "redis-cluster/ReplicaLagging",
   level: "watch",
   find: (snapshot) =>
-    snapshot.nodes.flatMap((node): readonly Detection[] => {
-      const lag = detectLag("redis-cluster", node, getMetricNumber(getClusterLagMetric(snapshot, node)));
+    snapshot.nodes.flatMap((node): readonly DetectedProblem[] => {
+      const lag = detectReplicaLag("redis-cluster", node, getMetricNumber(getClusterReplicaLagMetric(snapshot, node)));
       return lag === null ? [] : [{ subject: createMemberSubject(node), evidence: [node.info.evidence.id], ...lag }];
     }),
 };
@@ -79,12 +79,12 @@ export const failoverDisabledRule: RedisClusterRule = {
     const replicas = snapshot.shards.flatMap((shard) => shard.replicas.filter((one) => hasNoFailoverFlag(one)));
     if (snapshot.leading === null || replicas.length === 0) return [];
     const members = replicas.map((one) => getNodeName(snapshot, one)).join(", ");
-    return [{ subject: clusterSubject, facts: { members }, evidence: listViewEvidence(snapshot.leading.node) }];
+    return [{ subject: clusterFindingSubject, facts: { members }, evidence: listClusterStateEvidence(snapshot.leading.node) }];
   },
 };
 
 /** Reports a host that runs at least half of the voting masters. If that host fails, the whole cluster goes down. */
-export const votesOnOneHostRule: RedisClusterRule = {
+export const mastersOnOneHostRule: RedisClusterRule = {
   code: "redis-cluster/VotesOnOneHost",
   level: "watch",
   find: (snapshot) => {
@@ -99,7 +99,7 @@ export const votesOnOneHostRule: RedisClusterRule = {
       .map(([host, masters]) => ({
         subject: { kind: "node", node: host },
         facts: { node: host, masters: masters.join(", "), count: masters.length, all: snapshot.shards.length },
-        evidence: snapshot.leading === null ? [] : listViewEvidence(snapshot.leading.node),
+        evidence: snapshot.leading === null ? [] : listClusterStateEvidence(snapshot.leading.node),
       }));
   },
 };

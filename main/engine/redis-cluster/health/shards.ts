@@ -1,4 +1,4 @@
-import type { Detection } from "../../api/rules";
+import type { DetectedProblem } from "../../api/rules";
 import { listServerEvidence, isServerDown, isServerStateUnknown } from "../../shared/redis-server/server";
 import {
   listSlotOwningMasters,
@@ -11,8 +11,8 @@ import {
   type ClusterSnapshot,
   type Shard,
 } from "../snapshot";
-import { countSlots, formatSlotRanges, subtractSlotRanges, type KnownNode } from "../topology";
-import { clusterSubject, type RedisClusterRule, listViewEvidence, reportsClusterFail } from "./views";
+import { countSlots, formatSlotRanges, subtractSlotRanges, type ClusterNodesEntry } from "../topology";
+import { clusterFindingSubject, type RedisClusterRule, listClusterStateEvidence, hasClusterStateFail } from "./views";
 
 /** Reports a shard whose master is down, according to the cluster or to its host, and has not been replaced. */
 export const shardWithoutMasterRule: RedisClusterRule = {
@@ -48,7 +48,7 @@ function hasRejoined(node: ClusterNode): boolean {
   const known = node.nodes.kind === "value" ? node.nodes.value : [];
   return (
     node.memberState.kind === "serving" &&
-    !reportsClusterFail(node) &&
+    !hasClusterStateFail(node) &&
     known.every(({ failure }) => failure !== "agreed")
   );
 }
@@ -62,7 +62,7 @@ export const masterRecoveringRule: RedisClusterRule = {
   level: "critical",
   explains: ["redis-cluster/ClusterDown", "redis-cluster/NodeCutOff", "redis-cluster/PeerFailed"],
   find: (snapshot) =>
-    snapshot.shards.flatMap(({ master }): readonly Detection[] => {
+    snapshot.shards.flatMap(({ master }): readonly DetectedProblem[] => {
       const node = findNodeById(snapshot, master.id);
       if (node === null || master.failure !== "agreed" || !hasRejoined(node) || !hasUnreassignedSlots(snapshot, master))
         return [];
@@ -71,7 +71,7 @@ export const masterRecoveringRule: RedisClusterRule = {
         {
           subject: { kind: "object", object: slots, member: node.member },
           facts: { member: node.member, slots, waitMs: 2 * getNodeTimeoutMs(snapshot) },
-          evidence: [...listShardEvidence(snapshot, master), ...listViewEvidence(node)],
+          evidence: [...listShardEvidence(snapshot, master), ...listClusterStateEvidence(node)],
         },
       ];
     }),
@@ -89,17 +89,17 @@ export const shardNotServedRule: RedisClusterRule = {
   find: (snapshot) =>
     snapshot.leading?.state.isOk !== true
       ? []
-      : snapshot.shards.flatMap(({ master }): readonly Detection[] => {
+      : snapshot.shards.flatMap(({ master }): readonly DetectedProblem[] => {
           const node = findNodeById(snapshot, master.id);
           if (node?.memberState.kind !== "serving" || !hasUnreassignedSlots(snapshot, master)) return [];
           if (master.failure === "agreed" && hasRejoined(node)) return [];
-          if (master.failure !== "agreed" && !reportsClusterFail(node)) return [];
+          if (master.failure !== "agreed" && !hasClusterStateFail(node)) return [];
           const slots = formatSlotRanges(master.ranges);
           return [
             {
               subject: { kind: "object", object: slots, member: node.member },
               facts: { member: node.member, slots, count: countSlots(master.ranges) },
-              evidence: [...listShardEvidence(snapshot, master), ...listViewEvidence(node)],
+              evidence: [...listShardEvidence(snapshot, master), ...listClusterStateEvidence(node)],
             },
           ];
         }),
@@ -120,27 +120,27 @@ export function isShardMasterDown(snapshot: ClusterSnapshot, { master }: Shard):
  * Returns true if at least one of the master's slots has not been taken over by another master. The master's slot list
  * may come from a node whose view is out of date.
  */
-function hasUnreassignedSlots(snapshot: ClusterSnapshot, master: KnownNode): boolean {
+function hasUnreassignedSlots(snapshot: ClusterSnapshot, master: ClusterNodesEntry): boolean {
   const others = listSlotOwningMasters(snapshot).flatMap(({ id, own }) => (id === master.id ? [] : own.ranges));
   return subtractSlotRanges(master.ranges, others).length > 0;
 }
 
-function isLinkedToAnyPeer({ nodes }: ClusterSnapshot, { id }: KnownNode): boolean {
+function isLinkedToAnyPeer({ nodes }: ClusterSnapshot, { id }: ClusterNodesEntry): boolean {
   return nodes.some(
     (viewer) =>
       viewer.nodes.kind === "value" && viewer.nodes.value.some((one) => one.id === id && !one.isMyself && one.isLinked),
   );
 }
 
-function isReachable(snapshot: ClusterSnapshot, { id }: KnownNode): boolean {
+function isReachable(snapshot: ClusterSnapshot, { id }: ClusterNodesEntry): boolean {
   return findNodeById(snapshot, id)?.memberState.kind === "serving";
 }
 
-export function listShardEvidence(snapshot: ClusterSnapshot, { id }: KnownNode): readonly string[] {
+export function listShardEvidence(snapshot: ClusterSnapshot, { id }: ClusterNodesEntry): readonly string[] {
   const node = findNodeById(snapshot, id);
   return [
     ...(node === null ? [] : listServerEvidence(node)),
-    ...(snapshot.leading === null ? [] : listViewEvidence(snapshot.leading.node)),
+    ...(snapshot.leading === null ? [] : listClusterStateEvidence(snapshot.leading.node)),
   ];
 }
 
@@ -153,20 +153,20 @@ export const slotsUnassignedRule: RedisClusterRule = {
     if (snapshot.leading === null || ranges.length === 0) return [];
     return [
       {
-        subject: clusterSubject,
+        subject: clusterFindingSubject,
         facts: { slots: formatSlotRanges(ranges), count: countSlots(ranges) },
-        evidence: snapshot.nodes.flatMap(listViewEvidence),
+        evidence: snapshot.nodes.flatMap(listClusterStateEvidence),
       },
     ];
   },
 };
 
-export const openSlotRule: RedisClusterRule = {
+export const unfinishedSlotMigrationRule: RedisClusterRule = {
   code: "redis-cluster/SlotOpen",
   level: "degraded",
   find: ({ nodes, ...rest }) =>
     nodes.flatMap((node) =>
-      (node.own?.openSlots ?? []).map(({ slot, direction, peerId }): Detection => ({
+      (node.own?.openSlots ?? []).map(({ slot, direction, peerId }): DetectedProblem => ({
         subject: { kind: "object", object: String(slot), member: node.member },
         facts: {
           member: node.member,

@@ -1,7 +1,7 @@
 import type { FindingSubject } from "../../../../contract/model/health";
 import { createMessage } from "../../../../contract/i18n/message";
-import type { Detection, HealthRule } from "../../api/rules";
-import { createPartialReadRule } from "../../shared/member-rule";
+import type { DetectedProblem, HealthRule } from "../../api/rules";
+import { createFailedReadingRule } from "../../shared/member-rule";
 import { createMemberSubject } from "../../shared/redis-server/health";
 import { isServerStateUnknown, joinMemberNames, isServerDown } from "../../shared/redis-server/server";
 import {
@@ -12,18 +12,18 @@ import {
   type ClusterNode,
   type ClusterSnapshot,
 } from "../snapshot";
-import { formatSlotRanges, type KnownNode } from "../topology";
-import { markUnmonitoredRule } from "../../shared/unmonitored";
+import { formatSlotRanges, type ClusterNodesEntry } from "../topology";
+import { markAsUnmonitoredMemberRule } from "../../shared/unmonitored";
 
-export const clusterSubject: FindingSubject = { kind: "cluster" };
+export const clusterFindingSubject: FindingSubject = { kind: "cluster" };
 
 export type RedisClusterRule = HealthRule<ClusterSnapshot>;
 
-export function listViewEvidence(node: ClusterNode): readonly string[] {
+export function listClusterStateEvidence(node: ClusterNode): readonly string[] {
   return [node.nodes.evidence.id, node.state.evidence.id];
 }
 
-export function reportsClusterFail(node: ClusterNode): boolean {
+export function hasClusterStateFail(node: ClusterNode): boolean {
   return node.state.kind === "value" && !node.state.value.isOk;
 }
 
@@ -32,15 +32,15 @@ export const clusterDownRule: RedisClusterRule = {
   level: "critical",
   explains: ["redis-cluster/NodeCutOff"],
   find: ({ nodes }) => {
-    const failing = nodes.filter(reportsClusterFail);
+    const failing = nodes.filter(hasClusterStateFail);
     const isServedSomewhere = nodes.some((node) => node.state.kind === "value" && node.state.value.isOk);
     if (failing.length === 0 || isServedSomewhere) return [];
     const unreachable = nodes.filter(isServerStateUnknown);
     return [
       {
-        subject: clusterSubject,
+        subject: clusterFindingSubject,
         facts: { members: joinMemberNames(failing) },
-        evidence: nodes.flatMap(listViewEvidence),
+        evidence: nodes.flatMap(listClusterStateEvidence),
         // Mark the outage as unconfirmed if some nodes are unreachable, because those nodes may still be serving
         // clients.
         ...(unreachable.length > 0 && {
@@ -59,9 +59,9 @@ export const allNodesDownRule: RedisClusterRule = {
     nodes.length > 0 && nodes.every(isServerDown)
       ? [
           {
-            subject: clusterSubject,
+            subject: clusterFindingSubject,
             facts: { members: joinMemberNames(nodes) },
-            evidence: nodes.flatMap(listViewEvidence),
+            evidence: nodes.flatMap(listClusterStateEvidence),
           },
         ]
       : [],
@@ -75,11 +75,11 @@ export const nodePartitionedRule: RedisClusterRule = {
   code: "redis-cluster/NodeCutOff",
   level: "degraded",
   find: (snapshot) =>
-    snapshot.nodes.filter(reportsClusterFail).map((node) => {
+    snapshot.nodes.filter(hasClusterStateFail).map((node) => {
       const known = node.nodes.kind === "value" ? node.nodes.value : [];
       const lost = known.filter(({ failure }) => failure !== "none").map((one) => getNodeName(snapshot, one));
       const facts = { member: node.member, lost: lost.join(", ") };
-      return { subject: createMemberSubject(node), facts, evidence: listViewEvidence(node) };
+      return { subject: createMemberSubject(node), facts, evidence: listClusterStateEvidence(node) };
     }),
 };
 
@@ -97,7 +97,7 @@ export const nodeNotInClusterRule: RedisClusterRule = {
       .map((node) => ({
         subject: createMemberSubject(node),
         facts: { member: node.member },
-        evidence: listViewEvidence(node),
+        evidence: listClusterStateEvidence(node),
       })),
 };
 
@@ -118,11 +118,11 @@ export const slotConflictRule: RedisClusterRule = {
         .filter((one) => joinMemberNames(one.by) === joinMemberNames(by))
         .map(({ range }) => range);
       const epochs = by.map((node) => `${node.member} ${node.own?.configEpoch ?? 0}`).join(", ");
-      const serving = joinMemberNames(by.filter((node) => !reportsClusterFail(node)));
+      const serving = joinMemberNames(by.filter((node) => !hasClusterStateFail(node)));
       return {
         subject: { kind: "object", object: formatSlotRanges(ranges), member: by[0]?.member ?? "" },
         facts: { members: joinMemberNames(by), slots: formatSlotRanges(ranges), epochs, serving },
-        evidence: by.flatMap(listViewEvidence),
+        evidence: by.flatMap(listClusterStateEvidence),
       };
     });
   },
@@ -139,7 +139,7 @@ export const slotMapMismatchRule: RedisClusterRule = {
     const { leading } = snapshot;
     if (leading === null) return [];
     const layout = formatSlotLayout(snapshot, leading.known);
-    return snapshot.nodes.flatMap((node): readonly Detection[] => {
+    return snapshot.nodes.flatMap((node): readonly DetectedProblem[] => {
       if (node.nodes.kind !== "value" || formatSlotLayout(snapshot, node.nodes.value) === layout) return [];
       const facts = {
         member: node.member,
@@ -159,7 +159,7 @@ export const slotMapMismatchRule: RedisClusterRule = {
 };
 
 /** Formats the slots of each master, for example `r1: 0-5460; r2: 5461-10922`. */
-export function formatSlotLayout(snapshot: ClusterSnapshot, known: readonly KnownNode[]): string {
+export function formatSlotLayout(snapshot: ClusterSnapshot, known: readonly ClusterNodesEntry[]): string {
   return known
     .filter(({ role, ranges }) => role === "master" && ranges.length > 0)
     .sort((one, other) => (one.ranges[0]?.from ?? 0) - (other.ranges[0]?.from ?? 0))
@@ -173,9 +173,9 @@ export function formatSlotLayout(snapshot: ClusterSnapshot, known: readonly Know
  */
 function listFlaggedNodes(
   snapshot: ClusterSnapshot,
-  failure: KnownNode["failure"],
-): readonly { readonly node: KnownNode; readonly by: readonly ClusterNode[] }[] {
-  const byId = new Map<string, { node: KnownNode; by: ClusterNode[] }>();
+  failure: ClusterNodesEntry["failure"],
+): readonly { readonly node: ClusterNodesEntry; readonly by: readonly ClusterNode[] }[] {
+  const byId = new Map<string, { node: ClusterNodesEntry; by: ClusterNode[] }>();
   for (const viewer of snapshot.nodes) {
     if (viewer.nodes.kind !== "value") continue;
     for (const node of viewer.nodes.value.filter((one) => resolveFailureState(snapshot, one) === failure)) {
@@ -187,7 +187,7 @@ function listFlaggedNodes(
   return [...byId.values()];
 }
 
-function resolveFailureState(snapshot: ClusterSnapshot, { id, failure }: KnownNode): KnownNode["failure"] {
+function resolveFailureState(snapshot: ClusterSnapshot, { id, failure }: ClusterNodesEntry): ClusterNodesEntry["failure"] {
   if (failure !== "agreed") return failure;
   const reports = snapshot.nodes.flatMap(({ nodes }) =>
     nodes.kind === "value" ? nodes.value.filter((one) => one.id === id && !one.isMyself) : [],
@@ -199,7 +199,7 @@ function resolveFailureState(snapshot: ClusterSnapshot, { id, failure }: KnownNo
 export function createPeerFailureRule(
   code: "PeerSuspected" | "PeerFailed",
   level: "watch" | "degraded",
-  failure: KnownNode["failure"],
+  failure: ClusterNodesEntry["failure"],
 ): RedisClusterRule {
   return {
     code: `redis-cluster/${code}`,
@@ -213,7 +213,7 @@ export function createPeerFailureRule(
   };
 }
 
-export const nodeUnmonitoredRule = markUnmonitoredRule<ClusterSnapshot>({
+export const nodeUnmonitoredRule = markAsUnmonitoredMemberRule<ClusterSnapshot>({
   code: "redis-cluster/NodeUnwatched",
   level: "watch",
   find: (snapshot) =>
@@ -226,7 +226,7 @@ export const nodeUnmonitoredRule = markUnmonitoredRule<ClusterSnapshot>({
       })),
 });
 
-export const nodePartlyReadRule = createPartialReadRule<ClusterSnapshot>("redis-cluster/NodePartlyRead", ({ nodes }) =>
+export const incompleteNodeReadingsRule = createFailedReadingRule<ClusterSnapshot>("redis-cluster/NodePartlyRead", ({ nodes }) =>
   nodes
     .filter(({ info }) => info.kind === "value")
     .map((node) => ({ member: node.member, readings: [node.nodes, node.state, node.settings, node.replicas] })),

@@ -1,6 +1,6 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../api/recovery";
-import { listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
+import { listCurrentRoleConditions, emptyPlannedSteps } from "../../shared/member-process";
 import { isServerDown, isServerStateUnknown, joinMemberNames } from "../../shared/redis-server/server";
 import { getRedisLogin } from "../../shared/redis-server/settings";
 import { isShardMasterDown } from "../health/shards";
@@ -13,7 +13,7 @@ import {
 } from "../snapshot";
 import { buildSlotOwnerTable, findMatchingSlotRanges, formatSlotRanges, type SlotRange } from "../topology";
 import { listSurvivingReplicas, conditions, listFailedMasters } from "./conditions";
-import { buildSlotsCommand } from "./slots";
+import { buildSlotAssignmentCommand } from "./slots";
 
 const commandTimeoutMs = 15_000;
 
@@ -50,7 +50,7 @@ export const abandonLostSlotsAction: RecoveryAction<ClusterSnapshot> = {
     if (assignments.length === 0) return emptyPlannedSteps;
     const downConditions = lost.flatMap(({ id }) => {
       const node = findNodeById(snapshot, id);
-      return node !== null && isServerDown(node) ? listRoleAssumptions("redis-cluster", [node]) : [];
+      return node !== null && isServerDown(node) ? listCurrentRoleConditions("redis-cluster", [node]) : [];
     });
     // The remaining masters must keep the slots that they already own.
     const unchangedOwnership = listSlotOwningMasters(snapshot).map(({ member, own }) =>
@@ -130,7 +130,7 @@ function buildSlotTakeoverCalls(node: ClusterNode, ranges: readonly SlotRange[])
   const bump = { kind: "redis", login: getRedisLogin(node.memberConfig), command: ["CLUSTER", "BUMPEPOCH"] } as const;
   return [
     bump,
-    ...(owned.length === 0 ? [] : [buildSlotsCommand(node, "DEL", owned)]),
-    buildSlotsCommand(node, "ADD", ranges),
+    ...(owned.length === 0 ? [] : [buildSlotAssignmentCommand(node, "DEL", owned)]),
+    buildSlotAssignmentCommand(node, "ADD", ranges),
   ] as const;
 }

@@ -1,6 +1,6 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { Condition } from "../../api/recovery";
-import { defineConditions, type MemberParams } from "../../shared/conditions";
+import { defineConditions, type MemberConditionParams } from "../../shared/conditions";
 import { getMetricNumber } from "../../shared/metric-values";
 import {
   getServerInfo,
@@ -8,16 +8,16 @@ import {
   joinMemberNames,
   getReplicationInfo,
 } from "../../shared/redis-server/server";
-import { listRoleAssumptions } from "../../shared/member-process";
+import { listCurrentRoleConditions } from "../../shared/member-process";
 import { createRedisServerChecks } from "../../shared/redis-server/steps";
 import { isShardMasterDown } from "../health/shards";
-import { getClusterLagMetric } from "../members";
+import { getClusterReplicaLagMetric } from "../members";
 import {
   listSlotOwningMasters,
   findSlotConflicts,
-  assessReplicaData,
+  assessReplicaDataFreshness,
   isReplicaEmpty,
-  isReplica,
+  isClusterReplica,
   isReplicaStateUnknown,
   getNodeName,
   getNodeNameById,
@@ -31,10 +31,10 @@ import {
 import { countSlots, buildSlotOwnerTable, formatSlotRanges, slotCount, type SlotRange } from "../topology";
 import { listReplicasWithStaleAck } from "../../shared/redis-server/replica-health";
 
-interface ReplicaParams extends MemberParams {
+interface ReplicaParams extends MemberConditionParams {
   readonly master: string;
 }
-interface SlotParams extends MemberParams {
+interface SlotParams extends MemberConditionParams {
   readonly slots: string;
 }
 interface KnownNodeParams {
@@ -49,32 +49,32 @@ export const {
   judges: redisClusterEvaluators,
 } = defineConditions<ClusterSnapshot>("redis-cluster")({
   ...createRedisServerChecks<ClusterSnapshot>("redis-cluster", findClusterNode),
-  master: (now, { member }: MemberParams) => checkIsClusterMaster(now, member),
-  copies: (now, { member, master }: ReplicaParams) => checkClusterReplication(now, member, master),
-  near: (now, { member, allowedBytes }: MemberParams & { readonly allowedBytes: number }) =>
+  master: (now, { member }: MemberConditionParams) => checkIsClusterMaster(now, member),
+  copies: (now, { member, master }: ReplicaParams) => checkReplicatesFromMaster(now, member, master),
+  near: (now, { member, allowedBytes }: MemberConditionParams & { readonly allowedBytes: number }) =>
     checkClusterReplicaLag(now, member, allowedBytes),
   /**
    * Passes if the member's count of full resyncs served has not risen above `fullCopies`. A new full resync could mean
    * that a replica had data that the member lacks.
    */
-  wentOn: (now, { member, fullCopies }: MemberParams & { readonly fullCopies: number }) => {
+  wentOn: (now, { member, fullCopies }: MemberConditionParams & { readonly fullCopies: number }) => {
     const node = findClusterNode(now, member);
     const sent = node === null ? null : (getServerInfo(node)?.statistics.fullSyncs ?? null);
     return sent !== null && sent <= fullCopies ? null : createMessage("redis-cluster/copied-whole", { member });
   },
-  settled: (now, { member }: MemberParams) => checkFailoverCooldown(now, member),
+  settled: (now, { member }: MemberConditionParams) => checkFailoverCooldown(now, member),
   majority: (now) => checkMasterMajority(now),
   noMajority: (now) => (checkMasterMajority(now) === null ? createMessage("redis-cluster/majority-is-there") : null),
-  mostAdvanced: (now, { member }: MemberParams) => checkHasHighestOffset(now, member),
-  holdsCopy: (now, { member, copy: wanted }: MemberParams & { readonly copy: string }) => {
+  mostAdvanced: (now, { member }: MemberConditionParams) => checkHasHighestOffset(now, member),
+  holdsCopy: (now, { member, copy: wanted }: MemberConditionParams & { readonly copy: string }) => {
     const node = findClusterNode(now, member);
-    const copy = node === null ? null : assessReplicaData(now, node);
+    const copy = node === null ? null : assessReplicaDataFreshness(now, node);
     if (copy === null) return createMessage("redis-cluster/is-not-replica", { member });
     return wanted === `redis-cluster/copy.${copy.kind}` && !isReplicaEmpty(copy)
       ? null
       : createMessage("redis-cluster/copy-is", { member, copy: `redis-cluster/copy.${copy.kind}` });
   },
-  lost: (now, { member }: MemberParams) =>
+  lost: (now, { member }: MemberConditionParams) =>
     listFailedMasters(now).includes(member) ? null : createMessage("redis-cluster/shard-has-master", { member }),
   owns: (now, { member, slots }: SlotParams) => {
     const owned = findClusterNode(now, member)?.own?.ranges ?? null;
@@ -83,7 +83,7 @@ export const {
       ? null
       : createMessage("redis-cluster/owns-other", { member, has });
   },
-  ownsCount: (now, { member, count }: MemberParams & { readonly count: number }) => {
+  ownsCount: (now, { member, count }: MemberConditionParams & { readonly count: number }) => {
     const owned = findClusterNode(now, member)?.own?.ranges ?? null;
     if (owned === null) return createMessage("redis-cluster/not-told", { member });
     return countSlots(owned) === count
@@ -116,25 +116,25 @@ export const {
   },
   noneOpen: (now) => checkNoOpenSlots(now),
   mastersServe: (now) => checkAllMastersServing(now),
-  joined: (now, { member }: MemberParams) => checkNodeJoined(now, member),
+  joined: (now, { member }: MemberConditionParams) => checkNodeJoined(now, member),
   /**
    * Passes if the node is stopped and no member sees it as healthy. Members that have already run CLUSTER FORGET do not
    * list the node and are ignored.
    */
   dead: (now, { id, name }: KnownNodeParams) => {
-    const heard = now.nodes.some(
+    const aliveForPeers = now.nodes.some(
       ({ nodes }) => nodes.kind === "value" && nodes.value.some((one) => one.id === id && one.failure === "none"),
     );
-    return heard
+    return aliveForPeers
       ? createMessage("redis-cluster/not-proven-stopped", { member: name })
       : checkNodeStopped(now, id, name);
   },
-  hasRoom: (now, { member, bytes }: MemberParams & { readonly bytes: number }) =>
+  hasRoom: (now, { member, bytes }: MemberConditionParams & { readonly bytes: number }) =>
     checkMemoryHeadroom(now, member, bytes),
-  unlimited: (now, { member }: MemberParams) => checkMemoryHeadroom(now, member, null),
-  knows: (now, { member, id, name }: MemberParams & KnownNodeParams) =>
+  unlimited: (now, { member }: MemberConditionParams) => checkMemoryHeadroom(now, member, null),
+  knows: (now, { member, id, name }: MemberConditionParams & KnownNodeParams) =>
     knowsNode(now, member, id) === true ? null : createMessage("redis-cluster/knows-not", { member, name }),
-  knowsNot: (now, { member, id, name }: MemberParams & KnownNodeParams) =>
+  knowsNot: (now, { member, id, name }: MemberConditionParams & KnownNodeParams) =>
     knowsNode(now, member, id) === false ? null : createMessage("redis-cluster/still-knows", { member, name }),
 });
 
@@ -152,9 +152,9 @@ export function checkIsClusterMaster(now: ClusterSnapshot, member: string): Mess
 }
 
 /** Passes if the replica itself reports that it replicates from `master` and that the link is up. */
-export function checkClusterReplication(now: ClusterSnapshot, member: string, master: string): Message | null {
+export function checkReplicatesFromMaster(now: ClusterSnapshot, member: string, master: string): Message | null {
   const node = findClusterNode(now, member);
-  if (node?.own == null || !isReplica(node)) return createMessage("redis-cluster/is-not-replica", { member });
+  if (node?.own == null || !isClusterReplica(node)) return createMessage("redis-cluster/is-not-replica", { member });
   if (node.own.masterId === null || getNodeNameById(now, node.own.masterId) !== master)
     return createMessage("redis-cluster/copies-other", { member, master });
   const replication = getReplicationInfo(node);
@@ -165,7 +165,7 @@ export function checkClusterReplication(now: ClusterSnapshot, member: string, ma
 
 export function checkClusterReplicaLag(now: ClusterSnapshot, member: string, allowedBytes: number): Message | null {
   const node = findClusterNode(now, member);
-  const bytes = node === null ? null : getMetricNumber(getClusterLagMetric(now, node));
+  const bytes = node === null ? null : getMetricNumber(getClusterReplicaLagMetric(now, node));
   if (bytes === null) return createMessage("redis-cluster/lag-unknown", { member });
   if (bytes > allowedBytes) return createMessage("redis-cluster/too-far-behind", { member, bytes, allowedBytes });
   // Reject a replica that has stopped acknowledging replication. During a failover the master would pause its clients
@@ -251,10 +251,10 @@ export function listSurvivingReplicas(now: ClusterSnapshot): readonly string[] {
       ? getReplicationInfo(node)?.role === "replica"
       : own.masterId !== null && lost.some(({ master }) => master.id === own.masterId);
   const answering = now.nodes.filter(
-    (node) => replicatesFailedMaster(node) && !isReplicaEmpty(assessReplicaData(now, node)),
+    (node) => replicatesFailedMaster(node) && !isReplicaEmpty(assessReplicaDataFreshness(now, node)),
   );
-  const heard = lost.flatMap(({ replicas }) => replicas).filter((one) => isReplicaStateUnknown(now, one));
-  return [...new Set([...answering.map(({ member }) => member), ...heard.map((one) => getNodeName(now, one))])];
+  const aliveForPeers = lost.flatMap(({ replicas }) => replicas).filter((one) => isReplicaStateUnknown(now, one));
+  return [...new Set([...answering.map(({ member }) => member), ...aliveForPeers.map((one) => getNodeName(now, one))])];
 }
 
 /**
@@ -320,7 +320,7 @@ function checkNodeJoined(now: ClusterSnapshot, member: string): Message | null {
   if (seen === undefined || seen.failure !== "none")
     return createMessage("redis-cluster/not-seen-by-others", { member });
   if (node.own.role === "replica")
-    return checkClusterReplication(now, member, getNodeNameById(now, node.own.masterId ?? ""));
+    return checkReplicatesFromMaster(now, member, getNodeNameById(now, node.own.masterId ?? ""));
   // Fail if the node still claims slots that another master owns, as a former master does until it learns of the
   // failover.
   const twice = findSlotConflicts(now).find(({ by }) => by.includes(node));
@@ -385,8 +385,8 @@ export function checkMemoryHeadroom(now: ClusterSnapshot, member: string, bytes:
  * Returns the conditions that a shard's master and replicas keep their current roles. Every recovery plan for the shard
  * relies on them.
  */
-export function buildShardAssumptions(now: ClusterSnapshot, masterId: string): readonly Condition[] {
+export function buildShardRoleConditions(now: ClusterSnapshot, masterId: string): readonly Condition[] {
   const master = findNodeById(now, masterId);
-  const replicas = now.nodes.filter((node) => node.own?.masterId === masterId && isReplica(node));
-  return listRoleAssumptions("redis-cluster", [...(master === null ? [] : [master]), ...replicas]);
+  const replicas = now.nodes.filter((node) => node.own?.masterId === masterId && isClusterReplica(node));
+  return listCurrentRoleConditions("redis-cluster", [...(master === null ? [] : [master]), ...replicas]);
 }

@@ -6,9 +6,9 @@ import { emptyPlannedSteps } from "../../shared/member-process";
 import { getServerInfo, isServerDown, joinMemberNames } from "../../shared/redis-server/server";
 import { getRedisLogin } from "../../shared/redis-server/settings";
 import {
-  assessReplicaData,
+  assessReplicaDataFreshness,
   isReplicaEmpty,
-  isReplica,
+  isClusterReplica,
   getNodeName,
   getNodeNameById,
   findNodeById,
@@ -16,18 +16,18 @@ import {
   getNodeTimeoutMs,
   type ClusterNode,
   type ClusterSnapshot,
-  type ReplicaDataState,
+  type ReplicaDataFreshness,
   type Shard,
 } from "../snapshot";
 import { formatSlotRanges } from "../topology";
 import {
-  checkClusterReplication,
+  checkReplicatesFromMaster,
   conditions,
   checkIsClusterMaster,
   listFailedMasters,
   checkHasHighestOffset,
   checkMasterMajority,
-  buildShardAssumptions,
+  buildShardRoleConditions,
   checkClusterReplicaLag,
   checkFailoverCooldown,
 } from "./conditions";
@@ -54,7 +54,7 @@ export const clusterFailoverAction: RecoveryAction<ClusterSnapshot> = {
     return reason === null ? [] : [reason];
   },
   targets: (snapshot) =>
-    snapshot.nodes.filter(isReplica).map((node) => ({
+    snapshot.nodes.filter(isClusterReplica).map((node) => ({
       target: node.member,
       objections: listFailoverBlockers(snapshot, node),
       relieves: findNodeById(snapshot, node.own?.masterId ?? "")?.member,
@@ -98,7 +98,7 @@ export const clusterFailoverAction: RecoveryAction<ClusterSnapshot> = {
         },
       ],
       warnings: [createMessage("redis-cluster/warning.writes-wait", { master: master.member })],
-      assumptions: buildShardAssumptions(snapshot, master.id),
+      assumptions: buildShardRoleConditions(snapshot, master.id),
       goal: moved,
     };
   },
@@ -108,7 +108,7 @@ function listFailoverBlockers(snapshot: ClusterSnapshot, node: ClusterNode): rea
   const master = getNodeNameById(snapshot, node.own?.masterId ?? "");
   return [
     checkIsClusterMaster(snapshot, master),
-    checkClusterReplication(snapshot, node.member, master),
+    checkReplicatesFromMaster(snapshot, node.member, master),
     checkClusterReplicaLag(snapshot, node.member, maxFailoverLagBytes),
     checkFailoverCooldown(snapshot, node.member),
   ].filter((reason) => reason !== null);
@@ -124,7 +124,7 @@ function buildPromotionConditions(
 ): readonly Condition[] {
   const ranges = snapshot.shards.find((shard) => shard.master.id === master.id)?.master.ranges ?? [];
   const others = snapshot.nodes.filter(
-    (node) => node !== replica && node.own?.masterId === master.id && isReplica(node),
+    (node) => node !== replica && node.own?.masterId === master.id && isClusterReplica(node),
   );
   return [
     conditions.master(replica.member),
@@ -166,7 +166,7 @@ export const forcedFailoverAction: RecoveryAction<ClusterSnapshot> = {
  * majority. Each unresponsive master must be confirmed down by its host or declared powered off by the operator,
  * because it must not return as a master.
  */
-export const takeoverAction: RecoveryAction<ClusterSnapshot> = {
+export const clusterTakeoverAction: RecoveryAction<ClusterSnapshot> = {
   ...createEmergencyFailover("redis-cluster/takeover", "TAKEOVER"),
   risk: "R3",
   objections: (snapshot) => {
@@ -224,7 +224,7 @@ function createEmergencyFailover(
       const shard = listShardsToFailOver(snapshot, failoverMode).find(
         ({ master }) => master.id === replica?.own?.masterId,
       );
-      const copy = replica === null ? null : assessReplicaData(snapshot, replica);
+      const copy = replica === null ? null : assessReplicaDataFreshness(snapshot, replica);
       if (replica === null || shard === undefined || copy === null) return emptyPlannedSteps;
       const master = findNodeById(snapshot, shard.master.id);
       const isProven = master !== null && isServerDown(master);
@@ -258,7 +258,7 @@ function createEmergencyFailover(
           ...(failoverMode === "TAKEOVER" ? [createMessage("redis-cluster/warning.no-vote", { member: target })] : []),
           ...(down?.warnings ?? []),
         ],
-        assumptions: buildShardAssumptions(snapshot, shard.master.id),
+        assumptions: buildShardRoleConditions(snapshot, shard.master.id),
         goal: [...taken, ...(isProven ? [conditions.replaced(master.member)] : []), ...(down?.goal ?? [])],
         ...(down !== null && { watchMs: down.watchMs }),
         // Mark the plan as "may lose data" if the replica's data is stale, another replica could not be read, or
@@ -269,7 +269,7 @@ function createEmergencyFailover(
   };
 }
 
-function listReplicaDataWarnings(copy: ReplicaDataState, member: string, master: string): readonly Message[] {
+function listReplicaDataWarnings(copy: ReplicaDataFreshness, member: string, master: string): readonly Message[] {
   switch (copy.kind) {
     case "current":
       return [createMessage("redis-cluster/warning.unsent-lost", { master })];
@@ -292,7 +292,7 @@ function listUnresponsiveReplicas(snapshot: ClusterSnapshot, { master, replicas 
 }
 
 function listCandidateReplicas(snapshot: ClusterSnapshot, shard: Shard): readonly ClusterNode[] {
-  return snapshot.nodes.filter((node) => node.own?.masterId === shard.master.id && isReplica(node));
+  return snapshot.nodes.filter((node) => node.own?.masterId === shard.master.id && isClusterReplica(node));
 }
 
 function listEmergencyFailoverBlockers(
@@ -306,7 +306,7 @@ function listEmergencyFailoverBlockers(
     failoverMode === "FORCE" && (master === null || !isServerDown(master))
       ? createMessage("redis-cluster/not-proven-stopped", { member: getNodeNameById(snapshot, shard.master.id) })
       : null;
-  const empty = isReplicaEmpty(assessReplicaData(snapshot, node))
+  const empty = isReplicaEmpty(assessReplicaDataFreshness(snapshot, node))
     ? createMessage("redis-cluster/never-copied", {
         member: node.member,
         master: getNodeNameById(snapshot, shard.master.id),

@@ -4,7 +4,7 @@ import { isServerStateUnknown, joinMemberNames } from "../../shared/redis-server
 import { getRedisLogin } from "../../shared/redis-server/settings";
 import { emptyPlannedSteps } from "../../shared/member-process";
 import { listFailedNodes, getNodeName, type ClusterNode, type ClusterSnapshot } from "../snapshot";
-import type { KnownNode } from "../topology";
+import type { ClusterNodesEntry } from "../topology";
 import { conditions, checkNodeStopped } from "./conditions";
 
 const commandTimeoutMs = 10_000;
@@ -61,11 +61,11 @@ export const forgetNodeAction: RecoveryAction<ClusterSnapshot> = {
   },
 };
 
-function listNodesThatKnow(snapshot: ClusterSnapshot, { id }: KnownNode): readonly ClusterNode[] {
+function listNodesThatKnow(snapshot: ClusterSnapshot, { id }: ClusterNodesEntry): readonly ClusterNode[] {
   return snapshot.nodes.filter((node) => node.nodes.kind === "value" && node.nodes.value.some((one) => one.id === id));
 }
 
-function listForgetBlockers(snapshot: ClusterSnapshot, node: KnownNode): readonly Message[] {
+function listForgetBlockers(snapshot: ClusterSnapshot, node: ClusterNodesEntry): readonly Message[] {
   const name = getNodeName(snapshot, node);
   const followers = snapshot.nodes.filter(({ own }) => own?.masterId === node.id);
   return [

@@ -5,14 +5,14 @@ import { emptyPlannedSteps } from "../../shared/member-process";
 import {
   canAutoFailOver,
   isOutsideCluster,
-  isReplica,
+  isClusterReplica,
   findNodeById,
   findClusterNode,
   type ClusterNode,
   type ClusterSnapshot,
   type Shard,
 } from "../snapshot";
-import { conditions, checkIsClusterMaster, buildShardAssumptions } from "./conditions";
+import { conditions, checkIsClusterMaster, buildShardRoleConditions } from "./conditions";
 
 /**
  * How long to wait for a replica that was moved to another master. The replica discards its data and performs a full
@@ -30,7 +30,7 @@ export const moveReplicaAction: RecoveryAction<ClusterSnapshot> = {
     findMasterWithoutReplica(snapshot) === null ? [createMessage("redis-cluster/every-shard-has-replica")] : [],
   targets: (snapshot) =>
     snapshot.nodes
-      .filter((node) => isReplica(node) && !isOutsideCluster(snapshot, node))
+      .filter((node) => isClusterReplica(node) && !isOutsideCluster(snapshot, node))
       .map((node) => ({ target: node.member, objections: listMoveReplicaBlockers(snapshot, node) })),
   plan: (snapshot, target) => {
     const replica = findClusterNode(snapshot, target);
@@ -67,7 +67,7 @@ export const moveReplicaAction: RecoveryAction<ClusterSnapshot> = {
       ],
       warnings: [createMessage("redis-cluster/warning.whole-copy", { member: target, master: master.member })],
       assumptions: [
-        ...buildShardAssumptions(snapshot, before.id),
+        ...buildShardRoleConditions(snapshot, before.id),
         conditions.copies({ member: target, master: before.member }),
       ],
       goal: [conditions.copies({ member: target, master: master.member })],

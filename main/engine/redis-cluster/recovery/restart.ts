@@ -3,14 +3,14 @@ import type { Condition, RecoveryAction } from "../../api/recovery";
 import { isServerDown } from "../../shared/redis-server/server";
 import {
   listControlBlockers,
-  listRoleAssumptions,
+  listCurrentRoleConditions,
   emptyPlannedSteps,
   createProcessSteps,
 } from "../../shared/member-process";
-import { mayStartEmpty, redisServerTimeouts } from "../../shared/redis-server/steps";
+import { mayRestartWithoutData, redisServerTimeouts } from "../../shared/redis-server/steps";
 import {
   canAutoFailOver,
-  isReplica,
+  isClusterReplica,
   getNodeName,
   findNodeById,
   findClusterNode,
@@ -20,7 +20,7 @@ import {
 import { countSlots } from "../topology";
 import { conditions, listFailedMasters } from "./conditions";
 
-export const clusterNodeSteps = createProcessSteps(
+export const clusterNodeProcessSteps = createProcessSteps(
   "redis-cluster",
   { ...conditions, runs: conditions.joined },
   redisServerTimeouts,
@@ -40,15 +40,15 @@ export const restartNodeAction: RecoveryAction<ClusterSnapshot> = {
   plan: (snapshot, target) => {
     const node = findClusterNode(snapshot, target);
     if (node === null) return emptyPlannedSteps;
-    const before = listRoleAssumptions("redis-cluster", [node]);
+    const before = listCurrentRoleConditions("redis-cluster", [node]);
     const joined = [conditions.joined(target)];
     return {
       // Check that the node owns no slots, because it may have been promoted since planning, for example during a
       // rolling restart.
-      steps: clusterNodeSteps.restart(node, [...before, conditions.ownsCount({ member: target, count: 0 })], joined),
+      steps: clusterNodeProcessSteps.restart(node, [...before, conditions.ownsCount({ member: target, count: 0 })], joined),
       warnings: [
         ...listDataLossWarnings(snapshot, node),
-        ...(isReplica(node) ? [] : [createMessage("redis-cluster/warning.restart", { member: target })]),
+        ...(isClusterReplica(node) ? [] : [createMessage("redis-cluster/warning.restart", { member: target })]),
       ],
       assumptions: before,
       goal: joined,
@@ -75,7 +75,7 @@ export const startNodeAction: RecoveryAction<ClusterSnapshot> = {
     const joined: readonly Condition[] = [conditions.joined(target)];
     const emptied = listEmptyStartWarnings(snapshot, node);
     return {
-      steps: [{ ...clusterNodeSteps.start(node, joined), preconditions: [conditions.stopped(target)] }],
+      steps: [{ ...clusterNodeProcessSteps.start(node, joined), preconditions: [conditions.stopped(target)] }],
       warnings: [
         ...emptied,
         ...(listFailedMasters(snapshot).includes(target)
@@ -102,7 +102,7 @@ function listEmptyStartWarnings(snapshot: ClusterSnapshot, node: ClusterNode): r
  * and its replicas would resync from an empty master.
  */
 function listDataLossWarnings(snapshot: ClusterSnapshot, node: ClusterNode): readonly Message[] {
-  return holdsOnlyCopyOfShard(snapshot, node) && mayStartEmpty(node)
+  return holdsOnlyCopyOfShard(snapshot, node) && mayRestartWithoutData(node)
     ? [
         createMessage("redis-cluster/warning.memory-only", { member: node.member }),
         ...listEmptyStartWarnings(snapshot, node),
@@ -128,7 +128,7 @@ function holdsOnlyCopyOfShard(snapshot: ClusterSnapshot, node: ClusterNode): boo
 
 /** Lists the replicas that would lose their data if this master started empty. */
 function listReplicasAtRisk(snapshot: ClusterSnapshot, node: ClusterNode): readonly string[] {
-  if (!mayStartEmpty(node)) return [];
+  if (!mayRestartWithoutData(node)) return [];
   // If the cluster layout is unknown, treat every node that may be running as a replica of this master.
   if (snapshot.leading === null)
     return snapshot.nodes

@@ -1,14 +1,14 @@
 import { listControlBlockers } from "../../shared/member-process";
 import {
-  buildLeaderTurn,
+  buildRollingLeaderPlan,
   createRollingRecovery,
-  buildRollingTurns,
-  type RollingTurn,
+  buildRollingMemberPlans,
+  type RollingMemberPlan,
 } from "../../shared/rolling-restart";
-import { isReplica, getNodeTimeoutMs, type ClusterNode, type ClusterSnapshot } from "../snapshot";
+import { isClusterReplica, getNodeTimeoutMs, type ClusterNode, type ClusterSnapshot } from "../snapshot";
 import { clusterFailoverAction } from "./failover";
 import { checks, conditions } from "./conditions";
-import { clusterNodeSteps, restartNodeAction } from "./restart";
+import { clusterNodeProcessSteps, restartNodeAction } from "./restart";
 
 /** Restarts every server: first the replicas, then each master after it has failed over to a replica. */
 export const clusterRollingRestartAction = createRollingRecovery<ClusterSnapshot>({
@@ -17,10 +17,10 @@ export const clusterRollingRestartAction = createRollingRecovery<ClusterSnapshot
   turns: (snapshot) => {
     const masters = snapshot.nodes.filter(({ own }) => (own?.ranges.length ?? 0) > 0);
     const others = snapshot.nodes.filter((node) => !masters.includes(node));
-    const replicas = others.filter(isReplica);
-    const failoverOptions = buildRollingTurns(clusterFailoverAction, snapshot, replicas);
+    const replicas = others.filter(isClusterReplica);
+    const failoverOptions = buildRollingMemberPlans(clusterFailoverAction, snapshot, replicas);
     return [
-      ...buildRollingTurns(restartNodeAction, snapshot, others),
+      ...buildRollingMemberPlans(restartNodeAction, snapshot, others),
       ...masters.map((master) =>
         buildMasterRestartStage(
           snapshot,
@@ -35,10 +35,10 @@ export const clusterRollingRestartAction = createRollingRecovery<ClusterSnapshot
 function buildMasterRestartStage(
   snapshot: ClusterSnapshot,
   master: ClusterNode,
-  failoverOptions: readonly RollingTurn[],
-): RollingTurn {
+  failoverOptions: readonly RollingMemberPlan[],
+): RollingMemberPlan {
   const { member } = master;
-  return buildLeaderTurn(member, failoverOptions, listControlBlockers("redis-cluster", master), ({ steps }) => [
+  return buildRollingLeaderPlan(member, failoverOptions, listControlBlockers("redis-cluster", master), ({ steps }) => [
     // Wait for the failover's preconditions instead of failing at once. Masters refuse to vote for a just-restarted
     // replica for twice the node timeout.
     ...steps.map((step) => ({
@@ -47,7 +47,7 @@ function buildMasterRestartStage(
       awaited: step.preconditions,
       deadlineMs: step.deadlineMs + 2 * getNodeTimeoutMs(snapshot),
     })),
-    ...clusterNodeSteps.restart(
+    ...clusterNodeProcessSteps.restart(
       master,
       [conditions.allCopy(), conditions.ownsCount({ member, count: 0 })],
       [conditions.joined(member)],

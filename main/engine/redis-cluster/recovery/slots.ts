@@ -1,10 +1,10 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { Condition, StepEffect, RecoveryAction, Step } from "../../api/recovery";
+import type { Condition, RecoveryStepCommand, RecoveryAction, Step } from "../../api/recovery";
 import type { RedisCall } from "../../../probe/probe";
 import { isServerStateUnknown, getServerInfo, joinMemberNames } from "../../shared/redis-server/server";
 import { getRedisServiceControl, getRedisLogin } from "../../shared/redis-server/settings";
 import { emptyPlannedSteps } from "../../shared/member-process";
-import { planSlotMoves, roundToStableCount, allMastersTarget, type BalanceMeasure, type SlotMove } from "../balance";
+import { planSlotMoves, roundDownSlotCount, rebalanceTargetName, type SlotBalanceCriterion, type SlotMove } from "../balance";
 import {
   listSlotOwningMasters,
   findSlotConflicts,
@@ -15,7 +15,7 @@ import {
 } from "../snapshot";
 import { countSlots, formatSlotRanges, type SlotRange } from "../topology";
 import { conditions, checkMemoryHeadroom, checkAllMastersServing, checkNoOpenSlots } from "./conditions";
-import { findContainer, buildToolCommand } from "../../shared/control/container";
+import { findContainer, buildServerToolCommand } from "../../shared/control/container";
 
 const commandTimeoutMs = 15_000;
 const fixTimeoutMs = 600_000;
@@ -35,7 +35,7 @@ const maxChunks = 40;
 function buildClusterManagerCommand(
   node: ClusterNode,
   ...words: readonly string[]
-): Extract<StepEffect, { readonly kind: "run" }> {
+): Extract<RecoveryStepCommand, { readonly kind: "run" }> {
   const { programDirectory, host, port, tls, certFile, keyFile } = node.memberConfig.settings;
   const address = node.own === null || node.own.host === "" ? `${host}:${port}` : `${node.own.host}:${node.own.port}`;
   const [verb = "", ...rest] = words;
@@ -48,7 +48,7 @@ function buildClusterManagerCommand(
   const control = getRedisServiceControl(node.memberConfig);
   return {
     kind: "run",
-    command: findContainer(control) === null ? { argv } : buildToolCommand(control, "", argv, "running"),
+    command: findContainer(control) === null ? { argv } : buildServerToolCommand(control, "", argv, "running"),
   };
 }
 
@@ -56,7 +56,7 @@ function buildClusterManagerCommand(
  * Builds the command that adds slots to, or removes them from, a node's own slot table. The range commands need Redis
  * 7.0, so older servers receive each slot number.
  */
-export function buildSlotsCommand(node: ClusterNode, verb: "ADD" | "DEL", ranges: readonly SlotRange[]): RedisCall {
+export function buildSlotAssignmentCommand(node: ClusterNode, verb: "ADD" | "DEL", ranges: readonly SlotRange[]): RedisCall {
   const takesRanges = Number.parseInt(getServerInfo(node)?.version ?? "0", 10) >= 7;
   const words = ranges.flatMap(({ from, to }) =>
     takesRanges ? [from, to] : Array.from({ length: to - from + 1 }, (_, at) => from + at),
@@ -98,7 +98,7 @@ export const assignSlotsAction: RecoveryAction<ClusterSnapshot> = {
         {
           title: createMessage("redis-cluster/step.assign", { member: target, slots }),
           node: node.node,
-          effect: buildSlotsCommand(node, "ADD", ranges),
+          effect: buildSlotAssignmentCommand(node, "ADD", ranges),
           changes: true,
           deadlineMs: commandTimeoutMs,
           preconditions: [conditions.unowned({ slots }), conditions.master(target)],
@@ -107,7 +107,7 @@ export const assignSlotsAction: RecoveryAction<ClusterSnapshot> = {
             kind: "by",
             title: createMessage("redis-cluster/step.unassign", { member: target, slots }),
             node: node.node,
-            effect: buildSlotsCommand(node, "DEL", ranges),
+            effect: buildSlotAssignmentCommand(node, "DEL", ranges),
             deadlineMs: commandTimeoutMs,
             preconditions: [conditions.owns({ member: target, slots })],
             postconditions: [conditions.unowned({ slots })],
@@ -143,7 +143,7 @@ export const finishSlotMigrationAction: RecoveryAction<ClusterSnapshot> = {
       checkNoLoginRequired(snapshot, "fix"),
     ].filter((reason) => reason !== null);
   },
-  targets: () => [{ target: allMastersTarget, objections: [] }],
+  targets: () => [{ target: rebalanceTargetName, objections: [] }],
   plan: (snapshot) => {
     const node = findAnyMaster(snapshot);
     if (node === null) return emptyPlannedSteps;
@@ -192,7 +192,7 @@ export const rebalanceByBytesAction = createRebalanceAction("bytes");
  * Moves slots in chunks until the masters are balanced. The cluster is consistent after each chunk, so the run can be
  * stopped there.
  */
-function createRebalanceAction(balanceBy: BalanceMeasure): RecoveryAction<ClusterSnapshot> {
+function createRebalanceAction(balanceBy: SlotBalanceCriterion): RecoveryAction<ClusterSnapshot> {
   return {
     action: `redis-cluster/rebalance-by-${balanceBy}`,
     risk: "R2",
@@ -215,7 +215,7 @@ function createRebalanceAction(balanceBy: BalanceMeasure): RecoveryAction<Cluste
         checkNoLoginRequired(snapshot, "rebalance"),
       ].filter((one) => one !== null);
     },
-    targets: () => [{ target: allMastersTarget, objections: [] }],
+    targets: () => [{ target: rebalanceTargetName, objections: [] }],
     plan: (snapshot) => {
       const chunks = (planSlotMoves(snapshot, balanceBy) ?? []).flatMap(splitIntoChunks);
       const made = chunks.slice(0, maxChunks);
@@ -265,7 +265,7 @@ function splitIntoChunks(move: SlotMove): readonly SlotMove[] {
   const bytesPerSlot = move.bytes === null || move.count === 0 ? 0 : move.bytes / move.count;
   const size = Math.max(
     1,
-    Math.min(chunkSlots, bytesPerSlot === 0 ? chunkSlots : roundToStableCount(chunkBytes / bytesPerSlot)),
+    Math.min(chunkSlots, bytesPerSlot === 0 ? chunkSlots : roundDownSlotCount(chunkBytes / bytesPerSlot)),
   );
   return Array.from({ length: Math.ceil(move.count / size) }, (_, at) => {
     const count = Math.min(size, move.count - at * size);

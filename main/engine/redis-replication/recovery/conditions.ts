@@ -1,29 +1,29 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import { defineConditions, type MemberParams } from "../../shared/conditions";
+import { defineConditions, type MemberConditionParams } from "../../shared/conditions";
 import { getMetricNumber } from "../../shared/metric-values";
 import { detectPersistenceFailure, detectTooFewReplicas } from "../../shared/redis-server/health";
 import { isServerDown, joinMemberNames, getReplicationInfo } from "../../shared/redis-server/server";
 import { createRedisServerChecks } from "../../shared/redis-server/steps";
-import { checkPromotable, getOffset, rankCandidates, sharesHistory } from "../candidates";
+import { findPromotionBlocker, getReplicaOffsetBytes, rankFailoverCandidates, hasSameReplicationId } from "../candidates";
 import {
   findReplicaInfoEntry,
   findServer,
   findSoleMaster,
   findReplicationSource,
   getReplicaState,
-  isDownstream,
+  isReplicatingFrom,
   isFenced,
   listMasters,
   listReplicas,
-  measureLag,
+  measureReplicaLagBytes,
   getReplicationSourceName,
   type ReplicationSnapshot,
 } from "../snapshot";
-import { readSavedMaster } from "./saved-role";
+import { getConfiguredMasterAddress } from "./saved-role";
 import { listReplicasWithStaleAck } from "../../shared/redis-server/replica-health";
 
 type Snapshot = ReplicationSnapshot;
-type WithMaster = MemberParams & { readonly master: string };
+type WithMaster = MemberConditionParams & { readonly master: string };
 
 /**
  * A replication link that has been idle for this long is treated as dead. The value is three times the master's ping
@@ -35,29 +35,29 @@ export const { conditions, checks, judges } = defineConditions<Snapshot>("redis-
   ...createRedisServerChecks<Snapshot>("redis-replication", findServer),
   noSentinel: (now) => checkNoSentinel(now),
   noMaster: (now) => (listMasters(now).length === 0 ? null : describeMasters(now)),
-  soleMaster: (now, { member }: MemberParams) => (findSoleMaster(now)?.member === member ? null : describeMasters(now)),
-  master: (now, { member }: MemberParams) =>
+  soleMaster: (now, { member }: MemberConditionParams) => (findSoleMaster(now)?.member === member ? null : describeMasters(now)),
+  master: (now, { member }: MemberConditionParams) =>
     listMasters(now).some((master) => master.member === member)
       ? null
       : createMessage("redis-replication/is-not-master", { member }),
-  replica: (now, { member }: MemberParams) =>
+  replica: (now, { member }: MemberConditionParams) =>
     listReplicas(now).some((replica) => replica.member === member)
       ? null
       : createMessage("redis-replication/is-not-replica", { member }),
-  handedOver: (now, { member }: MemberParams) => {
+  handedOver: (now, { member }: MemberConditionParams) => {
     const server = findServer(now, member);
     return server !== null && getReplicaState(server)?.isFailingOver === false
       ? null
       : createMessage("redis-replication/SwitchoverPending", { member });
   },
-  acceptsWrites: (now, { member }: MemberParams) => checkAcceptsWrites(now, member),
-  rejectsWrites: (now, { member }: MemberParams) => {
+  acceptsWrites: (now, { member }: MemberConditionParams) => checkAcceptsWrites(now, member),
+  rejectsWrites: (now, { member }: MemberConditionParams) => {
     const server = findServer(now, member);
     return server !== null && detectTooFewReplicas(server) !== null
       ? null
       : createMessage("redis-replication/still-accepts-writes", { member });
   },
-  minReplicas: (now, { member, count }: MemberParams & { readonly count: number }) => {
+  minReplicas: (now, { member, count }: MemberConditionParams & { readonly count: number }) => {
     const reading = findServer(now, member)?.replicasNeeded;
     return reading?.kind === "value" && reading.value === count
       ? null
@@ -65,9 +65,9 @@ export const { conditions, checks, judges } = defineConditions<Snapshot>("redis-
   },
   follows: (now, facts: WithMaster) => checkFollows(now, facts),
   copies: (now, facts: WithMaster) => checkLinkUp(now, facts),
-  near: (now, { member, allowedBytes }: MemberParams & { readonly allowedBytes: number }) =>
+  near: (now, { member, allowedBytes }: MemberConditionParams & { readonly allowedBytes: number }) =>
     checkLagWithinLimit(now, member, allowedBytes),
-  fenced: (now, { member }: MemberParams) => {
+  fenced: (now, { member }: MemberConditionParams) => {
     const server = findServer(now, member);
     return server !== null && isFenced(server) ? null : createMessage("redis-replication/not-fenced", { member });
   },
@@ -75,14 +75,14 @@ export const { conditions, checks, judges } = defineConditions<Snapshot>("redis-
    * Passes if the member's configuration file names `address` as its master. An empty `address` means that the file
    * must name no master.
    */
-  savedMaster: (now, { member, address }: MemberParams & { readonly address: string }) => {
+  savedMaster: (now, { member, address }: MemberConditionParams & { readonly address: string }) => {
     const server = findServer(now, member);
-    return server !== null && readSavedMaster(server) === address
+    return server !== null && getConfiguredMasterAddress(server) === address
       ? null
       : createMessage("redis-replication/role-not-saved", { member });
   },
   noLiveSource: (now) => checkNoLiveSource(now),
-  mostAdvanced: (now, { member }: MemberParams) => checkMostAdvanced(now, member),
+  mostAdvanced: (now, { member }: MemberConditionParams) => checkMostAdvanced(now, member),
   allReplicate: (now) => checkAllReplicate(now),
 });
 
@@ -119,7 +119,7 @@ function checkAcceptsWrites(now: Snapshot, member: string): Message | null {
 function checkLagWithinLimit(now: Snapshot, member: string, allowedBytes: number): Message | null {
   const server = findServer(now, member);
   const source = server === null ? null : findReplicationSource(now, server);
-  const bytes = server === null ? null : getMetricNumber(measureLag(now, server));
+  const bytes = server === null ? null : getMetricNumber(measureReplicaLagBytes(now, server));
   if (server === null || source === null || bytes === null)
     return createMessage("redis-replication/lag-unknown", { member });
   if (bytes > allowedBytes) return createMessage("redis-replication/too-far-behind", { member, bytes, allowedBytes });
@@ -172,11 +172,11 @@ function checkNoLiveSource(now: Snapshot): Message | null {
 function checkMostAdvanced(now: Snapshot, member: string): Message | null {
   const server = findServer(now, member);
   if (server === null) return createMessage("redis-replication/is-not-replica", { member });
-  const ahead = rankCandidates(now).find(
-    (other) => sharesHistory(server, other) && getOffset(other) > getOffset(server),
+  const ahead = rankFailoverCandidates(now).find(
+    (other) => hasSameReplicationId(server, other) && getReplicaOffsetBytes(other) > getReplicaOffsetBytes(server),
   );
-  if (ahead === undefined) return checkPromotable(server);
-  const bytes = getOffset(ahead) - getOffset(server);
+  if (ahead === undefined) return findPromotionBlocker(server);
+  const bytes = getReplicaOffsetBytes(ahead) - getReplicaOffsetBytes(server);
   return createMessage("redis-replication/other-is-ahead", { member, other: ahead.member, bytes });
 }
 
@@ -184,7 +184,7 @@ function checkAllReplicate(now: Snapshot): Message | null {
   const master = findSoleMaster(now);
   if (master === null) return describeMasters(now);
   const broken = now.servers.find(
-    (one) => one !== master && (!isDownstream(now, one, master) || getReplicaState(one)?.isLinkUp !== true),
+    (one) => one !== master && (!isReplicatingFrom(now, one, master) || getReplicaState(one)?.isLinkUp !== true),
   );
   return broken === undefined
     ? null

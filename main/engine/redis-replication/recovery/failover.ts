@@ -2,13 +2,13 @@ import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../api/recovery";
 import { assessUnreadableReplicas } from "../../shared/unreadable-replicas";
 import { planMemberFencing } from "../../shared/fencing";
-import { listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
+import { listCurrentRoleConditions, emptyPlannedSteps } from "../../shared/member-process";
 import { formatAddress } from "../../shared/redis-server/address";
 import { getServerInfo, isServerDown, isServerStateUnknown, joinMemberNames } from "../../shared/redis-server/server";
-import { getOffset, hasNeverSynced, rankCandidates, sharesHistory } from "../candidates";
+import { getReplicaOffsetBytes, hasNeverSynced, rankFailoverCandidates, hasSameReplicationId } from "../candidates";
 import { listUnmonitoredMasters } from "../health";
 import {
-  fenceAddress,
+  fencingMasterAddress,
   findServer,
   findReplicationSource,
   getReplicaState,
@@ -19,17 +19,17 @@ import {
   type ReplicationServer,
 } from "../snapshot";
 import { checks, collectBlockers, conditions } from "./conditions";
-import { readSavedMaster } from "./saved-role";
+import { getConfiguredMasterAddress } from "./saved-role";
 import {
   buildPromoteStep,
-  checkCanFollow,
-  checkEnoughFollowers,
+  checkCanReplicateFrom,
+  checkMinReplicasToWrite,
   checkReadOnlyAsReplica,
   getAnnouncedAddress,
   joinPlanFragments,
-  planRepoint,
+  planReplicateFromMaster,
   resyncTimeoutMs,
-  planSaveRole,
+  planSaveRoleToConfig,
   type PlanFragment,
 } from "./steps";
 
@@ -55,7 +55,7 @@ export const replicationFailoverAction: RecoveryAction<ReplicationSnapshot> = {
     );
   },
   targets: (snapshot) =>
-    [...new Set([...rankCandidates(snapshot), ...listReplicas(snapshot)])].map(({ member }) => ({
+    [...new Set([...rankFailoverCandidates(snapshot), ...listReplicas(snapshot)])].map(({ member }) => ({
       target: member,
       objections: collectBlockers(checks.mostAdvanced(snapshot, { member })),
     })),
@@ -65,7 +65,7 @@ export const replicationFailoverAction: RecoveryAction<ReplicationSnapshot> = {
     const down = snapshot.servers.filter(isServerDown);
     const fences = down.filter((server) => mayBeMaster(snapshot, server)).map(planFence);
     const others = listReplicas(snapshot).filter((one) => one !== candidate && needsRepointing(snapshot, one));
-    const cutOff = new Map(others.map((replica) => [replica, checkCanFollow(replica, candidate)]));
+    const cutOff = new Map(others.map((replica) => [replica, checkCanReplicateFrom(replica, candidate)]));
     const followers = others.filter((replica) => cutOff.get(replica) === null);
     const existingFollowers = listReplicas(snapshot).filter(
       (replica) => findReplicationSource(snapshot, replica) === candidate,
@@ -77,15 +77,15 @@ export const replicationFailoverAction: RecoveryAction<ReplicationSnapshot> = {
       {
         steps: [buildPromoteStep(candidate, [conditions.noLiveSource(), conditions.mostAdvanced(target), ...fenced])],
         goal: [conditions.acceptsWrites(target)],
-        objections: collectBlockers(checkEnoughFollowers(candidate, followers.length + existingFollowers.length)),
+        objections: collectBlockers(checkMinReplicasToWrite(candidate, followers.length + existingFollowers.length)),
         warnings: collectBlockers(...cutOff.values()),
       },
       // Point the replicas at the new master before editing any configuration file, because a failed edit aborts the
       // remaining steps.
-      ...followers.map((replica) => planRepoint(replica, candidate)),
-      planSaveRole(candidate, null, [conditions.soleMaster(target)]),
+      ...followers.map((replica) => planReplicateFromMaster(replica, candidate)),
+      planSaveRoleToConfig(candidate, null, [conditions.soleMaster(target)]),
       ...followers.map((replica) =>
-        planSaveRole(replica, getAnnouncedAddress(candidate), [conditions.replica(replica.member)]),
+        planSaveRoleToConfig(replica, getAnnouncedAddress(candidate), [conditions.replica(replica.member)]),
       ),
     );
     const source = findReplicationSource(snapshot, candidate);
@@ -94,7 +94,7 @@ export const replicationFailoverAction: RecoveryAction<ReplicationSnapshot> = {
       unknown.length === 1 && unknown[0] === source && listUnmonitoredMasters(snapshot).length === 0;
     return {
       ...(source !== null && isOnlySourceUnknown && planned.risk === undefined && { attestedNode: source.node }),
-      assumptions: [conditions.noMaster(), ...listRoleAssumptions("redis-replication", snapshot.servers)],
+      assumptions: [conditions.noMaster(), ...listCurrentRoleConditions("redis-replication", snapshot.servers)],
       deferredFences: snapshot.servers
         .filter(isServerStateUnknown)
         .map(({ member, node }) => ({ action: "redis-replication/fence", member, node })),
@@ -120,7 +120,7 @@ function needsRepointing(snapshot: ReplicationSnapshot, replica: ReplicationServ
  */
 function mayBeMaster(snapshot: ReplicationSnapshot, server: ReplicationServer): boolean {
   const isFollowed = listReplicas(snapshot).some((replica) => findReplicationSource(snapshot, replica) === server);
-  return isFollowed || server.memberState.kind === "hung" || (readSavedMaster(server) ?? "") === "";
+  return isFollowed || server.memberState.kind === "hung" || (getConfiguredMasterAddress(server) ?? "") === "";
 }
 
 /**
@@ -128,9 +128,9 @@ function mayBeMaster(snapshot: ReplicationSnapshot, server: ReplicationServer): 
  * The edit is needed because a stopped service starts again at the next boot.
  */
 function planFence(server: ReplicationServer): PlanFragment & { readonly watchMs: number } {
-  const saved = planSaveRole(server, fenceAddress, [
+  const saved = planSaveRoleToConfig(server, fencingMasterAddress, [
     conditions.noMaster(),
-    ...listRoleAssumptions("redis-replication", [server]),
+    ...listCurrentRoleConditions("redis-replication", [server]),
   ]);
   const [lock] = saved.steps ?? [];
   const down = planMemberFencing("redis-replication", server, lock === undefined ? {} : { lock });
@@ -163,13 +163,13 @@ function describeLoss(snapshot: ReplicationSnapshot, candidate: ReplicationServe
   const { member } = candidate;
   const source = findReplicationSource(snapshot, candidate);
   const leftOut = snapshot.servers.filter(
-    (server) => server !== source && isServerDown(server) && readSavedMaster(server) !== formatAddress(fenceAddress),
+    (server) => server !== source && isServerDown(server) && getConfiguredMasterAddress(server) !== formatAddress(fencingMasterAddress),
   );
   const rivals = listReplicas(snapshot).filter(
     (other) =>
       !isFenced(other) &&
       getServerInfo(other)?.keyCount !== 0 &&
-      (!sharesHistory(candidate, other) || getOffset(other) > getOffset(candidate)),
+      (!hasSameReplicationId(candidate, other) || getReplicaOffsetBytes(other) > getReplicaOffsetBytes(candidate)),
   );
   const risks: readonly Message[] = [
     ...assessUnreadableReplicas(

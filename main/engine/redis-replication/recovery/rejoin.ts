@@ -1,35 +1,35 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { PlannedSteps, RecoveryAction } from "../../api/recovery";
-import { listControlBlockers, listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
+import { listControlBlockers, listCurrentRoleConditions, emptyPlannedSteps } from "../../shared/member-process";
 import { getServerInfo, getReplicationInfo } from "../../shared/redis-server/server";
 import {
-  fenceAddress,
+  fencingMasterAddress,
   findServer,
   findSoleMaster,
   getReplicaState,
-  isDownstream,
+  isReplicatingFrom,
   isFenced,
-  listFollowers,
+  listDirectReplicas,
   listMasters,
   listReplicas,
   type ReplicationSnapshot,
   type ReplicationServer,
 } from "../snapshot";
 import { checks, collectBlockers, conditions } from "./conditions";
-import { readSavedMaster } from "./saved-role";
+import { getConfiguredMasterAddress } from "./saved-role";
 import { planStartAsReplica } from "./start";
 import {
   buildReplicaOfCall,
-  checkCanFollow,
+  checkCanReplicateFrom,
   checkReadOnlyAsReplica,
   commandTimeoutMs,
   joinPlanFragments,
-  planRepointAndSave,
+  planPersistentMasterChange,
   resyncTimeoutMs,
-  planSaveRole,
+  planSaveRoleToConfig,
 } from "./steps";
 import { quoteShellArgs } from "../../../ssh/quote";
-import { findContainer, buildRuntimeCommand } from "../../shared/control/container";
+import { findContainer, buildContainerRuntimeCommand } from "../../shared/control/container";
 import { getRedisServiceControl } from "../../shared/redis-server/settings";
 
 /**
@@ -70,7 +70,7 @@ function planMasterFence(snapshot: ReplicationSnapshot, member: string): Planned
           {
             title: createMessage("redis-replication/step.fence", { member }),
             node: server.node,
-            effect: buildReplicaOfCall(server, fenceAddress),
+            effect: buildReplicaOfCall(server, fencingMasterAddress),
             changes: true,
             deadlineMs: commandTimeoutMs,
             preconditions: assumptions,
@@ -83,7 +83,7 @@ function planMasterFence(snapshot: ReplicationSnapshot, member: string): Planned
         warnings: [...masters.map(describeMaster), createMessage("redis-replication/warning.fenced", { member })],
         ...(!isClearlyStale && { risk: "R3" }),
       },
-      planSaveRole(server, fenceAddress, [conditions.fenced(member)]),
+      planSaveRoleToConfig(server, fencingMasterAddress, [conditions.fenced(member)]),
     ),
   };
 }
@@ -98,7 +98,7 @@ function planDeferredFence(snapshot: ReplicationSnapshot, member: string): Plann
   if (server === null || getReplicaState(server) !== null) return emptyPlannedSteps;
   const masters = listMasters(snapshot);
   const isStopped = server.memberState.kind === "stopped";
-  if (isStopped && (readSavedMaster(server) ?? "") !== "") return emptyPlannedSteps;
+  if (isStopped && (getConfiguredMasterAddress(server) ?? "") !== "") return emptyPlannedSteps;
   if (masters.includes(server) && listReplicas(snapshot).length === snapshot.servers.length - 1)
     return emptyPlannedSteps;
   const successor = masters.find((other) => other !== server && countReplicas(other) >= countReplicas(server));
@@ -110,7 +110,7 @@ function planDeferredFence(snapshot: ReplicationSnapshot, member: string): Plann
     };
   if (!isStopped) return planMasterFence(snapshot, member);
   const assumptions = [conditions.master(successor.member)];
-  const saved = planSaveRole(server, fenceAddress, assumptions);
+  const saved = planSaveRoleToConfig(server, fencingMasterAddress, assumptions);
   // Block the plan if the stopped server's configuration file cannot be edited. The server can then be fenced only
   // after it starts.
   return {
@@ -138,7 +138,7 @@ function describeMaster(server: ReplicationServer): Message {
  * Makes a server a replica of the current master. It applies to servers that are fenced, stopped or replicating from
  * the wrong source.
  */
-export const rejoinAction: RecoveryAction<ReplicationSnapshot> = {
+export const rejoinAsReplicaAction: RecoveryAction<ReplicationSnapshot> = {
   action: "redis-replication/rejoin",
   risk: "R2",
   answers: ["redis-replication/ServerFenced", "redis-replication/ReplicaAstray"],
@@ -159,7 +159,7 @@ export const rejoinAction: RecoveryAction<ReplicationSnapshot> = {
     const server = findServer(snapshot, target);
     const master = findSoleMaster(snapshot);
     if (server === null || master === null) return emptyPlannedSteps;
-    const assumptions = [conditions.soleMaster(master.member), ...listRoleAssumptions("redis-replication", [server])];
+    const assumptions = [conditions.soleMaster(master.member), ...listCurrentRoleConditions("redis-replication", [server])];
     if (server.memberState.kind === "stopped") return { assumptions, ...planStartAsReplica(snapshot, server, master) };
     const keys = getServerInfo(server)?.keyCount ?? 0;
     const masterKeys = getServerInfo(master)?.keyCount ?? 0;
@@ -167,9 +167,9 @@ export const rejoinAction: RecoveryAction<ReplicationSnapshot> = {
     const mayLoseData = isFenced(server) || (keys > 0 && !isMasterDescendant(server, master));
     return {
       assumptions,
-      ...joinPlanFragments(planRepointAndSave(server, master), {
+      ...joinPlanFragments(planPersistentMasterChange(server, master), {
         warnings: [createMessage("redis-replication/warning.resync", facts), ...describeRestartPolicy(server)],
-        objections: collectBlockers(checkCanFollow(server, master)),
+        objections: collectBlockers(checkCanReplicateFrom(server, master)),
         ...(mayLoseData && { risk: "R3" }),
       }),
     };
@@ -184,7 +184,7 @@ function describeRestartPolicy(server: ReplicationServer): readonly Message[] {
   const container = findContainer(getRedisServiceControl(server.memberConfig));
   if (container === null || !isFenced(server) || ["", "no"].includes(container.restartPolicy)) return [];
   const command = quoteShellArgs(
-    buildRuntimeCommand(container, "update", "--restart", container.restartPolicy, container.name).argv,
+    buildContainerRuntimeCommand(container, "update", "--restart", container.restartPolicy, container.name).argv,
   );
   return [createMessage("redis-replication/warning.restart-policy", { node: server.node, command })];
 }
@@ -203,8 +203,8 @@ function listRejoinBlockers(
   master: ReplicationServer | null,
 ): readonly Message[] {
   if (server.memberState.kind === "stopped") return listControlBlockers("redis-replication", server);
-  if (master === null || !isDownstream(snapshot, server, master)) return [];
-  const isDirect = listFollowers(snapshot, master).includes(server);
+  if (master === null || !isReplicatingFrom(snapshot, server, master)) return [];
+  const isDirect = listDirectReplicas(snapshot, master).includes(server);
   const facts = { member: server.member, master: master.member };
   return [createMessage(isDirect ? "redis-replication/copies-it-already" : "redis-replication/in-cascade", facts)];
 }

@@ -1,34 +1,34 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { PlannedSteps, RecoveryAction } from "../../api/recovery";
-import { listControlBlockers, listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
+import { listControlBlockers, listCurrentRoleConditions, emptyPlannedSteps } from "../../shared/member-process";
 import {
-  buildLeaderTurn,
+  buildRollingLeaderPlan,
   createRollingRecovery,
-  buildRollingTurns,
-  type RollingTurn,
+  buildRollingMemberPlans,
+  type RollingMemberPlan,
 } from "../../shared/rolling-restart";
 import { getServerInfo, joinMemberNames, getReplicationInfo } from "../../shared/redis-server/server";
-import { listSuccessors } from "../candidates";
+import { listSwitchoverCandidates } from "../candidates";
 import {
   findServer,
   findSoleMaster,
   findReplicationSource,
   getReplicaState,
-  isDownstream,
-  listFollowers,
+  isReplicatingFrom,
+  listDirectReplicas,
   listMasters,
   listReplicas,
   type ReplicationSnapshot,
   type ReplicationServer,
 } from "../snapshot";
 import { checks, collectBlockers, conditions } from "./conditions";
-import { findSavedSource, planStartAsReplica, planStartWithoutMaster, serverSteps } from "./start";
+import { findConfiguredMaster, planStartAsReplica, planStartWithoutMaster, redisServerProcessSteps } from "./start";
 import {
   getAnnouncedAddress,
   joinPlanFragments,
-  planRepoint,
+  planReplicateFromMaster,
   resyncTimeoutMs,
-  planSaveRole,
+  planSaveRoleToConfig,
   type PlanFragment,
 } from "./steps";
 import { switchoverAction } from "./switchover";
@@ -96,14 +96,14 @@ function checkRestartable(snapshot: ReplicationSnapshot, server: ReplicationServ
   if (isAlone && getReplicaState(server) === null) return null;
   if (master === null) return createMessage("redis-replication/needs-one-master");
   if (master === server) return createMessage("redis-replication/switch-over-first", { member });
-  return server.memberState.kind === "hung" || isDownstream(snapshot, server, master)
+  return server.memberState.kind === "hung" || isReplicatingFrom(snapshot, server, master)
     ? null
     : createMessage("redis-replication/rejoin-first", { member });
 }
 
 function planSingleRestart(server: ReplicationServer): PlannedSteps {
   const { member, saving } = server;
-  const assumptions = listRoleAssumptions("redis-replication", [server]);
+  const assumptions = listCurrentRoleConditions("redis-replication", [server]);
   const goal = [conditions.acceptsWrites(member)];
   // The data survives a restart only if AOF is enabled or RDB save points are set, in which case SIGTERM saves a
   // snapshot. A hung server is killed and saves nothing.
@@ -111,7 +111,7 @@ function planSingleRestart(server: ReplicationServer): PlannedSteps {
     getServerInfo(server)?.persistence?.usesAppendOnlyFile === true ||
     (saving?.kind === "value" && !saving.value.isOff);
   return {
-    steps: serverSteps.restart(server, [...assumptions, conditions.noSentinel()], goal),
+    steps: redisServerProcessSteps.restart(server, [...assumptions, conditions.noSentinel()], goal),
     warnings: [
       createMessage("redis-replication/warning.outage", { member }),
       ...(savesData ? [] : [createMessage("redis-replication/warning.memory-only", { member })]),
@@ -127,22 +127,22 @@ function planReplicaRestart(
   server: ReplicationServer,
   master: ReplicationServer,
 ): PlannedSteps {
-  const assumptions = [conditions.soleMaster(master.member), ...listRoleAssumptions("redis-replication", [server])];
+  const assumptions = [conditions.soleMaster(master.member), ...listCurrentRoleConditions("redis-replication", [server])];
   const source = findReplicationSource(snapshot, server) ?? master;
-  const isSaved = findSavedSource(snapshot, server) === source;
-  const saved = isSaved ? {} : planSaveRole(server, getAnnouncedAddress(source), assumptions);
+  const isSaved = findConfiguredMaster(snapshot, server) === source;
+  const saved = isSaved ? {} : planSaveRoleToConfig(server, getAnnouncedAddress(source), assumptions);
   return {
     assumptions,
     ...joinPlanFragments(
       saved,
       {
-        steps: serverSteps.restart(
+        steps: redisServerProcessSteps.restart(
           server,
           [...assumptions, conditions.noSentinel()],
           [conditions.serving(server.member)],
         ),
       },
-      isSaved || source !== master ? {} : planRepoint(server, master),
+      isSaved || source !== master ? {} : planReplicateFromMaster(server, master),
       describeCascadeRisk(snapshot, server, saved),
       { goal: [conditions.copies({ member: server.member, master: source.member })] },
     ),
@@ -158,26 +158,26 @@ function describeCascadeRisk(
   server: ReplicationServer,
   saved: PlanFragment,
 ): PlanFragment {
-  const replicas = joinMemberNames(listFollowers(snapshot, server));
+  const replicas = joinMemberNames(listDirectReplicas(snapshot, server));
   return saved.risk === undefined || replicas === ""
     ? {}
     : { objections: [createMessage("redis-replication/cascade-unsaved", { member: server.member, replicas })] };
 }
 
-function listRestartStages(snapshot: ReplicationSnapshot): readonly RollingTurn[] {
+function listRestartStages(snapshot: ReplicationSnapshot): readonly RollingMemberPlan[] {
   const master = findSoleMaster(snapshot);
   if (master === null) return [];
   const isReplica = [conditions.replica(master.member)];
   return [
-    ...buildRollingTurns(restartServerAction, snapshot, listReplicas(snapshot)),
-    buildLeaderTurn(
+    ...buildRollingMemberPlans(restartServerAction, snapshot, listReplicas(snapshot)),
+    buildRollingLeaderPlan(
       master.member,
-      buildRollingTurns(switchoverAction, snapshot, listSuccessors(snapshot)),
+      buildRollingMemberPlans(switchoverAction, snapshot, listSwitchoverCandidates(snapshot)),
       listControlBlockers("redis-replication", master),
       ({ steps }) => [
         ...steps,
-        { ...serverSteps.stop(master, isReplica), awaited: [conditions.allReplicate()] },
-        serverSteps.start(master, isReplica),
+        { ...redisServerProcessSteps.stop(master, isReplica), awaited: [conditions.allReplicate()] },
+        redisServerProcessSteps.start(master, isReplica),
       ],
     ),
   ];

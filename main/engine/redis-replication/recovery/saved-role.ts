@@ -1,5 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { StepEffect } from "../../api/recovery";
+import type { RecoveryStepCommand } from "../../api/recovery";
 import { formatAddress, type Address } from "../../shared/redis-server/address";
 import { buildRewriteFileArgv } from "../../shared/rewrite-file";
 import type { ReplicationServer } from "../snapshot";
@@ -8,7 +8,7 @@ import type { ReplicationServer } from "../snapshot";
  * Returns the master named in the configuration file, as `host:port`. Returns an empty string if the server would start
  * as a master, or null if the file was not read.
  */
-export function readSavedMaster({ config }: ReplicationServer): string | null {
+export function getConfiguredMasterAddress({ config }: ReplicationServer): string | null {
   if (config?.kind !== "value") return null;
   const [host = "", port = ""] = (config.value.directives.get("replicaof") ?? "").split(/\s+/);
   return host === "" || host.toLowerCase() === "no" ? "" : formatAddress({ host, port: Number(port) });
@@ -25,7 +25,7 @@ END { if (word[1] != "") print "replicaof", word[1], word[2] }`;
  * Builds the file edit that makes a server start as a replica of `master`, or as a master if `master` is null. Returns
  * the reason if the file cannot be edited.
  */
-export function planRoleEdit(server: ReplicationServer, master: Address | null): StepEffect | Message {
+export function buildReplicaofFileEdit(server: ReplicationServer, master: Address | null): RecoveryStepCommand | Message {
   const { member, config, configAccount, memberConfig } = server;
   if (config === null) return createMessage("redis-replication/unsaved.no-file", { member });
   if (config.kind !== "value")

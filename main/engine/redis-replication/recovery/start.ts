@@ -5,28 +5,28 @@ import { formatAddress, parseAddress } from "../../shared/redis-server/address";
 import { getServerInfo, joinMemberNames } from "../../shared/redis-server/server";
 import { redisServerTimeouts } from "../../shared/redis-server/steps";
 import {
-  fenceAddress,
+  fencingMasterAddress,
   getReplicaState,
-  isDownstream,
-  listFollowers,
+  isReplicatingFrom,
+  listDirectReplicas,
   findMemberByAddress,
   type ReplicationSnapshot,
   type ReplicationServer,
 } from "../snapshot";
 import { collectBlockers, conditions } from "./conditions";
-import { readSavedMaster } from "./saved-role";
+import { getConfiguredMasterAddress } from "./saved-role";
 import {
-  checkCanFollow,
+  checkCanReplicateFrom,
   getAnnouncedAddress,
   joinPlanFragments,
-  planRepoint,
-  planSaveRole,
+  planReplicateFromMaster,
+  planSaveRoleToConfig,
   type PlanFragment,
 } from "./steps";
 
 type Plan = Omit<PlannedSteps, "assumptions">;
 
-export const serverSteps = createProcessSteps(
+export const redisServerProcessSteps = createProcessSteps(
   "redis-replication",
   { ...conditions, runs: conditions.serving },
   redisServerTimeouts,
@@ -40,13 +40,13 @@ const shutdownSlackSeconds = 2;
 
 function planStart(server: ReplicationServer, preconditions: readonly Condition[]): PlanFragment {
   const goal = [conditions.serving(server.member)];
-  const step = serverSteps.start(server, goal);
+  const step = redisServerProcessSteps.start(server, goal);
   return { steps: [{ ...step, preconditions: [conditions.stopped(server.member), ...preconditions] }], goal };
 }
 
 /** Returns the monitored server that this server's configuration file names as its master. */
-export function findSavedSource(snapshot: ReplicationSnapshot, server: ReplicationServer): ReplicationServer | null {
-  const saved = readSavedMaster(server) ?? "";
+export function findConfiguredMaster(snapshot: ReplicationSnapshot, server: ReplicationServer): ReplicationServer | null {
+  const saved = getConfiguredMasterAddress(server) ?? "";
   return saved === "" ? null : findMemberByAddress(snapshot.servers, server.memberConfig, parseAddress(saved));
 }
 
@@ -63,20 +63,20 @@ export function planStartAsReplica(
     getServerInfo(master)?.keyCount === 0 && hasDataFiles(server) !== false
       ? { warnings: [createMessage("redis-replication/warning.master-empty", facts)], risk: "R3" }
       : {};
-  const source = findSavedSource(snapshot, server);
-  if (source !== null && (source === master || isDownstream(snapshot, source, master)))
+  const source = findConfiguredMaster(snapshot, server);
+  if (source !== null && (source === master || isReplicatingFrom(snapshot, source, master)))
     return joinPlanFragments(emptying, planStart(server, isSoleMaster), {
       goal: [conditions.copies({ member, master: source.member })],
     });
-  const saved = planSaveRole(server, getAnnouncedAddress(master), [conditions.stopped(member), ...isSoleMaster]);
-  const followers = listFollowers(snapshot, server);
+  const saved = planSaveRoleToConfig(server, getAnnouncedAddress(master), [conditions.stopped(member), ...isSoleMaster]);
+  const followers = listDirectReplicas(snapshot, server);
   const mayStartAsMaster = saved.risk !== undefined;
   return joinPlanFragments(
     emptying,
     {
       warnings: [createMessage("redis-replication/warning.discards", facts)],
       objections: collectBlockers(
-        checkCanFollow(server, master),
+        checkCanReplicateFrom(server, master),
         mayStartAsMaster && followers.length > 0
           ? createMessage("redis-replication/rejoin-followers-first", { member, replicas: joinMemberNames(followers) })
           : null,
@@ -87,7 +87,7 @@ export function planStartAsReplica(
     planStart(server, isSoleMaster),
     // Also send REPLICAOF after the start, because a --replicaof command-line option would override the edited
     // configuration file.
-    planRepoint(server, master),
+    planReplicateFromMaster(server, master),
   );
 }
 
@@ -98,10 +98,10 @@ export function planStartAsReplica(
 export function planStartWithoutMaster(snapshot: ReplicationSnapshot, server: ReplicationServer): Plan {
   const { member } = server;
   const start = planStart(server, [conditions.noMaster(), conditions.noSentinel()]);
-  const saved = readSavedMaster(server);
-  if (saved === formatAddress(fenceAddress))
+  const saved = getConfiguredMasterAddress(server);
+  if (saved === formatAddress(fencingMasterAddress))
     return joinPlanFragments(start, { warnings: [createMessage("redis-replication/warning.fenced", { member })] });
-  const followers = listFollowers(snapshot, server);
+  const followers = listDirectReplicas(snapshot, server);
   if (saved === null ? isKnownReplica(server) : saved !== "") return joinPlanFragments(start);
   const holders = followers.filter((replica) => getServerInfo(replica)?.keyCount !== 0);
   const unreadable = snapshot.servers.filter((other) => other !== server && getServerInfo(other) === null);

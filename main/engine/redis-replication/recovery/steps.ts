@@ -5,9 +5,9 @@ import { isLoopback } from "../../shared/loopback";
 import { formatAddress, parseAddress, type Address } from "../../shared/redis-server/address";
 import { getServerInfo } from "../../shared/redis-server/server";
 import { getRedisLogin } from "../../shared/redis-server/settings";
-import { fenceAddress, getReplicaState, type ReplicationServer } from "../snapshot";
+import { fencingMasterAddress, getReplicaState, type ReplicationServer } from "../snapshot";
 import { conditions } from "./conditions";
-import { planRoleEdit, readSavedMaster } from "./saved-role";
+import { buildReplicaofFileEdit, getConfiguredMasterAddress } from "./saved-role";
 
 export const commandTimeoutMs = 20_000;
 /** How long to wait for a replica to sync with its master. A full resync of a large dataset can take minutes. */
@@ -43,7 +43,7 @@ export function getAnnouncedAddress({ memberConfig }: ReplicationServer): Addres
  * null. If the file cannot be written, returns a warning and marks the plan as "may lose data", because the next
  * restart would restore the old role.
  */
-export function planSaveRole(
+export function planSaveRoleToConfig(
   server: ReplicationServer,
   master: Address | null,
   preconditions: readonly Condition[],
@@ -54,11 +54,11 @@ export function planSaveRole(
   // Warn if a running replica's configuration file names no master. The replica may have been started with --replicaof,
   // which overrides any edit to the file.
   const warnings =
-    getReplicaState(server) !== null && readSavedMaster(server) === ""
+    getReplicaState(server) !== null && getConfiguredMasterAddress(server) === ""
       ? [createMessage("redis-replication/warning.start-option", { member })]
       : [];
-  if (readSavedMaster(server) === address) return { warnings, goal: [saved] };
-  const edit = planRoleEdit(server, master);
+  if (getConfiguredMasterAddress(server) === address) return { warnings, goal: [saved] };
+  const edit = buildReplicaofFileEdit(server, master);
   const step = {
     title: describeSave(member, master),
     node,
@@ -83,7 +83,7 @@ export function canRewriteConfig(server: ReplicationServer): boolean {
 
 function describeSave(member: string, master: Address | null): Message {
   if (master === null) return createMessage("redis-replication/step.saveMaster", { member });
-  return master === fenceAddress
+  return master === fencingMasterAddress
     ? createMessage("redis-replication/step.saveFence", { member })
     : createMessage("redis-replication/step.saveReplica", { member, address: formatAddress(master) });
 }
@@ -102,7 +102,7 @@ function describeManualSave(member: string, master: Address | null): Message {
  * Plans a REPLICAOF step that points a server at the master. The replication link is awaited at the end of the
  * recovery, so that one slow resync does not delay the other servers.
  */
-export function planRepoint(server: ReplicationServer, master: ReplicationServer): PlanFragment {
+export function planReplicateFromMaster(server: ReplicationServer, master: ReplicationServer): PlanFragment {
   const facts = { member: server.member, master: master.member };
   const step: Step = {
     title: createMessage("redis-replication/step.repoint", facts),
@@ -117,9 +117,9 @@ export function planRepoint(server: ReplicationServer, master: ReplicationServer
   return { steps: [step], goal: [conditions.copies(facts)] };
 }
 
-export function planRepointAndSave(server: ReplicationServer, master: ReplicationServer): PlanFragment {
+export function planPersistentMasterChange(server: ReplicationServer, master: ReplicationServer): PlanFragment {
   const follows = conditions.follows({ member: server.member, master: master.member });
-  return joinPlanFragments(planRepoint(server, master), planSaveRole(server, getAnnouncedAddress(master), [follows]));
+  return joinPlanFragments(planReplicateFromMaster(server, master), planSaveRoleToConfig(server, getAnnouncedAddress(master), [follows]));
 }
 
 export function buildPromoteStep(server: ReplicationServer, preconditions: readonly Condition[]): Step {
@@ -137,7 +137,7 @@ export function buildPromoteStep(server: ReplicationServer, preconditions: reado
 }
 
 /** Returns the reason why `replica` could not replicate from `master`, or null. */
-export function checkCanFollow(replica: ReplicationServer, master: ReplicationServer): Message | null {
+export function checkCanReplicateFrom(replica: ReplicationServer, master: ReplicationServer): Message | null {
   const facts = { member: replica.member, master: master.member, address: master.memberConfig.settings.announced };
   const isUnreachable =
     master.announcedPing.kind !== "value" ||
@@ -170,7 +170,7 @@ function hasDirective({ config }: ReplicationServer, name: string): boolean | nu
 }
 
 /** Fails if the new master would reject writes because `followerCount` is below `min-replicas-to-write`. */
-export function checkEnoughFollowers(
+export function checkMinReplicasToWrite(
   { member, replicasNeeded }: ReplicationServer,
   followerCount: number,
 ): Message | null {

@@ -2,13 +2,13 @@ import { createMessage } from "../../../../contract/i18n/message";
 import type { Condition, RecoveryAction, Step } from "../../api/recovery";
 import { emptyPlannedSteps } from "../../shared/member-process";
 import { canPauseWrites } from "../../shared/redis-server/version";
-import { checkPromotable, listSuccessors } from "../candidates";
+import { findPromotionBlocker, listSwitchoverCandidates } from "../candidates";
 import { listUnmonitoredReplicas } from "../health";
 import {
   findReplicaInfoEntry,
   findServer,
   findSoleMaster,
-  listFollowers,
+  listDirectReplicas,
   listReplicas,
   type ReplicationSnapshot,
   type ReplicationServer,
@@ -19,16 +19,16 @@ import {
   buildPromoteStep,
   buildReplicaOfCall,
   canRewriteConfig,
-  checkCanFollow,
-  checkEnoughFollowers,
+  checkCanReplicateFrom,
+  checkMinReplicasToWrite,
   checkReadOnlyAsReplica,
   commandTimeoutMs,
   getAnnouncedAddress,
   joinPlanFragments,
-  planRepoint,
-  planRepointAndSave,
+  planReplicateFromMaster,
+  planPersistentMasterChange,
   resyncTimeoutMs,
-  planSaveRole,
+  planSaveRoleToConfig,
   type PlanFragment,
 } from "./steps";
 
@@ -52,11 +52,11 @@ export const switchoverAction: RecoveryAction<ReplicationSnapshot> = {
     ),
   targets: (snapshot) => {
     const master = findSoleMaster(snapshot)?.member;
-    return [...new Set([...listSuccessors(snapshot), ...listReplicas(snapshot)])].map((replica) => ({
+    return [...new Set([...listSwitchoverCandidates(snapshot), ...listReplicas(snapshot)])].map((replica) => ({
       target: replica.member,
       relieves: master,
       objections: collectBlockers(
-        checkPromotable(replica),
+        findPromotionBlocker(replica),
         checks.copies(snapshot, { member: replica.member, master: master ?? "" }) ??
           checks.near(snapshot, { member: replica.member, allowedBytes }),
       ),
@@ -66,7 +66,7 @@ export const switchoverAction: RecoveryAction<ReplicationSnapshot> = {
     const master = findSoleMaster(snapshot);
     const candidate = findServer(snapshot, target);
     if (master === null || candidate === null) return emptyPlannedSteps;
-    const others = listFollowers(snapshot, master).filter((replica) => replica !== candidate);
+    const others = listDirectReplicas(snapshot, master).filter((replica) => replica !== candidate);
     const assumptions = [
       conditions.noSentinel(),
       conditions.soleMaster(master.member),
@@ -80,15 +80,15 @@ export const switchoverAction: RecoveryAction<ReplicationSnapshot> = {
         {
           steps: [master, candidate].filter(canRewriteConfig).map((server) => buildRewriteCheck(server, assumptions)),
           objections: collectBlockers(
-            checkCanFollow(master, candidate),
+            checkCanReplicateFrom(master, candidate),
             checkReadOnlyAsReplica(master),
-            checkEnoughFollowers(candidate, others.length + 1),
+            checkMinReplicasToWrite(candidate, others.length + 1),
           ),
         },
         planFailoverCommand(snapshot, master, candidate, ready) ?? planWriteBlock(master, candidate, ready),
-        planSaveRole(candidate, null, [conditions.soleMaster(target)]),
-        planSaveRole(master, getAnnouncedAddress(candidate), [conditions.replica(master.member)]),
-        ...others.map((replica) => planRepointAndSave(replica, candidate)),
+        planSaveRoleToConfig(candidate, null, [conditions.soleMaster(target)]),
+        planSaveRoleToConfig(master, getAnnouncedAddress(candidate), [conditions.replica(master.member)]),
+        ...others.map((replica) => planPersistentMasterChange(replica, candidate)),
         {
           goal: [conditions.acceptsWrites(target), conditions.copies({ member: master.member, master: target })],
           warnings:
@@ -175,7 +175,7 @@ function planFailoverCommand(
     },
     // Point the old master at the new master's announced address, because FAILOVER used the address from INFO, which
     // may differ. The switchover cannot be rolled back after this step.
-    planRepoint(master, candidate),
+    planReplicateFromMaster(master, candidate),
   );
 }
 

@@ -1,6 +1,6 @@
 import type { FindingSubject } from "../../../../contract/model/health";
 import { createMessage } from "../../../../contract/i18n/message";
-import type { Detection, HealthRule } from "../../api/rules";
+import type { DetectedProblem, HealthRule } from "../../api/rules";
 import { isLoopback } from "../../shared/loopback";
 import { createMemberSubject } from "../../shared/redis-server/health";
 import {
@@ -19,11 +19,11 @@ import {
   type SentinelSnapshot,
 } from "../snapshot";
 
-export const clusterSubject: FindingSubject = { kind: "cluster" };
+export const clusterFindingSubject: FindingSubject = { kind: "cluster" };
 
 export type SentinelRule = HealthRule<SentinelSnapshot>;
 
-export type DetectionLevel = NonNullable<Detection["level"]>;
+export type FindingSeverity = NonNullable<DetectedProblem["level"]>;
 
 export const splitBrainRule: SentinelRule = {
   code: "redis-sentinel/SplitView",
@@ -35,7 +35,7 @@ export const splitBrainRule: SentinelRule = {
     const told = snapshot.told === null ? "?" : getServerNameByAddress(snapshot, snapshot.told.address);
     return [
       {
-        subject: clusterSubject,
+        subject: clusterFindingSubject,
         facts: { members: joinMemberNames(masters), told },
         evidence: masters.map(({ info }) => info.evidence.id),
       },
@@ -66,7 +66,7 @@ export const noMasterRule: SentinelRule = {
     ];
     return [
       {
-        subject: clusterSubject,
+        subject: clusterFindingSubject,
         facts: { gone: joinMemberNames(snapshot.data.filter(isServerDown)) },
         evidence: snapshot.data.flatMap(listServerEvidence),
         ...(unreachable.length > 0 && {
@@ -91,7 +91,7 @@ export const masterOnLoopbackRule: SentinelRule = {
   find: ({ told, data, sentinels }) => {
     const isShared = new Set([...data, ...sentinels].map(({ node }) => node)).size > 1;
     if (told === null || !isShared || !isLoopback(told.address.replace(/:\d+$/, ""))) return [];
-    return [{ subject: clusterSubject, facts: { address: told.address }, evidence: [told.by.master.evidence.id] }];
+    return [{ subject: clusterFindingSubject, facts: { address: told.address }, evidence: [told.by.master.evidence.id] }];
   },
 };
 

@@ -1,8 +1,8 @@
 import { createMessage } from "../../../../contract/i18n/message";
-import type { Detection } from "../../api/rules";
+import type { DetectedProblem } from "../../api/rules";
 import { getMetricNumber } from "../../shared/metric-values";
 import { createMemberSubject } from "../../shared/redis-server/health";
-import { detectLag, detectLinkDown } from "../../shared/redis-server/replica-health";
+import { detectReplicaLag, detectReplicationLinkDown } from "../../shared/redis-server/replica-health";
 import { isServerStateUnknown, joinMemberNames, getReplicationInfo } from "../../shared/redis-server/server";
 import { getReplicaLagMetric } from "../members";
 import {
@@ -12,14 +12,14 @@ import {
   getServerNameByAddress,
   listReplicas,
   getReplicationSource,
-  type DataServer,
+  type RedisDataServer,
   type SentinelSnapshot,
 } from "../snapshot";
-import { clusterSubject, type SentinelRule } from "./master";
+import { clusterFindingSubject, type SentinelRule } from "./master";
 
 function detectPerReplica(
-  detect: (server: DataServer, snapshot: SentinelSnapshot) => Omit<Detection, "subject" | "evidence"> | null,
-): (snapshot: SentinelSnapshot) => readonly Detection[] {
+  detect: (server: RedisDataServer, snapshot: SentinelSnapshot) => Omit<DetectedProblem, "subject" | "evidence"> | null,
+): (snapshot: SentinelSnapshot) => readonly DetectedProblem[] {
   return (snapshot) =>
     listReplicas(snapshot).flatMap((server) => {
       const detected = detect(server, snapshot);
@@ -56,7 +56,7 @@ export const replicaLinkDownRule: SentinelRule = {
   code: "redis-sentinel/ReplicaLinkDown",
   level: "degraded",
   find: detectPerReplica((server, snapshot) =>
-    detectLinkDown("redis-sentinel", server, getServerNameByAddress(snapshot, getReplicationSource(server) ?? "?")),
+    detectReplicationLinkDown("redis-sentinel", server, getServerNameByAddress(snapshot, getReplicationSource(server) ?? "?")),
   ),
 };
 
@@ -64,11 +64,11 @@ export const replicaLaggingRule: SentinelRule = {
   code: "redis-sentinel/ReplicaLagging",
   level: "watch",
   find: detectPerReplica((server, snapshot) =>
-    detectLag("redis-sentinel", server, getMetricNumber(getReplicaLagMetric(snapshot, server))),
+    detectReplicaLag("redis-sentinel", server, getMetricNumber(getReplicaLagMetric(snapshot, server))),
   ),
 };
 
-function hasLostLink(server: DataServer): boolean {
+function hasLostLink(server: RedisDataServer): boolean {
   const replication = getReplicationInfo(server);
   return replication?.role === "replica" && !replication.isLinkUp;
 }
@@ -84,7 +84,7 @@ export const noPromotableReplicaRule: SentinelRule = {
     const unreachable = [...snapshot.data, ...requiredSentinels].filter(isServerStateUnknown);
     return [
       {
-        subject: clusterSubject,
+        subject: clusterFindingSubject,
         facts: { replicas: joinMemberNames(listReplicas(snapshot)) },
         evidence: snapshot.data.map(({ info }) => info.evidence.id),
         ...(unreachable.length > 0 && {

@@ -1,6 +1,6 @@
 import { createMessage, type MessageParam } from "../../../../contract/i18n/message";
-import type { Detection, TentativeDetection } from "../../api/rules";
-import { createPartialReadRule } from "../../shared/member-rule";
+import type { DetectedProblem, PossiblyUnconfirmedProblem } from "../../api/rules";
+import { createFailedReadingRule } from "../../shared/member-rule";
 import { createMemberSubject } from "../../shared/redis-server/health";
 import {
   listServerEvidence,
@@ -20,7 +20,7 @@ import {
   type Sentinel,
   type SentinelSnapshot,
 } from "../snapshot";
-import { clusterSubject, type SentinelRule, type DetectionLevel, isFailoverInProgress } from "./master";
+import { clusterFindingSubject, type SentinelRule, type FindingSeverity, isFailoverInProgress } from "./master";
 
 /** Reports sentinels that disagree on the master's address or configuration epoch. */
 export const sentinelsDisagreeRule: SentinelRule = {
@@ -41,7 +41,7 @@ export const sentinelsDisagreeRule: SentinelRule = {
     const leading = told.find(({ one }) => one === snapshot.told?.by);
     return [
       {
-        subject: clusterSubject,
+        subject: clusterFindingSubject,
         facts: {
           odd: joinMemberNames(told.filter(({ says }) => says !== leading?.says).map(({ one }) => one)),
           leading: leading?.one.member ?? "?",
@@ -74,7 +74,7 @@ export const missingSentinelPeersRule: SentinelRule = {
       (one) => (getServerInfo(one)?.uptimeSeconds ?? 0) > peerDiscoverySeconds,
     );
     const others = establishedSentinels.length - 1;
-    return establishedSentinels.flatMap((one): readonly Detection[] => {
+    return establishedSentinels.flatMap((one): readonly DetectedProblem[] => {
       const known = one.master.kind === "value" ? one.master.value.otherSentinelCount : others;
       if (known >= others) return [];
       return [
@@ -112,14 +112,14 @@ export function createMasterDownRule(
         count: seen.length,
         next: `redis-sentinel/down.${isServing ? "serves" : "silent"}`,
       };
-      return [{ subject: clusterSubject, facts, evidence: seen.map(({ master }) => master.evidence.id) }];
+      return [{ subject: clusterFindingSubject, facts, evidence: seen.map(({ master }) => master.evidence.id) }];
     },
   };
 }
 
 function createPerSentinelRule(
   code: SentinelRule["code"],
-  level: DetectionLevel,
+  level: FindingSeverity,
   detect: (one: Sentinel) => Readonly<Record<string, MessageParam>> | null,
   evidence: (one: Sentinel) => string,
 ): SentinelRule {
@@ -127,7 +127,7 @@ function createPerSentinelRule(
     code,
     level,
     find: ({ sentinels }) =>
-      sentinels.flatMap((one): readonly Detection[] => {
+      sentinels.flatMap((one): readonly DetectedProblem[] => {
         const facts = detect(one);
         return facts === null
           ? []
@@ -145,8 +145,8 @@ export const noQuorumRule: SentinelRule = {
   level: "critical",
   find: (snapshot) => {
     const unreachable = snapshot.sentinels.filter(isServerStateUnknown);
-    const isElsewhere = listActiveSentinels(snapshot).some(hasFailoverQuorum);
-    return snapshot.sentinels.flatMap((one): readonly TentativeDetection[] => {
+    const otherSentinelHasQuorum = listActiveSentinels(snapshot).some(hasFailoverQuorum);
+    return snapshot.sentinels.flatMap((one): readonly PossiblyUnconfirmedProblem[] => {
       if (one.quorum.kind !== "value" || hasFailoverQuorum(one)) return [];
       const { lacksQuorum, lacksMajority, usableCount } = one.quorum.value;
       const what = lacksQuorum && lacksMajority ? "both" : lacksQuorum ? "quorum" : "majority";
@@ -160,7 +160,7 @@ export const noQuorumRule: SentinelRule = {
             ...buildQuorumRemedy(snapshot, one, usableCount),
           },
           evidence: [one.quorum.evidence.id],
-          ...(isElsewhere && { level: "degraded" }),
+          ...(otherSentinelHasQuorum && { level: "degraded" }),
           ...(isQuorumUnknown(snapshot) && {
             cannotTell: createMessage("redis-sentinel/not-all-seen", { members: joinMemberNames(unreachable) }),
           }),
@@ -208,7 +208,7 @@ interface StaleSentinelEntry {
   readonly by: readonly Sentinel[];
 }
 
-export function listStaleEntries(snapshot: SentinelSnapshot): readonly StaleSentinelEntry[] {
+export function listDeadMembersInSentinels(snapshot: SentinelSnapshot): readonly StaleSentinelEntry[] {
   const staleEntries = new Map<string, { kind: StaleSentinelEntry["kind"]; by: Sentinel[] }>();
   const add = (kind: StaleSentinelEntry["kind"], address: string, by: Sentinel): void => {
     const entry = staleEntries.get(address) ?? { kind, by: [] };
@@ -234,11 +234,11 @@ export function getMemberNameByAddress(snapshot: SentinelSnapshot, address: stri
   return sentinel?.member ?? getServerNameByAddress(snapshot, address);
 }
 
-export const staleEntryRule: SentinelRule = {
+export const deadMemberStillListedRule: SentinelRule = {
   code: "redis-sentinel/GhostCounted",
   level: "watch",
   find: (snapshot) =>
-    listStaleEntries(snapshot).map(({ kind, address, by }) => ({
+    listDeadMembersInSentinels(snapshot).map(({ kind, address, by }) => ({
       subject: { kind: "object", object: address, member: getMemberNameByAddress(snapshot, address) },
       facts: {
         name: getMemberNameByAddress(snapshot, address),
@@ -249,7 +249,7 @@ export const staleEntryRule: SentinelRule = {
     })),
 };
 
-export const nodePartlyReadRule = createPartialReadRule<SentinelSnapshot>(
+export const incompleteSentinelReadingsRule = createFailedReadingRule<SentinelSnapshot>(
   "redis-sentinel/NodePartlyRead",
   ({ sentinels }) =>
     sentinels
@@ -269,7 +269,7 @@ export const noActiveSentinelRule: SentinelRule = {
     const unreachable = snapshot.sentinels.filter(isServerStateUnknown);
     return [
       {
-        subject: clusterSubject,
+        subject: clusterFindingSubject,
         facts: { gone: joinMemberNames(snapshot.sentinels.filter(isServerDown)) },
         evidence: snapshot.sentinels.flatMap(listServerEvidence),
         ...(unreachable.length > 0 && {

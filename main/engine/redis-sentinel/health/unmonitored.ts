@@ -1,15 +1,15 @@
 import { formatAddress } from "../../shared/redis-server/address";
 import { isServerDown, getReplicationInfo } from "../../shared/redis-server/server";
-import { createUnmonitoredRule, type UnmonitoredMember } from "../../shared/unmonitored";
+import { createUnmonitoredMemberRule, type UnmonitoredMember } from "../../shared/unmonitored";
 import {
   findDataServerByAddress,
   getReplicationSource,
-  type DataServer,
+  type RedisDataServer,
   type Sentinel,
   type SentinelSnapshot,
 } from "../snapshot";
 
-export const memberNotMonitoredRule = createUnmonitoredRule<SentinelSnapshot>((snapshot) => {
+export const memberNotMonitoredRule = createUnmonitoredMemberRule<SentinelSnapshot>((snapshot) => {
   const members = [
     ...snapshot.sentinels.flatMap((sentinel) => listUnknownServers(snapshot, sentinel)),
     ...snapshot.sentinels.flatMap((sentinel) => listUnknownSentinels(snapshot, sentinel)),
@@ -23,7 +23,7 @@ function toUnmonitoredMember(address: string, evidence: string): UnmonitoredMemb
 }
 
 /**
- * Returns true unless a sentinel flags the member as down. Members that are down are reported by `staleEntryRule`
+ * Returns true unless a sentinel flags the member as down. Members that are down are reported by `deadMemberStillListedRule`
  * instead.
  */
 function isUp({ flags }: { readonly flags: readonly string[] }): boolean {
@@ -57,7 +57,7 @@ function listUnknownSentinels(snapshot: SentinelSnapshot, { sentinels }: Sentine
  * Lists a server's replicas that Evenkeel does not monitor. It uses the server's INFO output, because Sentinel takes up
  * to ten seconds to list a new replica and never lists a chained one.
  */
-function listUnknownReplicas(snapshot: SentinelSnapshot, server: DataServer): readonly UnmonitoredMember[] {
+function listUnknownReplicas(snapshot: SentinelSnapshot, server: RedisDataServer): readonly UnmonitoredMember[] {
   const listed = (getReplicationInfo(server)?.replicas ?? []).map(formatAddress);
   const possibleFollowers = snapshot.data.filter(
     (one) =>

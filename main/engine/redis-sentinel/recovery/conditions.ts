@@ -1,5 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import { defineConditions, type MemberParams } from "../../shared/conditions";
+import { defineConditions, type MemberConditionParams } from "../../shared/conditions";
 import { getMetricNumber } from "../../shared/metric-values";
 import {
   getServerInfo,
@@ -22,7 +22,7 @@ import {
   getReplicationSource,
   listActiveSentinels,
   hasPromotableReplica,
-  type DataServer,
+  type RedisDataServer,
   type Sentinel,
   type SentinelSnapshot,
 } from "../snapshot";
@@ -40,14 +40,14 @@ export const {
   judges: redisSentinelEvaluators,
 } = defineConditions<SentinelSnapshot>("redis-sentinel")({
   ...createRedisServerChecks<SentinelSnapshot>("redis-sentinel", findSentinelMember),
-  soleMaster: (now, { member }: MemberParams) => checkIsSoleMaster(now, member),
+  soleMaster: (now, { member }: MemberConditionParams) => checkIsSoleMaster(now, member),
   noMaster: (now) => {
     const masters = listMasters(now);
     return masters.length === 0
       ? null
       : createMessage("redis-sentinel/masters-are", { members: joinMemberNames(masters) });
   },
-  anotherMaster: (now, { member }: MemberParams) =>
+  anotherMaster: (now, { member }: MemberConditionParams) =>
     listMasters(now).some((one) => one.member !== member)
       ? null
       : createMessage("redis-sentinel/no-other-master", { member }),
@@ -61,40 +61,40 @@ export const {
       ? null
       : createMessage("redis-sentinel/down-after-differs", { member: tooSensitive.member });
   },
-  downAfter: (now, { member, ms }: MemberParams & { readonly ms: string }) => {
+  downAfter: (now, { member, ms }: MemberConditionParams & { readonly ms: string }) => {
     const master = findSentinel(now, member)?.master;
     return master?.kind === "value" && String(master.value.downAfterMs) === ms
       ? null
       : createMessage("redis-sentinel/down-after-differs", { member });
   },
-  mayResume: (now, { member }: MemberParams) =>
+  mayResume: (now, { member }: MemberConditionParams) =>
     listReplicas(now).some((replica) => replica.member === member)
       ? null
       : (checkIsSoleMaster(now, member) ?? checkSentinelsAgree(now, member) ?? checkSentinelsIdle(now)),
-  promotable: (now, { member }: MemberParams) => {
+  promotable: (now, { member }: MemberConditionParams) => {
     const sentinel = findSentinel(now, member);
     return sentinel !== null && hasPromotableReplica(now, sentinel)
       ? null
       : createMessage("redis-sentinel/promotes-nobody", { member });
   },
-  agree: (now, { member }: MemberParams) => checkSentinelsAgree(now, member),
+  agree: (now, { member }: MemberConditionParams) => checkSentinelsAgree(now, member),
   noVotes: (now) => checkNoSentinelQuorum(now),
   calm: (now) => checkSentinelsIdle(now),
-  candidatesSeen: (now) => checkCandidatesReachable(now),
-  unheard: (now, { member }: MemberParams) => checkSentinelsLostMaster(now, member),
-  movedOn: (now, { member, configEpoch }: MemberParams & { readonly configEpoch: number }) =>
+  candidatesSeen: (now) => checkPromotionCandidatesReachable(now),
+  unheard: (now, { member }: MemberConditionParams) => checkNoSentinelReachesMaster(now, member),
+  movedOn: (now, { member, configEpoch }: MemberConditionParams & { readonly configEpoch: number }) =>
     checkFailoverComplete(now, member, configEpoch),
-  demoted: (now, { member }: MemberParams) => {
+  demoted: (now, { member }: MemberConditionParams) => {
     const one = findSentinelMember(now, member);
     const replication = one === null ? null : getReplicationInfo(one);
     return replication?.role === "replica" && replication.isLinkUp
       ? null
       : createMessage("redis-sentinel/not-demoted", { member });
   },
-  copies: (now, { member, master }: MemberParams & { readonly master: string }) =>
+  copies: (now, { member, master }: MemberConditionParams & { readonly master: string }) =>
     checkReplicatesFrom(now, member, master),
   allCopy: (now) => checkDeploymentHealthy(now),
-  countsOnly: (now, { member, sentinels, replicas }: MemberParams & MemberCountParams) => {
+  countsOnly: (now, { member, sentinels, replicas }: MemberConditionParams & MemberCountParams) => {
     const one = findSentinel(now, member);
     const counted = one?.master.kind === "value" ? one.master.value : null;
     const counts = {
@@ -105,13 +105,13 @@ export const {
       ? null
       : createMessage("redis-sentinel/counts-other", { member, ...counts });
   },
-  watchedFor: (now, { member, neededMs }: MemberParams & { readonly neededMs: number }) => {
+  watchedFor: (now, { member, neededMs }: MemberConditionParams & { readonly neededMs: number }) => {
     const one = findSentinel(now, member);
     const times = one?.replicas.kind === "value" ? one.replicas.value.map(({ knownForMs }) => knownForMs) : [];
     const knownForMs = times.length === 0 ? 0 : Math.min(...times);
     return knownForMs >= neededMs ? null : createMessage("redis-sentinel/watched-lately", { member, knownForMs });
   },
-  watches: (now, { member }: MemberParams) =>
+  watches: (now, { member }: MemberConditionParams) =>
     listActiveSentinels(now).some((one) => one.member === member)
       ? null
       : createMessage("redis-sentinel/does-not-watch", { member }),
@@ -134,7 +134,7 @@ function checkDeploymentHealthy(now: SentinelSnapshot): Message | null {
     if (!listActiveSentinels(now).includes(one)) return createMessage("redis-sentinel/does-not-watch", { member });
     const connected =
       one.replicas.kind === "value" ? one.replicas.value.filter(({ flags }) => hasNoDownFlag(flags)) : [];
-    const isListedAsConnected = (replica: DataServer): boolean =>
+    const isListedAsConnected = (replica: RedisDataServer): boolean =>
       connected.some(({ runId }) => runId === getServerInfo(replica)?.runId);
     const disconnected = listReplicas(now).filter((replica) => !isListedAsConnected(replica));
     return disconnected.length === 0
@@ -171,7 +171,7 @@ export function checkPreferredReplicaLag(now: SentinelSnapshot, allowedBytes: nu
       getReplicaPriority(one) === lowest && (getMetricNumber(getReplicaLagMetric(now, one)) ?? Infinity) > allowedBytes,
   );
   // A disconnected replica with a better priority also counts as behind, because Sentinel may still promote it.
-  const behind = [...lagging, ...listSentinelCandidates(now).filter((one) => getReplicaPriority(one) < lowest)];
+  const behind = [...lagging, ...listSentinelPromotionCandidates(now).filter((one) => getReplicaPriority(one) < lowest)];
   return behind.length === 0
     ? null
     : createMessage("redis-sentinel/preferred-behind", { members: joinMemberNames(behind) });
@@ -203,20 +203,20 @@ export function checkReplicaAcks(now: SentinelSnapshot): Message | null {
 }
 
 /** Lists the replicas that Sentinel might promote, whatever the state of their links, in its order of preference. */
-export function listSentinelCandidates(now: SentinelSnapshot): readonly DataServer[] {
+export function listSentinelPromotionCandidates(now: SentinelSnapshot): readonly RedisDataServer[] {
   return listReplicas(now)
     .filter((one) => getReplicaPriority(one) !== 0 && isKnownToSentinels(now, one) !== false)
     .toSorted(
       (one, other) =>
-        getReplicaPriority(one) - getReplicaPriority(other) || getOffsetBytes(other) - getOffsetBytes(one),
+        getReplicaPriority(one) - getReplicaPriority(other) || getReplicationOffsetBytes(other) - getReplicationOffsetBytes(one),
     );
 }
 
-export function getOffsetBytes(one: DataServer): number {
+export function getReplicationOffsetBytes(one: RedisDataServer): number {
   return getReplicationInfo(one)?.offsetBytes ?? 0;
 }
 
-export function getReplicaPriority(one: DataServer): number {
+export function getReplicaPriority(one: RedisDataServer): number {
   const replication = getReplicationInfo(one);
   return replication?.role === "replica" ? replication.priority : Infinity;
 }
@@ -241,7 +241,7 @@ export function checkSentinelsAgree(now: SentinelSnapshot, member: string): Mess
  * Fails if a sentinel is connected to a replica that Evenkeel cannot read. The sentinel might promote it, and Evenkeel
  * could not verify the result.
  */
-export function checkCandidatesReachable(now: SentinelSnapshot): Message | null {
+export function checkPromotionCandidatesReachable(now: SentinelSnapshot): Message | null {
   const connected = listActiveSentinels(now).flatMap(({ replicas }) =>
     replicas.kind === "value"
       ? replicas.value.filter(({ flags, priority }) => hasNoDownFlag(flags) && priority !== 0)
@@ -264,7 +264,7 @@ function hasNoDownFlag(flags: readonly string[]): boolean {
  * Fails if a sentinel is still connected to this master, which means that Evenkeel is polling the wrong address or the
  * master has returned.
  */
-export function checkSentinelsLostMaster(now: SentinelSnapshot, member: string): Message | null {
+export function checkNoSentinelReachesMaster(now: SentinelSnapshot, member: string): Message | null {
   const one = listActiveSentinels(now).find(
     ({ master }) =>
       master.kind === "value" &&

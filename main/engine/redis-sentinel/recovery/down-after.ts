@@ -1,6 +1,6 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RedisCall } from "../../../probe/probe";
-import type { Condition, StepEffect, Step } from "../../api/recovery";
+import type { Condition, RecoveryStepCommand, Step } from "../../api/recovery";
 import { parseAddress } from "../../shared/redis-server/address";
 import { getRedisLogin } from "../../shared/redis-server/settings";
 import { listActiveSentinels, type Sentinel, type SentinelSnapshot } from "../snapshot";
@@ -11,7 +11,7 @@ const marginMs = 5_000;
 const raisedMs = 60_000;
 const deadlineMs = 20_000;
 
-export interface DownAfterChange {
+export interface DownAfterTimeoutSteps {
   readonly raise: readonly Step[];
   readonly restore: readonly Step[];
   readonly warnings: readonly Message[];
@@ -28,12 +28,12 @@ export interface DownAfterChange {
  * commands are sent from the host of `coordinator`, so that a lost SSH connection to another host cannot prevent the
  * restore.
  */
-export function planDownAfterChange(
+export function planDownAfterTimeoutIncrease(
   snapshot: SentinelSnapshot,
   coordinator: Sentinel,
   pauseMs: number,
   preconditions: readonly Condition[],
-): DownAfterChange {
+): DownAfterTimeoutSteps {
   const neededMs = pauseMs + marginMs;
   const unchanged = {
     raise: [],
@@ -60,7 +60,7 @@ export function planDownAfterChange(
   });
   if (peers.length !== watching.length - 1 || peerValues.includes(null))
     return { ...unchanged, objections: [createMessage("redis-sentinel/down-after-unchangeable", { neededMs })] };
-  const buildEffect = (choose: (savedMs: number) => number): StepEffect => ({
+  const buildEffect = (choose: (savedMs: number) => number): RecoveryStepCommand => ({
     kind: "calls",
     calls: [
       buildSetCall(coordinator, null, choose(getDownAfterMs(coordinator))),

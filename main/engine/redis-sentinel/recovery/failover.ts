@@ -3,7 +3,7 @@ import type { RedisCall } from "../../../probe/probe";
 import type { RecoveryAction, Step } from "../../api/recovery";
 import { assessUnreadableReplicas } from "../../shared/unreadable-replicas";
 import { planMemberFencing } from "../../shared/fencing";
-import { listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
+import { listCurrentRoleConditions, emptyPlannedSteps } from "../../shared/member-process";
 import { getServerInfo, isServerDown, isServerStateUnknown, joinMemberNames } from "../../shared/redis-server/server";
 import { getRedisLogin } from "../../shared/redis-server/settings";
 import {
@@ -13,7 +13,7 @@ import {
   listReplicas,
   findSoleMaster,
   listActiveSentinels,
-  type DataServer,
+  type RedisDataServer,
   type Sentinel,
   type SentinelSnapshot,
 } from "../snapshot";
@@ -23,16 +23,16 @@ import {
   conditions,
   checkPreferredReplicaLag,
   checkSentinelsIdle,
-  getOffsetBytes,
+  getReplicationOffsetBytes,
   getReplicaPriority,
-  listSentinelCandidates,
-  checkSentinelsLostMaster,
-  checkCandidatesReachable,
+  listSentinelPromotionCandidates,
+  checkNoSentinelReachesMaster,
+  checkPromotionCandidatesReachable,
   checkNoSentinelQuorum,
 } from "./conditions";
 import { splitHostAndPort } from "./replica";
 import { canPauseWrites } from "../../shared/redis-server/version";
-import { planDownAfterChange } from "./down-after";
+import { planDownAfterTimeoutIncrease } from "./down-after";
 
 /** The maximum lag of the replica to promote. Sentinel does not wait for it to catch up. */
 const maxFailoverLagBytes = 1 << 20;
@@ -70,7 +70,7 @@ export const sentinelFailoverAction: RecoveryAction<SentinelSnapshot> = {
       checkSentinelsAgree(snapshot, master.member),
       checkSentinelsIdle(snapshot),
       checkPreferredReplicaLag(snapshot, maxFailoverLagBytes),
-      checkCandidatesReachable(snapshot),
+      checkPromotionCandidatesReachable(snapshot),
       checkReplicaAcks(snapshot),
     ].filter((reason) => reason !== null);
   },
@@ -116,7 +116,7 @@ export const sentinelFailoverAction: RecoveryAction<SentinelSnapshot> = {
     // If the sentinel is on the master's host, writes are paused twice: for the catch-up and again for the failover.
     // The first pause is then shorter, so that the total stays within `holdMs`.
     const firstHoldMs = isOnMasterHost ? catchUpTimeoutMs : holdMs;
-    const downAfter = planDownAfterChange(snapshot, coordinator, holdMs, isSafe);
+    const downAfter = planDownAfterTimeoutIncrease(snapshot, coordinator, holdMs, isSafe);
     return {
       objections: downAfter.objections,
       steps: [
@@ -184,12 +184,12 @@ export const sentinelFailoverAction: RecoveryAction<SentinelSnapshot> = {
   },
 };
 
-function buildPauseCommand(master: DataServer, forMs: number): RedisCall {
+function buildPauseCommand(master: RedisDataServer, forMs: number): RedisCall {
   const command = ["CLIENT", ...(forMs === 0 ? ["UNPAUSE"] : ["PAUSE", String(forMs), "WRITE"])] as const;
   return { kind: "redis", login: getRedisLogin(master.memberConfig), command };
 }
 
-function buildReplicaOfCommand(master: DataServer, next: DataServer): RedisCall {
+function buildReplicaOfCommand(master: RedisDataServer, next: RedisDataServer): RedisCall {
   return {
     kind: "redis",
     login: getRedisLogin(master.memberConfig),
@@ -201,7 +201,7 @@ function buildReplicaOfCommand(master: DataServer, next: DataServer): RedisCall 
  * Predicts which replica the sentinels would promote. They compare priority first, and only then offsets, which are a
  * few seconds old.
  */
-function predictPromotedReplica(snapshot: SentinelSnapshot): DataServer | null {
+function predictPromotedReplica(snapshot: SentinelSnapshot): RedisDataServer | null {
   const fit = snapshot.data.filter((one) => isPromotableReplica(snapshot, one));
   return [...fit].sort((one, other) => getReplicaPriority(one) - getReplicaPriority(other))[0] ?? null;
 }
@@ -276,7 +276,7 @@ export const emergencyFailoverAction: RecoveryAction<SentinelSnapshot> = {
         ...warnOfTooFewReplicas(snapshot),
         ...down.warnings,
       ],
-      assumptions: listRoleAssumptions("redis-sentinel", [lost]),
+      assumptions: listCurrentRoleConditions("redis-sentinel", [lost]),
       goal: [moved, ...down.goal],
       watchMs: down.watchMs,
     };
@@ -288,7 +288,7 @@ export const emergencyFailoverAction: RecoveryAction<SentinelSnapshot> = {
  * compares priority before offset.
  */
 function warnOfReplicasAhead(snapshot: SentinelSnapshot): readonly Message[] {
-  const candidates = listSentinelCandidates(snapshot);
+  const candidates = listSentinelPromotionCandidates(snapshot);
   // Check both Sentinel's first choice and the first replica that is still eligible, because Sentinel skips a replica
   // whose link has been down for too long.
   const choices = new Set([candidates[0], candidates.find((one) => isPromotableReplica(snapshot, one))]);
@@ -299,7 +299,7 @@ function warnOfReplicasAhead(snapshot: SentinelSnapshot): readonly Message[] {
         const facts = {
           member: chosen.member,
           other: other.member,
-          bytes: getOffsetBytes(other) - getOffsetBytes(chosen),
+          bytes: getReplicationOffsetBytes(other) - getReplicationOffsetBytes(chosen),
         };
         return facts.bytes > 0 ? [createMessage("redis-sentinel/warning.passes-over", facts)] : [];
       }),
@@ -322,13 +322,13 @@ function warnOfTooFewReplicas(snapshot: SentinelSnapshot): readonly Message[] {
  * Returns the reasons why the master cannot be treated as down. Its host must confirm that it is stopped or hung, and
  * no sentinel may be in contact with it.
  */
-function listMasterDownBlockers(snapshot: SentinelSnapshot, lost: DataServer): readonly Message[] {
+function listMasterDownBlockers(snapshot: SentinelSnapshot, lost: RedisDataServer): readonly Message[] {
   if (!isServerDown(lost)) return [createMessage("redis-sentinel/not-proven-stopped", { member: lost.member })];
-  const heard = checkSentinelsLostMaster(snapshot, lost.member);
-  return heard === null ? [] : [heard];
+  const blocker = checkNoSentinelReachesMaster(snapshot, lost.member);
+  return blocker === null ? [] : [blocker];
 }
 
-function findAdvertisedMaster(snapshot: SentinelSnapshot): DataServer | null {
+function findAdvertisedMaster(snapshot: SentinelSnapshot): RedisDataServer | null {
   return snapshot.told === null ? null : findDataServerByAddress(snapshot, snapshot.told.address);
 }
 

@@ -4,12 +4,12 @@ import { planMemberFencing } from "../../shared/fencing";
 import { isServerDown, isServerStateUnknown, joinMemberNames } from "../../shared/redis-server/server";
 import { getRedisLogin } from "../../shared/redis-server/settings";
 import { emptyPlannedSteps } from "../../shared/member-process";
-import { listStaleEntries, getMemberNameByAddress } from "../health/sentinels";
+import { listDeadMembersInSentinels, getMemberNameByAddress } from "../health/sentinels";
 import {
   findDataServerByAddress,
   findSoleMaster,
   listActiveSentinels,
-  type DataServer,
+  type RedisDataServer,
   type SentinelSnapshot,
 } from "../snapshot";
 import { checkSentinelsAgree, conditions, checkSentinelsIdle } from "./conditions";
@@ -31,13 +31,13 @@ const rediscoveryMs = 90_000;
  * first, because the sentinels would no longer demote a removed server that returned as a master. A hung server blocks
  * the action, because it may resume.
  */
-export const forgetStaleEntriesAction: RecoveryAction<SentinelSnapshot> = {
+export const removeDeadMembersAction: RecoveryAction<SentinelSnapshot> = {
   action: "redis-sentinel/forget-dead",
   risk: "R2",
   answers: ["redis-sentinel/GhostCounted"],
   verifyWithinMs: 60_000,
   objections: (snapshot) => {
-    const staleEntries = listStaleEntries(snapshot);
+    const staleEntries = listDeadMembersInSentinels(snapshot);
     if (staleEntries.length === 0) return [createMessage("redis-sentinel/nobody-dead")];
     const master = findSoleMaster(snapshot);
     if (master === null) return [createMessage("redis-sentinel/no-sole-master")];
@@ -62,7 +62,7 @@ export const forgetStaleEntriesAction: RecoveryAction<SentinelSnapshot> = {
     ].filter((reason) => reason !== null);
   },
   targets: (snapshot) =>
-    listStaleEntries(snapshot).length === 0 ? [] : [{ target: allStaleEntriesTarget, objections: [] }],
+    listDeadMembersInSentinels(snapshot).length === 0 ? [] : [{ target: allStaleEntriesTarget, objections: [] }],
   plan: (snapshot) => {
     const master = findSoleMaster(snapshot);
     const watching = listActiveSentinels(snapshot);
@@ -71,7 +71,7 @@ export const forgetStaleEntriesAction: RecoveryAction<SentinelSnapshot> = {
     const counts = watching.map(({ member }) =>
       conditions.countsOnly({ member, sentinels: watching.length, replicas }),
     );
-    const dead = listStaleEntries(snapshot).filter(({ kind }) => kind === "replica");
+    const dead = listDeadMembersInSentinels(snapshot).filter(({ kind }) => kind === "replica");
     const dataWarnings =
       dead.length === 0
         ? []
@@ -83,7 +83,7 @@ export const forgetStaleEntriesAction: RecoveryAction<SentinelSnapshot> = {
           ];
     const down = listDeadDataServers(snapshot).map((one) => planMemberFencing("redis-sentinel", one));
     const fencedConditions = down.flatMap(({ goal }) => goal);
-    const names = listStaleEntries(snapshot).map(({ address }) => getMemberNameByAddress(snapshot, address));
+    const names = listDeadMembersInSentinels(snapshot).map(({ address }) => getMemberNameByAddress(snapshot, address));
     const resets = watching.map((one, at): Step => ({
       title: createMessage("redis-sentinel/step.reset", {
         member: one.member,
@@ -128,14 +128,14 @@ export const forgetStaleEntriesAction: RecoveryAction<SentinelSnapshot> = {
 };
 
 /** Lists the data servers that the sentinels flag as down and that their hosts confirm are down. */
-function listDeadDataServers(snapshot: SentinelSnapshot): readonly DataServer[] {
-  const addresses = listStaleEntries(snapshot).map(({ address }) => address);
+function listDeadDataServers(snapshot: SentinelSnapshot): readonly RedisDataServer[] {
+  const addresses = listDeadMembersInSentinels(snapshot).map(({ address }) => address);
   return snapshot.data.filter(
     (one) => isServerDown(one) && addresses.some((address) => findDataServerByAddress(snapshot, address) === one),
   );
 }
 
-function countServingReplicas({ data }: SentinelSnapshot, master: DataServer): number {
+function countServingReplicas({ data }: SentinelSnapshot, master: RedisDataServer): number {
   return data.filter((one) => one !== master && one.memberState.kind === "serving").length;
 }
 
@@ -144,7 +144,7 @@ function countServingReplicas({ data }: SentinelSnapshot, master: DataServer): n
  * two.
  */
 function checkNoStaleEntryServing(snapshot: SentinelSnapshot): Message | null {
-  const names = new Set(listStaleEntries(snapshot).map(({ address }) => getMemberNameByAddress(snapshot, address)));
+  const names = new Set(listDeadMembersInSentinels(snapshot).map(({ address }) => getMemberNameByAddress(snapshot, address)));
   const serving = snapshot.members.filter(
     ({ member, memberState }) => memberState.kind === "serving" && names.has(member),
   );

@@ -9,7 +9,7 @@ import {
   listReplicas,
   findSoleMaster,
   getReplicationSource,
-  type DataServer,
+  type RedisDataServer,
   type SentinelSnapshot,
 } from "../snapshot";
 import { checkSentinelsAgree, conditions, checkSentinelsIdle } from "./conditions";
@@ -40,7 +40,7 @@ export const repointReplicaAction: RecoveryAction<SentinelSnapshot> = {
     if (master === null || replica === undefined || before === null || told === null) return emptyPlannedSteps;
     return {
       steps: [
-        buildRepointStep(replica, master, told.address, [
+        buildReplicaOfStep(replica, master, told.address, [
           conditions.soleMaster(master.member),
           conditions.agree(master.member),
           conditions.calm(),
@@ -63,9 +63,9 @@ export const repointReplicaAction: RecoveryAction<SentinelSnapshot> = {
  * Builds the REPLICAOF step that makes a server replicate from `master`. `address` is the master's address as the
  * sentinels advertise it.
  */
-export function buildRepointStep(
-  { member, node, memberConfig }: DataServer,
-  master: DataServer,
+export function buildReplicaOfStep(
+  { member, node, memberConfig }: RedisDataServer,
+  master: RedisDataServer,
   address: string,
   preconditions: readonly Condition[],
 ): Step {
@@ -82,7 +82,7 @@ export function buildRepointStep(
   };
 }
 
-function listRepointBlockers(snapshot: SentinelSnapshot, one: DataServer): readonly Message[] {
+function listRepointBlockers(snapshot: SentinelSnapshot, one: RedisDataServer): readonly Message[] {
   const master = findSoleMaster(snapshot);
   const { member } = one;
   const source = getReplicationSource(one) ?? "";

@@ -3,11 +3,11 @@ import type { Condition, PlannedSteps, RecoveryAction } from "../../api/recovery
 import { isServerDown, joinMemberNames, getReplicationInfo } from "../../shared/redis-server/server";
 import {
   listControlBlockers,
-  listRoleAssumptions,
+  listCurrentRoleConditions,
   emptyPlannedSteps,
   createProcessSteps,
 } from "../../shared/member-process";
-import { mayStartEmpty, redisServerTimeouts } from "../../shared/redis-server/steps";
+import { mayRestartWithoutData, redisServerTimeouts } from "../../shared/redis-server/steps";
 import {
   findDataServerByAddress,
   findSentinelMember,
@@ -16,14 +16,14 @@ import {
   findSoleMaster,
   getReplicationSource,
   listActiveSentinels,
-  type DataServer,
+  type RedisDataServer,
   type SentinelSnapshot,
 } from "../snapshot";
-import { countRequiredVotes } from "../tolerance";
+import { countRequiredSentinelVotes } from "../tolerance";
 import { conditions } from "./conditions";
-import { buildRepointStep } from "./replica";
+import { buildReplicaOfStep } from "./replica";
 
-export const sentinelMemberSteps = createProcessSteps(
+export const sentinelMemberProcessSteps = createProcessSteps(
   "redis-sentinel",
   { ...conditions, runs: conditions.serving },
   redisServerTimeouts,
@@ -44,14 +44,14 @@ export const restartMemberAction: RecoveryAction<SentinelSnapshot> = {
   plan: (snapshot, target) => {
     const one = findSentinelMember(snapshot, target);
     if (one === null) return emptyPlannedSteps;
-    const before = listRoleAssumptions("redis-sentinel", [one]);
+    const before = listCurrentRoleConditions("redis-sentinel", [one]);
     // Check that another server is the master, because this one may have been promoted since planning, for example
     // during a rolling restart.
     const stillReplica = one.kind === "data" ? [conditions.anotherMaster(target)] : [];
     const recovered = buildRecoveredConditions(snapshot, one);
     const replaced = planDemotionAfterStart(snapshot, one);
     return {
-      steps: [...sentinelMemberSteps.restart(one, [...before, ...stillReplica], recovered), ...replaced.steps],
+      steps: [...sentinelMemberProcessSteps.restart(one, [...before, ...stillReplica], recovered), ...replaced.steps],
       warnings: replaced.warnings,
       assumptions: before,
       goal: [...recovered, ...replaced.goal],
@@ -85,7 +85,7 @@ export const startMemberAction: RecoveryAction<SentinelSnapshot> = {
     const replaced = planDemotionAfterStart(snapshot, one);
     return {
       steps: [
-        { ...sentinelMemberSteps.start(one, recovered), preconditions: [conditions.stopped(target)] },
+        { ...sentinelMemberProcessSteps.start(one, recovered), preconditions: [conditions.stopped(target)] },
         ...replaced.steps,
       ],
       warnings: [
@@ -117,7 +117,7 @@ function planDemotionAfterStart(
   const wasReplica = one.before?.info.replication?.role === "replica";
   if (wasReplica || master === null || told === null || findDataServerByAddress(snapshot, told.address) !== master)
     return { steps: [], warnings, goal: [] };
-  const step = buildRepointStep(one, master, told.address, [
+  const step = buildReplicaOfStep(one, master, told.address, [
     conditions.serving(one.member),
     conditions.agree(master.member),
   ]);
@@ -130,14 +130,14 @@ function isTopologyUnknown(snapshot: SentinelSnapshot): boolean {
 }
 
 /** Lists the servers that would lose their data if this server is their master and starts empty. */
-function listReplicasAtRisk(snapshot: SentinelSnapshot, one: DataServer): readonly DataServer[] {
+function listReplicasAtRisk(snapshot: SentinelSnapshot, one: RedisDataServer): readonly RedisDataServer[] {
   const isMaster =
     isTopologyUnknown(snapshot) ||
     findDataServerByAddress(snapshot, snapshot.told?.address ?? "") === one ||
     listReplicas(snapshot).some(
       (replica) => findDataServerByAddress(snapshot, getReplicationSource(replica) ?? "") === one,
     );
-  return isMaster && mayStartEmpty(one) ? snapshot.data.filter((other) => other !== one && !isServerDown(other)) : [];
+  return isMaster && mayRestartWithoutData(one) ? snapshot.data.filter((other) => other !== one && !isServerDown(other)) : [];
 }
 
 /**
@@ -160,7 +160,7 @@ function listRestartBlockers(snapshot: SentinelSnapshot, one: Member): readonly 
     return getReplicationInfo(one)?.role === "master" || findSoleMaster(snapshot) === null
       ? [createMessage("redis-sentinel/fail-over-first", { member: one.member })]
       : listControlBlockers("redis-sentinel", one);
-  const needs = countRequiredVotes(snapshot) ?? Infinity;
+  const needs = countRequiredSentinelVotes(snapshot) ?? Infinity;
   const left = listActiveSentinels(snapshot).filter((other) => other !== one).length;
   return left < needs
     ? [

@@ -1,12 +1,12 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { Step } from "../../api/recovery";
 import { listControlBlockers } from "../../shared/member-process";
-import { buildLeaderTurn, createRollingRecovery, buildRollingTurns } from "../../shared/rolling-restart";
+import { buildRollingLeaderPlan, createRollingRecovery, buildRollingMemberPlans } from "../../shared/rolling-restart";
 import { getRedisLogin } from "../../shared/redis-server/settings";
-import { listReplicas, findSoleMaster, type DataServer, type SentinelSnapshot } from "../snapshot";
+import { listReplicas, findSoleMaster, type RedisDataServer, type SentinelSnapshot } from "../snapshot";
 import { sentinelFailoverAction } from "./failover";
 import { checks, conditions } from "./conditions";
-import { sentinelMemberSteps, restartMemberAction } from "./restart";
+import { sentinelMemberProcessSteps, restartMemberAction } from "./restart";
 
 /** Restarts the sentinels, then the replicas, then the master after it has failed over. */
 export const sentinelRollingRestartAction = createRollingRecovery<SentinelSnapshot>({
@@ -17,16 +17,16 @@ export const sentinelRollingRestartAction = createRollingRecovery<SentinelSnapsh
     if (master === null) return [];
     const isReplica = [conditions.demoted(master.member)];
     return [
-      ...buildRollingTurns(restartMemberAction, snapshot, [...snapshot.sentinels, ...listReplicas(snapshot)]),
-      buildLeaderTurn(
+      ...buildRollingMemberPlans(restartMemberAction, snapshot, [...snapshot.sentinels, ...listReplicas(snapshot)]),
+      buildRollingLeaderPlan(
         master.member,
-        buildRollingTurns(sentinelFailoverAction, snapshot, [master]),
+        buildRollingMemberPlans(sentinelFailoverAction, snapshot, [master]),
         listControlBlockers("redis-sentinel", master),
         ({ steps }) => [
           ...steps,
           buildSaveRoleStep(master),
-          { ...sentinelMemberSteps.stop(master, isReplica), awaited: [conditions.allCopy()] },
-          sentinelMemberSteps.start(master, isReplica),
+          { ...sentinelMemberProcessSteps.stop(master, isReplica), awaited: [conditions.allCopy()] },
+          sentinelMemberProcessSteps.start(master, isReplica),
         ],
       ),
     ];
@@ -34,7 +34,7 @@ export const sentinelRollingRestartAction = createRollingRecovery<SentinelSnapsh
 });
 
 /** Saves the replica role with CONFIG REWRITE. Otherwise the old master would restart as a master. */
-function buildSaveRoleStep({ member, node, memberConfig }: DataServer): Step {
+function buildSaveRoleStep({ member, node, memberConfig }: RedisDataServer): Step {
   return {
     title: createMessage("redis-sentinel/step.keepRole", { member }),
     node,

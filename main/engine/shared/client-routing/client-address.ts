@@ -2,15 +2,15 @@
 // server that is not a known member.
 import type { EvidenceId } from "../../../../contract/model/metric";
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import { isTimeoutReason } from "../../../probe/probe";
-import type { Detection, HealthRule } from "../../api/rules";
+import { isTimeoutMessage } from "../../../probe/probe";
+import type { DetectedProblem, HealthRule } from "../../api/rules";
 import { isLoopback } from "../loopback";
 import {
-  findRoutedLeader,
+  findSoleLeaderForRouting,
   qualifyMessageCode,
-  type RoutedSnapshot,
-  type RoutedEngine,
-  type RoutedMember,
+  type SnapshotWithClientRouting,
+  type ClientRoutingEngineId,
+  type MemberRoutingState,
 } from "./routing";
 
 type RouteOutcome =
@@ -32,8 +32,8 @@ const deadRouteCodes = ["ssh/dial-refused", "wire/connection-lost", "wire/garble
  * Lists each host's result of connecting to the client address. The list is empty unless there is exactly one leader,
  * because other findings report a missing or duplicate leader.
  */
-function listAttempts(members: readonly RoutedMember[]): readonly RouteAttempt[] {
-  const leader = findRoutedLeader(members);
+function listAttempts(members: readonly MemberRoutingState[]): readonly RouteAttempt[] {
+  const leader = findSoleLeaderForRouting(members);
   if (leader === null) return [];
   return members.flatMap(({ node, isReachable, clientAddress, hostAddresses }): readonly RouteAttempt[] => {
     if (clientAddress === null || !isReachable) return [];
@@ -44,7 +44,7 @@ function listAttempts(members: readonly RoutedMember[]): readonly RouteAttempt[]
       // Treat a timeout as an unreachable client address only if the testing host itself responded to another probe in
       // this poll.
       const isDead =
-        deadRouteCodes.includes(reason.code) || (isTimeoutReason(reason) && hostAddresses?.kind === "value");
+        deadRouteCodes.includes(reason.code) || (isTimeoutMessage(reason) && hostAddresses?.kind === "value");
       return [{ ...attempt, kind: isDead ? "unreachable" : "unchecked", reason }];
     }
     const { instanceId, acceptsWrites } = answer.value;
@@ -57,7 +57,7 @@ function listAttempts(members: readonly RoutedMember[]): readonly RouteAttempt[]
 }
 
 /** Combines all client address tests with the given outcome into a single cluster-wide finding. */
-function detectOutcome(members: readonly RoutedMember[], kind: RouteOutcome["kind"]): readonly Detection[] {
+function detectOutcome(members: readonly MemberRoutingState[], kind: RouteOutcome["kind"]): readonly DetectedProblem[] {
   const attempts = listAttempts(members);
   const matching = attempts.filter((attempt) => attempt.kind === kind);
   if (matching.length === 0) return [];
@@ -66,7 +66,7 @@ function detectOutcome(members: readonly RoutedMember[], kind: RouteOutcome["kin
   const facts = {
     address: joinDistinct(matching.map(({ address }) => address)),
     nodes: joinDistinct(matching.map(({ node }) => node)),
-    leader: findRoutedLeader(members)?.member ?? "",
+    leader: findSoleLeaderForRouting(members)?.member ?? "",
     ...(kind === "replica" && { server: joinDistinct(matching.flatMap((one) => ("server" in one ? one.server : []))) }),
   };
   const evidence = matching.map((attempt) => attempt.evidence);
@@ -74,15 +74,15 @@ function detectOutcome(members: readonly RoutedMember[], kind: RouteOutcome["kin
 }
 
 /** Returns why no host could check the client address, or null if one could or there is nothing to check. */
-export function findUncheckedReason(members: readonly RoutedMember[]): Message | null {
+export function findClientAddressCheckError(members: readonly MemberRoutingState[]): Message | null {
   const attempts = listAttempts(members);
   const [first] = attempts;
   return first?.kind === "unchecked" && attempts.every(({ kind }) => kind === "unchecked") ? first.reason : null;
 }
 
-function detectDuplicates(members: readonly RoutedMember[]): readonly Detection[] {
+function detectDuplicates(members: readonly MemberRoutingState[]): readonly DetectedProblem[] {
   const addresses = new Set(members.map(({ settings }) => settings.clientHost).filter((host) => !isLoopback(host)));
-  const duplicates = [...addresses].flatMap((address): readonly Detection[] => {
+  const duplicates = [...addresses].flatMap((address): readonly DetectedProblem[] => {
     const holders = members.filter(({ hostAddresses: held }) => held?.kind === "value" && held.value.includes(address));
     const nodes = [...new Set(holders.map(({ node }) => node))];
     if (nodes.length < 2) return [];
@@ -100,9 +100,9 @@ const routingFaults = [
   ["ClientAddressUnreachable", (members) => detectOutcome(members, "unreachable")],
 ] as const satisfies readonly (readonly [string, typeof detectDuplicates])[];
 
-export function createClientAddressRules<S>(engine: RoutedEngine): readonly HealthRule<RoutedSnapshot<S>>[] {
+export function createClientAddressRules<S>(engine: ClientRoutingEngineId): readonly HealthRule<SnapshotWithClientRouting<S>>[] {
   return [
-    ...routingFaults.map(([name, find]): HealthRule<RoutedSnapshot<S>> => ({
+    ...routingFaults.map(([name, find]): HealthRule<SnapshotWithClientRouting<S>> => ({
       code: qualifyMessageCode(engine, name),
       level: "critical",
       find: ({ clientRouting }) => find(clientRouting),
@@ -111,7 +111,7 @@ export function createClientAddressRules<S>(engine: RoutedEngine): readonly Heal
       code: qualifyMessageCode(engine, "ClientAddressUnchecked"),
       level: "unknown",
       find: ({ clientRouting }) => {
-        const cannotTell = findUncheckedReason(clientRouting);
+        const cannotTell = findClientAddressCheckError(clientRouting);
         return cannotTell === null
           ? []
           : detectOutcome(clientRouting, "unchecked").map((seen) => ({ ...seen, cannotTell }));
@@ -123,7 +123,7 @@ export function createClientAddressRules<S>(engine: RoutedEngine): readonly Heal
 /**
  * Returns null if the client address leads to the writable leader, or otherwise a message that describes the problem.
  */
-export function checkClientsReachLeader(engine: RoutedEngine, members: readonly RoutedMember[]): Message | null {
+export function checkClientsReachLeader(engine: ClientRoutingEngineId, members: readonly MemberRoutingState[]): Message | null {
   // Skip the check if the operator has removed the client address.
   if (members.every(({ clientAddress }) => clientAddress === null)) return null;
   for (const [name, find] of routingFaults) {
@@ -132,5 +132,5 @@ export function checkClientsReachLeader(engine: RoutedEngine, members: readonly 
       return createMessage(qualifyMessageCode(engine, name), seen.facts);
   }
   if (listAttempts(members).some(({ kind }) => kind === "leader")) return null;
-  return findUncheckedReason(members) ?? createMessage(qualifyMessageCode(engine, "client-address-not-checked"));
+  return findClientAddressCheckError(members) ?? createMessage(qualifyMessageCode(engine, "client-address-not-checked"));
 }

@@ -1,6 +1,6 @@
-import { parseRows } from "../../../probe/parse/rows";
+import { parsePostgresRows } from "../../../probe/parse/rows";
 import { ParseError, type Probe, type Reading } from "../../../probe/probe";
-import type { RoutedMember, ServerIdentity } from "./routing";
+import type { MemberRoutingState, ServerIdentity } from "./routing";
 import type { RoutingSettings } from "./settings";
 
 /**
@@ -11,12 +11,12 @@ const identityStatement = `SELECT round(extract(epoch FROM pg_postmaster_start_t
  current_setting('transaction_read_only') = 'off' AS accepts_writes`;
 
 function parseIdentity(text: string): ServerIdentity {
-  const [row] = parseRows("the server at the client address", text);
+  const [row] = parsePostgresRows("the server at the client address", text);
   if (row === undefined) throw new ParseError("the server at the client address returned no row", text);
   return { instanceId: String(row.number("started_at")), acceptsWrites: row.flag("accepts_writes") };
 }
 
-export function createPostgresqlProbe(
+export function createPostgresqlIdentityProbe(
   settings: RoutingSettings & { readonly user: string; readonly database: string },
   target: { readonly host: string; readonly port: number },
 ): Probe<ServerIdentity> {
@@ -29,9 +29,9 @@ export function createPostgresqlProbe(
   return { ask: { kind: "postgres", login, statement: identityStatement, endsSession: true }, parse: parseIdentity };
 }
 
-export function identifyPostgresql(
+export function getPostgresqlServerIdentity(
   state: Reading<{ readonly startedAt: number; readonly isInRecovery: boolean }>,
-): RoutedMember["server"] {
+): MemberRoutingState["server"] {
   if (state.kind !== "value") return null;
   return { instanceId: String(state.value.startedAt), isLeader: !state.value.isInRecovery };
 }

@@ -1,7 +1,7 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { Condition, PlannedSteps, Step } from "../../api/recovery";
-import { findUncheckedReason } from "./client-address";
-import { findRoutedLeader, qualifyMessageCode, type RoutedEngine, type RoutedMember } from "./routing";
+import { findClientAddressCheckError } from "./client-address";
+import { findSoleLeaderForRouting, qualifyMessageCode, type ClientRoutingEngineId, type MemberRoutingState } from "./routing";
 
 /**
  * How a recovery changes the leader. `promotion`: Evenkeel promotes the target. `attested-promotion`: it does so
@@ -12,9 +12,9 @@ export type LeaderChange = "promotion" | "attested-promotion" | "election";
 
 const commandDeadlineMs = 120_000;
 
-export function addClientRouting(
-  engine: RoutedEngine,
-  members: readonly RoutedMember[],
+export function addClientRoutingSteps(
+  engine: ClientRoutingEngineId,
+  members: readonly MemberRoutingState[],
   change: { readonly kind: LeaderChange; readonly target: string },
   plan: PlannedSteps,
 ): PlannedSteps {
@@ -26,7 +26,7 @@ export function addClientRouting(
   const movesClients = commands !== null && commands.after.length > 0;
   // Block the plan if the client address cannot be checked now, because the result of the recovery could not be
   // verified either.
-  const unchecked = findUncheckedReason(members);
+  const unchecked = findClientAddressCheckError(members);
   const [poweredOff, ...alsoOff] = change.kind === "attested-promotion" ? (listHostsToPowerOff(members) ?? []) : [];
   return {
     ...plan,
@@ -55,7 +55,7 @@ export function addClientRouting(
 }
 
 /** Lists the unreachable hosts that have a fencing command. Returns null if no member has one. */
-export function listHostsToPowerOff(members: readonly RoutedMember[]): readonly string[] | null {
+export function listHostsToPowerOff(members: readonly MemberRoutingState[]): readonly string[] | null {
   const fenceable = members.filter(({ settings }) => Boolean(settings.fenceCommand));
   return fenceable.length === 0
     ? null
@@ -63,8 +63,8 @@ export function listHostsToPowerOff(members: readonly RoutedMember[]): readonly 
 }
 
 function warnClientsNotMoved(
-  engine: RoutedEngine,
-  members: readonly RoutedMember[],
+  engine: ClientRoutingEngineId,
+  members: readonly MemberRoutingState[],
   kind: LeaderChange,
   address: string | undefined,
 ): readonly Message[] {
@@ -87,15 +87,15 @@ interface PromotionCommandSteps {
 }
 
 function planCommands(
-  engine: RoutedEngine,
-  members: readonly RoutedMember[],
-  candidate: RoutedMember,
+  engine: ClientRoutingEngineId,
+  members: readonly MemberRoutingState[],
+  candidate: MemberRoutingState,
   kind: LeaderChange,
   first: Step,
 ): PromotionCommandSteps {
   const makeStep = (
     title: Message,
-    on: RoutedMember,
+    on: MemberRoutingState,
     script: string | undefined,
     preconditions: readonly Condition[],
   ): readonly Step[] => {
@@ -146,12 +146,12 @@ function planCommands(
 }
 
 /** Returns null if the member is the only leader, or otherwise a message saying that it is not. */
-export function checkLeadsAlone(
-  engine: RoutedEngine,
-  members: readonly RoutedMember[],
+export function checkIsOnlyLeader(
+  engine: ClientRoutingEngineId,
+  members: readonly MemberRoutingState[],
   member: string,
 ): Message | null {
   const own = members.find((one) => one.member === member)?.server?.instanceId;
-  const isLeader = own !== undefined && own === findRoutedLeader(members)?.server?.instanceId;
+  const isLeader = own !== undefined && own === findSoleLeaderForRouting(members)?.server?.instanceId;
   return isLeader ? null : createMessage(qualifyMessageCode(engine, "does-not-lead-alone"), { member });
 }

@@ -1,16 +1,16 @@
-import { parseInfoFields, type RedisInfo } from "../../../probe/parse/redis-info";
+import { parseRedisInfoFields, type RedisInfo } from "../../../probe/parse/redis-info";
 import { parseStringReply } from "../../../probe/parse/redis-reply";
 import type { Probe, Reading } from "../../../probe/probe";
 import { getTlsOptions, type TlsSettings } from "../tls";
-import type { RoutedMember, ServerIdentity } from "./routing";
+import type { MemberRoutingState, ServerIdentity } from "./routing";
 import type { RoutingSettings } from "./settings";
 
 function parseIdentity(text: string): ServerIdentity {
-  const fields = parseInfoFields(parseStringReply("the server at the client address", text));
+  const fields = parseRedisInfoFields(parseStringReply("the server at the client address", text));
   return { instanceId: fields.text("run_id"), acceptsWrites: fields.text("role") === "master" };
 }
 
-export function createRedisProbe(
+export function createRedisIdentityProbe(
   settings: RoutingSettings & TlsSettings & { readonly user: string },
   target: { readonly host: string; readonly port: number },
 ): Probe<ServerIdentity> {
@@ -22,7 +22,7 @@ export function createRedisProbe(
   return { ask: { kind: "redis", login, command: ["INFO"], endsSession: true }, parse: parseIdentity };
 }
 
-export function identifyRedis(info: Reading<RedisInfo>): RoutedMember["server"] {
+export function getRedisServerIdentity(info: Reading<RedisInfo>): MemberRoutingState["server"] {
   if (info.kind !== "value") return null;
   return { instanceId: info.value.runId, isLeader: info.value.replication?.role === "master" };
 }

@@ -6,7 +6,7 @@ import type { RoutingSettings } from "./settings";
  * The engines that support a client address (a virtual IP, proxy or DNS name), because one server takes all their
  * writes. Clients of other engines find servers through the protocol.
  */
-export type RoutedEngine = "postgresql" | "patroni" | "redis-replication" | "redis-sentinel";
+export type ClientRoutingEngineId = "postgresql" | "patroni" | "redis-replication" | "redis-sentinel";
 
 /** Identifies a server regardless of whether it was reached directly or through a proxy or virtual IP. */
 export interface ServerIdentity {
@@ -15,7 +15,7 @@ export interface ServerIdentity {
   readonly acceptsWrites: boolean;
 }
 
-export interface RoutedMember {
+export interface MemberRoutingState {
   readonly member: string;
   readonly node: string;
   readonly isReachable: boolean;
@@ -35,22 +35,22 @@ export interface RoutedMember {
   readonly routers: Reading<readonly string[]>;
 }
 
-export type RoutedSnapshot<S> = S & { readonly clientRouting: readonly RoutedMember[] };
+export type SnapshotWithClientRouting<S> = S & { readonly clientRouting: readonly MemberRoutingState[] };
 
 /** Returns the only member that leads, or null if none or several do. */
-export function findRoutedLeader(members: readonly RoutedMember[]): RoutedMember | null {
+export function findSoleLeaderForRouting(members: readonly MemberRoutingState[]): MemberRoutingState | null {
   const leaders = members.filter(({ server }) => server?.isLeader === true);
   // Count distinct instance IDs, because the inventory may list one server under two addresses.
   return new Set(leaders.map(({ server }) => server?.instanceId)).size === 1 ? (leaders[0] ?? null) : null;
 }
 
 type MessageName<C = MessageCode> = C extends `postgresql/${infer Name}`
-  ? `${RoutedEngine}/${Name}` extends MessageCode
+  ? `${ClientRoutingEngineId}/${Name}` extends MessageCode
     ? Name
     : never
   : never;
 
 /** Adds the engine's prefix to the name of a shared client routing message, giving its full message code. */
-export function qualifyMessageCode<N extends MessageName>(engine: RoutedEngine, name: N): `${RoutedEngine}/${N}` {
+export function qualifyMessageCode<N extends MessageName>(engine: ClientRoutingEngineId, name: N): `${ClientRoutingEngineId}/${N}` {
   return `${engine}/${name}`;
 }

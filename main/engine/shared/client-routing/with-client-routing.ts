@@ -3,30 +3,30 @@ import { ValueUnavailableError, ParseError, type Probe, type Probes, type Readin
 import type { Engine } from "../../api/engine";
 import type { MemberReadings, SettingFields, MemberConfig } from "../../api/member";
 import type { RecoveryAction } from "../../api/recovery";
-import { addressesScript, parseAddresses } from "../host-addresses";
+import { listHostAddressesScript, parseAddresses } from "../host-addresses";
 import { checkClientsReachLeader, createClientAddressRules } from "./client-address";
 import en from "./messages.en.json";
 import zhCN from "./messages.zh-CN.json";
-import { addClientRouting, checkLeadsAlone, listHostsToPowerOff, type LeaderChange } from "./promotion";
+import { addClientRoutingSteps, checkIsOnlyLeader, listHostsToPowerOff, type LeaderChange } from "./promotion";
 import {
   qualifyMessageCode,
-  type RoutedSnapshot,
-  type RoutedEngine,
-  type RoutedMember,
+  type SnapshotWithClientRouting,
+  type ClientRoutingEngineId,
+  type MemberRoutingState,
   type ServerIdentity,
 } from "./routing";
 import { clientAddressSettings, type RoutingSettings } from "./settings";
 
 /** The engine-specific functions and settings needed to check the client address and run promotion commands. */
 export interface RoutingAdapter<F extends SettingFields, P extends Probes> {
-  readonly engine: RoutedEngine;
+  readonly engine: ClientRoutingEngineId;
   /** The settings that the engine offers in addition to the client address. */
   readonly settings: SettingFields;
   /** Maps the ID of each recovery that changes the leader to the kind of leader change. */
   readonly leaderChanges: Readonly<Record<string, LeaderChange>>;
   /** Returns the address of the member's data server, or null if the member has none. */
   locateServer(memberConfig: MemberConfig<F>): { readonly host: string; readonly port: number } | null;
-  identifyServer(readings: Readings<P>): RoutedMember["server"];
+  identifyServer(readings: Readings<P>): MemberRoutingState["server"];
   /**
    * Creates the client address probe. It must open a new connection each time, because an existing one stays with the
    * old server after the address moves.
@@ -69,22 +69,22 @@ interface RoutingProbes {
 export function withClientRouting<F extends SettingFields, P extends Probes, S extends object>(
   adapter: RoutingAdapter<F, P>,
   engine: Engine<F, P, S>,
-): Engine<F, P, RoutedSnapshot<S>> {
+): Engine<F, P, SnapshotWithClientRouting<S>> {
   const id = adapter.engine;
   const qualifyAll = (language: Language, shared: Catalogue): Catalogue => ({
     ...Object.fromEntries(Object.entries(shared).map(([name, text]) => [`${id}/${name}`, text])),
     ...engine.messages[language],
   });
-  const extend = (recovery: RecoveryAction<S>): RecoveryAction<RoutedSnapshot<S>> => {
+  const extend = (recovery: RecoveryAction<S>): RecoveryAction<SnapshotWithClientRouting<S>> => {
     const kind = adapter.leaderChanges[recovery.action];
     if (kind === undefined) return recovery;
     return {
       ...recovery,
       ...(kind === "attested-promotion" && {
-        listHostsToPowerOff: (snapshot: RoutedSnapshot<S>) => listHostsToPowerOff(snapshot.clientRouting),
+        listHostsToPowerOff: (snapshot: SnapshotWithClientRouting<S>) => listHostsToPowerOff(snapshot.clientRouting),
       }),
       plan: (snapshot, target, options) =>
-        addClientRouting(id, snapshot.clientRouting, { kind, target }, recovery.plan(snapshot, target, options)),
+        addClientRoutingSteps(id, snapshot.clientRouting, { kind, target }, recovery.plan(snapshot, target, options)),
     };
   };
   return {
@@ -102,7 +102,7 @@ export function withClientRouting<F extends SettingFields, P extends Probes, S e
       if (condition.code === qualifyMessageCode(id, "holds.clients-reach-leader"))
         return checkClientsReachLeader(id, snapshot.clientRouting);
       if (condition.code === qualifyMessageCode(id, "holds.leads-alone"))
-        return checkLeadsAlone(id, snapshot.clientRouting, String(condition.facts["member"]));
+        return checkIsOnlyLeader(id, snapshot.clientRouting, String(condition.facts["member"]));
       return engine.judge(snapshot, condition);
     },
   };
@@ -135,7 +135,7 @@ function createProbes<F extends SettingFields, P extends Probes>(
     routers: { ask: { kind: "read", script: routersScript }, parse: parseRouters, asked: "for-recoveries" },
     ...(target !== null && {
       clientAddress: { ...adapter.createProbe(readSettings(memberConfig), target), deadlineMs: connectDeadlineMs },
-      clientAddressHolder: { ask: { kind: "read", script: addressesScript }, parse: parseAddresses },
+      clientAddressHolder: { ask: { kind: "read", script: listHostAddressesScript }, parse: parseAddresses },
     }),
   };
 }
@@ -143,7 +143,7 @@ function createProbes<F extends SettingFields, P extends Probes>(
 function describeMember<F extends SettingFields, P extends Probes>(
   adapter: RoutingAdapter<F, P>,
   { memberConfig, reachability, readings }: MemberReadings<F, P>,
-): RoutedMember | null {
+): MemberRoutingState | null {
   const server = adapter.locateServer(memberConfig);
   if (server === null) return null;
   const target = findTarget(adapter, memberConfig);

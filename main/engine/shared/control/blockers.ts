@@ -1,7 +1,7 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { ServiceControl } from "../service-control";
 import { getStartArguments } from "./launch-commands";
-import { findUnitManager, isGeneralPurposeUnit } from "./systemd";
+import { findOrchestratorForUnit, isGeneralPurposeUnit } from "./systemd";
 
 /**
  * Lists the reasons why a server cannot be stopped or started, based only on its stored start method. The host is not
@@ -12,7 +12,7 @@ export function findControlBlockers(control: ServiceControl, node: string): read
     case "managed":
       return [createMessage("control/managed", { node, manager: control.manager })];
     case "systemd": {
-      const manager = findUnitManager(control.unit);
+      const manager = findOrchestratorForUnit(control.unit);
       if (manager !== null) return [createMessage("control/managed", { node, manager })];
       return isGeneralPurposeUnit(control.unit)
         ? [createMessage("control/unit-general", { node, unit: control.unit })]

@@ -1,7 +1,7 @@
 import type { Command } from "../../../ssh/access";
 import { quoteShellArgs } from "../../../ssh/quote";
 import type { Container, SystemdUnit } from "../service-control";
-import { buildRuntimeCommand, getRuntimeArgv } from "./container";
+import { buildContainerRuntimeCommand, getContainerRuntimeArgv } from "./container";
 import { buildSystemctlCommand, buildUnitScript } from "./systemd";
 
 /**
@@ -23,12 +23,12 @@ function changesPolicy({ restartPolicy, canUpdatePolicy }: Container): boolean {
 }
 
 function chainRuntimeCommands(container: Container, ...calls: readonly (readonly string[])[]): Command {
-  const script = calls.map((words) => quoteShellArgs([...getRuntimeArgv(container), ...words])).join(" && ");
-  return { ...buildRuntimeCommand(container), argv: ["/bin/sh", "-c", script] };
+  const script = calls.map((words) => quoteShellArgs([...getContainerRuntimeArgv(container), ...words])).join(" && ");
+  return { ...buildContainerRuntimeCommand(container), argv: ["/bin/sh", "-c", script] };
 }
 
 /** Builds the command that starts a container, first undoing any fencing that prevents it from starting. */
-export function startContainer(container: Container): Command {
+export function buildContainerStartCommand(container: Container): Command {
   const { unit, name, restartPolicy } = container;
   if (unit !== undefined) {
     const lift = `${locateFence(unit)}; [ ! -e "$fence" ] || { rm "$fence" && ctl daemon-reload; }`;
@@ -36,24 +36,24 @@ export function startContainer(container: Container): Command {
   }
   return changesPolicy(container)
     ? chainRuntimeCommands(container, ["update", `--restart=${restartPolicy}`, name], ["start", name])
-    : buildRuntimeCommand(container, "start", name);
+    : buildContainerRuntimeCommand(container, "start", name);
 }
 
-export function stopContainer(container: Container, isHung: boolean): Command {
+export function buildContainerStopCommand(container: Container, isHung: boolean): Command {
   const { unit, name } = container;
-  if (unit === undefined) return buildRuntimeCommand(container, "stop", "-t", isHung ? "0" : stopSeconds, name);
+  if (unit === undefined) return buildContainerRuntimeCommand(container, "stop", "-t", isHung ? "0" : stopSeconds, name);
   return isHung ? buildUnitScript(unit, killInUnit(container)) : buildSystemctlCommand(unit, "stop", unit.unit);
 }
 
 function killInUnit(container: Container): string {
-  return `ctl stop --no-block "$1"; ${quoteShellArgs([...getRuntimeArgv(container), "kill", container.name])}; ctl stop "$1"`;
+  return `ctl stop --no-block "$1"; ${quoteShellArgs([...getContainerRuntimeArgv(container), "kill", container.name])}; ctl stop "$1"`;
 }
 
 /**
  * Builds the command that stops a container and prevents its restart policy or a reboot from starting it again.
- * `startContainer` reverses this.
+ * `buildContainerStartCommand` reverses this.
  */
-export function fenceContainer(container: Container, isHung: boolean): Command {
+export function buildContainerFenceCommand(container: Container, isHung: boolean): Command {
   const { unit, name } = container;
   if (unit !== undefined) {
     const write = `${locateFence(unit)}; mkdir -p "\${fence%/*}" && printf '[Unit]\\nAssertPathExists=!%s\\n' "$fence" >"$fence" && chmod a+rX "\${fence%/*}" "$fence" && sync "$fence"`;
@@ -68,14 +68,14 @@ export function fenceContainer(container: Container, isHung: boolean): Command {
         ["update", "--restart=no", name],
         ["stop", "-t", isHung ? "0" : stopSeconds, name],
       )
-    : stopContainer(container, isHung);
+    : buildContainerStopCommand(container, isHung);
 }
 
 /**
  * Returns true if a fenced container stays stopped after a reboot. A Compose container may not, because `docker compose
  * up` can run at boot.
  */
-export function fenceSurvivesReboot(container: Container): boolean {
+export function staysFencedAfterReboot(container: Container): boolean {
   if (container.unit !== undefined) return true;
   return container.composeProject === "" && (container.restartPolicy === "no" || container.canUpdatePolicy);
 }

@@ -1,10 +1,10 @@
 import type { Command } from "../../../ssh/access";
 import { isLoopback } from "../loopback";
-import { findDirectControl, type Container, type ServiceControl } from "../service-control";
+import { getUnderlyingProcessControl, type Container, type ServiceControl } from "../service-control";
 
 /** Returns the container in which the member runs, regardless of how it is stopped and started. */
 export function findContainer(control: ServiceControl | null): Container | null {
-  const direct = findDirectControl(control);
+  const direct = getUnderlyingProcessControl(control);
   return direct?.kind === "container" ? direct.container : null;
 }
 
@@ -14,15 +14,15 @@ type Runtime = Pick<Container, "runtime" | "runAs" | "ownerUid">;
  * Returns the arguments that invoke the runtime. A rootless runtime finds its state through XDG_RUNTIME_DIR, which sudo
  * does not set.
  */
-export function getRuntimeArgv({ runtime, ownerUid }: Runtime): Command["argv"] {
+export function getContainerRuntimeArgv({ runtime, ownerUid }: Runtime): Command["argv"] {
   if (ownerUid === undefined) return [runtime];
   const directory = `/run/user/${ownerUid}`;
   const socket = runtime === "docker" ? [`DOCKER_HOST=unix://${directory}/docker.sock`] : [];
   return ["env", `XDG_RUNTIME_DIR=${directory}`, ...socket, runtime];
 }
 
-export function buildRuntimeCommand(container: Runtime, ...args: readonly string[]): Command {
-  return { argv: [...getRuntimeArgv(container), ...args], ...(container.runAs !== "" && { runAs: container.runAs }) };
+export function buildContainerRuntimeCommand(container: Runtime, ...args: readonly string[]): Command {
+  return { argv: [...getContainerRuntimeArgv(container), ...args], ...(container.runAs !== "" && { runAs: container.runAs }) };
 }
 
 /**
@@ -40,7 +40,7 @@ export function mapPathToHost(control: ServiceControl | null, path: string): str
 }
 
 /** Maps the server's listen address to the address at which its host can connect to it. */
-export function toDialAddress(
+export function toHostReachableAddress(
   control: ServiceControl | null,
   host: string,
   port: number,
@@ -60,10 +60,10 @@ export function toDialAddress(
 const noRuntimeScript = 'echo "$1 must run in a container that Docker and Podman do not list." >&2; exit 1';
 
 /**
- * Returns true if the command is the always-failing placeholder that `buildToolCommand` builds when the container
+ * Returns true if the command is the always-failing placeholder that `buildServerToolCommand` builds when the container
  * runtime is unknown.
  */
-export function lacksRuntime({ argv }: Command): boolean {
+export function isMissingRuntimePlaceholder({ argv }: Command): boolean {
   return argv.includes(noRuntimeScript);
 }
 
@@ -71,7 +71,7 @@ export function lacksRuntime({ argv }: Command): boolean {
  * Builds the command that runs one of the server's tools as the server's account, with paths as the server sees them.
  * For a stopped container the tool runs in a temporary container with the same image, volumes and network.
  */
-export function buildToolCommand(
+export function buildServerToolCommand(
   control: ServiceControl | null,
   account: string,
   argv: Command["argv"],
@@ -83,7 +83,7 @@ export function buildToolCommand(
   // If the container runtime is unknown, return a command that fails with an explanation. The tool must never run
   // directly on the host.
   if (container.runtime === "other") return { argv: ["/bin/sh", "-c", noRuntimeScript, "sh", argv[0]] };
-  if (state === "running") return buildRuntimeCommand(container, "exec", "-i", "-u", user, name, ...argv);
+  if (state === "running") return buildContainerRuntimeCommand(container, "exec", "-i", "-u", user, name, ...argv);
   const volumes =
     isRemovedOnStop || unit !== undefined
       ? mounts
@@ -97,5 +97,5 @@ export function buildToolCommand(
   const [program, ...args] = argv;
   // Drop the MKNOD capability, because no tool needs it and a confined container runtime cannot grant it.
   const options = ["--rm", "-i", "--cap-drop", "MKNOD", "-u", user, ...network, ...volumes, "--entrypoint", program];
-  return buildRuntimeCommand(container, "run", ...options, image, ...args);
+  return buildContainerRuntimeCommand(container, "run", ...options, image, ...args);
 }

@@ -64,7 +64,7 @@ export async function findForbiddenCommands(
 }
 
 /** Explains that the login user may not run these commands, with the sudoers lines that would allow them. */
-export function describeMissingRights(access: NodeAccess, commands: readonly Command[]): Message {
+export function describeMissingSudoRules(access: NodeAccess, commands: readonly Command[]): Message {
   const state = access.state();
   const account = state.state === "ready" ? state.account : "";
   return createMessage("control/sudo-missing", {
@@ -82,7 +82,7 @@ function wasRefusedBySudo({ ending, stderr }: CommandOutput): boolean {
 }
 
 /** Runs a read-only command as its `runAs` account. Returns null if sudo does not allow that. Throws SshError. */
-export async function runIfAllowed(
+export async function runIfSudoAllows(
   access: NodeAccess,
   command: Command,
   limits: CommandLimits,
@@ -105,9 +105,9 @@ export async function runElevated(
   account = "root",
 ): Promise<{ readonly output: CommandOutput; readonly problem: Message | null }> {
   const command = { argv, runAs: account };
-  const output = await runIfAllowed(access, command, limits);
+  const output = await runIfSudoAllows(access, command, limits);
   if (output !== null) return { output, problem: null };
-  return { output: await access.run({ argv }, limits), problem: describeMissingRights(access, [command]) };
+  return { output: await access.run({ argv }, limits), problem: describeMissingSudoRules(access, [command]) };
 }
 
 /**
@@ -120,6 +120,6 @@ export function toProcessFilePath({ root = "", workingDirectory, pid }: HostProc
   return workingDirectory === "" ? `/proc/${pid}/cwd/${path}` : `${root}${workingDirectory.replace(/\/$/, "")}/${path}`;
 }
 
-export function hasSucceeded({ ending }: CommandOutput): boolean {
+export function hasZeroExitCode({ ending }: CommandOutput): boolean {
   return ending.kind === "exited" && ending.code === 0;
 }

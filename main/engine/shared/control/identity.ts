@@ -1,13 +1,13 @@
 import { quoteShellArgs } from "../../../ssh/quote";
-import { findDirectControl, type ServiceControl } from "../service-control";
+import { getUnderlyingProcessControl, type ServiceControl } from "../service-control";
 import { isGeneralPurposeUnit } from "./systemd";
 
 /**
  * Builds a shell test that succeeds if the process at the /proc path `directory` belongs to the member's systemd unit
  * or container. Returns null if neither can identify the member. The test uses only builtins.
  */
-export function buildProcessOwnerTest(control: ServiceControl | null, directory: string): string | null {
-  const direct = findDirectControl(control);
+export function buildUnitOrContainerTest(control: ServiceControl | null, directory: string): string | null {
+  const direct = getUnderlyingProcessControl(control);
   const has = (file: string, patterns: string): string =>
     `{ ek_has=; while read -r ek_line; do case $ek_line in ${patterns}) ek_has=1; break;; esac; done <"${directory}/${file}"; [ "$ek_has" ]; }`;
   if (direct?.kind === "systemd") {
@@ -29,8 +29,8 @@ export function buildProcessOwnerTest(control: ServiceControl | null, directory:
  * Lists the strings that identify the member's process in /proc/PID/cmdline. Arguments are joined without separators,
  * because the shell drops the NUL bytes when it reads that file.
  */
-export function listCommandFragments(control: ServiceControl | null): readonly string[] {
-  const direct = findDirectControl(control);
+export function listCommandLineMatchStrings(control: ServiceControl | null): readonly string[] {
+  const direct = getUnderlyingProcessControl(control);
   if (direct?.kind !== "plain" && direct?.kind !== "script") return [];
   if (direct.match !== undefined) return direct.match;
   // Match on the full command line only if Evenkeel starts the server itself or must tell two servers apart, because

@@ -1,6 +1,6 @@
 import type { Command } from "../../../ssh/access";
 import type { Container } from "../service-control";
-import { buildRuntimeCommand } from "./container";
+import { buildContainerRuntimeCommand } from "./container";
 
 /**
  * The result of `docker inspect` or `podman inspect`. The container's environment and arguments are not read, because
@@ -50,8 +50,8 @@ const format = `[${Object.values(fields)
   .map((field) => `{{json ${field}}}`)
   .join(",")}]`;
 
-export function buildInspectCommand(runtime: Parameters<typeof buildRuntimeCommand>[0], nameOrId: string): Command {
-  return buildRuntimeCommand(runtime, "container", "inspect", "--format", format, nameOrId);
+export function buildInspectCommand(runtime: Parameters<typeof buildContainerRuntimeCommand>[0], nameOrId: string): Command {
+  return buildContainerRuntimeCommand(runtime, "container", "inspect", "--format", format, nameOrId);
 }
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -60,7 +60,7 @@ const asList = (value: unknown): readonly Fields[] => Object.values(asFields(val
 const asText = (value: unknown): string => (typeof value === "string" ? value : "");
 
 /** Parses the output of `buildInspectCommand`. Returns null if it is not valid. */
-export function parseInspection(text: string): ContainerInspection | null {
+export function parseContainerInspection(text: string): ContainerInspection | null {
   let values: unknown;
   try {
     values = JSON.parse(text);

@@ -1,12 +1,12 @@
 import type { Command } from "../../../ssh/access";
 import { quoteShellArgs } from "../../../ssh/quote";
 import type { ServiceControl } from "../service-control";
-import { listCommandFragments } from "./identity";
+import { listCommandLineMatchStrings } from "./identity";
 
 /** The control method of a process that Evenkeel starts directly, without a service manager. */
-export type LaunchedControl = Extract<ServiceControl, { kind: "plain" | "script" }>;
+export type UnmanagedProcessControl = Extract<ServiceControl, { kind: "plain" | "script" }>;
 
-export function getStartArguments(control: LaunchedControl): Command["argv"] {
+export function getStartArguments(control: UnmanagedProcessControl): Command["argv"] {
   return control.kind === "plain" ? control.argv : control.start;
 }
 
@@ -49,7 +49,7 @@ sleep 0.2; ${printOutputScript}; exit "$code"`;
  * Returns the base name of the member's state files. An FNV-1a hash is enough to distinguish the servers of one
  * account.
  */
-function getStateFileName(control: LaunchedControl): string {
+function getStateFileName(control: UnmanagedProcessControl): string {
   let hash = 0x811c9dc5;
   for (const character of [control.workingDirectory, ...getStartArguments(control)].join("\0"))
     hash = Math.imul(hash ^ (character.codePointAt(0) ?? 0), 0x01000193);
@@ -57,7 +57,7 @@ function getStateFileName(control: LaunchedControl): string {
 }
 
 function buildScriptCommand(
-  control: LaunchedControl,
+  control: UnmanagedProcessControl,
   account: string,
   script: string,
   ...words: readonly string[]
@@ -75,7 +75,7 @@ function buildScriptCommand(
  * Builds the command that starts the process detached from the SSH session. If the process fails immediately, the
  * command prints its first output and fails too.
  */
-export function buildLaunchCommand(control: LaunchedControl, account: string): Command {
+export function buildLaunchCommand(control: UnmanagedProcessControl, account: string): Command {
   const { workingDirectory, outputFile = "", umask = "022", maxOpenFiles } = control;
   const tenths = control.kind === "plain" || control.foreground ? startWatchDeciseconds : "";
   const options = [workingDirectory, outputFile, tenths, umask, String(maxOpenFiles ?? "")];
@@ -94,7 +94,7 @@ const saveVariablesScript = `${createStateScript}
  * instead as `kill`.
  */
 export function buildTerminateCommand(
-  control: LaunchedControl,
+  control: UnmanagedProcessControl,
   account: string,
   pid: number,
   kill?: Command["argv"],
@@ -134,7 +134,7 @@ shift 6; for file; do [ -r "$file" ] || echo "file $file"; done; echo checked`;
  * Builds a read-only command that checks, as the server's account, that the programs, directories and files needed to
  * start the server are accessible.
  */
-export function buildLaunchCheckCommand(control: LaunchedControl, account: string, pid: number): Command {
+export function buildLaunchCheckCommand(control: UnmanagedProcessControl, account: string, pid: number): Command {
   const [program, ...words] = getStartArguments(control);
   const stopProgram = control.kind === "script" ? (control.stop?.[0] ?? "") : "";
   const configurations = words.flatMap(
@@ -152,8 +152,8 @@ export function buildLaunchCheckCommand(control: LaunchedControl, account: strin
  * Builds a command that checks whether a server that Evenkeel just started has exited. If so, the command prints
  * `failed`, followed by the server's startup output.
  */
-export function buildLaunchStatusCommand(control: LaunchedControl, account: string): Command {
-  const fragments = listCommandFragments({
+export function buildLaunchStatusCommand(control: UnmanagedProcessControl, account: string): Command {
+  const fragments = listCommandLineMatchStrings({
     ...control,
     ...(control.kind === "plain" && { match: control.match ?? [] }),
   });

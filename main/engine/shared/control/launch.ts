@@ -1,7 +1,7 @@
 import { redact } from "../../../../contract/logic/redact";
 import type { Command } from "../../../ssh/access";
 import type { HostProcess } from "../../api/discovery";
-import type { LaunchContext, ServiceControl } from "../service-control";
+import type { ProcessLaunchContext, ServiceControl } from "../service-control";
 
 type Environment = Readonly<Record<string, string>>;
 
@@ -30,7 +30,7 @@ export interface ScriptOptions extends LaunchOptions {
  * Returns a control method that starts and stops the process with the vendor's scripts. If a service manager, container
  * or cluster manager already controls the process, that method is returned instead.
  */
-export function createScriptControl(process: HostProcess, options: ScriptOptions): ServiceControl {
+export function createStartScriptControl(process: HostProcess, options: ScriptOptions): ServiceControl {
   if (process.service.kind !== "plain") return process.service;
   const start = redactArguments(options.start);
   const stop = options.stop === undefined ? null : redactArguments(options.stop);
@@ -48,7 +48,7 @@ export function createScriptControl(process: HostProcess, options: ScriptOptions
  * Returns a control method that starts the process with the given arguments, for servers that overwrite their own
  * arguments with a process title. A process under a service manager keeps its method.
  */
-export function createPlainControl(
+export function createCommandLineControl(
   process: HostProcess,
   options: LaunchOptions & { readonly argv: Command["argv"] },
 ): ServiceControl {
@@ -58,9 +58,9 @@ export function createPlainControl(
 }
 
 function mergeLaunch(
-  found: LaunchContext,
+  found: ProcessLaunchContext,
   { workingDirectory, environment, files, match, outputFile }: LaunchOptions,
-): LaunchContext {
+): ProcessLaunchContext {
   const { withheld, required, processName, hasTwin, umask, maxOpenFiles } = found;
   return {
     workingDirectory: workingDirectory ?? found.workingDirectory,

@@ -1,17 +1,17 @@
 import type { LogSource } from "../../api/logs";
-import { parseServiceControl, findDirectControl, type SystemdUnit } from "../service-control";
-import { buildRuntimeCommand } from "./container";
+import { parseServiceControl, getUnderlyingProcessControl, type SystemdUnit } from "../service-control";
+import { buildContainerRuntimeCommand } from "./container";
 import { isGeneralPurposeUnit } from "./systemd";
 
 /** Lists the places where the member's service manager or container runtime collects its output. */
 export function listServiceLogSources(controlSetting: string): readonly LogSource[] {
-  const control = findDirectControl(parseServiceControl(controlSetting));
+  const control = getUnderlyingProcessControl(parseServiceControl(controlSetting));
   if (control?.kind === "systemd") return isGeneralPurposeUnit(control.unit) ? [] : [describeJournal(control)];
   if (control?.kind !== "container") return [];
   const { container } = control;
   const journal = container.unit === undefined ? [] : [describeJournal(container.unit)];
   if (container.runtime === "other") return journal;
-  return [{ kind: "container", command: buildRuntimeCommand(container, "logs"), name: container.name }, ...journal];
+  return [{ kind: "container", command: buildContainerRuntimeCommand(container, "logs"), name: container.name }, ...journal];
 }
 
 function describeJournal({ unit, user }: SystemdUnit): LogSource {

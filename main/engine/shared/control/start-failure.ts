@@ -1,10 +1,10 @@
 import { parseKeyValueLines } from "../../../probe/parse/key-values";
 import type { Command, CommandLimits, NodeAccess } from "../../../ssh/access";
-import type { StepEffect } from "../../api/recovery";
+import type { RecoveryStepCommand } from "../../api/recovery";
 import { parseServiceControl, type Container, type SystemdUnit } from "../service-control";
-import { buildRuntimeCommand } from "./container";
-import { runIfAllowed } from "./host-access";
-import { buildInspectCommand, parseInspection } from "./inspect-container";
+import { buildContainerRuntimeCommand } from "./container";
+import { runIfSudoAllows } from "./host-access";
+import { buildInspectCommand, parseContainerInspection } from "./inspect-container";
 import { buildLaunchStatusCommand } from "./launch-commands";
 import { buildShowUnitCommand } from "./systemd";
 
@@ -16,7 +16,7 @@ const limits: CommandLimits = { deadlineMs: 15_000, maxBytes: 8 << 10 };
  */
 export async function readStartFailure(
   access: NodeAccess,
-  effect: StepEffect,
+  effect: RecoveryStepCommand,
   elapsedMs: number,
 ): Promise<string | null> {
   if (effect.kind !== "run" || effect.controls?.act !== "start") return null;
@@ -50,7 +50,7 @@ export async function readStartFailure(
 }
 
 async function readCommandOutput(access: NodeAccess, command: Command): Promise<string> {
-  const output = await runIfAllowed(access, command, limits);
+  const output = await runIfSudoAllows(access, command, limits);
   return output === null ? "" : `${output.stdout}${output.stderr}`;
 }
 
@@ -73,11 +73,11 @@ async function readUnitFailure(access: NodeAccess, unit: SystemdUnit, seconds: n
 
 async function readContainerFailure(access: NodeAccess, container: Container, seconds: number): Promise<string | null> {
   if (container.unit !== undefined) return readUnitFailure(access, container.unit, seconds);
-  const output = await runIfAllowed(access, buildInspectCommand(container, container.name), {
+  const output = await runIfSudoAllows(access, buildInspectCommand(container, container.name), {
     ...limits,
     maxBytes: 1 << 20,
   });
-  const status = parseInspection(output?.stdout ?? "")?.status ?? "";
+  const status = parseContainerInspection(output?.stdout ?? "")?.status ?? "";
   if (!["exited", "restarting", "dead", "stopped"].includes(status)) return null;
-  return readCommandOutput(access, buildRuntimeCommand(container, "logs", "--since", `${seconds}s`, container.name));
+  return readCommandOutput(access, buildContainerRuntimeCommand(container, "logs", "--since", `${seconds}s`, container.name));
 }

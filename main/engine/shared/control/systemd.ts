@@ -1,5 +1,5 @@
 import type { Command } from "../../../ssh/access";
-import type { ExternalManager, SystemdUnit } from "../service-control";
+import type { ExternalOrchestrator, SystemdUnit } from "../service-control";
 
 /** Builds a `systemctl` command that runs as root or, for a user unit, as the unit's owner. */
 export function buildSystemctlCommand({ user }: SystemdUnit, ...args: readonly string[]): Command {
@@ -34,11 +34,11 @@ export function buildUnitScript(unit: SystemdUnit, script: string, ...args: read
 export function isGeneralPurposeUnit(unit: string): boolean {
   const names =
     /^(rc[-.]local|(boot|after)[-.]local|user@\d+|sshd?(@.*)?|dropbear|crond?|cronie|anacron|atd|(\w+-)?getty@.*|cloud-(init|config|final).*|google-startup-scripts|waagent|walinuxagent|amazon-ssm-agent|salt-minion|puppet|containerd|docker|podman(-restart)?|supervisord?|runit|monit|run-[ur][0-9a-f]+)\.service$/;
-  return names.test(unit) || findUnitManager(unit) !== null;
+  return names.test(unit) || findOrchestratorForUnit(unit) !== null;
 }
 
 /** Returns the cluster manager that this unit belongs to, if any. */
-export function findUnitManager(unit: string): ExternalManager | null {
+export function findOrchestratorForUnit(unit: string): ExternalOrchestrator | null {
   if (/^pacemaker(_remote)?\.service$/.test(unit)) return "Pacemaker";
   if (unit.startsWith("cloudera-scm-")) return "Cloudera Manager";
   if (unit === "ambari-agent.service") return "Ambari";

@@ -9,14 +9,14 @@ import { hasPacemakerDropIn, buildUnitScript } from "./systemd";
  * `absent PATH` succeeds only if the path definitely does not exist. It fails if the login user cannot search the
  * parent directory.
  */
-export const pathAbsentFunction = `absent() { [ ! -e "$1" ] || return 1; up=$1
+export const pathAbsentShellFunction = `absent() { [ ! -e "$1" ] || return 1; up=$1
  while up=\${up%/*}; [ "$up" ] && [ ! -e "$up" ]; do :; done; [ -x "$up/" ]; }`;
 
 /**
  * A shell script that checks whether a systemd unit can be stopped and started. From ExecStart it prints only the paths
  * of missing files, because the arguments may contain secrets.
  */
-const unitCheckScript = `${pathAbsentFunction}; set -f
+const unitCheckScript = `${pathAbsentShellFunction}; set -f
 ctl show "$1" -p LoadState -p ActiveState -p SubState -p MainPID -p RefuseManualStart -p RefuseManualStop -p DropInPaths -p Transient || exit
 value() { ctl show "$1" -p "$2" | sed "s/^$2=//"; }
 for other in $(value "$1" RequiredBy) $(value "$1" BoundBy) $(value "$1" ConsistsOf); do
@@ -43,7 +43,7 @@ export function buildUnitCheckCommand(unit: SystemdUnit, checksFiles: boolean): 
 }
 
 /** Describes how a plan stops or starts one member. */
-export interface ControlIntent {
+export interface PlannedStopOrStart {
   readonly node: string;
   readonly account: string;
   /** The process ID; 0 if the plan does not specify one. */
@@ -71,9 +71,9 @@ export function listMissingPrerequisites(text: string, node: string): readonly M
 }
 
 /** Returns the blockers found in the output of `buildUnitCheckCommand`. `table` is null for a unit that runs a container. */
-export function evaluateUnitCheck(
+export function listSystemdUnitBlockers(
   { unit, user, remainsActive }: SystemdUnit,
-  { node, pid, stops, needsStart }: ControlIntent,
+  { node, pid, stops, needsStart }: PlannedStopOrStart,
   text: string,
   table: readonly ProcessRow[] | null,
 ): readonly Message[] {

@@ -2,13 +2,13 @@ import { redact } from "../../../../contract/logic/redact";
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { parseKeyValueLines } from "../../../probe/parse/key-values";
 import type { Command, CommandLimits, NodeAccess, CommandOutput } from "../../../ssh/access";
-import type { StepEffect } from "../../api/recovery";
-import { chooseAccount, buildServiceStartCommand } from "../service";
+import type { RecoveryStepCommand } from "../../api/recovery";
+import { chooseOperatorCommandAccount, buildServiceStartCommand } from "../service";
 import { parseServiceControl, type Container, type ServiceControl, type SystemdUnit } from "../service-control";
-import { lacksRuntime } from "./container";
-import { describeMissingRights, findForbiddenCommands, hasSucceeded, runElevated, runIfAllowed } from "./host-access";
-import { buildInspectCommand, parseInspection } from "./inspect-container";
-import { buildLaunchCheckCommand, getStartArguments, type LaunchedControl } from "./launch-commands";
+import { isMissingRuntimePlaceholder } from "./container";
+import { describeMissingSudoRules, findForbiddenCommands, hasZeroExitCode, runElevated, runIfSudoAllows } from "./host-access";
+import { buildInspectCommand, parseContainerInspection } from "./inspect-container";
+import { buildLaunchCheckCommand, getStartArguments, type UnmanagedProcessControl } from "./launch-commands";
 import { findControlBlockers } from "./blockers";
 import {
   findUnrelatedProcesses,
@@ -19,13 +19,13 @@ import {
   processTableScript,
   type ProcessRow,
 } from "./process-table";
-import { findCgroupUnit, findUnitManager, isGeneralPurposeUnit, buildShowUnitCommand } from "./systemd";
+import { findCgroupUnit, findOrchestratorForUnit, isGeneralPurposeUnit, buildShowUnitCommand } from "./systemd";
 import {
-  pathAbsentFunction,
-  evaluateUnitCheck,
+  pathAbsentShellFunction,
+  listSystemdUnitBlockers,
   listMissingPrerequisites,
   buildUnitCheckCommand,
-  type ControlIntent,
+  type PlannedStopOrStart,
 } from "./unit-check";
 
 const limits: CommandLimits = { deadlineMs: 30_000, maxBytes: 4 << 20 };
@@ -43,7 +43,7 @@ class VerificationAborted extends Error {
  * Checks that a recovery plan can run on one host: the login user may run its commands, and each stop and start can
  * work. Changes nothing, and returns the problems found. Throws SshError.
  */
-export async function verifyEffects(access: NodeAccess, effects: readonly StepEffect[]): Promise<readonly Message[]> {
+export async function verifyPlanCommandsOnHost(access: NodeAccess, effects: readonly RecoveryStepCommand[]): Promise<readonly Message[]> {
   const { node } = access;
   const runs = effects.filter((effect) => effect.kind === "run");
   const allTags = runs.flatMap(({ controls }) => controls ?? []);
@@ -70,7 +70,7 @@ export async function verifyEffects(access: NodeAccess, effects: readonly StepEf
       : [],
   );
   if (staticBlockers.length > 0) return staticBlockers;
-  if (runs.some(({ command }) => lacksRuntime(command))) return [createMessage("control/tool-needs-runtime", { node })];
+  if (runs.some(({ command }) => isMissingRuntimePlaceholder(command))) return [createMessage("control/tool-needs-runtime", { node })];
 
   const starts = known
     .filter(({ intent }) => intent.needsStart)
@@ -83,7 +83,7 @@ export async function verifyEffects(access: NodeAccess, effects: readonly StepEf
   if (forbidden.length > 0) {
     // Also test the commands used for verification, so that all missing sudo rules are reported at once.
     const checks = known.flatMap(({ control, intent }) => listPrivilegedChecks(control, intent));
-    return [describeMissingRights(access, [...forbidden, ...(await findForbiddenCommands(access, checks))])];
+    return [describeMissingSudoRules(access, [...forbidden, ...(await findForbiddenCommands(access, checks))])];
   }
 
   const tools = runs.filter(({ controls }) => controls === undefined).map(({ command }) => command.argv[0]);
@@ -118,7 +118,7 @@ async function verifyTools(access: NodeAccess, programs: readonly string[]): Pro
 
 async function listAbsentPaths(access: NodeAccess, paths: readonly string[]): Promise<readonly string[]> {
   if (paths.length === 0) return [];
-  const script = `${pathAbsentFunction}\nfor path; do absent "$path" && echo "$path"; done; exit 0`;
+  const script = `${pathAbsentShellFunction}\nfor path; do absent "$path" && echo "$path"; done; exit 0`;
   const text = requireSuccessOutput(
     access,
     await runCheckCommand(access, { argv: ["/bin/sh", "-c", script, "sh", ...paths] }),
@@ -128,7 +128,7 @@ async function listAbsentPaths(access: NodeAccess, paths: readonly string[]): Pr
 
 function listPrivilegedChecks(
   control: ServiceControl,
-  { account, pid, needsStart }: ControlIntent,
+  { account, pid, needsStart }: PlannedStopOrStart,
 ): readonly Command[] {
   if (control.kind === "container") return [buildInspectCommand(control.container, control.container.name)];
   if (control.kind === "systemd") return [buildUnitCheckCommand(control, true)];
@@ -140,7 +140,7 @@ function listPrivilegedChecks(
 function verifyControl(
   access: NodeAccess,
   control: ServiceControl,
-  intent: ControlIntent,
+  intent: PlannedStopOrStart,
 ): Promise<readonly Message[]> {
   switch (control.kind) {
     case "systemd":
@@ -168,13 +168,13 @@ function verifyControl(
 }
 
 async function runCheckCommand(access: NodeAccess, command: Command): Promise<CommandOutput> {
-  const output = await runIfAllowed(access, command, limits);
-  if (output === null) throw new VerificationAborted(describeMissingRights(access, [command]));
+  const output = await runIfSudoAllows(access, command, limits);
+  if (output === null) throw new VerificationAborted(describeMissingSudoRules(access, [command]));
   return output;
 }
 
 function requireSuccessOutput({ node }: NodeAccess, output: CommandOutput): string {
-  if (hasSucceeded(output)) return output.stdout;
+  if (hasZeroExitCode(output)) return output.stdout;
   const said = redact(output.stderr.trim().split("\n").at(-1) ?? "") || output.ending.kind;
   throw new VerificationAborted(createMessage("control/check-failed", { node, said }));
 }
@@ -191,16 +191,16 @@ async function readProcessTable(access: NodeAccess): Promise<readonly ProcessRow
 async function verifyUnit(
   access: NodeAccess,
   unit: SystemdUnit,
-  intent: ControlIntent,
+  intent: PlannedStopOrStart,
   runsServer: boolean,
 ): Promise<readonly Message[]> {
   const text = requireSuccessOutput(access, await runCheckCommand(access, buildUnitCheckCommand(unit, runsServer)));
-  return evaluateUnitCheck(unit, intent, text, runsServer ? await readProcessTable(access) : null);
+  return listSystemdUnitBlockers(unit, intent, text, runsServer ? await readProcessTable(access) : null);
 }
 
 async function findMissingPaths(
   access: NodeAccess,
-  { node, needsStart }: ControlIntent,
+  { node, needsStart }: PlannedStopOrStart,
   part: "program" | "file",
   paths: readonly string[],
 ): Promise<readonly Message[]> {
@@ -211,7 +211,7 @@ async function findMissingPaths(
 async function verifyContainer(
   access: NodeAccess,
   container: Container,
-  intent: ControlIntent,
+  intent: PlannedStopOrStart,
 ): Promise<readonly Message[]> {
   const { node, pid, stops, needsStart } = intent;
   const { name, unit, restartPolicy } = container;
@@ -221,7 +221,7 @@ async function verifyContainer(
   // A missing container is not a problem if a systemd unit runs it, because the unit recreates it at each start.
   if (/no such (container|object)/i.test(output.stderr))
     return unit === undefined ? [createMessage("control/container-missing", facts)] : objections;
-  const now = parseInspection(requireSuccessOutput(access, output));
+  const now = parseContainerInspection(requireSuccessOutput(access, output));
   if (now === null) return [createMessage("control/check-failed", { node, said: output.stdout.slice(0, 200) })];
   if (unit === undefined && now.isRemovedOnStop && needsStart)
     objections.push(createMessage("control/container-removed", facts));
@@ -250,8 +250,8 @@ async function verifyContainer(
 
 async function verifyLaunch(
   access: NodeAccess,
-  control: LaunchedControl,
-  intent: ControlIntent,
+  control: UnmanagedProcessControl,
+  intent: PlannedStopOrStart,
 ): Promise<readonly Message[]> {
   const { node, account, pid, stops, needsStart } = intent;
   const [program] = getStartArguments(control);
@@ -286,12 +286,12 @@ async function verifyLaunch(
  */
 async function verifyOutsideUnit(
   access: NodeAccess,
-  { node, pid, account }: ControlIntent,
+  { node, pid, account }: PlannedStopOrStart,
   check: string,
 ): Promise<readonly Message[]> {
   const [unit] = (check.match(/(?<=^cgroup ).+/gm) ?? []).flatMap((cgroup) => findCgroupUnit(cgroup, account) ?? []);
   if (unit === undefined) return [];
-  const manager = findUnitManager(unit.unit);
+  const manager = findOrchestratorForUnit(unit.unit);
   if (manager !== null) return [createMessage("control/managed", { node, manager })];
   if (isGeneralPurposeUnit(unit.unit)) return [];
   // Read the unit's main PID. The result is empty if the cgroup belongs to another system's systemd, such as that of a
@@ -318,7 +318,7 @@ async function verifyOutsideUnit(
 async function verifyDirectChild(
   access: NodeAccess,
   manager: "supervisord" | "runsv",
-  { node, pid, stops, needsStart }: ControlIntent,
+  { node, pid, stops, needsStart }: PlannedStopOrStart,
 ): Promise<readonly Message[]> {
   if (!stops || !needsStart || pid === 0) return [];
   const table = await readProcessTable(access);
@@ -333,7 +333,7 @@ async function verifyDirectChild(
 async function verifySupervisor(
   access: NodeAccess,
   program: string,
-  { node, needsStart }: ControlIntent,
+  { node, needsStart }: PlannedStopOrStart,
 ): Promise<readonly Message[]> {
   if (!needsStart) return [];
   // The exit code is nonzero for a stopped program, so check the output instead.
@@ -346,7 +346,7 @@ async function verifySupervisor(
 }
 
 /** Checks the syntax of the operator's commands and that their account and their first program exist. */
-const commandsScript = `${pathAbsentFunction}
+const commandsScript = `${pathAbsentShellFunction}
 id "$1" >/dev/null 2>&1 || echo "account $1"; shift
 for line; do /bin/sh -n -c "$line" || exit; program=\${line%% *}
  case $program in *[!A-Za-z0-9_./+-]*) ;; /*) if absent "$program" || { [ -f "$program" ] && [ -z "$(find -L "$program" -perm /111)" ]; }; then echo "program $program"; fi;;
@@ -356,9 +356,9 @@ done; exit 0`;
 async function verifyCommands(
   access: NodeAccess,
   control: Extract<ServiceControl, { kind: "commands" }>,
-  { node, account, needsStart }: ControlIntent,
+  { node, account, needsStart }: PlannedStopOrStart,
 ): Promise<readonly Message[]> {
   const lines = needsStart ? [control.stop, control.start] : [control.stop];
-  const argv = ["/bin/sh", "-c", commandsScript, "sh", chooseAccount(control, account), ...lines] as const;
+  const argv = ["/bin/sh", "-c", commandsScript, "sh", chooseOperatorCommandAccount(control, account), ...lines] as const;
   return listMissingPrerequisites(requireSuccessOutput(access, await runCheckCommand(access, { argv })), node);
 }

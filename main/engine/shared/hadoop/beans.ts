@@ -1,16 +1,16 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import { parseHttpResponse } from "../../../probe/parse/http-response";
-import { parseJsonObject, type JsonObject } from "../../../probe/parse/json";
-import { readOptional, requireField } from "../../../probe/parse/optional";
+import { parseJsonObject, type JsonFieldReader } from "../../../probe/parse/json";
+import { readOptionalField, requireField } from "../../../probe/parse/optional";
 import { ValueUnavailableError, type HttpCall, type HttpLogin } from "../../../probe/probe";
 
 /** A daemon's JMX beans, looked up by name. */
 export interface JmxBeans {
   /** Returns null if there is no bean with that name. */
-  bean(name: string): JsonObject | null;
+  bean(name: string): JsonFieldReader | null;
   /** Returns the first bean whose name starts with the prefix, such as `RpcActivityForPort8020`. */
-  beanLike(prefix: string): JsonObject | null;
-  beansLike(prefix: string): readonly JsonObject[];
+  beanLike(prefix: string): JsonFieldReader | null;
+  beansLike(prefix: string): readonly JsonFieldReader[];
 }
 
 /**
@@ -37,12 +37,12 @@ export function parseJmxBeans(what: string, text: string): JmxBeans {
   const { status, body } = parseHttpResponse(what, text);
   if (status === 401) throw new ValueUnavailableError(createMessage("probe/wants-kerberos"));
   if (status !== 200) throw new ValueUnavailableError(createMessage("probe/answered-status", { status }));
-  const beans = new Map<string, JsonObject>(
+  const beans = new Map<string, JsonFieldReader>(
     requireField(what, parseJsonObject(what, body.replace(nonFinite, "$1null")), "beans")
       .objects("beans")
       .map((bean) => [/,name=(.*)$/.exec(bean.text("name"))?.[1] ?? "", bean] as const),
   );
-  const beansLike = (prefix: string): readonly JsonObject[] =>
+  const beansLike = (prefix: string): readonly JsonFieldReader[] =>
     [...beans].filter(([name]) => name.startsWith(prefix)).map(([, bean]) => bean);
   return {
     bean: (name) => beans.get(name) ?? null,
@@ -52,7 +52,7 @@ export function parseJmxBeans(what: string, text: string): JmxBeans {
 }
 
 /** A daemon's heap and RPC load. Metrics that it does not report are null. */
-export interface DaemonLoad {
+export interface HadoopLoadMetrics {
   readonly heapRatio: number | null;
   /**
    * The daemon's RPC metrics. Counts are summed over all ports, and times are those of the slowest port. Null if the
@@ -72,14 +72,14 @@ export interface DaemonLoad {
  * Reads a Hadoop daemon's heap usage and RPC metrics from its JMX beans. Returns null if the daemon is still starting
  * and has no JVM metrics yet.
  */
-export function readDaemonLoad({ bean, beansLike }: JmxBeans): DaemonLoad | null {
+export function readHadoopLoadMetrics({ bean, beansLike }: JmxBeans): HadoopLoadMetrics | null {
   const [memory, ports] = [bean("JvmMetrics"), beansLike("RpcActivityForPort")];
   if (memory === null) return null;
   const sum = (name: string): number | null =>
-    readOptional(() => ports.reduce((total, port) => total + port.count(name), 0));
-  const max = (name: string): number | null => readOptional(() => Math.max(...ports.map((port) => port.number(name))));
+    readOptionalField(() => ports.reduce((total, port) => total + port.count(name), 0));
+  const max = (name: string): number | null => readOptionalField(() => Math.max(...ports.map((port) => port.number(name))));
   return {
-    heapRatio: readOptional(() => {
+    heapRatio: readOptionalField(() => {
       const maxMb = memory.number("MemHeapMaxM");
       return maxMb > 0 ? memory.number("MemHeapUsedM") / maxMb : null;
     }),

@@ -1,7 +1,7 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { HadoopCall } from "../../../probe/probe";
-import type { StepEffect, Operation, RecoveryAction, Step } from "../../api/recovery";
-import { buildToolCommand } from "../control/container";
+import type { RecoveryStepCommand, Operation, RecoveryAction, Step } from "../../api/recovery";
+import { buildServerToolCommand } from "../control/container";
 import { parseServiceControl } from "../service-control";
 import type { HadoopEngine } from "./messages";
 
@@ -9,7 +9,7 @@ import type { HadoopEngine } from "./messages";
  * The settings needed to run the `hdfs` or `yarn` command on a daemon's host, with that daemon's account and
  * configuration.
  */
-export interface CliMemberConfig {
+export interface HadoopCliConfig {
   readonly member: string;
   readonly node: string;
   readonly settings: {
@@ -21,7 +21,7 @@ export interface CliMemberConfig {
   };
 }
 
-export function listCliBlockers(engine: HadoopEngine, { member, settings }: CliMemberConfig): readonly Message[] {
+export function checkHadoopCliAvailable(engine: HadoopEngine, { member, settings }: HadoopCliConfig): readonly Message[] {
   return settings.tool === "" ? [createMessage(`${engine}/no-tool`, { member })] : [];
 }
 
@@ -29,23 +29,23 @@ export function listCliBlockers(engine: HadoopEngine, { member, settings }: CliM
  * Builds a recovery step's operation that runs the `hdfs` or `yarn` command with `args`. If `script` is given, that
  * shell script runs instead, and receives the command as `$0` and `args` as its arguments.
  */
-export function buildCliEffect({ settings }: CliMemberConfig, args: readonly string[], script?: string): StepEffect {
+export function buildHadoopCliOperation({ settings }: HadoopCliConfig, args: readonly string[], script?: string): RecoveryStepCommand {
   const { tool, account, configurationDirectory } = settings;
   const shell = script === undefined ? [] : ["/bin/sh", "-c", script];
   const argv = ["env", `HADOOP_CONF_DIR=${configurationDirectory}`, ...shell, tool, ...args] as const;
-  return { kind: "run", command: buildToolCommand(parseServiceControl(settings.control), account, argv, "running") };
+  return { kind: "run", command: buildServerToolCommand(parseServiceControl(settings.control), account, argv, "running") };
 }
 
 /**
  * Returns the direct RPC call, which avoids starting a JVM. If the cluster uses Kerberos, returns the equivalent `hdfs`
  * or `yarn` command instead, because only that can authenticate.
  */
-export function buildRpcOrCliEffect(
-  memberConfig: CliMemberConfig,
+export function buildHadoopRpcOrCliOperation(
+  memberConfig: HadoopCliConfig,
   call: HadoopCall,
   args: readonly string[],
-): StepEffect {
-  return memberConfig.settings.kerberos ? buildCliEffect(memberConfig, args) : call;
+): RecoveryStepCommand {
+  return memberConfig.settings.kerberos ? buildHadoopCliOperation(memberConfig, args) : call;
 }
 
 /** The timeout for testing a Kerberos ticket. It allows for starting a JVM and requesting a service ticket. */
@@ -56,7 +56,7 @@ const ticketCheckTimeoutMs = 120_000;
  * not fail the recovery halfway. `buildTestArgs` returns the arguments of a read-only Hadoop command that requires a
  * ticket.
  */
-export function createKerberosWrapper<S, T extends CliMemberConfig>(
+export function createKerberosCheckWrapper<S, T extends HadoopCliConfig>(
   engine: HadoopEngine,
   listMembers: (snapshot: S) => readonly T[],
   buildTestArgs: (memberConfig: T) => readonly string[],
@@ -64,7 +64,7 @@ export function createKerberosWrapper<S, T extends CliMemberConfig>(
   const buildTicketCheckStep = (memberConfig: T): Step => ({
     title: createMessage(`${engine}/step.ticket`, { account: memberConfig.settings.account, node: memberConfig.node }),
     node: memberConfig.node,
-    effect: buildCliEffect(memberConfig, buildTestArgs(memberConfig)),
+    effect: buildHadoopCliOperation(memberConfig, buildTestArgs(memberConfig)),
     changes: false,
     deadlineMs: ticketCheckTimeoutMs,
     preconditions: [],
@@ -89,14 +89,14 @@ export function createKerberosWrapper<S, T extends CliMemberConfig>(
         warnings: [...ticketWarnings, ...plan.warnings],
         objections: [
           ...(plan.objections ?? []),
-          ...sites.flatMap((memberConfig) => listCliBlockers(engine, memberConfig)),
+          ...sites.flatMap((memberConfig) => checkHadoopCliAvailable(engine, memberConfig)),
         ],
       };
     },
   });
 }
 
-function usesCli({ node, effect }: Operation, memberConfig: CliMemberConfig): boolean {
+function usesCli({ node, effect }: Operation, memberConfig: HadoopCliConfig): boolean {
   return (
     node === memberConfig.node &&
     effect.kind === "run" &&

@@ -17,7 +17,7 @@ export interface HadoopConfiguration {
  * Maps deprecated Hadoop property names, which Hadoop still accepts, to their current names. Only properties that
  * Evenkeel reads are listed.
  */
-export const deprecatedKeys: ReadonlyMap<string, string> = new Map([
+export const deprecatedHadoopProperties: ReadonlyMap<string, string> = new Map([
   ["fs.default.name", "fs.defaultFS"],
   ["dfs.http.address", "dfs.namenode.http-address"],
   ["dfs.https.address", "dfs.namenode.https-address"],
@@ -53,7 +53,7 @@ const maxSubstitutions = 20;
  * <property name="dfs.replication" value="2" final="true"/>
  * ```
  */
-export function parseConfiguration(text: string, variables: SubstitutionVariables = {}): HadoopConfiguration {
+export function parseHadoopConfiguration(text: string, variables: SubstitutionVariables = {}): HadoopConfiguration {
   const settings = new Map<string, string>();
   const finals = new Set<string>();
   const unread = [...text.matchAll(/^unread (.+)$/gm)].map(([, file = ""]) => file);
@@ -61,12 +61,12 @@ export function parseConfiguration(text: string, variables: SubstitutionVariable
     if (element.tag === "include") unread.push(readField(element, "href"));
     if (element.tag !== "property") continue;
     const [written, value] = [readField(element, "name"), readField(element, "value")];
-    const name = deprecatedKeys.get(written) ?? written;
+    const name = deprecatedHadoopProperties.get(written) ?? written;
     if (value !== "" && !finals.has(name)) settings.set(name, value);
     if (readField(element, "final") === "true") finals.add(name);
   }
   const setting = (name: string): string | null => {
-    const value = settings.get(deprecatedKeys.get(name) ?? name);
+    const value = settings.get(deprecatedHadoopProperties.get(name) ?? name);
     return value === undefined ? null : expandVariables(value, settings, variables);
   };
   return { setting, unread };
@@ -86,7 +86,7 @@ function expandVariables(
   for (let count = 0; count < maxSubstitutions; count++) {
     const [reference, name] = /\$\{([^}$\s]+)\}/.exec(value) ?? [];
     if (reference === undefined || name === undefined) break;
-    const resolved = resolveVariable(name, variables) ?? settings.get(deprecatedKeys.get(name) ?? name);
+    const resolved = resolveVariable(name, variables) ?? settings.get(deprecatedHadoopProperties.get(name) ?? name);
     if (resolved === undefined) break;
     value = value.replace(reference, () => resolved);
   }

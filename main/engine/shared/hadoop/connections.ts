@@ -13,7 +13,7 @@ const maxTableLines = 8_000;
  * Lists the remote addresses that the host is connected to on this port, using the kernel's TCP tables. This reveals
  * connections that a daemon does not report. Uses only shell builtins.
  */
-export function createConnectionsProbe(engine: HadoopEngine, port: number): Probe<readonly string[]> {
+export function createTcpConnectionsProbe(engine: HadoopEngine, port: number): Probe<readonly string[]> {
   const hexPort = port.toString(16).toUpperCase().padStart(4, "0");
   const script = `count=0; for table in /proc/net/tcp /proc/net/tcp6; do
  [ ! -r "$table" ] || while [ "$count" -lt ${maxTableLines} ] && read -r _ _ to state _; do count=$((count + 1))

@@ -2,7 +2,7 @@ import type { ObservedMetric } from "../../../../contract/model/metric";
 import type { Reachability } from "../../../../contract/model/health";
 import type { Reading } from "../../../probe/probe";
 import { createKnownMetric, createMissingMetric } from "../metric-values";
-import { classifyNotServing, type NotServingState, type LivenessEvidence } from "../member-process";
+import { classifyUnresponsiveMember, type UnresponsiveMemberState, type LivenessEvidence } from "../member-process";
 import type { Liveness } from "../process-liveness";
 import type { HadoopEngine } from "./messages";
 
@@ -12,7 +12,7 @@ import type { HadoopEngine } from "./messages";
  */
 export type DaemonState =
   | { readonly kind: "active" | "standby" | "observer" | "starting" | "running" }
-  | NotServingState;
+  | UnresponsiveMemberState;
 
 /** The status fields common to all Hadoop daemons. */
 export interface DaemonStatus<Site> {
@@ -44,7 +44,7 @@ export function getDaemonState(
   if (answer.kind === "value") return { kind: "running" };
   // The daemon responds but has no metrics yet.
   if (answer.kind === "not-there" && answer.reason.code.startsWith(`${engine}/`)) return { kind: "starting" };
-  return classifyNotServing(engine, member, answer.reason, witnesses);
+  return classifyUnresponsiveMember(engine, member, answer.reason, witnesses);
 }
 
 /** Returns the HA role contained in a daemon's response, or null. */

@@ -2,18 +2,18 @@ import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { NodeAccess } from "../../../ssh/access";
 import type { DiscoveryContext, HostProcess } from "../../api/discovery";
 import { findContainer } from "../control/container";
-import { findSystemProperty, mapAddress, mapToHost, resolvePath } from "../java-process";
+import { findSystemProperty, mapServerAddressToHost, mapServerPathsToHost, resolveProcessPath } from "../java-process";
 import { readAsOwner } from "../read-as-owner";
 import type { ServiceControl } from "../service-control";
 import {
-  parseConfiguration,
+  parseHadoopConfiguration,
   type HadoopConfiguration,
-  deprecatedKeys,
+  deprecatedHadoopProperties,
   type SubstitutionVariables,
 } from "./configuration";
-import { findHadoopControl } from "./launch";
+import { detectHadoopServiceControl } from "./launch";
 import type { HadoopEngine } from "./messages";
-import { defineSiteFilter } from "./site-filter";
+import { buildSiteXmlFilterScript } from "./site-filter";
 
 /** A Hadoop process and its configuration. */
 export interface HadoopDaemon {
@@ -36,7 +36,7 @@ export interface HadoopDaemon {
  * files may contain secrets.
  */
 const settingPatterns = [
-  ...deprecatedKeys.keys(),
+  ...deprecatedHadoopProperties.keys(),
   "fs.defaultFS",
   "hadoop.tmp.dir",
   "hadoop.security.authentication",
@@ -89,7 +89,7 @@ done
 [ ! -x "$root$daemon" ] || echo "script $daemon"
 cat "$root$directory/hadoop-env.sh" "$root$directory/$engine-env.sh" 2>/dev/null | sed -n 's/^[[:space:]]*\\(export[[:space:]]*\\)\\{0,1\\}\\([A-Z_]*\\(OPTS\\|CLASSPATH\\)\\)=.*/assigns \\2/p'
 [ -r "$root$directory/core-site.xml" ] || [ -x "$root$directory/" ] || echo "unread $directory"
-${defineSiteFilter(settingPatterns)}
+${buildSiteXmlFilterScript(settingPatterns)}
 [ -z "$directory" ] || hx_read "$root" "$root$directory/core-site.xml" "$root$directory/$engine-site.xml"
 [ ! -r "/proc/$pid/environ" ] || echo "environment read"
 for one in $hx_refs; do
@@ -120,7 +120,7 @@ function listVariables({ argv, account }: HostProcess, output: string): Substitu
 /**
  * Reports the configuration files that could not be read, because their settings are missing from the discovery result.
  */
-export function listUnreadFiles(engine: HadoopEngine, node: string, daemon: HadoopDaemon): readonly Message[] {
+export function listUnreadableConfigFiles(engine: HadoopEngine, node: string, daemon: HadoopDaemon): readonly Message[] {
   const files = [...new Set(daemon.configuration.unread)];
   return [...files.map((file) => createMessage(`${engine}/file-unread`, { node, file })), ...daemon.problems];
 }
@@ -141,7 +141,7 @@ async function readDaemon(engine: HadoopEngine, access: NodeAccess, process: Hos
   const property = (name: string): string => findSystemProperty(process, name) ?? "";
   const common = property("hadoop.home.dir");
   const home = (engine === "yarn" && property("yarn.home.dir")) || common;
-  const directory = resolvePath(
+  const directory = resolveProcessPath(
     process,
     (engine === "yarn" ? environment["YARN_CONF_DIR"] : undefined) ?? environment["HADOOP_CONF_DIR"] ?? "",
   );
@@ -172,9 +172,9 @@ async function readDaemon(engine: HadoopEngine, access: NodeAccess, process: Hos
     ...found,
     process,
     problems,
-    configuration: parseConfiguration(defaultPathsXml + text, listVariables(process, text)),
-    control: findHadoopControl(process, { ...found, assigned, daemonScript: /^script (.+)$/m.exec(text)?.[1] ?? "" }),
-    logFile: mapToHost(
+    configuration: parseHadoopConfiguration(defaultPathsXml + text, listVariables(process, text)),
+    control: detectHadoopServiceControl(process, { ...found, assigned, daemonScript: /^script (.+)$/m.exec(text)?.[1] ?? "" }),
+    logFile: mapServerPathsToHost(
       process,
       logDirectory === "" || logFile === "" ? process.outputFile : `${logDirectory}/${logFile}`,
     ),
@@ -185,12 +185,12 @@ async function readDaemon(engine: HadoopEngine, access: NodeAccess, process: Hos
  * Translates a daemon's RPC and web addresses to those reachable from its host. They differ if the daemon runs in a
  * container.
  */
-export function mapPorts<L extends { readonly host: string; readonly port: number; readonly httpPort: number }>(
+export function mapContainerPortsToHost<L extends { readonly host: string; readonly port: number; readonly httpPort: number }>(
   process: HostProcess,
   listening: L,
 ): L {
   const { host, port, httpPort } = listening;
-  const [rpc, web] = [mapAddress(process, host, port), mapAddress(process, host, httpPort)];
+  const [rpc, web] = [mapServerAddressToHost(process, host, port), mapServerAddressToHost(process, host, httpPort)];
   if (httpPort === 0) return { ...listening, ...rpc };
   // Uses a container's published ports only if the RPC and web ports are published on the same address, because a
   // member has only one `host` setting.

@@ -2,7 +2,7 @@ import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { ValueUnavailableError, type Probe, type Reading } from "../../../probe/probe";
 import { quoteShellArgs } from "../../../ssh/quote";
 import type { Condition, Step } from "../../api/recovery";
-import type { MemberParams } from "../conditions";
+import type { MemberConditionParams } from "../conditions";
 import { buildRewriteFileArgv } from "../rewrite-file";
 import type { HadoopEngine } from "./messages";
 
@@ -37,7 +37,7 @@ function parseExcludeFile(engine: HadoopEngine, text: string): readonly string[]
  * Identifies one exclude file entry: `member` is the NameNode or ResourceManager that has the file, and `name` is the
  * excluded worker node.
  */
-export interface ExcludeEntryParams extends MemberParams {
+export interface ExcludeEntryParams extends MemberConditionParams {
   readonly name: string;
 }
 
@@ -74,12 +74,12 @@ export function createExcludeFileChecks<S>(
   getEntries: (now: S, about: ExcludeEntryParams) => ExcludeFileEntries | null,
 ) {
   return {
-    listRead: (now: S, { member }: MemberParams): Message | null => {
+    listRead: (now: S, { member }: MemberConditionParams): Message | null => {
       const excluded = getExcluded(now, member);
       if (excluded?.kind === "value") return null;
       return excluded?.reason ?? createMessage(`${engine}/no-exclude-file`, { member });
     },
-    listIs: (now: S, { member, names }: MemberParams & { readonly names: string }): Message | null => {
+    listIs: (now: S, { member, names }: MemberConditionParams & { readonly names: string }): Message | null => {
       const excluded = getExcluded(now, member);
       if (excluded?.kind !== "value") return excluded?.reason ?? createMessage(`${engine}/no-exclude-file`, { member });
       const has = formatExcludeList(excluded.value);

@@ -1,9 +1,9 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { HealthRule } from "../../api/rules";
-import { listUnknownMembers, type ProcessMember } from "../member-process";
-import { createMemberRuleFactory, createPartialReadRule } from "../member-rule";
+import { listMembersInUnknownState, type MemberWithProcess } from "../member-process";
+import { createMemberRuleFactory, createFailedReadingRule } from "../member-rule";
 import type { Reading } from "../../../probe/probe";
-import { markUnmonitoredRule } from "../unmonitored";
+import { markAsUnmonitoredMemberRule } from "../unmonitored";
 import type { HadoopEngine } from "./messages";
 import type { DaemonStatus } from "./daemon-state";
 
@@ -13,13 +13,13 @@ export interface UnmonitoredDaemon {
   readonly name: string;
 }
 
-type AnyDaemon = DaemonStatus<ProcessMember["memberConfig"]>;
+type AnyDaemon = DaemonStatus<MemberWithProcess["memberConfig"]>;
 
 /**
  * Creates the health rules common to all Hadoop daemons: hung, restarting repeatedly, and unreadable. `getServiceName`
  * returns a daemon's display name.
  */
-export function createDaemonRules<S, D extends AnyDaemon>(
+export function createHadoopDaemonHealthRules<S, D extends AnyDaemon>(
   engine: HadoopEngine,
   listDaemons: (snapshot: S) => readonly D[],
   getServiceName: (daemon: D) => string,
@@ -39,7 +39,7 @@ export function createDaemonRules<S, D extends AnyDaemon>(
     code: `${engine}/DaemonNotRead`,
     level: "unknown",
     find: (snapshot) =>
-      listUnknownMembers(listDaemons(snapshot)).map(({ member, answer, memberState }) => ({
+      listMembersInUnknownState(listDaemons(snapshot)).map(({ member, answer, memberState }) => ({
         subject: { kind: "member", member },
         facts: { member },
         evidence: [answer.evidence.id],
@@ -53,12 +53,12 @@ export function createDaemonRules<S, D extends AnyDaemon>(
  * Creates a rule that reports an unknown state for each daemon that the cluster refers to but Evenkeel does not
  * monitor.
  */
-export function createMissingDaemonRule<S>(
+export function createUnmonitoredDaemonRule<S>(
   engine: HadoopEngine,
   missing: (snapshot: S) => readonly UnmonitoredDaemon[],
   listReporters: (snapshot: S) => readonly AnyDaemon[],
 ): HealthRule<S> {
-  return markUnmonitoredRule({
+  return markAsUnmonitoredMemberRule({
     code: `${engine}/DaemonNotFound`,
     level: "unknown",
     find: (snapshot) =>
@@ -72,12 +72,12 @@ export function createMissingDaemonRule<S>(
 }
 
 /** Creates a rule that reports active, standby and observer daemons for which some probes failed. */
-export function createDaemonPartlyReadRule<S, D extends AnyDaemon>(
+export function createIncompleteStatusRule<S, D extends AnyDaemon>(
   engine: HadoopEngine,
   listDaemons: (snapshot: S) => readonly D[],
   listReadings: (daemon: D) => readonly (Reading<unknown> | null)[],
 ): HealthRule<S> {
-  return createPartialReadRule(`${engine}/DaemonPartlyRead`, (snapshot) =>
+  return createFailedReadingRule(`${engine}/DaemonPartlyRead`, (snapshot) =>
     listDaemons(snapshot)
       .filter(({ memberState: { kind } }) => kind === "active" || kind === "standby" || kind === "observer")
       .map((daemon) => ({

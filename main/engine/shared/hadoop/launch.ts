@@ -1,6 +1,6 @@
 import type { HostProcess } from "../../api/discovery";
-import { createScriptControl } from "../control/launch";
-import { findSystemProperty, omitVariables } from "../java-process";
+import { createStartScriptControl } from "../control/launch";
+import { findSystemProperty, omitEnvironmentVariables } from "../java-process";
 import type { ServiceControl } from "../service-control";
 
 /** The Hadoop scripts that discovery found on a daemon's host. */
@@ -20,7 +20,7 @@ export interface HadoopScripts {
  * the PID file stays correct for stop-dfs.sh. Any other manually started daemon is restarted with its original
  * arguments and environment.
  */
-export function findHadoopControl(process: HostProcess, scripts: HadoopScripts): ServiceControl {
+export function detectHadoopServiceControl(process: HostProcess, scripts: HadoopScripts): ServiceControl {
   const { configurationDirectory, isHadoop2, tool, daemonScript } = scripts;
   const command = process.argv.find((word) => word.startsWith("-Dproc_"))?.slice("-Dproc_".length) ?? "";
   // Detects a process started by Hadoop's daemon scripts from its log file name, which then contains the command, such
@@ -28,7 +28,7 @@ export function findHadoopControl(process: HostProcess, scripts: HadoopScripts):
   const isDaemon = command !== "" && findSystemProperty(process, "hadoop.log.file")?.includes(`-${command}-`) === true;
   const program = isHadoop2 ? daemonScript : tool;
   if (!isDaemon || program === "" || configurationDirectory === "") return process.service;
-  return createScriptControl(process, {
+  return createStartScriptControl(process, {
     start: [program, "--config", configurationDirectory, ...(isHadoop2 ? [] : ["--daemon"]), "start", command],
     environment: (found) => restoreEnvironment(found, scripts.assigned),
     files: [`${configurationDirectory}/core-site.xml`],
@@ -48,7 +48,7 @@ function restoreEnvironment(
   const isAdded = (name: string): boolean =>
     /^(?:CLASSPATH|\w+_ENV_PROCESSED|(?:HADOOP|YARN)_LOGFILE)$/.test(name) ||
     (/_(?:OPTS|CLASSPATH)$/.test(name) && assigned.includes(name));
-  const environment = omitVariables(found, isAdded);
+  const environment = omitEnvironmentVariables(found, isAdded);
   const collectors = ["HADOOP_OPTS", "YARN_OPTS"];
   const appended = new Set(
     Object.entries(found).flatMap(([name, value]) =>

@@ -2,7 +2,7 @@ import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { Reading } from "../../../probe/probe";
 import type { HadoopEngine } from "./messages";
 
-export interface WorkerNode {
+export interface WorkerDecommissionState {
   readonly name: string;
   /** All names that an exclude file may use for this worker. */
   readonly ways: readonly string[];
@@ -22,12 +22,12 @@ interface RefreshPreview {
  * Predicts which worker nodes are decommissioned or recommissioned when a NameNode or ResourceManager reloads its
  * exclude file (`refreshNodes`).
  */
-export function previewNodeRefresh(
+export function previewExcludeFileReload(
   engine: HadoopEngine,
   list: readonly string[],
-  workers: readonly WorkerNode[],
+  workers: readonly WorkerDecommissionState[],
 ): RefreshPreview {
-  const isNamed = ({ ways }: WorkerNode): boolean => ways.some((alias) => list.includes(alias));
+  const isNamed = ({ ways }: WorkerDecommissionState): boolean => ways.some((alias) => list.includes(alias));
   const leaving = workers
     .filter((one) => one.isServing && isNamed(one))
     .map(({ name }) => name)
@@ -56,14 +56,14 @@ export function previewNodeRefresh(
  * Returns an error if reloading the exclude file would also decommission or recommission nodes other than `targetName`,
  * because of earlier edits that were never applied.
  */
-export function listPendingChangeBlockers(
+export function checkUnappliedExcludeEdits(
   engine: HadoopEngine,
   list: Reading<readonly string[]> | null,
-  workers: readonly WorkerNode[],
+  workers: readonly WorkerDecommissionState[],
   targetName: string,
 ): readonly Message[] {
   if (list?.kind !== "value") return [];
-  const { leaving, returning } = previewNodeRefresh(engine, list.value, workers);
+  const { leaving, returning } = previewExcludeFileReload(engine, list.value, workers);
   const names = [...leaving, ...returning].filter((name) => name !== targetName).join(", ");
   return names === "" ? [] : [createMessage(`${engine}/others-would-change`, { names })];
 }

@@ -3,21 +3,21 @@ import type { NamedMetric } from "../../../../contract/model/health";
 import { createMessage } from "../../../../contract/i18n/message";
 import type { Reading } from "../../../probe/probe";
 import { extractMetric } from "../metric-values";
-import { orNotReported } from "../not-reported";
+import { getValueOrNotReportedMessage } from "../not-reported";
 import { anomalyThresholds } from "../anomaly-thresholds";
-import type { DaemonLoad } from "./beans";
+import type { HadoopLoadMetrics } from "./beans";
 import type { HadoopEngine } from "./messages";
 
 /** Builds a daemon's RPC load metrics. */
-export function buildRpcMetrics(engine: HadoopEngine, answer: Reading<DaemonLoad>): readonly NamedMetric[] {
+export function buildRpcMetrics(engine: HadoopEngine, answer: Reading<HadoopLoadMetrics>): readonly NamedMetric[] {
   const buildMetric = (
     name: "waiting" | "handlers" | "queueTime" | "callTime" | "connections",
     unit: MetricUnit,
-    pick: (calls: NonNullable<DaemonLoad["calls"]>) => number | null,
+    pick: (calls: NonNullable<HadoopLoadMetrics["calls"]>) => number | null,
   ): NamedMetric => ({
     name: `${engine}/figure.${name}`,
     figure: extractMetric(answer, unit, ({ calls }) =>
-      calls === null ? createMessage(`${engine}/calls-uncounted`) : orNotReported(pick(calls)),
+      calls === null ? createMessage(`${engine}/calls-uncounted`) : getValueOrNotReportedMessage(pick(calls)),
     ),
   });
   return [

@@ -115,7 +115,7 @@ const scanFileScript = `hx_file() {
  * `patterns`, and `unread FILE` for each file that it cannot read. It follows includes, prefixing absolute paths with
  * ROOT, and leaves the referenced variable names in `$hx_refs`.
  */
-export function defineSiteFilter(patterns: readonly string[]): string {
+export function buildSiteXmlFilterScript(patterns: readonly string[]): string {
   return `hx_nl='
 '
 ${[redactFencingScript, buildPrintScript(patterns), readAttributeScript, addTextScript, handleTagScript, scanFileScript].join("\n")}

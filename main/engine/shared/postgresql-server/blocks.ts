@@ -7,7 +7,7 @@ import { extractMetric, markNotApplicable } from "../metric-values";
  * Block counters from pg_stat_database, summed over all databases since the last statistics reset, with the server's
  * start time.
  */
-export interface BlockCounters {
+export interface BufferCacheCounters {
   readonly startedAt: number;
   /** The number of blocks found in shared buffers. */
   readonly hitBlocks: number | null;
@@ -16,7 +16,7 @@ export interface BlockCounters {
 }
 
 /** The number of blocks requested between two readings, and how many of them were found in shared buffers. */
-export interface BlockAccessDelta {
+export interface BufferCacheAccessDelta {
   readonly asked: number;
   readonly hit: number;
 }
@@ -25,10 +25,10 @@ export interface BlockAccessDelta {
  * Returns the buffer cache accesses between two readings. Returns null if a reading is missing, the server restarted,
  * or the counters were reset.
  */
-export function computeBlockDelta(
-  before: Reading<BlockCounters>,
-  now: Reading<BlockCounters>,
-): BlockAccessDelta | null {
+export function computeBufferCacheDelta(
+  before: Reading<BufferCacheCounters>,
+  now: Reading<BufferCacheCounters>,
+): BufferCacheAccessDelta | null {
   if (before.kind !== "value" || now.kind !== "value") return null;
   if (before.value.startedAt !== now.value.startedAt) return null;
   const getIncrease = (of: "hitBlocks" | "readBlocks"): number | null => {
@@ -40,7 +40,7 @@ export function computeBlockDelta(
 }
 
 /** Returns the cache hit ratio since the previous reading. The cumulative ratio would hide recent changes. */
-export function getHitRatioMetric(state: Reading<BlockCounters>, blocks: BlockAccessDelta | null): ObservedMetric {
+export function getCacheHitRatioMetric(state: Reading<BufferCacheCounters>, blocks: BufferCacheAccessDelta | null): ObservedMetric {
   return extractMetric(state, "ratio", () => {
     if (blocks === null) return createMessage("probe/needs-two-readings");
     return blocks.asked === 0 ? markNotApplicable(createMessage("probe/nothing-read")) : blocks.hit / blocks.asked;

@@ -1,11 +1,11 @@
 import type { PostgresRow } from "../../../probe/parse/rows";
-import { readWriteProgress, writeProgressColumns, type WriteProgress } from "./stalls";
+import { readWriteProgress, writeProgressColumns, type DiskWriteProgress } from "./stalls";
 
 /**
  * Values that reveal serious PostgreSQL problems: approaching ID wraparound, checksum failures, read-only mode and
  * stalled writes.
  */
-export interface HealthIndicators extends WriteProgress {
+export interface HealthIndicators extends DiskWriteProgress {
   /** The age of the oldest unfrozen transaction ID, or null if it is not reported. */
   readonly oldestTransactionAge: number | null;
   /** The age of the oldest multixact ID, or null if it is not reported. */

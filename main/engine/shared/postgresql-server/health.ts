@@ -1,7 +1,7 @@
 import type { Evidence } from "../../../../contract/model/metric";
-import type { Detection, TentativeDetection, HealthRule } from "../../api/rules";
-import type { ArchivingStatus, PostgresqlEngine, PreparedTransaction, ReplicationSlot } from "./probes";
-import { forecastDiskFull, estimateMsUntilSlotLost, findUnconfirmedDiskRisk, type ServerSlotUsage } from "./slots";
+import type { DetectedProblem, PossiblyUnconfirmedProblem, HealthRule } from "../../api/rules";
+import type { ArchivingStatus, PostgresqlEngineId, PreparedTransaction, ReplicationSlot } from "./probes";
+import { forecastDiskFull, estimateMsUntilSlotInvalidated, findPossibleDiskFullRisk, type ServerSlotUsage } from "./slots";
 import type { HealthIndicators } from "./health-indicators";
 import type { Reading } from "../../../probe/probe";
 
@@ -53,16 +53,16 @@ export interface PostgresqlServer extends ServerSlotUsage {
 
 type Rule<S> = HealthRule<S>;
 type ServerSelector<S> = (snapshot: S) => readonly PostgresqlServer[];
-type PartialDetection = Omit<Detection, "subject" | "evidence" | "facts"> & Pick<Detection, "facts">;
+type PartialDetection = Omit<DetectedProblem, "subject" | "evidence" | "facts"> & Pick<DetectedProblem, "facts">;
 
 /** Creates the health rules for the WAL that replication slots retain and the disk space that remains. */
-export function createSlotRules<S>(engine: PostgresqlEngine, getServers: ServerSelector<S>): readonly Rule<S>[] {
+export function createSlotHealthRules<S>(engine: PostgresqlEngineId, getServers: ServerSelector<S>): readonly Rule<S>[] {
   const idle = [`${engine}/SlotInactive`, `${engine}/SlotLeftOver`] as const;
   return [
     {
       code: `${engine}/SlotLost`,
       level: "degraded",
-      find: detectPerSlot(getServers, ({ role }, { walStatus }) => {
+      find: createPerSlotDetector(getServers, ({ role }, { walStatus }) => {
         if (walStatus !== "lost") return null;
         const on = role === "standby" ? "-on-standby" : "";
         return { facts: { whose: `${engine}/slot-lost.whose${on}`, mend: `${engine}/slot-lost.mend${on}` } };
@@ -71,7 +71,7 @@ export function createSlotRules<S>(engine: PostgresqlEngine, getServers: ServerS
     {
       code: `${engine}/SlotRetainsWal`,
       level: "watch",
-      find: detectPerSlot(getServers, (_, { walStatus, retainedBytes }) => {
+      find: createPerSlotDetector(getServers, (_, { walStatus, retainedBytes }) => {
         if (walStatus === "lost" || retainedBytes === null) return null;
         if (walStatus !== "unreserved" && retainedBytes < slotWatchBytes) return null;
         return {
@@ -84,8 +84,8 @@ export function createSlotRules<S>(engine: PostgresqlEngine, getServers: ServerS
       code: `${engine}/SlotSoonLost`,
       level: "watch",
       explains: idle,
-      find: detectPerSlot(getServers, (server, slot) => {
-        const lastsMs = estimateMsUntilSlotLost(server, slot);
+      find: createPerSlotDetector(getServers, (server, slot) => {
+        const lastsMs = estimateMsUntilSlotInvalidated(server, slot);
         if (lastsMs === null || lastsMs >= slotTimeLeftWatchMs) return null;
         const bytesPerSecond = server.slotGrowth.get(slot.name) ?? 0;
         return { facts: { lastsMs, bytesPerSecond }, level: lastsMs < slotTimeLeftDegradedMs ? "degraded" : "watch" };
@@ -110,18 +110,18 @@ function listSlots({ slots }: PostgresqlServer): readonly ReplicationSlot[] {
 function buildSlotSubject(
   { member, slots }: PostgresqlServer,
   { name }: ReplicationSlot,
-): Pick<Detection, "subject" | "evidence"> {
+): Pick<DetectedProblem, "subject" | "evidence"> {
   return { subject: { kind: "object", object: name, member }, evidence: [slots.evidence.id] };
 }
 
 /** Wraps a per-slot health check in a function that runs it on every replication slot of every server. */
-export function detectPerSlot<S>(
+export function createPerSlotDetector<S>(
   getServers: ServerSelector<S>,
   detect: (server: PostgresqlServer, slot: ReplicationSlot, snapshot: S) => PartialDetection | null,
-): (snapshot: S) => readonly Detection[] {
+): (snapshot: S) => readonly DetectedProblem[] {
   return (snapshot) =>
     getServers(snapshot).flatMap((server) =>
-      listSlots(server).flatMap((slot): readonly Detection[] => {
+      listSlots(server).flatMap((slot): readonly DetectedProblem[] => {
         const detection = detect(server, slot, snapshot);
         if (detection === null) return [];
         const { name, retainedBytes } = slot;
@@ -132,12 +132,12 @@ export function detectPerSlot<S>(
 }
 
 function detectWalFillingDisk(
-  engine: PostgresqlEngine,
+  engine: PostgresqlEngineId,
   server: PostgresqlServer,
   slot: ReplicationSlot,
-): TentativeDetection | null {
-  const filler = forecastDiskFull(server, slot);
-  const undetermined = findUnconfirmedDiskRisk(server, slot);
+): PossiblyUnconfirmedProblem | null {
+  const diskForecast = forecastDiskFull(server, slot);
+  const undetermined = findPossibleDiskFullRisk(server, slot);
   const detection = {
     ...buildSlotSubject(server, slot),
     evidence: [server.slots.evidence.id, server.walDisk.evidence.id],
@@ -148,8 +148,8 @@ function detectWalFillingDisk(
     const unknown = { untilFullMs: `${engine}/unknown.duration`, availableBytes: `${engine}/unknown.bytes` };
     return { ...detection, facts: { ...facts, ...unknown, bytesPerSecond }, cannotTell: reason };
   }
-  if (filler === null || filler.untilFullMs >= diskTimeLeftDegradedMs) return null;
-  const { untilFullMs, bytesPerSecond, availableBytes } = filler;
+  if (diskForecast === null || diskForecast.untilFullMs >= diskTimeLeftDegradedMs) return null;
+  const { untilFullMs, bytesPerSecond, availableBytes } = diskForecast;
   return {
     ...detection,
     facts: { ...facts, untilFullMs, bytesPerSecond, availableBytes },
@@ -168,16 +168,16 @@ export function isOutOfConnections(work: Reading<unknown>): boolean {
 }
 
 /** Creates the health rules for WAL archiving, sessions, transactions and page checksums. */
-export function createWorkloadRules<S>(engine: PostgresqlEngine, getServers: ServerSelector<S>): readonly Rule<S>[] {
+export function createWorkloadHealthRules<S>(engine: PostgresqlEngineId, getServers: ServerSelector<S>): readonly Rule<S>[] {
   const createServerRule = (
     name: string,
-    level: NonNullable<Detection["level"]>,
+    level: NonNullable<DetectedProblem["level"]>,
     detect: (server: PostgresqlServer) => (PartialDetection & { readonly by: Evidence }) | null,
   ): Rule<S> => ({
     code: `${engine}/${name}`,
     level,
     find: (snapshot) =>
-      getServers(snapshot).flatMap((server): readonly Detection[] => {
+      getServers(snapshot).flatMap((server): readonly DetectedProblem[] => {
         const detection = detect(server);
         if (detection === null) return [];
         const { by, facts, ...rest } = detection;
@@ -248,7 +248,7 @@ function isArchivingEnabled({ mode }: ArchivingStatus, role: PostgresqlServer["r
 }
 
 function detectArchivingFailure(
-  engine: PostgresqlEngine,
+  engine: PostgresqlEngineId,
   { archiving, archiver, role }: PostgresqlServer,
 ): (PartialDetection & { readonly by: Evidence }) | null {
   if (archiving.kind !== "value")
@@ -286,7 +286,7 @@ function detectArchivingFailure(
  * Detects a WAL backlog without archive errors: archiving is slower than WAL generation, or no archive command is set.
  */
 function detectArchivingBacklog(
-  engine: PostgresqlEngine,
+  engine: PostgresqlEngineId,
   { archiving, role }: PostgresqlServer,
 ): (PartialDetection & { readonly by: Evidence }) | null {
   if (archiving.kind !== "value" || archiving.value.isFailing || !isArchivingEnabled(archiving.value, role))
@@ -299,7 +299,7 @@ function detectArchivingBacklog(
   return { facts: { why: `${engine}/archiving.slow`, waitingBytes }, level, by };
 }
 
-function detectOldPreparedTransactions({ member, prepared }: PostgresqlServer): readonly Detection[] {
+function detectOldPreparedTransactions({ member, prepared }: PostgresqlServer): readonly DetectedProblem[] {
   if (prepared.kind !== "value") return [];
   return prepared.value
     .filter(({ ageMs }) => ageMs >= preparedWatchMs)

@@ -1,11 +1,11 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import { parseAvailableBytes } from "../../../probe/parse/free-space";
-import { parseRows } from "../../../probe/parse/rows";
+import { parsePostgresRows } from "../../../probe/parse/rows";
 import { ValueUnavailableError, ParseError, type PostgresLogin, type Probe } from "../../../probe/probe";
 import { quoteShellArgs } from "../../../ssh/quote";
 
 /** The engines whose members are PostgreSQL servers. */
-export type PostgresqlEngine = "patroni" | "postgresql";
+export type PostgresqlEngineId = "patroni" | "postgresql";
 
 /**
  * Returns whether promotion resumes paused WAL replay. Before PostgreSQL 13, the server stays a standby until replay is
@@ -50,7 +50,7 @@ const archivingIntervalMs = 30_000;
  * `[{"mode":"on","last_failed_wal":"000000010000000000000005","failing":"t","since_archived_ms":null,"waiting_bytes":null}]`
  */
 function parseArchiving(text: string): ArchivingStatus {
-  const row = parseRows("the archiving", text)[0];
+  const row = parsePostgresRows("the archiving", text)[0];
   if (row === undefined) throw new ParseError("the archiving has no row", text);
   const waitingBytes = row.numberOrNull("waiting_bytes");
   return {
@@ -91,7 +91,7 @@ FROM pg_replication_slots s,
  (SELECT CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END AS lsn) w ORDER BY slot_name`;
 
 function parseSlots(text: string): readonly ReplicationSlot[] {
-  return parseRows("the replication slots", text).map((row) => ({
+  return parsePostgresRows("the replication slots", text).map((row) => ({
     name: row.text("slot_name"),
     kind: row.text("slot_type"),
     isActive: row.flag("active"),
@@ -128,7 +128,7 @@ const preparedTransactionsSql = `SELECT gid, transaction, round(extract(epoch FR
 FROM pg_prepared_xacts p ORDER BY prepared`;
 
 function parsePreparedTransactions(text: string): readonly PreparedTransaction[] {
-  return parseRows("the prepared transactions", text).map((row) => ({
+  return parsePostgresRows("the prepared transactions", text).map((row) => ({
     gid: row.text("gid"),
     transactionId: row.text("transaction"),
     preparedAt: row.number("prepared_at"),
@@ -162,7 +162,7 @@ export interface WalDiskSpace {
  * Creates a parser that returns the free space for pg_wal from `df` output. The output `closed` means that the data
  * directory is unreadable, so the free space is reported as unknown.
  */
-function createWalDiskParser(engine: PostgresqlEngine): (text: string) => WalDiskSpace {
+function createWalDiskParser(engine: PostgresqlEngineId): (text: string) => WalDiskSpace {
   return (text) => {
     if (text.trim() === "closed") throw new ValueUnavailableError(createMessage(`${engine}/wal-directory-closed`));
     return { availableBytes: parseAvailableBytes("the free space where pg_wal is", text) };
@@ -170,7 +170,7 @@ function createWalDiskParser(engine: PostgresqlEngine): (text: string) => WalDis
 }
 
 /** The probes that the PostgreSQL and Patroni engines share. */
-export interface ServerProbes {
+export interface SharedPostgresProbes {
   readonly slots: Probe<readonly ReplicationSlot[]>;
   readonly slotsEachMinute: Probe<readonly ReplicationSlot[]>;
   readonly walDisk: Probe<WalDiskSpace>;
@@ -190,12 +190,12 @@ export function createSqlProbeFactory(
   });
 }
 
-export function createServerProbes(
-  engine: PostgresqlEngine,
+export function createSharedPostgresProbes(
+  engine: PostgresqlEngineId,
   login: PostgresLogin,
   dataDirectory: string,
   fileAccount = "",
-): ServerProbes {
+): SharedPostgresProbes {
   const sql = createSqlProbeFactory(login);
   const argv = ["/bin/sh", "-c", walDiskScript, "sh", dataDirectory] as const;
   return {

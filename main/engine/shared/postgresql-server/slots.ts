@@ -39,7 +39,7 @@ export function computeSlotGrowth(
  * Estimates the time until an inactive slot is invalidated. Returns null if the slot is active, is not growing, or has
  * no known limit.
  */
-export function estimateMsUntilSlotLost(
+export function estimateMsUntilSlotInvalidated(
   { slotGrowth: growth }: ServerSlotUsage,
   { name, isActive, bytesUntilLost }: ReplicationSlot,
 ): number | null {
@@ -87,7 +87,7 @@ export function forecastDiskFull(server: ServerSlotUsage, slot: ReplicationSlot)
  * Detects a growing slot that has no size limit while the free disk space is unknown. Returns the growth rate and the
  * reason why the free space could not be read, or null for any other slot.
  */
-export function findUnconfirmedDiskRisk(
+export function findPossibleDiskFullRisk(
   server: ServerSlotUsage,
   slot: ReplicationSlot,
 ): { readonly bytesPerSecond: number; readonly reason: Message } | null {

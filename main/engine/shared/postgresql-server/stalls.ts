@@ -2,7 +2,7 @@ import type { PostgresRow } from "../../../probe/parse/rows";
 import type { Reading } from "../../../probe/probe";
 
 /** Shows whether a primary's writes are reaching its disk. Both fields are null on a standby. */
-export interface WriteProgress {
+export interface DiskWriteProgress {
   /** The WAL position that has been flushed to disk. */
   readonly flushBytes: number | null;
   /** The number of statements older than three seconds that are waiting to write WAL or extend a table. */
@@ -17,7 +17,7 @@ export const writeProgressColumns = `CASE WHEN NOT pg_is_in_recovery() THEN pg_w
  CASE WHEN NOT pg_is_in_recovery() THEN (SELECT count(*) FROM pg_stat_activity WHERE backend_type = 'client backend'
   AND wait_event ~* '^(WAL(Write|Sync|Init|Insert|BufMapping)|DataFileExtend)' AND clock_timestamp() - query_start > interval '3 s') END AS disk_waits`;
 
-export function readWriteProgress(row: PostgresRow): WriteProgress {
+export function readWriteProgress(row: PostgresRow): DiskWriteProgress {
   const read = (column: string): number | null => (row.has(column) ? row.numberOrNull(column) : null);
   return { flushBytes: read("flush_bytes"), diskWaitCount: read("disk_waits") };
 }
@@ -26,7 +26,7 @@ export function readWriteProgress(row: PostgresRow): WriteProgress {
  * Counts the sessions that waited for the disk in two consecutive polls while the WAL flush position did not move. On a
  * disk that is only slow, the position still advances.
  */
-export function countStalledWrites(before: Reading<WriteProgress> | undefined, now: Reading<WriteProgress>): number {
+export function countStalledWrites(before: Reading<DiskWriteProgress> | undefined, now: Reading<DiskWriteProgress>): number {
   if (before?.kind !== "value" || now.kind !== "value" || before.value.flushBytes !== now.value.flushBytes) return 0;
   return Math.min(before.value.diskWaitCount ?? 0, now.value.diskWaitCount ?? 0);
 }

@@ -4,7 +4,7 @@ import { ValueUnavailableError, ParseError } from "../../../probe/probe";
 /**
  * The parsed contents of a Redis configuration file, and the data files that the server would load at its next start.
  */
-export interface ConfigFile {
+export interface RedisConfigFile {
   /**
    * The last value of each requested directive. A password is never included: its value is the word `set` if one is
    * configured, and empty otherwise.
@@ -54,7 +54,7 @@ fi; echo end`;
 
 const dataDirectives = ["appendonly", "dbfilename", "appendfilename", "appenddirname"];
 
-export function buildConfigFileCommand(
+export function buildRedisConfigScanCommand(
   file: string,
   dataDirectory: string,
   directives: readonly string[] = [],
@@ -74,7 +74,7 @@ export function buildConfigFileCommand(
  * end
  * ```
  */
-export function parseConfigFile(text: string): ConfigFile {
+export function parseRedisConfigScan(text: string): RedisConfigFile {
   const lines = text.trimEnd().split("\n");
   if (lines.at(-1) !== "end") throw new ParseError("the configuration file", text);
   const select = (word: string): readonly string[] =>

@@ -5,14 +5,14 @@ import { parseRedisInfo, type RedisInfo } from "../../../probe/parse/redis-info"
 import { parseRedisMap } from "../../../probe/parse/redis-lists";
 import { ValueUnavailableError, type RedisCall } from "../../../probe/probe";
 import type { NodeAccess } from "../../../ssh/access";
-import { listenToConnectHost } from "../loopback";
+import { toLocalConnectAddress } from "../loopback";
 import { serializeControl } from "../service-control";
 import { getInitialTlsSettings, tryPlaintextThenTls, getTlsOptions, type TlsSettings } from "../tls";
 import type { redisServerSettings } from "./settings";
 import { findRedisServiceControl } from "./launch";
-import { parseSuccessReply } from "../../../probe/parse/redis-reply";
+import { parseRedisReplyOrThrow } from "../../../probe/parse/redis-reply";
 import { compareVersion } from "../versions";
-import { toDialAddress, findContainer, mapPathToHost } from "../control/container";
+import { toHostReachableAddress, findContainer, mapPathToHost } from "../control/container";
 
 /** A Redis server process and the address shown in its process title. */
 export interface RedisServerProcess {
@@ -54,7 +54,7 @@ export function findRedisServers(
       const place = titleAddress.exec(title);
       if (place === null) return [];
       const [, host = "", port] = place;
-      return [{ process, ...toDialAddress(process.service, listenToConnectHost(host), Number(port)) }];
+      return [{ process, ...toHostReachableAddress(process.service, toLocalConnectAddress(host), Number(port)) }];
     });
 }
 
@@ -72,7 +72,7 @@ export function reportServersWithoutAddress(node: string, processes: readonly Ho
 /** A server's address and connection options. */
 export type RedisEndpoint = Pick<RedisServerProcess, "host" | "port" | "speech">;
 
-export function buildDiscoveryCall(
+export function buildRedisDiscoveryCommand(
   { host, port, speech }: RedisEndpoint,
   command: RedisCall["command"],
   isSentinel = false,
@@ -121,7 +121,7 @@ async function logIn(
   isSentinel: boolean,
 ): Promise<RedisServerProcess> {
   const attempt = async (speech: RedisConnectionOptions): Promise<RedisServerProcess> => {
-    await ask.call(buildDiscoveryCall({ ...found, speech }, ["INFO"], isSentinel));
+    await ask.call(buildRedisDiscoveryCommand({ ...found, speech }, ["INFO"], isSentinel));
     return { ...found, speech };
   };
   const given: RedisConnectionOptions = { ...getInitialTlsSettings(ask), user: ask.given.user };
@@ -169,7 +169,7 @@ async function findServerCertificate(
     : { certFile: `host:${certFile}`, keyFile: `host:${keyFile}` };
 }
 
-export interface InspectedServer {
+export interface InspectedRedisServer {
   readonly info: RedisInfo;
   readonly settings: Record<keyof typeof redisServerSettings, SettingValue>;
   /** The configuration file's path on the host; empty if there is none. */
@@ -183,8 +183,8 @@ export async function inspectRedisServer(
   ask: DiscoveryContext,
   found: RedisServerProcess,
   isSentinel: boolean,
-): Promise<InspectedServer> {
-  const info = parseRedisInfo(await ask.call(buildDiscoveryCall(found, ["INFO"], isSentinel)));
+): Promise<InspectedRedisServer> {
+  const info = parseRedisInfo(await ask.call(buildRedisDiscoveryCommand(found, ["INFO"], isSentinel)));
   const [logFile, directory, pidFile] = await Promise.all(
     ["logfile", "dir", "pidfile"].map((name) => readSetting(ask, found, name, isSentinel)),
   );
@@ -232,7 +232,7 @@ export async function readSetting(
 ): Promise<string | null> {
   try {
     return (
-      parseRedisMap(name, await ask.call(buildDiscoveryCall(found, ["CONFIG", "GET", name], isSentinel))).get(name) ??
+      parseRedisMap(name, await ask.call(buildRedisDiscoveryCommand(found, ["CONFIG", "GET", name], isSentinel))).get(name) ??
       null
     );
   } catch (error) {
@@ -266,7 +266,7 @@ async function requiresPassword(
 ): Promise<boolean | null> {
   if ((compareVersion(version, "6") ?? 0) < 0) return ((await readSetting(ask, found, "requirepass")) ?? "") !== "";
   const user = await tryOptionalQuery(async () =>
-    parseSuccessReply("ACL GETUSER", await ask.call(buildDiscoveryCall(found, ["ACL", "GETUSER", "default"]))),
+    parseRedisReplyOrThrow("ACL GETUSER", await ask.call(buildRedisDiscoveryCommand(found, ["ACL", "GETUSER", "default"]))),
   );
   return user === null ? null : !JSON.stringify(user).includes('"nopass"');
 }

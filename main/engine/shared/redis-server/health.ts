@@ -1,7 +1,7 @@
 import type { FindingCode, HealthLevel, FindingSubject } from "../../../../contract/model/health";
 import type { MessageParam } from "../../../../contract/i18n/message";
 import type { RedisInfo } from "../../../probe/parse/redis-info";
-import type { Detection, UnconfirmedDetection, HealthRule } from "../../api/rules";
+import type { DetectedProblem, UnconfirmedProblem, HealthRule } from "../../api/rules";
 import {
   listServerEvidence,
   getCounterIncrease,
@@ -22,7 +22,7 @@ const slowForkMicroseconds = 1_000_000;
 type Replica = Extract<RedisInfo["replication"], { readonly role: "replica" }>;
 
 /** Returns message parameters for how long a replica's link has been down. A link that was never up has no duration. */
-export function buildLinkDownParams(
+export function buildLinkDownMessageParams(
   engine: string,
   { linkDownSeconds }: Replica,
 ): Readonly<Record<string, MessageParam>> {
@@ -35,14 +35,14 @@ export function buildLinkDownParams(
  * Returns message parameters for when a replica last received data from its master. Redis does not report this while
  * the link is down.
  */
-export function buildLastContactParams(engine: string, replica: Replica): Readonly<Record<string, MessageParam>> {
+export function buildLastContactMessageParams(engine: string, replica: Replica): Readonly<Record<string, MessageParam>> {
   if (!replica.isLinkUp) return { heard: `${engine}/heard.link-down` };
   return replica.lastContactSeconds === null
     ? { heard: `${engine}/heard.untold` }
     : { heard: `${engine}/heard.ago`, silentMs: replica.lastContactSeconds * 1000 };
 }
 
-type ServerDetection<D = Detection> = Omit<D, "subject" | "evidence">;
+type ServerDetection<D = DetectedProblem> = Omit<D, "subject" | "evidence">;
 
 /**
  * Creates the health rules that apply to any Redis server or sentinel. Finding codes and messages use the given
@@ -82,7 +82,7 @@ export function createRedisServerRules<S>(
     {
       code: buildFindingCode(engine, "NodeNotRead"),
       level: "unknown",
-      find: detectPerServer<UnconfirmedDetection>(detectUnreadable),
+      find: detectPerServer<UnconfirmedProblem>(detectUnreadable),
     },
     createRule("NodeLoading", "degraded", detectLoading),
     createRule("ReplicaCopying", "watch", detectFullSyncInProgress),
@@ -134,7 +134,7 @@ function detectMaxClientsReached({ member, memberState, before }: RedisServer): 
   return { facts: { member }, level: isMaster ? "critical" : "degraded" };
 }
 
-function detectUnreadable(server: RedisServer): ServerDetection<UnconfirmedDetection> | null {
+function detectUnreadable(server: RedisServer): ServerDetection<UnconfirmedProblem> | null {
   const { member, memberState } = server;
   const isReportedElsewhere = detectBusyScript(server) !== null || detectMaxClientsReached(server) !== null;
   if (!isServerStateUnknown(server) || !("reason" in memberState) || isReportedElsewhere) return null;
@@ -176,7 +176,7 @@ export function detectPersistenceFailure(engine: string, server: RedisServer): S
   const isRefusing =
     getReplicationInfo(server)?.role !== "replica" &&
     (!persistence.appendWorked || (!persistence.lastSaveWorked && saving.stopsWrites));
-  const isWanted = !saving.isOff || !persistence.appendWorked || !persistence.rewriteWorked;
+  const isPersistenceEnabled = !saving.isOff || !persistence.appendWorked || !persistence.rewriteWorked;
   return {
     facts: {
       member: server.member,
@@ -184,7 +184,7 @@ export function detectPersistenceFailure(engine: string, server: RedisServer): S
       changes: persistence.changesSinceSave,
       next: `${engine}/persistence.${isRefusing ? "refuses" : "goes-on"}`,
     },
-    level: isRefusing ? "critical" : isWanted ? "degraded" : "watch",
+    level: isRefusing ? "critical" : isPersistenceEnabled ? "degraded" : "watch",
   };
 }
 

@@ -19,7 +19,7 @@ const launchSettingDefaults: Readonly<Record<string, readonly string[]>> = {
   "tls-port": ["0"],
 };
 
-export const checkedDirectives = Object.keys(launchSettingDefaults);
+export const restartCriticalSettingNames = Object.keys(launchSettingDefaults);
 
 interface LaunchEvidence {
   readonly configFile: string;
@@ -42,9 +42,9 @@ type Launch =
  * Rebuilds the command-line options and working directory of a manually started server by comparing its running
  * settings with its configuration file.
  */
-export function reconstructLaunch(evidence: LaunchEvidence): Launch {
+export function reconstructRedisStartOptions(evidence: LaunchEvidence): Launch {
   const { saved, running, dataDirectory, requiresPassword } = evidence;
-  const differing = checkedDirectives.filter((name) =>
+  const differing = restartCriticalSettingNames.filter((name) =>
     differsFromSaved(name, saved.get(name), running.get(name) ?? null),
   );
   const savesPassword = ["client-login", "aclfile", "user"].some((name) => (saved.get(name) ?? "") !== "");

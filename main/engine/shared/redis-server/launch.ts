@@ -4,12 +4,12 @@ import { ValueUnavailableError, ParseError } from "../../../probe/probe";
 import type { NodeAccess } from "../../../ssh/access";
 import type { HostProcess } from "../../api/discovery";
 import type { ServiceControl } from "../service-control";
-import { buildConfigFileCommand, parseConfigFile, type ConfigFile } from "./config-file";
-import { checkedDirectives, reconstructLaunch } from "./launch-options";
+import { buildRedisConfigScanCommand, parseRedisConfigScan, type RedisConfigFile } from "./config-file";
+import { restartCriticalSettingNames, reconstructRedisStartOptions } from "./launch-options";
 import { runElevated } from "../control/host-access";
-import { createPlainControl } from "../control/launch";
+import { createCommandLineControl } from "../control/launch";
 
-export interface RunningServer {
+export interface RunningRedisServer {
   readonly info: RedisInfo;
   readonly program: string;
   readonly dataDirectory: string;
@@ -30,7 +30,7 @@ interface ServiceControlResult {
 export async function findRedisServiceControl(
   access: NodeAccess,
   process: HostProcess,
-  server: RunningServer,
+  server: RunningRedisServer,
 ): Promise<ServiceControlResult> {
   if (process.service.kind !== "plain") return { control: process.service, problems: [] };
   const { info, program, dataDirectory } = server;
@@ -39,12 +39,12 @@ export async function findRedisServiceControl(
   if (info.configFile === "") return refuse(createMessage("redis-replication/launch.no-file", facts));
   const config = await readConfigFile(access, process, info.configFile);
   if (config === null) return refuse(createMessage("redis-replication/launch.unreadable", facts));
-  const values = await Promise.all(checkedDirectives.map((name) => server.readSetting(name)));
+  const values = await Promise.all(restartCriticalSettingNames.map((name) => server.readSetting(name)));
   const isSentinel = info.mode === "sentinel";
-  const launch = reconstructLaunch({
+  const launch = reconstructRedisStartOptions({
     configFile: info.configFile,
     saved: config.directives,
-    running: new Map(checkedDirectives.map((name, index) => [name, values[index] ?? null])),
+    running: new Map(restartCriticalSettingNames.map((name, index) => [name, values[index] ?? null])),
     dataDirectory,
     requiresPassword: !isSentinel && (await server.requiresPassword()) === true,
   });
@@ -55,16 +55,16 @@ export async function findRedisServiceControl(
   const { workingDirectory } = launch;
   const match = [`:${info.port}`];
   return {
-    control: createPlainControl(process, { argv, workingDirectory, files: [info.configFile], match }),
+    control: createCommandLineControl(process, { argv, workingDirectory, files: [info.configFile], match }),
     problems: [],
   };
 }
 
-async function readConfigFile(access: NodeAccess, { account }: HostProcess, file: string): Promise<ConfigFile | null> {
-  const argv = buildConfigFileCommand(file, "", [...checkedDirectives, "dir", "aclfile", "user"]);
+async function readConfigFile(access: NodeAccess, { account }: HostProcess, file: string): Promise<RedisConfigFile | null> {
+  const argv = buildRedisConfigScanCommand(file, "", [...restartCriticalSettingNames, "dir", "aclfile", "user"]);
   const { output } = await runElevated(access, argv, { deadlineMs: 15_000, maxBytes: 1 << 20 }, account);
   try {
-    return parseConfigFile(output.stdout);
+    return parseRedisConfigScan(output.stdout);
   } catch (error) {
     if (error instanceof ValueUnavailableError || error instanceof ParseError) return null;
     throw error;

@@ -3,10 +3,10 @@ import { ValueUnavailableError, ParseError, type ProbeQuery, type Probe } from "
 import { quoteShellArgs } from "../../../ssh/quote";
 import { buildActivityScript, parseActivity, type ProcessActivityStats } from "../process-activity";
 import type { Liveness } from "../process-liveness";
-import { getRedisServiceControl, findInternalPort, type RedisServerConfig } from "./settings";
+import { getRedisServiceControl, getRedisListenPort, type RedisServerConfig } from "./settings";
 import { findContainer } from "../control/container";
-import { buildProcessOwnerTest } from "../control/identity";
-import { findDirectControl } from "../service-control";
+import { buildUnitOrContainerTest } from "../control/identity";
+import { getUnderlyingProcessControl } from "../service-control";
 
 /**
  * Shell test that succeeds if a process runs directly on the host and not in a container. Such a process has only one
@@ -22,9 +22,9 @@ const isOnHostScript = `{ inner=; while read -r field _ inner; do [ "$field" = N
  */
 function buildProcessSearchScript(memberConfig: RedisServerConfig): string {
   const pidFile = maySharePidFile(memberConfig) ? "" : memberConfig.settings.pidFile;
-  const port = findInternalPort(memberConfig);
+  const port = getRedisListenPort(memberConfig);
   const control = getRedisServiceControl(memberConfig);
-  const owns = buildProcessOwnerTest(control, "$d");
+  const owns = buildUnitOrContainerTest(control, "$d");
   // Consider only processes in the member's own container, or outside any container for a manually started server.
   // Containers and the host can all use the same port number.
   const filter =
@@ -56,7 +56,7 @@ done 2>/dev/null`;
  */
 function maySharePidFile(memberConfig: RedisServerConfig): boolean {
   const { pidFile, port } = memberConfig.settings;
-  const control = findDirectControl(getRedisServiceControl(memberConfig));
+  const control = getUnderlyingProcessControl(getRedisServiceControl(memberConfig));
   if (control?.kind !== "plain" || control.match?.includes(`:${port}`) === false) return false;
   return control.hasTwin === true || /^(?:\/var)?\/run\/(?:redis|valkey)\.pid$/.test(pidFile);
 }
@@ -94,9 +94,9 @@ export function createRedisLivenessProbe(memberConfig: RedisServerConfig): Probe
   return { ask: buildReadQuery(memberConfig, buildLivenessScript(memberConfig)), parse: parseLiveness };
 }
 
-export function createRedisActivityProbe(memberConfig: RedisServerConfig): Probe<ProcessActivityStats> {
+export function createRedisProcessActivityProbe(memberConfig: RedisServerConfig): Probe<ProcessActivityStats> {
   const script = `${buildProcessSearchScript(memberConfig)}
-[ -z "$found" ] || ${buildActivityScript('"${found%% *}"', findInternalPort(memberConfig))}`;
+[ -z "$found" ] || ${buildActivityScript('"${found%% *}"', getRedisListenPort(memberConfig))}`;
   return { ask: buildReadQuery(memberConfig, script), parse: parseActivity, asked: "when-silent" };
 }
 

@@ -15,7 +15,7 @@ import { anomalyThresholds } from "../anomaly-thresholds";
 import { getCounterIncrease, getServerInfo, getReplicationInfo, type RedisEngine, type RedisServer } from "./server";
 
 /** Builds a metric from a value in the server's INFO output. `missingReason` is shown if the value is absent. */
-export function buildInfoMetric(
+export function buildRedisInfoMetric(
   server: RedisServer,
   unit: MetricUnit,
   missingReason: Message,
@@ -97,7 +97,7 @@ export function buildWorkloadMetrics(engine: string, server: RedisServer): reado
   return [
     of(
       "usedMemory",
-      buildInfoMetric(server, "bytes", undetermined, (info) => info.memory?.usedBytes ?? null),
+      buildRedisInfoMetric(server, "bytes", undetermined, (info) => info.memory?.usedBytes ?? null),
     ),
     of(
       "memoryLimit",
@@ -111,16 +111,16 @@ export function buildWorkloadMetrics(engine: string, server: RedisServer): reado
     ),
     of(
       "fragmentation",
-      buildInfoMetric(server, "count", undetermined, (info) => info.memory?.fragmentation ?? null),
+      buildRedisInfoMetric(server, "count", undetermined, (info) => info.memory?.fragmentation ?? null),
     ),
     of(
       "keys",
-      buildInfoMetric(server, "count", undetermined, (info) => info.keyCount),
+      buildRedisInfoMetric(server, "count", undetermined, (info) => info.keyCount),
     ),
     {
       ...of(
         "commandRate",
-        buildInfoMetric(server, "per-second", undetermined, (info) => info.statistics.commandsPerSecond),
+        buildRedisInfoMetric(server, "per-second", undetermined, (info) => info.statistics.commandsPerSecond),
       ),
       charted: "per-second",
     },
@@ -132,41 +132,41 @@ export function buildWorkloadMetrics(engine: string, server: RedisServer): reado
     {
       ...of(
         "clients",
-        buildInfoMetric(server, "count", undetermined, (info) => info.clients.connected),
+        buildRedisInfoMetric(server, "count", undetermined, (info) => info.clients.connected),
       ),
       notableRise: anomalyThresholds.connections,
     },
     of(
       "clientLimit",
-      buildInfoMetric(server, "count", undetermined, (info) => info.clients.most),
+      buildRedisInfoMetric(server, "count", undetermined, (info) => info.clients.most),
     ),
     of(
       "blockedClients",
-      buildInfoMetric(server, "count", undetermined, (info) => info.clients.blocked),
+      buildRedisInfoMetric(server, "count", undetermined, (info) => info.clients.blocked),
     ),
     of(
       "forkTime",
-      buildInfoMetric(server, "duration", undetermined, (info) => getLastForkMs(info)),
+      buildRedisInfoMetric(server, "duration", undetermined, (info) => getLastForkMs(info)),
     ),
     of(
       "fullCopies",
-      buildInfoMetric(server, "count", undetermined, (info) => info.statistics.fullSyncs),
+      buildRedisInfoMetric(server, "count", undetermined, (info) => info.statistics.fullSyncs),
     ),
     of(
       "unsavedChanges",
-      buildInfoMetric(server, "count", undetermined, (info) => info.persistence?.changesSinceSave ?? null),
+      buildRedisInfoMetric(server, "count", undetermined, (info) => info.persistence?.changesSinceSave ?? null),
     ),
     of(
       "lastSave",
-      buildInfoMetric(server, "instant", undetermined, (info) => info.persistence?.lastSavedAt ?? null),
+      buildRedisInfoMetric(server, "instant", undetermined, (info) => info.persistence?.lastSavedAt ?? null),
     ),
     of(
       "version",
-      buildInfoMetric(server, "text", undetermined, (info) => info.version),
+      buildRedisInfoMetric(server, "text", undetermined, (info) => info.version),
     ),
     of(
       "uptime",
-      buildInfoMetric(server, "duration", undetermined, (info) => info.uptimeSeconds * 1000),
+      buildRedisInfoMetric(server, "duration", undetermined, (info) => info.uptimeSeconds * 1000),
     ),
   ];
 }

@@ -1,9 +1,9 @@
 import type { ConnectedReplica } from "../../../probe/parse/redis-info";
-import type { Detection } from "../../api/rules";
-import { isFullSyncInProgress, buildLastContactParams, buildLinkDownParams } from "./health";
+import type { DetectedProblem } from "../../api/rules";
+import { isFullSyncInProgress, buildLastContactMessageParams, buildLinkDownMessageParams } from "./health";
 import { getReplicationInfo, type RedisEngine, type RedisServer } from "./server";
 
-type Detected = Omit<Detection, "subject" | "evidence">;
+type Detected = Omit<DetectedProblem, "subject" | "evidence">;
 
 /**
  * Replica lag is reported once it exceeds this fraction of the replication backlog. If the lag exceeds the whole
@@ -16,20 +16,20 @@ const lagWatchBacklogRatio = 0.1;
  */
 const lagWatchSeconds = 20;
 
-export function detectLinkDown(engine: RedisEngine, server: RedisServer, master: string): Detected | null {
+export function detectReplicationLinkDown(engine: RedisEngine, server: RedisServer, master: string): Detected | null {
   const replication = getReplicationInfo(server);
   if (replication?.role !== "replica" || replication.isLinkUp || isFullSyncInProgress(replication)) return null;
-  return { facts: { member: server.member, master, ...buildLinkDownParams(engine, replication) } };
+  return { facts: { member: server.member, master, ...buildLinkDownMessageParams(engine, replication) } };
 }
 
-export function detectLag(engine: RedisEngine, server: RedisServer, lagBytes: number | null): Detected | null {
+export function detectReplicaLag(engine: RedisEngine, server: RedisServer, lagBytes: number | null): Detected | null {
   const replication = getReplicationInfo(server);
   if (replication?.role !== "replica" || lagBytes === null) return null;
   const { backlogBytes, isLinkUp, lastContactSeconds } = replication;
   const isUnresponsive = isLinkUp && (lastContactSeconds ?? 0) > lagWatchSeconds;
   if (lagBytes <= backlogBytes * lagWatchBacklogRatio && !isUnresponsive) return null;
   return {
-    facts: { member: server.member, lagBytes, backlogBytes, ...buildLastContactParams(engine, replication) },
+    facts: { member: server.member, lagBytes, backlogBytes, ...buildLastContactMessageParams(engine, replication) },
     level: lagBytes > backlogBytes ? "degraded" : "watch",
   };
 }

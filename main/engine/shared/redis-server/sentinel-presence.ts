@@ -1,4 +1,4 @@
-import { isArrayReply, parseSuccessReply } from "../../../probe/parse/redis-reply";
+import { isArrayReply, parseRedisReplyOrThrow } from "../../../probe/parse/redis-reply";
 import { ParseError } from "../../../probe/probe";
 
 /**
@@ -9,7 +9,7 @@ export const countSentinelsCommand = ["PUBSUB", "NUMSUB", "__sentinel__:hello"] 
 
 /** Parses a reply such as `["__sentinel__:hello",3]`. */
 export function parseSentinelCount(text: string): number {
-  const reply = parseSuccessReply("PUBSUB NUMSUB", text);
+  const reply = parseRedisReplyOrThrow("PUBSUB NUMSUB", text);
   const count = isArrayReply(reply) ? reply[1] : null;
   if (typeof count !== "number") throw new ParseError("PUBSUB NUMSUB", text);
   return count;

@@ -1,25 +1,25 @@
 import type { EvidenceId } from "../../../../contract/model/metric";
 import type { Reachability } from "../../../../contract/model/health";
 import { createMessage } from "../../../../contract/i18n/message";
-import { parseRedisInfo, type RedisInfo, type RedisReplication } from "../../../probe/parse/redis-info";
+import { parseRedisInfo, type RedisInfo, type RedisReplicationInfo } from "../../../probe/parse/redis-info";
 import { parseRedisMap, parseSlowLog, type SlowLogEntry } from "../../../probe/parse/redis-lists";
 import { ValueUnavailableError, ParseError, type Probe, type Reading, type Readings } from "../../../probe/probe";
-import type { ReplacedMember } from "../fencing";
+import type { MemberToFence } from "../fencing";
 import { createServiceManagerProbe, type ServiceManagerState } from "../service-manager";
-import { isUnknownState, classifyNotServing, type NotServingState } from "../member-process";
+import { isUnknownState, classifyUnresponsiveMember, type UnresponsiveMemberState } from "../member-process";
 import type { ProcessActivityStats } from "../process-activity";
 import type { Liveness } from "../process-liveness";
-import { createRedisLivenessProbe, createRedisActivityProbe } from "./liveness";
+import { createRedisLivenessProbe, createRedisProcessActivityProbe } from "./liveness";
 import { getRedisLogin, type RedisServerConfig } from "./settings";
 
 /** The engines whose members are Redis servers. */
 export type RedisEngine = "redis-cluster" | "redis-replication" | "redis-sentinel";
 
 /** The current state of a server: serving, or the reason why it is not. */
-export type RedisServerState = { readonly kind: "serving"; readonly info: RedisInfo } | NotServingState;
+export type RedisServerState = { readonly kind: "serving"; readonly info: RedisInfo } | UnresponsiveMemberState;
 
 /** The readings common to all data servers and sentinels. */
-export interface RedisServer extends ReplacedMember {
+export interface RedisServer extends MemberToFence {
   readonly memberConfig: RedisServerConfig;
   readonly reachability: Reachability;
   readonly memberState: RedisServerState;
@@ -35,7 +35,7 @@ export interface RedisServer extends ReplacedMember {
 }
 
 /** The probes that run on every data server and sentinel. */
-export interface ServerProbes {
+export interface CommonRedisProbes {
   readonly info: Probe<RedisInfo>;
   readonly liveness: Probe<Liveness>;
   readonly activity: Probe<ProcessActivityStats>;
@@ -43,7 +43,7 @@ export interface ServerProbes {
 }
 
 /** All Redis probes use the same timeout, so an unresponsive server fails them consistently. */
-export const responseTimeoutMs = 4_000;
+export const redisResponseTimeoutMs = 4_000;
 const slowLogIntervalMs = 30_000;
 const configIntervalMs = 30_000;
 
@@ -57,15 +57,15 @@ export function createRedisCommandProbe<T>(
     ask: { kind: "redis", login: getRedisLogin(memberConfig), command },
     parse,
     everyMs,
-    deadlineMs: responseTimeoutMs,
+    deadlineMs: redisResponseTimeoutMs,
   };
 }
 
-export function createCommonRedisProbes(memberConfig: RedisServerConfig): ServerProbes {
+export function createCommonRedisProbes(memberConfig: RedisServerConfig): CommonRedisProbes {
   return {
     info: createRedisCommandProbe(memberConfig, ["INFO"], parseRedisInfo),
     liveness: createRedisLivenessProbe(memberConfig),
-    activity: createRedisActivityProbe(memberConfig),
+    activity: createRedisProcessActivityProbe(memberConfig),
     keeper: createServiceManagerProbe(memberConfig.settings.control),
   };
 }
@@ -117,15 +117,15 @@ function parseRdbSettings(text: string): RdbSaveSettings {
 export interface ServerReadings {
   readonly memberConfig: RedisServerConfig;
   readonly reachability: Reachability;
-  readonly readings: Readings<{ readonly [N in keyof ServerProbes]: ServerProbes[N] }>;
-  readonly previous?: Readings<{ readonly [N in keyof ServerProbes]: ServerProbes[N] }>;
+  readonly readings: Readings<{ readonly [N in keyof CommonRedisProbes]: CommonRedisProbes[N] }>;
+  readonly previous?: Readings<{ readonly [N in keyof CommonRedisProbes]: CommonRedisProbes[N] }>;
 }
 
 /**
  * Builds a server's state from its probe readings. `peersInContact` lists the members that have communicated with the
  * server since the previous poll, which shows that it is not hung.
  */
-export function buildRedisServer(
+export function buildRedisServerSnapshot(
   engine: RedisEngine,
   { memberConfig, reachability, readings, previous }: ServerReadings,
   peersInContact: readonly string[],
@@ -154,7 +154,7 @@ function determineServerState(
   if (info.kind === "value") return { kind: "serving", info: info.value };
   const { reason } = info;
   const witnesses = { liveness, activity, activityBefore: previous?.activity, receivers: peersInContact };
-  return classifyNotServing(engine, member, reason, witnesses);
+  return classifyUnresponsiveMember(engine, member, reason, witnesses);
 }
 
 /** Returns the time of the previous poll on this computer's clock, or null during the first poll. */
@@ -177,7 +177,7 @@ export function getServerInfo(server: RedisServer): RedisInfo | null {
   return server.memberState.kind === "serving" ? server.memberState.info : null;
 }
 
-export function getReplicationInfo(server: RedisServer): RedisReplication | null {
+export function getReplicationInfo(server: RedisServer): RedisReplicationInfo | null {
   return getServerInfo(server)?.replication ?? null;
 }
 

@@ -54,7 +54,7 @@ export function getRedisServiceControl({ settings }: RedisServerConfig): Service
  * Returns the port on which the server process listens. For a container, this may differ from the port published on the
  * host.
  */
-export function findInternalPort(memberConfig: RedisServerConfig): number {
+export function getRedisListenPort(memberConfig: RedisServerConfig): number {
   const { port } = memberConfig.settings;
   return (
     findContainer(getRedisServiceControl(memberConfig))?.ports.find(({ hostPort }) => hostPort === port)?.port ?? port

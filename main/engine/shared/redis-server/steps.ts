@@ -1,5 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { MemberParams } from "../conditions";
+import type { MemberConditionParams } from "../conditions";
 import { createProcessChecks } from "../member-process";
 import { getServerInfo, getReplicationInfo, type RedisEngine, type RedisServer } from "./server";
 
@@ -10,7 +10,7 @@ export const redisServerTimeouts = { stopMs: 120_000, startMs: 120_000 };
  * Returns true if the server might restart without its data. That is assumed unless its last INFO output shows AOF
  * enabled, because INFO does not show whether RDB snapshots are configured.
  */
-export function mayStartEmpty(server: RedisServer): boolean {
+export function mayRestartWithoutData(server: RedisServer): boolean {
   const lastInfo = getServerInfo(server) ?? server.before?.info ?? null;
   return lastInfo?.persistence?.usesAppendOnlyFile !== true;
 }
@@ -22,7 +22,7 @@ export function createRedisServerChecks<S>(
 ) {
   return {
     ...createProcessChecks(engine, findServer),
-    serving: (now: S, { member }: MemberParams): Message | null => {
+    serving: (now: S, { member }: MemberConditionParams): Message | null => {
       const memberState = findServer(now, member)?.memberState;
       if (memberState?.kind !== "serving")
         return createMessage(`${engine}/other-standing`, {
@@ -34,7 +34,7 @@ export function createRedisServerChecks<S>(
         : null;
     },
     /** Passes if the old master is stopped or has become a replica. */
-    replaced: (now: S, { member }: MemberParams): Message | null => {
+    replaced: (now: S, { member }: MemberConditionParams): Message | null => {
       const server = findServer(now, member);
       const isReplaced =
         server !== null && (server.memberState.kind === "stopped" || getReplicationInfo(server)?.role === "replica");

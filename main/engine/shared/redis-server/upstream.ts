@@ -1,9 +1,9 @@
 import { parseRedisInfo, type RedisInfo } from "../../../probe/parse/redis-info";
 import type { DiscoveryContext } from "../../api/discovery";
-import { tryOptionalQuery, buildDiscoveryCall, type RedisEndpoint } from "./discovery";
+import { tryOptionalQuery, buildRedisDiscoveryCommand, type RedisEndpoint } from "./discovery";
 import { countSentinelsCommand, parseSentinelCount } from "./sentinel-presence";
 
-export interface ReplicationChainLink {
+export interface RedisEndpointWithInfo {
   readonly place: RedisEndpoint;
   readonly info: RedisInfo;
 }
@@ -16,13 +16,13 @@ const maxHops = 4;
  */
 export async function findSentinelManagedServer(
   ask: DiscoveryContext,
-  server: ReplicationChainLink,
-): Promise<ReplicationChainLink | null> {
-  let link: ReplicationChainLink | null = server;
+  server: RedisEndpointWithInfo,
+): Promise<RedisEndpointWithInfo | null> {
+  let link: RedisEndpointWithInfo | null = server;
   for (let hops = 0; link !== null && hops < maxHops; hops += 1) {
     const { place } = link;
     const count = await tryOptionalQuery(async () =>
-      parseSentinelCount(await ask.call(buildDiscoveryCall(place, countSentinelsCommand))),
+      parseSentinelCount(await ask.call(buildRedisDiscoveryCommand(place, countSentinelsCommand))),
     );
     if (count !== null && count > 0) return link;
     link = await readMaster(ask, link);
@@ -32,12 +32,12 @@ export async function findSentinelManagedServer(
 
 async function readMaster(
   ask: DiscoveryContext,
-  { place, info: { replication } }: ReplicationChainLink,
-): Promise<ReplicationChainLink | null> {
+  { place, info: { replication } }: RedisEndpointWithInfo,
+): Promise<RedisEndpointWithInfo | null> {
   if (replication?.role !== "replica" || !replication.isLinkUp) return null;
   const master = { ...place, host: replication.masterHost, port: replication.masterPort };
   return tryOptionalQuery(async () => ({
     place: master,
-    info: parseRedisInfo(await ask.call(buildDiscoveryCall(master, ["INFO"]))),
+    info: parseRedisInfo(await ask.call(buildRedisDiscoveryCommand(master, ["INFO"]))),
   }));
 }

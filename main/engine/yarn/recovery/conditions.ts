@@ -1,5 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import { defineConditions, type MemberParams } from "../../shared/conditions";
+import { defineConditions, type MemberConditionParams } from "../../shared/conditions";
 import {
   createExcludeFileChecks,
   partitionExcludeEntries,
@@ -12,7 +12,7 @@ import {
   findActiveResourceManager,
   findDaemon,
   listFailoverCandidates,
-  findListedNodeManager,
+  findNodeManagerReport,
   listKnownNodeManagers,
   findResourceManager,
   type YarnSnapshot,
@@ -22,7 +22,7 @@ import {
  * Returns the entries of a ResourceManager's exclude file for this NodeManager's host and for the others; null if the
  * file could not be read.
  */
-export function readNodeManagerExclusion(
+export function readNodeManagerExcludeEntries(
   now: YarnSnapshot,
   { member, name }: ExcludeEntryParams,
 ): ExcludeFileEntries | null {
@@ -44,7 +44,7 @@ export const {
    * Passes if the member is the only active ResourceManager. All other ResourceManagers must be readable, because an
    * unreadable one may also be active.
    */
-  active: (now, { member }: MemberParams): Message | null => {
+  active: (now, { member }: MemberConditionParams): Message | null => {
     const unreadable = now.resourceManagers
       .filter(({ memberState }) => isUnknownState(memberState))
       .map((one) => one.member);
@@ -58,14 +58,14 @@ export const {
    * Passes if a standby ResourceManager other than this member is connected to ZooKeeper and so can take over
    * automatically.
    */
-  succeeded: (now, { member }: MemberParams): Message | null =>
+  succeeded: (now, { member }: MemberConditionParams): Message | null =>
     listFailoverCandidates(now).some((one) => one.member !== member) ? null : createMessage("yarn/no-heir", { member }),
-  handedOver: (now, { member }: MemberParams): Message | null => {
+  handedOver: (now, { member }: MemberConditionParams): Message | null => {
     const active = findActiveResourceManager(now);
     if (active === null) return createMessage("yarn/no-one-active");
     return active.member === member ? createMessage("yarn/is-active", { member }) : null;
   },
-  runs: (now, { member }: MemberParams): Message | null => {
+  runs: (now, { member }: MemberConditionParams): Message | null => {
     const kind = findDaemon(now, member)?.memberState.kind;
     return kind === "running" || kind === "active" || kind === "standby"
       ? null
@@ -74,14 +74,14 @@ export const {
   /**
    * Passes if no application is running or pending, so a ResourceManager without a state store can be restarted safely.
    */
-  noApplications: (now, { member }: MemberParams): Message | null => {
+  noApplications: (now, { member }: MemberConditionParams): Message | null => {
     const answer = findResourceManager(now, member)?.answer;
     if (answer?.kind !== "value") return createMessage("yarn/not-read", { member });
     const { running, waiting } = answer.value.applications;
     return running + waiting === 0 ? null : createMessage("yarn/applications-not-kept", { member });
   },
   /** Passes if stopping the NodeManager would kill no containers. */
-  idle: (now, { member }: MemberParams): Message | null => {
+  idle: (now, { member }: MemberConditionParams): Message | null => {
     const daemon = findDaemon(now, member);
     if (daemon?.kind !== "nodemanager" || daemon.answer.kind !== "value")
       return createMessage("yarn/not-read", { member });
@@ -94,8 +94,8 @@ export const {
    * Passes if the active ResourceManager is receiving the NodeManager's heartbeats, even if the node is unhealthy or
    * decommissioning.
    */
-  heard: (now, { member }: MemberParams): Message | null => {
-    const state = findListedNodeManager(now, member)?.state;
+  heard: (now, { member }: MemberConditionParams): Message | null => {
+    const state = findNodeManagerReport(now, member)?.state;
     return state === "RUNNING" || state === "UNHEALTHY" || state === "DECOMMISSIONING"
       ? null
       : createMessage("yarn/not-heard", { member });
@@ -106,7 +106,7 @@ export const {
     const down = now.daemons.find(({ memberState }) => !["running", "active", "standby"].includes(memberState.kind));
     if (down !== undefined) return createMessage("yarn/does-not-run", { member: down.member });
     const unfit = now.daemons.find(
-      ({ kind, member }) => kind === "nodemanager" && findListedNodeManager(now, member)?.state !== "RUNNING",
+      ({ kind, member }) => kind === "nodemanager" && findNodeManagerReport(now, member)?.state !== "RUNNING",
     );
     if (unfit !== undefined) return createMessage("yarn/not-in-service", { name: unfit.member });
     const hasCandidate = now.resourceManagers.length === 1 || listFailoverCandidates(now).length > 0;
@@ -115,7 +115,7 @@ export const {
   ...createExcludeFileChecks<YarnSnapshot>(
     "yarn",
     (now, member) => findResourceManager(now, member)?.excluded ?? null,
-    readNodeManagerExclusion,
+    readNodeManagerExcludeEntries,
   ),
   /** Passes if the host's NodeManagers are decommissioning or decommissioned, so they receive no new containers. */
   emptying: (now, { name }: { readonly name: string }): Message | null => {

@@ -1,16 +1,16 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import type { StepEffect, PlannedSteps, RecoveryAction, Step } from "../../api/recovery";
-import { buildRpcOrCliEffect } from "../../shared/hadoop/command-line";
+import type { RecoveryStepCommand, PlannedSteps, RecoveryAction, Step } from "../../api/recovery";
+import { buildHadoopRpcOrCliOperation } from "../../shared/hadoop/command-line";
 import { buildExcludeEditStep } from "../../shared/hadoop/exclude-file";
-import { listPendingChangeBlockers, type WorkerNode } from "../../shared/hadoop/refresh";
+import { checkUnappliedExcludeEdits, type WorkerDecommissionState } from "../../shared/hadoop/refresh";
 import {
   listControlBlockers,
-  listRoleAssumptions,
+  listCurrentRoleConditions,
   emptyPlannedSteps,
   createProcessSteps,
 } from "../../shared/member-process";
-import type { ListedNodeManager } from "../resource-manager";
-import { buildRpcLogin, serviceNames } from "../settings";
+import type { NodeManagerReport } from "../resource-manager";
+import { buildYarnRpcLogin, yarnDaemonDisplayNames } from "../settings";
 import {
   findActiveResourceManager,
   listKnownNodeManagers,
@@ -19,7 +19,7 @@ import {
   type ResourceManager,
   type YarnSnapshot,
 } from "../snapshot";
-import { checks, conditions, readNodeManagerExclusion } from "./conditions";
+import { checks, conditions, readNodeManagerExcludeEntries } from "./conditions";
 
 const deadlineMs = 30_000;
 /** Running containers get this long to finish. After that they are killed and restarted on other nodes. */
@@ -38,7 +38,7 @@ export const decommissionNodeManager: RecoveryAction<YarnSnapshot> = {
   risk: "R1",
   answers: ["yarn/NodeManagerUnhealthy"],
   verifyWithinMs: 60_000,
-  objections: listRefreshBlockers,
+  objections: listRefreshNodesBlockers,
   targets: (snapshot) =>
     listNodes(snapshot)
       .filter(({ state }) => state === "RUNNING" || state === "UNHEALTHY")
@@ -52,7 +52,7 @@ export const recommissionNodeManager: RecoveryAction<YarnSnapshot> = {
   risk: "R1",
   answers: ["yarn/NodeManagerEmptying"],
   verifyWithinMs: 120_000,
-  objections: listRefreshBlockers,
+  objections: listRefreshNodesBlockers,
   targets: (snapshot) =>
     listNodes(snapshot)
       .filter(({ state }) => state.startsWith("DECOMMISSION"))
@@ -60,11 +60,11 @@ export const recommissionNodeManager: RecoveryAction<YarnSnapshot> = {
   plan: (snapshot, target) => planExcludeChange(snapshot, target, "include"),
 };
 
-const listNodes = (snapshot: YarnSnapshot): readonly ListedNodeManager[] => listKnownNodeManagers(snapshot) ?? [];
-const getTargetName = (snapshot: YarnSnapshot, one: ListedNodeManager): string =>
+const listNodes = (snapshot: YarnSnapshot): readonly NodeManagerReport[] => listKnownNodeManagers(snapshot) ?? [];
+const getTargetName = (snapshot: YarnSnapshot, one: NodeManagerReport): string =>
   findNodeManagerMember(snapshot, one)?.member ?? one.name;
 
-export function listNodeManagerWorkers(snapshot: YarnSnapshot): readonly WorkerNode[] {
+export function listNodeManagerDecommissionStates(snapshot: YarnSnapshot): readonly WorkerDecommissionState[] {
   return listNodes(snapshot).map(({ host, state }) => ({
     name: host,
     ways: [host],
@@ -73,7 +73,7 @@ export function listNodeManagerWorkers(snapshot: YarnSnapshot): readonly WorkerN
   }));
 }
 
-export function listRefreshBlockers(snapshot: YarnSnapshot): readonly Message[] {
+export function listRefreshNodesBlockers(snapshot: YarnSnapshot): readonly Message[] {
   const { resourceManagers } = snapshot;
   const active = findActiveResourceManager(snapshot);
   if (active === null) return [createMessage("yarn/no-one-active")];
@@ -81,7 +81,7 @@ export function listRefreshBlockers(snapshot: YarnSnapshot): readonly Message[] 
   // NodeManager to service after the next failover.
   const unmonitored = listUnmonitoredResourceManagers(snapshot);
   return [
-    ...unmonitored.map((name) => createMessage("yarn/DaemonNotFound", { service: serviceNames.resourcemanager, name })),
+    ...unmonitored.map((name) => createMessage("yarn/DaemonNotFound", { service: yarnDaemonDisplayNames.resourcemanager, name })),
     ...resourceManagers.flatMap(({ member }) => checks.runs(snapshot, { member }) ?? []),
     ...resourceManagers
       .filter(({ memberConfig }) => memberConfig.settings.excludeFile === "")
@@ -96,7 +96,7 @@ export function listRefreshBlockers(snapshot: YarnSnapshot): readonly Message[] 
   ];
 }
 
-function listDecommissionBlockers(snapshot: YarnSnapshot, target: ListedNodeManager): readonly Message[] {
+function listDecommissionBlockers(snapshot: YarnSnapshot, target: NodeManagerReport): readonly Message[] {
   const isOneLeft = listNodes(snapshot).some((one) => one !== target && one.state === "RUNNING");
   return isOneLeft ? [] : [createMessage("yarn/nowhere-else")];
 }
@@ -105,11 +105,11 @@ function listDecommissionBlockers(snapshot: YarnSnapshot, target: ListedNodeMana
  * Lists the reasons why a NodeManager cannot be returned to service. A fully decommissioned NodeManager has shut down,
  * so Evenkeel must be able to start it.
  */
-function listRecommissionBlockers(snapshot: YarnSnapshot, target: ListedNodeManager): readonly Message[] {
+function listRecommissionBlockers(snapshot: YarnSnapshot, target: NodeManagerReport): readonly Message[] {
   if (target.state === "DECOMMISSIONING") return [];
   const found = findNodeManagerMember(snapshot, target);
   if (found === null)
-    return [createMessage("yarn/not-found", { service: serviceNames.nodemanager, name: target.name })];
+    return [createMessage("yarn/not-found", { service: yarnDaemonDisplayNames.nodemanager, name: target.name })];
   return listControlBlockers("yarn", found);
 }
 
@@ -123,7 +123,7 @@ function planExcludeChange(snapshot: YarnSnapshot, target: string, edit: "exclud
   const name = found.host;
   const edits = resourceManagers.map((master) => {
     const { member } = master;
-    const others = readNodeManagerExclusion(snapshot, { member, name })?.others ?? "";
+    const others = readNodeManagerExcludeEntries(snapshot, { member, name })?.others ?? "";
     const othersKept = conditions.othersKept({ member, name, others });
     return buildExcludeEditStep("yarn", conditions, edit, { master, name, ways: [name], othersKept });
   });
@@ -145,8 +145,8 @@ function planExcludeChange(snapshot: YarnSnapshot, target: string, edit: "exclud
         ? [createMessage("yarn/warning.grace", { graceMs: decommissionTimeoutSeconds * 1_000 })]
         : []),
     ],
-    objections: listPendingChangeBlockers("yarn", active.excluded, listNodeManagerWorkers(snapshot), name),
-    assumptions: listRoleAssumptions("yarn", resourceManagers),
+    objections: checkUnappliedExcludeEdits("yarn", active.excluded, listNodeManagerDecommissionStates(snapshot), name),
+    assumptions: listCurrentRoleConditions("yarn", resourceManagers),
     goal: [goal, ...edits.flatMap(({ postconditions }) => postconditions)],
   };
 }
@@ -161,7 +161,7 @@ function buildRefreshStep(
   return {
     title: createMessage("yarn/step.refreshNodes", { member }),
     node,
-    effect: buildRefreshNodesEffect(memberConfig),
+    effect: buildRefreshNodesOperation(memberConfig),
     changes: true,
     deadlineMs,
     preconditions: [
@@ -179,12 +179,12 @@ function buildRefreshStep(
   };
 }
 
-export function buildRefreshNodesEffect(memberConfig: ResourceManager["memberConfig"]): StepEffect {
-  return buildRpcOrCliEffect(
+export function buildRefreshNodesOperation(memberConfig: ResourceManager["memberConfig"]): RecoveryStepCommand {
+  return buildHadoopRpcOrCliOperation(
     memberConfig,
     {
       kind: "hadoop",
-      login: buildRpcLogin(memberConfig),
+      login: buildYarnRpcLogin(memberConfig),
       protocol: "org.apache.hadoop.yarn.server.api.ResourceManagerAdministrationProtocolPB",
       method: "refreshNodes",
       request: { 1: gracefulDecommissionType, 2: decommissionTimeoutSeconds },

@@ -2,11 +2,11 @@ import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../api/recovery";
 import {
   listControlBlockers,
-  listRoleAssumptions,
+  listCurrentRoleConditions,
   emptyPlannedSteps,
   createProcessSteps,
 } from "../../shared/member-process";
-import { findActiveResourceManager, getClusterView, type YarnSnapshot } from "../snapshot";
+import { findActiveResourceManager, getActiveResourceManagerStatus, type YarnSnapshot } from "../snapshot";
 import { checks, conditions } from "./conditions";
 import { hasStateStore } from "./restart";
 
@@ -38,7 +38,7 @@ export const failover: RecoveryAction<YarnSnapshot> = {
   plan: (snapshot, target) => {
     const active = findActiveResourceManager(snapshot);
     if (active?.member !== target) return emptyPlannedSteps;
-    const decommissioning = (getClusterView(snapshot)?.nodeManagers ?? []).filter(
+    const decommissioning = (getActiveResourceManagerStatus(snapshot)?.nodeManagers ?? []).filter(
       ({ state }) => state === "DECOMMISSIONING",
     );
     const hosts = decommissioning
@@ -55,7 +55,7 @@ export const failover: RecoveryAction<YarnSnapshot> = {
         createMessage("yarn/warning.clients-wait"),
         ...(hosts === "" ? [] : [createMessage("yarn/warning.grace-ends", { hosts })]),
       ],
-      assumptions: listRoleAssumptions("yarn", snapshot.resourceManagers),
+      assumptions: listCurrentRoleConditions("yarn", snapshot.resourceManagers),
       goal: [handedOver, conditions.runs(target)],
     };
   },

@@ -1,8 +1,8 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { PlannedSteps, RecoveryAction, Step } from "../../api/recovery";
 import { formatExcludeList } from "../../shared/hadoop/exclude-file";
-import { previewNodeRefresh } from "../../shared/hadoop/refresh";
-import { listRoleAssumptions, emptyPlannedSteps } from "../../shared/member-process";
+import { previewExcludeFileReload } from "../../shared/hadoop/refresh";
+import { listCurrentRoleConditions, emptyPlannedSteps } from "../../shared/member-process";
 import {
   listActiveResourceManagers,
   findActiveResourceManager,
@@ -12,9 +12,9 @@ import {
 import { checks, conditions } from "./conditions";
 import {
   decommissionTimeoutSeconds,
-  listRefreshBlockers,
-  buildRefreshNodesEffect,
-  listNodeManagerWorkers,
+  listRefreshNodesBlockers,
+  buildRefreshNodesOperation,
+  listNodeManagerDecommissionStates,
 } from "./decommission";
 
 /**
@@ -26,7 +26,7 @@ export const refreshNodes: RecoveryAction<YarnSnapshot> = {
   risk: "R2",
   answers: [],
   verifyWithinMs: 60_000,
-  objections: listRefreshBlockers,
+  objections: listRefreshNodesBlockers,
   targets: (snapshot) =>
     listActiveResourceManagers(snapshot).map(({ member }) => ({
       target: member,
@@ -40,7 +40,7 @@ function planRefreshNodes(snapshot: YarnSnapshot): PlannedSteps {
   if (active === null || active.excluded === null || listed === null) return emptyPlannedSteps;
   const { member, node, memberConfig, excluded } = active;
   if (excluded.kind !== "value") return { ...emptyPlannedSteps, objections: [excluded.reason] };
-  const { leaving, returning, warnings } = previewNodeRefresh("yarn", excluded.value, listNodeManagerWorkers(snapshot));
+  const { leaving, returning, warnings } = previewExcludeFileReload("yarn", excluded.value, listNodeManagerDecommissionStates(snapshot));
   const lists = snapshot.resourceManagers.map((one) => ({
     member: one.member,
     names: formatExcludeList(excluded.value),
@@ -53,7 +53,7 @@ function planRefreshNodes(snapshot: YarnSnapshot): PlannedSteps {
   const step: Step = {
     title: createMessage("yarn/step.readLists", { member }),
     node,
-    effect: buildRefreshNodesEffect(memberConfig),
+    effect: buildRefreshNodesOperation(memberConfig),
     changes: leaving.length + returning.length > 0,
     deadlineMs: 30_000,
     preconditions: [conditions.active(member), ...listsMatch],
@@ -71,7 +71,7 @@ function planRefreshNodes(snapshot: YarnSnapshot): PlannedSteps {
       ...lists.flatMap((one) => checks.listIs(snapshot, one) ?? []),
       ...(leaving.length === 0 || isOneLeft ? [] : [createMessage("yarn/nowhere-else")]),
     ],
-    assumptions: listRoleAssumptions("yarn", snapshot.resourceManagers),
+    assumptions: listCurrentRoleConditions("yarn", snapshot.resourceManagers),
     goal: [
       ...postconditions,
       ...listsMatch,

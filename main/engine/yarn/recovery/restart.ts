@@ -4,7 +4,7 @@ import {
   listControlBlockers,
   getHungPid,
   isUnknownState,
-  listRoleAssumptions,
+  listCurrentRoleConditions,
   emptyPlannedSteps,
   createProcessSteps,
 } from "../../shared/member-process";
@@ -55,7 +55,7 @@ export const restartDaemon: RecoveryAction<YarnSnapshot> = {
       steps: daemonSteps.restart(daemon, isRunning ? listStopPreconditions(daemon, active?.member ?? null) : [], goal),
       warnings:
         isRunning && daemon.kind === "resourcemanager" ? [buildRestartWarning(daemon, active?.member ?? null)] : [],
-      assumptions: listRoleAssumptions("yarn", snapshot.resourceManagers),
+      assumptions: listCurrentRoleConditions("yarn", snapshot.resourceManagers),
       goal,
     };
   },

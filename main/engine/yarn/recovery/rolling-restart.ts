@@ -1,4 +1,4 @@
-import { createRollingRecovery, buildRollingTurns } from "../../shared/rolling-restart";
+import { createRollingRecovery, buildRollingMemberPlans } from "../../shared/rolling-restart";
 import { findActiveResourceManager, type YarnSnapshot } from "../snapshot";
 import { checks, conditions } from "./conditions";
 import { failover } from "./failover";
@@ -14,8 +14,8 @@ export const rollingRestart = createRollingRecovery<YarnSnapshot>({
     const standbys = snapshot.resourceManagers.filter((one) => one !== active);
     const nodeManagers = snapshot.daemons.filter(({ kind }) => kind === "nodemanager");
     return [
-      ...buildRollingTurns(restartDaemon, snapshot, [...standbys, ...nodeManagers]),
-      ...buildRollingTurns(standbys.length === 0 ? restartDaemon : failover, snapshot, [active]),
+      ...buildRollingMemberPlans(restartDaemon, snapshot, [...standbys, ...nodeManagers]),
+      ...buildRollingMemberPlans(standbys.length === 0 ? restartDaemon : failover, snapshot, [active]),
     ];
   },
 });

@@ -1,5 +1,5 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
-import { defineConditions, type MemberParams } from "../../shared/conditions";
+import { defineConditions, type MemberConditionParams } from "../../shared/conditions";
 import { mapPathToHost } from "../../shared/control/container";
 import { parseServiceControl } from "../../shared/service-control";
 import * as memberProcess from "../../shared/member-process";
@@ -10,14 +10,14 @@ import {
   findLeader,
   findDuplicateIdServers,
   findServer,
-  listServingServers,
-  zookeeperVoting,
+  listServersServingClients,
+  zookeeperQuorumModel,
   type EnsembleSnapshot,
   type ZookeeperServer,
 } from "../snapshot";
-import { formatListsForComparison, isOutdated, formatServerList, type ServerList } from "../server-lines";
+import { formatServerListsForComparison, isServerListOutdated, formatServerList, type ServerList } from "../server-lines";
 
-const quorumChecks = createQuorumChecks("zookeeper", zookeeperVoting);
+const quorumChecks = createQuorumChecks("zookeeper", zookeeperQuorumModel);
 
 /** The preconditions and postconditions that ZooKeeper recoveries use. */
 export const {
@@ -27,16 +27,16 @@ export const {
 } = defineConditions<EnsembleSnapshot>("zookeeper")({
   ...memberProcess.createProcessChecks("zookeeper", findServer),
   ...quorumChecks,
-  majorityWithout: (now, facts: MemberParams) =>
+  majorityWithout: (now, facts: MemberConditionParams) =>
     hasHierarchicalQuorum(now) ? createMessage("zookeeper/votes-weighed") : quorumChecks.majorityWithout(now, facts),
-  serves: (now, { member }: MemberParams) =>
+  serves: (now, { member }: MemberConditionParams) =>
     isServingWithQuorum(now, member) ? null : createMessage("zookeeper/does-not-serve", { member }),
   /** Passes if the server is running, with or without a quorum. */
-  runs: (now, { member }: MemberParams) =>
+  runs: (now, { member }: MemberConditionParams) =>
     findServer(now, member)?.memberState.kind === "waiting" || isServingWithQuorum(now, member)
       ? null
       : createMessage("zookeeper/does-not-run", { member }),
-  emptied: (now, { member }: MemberParams) => {
+  emptied: (now, { member }: MemberConditionParams) => {
     const disk = findServer(now, member)?.disk;
     // Passes if the data directory is readable and has no epoch file. An unreadable configuration file is tolerated,
     // because that is normal for a stopped container.
@@ -46,7 +46,7 @@ export const {
       ? null
       : createMessage("zookeeper/data-there", { member });
   },
-  hasData: (now, { member }: MemberParams) => {
+  hasData: (now, { member }: MemberConditionParams) => {
     const disk = findServer(now, member)?.disk;
     return disk?.kind === "value" && disk.value.currentEpoch !== null
       ? null
@@ -55,7 +55,7 @@ export const {
 });
 
 function isServingWithQuorum(now: EnsembleSnapshot, member: string): boolean {
-  return listServingServers(now).some((server) => server.member === member && server.memberState.kind !== "read-only");
+  return listServersServingClients(now).some((server) => server.member === member && server.memberState.kind !== "read-only");
 }
 
 /**
@@ -63,7 +63,7 @@ function isServingWithQuorum(now: EnsembleSnapshot, member: string): boolean {
  * start is safe if the server's configuration matches the running list or is an older dynamic version of it. Otherwise
  * all servers' configuration files must be readable and list the same members.
  */
-export function listMembershipBlockers(
+export function listServerListConflicts(
   snapshot: EnsembleSnapshot,
   started: readonly ZookeeperServer[],
 ): readonly Message[] {
@@ -80,14 +80,14 @@ export function listMembershipBlockers(
   );
   if (unread.length > 0) return unread.map(({ member }) => createMessage("zookeeper/file-not-read", { member }));
   const activeList = findRunningServerList(servers.filter(({ member }) => !astray.includes(member)));
-  const isEffective = (list: ServerList): boolean => activeList === null || !isOutdated(list, activeList);
+  const isEffective = (list: ServerList): boolean => activeList === null || !isServerListOutdated(list, activeList);
   const startedFiles = started.flatMap((server) => getConfiguredServerList(server) ?? []).filter(isEffective);
-  if (activeList !== null && new Set(formatListsForComparison([activeList, ...startedFiles])).size === 1) return [];
+  if (activeList !== null && new Set(formatServerListsForComparison([activeList, ...startedFiles])).size === 1) return [];
   const files = servers.flatMap((server) => {
     const list = getConfiguredServerList(server);
     return list === null || !isEffective(list) ? [] : [{ server, list }];
   });
-  if (new Set(formatListsForComparison(files.map(({ list }) => list))).size > 1) {
+  if (new Set(formatServerListsForComparison(files.map(({ list }) => list))).size > 1) {
     const lists = files.map(({ server, list }) => `${server.member}: ${formatServerList(list)}`).join("; ");
     return [createMessage("zookeeper/files-differ", { lists })];
   }
@@ -122,7 +122,7 @@ export function listConfigChangeWarnings(snapshot: EnsembleSnapshot, members: re
   const isChanged = (server: ZookeeperServer): boolean => {
     const file = getConfiguredServerList(server);
     if (running === null || file === null || file.servers.length === 0) return false;
-    return new Set(formatListsForComparison([running, file])).size > 1;
+    return new Set(formatServerListsForComparison([running, file])).size > 1;
   };
   const unreadable = listUnreadableConfigs(snapshot.servers);
   return [
@@ -153,7 +153,7 @@ export function listOutdatedConfigWarnings(snapshot: EnsembleSnapshot, members: 
 function hasOutdatedConfig({ servers }: EnsembleSnapshot, server: ZookeeperServer): boolean {
   const [file, running] = [getConfiguredServerList(server), findRunningServerList(servers)];
   if (file === null || running === null) return false;
-  return isOutdated(file, running) && new Set(formatListsForComparison([file, running])).size > 1;
+  return isServerListOutdated(file, running) && new Set(formatServerListsForComparison([file, running])).size > 1;
 }
 
 /** Returns the server list that the running servers use, preferring a report that includes its version. */

@@ -1,12 +1,12 @@
 import { createMessage } from "../../../../contract/i18n/message";
-import type { StepEffect, Step } from "../../api/recovery";
-import { buildToolCommand } from "../../shared/control/container";
+import type { RecoveryStepCommand, Step } from "../../api/recovery";
+import { buildServerToolCommand } from "../../shared/control/container";
 import { createProcessSteps } from "../../shared/member-process";
 import { parseServiceControl } from "../../shared/service-control";
 import type { ZookeeperServer } from "../snapshot";
 import { conditions } from "./conditions";
 
-export const serverSteps = createProcessSteps("zookeeper", conditions);
+export const zookeeperServerStepBuilders = createProcessSteps("zookeeper", conditions);
 
 /**
  * Returns the name of the directory to which a server's old data is moved before a resync. The name includes the
@@ -28,12 +28,12 @@ export function buildDataBackupStep(server: ZookeeperServer): Step {
   const { dataDirectory, dataLogDirectory, account } = memberConfig.settings;
   const kept = getBackupDirectoryName(server);
   const directories = [...new Set([dataDirectory, dataLogDirectory].filter((one) => one !== ""))];
-  const buildMoveEffect = (from: string, to: string): StepEffect => {
+  const buildMoveEffect = (from: string, to: string): RecoveryStepCommand => {
     const script = `for one in "$@"; do [ ! -e "$one/${to}" ] && mv "$one/${from}" "$one/${to}" || exit 1; done`;
     const argv = ["/bin/sh", "-c", script, "sh", ...directories] as const;
     return {
       kind: "run",
-      command: buildToolCommand(parseServiceControl(memberConfig.settings.control), account, argv, "stopped"),
+      command: buildServerToolCommand(parseServiceControl(memberConfig.settings.control), account, argv, "stopped"),
     };
   };
   return {

@@ -1,5 +1,5 @@
 import type { KafkaItemSelector } from "../../probe";
-import type { KafkaFields, KafkaRequest } from "./codec";
+import type { KafkaMessageFields, KafkaRequestName } from "./codec";
 import type { KafkaSession } from "./session";
 
 const topicResource = 2;
@@ -17,14 +17,14 @@ const partitionLeaderFields = { topics: { name: {}, partitions: { partitionIndex
  * Sends a Kafka request for every topic, group, partition or transaction that the selector matches. The items are
  * listed first, because these requests report only on items that are named explicitly.
  */
-export async function queryAllItems(
+export async function queryAllKafkaResources(
   session: KafkaSession,
-  request: KafkaRequest,
+  request: KafkaRequestName,
   ofEvery: KafkaItemSelector,
   maxBytes: number,
-): Promise<KafkaFields> {
-  const ask = (asked: KafkaRequest, body: KafkaFields, newest?: number): Promise<KafkaFields> =>
-    session.ask(asked, body, { maxBytes, ...(newest !== undefined && { newest }) });
+): Promise<KafkaMessageFields> {
+  const ask = (requestName: KafkaRequestName, body: KafkaMessageFields, newest?: number): Promise<KafkaMessageFields> =>
+    session.ask(requestName, body, { maxBytes, ...(newest !== undefined && { newest }) });
   if ("group" in ofEvery) return queryAllGroups(ask, request, ofEvery.group);
   if ("transaction" in ofEvery) {
     const listed = await ask("ListTransactions", { stateFilters: unfinishedTransactionStates });
@@ -54,16 +54,16 @@ export async function queryAllItems(
   return heldBack.length === 0 ? { topics: [] } : ask(request, { topics: heldBack });
 }
 
-type SendRequest = (asked: KafkaRequest, body: KafkaFields, newest?: number) => Promise<KafkaFields>;
+type SendRequest = (requestName: KafkaRequestName, body: KafkaMessageFields, newest?: number) => Promise<KafkaMessageFields>;
 
-const getListField = (fields: KafkaFields, name: string): readonly KafkaFields[] =>
-  (fields[name] ?? []) as readonly KafkaFields[];
+const getListField = (fields: KafkaMessageFields, name: string): readonly KafkaMessageFields[] =>
+  (fields[name] ?? []) as readonly KafkaMessageFields[];
 
 async function queryAllGroups(
   ask: SendRequest,
-  request: KafkaRequest,
+  request: KafkaRequestName,
   kind: "all" | "classic" | "consumer",
-): Promise<KafkaFields> {
+): Promise<KafkaMessageFields> {
   const groups = getListField(await ask("ListGroups", {}), "groups")
     // Filter the consumer groups by type. Older brokers report no type, so their groups count as classic.
     .filter(
@@ -80,11 +80,11 @@ async function queryAllGroups(
  * Fetches the committed offsets of consumer groups. Brokers before Kafka 3.0 (OffsetFetch version 8) accept only one
  * group per request, so they are queried once per group.
  */
-async function fetchOffsets(ask: SendRequest, groups: readonly unknown[]): Promise<KafkaFields> {
+async function fetchOffsets(ask: SendRequest, groups: readonly unknown[]): Promise<KafkaMessageFields> {
   // Use at most version 9, because later versions identify topics by ID and the rest of Evenkeel uses names.
   const all = await ask("OffsetFetch", { groups: groups.map((groupId) => ({ groupId, topics: null })) }, 9);
   if ("groups" in all) return all;
-  const fetchOne = async (groupId: unknown): Promise<KafkaFields> => ({
+  const fetchOne = async (groupId: unknown): Promise<KafkaMessageFields> => ({
     groupId,
     ...(await ask("OffsetFetch", { groupId, topics: null }, 7)),
   });
@@ -102,15 +102,15 @@ const maxPages = 100;
 
 async function queryOfflinePartitions(
   ask: SendRequest,
-  request: KafkaRequest,
-  topics: readonly KafkaFields[],
-): Promise<KafkaFields> {
+  request: KafkaRequestName,
+  topics: readonly KafkaMessageFields[],
+): Promise<KafkaMessageFields> {
   const offline = buildEndOffsetsRequest(topics, noLeaderId, uncommitted);
   const named = getListField(offline, "topics").map(({ name }) => ({ name: String(name) }));
   if (named.length === 0) return { topics: [] };
   if (request === "ListOffsets") return ask(request, { ...offline, replicaId: debuggingReplicaId });
-  const results: KafkaFields[] = [];
-  let cursor: KafkaFields | null = null;
+  const results: KafkaMessageFields[] = [];
+  let cursor: KafkaMessageFields | null = null;
   for (let page = 0; page < maxPages; page += 1) {
     const answer = await ask(request, { topics: named, cursor });
     for (const topic of getListField(answer, "topics"))
@@ -118,14 +118,14 @@ async function queryOfflinePartitions(
         ...topic,
         partitions: getListField(topic, "partitions").filter(({ leaderId }) => leaderId === noLeaderId),
       });
-    cursor = answer["nextCursor"] as KafkaFields | null;
+    cursor = answer["nextCursor"] as KafkaMessageFields | null;
     if (cursor === null) break;
   }
   return { topics: results };
 }
 
 /** Builds a `ListOffsets` request for the end offsets of all partitions led by `leader`. */
-function buildEndOffsetsRequest(topics: readonly KafkaFields[], leader: number, isolationLevel: number): KafkaFields {
+function buildEndOffsetsRequest(topics: readonly KafkaMessageFields[], leader: number, isolationLevel: number): KafkaMessageFields {
   const led = topics.map((topic) => ({
     name: topic["name"],
     partitions: getListField(topic, "partitions")
@@ -140,7 +140,7 @@ function buildEndOffsetsRequest(topics: readonly KafkaFields[], leader: number, 
  * is behind the end offset. Partitions that returned an error are excluded. The result is the topic list for a
  * `DescribeProducers` request.
  */
-function findBlockedPartitions(ends: KafkaFields, readable: KafkaFields): readonly KafkaFields[] {
+function findBlockedPartitions(ends: KafkaMessageFields, readable: KafkaMessageFields): readonly KafkaMessageFields[] {
   const offsets = new Map(
     getListField(readable, "topics").flatMap((topic) =>
       getListField(topic, "partitions").map((own) => [

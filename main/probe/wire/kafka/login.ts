@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { WireError } from "../../wire-error";
-import type { ServiceIdentity } from "../stream-guard";
+import type { ServiceErrorContext } from "../stream-guard";
 import type { KafkaSession } from "./session";
 import { createScramClient, type ScramHash } from "./scram";
 
@@ -27,7 +27,7 @@ export interface AuthenticatedSession {
  */
 export async function openAuthenticatedSession(
   open: () => Promise<KafkaSession>,
-  about: ServiceIdentity & { readonly user: string },
+  about: ServiceErrorContext & { readonly user: string },
   password: string,
   allowPlain: boolean,
 ): Promise<AuthenticatedSession> {
@@ -61,7 +61,7 @@ export async function openAuthenticatedSession(
 async function authenticate(
   session: KafkaSession,
   hash: ScramHash | null,
-  about: ServiceIdentity & { readonly user: string },
+  about: ServiceErrorContext & { readonly user: string },
   password: string,
 ): Promise<number> {
   let lifetimeMs = 0;

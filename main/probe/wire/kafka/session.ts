@@ -1,14 +1,14 @@
 import type { Duplex } from "node:stream";
 import { WireError } from "../../wire-error";
-import { guardStream, attachStreamListeners, type ServiceIdentity } from "../stream-guard";
+import { isolateStreamErrors, attachStreamListeners, type ServiceErrorContext } from "../stream-guard";
 import {
   decodeResponse,
   encodeRequest,
-  getSupportedVersions,
+  getSupportedApiVersions,
   decodeResponseToJson,
-  type KafkaFields,
-  type KafkaRequest,
-  type FieldSelection,
+  type KafkaMessageFields,
+  type KafkaRequestName,
+  type KafkaFieldSelection,
 } from "./codec";
 
 /** A connection to one broker or controller. It never retries and sends no background requests. */
@@ -18,12 +18,12 @@ export interface KafkaSession {
    * `newest`.
    */
   ask(
-    request: KafkaRequest,
-    body?: KafkaFields,
-    limits?: { readonly maxBytes?: number; readonly newest?: number; readonly wanted?: FieldSelection },
-  ): Promise<KafkaFields>;
+    request: KafkaRequestName,
+    body?: KafkaMessageFields,
+    limits?: { readonly maxBytes?: number; readonly newest?: number; readonly wanted?: KafkaFieldSelection },
+  ): Promise<KafkaMessageFields>;
   /** Like `ask`, but resolves with the selected response fields as JSON text. */
-  tell(request: KafkaRequest, body: KafkaFields, wanted: FieldSelection, maxBytes: number): Promise<string>;
+  tell(request: KafkaRequestName, body: KafkaMessageFields, wanted: KafkaFieldSelection, maxBytes: number): Promise<string>;
   readonly isUsable: () => boolean;
   /** Closes the session because a request timed out, and rejects all pending requests with a timeout error. */
   silence(deadlineMs: number): void;
@@ -52,7 +52,7 @@ interface VersionRange {
  */
 export async function openKafkaSession(
   stream: Duplex,
-  about: ServiceIdentity,
+  about: ServiceErrorContext,
   onClosed: () => void = () => undefined,
 ): Promise<KafkaSession> {
   const serverVersions = new Map<number, VersionRange>();
@@ -63,8 +63,8 @@ export async function openKafkaSession(
   );
   for (const { apiKey, minVersion, maxVersion } of greeting["apiKeys"] as readonly Record<string, number>[])
     serverVersions.set(apiKey ?? -1, { min: minVersion ?? 0, max: maxVersion ?? 0 });
-  const negotiateVersion = (request: KafkaRequest, newest = Infinity): number => {
-    const here = getSupportedVersions(request);
+  const negotiateVersion = (request: KafkaRequestName, newest = Infinity): number => {
+    const here = getSupportedApiVersions(request);
     const there = serverVersions.get(here.key);
     const version = Math.min(there?.max ?? -1, here.max, newest);
     if (there === undefined || version < Math.max(there.min, here.min))
@@ -86,15 +86,15 @@ export async function openKafkaSession(
 
 interface KafkaConnection extends Omit<KafkaSession, "ask" | "tell"> {
   send<T>(
-    request: KafkaRequest,
+    request: KafkaRequestName,
     version: number,
-    body: KafkaFields,
+    body: KafkaMessageFields,
     maxBytes: number,
     read: (frame: Buffer) => T,
   ): Promise<T>;
 }
 
-function createConnection(stream: Duplex, about: ServiceIdentity, onClosed: () => void): KafkaConnection {
+function createConnection(stream: Duplex, about: ServiceErrorContext, onClosed: () => void): KafkaConnection {
   // The pending requests, oldest first. Kafka responds in the same order.
   const waiting: Pending[] = [];
   let answered = 0;
@@ -109,7 +109,7 @@ function createConnection(stream: Duplex, about: ServiceIdentity, onClosed: () =
     const affectsOnlyFirst = error.kind === "garbled" || error.kind === "too-large";
     for (const pending of others) pending.lost(affectsOnlyFirst ? new WireError("interrupted", { ...about }) : error);
   };
-  const contained = guardStream(stream, about);
+  const contained = isolateStreamErrors(stream, about);
   // Sets the size limit for the next response: that of the oldest pending request, plus four bytes for the length
   // prefix.
   const awaitNext = (): void => contained.await((waiting[0]?.maxBytes ?? maxHandshakeBytes) + 4);

@@ -1,11 +1,11 @@
 import type { NodeAccess } from "../../../ssh/access";
 import type { KafkaCall, KafkaLogin } from "../../probe";
 import { WireError } from "../../wire-error";
-import { startCallTimer } from "../call-timer";
+import { startDeadlineCountdown } from "../call-timer";
 import { withDeadline } from "../deadline";
-import { OutcomeUnknownError, type PasswordSource } from "../service-login";
-import type { KafkaFields, KafkaRequest } from "./codec";
-import { queryAllItems } from "./lists";
+import { OutcomeUnknownError, type ServicePasswordProvider } from "../service-login";
+import type { KafkaMessageFields, KafkaRequestName } from "./codec";
+import { queryAllKafkaResources } from "./lists";
 import { openAuthenticatedSession } from "./login";
 import { openKafkaSession, type KafkaSession } from "./session";
 
@@ -24,7 +24,7 @@ export interface KafkaClient {
  * Requests that a broker forwards to the active controller. If there is no controller, they block all later requests on
  * the same connection, so they use a separate connection.
  */
-const forwardedRequests: readonly KafkaRequest[] = [
+const forwardedRequests: readonly KafkaRequestName[] = [
   "DescribeQuorum",
   "ListPartitionReassignments",
   "AlterPartitionReassignments",
@@ -36,7 +36,7 @@ const forwardedRequests: readonly KafkaRequest[] = [
  * Creates a Kafka client with at most two persistent connections per server. Requests that change state are sent only
  * once.
  */
-export function createKafkaClient(passwords: PasswordSource): KafkaClient {
+export function createKafkaClient(passwords: ServicePasswordProvider): KafkaClient {
   const sessions = new Map<string, Promise<KafkaSession>>();
   const loginDeps: LoginDeps = { passwords, scrammed: new Set() };
 
@@ -55,18 +55,18 @@ export function createKafkaClient(passwords: PasswordSource): KafkaClient {
 
   return {
     call: async (access, { login, request, body, wanted, ofEvery }, deadlineMs, maxBytes, beforeSend) => {
-      const remainingMs = startCallTimer(deadlineMs, passwords, access.node);
+      const remainingMs = startDeadlineCountdown(deadlineMs, passwords, access.node);
       const about = { service: "Kafka", node: access.node };
       const session = await getOrOpenSession(access, login, forwardedRequests.includes(request), deadlineMs);
       const leftMs = remainingMs();
       beforeSend();
-      const asked =
+      const pendingResponse =
         ofEvery !== undefined
-          ? queryAllItems(session, request, ofEvery, maxBytes).then((answer) => JSON.stringify(answer))
+          ? queryAllKafkaResources(session, request, ofEvery, maxBytes).then((answer) => JSON.stringify(answer))
           : wanted !== undefined
             ? session.tell(request, body, wanted, maxBytes)
-            : sendWithMetadataFallback(session, request, body, maxBytes).then((answer) => JSON.stringify(answer));
-      return withDeadline(asked, leftMs, about, () => session.silence(deadlineMs)).catch((error: unknown) => {
+            : sendKafkaRequestWithFallback(session, request, body, maxBytes).then((answer) => JSON.stringify(answer));
+      return withDeadline(pendingResponse, leftMs, about, () => session.silence(deadlineMs)).catch((error: unknown) => {
         const wasSent = error instanceof WireError && error.kind !== "request-unknown";
         throw wasSent ? new OutcomeUnknownError(error) : error;
       });
@@ -86,12 +86,12 @@ export function createKafkaClient(passwords: PasswordSource): KafkaClient {
  * Sends a request, and falls back from `DescribeCluster`, which brokers before 2.8 lack, to `Metadata` with no topics,
  * which returns the same fields.
  */
-export async function sendWithMetadataFallback(
+export async function sendKafkaRequestWithFallback(
   session: KafkaSession,
-  request: KafkaRequest,
-  body: KafkaFields,
+  request: KafkaRequestName,
+  body: KafkaMessageFields,
   maxBytes: number,
-): Promise<KafkaFields> {
+): Promise<KafkaMessageFields> {
   try {
     return await session.ask(request, body, { maxBytes });
   } catch (error) {
@@ -102,7 +102,7 @@ export async function sendWithMetadataFallback(
 }
 
 interface LoginDeps {
-  readonly passwords: PasswordSource;
+  readonly passwords: ServicePasswordProvider;
   /**
    * The brokers that have accepted a SCRAM login. SASL PLAIN is never used with them afterwards, so that an impostor
    * cannot obtain the password by a downgrade.

@@ -4,7 +4,7 @@ import type { Certificate, ServiceCertificate } from "../../../../contract/model
 import { escapeInvisibleChars } from "../../../../contract/logic/escape-invisible";
 import { request } from "../../../api";
 import { useTranslator } from "../../../i18n/translator";
-import { unwrapReply } from "../../../state/store";
+import { unwrapOrShowError } from "../../../state/store";
 
 /**
  * Lists each service's trusted and presented certificates. The user can accept changed certificates by typing the
@@ -20,7 +20,7 @@ export function CertificateList({
   const { t, said } = useTranslator();
   const [services, setServices] = useState<readonly ServiceCertificate[] | null>(null);
   useEffect(() => {
-    void unwrapReply(request("certificates:read", { clusterId })).then((found) => setServices(found ?? []));
+    void unwrapOrShowError(request("certificates:read", { clusterId })).then((found) => setServices(found ?? []));
   }, [clusterId]);
   if (services === null) return <Text size="sm">{t("ui/loading")}</Text>;
   if (services.length === 0) return <Text size="sm">{t("ui/certificates.none")}</Text>;
@@ -87,7 +87,7 @@ function AcceptCertificatesForm({
       ...{ node, service, target },
       ...{ oldFingerprint: known.fingerprint, newFingerprint: presented.fingerprint },
     }));
-    const now = await unwrapReply(request("certificates:accept", { clusterId, typed, reason, accepted: replacements }));
+    const now = await unwrapOrShowError(request("certificates:accept", { clusterId, typed, reason, accepted: replacements }));
     if (now !== null) accepted(now);
   };
   return (

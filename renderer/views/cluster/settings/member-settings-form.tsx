@@ -15,7 +15,7 @@ import type { SettingValue } from "../../../../contract/model/inventory";
 import type { MemberSetting, MemberSettings, SettingsChange } from "../../../../contract/model/settings";
 import { request } from "../../../api";
 import { useTranslator } from "../../../i18n/translator";
-import { unwrapReply } from "../../../state/store";
+import { unwrapOrShowError } from "../../../state/store";
 
 interface Props {
   readonly clusterId: string;
@@ -33,13 +33,13 @@ export function MemberSettingsForm({ clusterId, engine }: Props): ReactElement {
   const [change, setChange] = useState<SettingsChange>({});
   const [isForAll, setForAll] = useState(false);
   useEffect(() => {
-    void unwrapReply(request("settings:read", { clusterId })).then((found) => setMembers(found ?? []));
+    void unwrapOrShowError(request("settings:read", { clusterId })).then((found) => setMembers(found ?? []));
   }, [clusterId]);
   const member = members.find((one) => one.member === chosen) ?? members[0];
   const save = async (): Promise<void> => {
     if (member === undefined) return;
     const names = isForAll ? members.map((one) => one.member) : [member.member];
-    const now = await unwrapReply(request("settings:change", { clusterId, members: names, change }));
+    const now = await unwrapOrShowError(request("settings:change", { clusterId, members: names, change }));
     if (now === null) return;
     setMembers(now);
     setChange({});

@@ -2,7 +2,7 @@ import { Button, Divider, Group, Stack, Text, TextInput } from "@mantine/core";
 import { useState, type ReactElement } from "react";
 import { request } from "../../../api";
 import { useTranslator } from "../../../i18n/translator";
-import { unwrapReply, navigate } from "../../../state/store";
+import { unwrapOrShowError, navigate } from "../../../state/store";
 
 interface Props {
   readonly clusterId: string;
@@ -16,11 +16,11 @@ export function RenameOrRemoveForm({ clusterId, name, close }: Props): ReactElem
   const [next, setNext] = useState(name);
   const [typed, setTyped] = useState("");
   const rename = async (): Promise<void> => {
-    // Close the dialog if the rename succeeded. `unwrapReply` returns null only on failure.
-    if ((await unwrapReply(request("cluster:rename", { clusterId, name: next.trim() }))) !== null) close();
+    // Close the dialog if the rename succeeded. `unwrapOrShowError` returns null only on failure.
+    if ((await unwrapOrShowError(request("cluster:rename", { clusterId, name: next.trim() }))) !== null) close();
   };
   const remove = async (): Promise<void> => {
-    if ((await unwrapReply(request("cluster:forget", { clusterId }))) === null) return;
+    if ((await unwrapOrShowError(request("cluster:forget", { clusterId }))) === null) return;
     close();
     navigate({ kind: "fleet" });
   };

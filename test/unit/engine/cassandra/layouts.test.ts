@@ -1,15 +1,15 @@
 import { describe, expect, it } from "vitest";
-import { parseLocal } from "../../../../main/engine/cassandra/parsers";
-import { isRemoved } from "../../../../main/engine/cassandra/downtime";
+import { parseSystemLocal } from "../../../../main/engine/cassandra/parsers";
+import { isRemovedFromRing } from "../../../../main/engine/cassandra/downtime";
 import { createCassandraProbes, type CassandraProbes } from "../../../../main/engine/cassandra/probes";
-import { cleanUp } from "../../../../main/engine/cassandra/recovery/clean-up";
+import { nodetoolCleanupAction } from "../../../../main/engine/cassandra/recovery/clean-up";
 import { repairKeyspace } from "../../../../main/engine/cassandra/recovery/repair";
 import { replaceNode } from "../../../../main/engine/cassandra/recovery/replace-node";
 import { restartNode } from "../../../../main/engine/cassandra/recovery/restart";
 import { rollingRestart, rollingRestartByRack } from "../../../../main/engine/cassandra/recovery/rolling-restart";
 import { cassandraSettings } from "../../../../main/engine/cassandra/settings";
 import {
-  listClientKeyspaces,
+  listKeyspacesUsedByClients,
   buildCassandraSnapshot,
   type CassandraSnapshot,
 } from "../../../../main/engine/cassandra/snapshot";
@@ -39,7 +39,7 @@ describe("actions on all nodes", () => {
   it.each([
     [rollingRestart, "ONE"],
     [rollingRestartByRack, "ONE"],
-    [cleanUp, "all"],
+    [nodetoolCleanupAction, "all"],
   ])("skip a node that was removed from the ring and warn about it: $action", (recovery, target) => {
     const { steps, warnings } = recovery.plan(snapshotOf("node-killed", removed), target);
     expect([...new Set(steps.map(({ node }) => node))]).toEqual(["cs1", "cs2"]);
@@ -113,7 +113,7 @@ describe("a node that was down for longer than gc_grace_seconds, while another n
 
 describe("the keyspaces that are checked", () => {
   const served = (alter: ResponseModifier): readonly string[] =>
-    listClientKeyspaces(snapshotOf("healthy", alter)).map(({ name }) => name);
+    listKeyspacesUsedByClients(snapshotOf("healthy", alter)).map(({ name }) => name);
 
   it("come from the schema that most nodes have", () => {
     const firstBehind: ResponseModifier = (raw, probe, member) => {
@@ -178,7 +178,7 @@ it("does not report a node as removed if it is known only by host name while its
     memberConfig: { ...memberConfig, settings: { ...memberConfig.settings, address: `${memberConfig.member}:7000` } },
   }));
   const snapshot = buildCassandraSnapshot(members);
-  expect(snapshot.nodes.filter((node) => isRemoved(snapshot, node))).toEqual([]);
+  expect(snapshot.nodes.filter((node) => isRemovedFromRing(snapshot, node))).toEqual([]);
 });
 
 it("reads the shared repair history from three nodes per data centre", () => {
@@ -201,6 +201,6 @@ it("reads the shared repair history from three nodes per data centre", () => {
 it("rejects a host ID that nodetool would read as a command, and a token outside every partitioner's range", () => {
   let local = "";
   replayCase(engine, "healthy", (raw, probe) => (probe === "local" ? (local = raw) : raw));
-  expect(() => parseLocal(local.replace(/("host_id": ")[^"]+/, "$1force"))).toThrow(ParseError);
-  expect(() => parseLocal(local.replace(/("tokens": \[")[^"]+/, `$1${"9".repeat(400)}`))).toThrow(ParseError);
+  expect(() => parseSystemLocal(local.replace(/("host_id": ")[^"]+/, "$1force"))).toThrow(ParseError);
+  expect(() => parseSystemLocal(local.replace(/("tokens": \[")[^"]+/, `$1${"9".repeat(400)}`))).toThrow(ParseError);
 });

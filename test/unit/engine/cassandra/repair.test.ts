@@ -1,14 +1,14 @@
 import { describe, expect, it } from "vitest";
-import type { Repair } from "../../../../main/engine/cassandra/parsers";
+import type { CassandraRepair } from "../../../../main/engine/cassandra/parsers";
 import { createCassandraProbes, type CassandraProbes } from "../../../../main/engine/cassandra/probes";
 import { cassandraEvaluators } from "../../../../main/engine/cassandra/recovery/conditions";
 import { repairKeyspace } from "../../../../main/engine/cassandra/recovery/repair";
 import { listRemainingSubranges, listSubrangesToRepair } from "../../../../main/engine/cassandra/recovery/repair-round";
-import { findFullCoverageTime } from "../../../../main/engine/cassandra/repair-history";
+import { findLastCompleteRepairTime } from "../../../../main/engine/cassandra/repair-history";
 import { getLastRepairTime } from "../../../../main/engine/cassandra/repair-status";
 import { cassandraSettings } from "../../../../main/engine/cassandra/settings";
 import { buildCassandraSnapshot, type CassandraSnapshot } from "../../../../main/engine/cassandra/snapshot";
-import { isSpanWithin, type TokenSpan } from "../../../../main/engine/cassandra/subranges";
+import { isTokenSpanWithin, type TokenSpan } from "../../../../main/engine/cassandra/subranges";
 import { createConditionEvaluator } from "../../../../main/engine/api/recovery";
 import type { Engine } from "../../../../main/engine/api/engine";
 import { replayCase, type ResponseModifier } from "../../../../tools/record/case";
@@ -26,7 +26,7 @@ const all = listSubrangesToRepair(interrupted(), "stock");
 const leftIn = (snapshot: CassandraSnapshot): number => listRemainingSubranges(snapshot, "stock", all).length;
 
 /** Rewrites the recorded repair history as consecutive repairs of these subranges. */
-function after(spans: readonly TokenSpan[], change: Partial<Repair> = {}): CassandraSnapshot {
+function after(spans: readonly TokenSpan[], change: Partial<CassandraRepair> = {}): CassandraSnapshot {
   const members = replayCase(engine, "repair-interrupted").map((one) => {
     const { repairs } = one.readings;
     const [real] = repairs.kind === "value" ? repairs.value : [];
@@ -41,8 +41,8 @@ it("splits a large ring into subranges that leave no gaps and cross no token, us
   const large = interrupted((raw) => raw.replace(/"load": "[^"]+"/g, '"load": "5.0E11"'));
   const pieces = listSubrangesToRepair(large, "stock");
   expect(pieces).toHaveLength(510);
-  expect(findFullCoverageTime([{ startedAt: 1, ranges: pieces }])).toBe(1);
-  expect(pieces.map((one) => all.filter((range) => isSpanWithin(one, range)).map(({ by }) => by.member))).toEqual(
+  expect(findLastCompleteRepairTime([{ startedAt: 1, ranges: pieces }])).toBe(1);
+  expect(pieces.map((one) => all.filter((range) => isTokenSpanWithin(one, range)).map(({ by }) => by.member))).toEqual(
     pieces.map(({ by }) => [by.member]),
   );
   expect(listRemainingSubranges(large, "stock", pieces)).toHaveLength(340);

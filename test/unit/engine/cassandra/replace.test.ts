@@ -20,15 +20,15 @@ import { createHintFilesProbe } from "../../../../main/engine/cassandra/hint-fil
 import { createCassandraProbes, type CassandraProbes } from "../../../../main/engine/cassandra/probes";
 import {
   buildBlockStartupStep,
-  buildMoveAsideSteps,
+  buildDataDirectoryBackupSteps,
   listStorageBlockers,
 } from "../../../../main/engine/cassandra/recovery/storage-steps";
 import { replaceNode } from "../../../../main/engine/cassandra/recovery/replace-node";
 import { restartNode } from "../../../../main/engine/cassandra/recovery/restart";
 import { cassandraSettings } from "../../../../main/engine/cassandra/settings";
 import { findNode, buildCassandraSnapshot, type CassandraNode } from "../../../../main/engine/cassandra/snapshot";
-import { createStorageProbe, type NodeStorage } from "../../../../main/engine/cassandra/storage";
-import type { StepEffect } from "../../../../main/engine/api/recovery";
+import { createStorageProbe, type NodeStorageState } from "../../../../main/engine/cassandra/storage";
+import type { RecoveryStepCommand } from "../../../../main/engine/api/recovery";
 import type { Engine } from "../../../../main/engine/api/engine";
 import type { MemberReadings } from "../../../../main/engine/api/member";
 import { ValueUnavailableError } from "../../../../main/probe/probe";
@@ -77,7 +77,7 @@ interface Looked {
 }
 
 /** Runs the probe's real script as a non-root user. */
-function look({ fakes = "", storageDirectory = home }: Looked = {}): NodeStorage {
+function look({ fakes = "", storageDirectory = home }: Looked = {}): NodeStorageState {
   const { ask, parse } = createStorageProbe(siteWith({ storageDirectory }));
   const [program = "", ...words] = ask.kind === "run" ? ask.command.argv : [];
   const text = execFileSync(program, words, {
@@ -90,7 +90,7 @@ function look({ fakes = "", storageDirectory = home }: Looked = {}): NodeStorage
 }
 
 /** Returns the stopped node with this storage reading. */
-function stopped(value: NodeStorage): CassandraNode {
+function stopped(value: NodeStorageState): CassandraNode {
   const members = recorded.map((one): Member => {
     const { evidence } = one.readings.storage;
     return { ...one, readings: { ...one.readings, storage: { kind: "value", value, evidence } } };
@@ -100,16 +100,16 @@ function stopped(value: NodeStorage): CassandraNode {
   return node;
 }
 
-function run(effect: StepEffect | undefined): number | null {
+function run(effect: RecoveryStepCommand | undefined): number | null {
   const [program = "", ...words] = effect?.kind === "run" ? effect.command.argv : [];
   return spawnSync(program, words, { stdio: "ignore" }).status;
 }
 
-const objectionsTo = (storage: NodeStorage): readonly string[] =>
+const objectionsTo = (storage: NodeStorageState): readonly string[] =>
   listStorageBlockers(stopped(storage), null).map(({ code, facts }) => `${code} ${String(facts["path"])}`);
 
 describe("the directories of a node that must start empty", () => {
-  const held = (storage: NodeStorage): readonly string[] =>
+  const held = (storage: NodeStorageState): readonly string[] =>
     storage.directories.map(({ path, holds }) => `${path.slice(home.length)} ${holds}`);
 
   it("are all listed, including the directory of the system tables", () => {
@@ -165,7 +165,7 @@ describe("the directories of a node that must start empty", () => {
   });
 
   it("are renamed all together or not at all, and can be renamed back", () => {
-    const [step] = buildMoveAsideSteps(stopped(look()), ".kept-1");
+    const [step] = buildDataDirectoryBackupSteps(stopped(look()), ".kept-1");
     const back = step?.undo.kind === "by" ? step.undo.effect : undefined;
     const before = readdirSync(home);
     expect([run(step?.effect), readdirSync(home)]).toEqual([0, ["commitlog.kept-1", "data.kept-1", "hints"]]);

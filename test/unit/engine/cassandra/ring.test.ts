@@ -5,14 +5,14 @@ import {
   computeEffectiveOwnership,
   computeReplicas,
   buildRing,
-  computeFailureMargin,
-  type Replication,
+  computeRingFaultTolerance,
+  type KeyspaceReplication,
   type RingNode,
 } from "../../../../main/engine/cassandra/ring";
 import { estimateStreaming, simulateNodeRemoval } from "../../../../main/engine/cassandra/moves";
 import type { CassandraSnapshot } from "../../../../main/engine/cassandra/snapshot";
-import { parseStorage } from "../../../../main/engine/cassandra/storage";
-import { findFullCoverageTime } from "../../../../main/engine/cassandra/repair-history";
+import { parseNodeStorageState } from "../../../../main/engine/cassandra/storage";
+import { findLastCompleteRepairTime } from "../../../../main/engine/cassandra/repair-history";
 
 /** Up to seven nodes in up to four racks of two data centres, with up to four tokens each. */
 const rings = fc
@@ -39,7 +39,7 @@ const rings = fc
   );
 const replications = fc.oneof(
   fc.record({ kind: fc.constant("simple" as const), copies: fc.integer({ min: 1, max: 5 }) }),
-  fc.tuple(fc.integer({ min: 1, max: 5 }), fc.integer({ min: 0, max: 3 })).map(([one, two]): Replication => ({
+  fc.tuple(fc.integer({ min: 1, max: 5 }), fc.integer({ min: 0, max: 3 })).map(([one, two]): KeyspaceReplication => ({
     kind: "by-data-centre",
     copies: new Map([
       ["dc1", one],
@@ -83,7 +83,7 @@ describe("the ring", () => {
               );
             let tolerates = -1;
             while (tolerates < domains.length && choices(domains, tolerates + 1).every(serves)) tolerates += 1;
-            expect(computeFailureMargin(replicas, needs, isLive, domainOf).tolerates).toBe(tolerates);
+            expect(computeRingFaultTolerance(replicas, needs, isLive, domainOf).tolerates).toBe(tolerates);
           }
         },
       ),
@@ -143,22 +143,22 @@ describe("the repair history", () => {
 
   it("reports the time since which every range was repaired, including ranges that wrap around", () => {
     const first = { startedAt: 1, ranges: [span(0, 10), span(10, 0)] };
-    expect(findFullCoverageTime([first])).toBe(1);
-    expect(findFullCoverageTime([first, { startedAt: 5, ranges: [span(0, 5)] }])).toBe(1);
+    expect(findLastCompleteRepairTime([first])).toBe(1);
+    expect(findLastCompleteRepairTime([first, { startedAt: 5, ranges: [span(0, 5)] }])).toBe(1);
     expect(
-      findFullCoverageTime([first, { startedAt: 5, ranges: [span(0, 5)] }, { startedAt: 7, ranges: [span(5, 0)] }]),
+      findLastCompleteRepairTime([first, { startedAt: 5, ranges: [span(0, 5)] }, { startedAt: 7, ranges: [span(5, 0)] }]),
     ).toBe(5);
-    expect(findFullCoverageTime([{ startedAt: 3, ranges: [span(4, 4)] }])).toBe(3);
+    expect(findLastCompleteRepairTime([{ startedAt: 3, ranges: [span(4, 4)] }])).toBe(3);
   });
 
   it("reports no time if part of the ring was never repaired", () => {
     expect(
-      findFullCoverageTime([
+      findLastCompleteRepairTime([
         { startedAt: 1, ranges: [span(0, 10)] },
         { startedAt: 2, ranges: [span(12, 0)] },
       ]),
     ).toBeNull();
-    expect(findFullCoverageTime([])).toBeNull();
+    expect(findLastCompleteRepairTime([])).toBeNull();
   });
 });
 
@@ -201,7 +201,7 @@ describe("a node that leaves the ring", () => {
 
 describe("a node's own seed list", () => {
   const storage = (line: string, ...seeds: readonly string[]) =>
-    parseStorage(
+    parseNodeStorageState(
       ["directory files no 1000 /data", `seeds ${line}`, ...seeds.map((seed) => `seed ${seed}`)].join("\n"),
       "10.0.0.2",
     ).seeds;

@@ -6,7 +6,7 @@ import { assessEtcdConsistency, findComparableHashes } from "../../../../main/en
 import { etcdHealthRules } from "../../../../main/engine/etcd/health";
 import type { DataDirectorySpace } from "../../../../main/engine/etcd/directory";
 import { createEtcdProbes, type EtcdProbes, type KeyHash } from "../../../../main/engine/etcd/probes";
-import { clearNoSpace } from "../../../../main/engine/etcd/recovery/clear-no-space";
+import { clearNoSpaceAlarmRecovery } from "../../../../main/engine/etcd/recovery/clear-no-space";
 import { defragmentMember } from "../../../../main/engine/etcd/recovery/defragment";
 import { etcdConditionChecks } from "../../../../main/engine/etcd/recovery/conditions";
 import { etcdSettings } from "../../../../main/engine/etcd/settings";
@@ -79,8 +79,8 @@ describe("the free space needed for defragmentation", () => {
 
   it("is checked before each member's step if compaction runs first, because compaction reduces the size in use", () => {
     const short = withRoom("no-space", having(40 * mebibyte));
-    expect(codes(clearNoSpace.objections(short))).toEqual([]);
-    const { steps, warnings } = clearNoSpace.plan(short, "e1");
+    expect(codes(clearNoSpaceAlarmRecovery.objections(short))).toEqual([]);
+    const { steps, warnings } = clearNoSpaceAlarmRecovery.plan(short, "e1");
     expect(codes(warnings)).toContain("etcd/warning.stops-without-room");
     const defragments = steps.filter(({ title }) => title.code === "etcd/step.defragment");
     expect(defragments).toHaveLength(3);
@@ -101,7 +101,7 @@ describe("clearing the NOSPACE alarm of a single-member cluster", () => {
 
   it("is refused with a reason instead of producing an empty plan", () => {
     const snapshot = alone("no-space");
-    expect(codes(clearNoSpace.objections(snapshot))).toEqual(["etcd/nobody-to-hand-over"]);
+    expect(codes(clearNoSpaceAlarmRecovery.objections(snapshot))).toEqual(["etcd/nobody-to-hand-over"]);
   });
 });
 

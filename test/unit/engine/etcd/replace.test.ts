@@ -7,15 +7,15 @@ import type { Condition } from "../../../../main/engine/api/recovery";
 import type { Engine } from "../../../../main/engine/api/engine";
 import type { MemberReadings } from "../../../../main/engine/api/member";
 import {
-  parseDirectory,
+  parseDataDirectoryState,
   parseRenamePermission,
   parseFreeSpace,
   type DataDirectory,
-  type RenamePermission,
+  type DataDirectoryRenamePermission,
   type DataDirectorySpace,
 } from "../../../../main/engine/etcd/directory";
 import { etcdHealthRules } from "../../../../main/engine/etcd/health";
-import { createEtcdProbes, type EtcdProbes, type ListedMember } from "../../../../main/engine/etcd/probes";
+import { createEtcdProbes, type EtcdProbes, type EtcdMemberListEntry } from "../../../../main/engine/etcd/probes";
 import { etcdConditionChecks } from "../../../../main/engine/etcd/recovery/conditions";
 import { replaceMember } from "../../../../main/engine/etcd/recovery/replace";
 import { etcdSettings, type EtcdMemberConfig } from "../../../../main/engine/etcd/settings";
@@ -69,7 +69,7 @@ function looking(
 }
 
 interface Beside {
-  readonly rights?: RenamePermission | null;
+  readonly rights?: DataDirectoryRenamePermission | null;
   readonly walDirectory?: string;
 }
 
@@ -78,7 +78,7 @@ interface Beside {
  */
 function listing(
   name: string,
-  change: (list: readonly ListedMember[]) => readonly ListedMember[],
+  change: (list: readonly EtcdMemberListEntry[]) => readonly EtcdMemberListEntry[],
   settings: Partial<Members[number]["memberConfig"]["settings"]> = {},
 ): EtcdSnapshot {
   const changed = recorded(name).map((one): Members[number] => {
@@ -226,8 +226,8 @@ describe.each([
 
 describe("the member list used to replace a dead member", () => {
   const dead = memberOf("leader-killed");
-  const others = ({ id }: ListedMember): boolean => id !== dead?.id;
-  const learner: ListedMember = {
+  const others = ({ id }: EtcdMemberListEntry): boolean => id !== dead?.id;
+  const learner: EtcdMemberListEntry = {
     id: "1f",
     name: "extra",
     peerUrls: ["http://198.18.1.64:2380"],
@@ -289,11 +289,11 @@ describe("the member list used to replace a dead member", () => {
 
 describe("parsing the state of a data directory", () => {
   it("reports that the SSH user has no access", () => {
-    expect(() => parseDirectory("closed\n")).toThrow("etcd/directory-closed");
+    expect(() => parseDataDirectoryState("closed\n")).toThrow("etcd/directory-closed");
   });
 
   it("throws on an empty or incomplete response", () => {
-    expect(() => parseDirectory("")).toThrow("the data directory");
+    expect(() => parseDataDirectoryState("")).toThrow("the data directory");
     expect(() => parseFreeSpace("", "/var/lib/etcd")).toThrow("the free space");
     expect(() => parseRenamePermission("account 107 107\n")).toThrow("who may rename");
   });
@@ -305,7 +305,7 @@ describe("permission to rename a data directory, checked on real directories", (
   mkdirSync(data);
   afterAll(() => rmSync(folder, { recursive: true }));
 
-  function asked(mode: number, account: string): RenamePermission {
+  function asked(mode: number, account: string): DataDirectoryRenamePermission {
     chmodSync(folder, mode);
     const settings = {
       ...Object.fromEntries(Object.entries(etcdSettings).map(([key, field]) => [key, field.default])),
@@ -339,7 +339,7 @@ describe("permission to rename a data directory, checked on real directories", (
 });
 
 describe("two dead members that are listed under different addresses than the saved ones", () => {
-  const https = (list: readonly ListedMember[]): readonly ListedMember[] =>
+  const https = (list: readonly EtcdMemberListEntry[]): readonly EtcdMemberListEntry[] =>
     list.map((one) => ({ ...one, peerUrls: one.peerUrls.map((url) => url.replace("http://", "https://")) }));
   const seen = (snapshot: EtcdSnapshot): readonly unknown[] =>
     etcdHealthRules.flatMap(({ code, find }) =>

@@ -1,5 +1,5 @@
 import fc from "fast-check";
-import { parseConnection } from "../../../../main/engine/postgresql/conninfo";
+import { parseConninfo } from "../../../../main/engine/postgresql/conninfo";
 import { listNamedMembers } from "./ledger";
 import { engine, readServer } from "./postgresql-readings";
 import { drawWeighted } from "./simulation";
@@ -93,7 +93,7 @@ function createWorld(configuration, clock, ledger) {
   const listRows = (some) => some.flatMap(({ wal }) => wal.map(({ row }) => row));
 
   function setConnection(server, connection) {
-    const options = parseConnection(connection);
+    const options = parseConninfo(connection);
     const upstream = servers.find(({ address }) => address === options.get("host"));
     Object.assign(server, { connection, upstream, applicationName: options.get("application_name"), sender: null });
   }

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { createMessage } from "../../../../contract/i18n/message";
 import { gatherReadings } from "../../../../main/monitor/gather";
 import { RecoveryError } from "../../../../main/recovery/recovery-error";
-import { createRunner } from "../../../../main/recovery/runner";
+import { createRecoveryRunner } from "../../../../main/recovery/runner";
 import { assessMembers } from "../../../../tools/record/evaluate-case";
 import { createFakeClock } from "../../../support/fake-clock";
 import { fakeLease, fakeLeases } from "../../../support/fake-leases";
@@ -176,7 +176,7 @@ function openEvenkeel(engine, world, clock, pass, ledger) {
   }
 
   const start = (exitCountAtStart = exitCount) =>
-    createRunner({
+    createRecoveryRunner({
       journal: { write: (run) => runs.set(run.runId, run), runs: () => [...runs.values()], problem: () => null },
       observer: {
         observe: async () => ({ snapshot: engine.snapshot(await poll("recovery")), takenAt: clock.nowMs() }),

@@ -5,12 +5,12 @@ import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { hdfs } from "../../../../main/engine/hdfs";
 import { mostRounds, balancerLoopScript } from "../../../../main/engine/hdfs/balancer-process";
-import { planBlockMoves } from "../../../../main/engine/hdfs/utilization";
+import { planHdfsBlockMoves } from "../../../../main/engine/hdfs/utilization";
 import type { ResponseModifier } from "../../../../tools/record/case";
 import { assessCase } from "../../../../tools/record/evaluate-case";
 
 const moves = (...stores: readonly (readonly [usedBytes: number, capacityBytes?: number])[]): readonly string[] =>
-  planBlockMoves(
+  planHdfsBlockMoves(
     stores.map(([usedBytes, capacityBytes = 100], at) => ({ member: `d${at}`, usedBytes, capacityBytes, blocks: 1 })),
     10,
   ).map(({ from, to, bytes }) => `${from.member} ${to.member} ${bytes}`);

@@ -8,17 +8,17 @@ import type { MemberReadings } from "../../../../main/engine/api/member";
 import type { Step } from "../../../../main/engine/api/recovery";
 import { hdfsHealthRules } from "../../../../main/engine/hdfs/health";
 import { assessHdfsFailureImpact } from "../../../../main/engine/hdfs/failure-impact";
-import type { NameNodeView } from "../../../../main/engine/hdfs/name-node";
-import { createHdfsProbes, parseImagePresence, type HdfsProbes } from "../../../../main/engine/hdfs/probes";
+import type { NameNodeStatus } from "../../../../main/engine/hdfs/name-node";
+import { createHdfsProbes, parseFsImagePresence, type HdfsProbes } from "../../../../main/engine/hdfs/probes";
 import { bootstrapStandby } from "../../../../main/engine/hdfs/recovery/bootstrap";
-import { makeActive } from "../../../../main/engine/hdfs/recovery/manual-failover";
+import { makeNameNodeActive } from "../../../../main/engine/hdfs/recovery/manual-failover";
 import { hdfsEvaluators } from "../../../../main/engine/hdfs/recovery/conditions";
 import { decommissionDataNode, recommissionDataNode } from "../../../../main/engine/hdfs/recovery/decommission";
 import { failover } from "../../../../main/engine/hdfs/recovery/failover";
 import { restartDaemon } from "../../../../main/engine/hdfs/recovery/restart";
 import { hdfsSettings } from "../../../../main/engine/hdfs/settings";
 import { listInSyncJournalNodes, buildHdfsSnapshot, type HdfsSnapshot } from "../../../../main/engine/hdfs/snapshot";
-import { assessHdfsTolerance } from "../../../../main/engine/hdfs/tolerance";
+import { assessHdfsFaultTolerance } from "../../../../main/engine/hdfs/tolerance";
 import { ValueUnavailableError } from "../../../../main/probe/probe";
 import { replayCase } from "../../../../tools/record/case";
 
@@ -31,7 +31,7 @@ const without = (...names: readonly string[]): Members =>
   recorded("healthy").filter(({ memberConfig }) => !names.includes(memberConfig.member));
 
 /** Returns the healthy recording with a change applied to what both NameNodes report. */
-function told(change: (view: NameNodeView) => Partial<NameNodeView>): HdfsSnapshot {
+function told(change: (view: NameNodeStatus) => Partial<NameNodeStatus>): HdfsSnapshot {
   return buildHdfsSnapshot(
     recorded("healthy").map((one): Members[number] => {
       const { nameNode } = one.readings;
@@ -316,7 +316,7 @@ describe("failover controllers", () => {
     expect(found(cutOff([]))).toEqual([]);
     const both = cutOff(["h1:zkfc", "h2:zkfc"]);
     expect(found(both)).toEqual(["hdfs/NoZooKeeper"]);
-    expect(assessHdfsTolerance(both)[0]).toMatchObject({ has: 1, tolerates: 0 });
+    expect(assessHdfsFaultTolerance(both)[0]).toMatchObject({ has: 1, tolerates: 0 });
     expect(failover.objections(both).map(({ code }) => code)).toEqual(["hdfs/no-session"]);
   });
 
@@ -346,9 +346,9 @@ describe("NameNodes without failover controllers", () => {
 
   it("can be made active if all are standby, but not if one is already active", () => {
     const idle = byHand({});
-    expect(makeActive.objections(idle)).toEqual([]);
-    expect(methods(makeActive.plan(idle, "h2:namenode").steps)).toEqual(["h2 transitionToActive"]);
-    expect(makeActive.objections(byHand({ h1: "active" })).map(({ code }) => code)).toContain("hdfs/one-is-active");
+    expect(makeNameNodeActive.objections(idle)).toEqual([]);
+    expect(methods(makeNameNodeActive.plan(idle, "h2:namenode").steps)).toEqual(["h2 transitionToActive"]);
+    expect(makeNameNodeActive.objections(byHand({ h1: "active" })).map(({ code }) => code)).toContain("hdfs/one-is-active");
   });
 
   it("fail over by demoting one and then promoting the other", () => {
@@ -395,8 +395,8 @@ describe("a stopped NameNode without a file system image", () => {
   });
 
   it("is detected from its directories, and an inaccessible directory is not treated as empty", () => {
-    expect(parseImagePresence("empty\nimage\n")).toBe(true);
-    expect(parseImagePresence("empty\nempty\n")).toBe(false);
-    expect(() => parseImagePresence("empty\nclosed\n")).toThrow(ValueUnavailableError);
+    expect(parseFsImagePresence("empty\nimage\n")).toBe(true);
+    expect(parseFsImagePresence("empty\nempty\n")).toBe(false);
+    expect(() => parseFsImagePresence("empty\nclosed\n")).toThrow(ValueUnavailableError);
   });
 });

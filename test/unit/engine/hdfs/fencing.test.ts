@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { hdfs } from "../../../../main/engine/hdfs";
-import { createFencingProbe } from "../../../../main/engine/hdfs/fencing";
+import { createFencingConfigProbe } from "../../../../main/engine/hdfs/fencing";
 import { hdfsSettings } from "../../../../main/engine/hdfs/settings";
 import { buildMemberConfig } from "../../../../main/monitor/gather";
 import { readCase } from "../../../../tools/record/case";
@@ -21,7 +21,7 @@ function read(hdfsSite: string, coreSite = "") {
   writeFileSync(join(folder, "core-site.xml"), `<configuration>${coreSite}</configuration>`);
   const { member } = readCase("hdfs", "healthy").members.find((one) => one.member.member === "h1:namenode")!;
   const settings = { ...member.settings, configurationDirectory: folder };
-  const { ask, parse } = createFencingProbe(buildMemberConfig({ settings: hdfsSettings }, { ...member, settings }));
+  const { ask, parse } = createFencingConfigProbe(buildMemberConfig({ settings: hdfsSettings }, { ...member, settings }));
   const text = execFileSync("/bin/sh", ["-c", ask.kind === "read" ? ask.script : ""], {
     encoding: "utf8",
     env: { PATH: folder },

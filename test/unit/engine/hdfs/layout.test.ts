@@ -3,7 +3,7 @@ import { parseHdfsLayout } from "../../../../main/engine/hdfs/discovery";
 import { createHdfsProbes } from "../../../../main/engine/hdfs/probes";
 import type { HdfsMemberConfig } from "../../../../main/engine/hdfs/settings";
 import { hdfs } from "../../../../main/engine/hdfs";
-import { parseConfiguration } from "../../../../main/engine/shared/hadoop/configuration";
+import { parseHadoopConfiguration } from "../../../../main/engine/shared/hadoop/configuration";
 import { readResponse, replayCase } from "../../../../tools/record/case";
 
 const recorded = (member: string, probe: string): string => readResponse("hdfs", "healthy", member, probe);
@@ -17,7 +17,7 @@ function resolveMemberConfig(member: string, settings: Partial<HdfsMemberConfig[
 }
 
 it("reads a journal whose name differs from its nameservice", () => {
-  const configuration = parseConfiguration(recorded("h1:namenode", "fencing").replace("8485/lab", "8485/edits"));
+  const configuration = parseHadoopConfiguration(recorded("h1:namenode", "fencing").replace("8485/lab", "8485/edits"));
   const { journal } = parseHdfsLayout(configuration);
   expect(journal).toBe("edits");
   const answer = recorded("h1:journalnode", "journal").replaceAll("Journal-lab", "Journal-edits");

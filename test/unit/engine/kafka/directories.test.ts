@@ -6,7 +6,7 @@ import { describe, expect, it } from "vitest";
 import type { Engine } from "../../../../main/engine/api/engine";
 import type { MemberReadings } from "../../../../main/engine/api/member";
 import { listLostReplicas } from "../../../../main/engine/kafka/directories";
-import { createDiskInspectionProbe, parseDirectoriesOnDisk } from "../../../../main/engine/kafka/on-disk";
+import { createDiskInspectionProbe, parseLogDirectoryDiskStates } from "../../../../main/engine/kafka/on-disk";
 import { createKafkaProbes, type KafkaProbes } from "../../../../main/engine/kafka/probes";
 import { restoreLogDirectories } from "../../../../main/engine/kafka/recovery/restore-directories";
 import { kafkaSettings, type KafkaMemberConfig } from "../../../../main/engine/kafka/settings";
@@ -39,7 +39,7 @@ function seen(onDisk: string): KafkaSnapshot {
     "healthy",
     givenUp,
   );
-  const value = parseDirectoriesOnDisk(`${works}\n${onDisk}`);
+  const value = parseLogDirectoryDiskStates(`${works}\n${onDisk}`);
   return buildKafkaSnapshot(
     members.map(({ readings, ...one }) => ({
       ...one,
@@ -108,7 +108,7 @@ describe("an offline log directory", () => {
       const { ask } = createDiskInspectionProbe({ member: "k3", node: "k3", settings: settingsWith(paths.join(",")) });
       if (ask.kind !== "run") throw new Error("not run as Kafka's account");
       const [command, ...words] = ask.command.argv;
-      const told = parseDirectoriesOnDisk(
+      const told = parseLogDirectoryDiskStates(
         execFileSync(command, words, { encoding: "utf8", stdio: ["ignore", "pipe", "ignore"] }),
       );
       expect(told.map(({ path, holds }) => [path, holds])).toEqual([

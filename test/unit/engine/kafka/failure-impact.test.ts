@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import type { Engine } from "../../../../main/engine/api/engine";
 import {
   assessKafkaFailureImpact,
-  computeLossPerBroker,
+  computeAffectedPartitionsPerBroker,
   type AffectedPartitions,
 } from "../../../../main/engine/kafka/failure-impact";
 import { createKafkaProbes, type KafkaProbes } from "../../../../main/engine/kafka/probes";
@@ -74,7 +74,7 @@ it("recorded: kafka / E: the predicted impact of stopping each broker matches a 
   fc.assert(
     fc.property(fc.array(partition, { maxLength: 40 }), fc.subarray(brokers), (partitions, together) => {
       const ended = new Set(together);
-      expect(computeLossPerBroker(partitions, new Set(brokers), ended)).toEqual(tried(partitions, ended));
+      expect(computeAffectedPartitionsPerBroker(partitions, new Set(brokers), ended)).toEqual(tried(partitions, ended));
     }),
     { numRuns: 500 },
   );

@@ -3,8 +3,8 @@ import { kafka } from "../../../../main/engine/kafka";
 import { parseCommittedOffsets } from "../../../../main/engine/kafka/group-parsers";
 import { WireError } from "../../../../main/probe/wire-error";
 import { decodeResponse, encodeRequest } from "../../../../main/probe/wire/kafka/codec";
-import { queryAllItems } from "../../../../main/probe/wire/kafka/lists";
-import { sendWithMetadataFallback } from "../../../../main/probe/wire/kafka/wire";
+import { queryAllKafkaResources } from "../../../../main/probe/wire/kafka/lists";
+import { sendKafkaRequestWithFallback } from "../../../../main/probe/wire/kafka/wire";
 import { listOfferedActions } from "../../../support/altered";
 import {
   editCase,
@@ -122,7 +122,7 @@ describe("brokers before 3.0", () => {
         encodeRequest("OffsetFetch", 7, 1, body).includes("billing") ? { ...empty, topics } : empty,
       );
     };
-    const answer = await queryAllItems({ ask } as never, "OffsetFetch", { group: "all" }, 1 << 20);
+    const answer = await queryAllKafkaResources({ ask } as never, "OffsetFetch", { group: "all" }, 1 << 20);
     expect(parseCommittedOffsets(JSON.stringify(answer)).get("billing")).toEqual(new Map([["orders-0", 7]]));
   });
 
@@ -130,10 +130,10 @@ describe("brokers before 3.0", () => {
     const unknown = new WireError("request-unknown", { service: "Kafka", node: "k1" });
     const ask = (request: string) =>
       request === "Metadata" ? Promise.resolve({ clusterId: "c" }) : Promise.reject(unknown);
-    expect(await sendWithMetadataFallback({ ask } as never, "DescribeCluster", { endpointType: 1 }, 1)).toEqual({
+    expect(await sendKafkaRequestWithFallback({ ask } as never, "DescribeCluster", { endpointType: 1 }, 1)).toEqual({
       clusterId: "c",
     });
-    await expect(sendWithMetadataFallback({ ask } as never, "DescribeCluster", { endpointType: 2 }, 1)).rejects.toBe(
+    await expect(sendKafkaRequestWithFallback({ ask } as never, "DescribeCluster", { endpointType: 2 }, 1)).rejects.toBe(
       unknown,
     );
   });

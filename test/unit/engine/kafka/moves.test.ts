@@ -1,14 +1,14 @@
 import { describe, expect, it } from "vitest";
-import { createConditionEvaluator, type Condition, type StepEffect } from "../../../../main/engine/api/recovery";
+import { createConditionEvaluator, type Condition, type RecoveryStepCommand } from "../../../../main/engine/api/recovery";
 import type { Engine } from "../../../../main/engine/api/engine";
 import type { MemberReadings } from "../../../../main/engine/api/member";
-import type { LogDirectory, Partition, Throttle } from "../../../../main/engine/kafka/parsers";
+import type { LogDirectory, Partition, ReplicationThrottleSetting } from "../../../../main/engine/kafka/parsers";
 import { kafkaHealthRules } from "../../../../main/engine/kafka/health";
 import { createKafkaProbes, type KafkaProbes } from "../../../../main/engine/kafka/probes";
 import { kafkaEvaluators } from "../../../../main/engine/kafka/recovery/conditions";
 import {
   drainBroker,
-  offloadBroker,
+  moveDataOffBroker,
   rebalancePartitions,
 } from "../../../../main/engine/kafka/recovery/move-partitions";
 import { removeThrottle } from "../../../../main/engine/kafka/recovery/remove-throttle";
@@ -29,7 +29,7 @@ type Reassigned = readonly {
   readonly name: string;
   readonly partitions: readonly { readonly partitionIndex: number; readonly replicas: readonly number[] | null }[];
 }[];
-type Altered = readonly (Pick<Throttle, "resourceType" | "resourceName"> & {
+type Altered = readonly (Pick<ReplicationThrottleSetting, "resourceType" | "resourceName"> & {
   readonly configs: readonly { readonly name: string; readonly value: string | null }[];
 })[];
 
@@ -37,7 +37,7 @@ type Altered = readonly (Pick<Throttle, "resourceType" | "resourceName"> & {
  * Simulates Kafka on top of the recorded cluster. It applies a plan's requests as Kafka would and replicates instantly.
  */
 class Cluster {
-  throttles: readonly Throttle[] = [];
+  throttles: readonly ReplicationThrottleSetting[] = [];
   constructor(
     public partitions: readonly Partition[],
     /** Returns the size of one replica. */
@@ -49,7 +49,7 @@ class Cluster {
       healthy.map((one): Members[number] => {
         const { layout, configs, directories } = one.readings;
         if (layout.kind !== "value" || configs.kind !== "value" || directories.kind !== "value") return one;
-        const ofBroker = ({ resourceType, resourceName }: Throttle): boolean =>
+        const ofBroker = ({ resourceType, resourceName }: ReplicationThrottleSetting): boolean =>
           resourceType === 4 && ["", String(one.memberConfig.settings.nodeId)].includes(resourceName);
         const readings = {
           ...one.readings,
@@ -79,7 +79,7 @@ class Cluster {
     return all.map((one, at) => (at === 0 ? { ...one, sizes, usedBytes } : { ...one, sizes: new Map(), usedBytes: 0 }));
   }
 
-  send(effect: StepEffect): void {
+  send(effect: RecoveryStepCommand): void {
     if (effect.kind === "calls") effect.calls.forEach((call) => this.send(call));
     if (effect.kind !== "kafka") return;
     const { request, body } = effect;
@@ -107,7 +107,7 @@ class Cluster {
   private alter(resources: Altered): void {
     for (const { resourceType, resourceName, configs } of resources)
       for (const { name, value } of configs) {
-        const isSame = (one: Throttle): boolean =>
+        const isSame = (one: ReplicationThrottleSetting): boolean =>
           one.resourceType === resourceType && one.resourceName === resourceName && one.name === name;
         const others = this.throttles.filter((one) => !isSame(one));
         this.throttles = value === null ? others : [...others, { resourceType, resourceName, name, value }];
@@ -136,7 +136,7 @@ const heavy = ({ topic, index }: Partition): number => (topic === "orders" && in
 const moves = [
   { action: drainBroker, target: "k1", begin: () => clusterOn() },
   { action: rebalancePartitions, target: "all", begin: () => clusterOn([2, 3]) },
-  { action: offloadBroker, target: "k1", begin: () => clusterOn([1, 2, 3], heavy) },
+  { action: moveDataOffBroker, target: "k1", begin: () => clusterOn([1, 2, 3], heavy) },
 ];
 
 describe.each(moves)("$action.action", ({ action, target, begin }) => {

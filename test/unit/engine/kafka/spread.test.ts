@@ -1,12 +1,12 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import type { PartitionMove, PlacementBroker, PartitionPlacement } from "../../../../main/engine/kafka/placement-model";
+import type { PartitionMove, BrokerCapacity, PartitionPlacement } from "../../../../main/engine/kafka/placement-model";
 import { computeRackDistribution as judgeRacks } from "../../../../main/engine/kafka/racks";
 import {
   planBrokerDemotion,
   planBrokerDrain,
-  planRebalance,
-  isUneven,
+  planPartitionRebalance,
+  isPartitionDistributionUneven,
   planBrokerOffload,
 } from "../../../../main/engine/kafka/rebalance";
 
@@ -19,7 +19,7 @@ const clusters = fc
     const ids = Array.from({ length: brokers }, (_, at) => at + 1);
     const rooms = fc.integer({ min: 0, max: isTight ? 300 : 0 });
     const places = fc.tuple(...ids.map(() => rooms)).map((room) =>
-      ids.map((id, at): PlacementBroker => ({
+      ids.map((id, at): BrokerCapacity => ({
         id,
         rack: racks === 0 ? null : `rack-${id % racks}`,
         roomBytes: isTight ? (room[at] ?? 0) : lots,
@@ -38,11 +38,11 @@ const clusters = fc
     });
   });
 
-const racksOf = (places: readonly PlacementBroker[], replicas: readonly number[]): number =>
+const racksOf = (places: readonly BrokerCapacity[], replicas: readonly number[]): number =>
   new Set(replicas.map((id) => places.find((place) => place.id === id)?.rack)).size;
 
 /** Checks the placement rules that every plan must follow. */
-function expectRulesKept(moves: readonly PartitionMove[], places: readonly PlacementBroker[]): void {
+function expectRulesKept(moves: readonly PartitionMove[], places: readonly BrokerCapacity[]): void {
   const taken = new Map<number, number>();
   for (const { replicas, to, bytes } of moves) {
     expect(new Set(to).size).toBe(replicas.length);
@@ -81,7 +81,7 @@ describe("draining a broker", () => {
   });
 
   it("moves a dead broker's replicas to the remaining brokers", () => {
-    const places = [1, 2, 3].map((id): PlacementBroker => ({ id, rack: null, roomBytes: lots }));
+    const places = [1, 2, 3].map((id): BrokerCapacity => ({ id, rack: null, roomBytes: lots }));
     const partitions = [0, 1, 2, 3, 4, 5].map((index): PartitionPlacement => ({
       topic: "a",
       index,
@@ -97,7 +97,7 @@ describe("draining a broker", () => {
 describe("draining a dead broker whose rack is unknown", () => {
   const dead = 9;
   const takenBy = (racks: readonly string[], replicas: readonly number[]): readonly (readonly number[])[] => {
-    const places = racks.map((rack, at): PlacementBroker => ({ id: at + 1, rack, roomBytes: lots }));
+    const places = racks.map((rack, at): BrokerCapacity => ({ id: at + 1, rack, roomBytes: lots }));
     const { moves, stuck } = planBrokerDrain([{ topic: "a", index: 0, replicas, bytes: 7 }], places, dead);
     expect(stuck).toEqual([]);
     return moves.map(({ to }) => to.toSorted());
@@ -117,7 +117,7 @@ describe("spreading partitions evenly", () => {
   it("follows the placement rules, fixes rack placement, never worsens the balance, and needs no second pass", () => {
     fc.assert(
       fc.property(clusters, ({ places, partitions }) => {
-        const { moves } = planRebalance(partitions, places);
+        const { moves } = planPartitionRebalance(partitions, places);
         expectRulesKept(moves, places);
         const then = after(partitions, moves);
         const apart = (all: readonly PartitionPlacement[]): number => {
@@ -131,39 +131,39 @@ describe("spreading partitions evenly", () => {
         // Rack placement takes priority over balance.
         if (!partitions.some(sharesRack)) expect(apart(then)).toBeLessThanOrEqual(apart(partitions));
         const isFree = places.every(({ rack, roomBytes }) => rack === null && roomBytes === lots);
-        if (isFree) expect(planRebalance(then, places).moves).toEqual([]);
+        if (isFree) expect(planPartitionRebalance(then, places).moves).toEqual([]);
       }),
     );
   });
 
   it("moves exactly a new broker's share to it, evenly from every topic", () => {
-    const places = [1, 2, 3, 4, 5, 6].map((id): PlacementBroker => ({ id, rack: null, roomBytes: lots }));
+    const places = [1, 2, 3, 4, 5, 6].map((id): BrokerCapacity => ({ id, rack: null, roomBytes: lots }));
     const partitions = Array.from({ length: 100 }, (_, index): PartitionPlacement => ({
       topic: index % 2 === 0 ? "orders" : "payments",
       index,
       replicas: [0, 1, 2].map((at) => ((index + at) % 5) + 1),
       bytes: 10,
     }));
-    expect(isUneven(partitions, places)).toBe(true);
-    const { moves } = planRebalance(partitions, places);
+    expect(isPartitionDistributionUneven(partitions, places)).toBe(true);
+    const { moves } = planPartitionRebalance(partitions, places);
     const then = after(partitions, moves);
     const on = (id: number, topic: string): number =>
       then.filter((one) => one.topic === topic && one.replicas.includes(id)).length;
     const copied = moves.filter(({ replicas, to }) => to.some((id) => !replicas.includes(id)));
     expect(copied.length).toBeLessThanOrEqual(50);
     expect(on(6, "orders")).toBe(on(6, "payments"));
-    expect(isUneven(then, places)).toBe(false);
+    expect(isPartitionDistributionUneven(then, places)).toBe(false);
   });
 
   it("moves no data if only the leaders are uneven", () => {
-    const places = [1, 2, 3].map((id): PlacementBroker => ({ id, rack: `rack-${id}`, roomBytes: 0 }));
+    const places = [1, 2, 3].map((id): BrokerCapacity => ({ id, rack: `rack-${id}`, roomBytes: 0 }));
     const partitions = Array.from({ length: 9 }, (_, index): PartitionPlacement => ({
       topic: "orders",
       index,
       replicas: [1, 2, 3],
       bytes: 10,
     }));
-    const { moves } = planRebalance(partitions, places);
+    const { moves } = planPartitionRebalance(partitions, places);
     expect(moves.every(({ to }) => to.toSorted().join() === "1,2,3")).toBe(true);
     const then = after(partitions, moves);
     expect([1, 2, 3].map((id) => then.filter(({ replicas }) => replicas[0] === id).length)).toEqual([3, 3, 3]);
@@ -187,7 +187,7 @@ describe("reducing the data on a broker", () => {
   });
 
   it("moves a few large partitions instead of many small ones", () => {
-    const places = [1, 2, 3, 4].map((id): PlacementBroker => ({ id, rack: null, roomBytes: lots }));
+    const places = [1, 2, 3, 4].map((id): BrokerCapacity => ({ id, rack: null, roomBytes: lots }));
     const partitions = Array.from({ length: 40 }, (_, index): PartitionPlacement => ({
       topic: "events",
       index,

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { patroni } from "../../../../main/engine/patroni";
-import { parseCluster, parseSettings } from "../../../../main/engine/patroni/parsers";
+import { parseClusterResponse, parseClusterSettings } from "../../../../main/engine/patroni/parsers";
 import { patroniConditionChecks } from "../../../../main/engine/patroni/recovery/conditions";
 import { disableSynchronousMode, enableSynchronousMode } from "../../../../main/engine/patroni/recovery/synchronous";
 import { replayCase } from "../../../../tools/record/case";
@@ -20,7 +20,7 @@ it.each([
   [{ nofailover: null, failover_priority: 0 }, true],
   [{ nofailover: false, failover_priority: 0 }, false],
 ])("reads the tags %j as Patroni does", (tags, isKeptFromLeading) => {
-  const { members } = parseCluster(respond({ members: [{ name: "t1", role: "replica", tags }] }));
+  const { members } = parseClusterResponse(respond({ members: [{ name: "t1", role: "replica", tags }] }));
   expect(members[0].isKeptFromLeading).toBe(isKeptFromLeading);
 });
 
@@ -29,7 +29,7 @@ it.each([
   ...[false, "Off", "False", "0", 0, "", "maybe", null].map((value) => [value, false]),
 ])("reads the mode %j as Patroni does, and keeps the value for a rollback", (value, isOn) => {
   const settings = { synchronous_mode: value, synchronous_mode_strict: value, failsafe_mode: value };
-  expect(parseSettings(respond(settings))).toMatchObject({
+  expect(parseClusterSettings(respond(settings))).toMatchObject({
     isSynchronous: isOn,
     isStrict: isOn,
     isFailsafe: isOn,
@@ -38,7 +38,7 @@ it.each([
 });
 
 it("accepts quorum only as a synchronous mode", () => {
-  const settings = parseSettings(respond({ synchronous_mode: "Quorum", failsafe_mode: "quorum" }));
+  const settings = parseClusterSettings(respond({ synchronous_mode: "Quorum", failsafe_mode: "quorum" }));
   expect([settings.isSynchronous, settings.isFailsafe]).toEqual([true, false]);
 });
 

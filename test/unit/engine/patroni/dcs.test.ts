@@ -3,7 +3,7 @@ import { createMessage } from "../../../../contract/i18n/message";
 import { patroniHealthRules } from "../../../../main/engine/patroni/health";
 import { buildPatroniSnapshot } from "../../../../main/engine/patroni/snapshot";
 import { failoverAction } from "../../../../main/engine/patroni/recovery/failover";
-import { pauseAction } from "../../../../main/engine/patroni/recovery/pause";
+import { pausePatroniAction } from "../../../../main/engine/patroni/recovery/pause";
 import { reinitializeReplica } from "../../../../main/engine/patroni/recovery/reinitialize";
 import { switchoverAction } from "../../../../main/engine/patroni/recovery/switchover";
 import { createPatroniProbes } from "../../../../main/engine/patroni/probes";
@@ -74,7 +74,7 @@ describe("the DCS", () => {
 
   it("blocks every action that needs it when no member's local DCS node responds", () => {
     const lost = buildPatroniSnapshot(withStore(healthy, () => "127.0.0.1"));
-    for (const { objections } of [switchoverAction, pauseAction, failoverAction, reinitializeReplica])
+    for (const { objections } of [switchoverAction, pausePatroniAction, failoverAction, reinitializeReplica])
       expect(objections(lost).map(({ code }) => code)).toContain("patroni/store-has-no-majority");
   });
 });

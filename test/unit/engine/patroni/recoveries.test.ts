@@ -8,7 +8,7 @@ import { failoverAction } from "../../../../main/engine/patroni/recovery/failove
 import { fenceOldLeader } from "../../../../main/engine/patroni/recovery/fence";
 import { conditions, patroniConditionChecks } from "../../../../main/engine/patroni/recovery/conditions";
 import { restartPatroni } from "../../../../main/engine/patroni/recovery/restart-patroni";
-import { restartMember } from "../../../../main/engine/patroni/recovery/restart-server";
+import { restartPostgresAction } from "../../../../main/engine/patroni/recovery/restart-server";
 import { switchoverAction } from "../../../../main/engine/patroni/recovery/switchover";
 import { disableSynchronousMode, enableSynchronousMode } from "../../../../main/engine/patroni/recovery/synchronous";
 import { patroniSettings } from "../../../../main/engine/patroni/settings";
@@ -134,7 +134,7 @@ describe("while Patroni is paused", () => {
 
   it("the plan to restart the leader's server does not claim that another member is promoted", () => {
     const leader = findSoleLeader(paused)?.member ?? "";
-    expect(codes(restartMember.plan(paused, leader).warnings)).toEqual([
+    expect(codes(restartPostgresAction.plan(paused, leader).warnings)).toEqual([
       "patroni/warning.writes-stop",
       "patroni/warning.paused-meanwhile",
     ]);
@@ -157,8 +157,8 @@ describe("a replica that receives no WAL", () => {
     const other = replicasOf(lagging).find((one) => one !== behind) ?? "";
     const waits = { code: "patroni/warning.stop-waits", facts: { members: behind } };
     expect(switchoverAction.plan(lagging, other).warnings).toContainEqual(waits);
-    expect(restartMember.plan(lagging, findSoleLeader(lagging)?.member ?? "").warnings).toContainEqual(waits);
-    expect(codes(restartMember.plan(lagging, other).warnings)).toEqual([]);
+    expect(restartPostgresAction.plan(lagging, findSoleLeader(lagging)?.member ?? "").warnings).toContainEqual(waits);
+    expect(codes(restartPostgresAction.plan(lagging, other).warnings)).toEqual([]);
     const healthy = buildPatroniSnapshot(recorded("healthy"));
     expect(codes(switchoverAction.plan(healthy, replicasOf(healthy)[0] ?? "").warnings)).toEqual([
       "patroni/warning.writes-stop",
@@ -171,7 +171,7 @@ describe("restarting a server", () => {
   it("sends the replica role with the request, so that a member promoted in the meantime is not restarted", () => {
     const healthy = buildPatroniSnapshot(recorded("healthy"));
     const bodyOf = (member: string): unknown => {
-      const effect = restartMember.plan(healthy, member).steps[0]?.effect;
+      const effect = restartPostgresAction.plan(healthy, member).steps[0]?.effect;
       return effect?.kind === "http" ? effect.body : null;
     };
     expect(bodyOf(replicasOf(healthy)[0] ?? "")).toBe('{"role":"replica"}');
@@ -297,7 +297,7 @@ describe("the only synchronous replica", () => {
     const healthy = recorded("healthy");
     const [replica = ""] = replicasOf(buildPatroniSnapshot(healthy));
     const snapshot = buildPatroniSnapshot(synchronous(healthy, [replica]));
-    expect(codes(restartMember.plan(snapshot, replica).warnings)).toEqual([
+    expect(codes(restartPostgresAction.plan(snapshot, replica).warnings)).toEqual([
       "patroni/warning.not-synchronous-meanwhile",
     ]);
   });

@@ -3,9 +3,9 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { listSynchronousNames } from "../../../../main/engine/postgresql/commits";
-import { formatConnection, parseConnection } from "../../../../main/engine/postgresql/conninfo";
-import { buildStoredSettingsScript, parseStoredSettings } from "../../../../main/engine/postgresql/stored-settings";
+import { parseSynchronousStandbyNames } from "../../../../main/engine/postgresql/commits";
+import { formatConninfo, parseConninfo } from "../../../../main/engine/postgresql/conninfo";
+import { buildReadConfigSettingsScript, parseConfigFileSettings } from "../../../../main/engine/postgresql/stored-settings";
 
 it.each([
   [String.raw`host = a user='re \'pl' password=x host=b`, { host: "b", user: "re 'pl" }],
@@ -17,9 +17,9 @@ it.each([
   ["postgres://[::1]:1,b:2", { host: "::1,b", port: "1,2" }],
   ["postgresql://?host=%2Frun", { host: "/run" }],
 ])("parses %s without its secrets, and writes it back", (connection, expected) => {
-  const options = parseConnection(connection);
+  const options = parseConninfo(connection);
   expect(Object.fromEntries(options)).toEqual(expected);
-  expect(parseConnection(formatConnection(options))).toEqual(options);
+  expect(parseConninfo(formatConninfo(options))).toEqual(options);
 });
 
 it.each([
@@ -27,7 +27,7 @@ it.each([
   ["a, B", ["a", "B"]],
   ['ANY 2 ("15/main", "x, ""y""", *)', ["15/main", 'x, "y"', "*"]],
 ])("lists the synchronous standby names in %j", (setting, names) => {
-  expect(listSynchronousNames(setting)).toEqual(names);
+  expect(parseSynchronousStandbyNames(setting)).toEqual(names);
 });
 
 it.each([
@@ -41,9 +41,9 @@ it.each([
   const file = join(directory, "postgresql.auto.conf");
   const earlier = "primary_conninfo = 'application_name=old'\nrecovery_min_apply_delay = 1h # kept\n";
   writeFileSync(file, `${earlier}primary_conninfo = ${value}`);
-  const output = execFileSync("/bin/sh", ["-c", buildStoredSettingsScript(["/nonexistent", file])], {
+  const output = execFileSync("/bin/sh", ["-c", buildReadConfigSettingsScript(["/nonexistent", file])], {
     encoding: "utf8",
   });
   expect(output).not.toContain("hunter2");
-  expect(parseStoredSettings(output)).toMatchObject({ applicationName, applyDelay: "1h" });
+  expect(parseConfigFileSettings(output)).toMatchObject({ applicationName, applyDelay: "1h" });
 });

@@ -6,16 +6,16 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { Engine } from "../../../../main/engine/api/engine";
 import type { MemberReadings } from "../../../../main/engine/api/member";
 import type { RecoveryAction } from "../../../../main/engine/api/recovery";
-import { buildLivenessScript, parseLiveness, type Liveness } from "../../../../main/engine/postgresql/on-disk";
+import { buildLivenessScript, parseLiveness, type PostmasterLiveness } from "../../../../main/engine/postgresql/on-disk";
 import { createPostgresqlProbes, type PostgresqlProbes } from "../../../../main/engine/postgresql/probes";
 import { rejoinAsStandby } from "../../../../main/engine/postgresql/recovery/rejoin";
 import { restartServerAction } from "../../../../main/engine/postgresql/recovery/restart";
-import { rebuildAction, rewindAction } from "../../../../main/engine/postgresql/recovery/rewind";
+import { rebuildStandbyAction, rewindAction } from "../../../../main/engine/postgresql/recovery/rewind";
 import { switchoverAction } from "../../../../main/engine/postgresql/recovery/switchover";
-import { lockFailedPrimary } from "../../../../main/engine/postgresql/recovery/start-lock";
+import { buildLockFailedPrimaryStep } from "../../../../main/engine/postgresql/recovery/start-lock";
 import { postgresqlHealthRules } from "../../../../main/engine/postgresql/health";
 import { postgresqlSettings } from "../../../../main/engine/postgresql/settings";
-import { buildServersSnapshot, type ServersSnapshot } from "../../../../main/engine/postgresql/snapshot";
+import { buildPostgresClusterSnapshot, type PostgresClusterSnapshot } from "../../../../main/engine/postgresql/snapshot";
 import { replayCase } from "../../../../tools/record/case";
 
 type Member = MemberReadings<typeof postgresqlSettings, PostgresqlProbes>;
@@ -28,8 +28,8 @@ const recorded: readonly Member[] = replayCase(
 );
 
 /** Returns the recorded snapshot with one member fenced by these locks. */
-function buildFencedSnapshot(member: string, locks: Liveness["locks"]): ServersSnapshot {
-  return buildServersSnapshot(
+function buildFencedSnapshot(member: string, locks: PostmasterLiveness["locks"]): PostgresClusterSnapshot {
+  return buildPostgresClusterSnapshot(
     recorded.map((one): Member => {
       const { liveness } = one.readings;
       if (one.memberConfig.member !== member || liveness.kind !== "value") return one;
@@ -42,7 +42,7 @@ function buildFencedSnapshot(member: string, locks: Liveness["locks"]): ServersS
 }
 
 describe("a fenced server", () => {
-  const objections = (action: RecoveryAction<ServersSnapshot>, name: string, locks: Liveness["locks"]): unknown =>
+  const objections = (action: RecoveryAction<PostgresClusterSnapshot>, name: string, locks: PostmasterLiveness["locks"]): unknown =>
     action
       .targets(buildFencedSnapshot(name, locks))
       .flatMap(({ target, objections: told }) => (target === name ? told : []));
@@ -55,7 +55,7 @@ describe("a fenced server", () => {
   const remove = `rm ${dataDirectory}/recovery.conf`;
 
   it("is not rejoined until the fence is removed, and the command to remove it is shown", () => {
-    for (const action of [rejoinAsStandby, rewindAction, rebuildAction]) {
+    for (const action of [rejoinAsStandby, rewindAction, rebuildStandbyAction]) {
       expect(objections(action, "p2", [])).toEqual([]);
       expect(objections(action, "p2", ["masked"])).toEqual([kept("p2", unmask)]);
       expect(objections(action, "p2", ["recovery.conf"])).toEqual([kept("p2", remove)]);
@@ -74,7 +74,7 @@ describe("a fenced server", () => {
       const { servers } = buildFencedSnapshot("", []);
       const primary = servers.find(({ memberState }) => memberState.kind === "primary")?.member ?? "";
       const target = servers.find(({ memberState }) => memberState.kind === "standby")?.member ?? "";
-      const against = (locks: Liveness["locks"]): unknown =>
+      const against = (locks: PostmasterLiveness["locks"]): unknown =>
         switchoverAction.targets(buildFencedSnapshot(primary, locks)).find((one) => one.target === target)?.objections;
       expect(against([])).not.toContainEqual(kept(primary, back));
       expect(against([lock])).toContainEqual(kept(primary, back));
@@ -82,7 +82,7 @@ describe("a fenced server", () => {
   );
 
   it("is reported while it runs, because it would not start again", () => {
-    const found = (member: string, locks: Liveness["locks"]): unknown =>
+    const found = (member: string, locks: PostmasterLiveness["locks"]): unknown =>
       postgresqlHealthRules
         .filter(({ code }) => code === "postgresql/ServerWillNotStart")
         .flatMap((rule) => rule.find(buildFencedSnapshot(member, locks)).map(({ facts }) => facts));
@@ -100,11 +100,11 @@ describe("fence and process detection on the host", () => {
     rmSync(directory, { recursive: true });
   });
   /** Runs the real liveness script in the local shell. */
-  const look = (): Liveness => {
+  const look = (): PostmasterLiveness => {
     const script = buildLivenessScript(directory, join(directory, "postgresql.service"));
     return parseLiveness(execFileSync("/bin/sh", ["-c", script], { encoding: "utf8" }));
   };
-  const locks = (): Liveness["locks"] => look().locks;
+  const locks = (): PostmasterLiveness["locks"] => look().locks;
 
   it("finds a running server despite a missing or wrong PID file, and ignores a dead server's leftover processes", async () => {
     const program = join(directory, "postgres");
@@ -141,9 +141,9 @@ describe("fence and process detection on the host", () => {
   });
 
   it("detects a failover's fence, which is not written if the server was started in the meantime", async () => {
-    const old = buildServersSnapshot(recorded).servers.find(({ member }) => member === "p2")!;
+    const old = buildPostgresClusterSnapshot(recorded).servers.find(({ member }) => member === "p2")!;
     const settings = { ...old.memberConfig.settings, dataDirectory: directory };
-    const { effect, undo } = lockFailedPrimary({ ...old, memberConfig: { ...old.memberConfig, settings } });
+    const { effect, undo } = buildLockFailedPrimaryStep({ ...old, memberConfig: { ...old.memberConfig, settings } });
     const run = (one: typeof effect): number | null => {
       const [program = "", ...words] = one.kind === "run" ? one.command.argv : [];
       return spawnSync(program, words, { stdio: "ignore" }).status;

@@ -12,17 +12,17 @@ import { failoverAction } from "../../../../main/engine/postgresql/recovery/fail
 import { restartServerAction } from "../../../../main/engine/postgresql/recovery/restart";
 import { switchoverAction } from "../../../../main/engine/postgresql/recovery/switchover";
 import { postgresqlSettings } from "../../../../main/engine/postgresql/settings";
-import { buildServersSnapshot, type ServersSnapshot } from "../../../../main/engine/postgresql/snapshot";
+import { buildPostgresClusterSnapshot, type PostgresClusterSnapshot } from "../../../../main/engine/postgresql/snapshot";
 import { replayCase } from "../../../../tools/record/case";
 
 const parts = { id: "postgresql", settings: postgresqlSettings, probes: createPostgresqlProbes };
 /** Simulates these HA tools on pg-3. Null means that the host hides other users' processes. */
-const managedBy = (name: string, managers: readonly string[] | null): ServersSnapshot => {
+const managedBy = (name: string, managers: readonly string[] | null): PostgresClusterSnapshot => {
   const members: readonly MemberReadings<typeof postgresqlSettings, PostgresqlProbes>[] = replayCase(
     parts as unknown as Engine<typeof postgresqlSettings, PostgresqlProbes, unknown>,
     name,
   );
-  return buildServersSnapshot(
+  return buildPostgresClusterSnapshot(
     members.map((one): (typeof members)[number] => {
       const { evidence } = one.readings.liveness;
       const value = one.memberConfig.member === "pg-3" ? managers : [];

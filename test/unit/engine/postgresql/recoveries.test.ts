@@ -4,7 +4,7 @@ import type { Engine } from "../../../../main/engine/api/engine";
 import type { MemberReadings } from "../../../../main/engine/api/member";
 import { checkPostgresqlConsistency } from "../../../../main/engine/postgresql/consistency";
 import { postgresqlHealthRules } from "../../../../main/engine/postgresql/health";
-import { parseSynchronousCount } from "../../../../main/engine/postgresql/commits";
+import { parseRequiredStandbyCount } from "../../../../main/engine/postgresql/commits";
 import {
   createPostgresqlProbes,
   type PostgresqlProbes,
@@ -15,11 +15,11 @@ import { postgresqlConditionChecks } from "../../../../main/engine/postgresql/re
 import { rejoinAsStandby } from "../../../../main/engine/postgresql/recovery/rejoin";
 import { repointStandby } from "../../../../main/engine/postgresql/recovery/repoint";
 import { restartServerAction } from "../../../../main/engine/postgresql/recovery/restart";
-import { rebuildAction, rewindAction } from "../../../../main/engine/postgresql/recovery/rewind";
-import { commitPrepared } from "../../../../main/engine/postgresql/recovery/resolve-prepared";
+import { rebuildStandbyAction, rewindAction } from "../../../../main/engine/postgresql/recovery/rewind";
+import { commitPreparedAction } from "../../../../main/engine/postgresql/recovery/resolve-prepared";
 import { switchoverAction } from "../../../../main/engine/postgresql/recovery/switchover";
 import { postgresqlSettings } from "../../../../main/engine/postgresql/settings";
-import { buildServersSnapshot, type ServersSnapshot } from "../../../../main/engine/postgresql/snapshot";
+import { buildPostgresClusterSnapshot, type PostgresClusterSnapshot } from "../../../../main/engine/postgresql/snapshot";
 import { formatMessage } from "../../../../contract/i18n/format-message";
 import { createMessage } from "../../../../contract/i18n/message";
 import { catalogues } from "../../../../main/core/catalogue";
@@ -86,14 +86,14 @@ function saying(members: Members, name: string, change: Partial<ServerState>): M
   });
 }
 
-function judged(snapshot: ServersSnapshot, claim: Condition): string | null {
+function judged(snapshot: PostgresClusterSnapshot, claim: Condition): string | null {
   return postgresqlConditionChecks[claim.code]?.(snapshot, claim.facts)?.code ?? null;
 }
 
 /** Returns the preconditions that are checked on fresh readings just before the plan's promotion step. */
 function beforePromotion(
   recovery: typeof failoverAction,
-  snapshot: ServersSnapshot,
+  snapshot: PostgresClusterSnapshot,
   target: string,
 ): readonly Condition[] {
   const step = recovery.plan(snapshot, target).steps.find(({ title }) => title.code === "postgresql/step.promote");
@@ -105,8 +105,8 @@ const isNotLock = ({ code }: Condition): boolean => code !== "postgresql/holds.l
 
 describe("a failover after the primary was killed", () => {
   const killed = recorded("primary-killed");
-  const seen = buildServersSnapshot(killed);
-  const unseen = buildServersSnapshot(without(killed, "pg-3"));
+  const seen = buildPostgresClusterSnapshot(killed);
+  const unseen = buildPostgresClusterSnapshot(without(killed, "pg-3"));
 
   it("is refused while another server is unreachable, because it may already have been promoted", () => {
     expect(codes(failoverAction.objections(seen))).toEqual([]);
@@ -118,7 +118,7 @@ describe("a failover after the primary was killed", () => {
   it("is refused while a standby still receives WAL from the primary whose host shows no process", () => {
     const { host, port } = killed.find(({ memberConfig }) => memberConfig.member === "pg-1")!.memberConfig.settings;
     const receiver = { status: "streaming", senderHost: host, senderPort: port };
-    expect(failoverAction.objections(buildServersSnapshot(saying(killed, "pg-3", { receiver })))).toEqual([
+    expect(failoverAction.objections(buildPostgresClusterSnapshot(saying(killed, "pg-3", { receiver })))).toEqual([
       { code: "postgresql/standby-still-receives", facts: { member: "pg-3", primary: "pg-1" } },
     ]);
   });
@@ -126,8 +126,8 @@ describe("a failover after the primary was killed", () => {
   it("identifies the lost primary even if its virtual IP address has already moved to a standby's host", () => {
     const { port } = killed.find(({ memberConfig }) => memberConfig.member === "pg-2")!.memberConfig.settings;
     const [virtual, elsewhere] = ["10.9.9.9", "10.9.9.8"].map((host) => `host=${host} port=${port} user=replicator`);
-    const following = (primaryConnection = "", receiver: ServerState["receiver"] = null): ServersSnapshot =>
-      buildServersSnapshot(
+    const following = (primaryConnection = "", receiver: ServerState["receiver"] = null): PostgresClusterSnapshot =>
+      buildPostgresClusterSnapshot(
         ["pg-2", "pg-3"]
           .reduce((members, name) => saying(members, name, { primaryConnection, receiver }), killed)
           .map((one): Members[number] => {
@@ -146,18 +146,18 @@ describe("a failover after the primary was killed", () => {
 
   it("stops before the promotion if another server became unreachable or was promoted in the meantime", () => {
     const claims = beforePromotion(failoverAction, seen, "pg-2").filter(isNotLock);
-    const shown = (snapshot: ServersSnapshot): readonly (string | null)[] =>
+    const shown = (snapshot: PostgresClusterSnapshot): readonly (string | null)[] =>
       claims.map((claim) => judged(snapshot, claim)).filter((one) => one !== null);
     expect(shown(seen)).toEqual([]);
     expect(shown(unseen)).toEqual(["postgresql/may-be-primary"]);
-    const promoted = buildServersSnapshot(saying(killed, "pg-3", { isInRecovery: false }));
+    const promoted = buildPostgresClusterSnapshot(saying(killed, "pg-3", { isInRecovery: false }));
     expect(shown(promoted)).toContain("postgresql/a-primary-is-there");
   });
 
   it("stops before the promotion if the old primary has begun to start in the meantime", () => {
     const claims = beforePromotion(failoverAction, seen, "pg-2").filter(isNotLock);
     const refusals = (members: Members): readonly (string | null)[] =>
-      claims.map((claim) => judged(buildServersSnapshot(members), claim)).filter((one) => one !== null);
+      claims.map((claim) => judged(buildPostgresClusterSnapshot(members), claim)).filter((one) => one !== null);
     const back = refusals(withReadingsOf(killed, "pg-1", recorded("healthy"), "pg-1"));
     expect(new Set(back)).toEqual(new Set(["postgresql/a-primary-is-there", "postgresql/not-proven-stopped"]));
     expect(refusals(withReadingsOf(killed, "pg-1", recorded("refused"), "pg-3"))).toEqual([
@@ -171,7 +171,7 @@ describe("a failover after the primary was killed", () => {
     const after = steps.slice(steps.findIndex(({ title }) => title.code === "postgresql/step.promote") + 1);
     expect(after.length).toBeGreaterThan(1);
     const promoted = saying(killed, "pg-2", { isInRecovery: false });
-    const two = buildServersSnapshot(withReadingsOf(promoted, "pg-1", recorded("healthy"), "pg-1"));
+    const two = buildPostgresClusterSnapshot(withReadingsOf(promoted, "pg-1", recorded("healthy"), "pg-1"));
     for (const { title, preconditions } of after)
       expect([title.code, preconditions.map((claim) => judged(two, claim))]).toEqual([
         title.code,
@@ -185,7 +185,7 @@ describe("a failover after the primary was killed", () => {
     expect(titles.slice(0, 2)).toEqual(["postgresql/step.lock", "postgresql/step.promote"]);
     expect(goal).toContainEqual({ code: "postgresql/holds.locked", facts: { member: "pg-1" } });
     const { warnings, steps: blind } = attestedFailoverAction.plan(
-      buildServersSnapshot(without(killed, "pg-1")),
+      buildPostgresClusterSnapshot(without(killed, "pg-1")),
       "pg-2",
     );
     expect(codes(warnings)).toContain("postgresql/warning.starts-when-switched-on");
@@ -198,11 +198,11 @@ describe("a failover after the primary was killed", () => {
     expect(steps.filter(({ node }) => node === "pg-1")).toEqual([]);
     expect(codes(warnings)).toContain("postgresql/warning.left-alone");
     expect(goal.some(({ code, facts }) => /stopped|kept-down/.test(code) && facts["member"] === "pg-1")).toBe(true);
-    const back = buildServersSnapshot(withReadingsOf(killed, "pg-1", recorded("healthy"), "pg-1"));
+    const back = buildPostgresClusterSnapshot(withReadingsOf(killed, "pg-1", recorded("healthy"), "pg-1"));
     const claims = beforePromotion(attestedFailoverAction, seen, "pg-2");
     expect(claims.map((claim) => judged(back, claim))).toContain("postgresql/not-proven-stopped");
     const hung = withReadingsOf(killed, "pg-1", standingStill(recorded("server-hung")), "pg-3");
-    expect(codes(attestedFailoverAction.objections(buildServersSnapshot(hung)))).toEqual(["postgresql/host-answers"]);
+    expect(codes(attestedFailoverAction.objections(buildPostgresClusterSnapshot(hung)))).toEqual(["postgresql/host-answers"]);
   });
 
   it("requires operator attestation if a server is unreachable, and warns of possible data loss", () => {
@@ -211,7 +211,7 @@ describe("a failover after the primary was killed", () => {
     expect(codes(warnings)).toContain("postgresql/warning.attested-others");
     const claims = beforePromotion(attestedFailoverAction, unseen, "pg-2").filter(isNotLock);
     expect(claims.map((claim) => judged(unseen, claim)).filter((one) => one !== null)).toEqual([]);
-    const promoted = buildServersSnapshot(saying(killed, "pg-3", { isInRecovery: false }));
+    const promoted = buildPostgresClusterSnapshot(saying(killed, "pg-3", { isInRecovery: false }));
     expect(claims.map((claim) => judged(promoted, claim))).toContain("postgresql/a-primary-is-there");
   });
 
@@ -220,7 +220,7 @@ describe("a failover after the primary was killed", () => {
       ["server-hung", "hung"],
       ["refused", "refusing"],
     ] as const) {
-      const running = buildServersSnapshot(withReadingsOf(killed, "pg-3", standingStill(recorded(recording)), "pg-3"));
+      const running = buildPostgresClusterSnapshot(withReadingsOf(killed, "pg-3", standingStill(recorded(recording)), "pg-3"));
       expect(running.servers.map(({ memberState }) => memberState.kind)).toEqual(["stopped", "standby", kind]);
       expect(attestedFailoverAction.objections(running)).toMatchObject([
         { code: "postgresql/may-be-primary", facts: { members: "pg-3" } },
@@ -236,9 +236,9 @@ describe("a failover after the primary was killed", () => {
 
   it("with attestation for another unreachable server, kills a hung primary before the promotion", () => {
     const hung = withReadingsOf(killed, "pg-1", standingStill(recorded("server-hung")), "pg-3");
-    const seenAll = buildServersSnapshot(hung);
+    const seenAll = buildPostgresClusterSnapshot(hung);
     expect(codes(failoverAction.objections(seenAll))).toEqual([]);
-    const blind = buildServersSnapshot(without(hung, "pg-3"));
+    const blind = buildPostgresClusterSnapshot(without(hung, "pg-3"));
     expect(codes(failoverAction.objections(blind))).toEqual(["postgresql/may-be-primary"]);
     expect(codes(attestedFailoverAction.objections(blind))).toEqual([]);
     const { steps } = attestedFailoverAction.plan(blind, "pg-2");
@@ -248,7 +248,7 @@ describe("a failover after the primary was killed", () => {
       "postgresql/step.promote",
     ]);
     const claims = beforePromotion(attestedFailoverAction, blind, "pg-2").filter(isNotLock);
-    const refusals = (snapshot: ServersSnapshot): readonly (string | null)[] =>
+    const refusals = (snapshot: PostgresClusterSnapshot): readonly (string | null)[] =>
       claims.map((claim) => judged(snapshot, claim)).filter((one) => one !== null);
     expect(refusals(blind)).toContain("postgresql/not-proven-stopped");
     expect(refusals(unseen)).toEqual([]);
@@ -260,7 +260,7 @@ describe("a failover after the primary was killed", () => {
       reachability,
       readings,
     }));
-    const silent = buildServersSnapshot(withReadingsOf(killed, "pg-1", once, "pg-3"));
+    const silent = buildPostgresClusterSnapshot(withReadingsOf(killed, "pg-1", once, "pg-3"));
     expect(codes(failoverAction.objections(silent))).toEqual(["postgresql/primary-may-work", "postgresql/silent.once"]);
     expect(codes(attestedFailoverAction.objections(silent))).toEqual([]);
     const { steps, warnings } = attestedFailoverAction.plan(silent, "pg-2");
@@ -273,14 +273,14 @@ describe("a failover after the primary was killed", () => {
   });
 
   it("is refused even with attestation while it is unknown whether a standby still receives WAL", () => {
-    const hidden = buildServersSnapshot(saying(without(killed, "pg-1"), "pg-2", { activity: null }));
+    const hidden = buildPostgresClusterSnapshot(saying(without(killed, "pg-1"), "pg-2", { activity: null }));
     expect(codes(attestedFailoverAction.objections(hidden))).toEqual(["postgresql/sessions-not-seen"]);
   });
 
   it("uses a standby's replay position if its receive position is lower, as after a restart", () => {
     const state = killed.find(({ memberConfig }) => memberConfig.member === "pg-2")?.readings.state;
     const replayBytes = state?.kind === "value" ? (state.value.replayBytes ?? 0) : 0;
-    const started = buildServersSnapshot(
+    const started = buildPostgresClusterSnapshot(
       saying(saying(killed, "pg-2", { receiveBytes: 1 << 24, replayBytes }), "pg-3", {
         receiveBytes: replayBytes - 8,
         replayBytes: replayBytes - 8,
@@ -295,9 +295,9 @@ describe("a failover after the primary was killed", () => {
 
 describe("a planned switchover", () => {
   const healthy = recorded("healthy");
-  const { steps } = switchoverAction.plan(buildServersSnapshot(healthy), "pg-2");
+  const { steps } = switchoverAction.plan(buildPostgresClusterSnapshot(healthy), "pg-2");
   const refusals = (claims: readonly Condition[], members: Members): readonly string[] =>
-    claims.map((claim) => judged(buildServersSnapshot(members), claim)).filter((one) => one !== null);
+    claims.map((claim) => judged(buildPostgresClusterSnapshot(members), claim)).filter((one) => one !== null);
   /** The old primary is stopped. The variants differ in the state of the other servers. */
   const killed = recorded("primary-killed");
   const promoted = saying(killed, "pg-3", { isInRecovery: false });
@@ -316,7 +316,7 @@ describe("a planned switchover", () => {
     ]);
     const against = (members: Members): readonly string[] =>
       codes(
-        switchoverAction.targets(buildServersSnapshot(members)).find(({ target }) => target === "pg-2")?.objections ??
+        switchoverAction.targets(buildPostgresClusterSnapshot(members)).find(({ target }) => target === "pg-2")?.objections ??
           [],
       );
     const far = saying(healthy, "pg-3", { receiveBytes: 1 << 20, replayBytes: 1 << 20 });
@@ -401,7 +401,7 @@ describe("a planned switchover", () => {
   });
 
   it("applies the same checks before starting a restarted primary", () => {
-    const start = restartServerAction.plan(buildServersSnapshot(healthy), "pg-1").steps.at(-1)?.preconditions ?? [];
+    const start = restartServerAction.plan(buildPostgresClusterSnapshot(healthy), "pg-1").steps.at(-1)?.preconditions ?? [];
     const hung = withReadingsOf(killed, "pg-3", standingStill(recorded("server-hung")), "pg-3");
     expect([killed, promoted, hung, elsewhere(2)].map((members) => refusals(start, members))).toEqual([
       [],
@@ -414,27 +414,27 @@ describe("a planned switchover", () => {
   it("does not stop the primary for a restart while another server's role is unknown, because the start would be blocked", () => {
     const against = (members: Members): readonly string[] =>
       codes(
-        restartServerAction.targets(buildServersSnapshot(members)).find(({ target }) => target === "pg-1")
+        restartServerAction.targets(buildPostgresClusterSnapshot(members)).find(({ target }) => target === "pg-1")
           ?.objections ?? [],
       );
     const hung = withReadingsOf(healthy, "pg-3", standingStill(recorded("server-hung")), "pg-3");
     expect([against(healthy), against(hung)]).toEqual([[], ["postgresql/may-be-primary"]]);
-    const stop = restartServerAction.plan(buildServersSnapshot(healthy), "pg-1").steps[1]?.preconditions ?? [];
+    const stop = restartServerAction.plan(buildPostgresClusterSnapshot(healthy), "pg-1").steps[1]?.preconditions ?? [];
     expect([refusals(stop, healthy), refusals(stop, hung)]).toEqual([[], ["postgresql/may-be-primary"]]);
   });
 });
 
 describe("a standby whose replay is paused", () => {
   const killed = recorded("primary-killed");
-  const paused = (versionNumber: number): ServersSnapshot =>
-    buildServersSnapshot(
+  const paused = (versionNumber: number): PostgresClusterSnapshot =>
+    buildPostgresClusterSnapshot(
       saying(killed, "pg-2", { versionNumber }).map((one): Members[number] => {
         const { replay: read } = one.readings;
         if (one.memberConfig.member !== "pg-2" || read.kind !== "value") return one;
         return { ...one, readings: { ...one.readings, replay: { ...read, value: { ...read.value, isPaused: true } } } };
       }),
     );
-  const against = (snapshot: ServersSnapshot): readonly string[] =>
+  const against = (snapshot: PostgresClusterSnapshot): readonly string[] =>
     codes(failoverAction.targets(snapshot).find(({ target }) => target === "pg-2")?.objections ?? []);
 
   it("is promoted with a warning, but not before version 13, where it would remain a standby", () => {
@@ -446,8 +446,8 @@ describe("a standby whose replay is paused", () => {
 
 describe("manually resolving a prepared transaction", () => {
   const old = recorded("prepared-transaction-old");
-  const changed = (change: object): ServersSnapshot =>
-    buildServersSnapshot(
+  const changed = (change: object): PostgresClusterSnapshot =>
+    buildPostgresClusterSnapshot(
       old.map((one): Members[number] => {
         const { prepared } = one.readings;
         if (prepared.kind !== "value") return one;
@@ -457,15 +457,15 @@ describe("manually resolving a prepared transaction", () => {
     );
 
   it("acts only on the observed transaction, not on a later one with the same name", () => {
-    const plan = commitPrepared.plan(buildServersSnapshot(old), "order-4711");
+    const plan = commitPreparedAction.plan(buildPostgresClusterSnapshot(old), "order-4711");
     const claims = [...plan.assumptions, ...(plan.steps[0]?.preconditions ?? [])];
-    const refused = (snapshot: ServersSnapshot): readonly (string | null)[] => [
+    const refused = (snapshot: PostgresClusterSnapshot): readonly (string | null)[] => [
       ...new Set(claims.map((claim) => judged(snapshot, claim)).filter((one) => one !== null)),
     ];
-    const goal = (snapshot: ServersSnapshot): readonly (string | null)[] =>
+    const goal = (snapshot: PostgresClusterSnapshot): readonly (string | null)[] =>
       plan.goal.map((claim) => judged(snapshot, claim));
-    expect(refused(buildServersSnapshot(old))).toEqual([]);
-    expect(goal(buildServersSnapshot(old))).toEqual([null, "postgresql/still-prepared"]);
+    expect(refused(buildPostgresClusterSnapshot(old))).toEqual([]);
+    expect(goal(buildPostgresClusterSnapshot(old))).toEqual([null, "postgresql/still-prepared"]);
     for (const another of [{ transactionId: "999" }, { preparedAt: 1 }]) {
       expect(refused(changed(another))).toEqual(["postgresql/not-prepared"]);
       expect(goal(changed(another))).toEqual([null, null]);
@@ -476,9 +476,9 @@ describe("manually resolving a prepared transaction", () => {
     const claims = (["postgresql/holds.prepared", "postgresql/holds.not-prepared"] as const).map((code) =>
       createMessage(code, { member: "pg-1", gid: "order-4711", database: "postgres" }),
     );
-    const told = (snapshot: ServersSnapshot): readonly (string | null)[] =>
+    const told = (snapshot: PostgresClusterSnapshot): readonly (string | null)[] =>
       claims.map((claim) => judged(snapshot, claim));
-    expect(told(buildServersSnapshot(old))).toEqual([null, "postgresql/still-prepared"]);
+    expect(told(buildPostgresClusterSnapshot(old))).toEqual([null, "postgresql/still-prepared"]);
     expect(told(changed({ gid: "order-4712" }))).toEqual(["postgresql/not-prepared", null]);
     // The message must not mention details that were not recorded.
     for (const language of ["en", "zh-CN"] as const)
@@ -486,24 +486,24 @@ describe("manually resolving a prepared transaction", () => {
   });
 
   it("shows the transaction's ID and time if the condition includes them", () => {
-    const { assumptions, goal } = commitPrepared.plan(buildServersSnapshot(old), "order-4711");
+    const { assumptions, goal } = commitPreparedAction.plan(buildPostgresClusterSnapshot(old), "order-4711");
     const said = [...assumptions, ...goal].map((claim) => formatMessage(catalogues.en, "en", claim)).join("\n");
     expect(said).toMatch(/order-4711 in postgres \(ID \d+, prepared on pg-1 at \d{4}-.* UTC\) is still prepared/);
     expect(said).not.toContain("{{");
   });
 
   it("is not offered for a recent transaction, which its transaction manager may still resolve", () => {
-    const offered = (snapshot: ServersSnapshot): readonly unknown[] =>
-      commitPrepared.targets(snapshot).map(({ objections }) => codes(objections));
-    expect(offered(buildServersSnapshot(old))).toEqual([[]]);
+    const offered = (snapshot: PostgresClusterSnapshot): readonly unknown[] =>
+      commitPreparedAction.targets(snapshot).map(({ objections }) => codes(objections));
+    expect(offered(buildPostgresClusterSnapshot(old))).toEqual([[]]);
     expect(offered(changed({ ageMs: 5_000 }))).toEqual([["postgresql/prepared-young"]]);
   });
 });
 
 describe("an inactive replication slot that keeps growing", () => {
   const filling = recorded("slot-fills-disk");
-  const withSlot = (change: object, members: Members = filling): ServersSnapshot =>
-    buildServersSnapshot(
+  const withSlot = (change: object, members: Members = filling): PostgresClusterSnapshot =>
+    buildPostgresClusterSnapshot(
       members.map((one): Members[number] => {
         const { slots } = one.readings;
         if (slots.kind !== "value") return one;
@@ -519,9 +519,9 @@ describe("an inactive replication slot that keeps growing", () => {
       readings: { ...one.readings, walDisk: { kind: "not-there", reason, evidence: walDisk.evidence } },
     };
   });
-  const sightings = (snapshot: ServersSnapshot): readonly unknown[] =>
+  const sightings = (snapshot: PostgresClusterSnapshot): readonly unknown[] =>
     postgresqlHealthRules.find(({ code }) => code === "postgresql/WalFillsDisk")?.find(snapshot) ?? [];
-  const timeLeft = (snapshot: ServersSnapshot): unknown =>
+  const timeLeft = (snapshot: PostgresClusterSnapshot): unknown =>
     checkPostgresqlConsistency(snapshot)
       .tables.find(({ name }) => name === "postgresql/table.slots")
       ?.rows.find(({ subject }) => subject === "pg-1 / abandoned")
@@ -551,18 +551,18 @@ describe("an inactive replication slot that keeps growing", () => {
 describe("a lost slot with the name that a standby uses", () => {
   const gone = recorded("cascade-upstream-gone");
   const stepsFor = (recovery: typeof repointStandby, members: Members): readonly string[] =>
-    codes(recovery.plan(buildServersSnapshot(members), "p2").steps.map(({ title }) => title));
+    codes(recovery.plan(buildPostgresClusterSnapshot(members), "p2").steps.map(({ title }) => title));
   const against = (recovery: typeof repointStandby, members: Members, name: string): readonly string[] =>
-    codes(recovery.targets(buildServersSnapshot(members)).find(({ target }) => target === name)?.objections ?? []);
+    codes(recovery.targets(buildPostgresClusterSnapshot(members)).find(({ target }) => target === name)?.objections ?? []);
 
   it("is recreated with a warning if the standby streams from another server", () => {
     for (const recovery of [repointStandby, rewindAction]) {
       expect(against(recovery, gone, "p2")).toEqual([]);
-      expect(codes(recovery.plan(buildServersSnapshot(gone), "p2").warnings)).toContain(
+      expect(codes(recovery.plan(buildPostgresClusterSnapshot(gone), "p2").warnings)).toContain(
         "postgresql/warning.lost-slot-left-over",
       );
     }
-    const { steps } = repointStandby.plan(buildServersSnapshot(gone), "p2");
+    const { steps } = repointStandby.plan(buildPostgresClusterSnapshot(gone), "p2");
     expect(codes(steps.map(({ title }) => title))).toEqual([
       "postgresql/step.dropSlot",
       "postgresql/step.createSlot",
@@ -592,7 +592,7 @@ describe("a lost slot with the name that a standby uses", () => {
     // A stopped standby's files name the slot but not the server that it is on.
     for (const recovery of [rejoinAsStandby, rewindAction])
       expect(against(recovery, recorded("standby-slot-lost"), "pg-3")).toEqual(["postgresql/slot-is-lost-for"]);
-    expect(against(rebuildAction, recorded("standby-slot-lost"), "pg-3")).toEqual([]);
+    expect(against(rebuildStandbyAction, recorded("standby-slot-lost"), "pg-3")).toEqual([]);
   });
 
   it("has a different remedy on a standby than on a primary", () => {
@@ -600,7 +600,7 @@ describe("a lost slot with the name that a standby uses", () => {
       (
         postgresqlHealthRules
           .find(({ code }) => code === "postgresql/SlotLost")
-          ?.find(buildServersSnapshot(recorded(name))) ?? []
+          ?.find(buildPostgresClusterSnapshot(recorded(name))) ?? []
       )
         .map(({ facts }) => formatMessage(catalogues.en, "en", createMessage("postgresql/SlotLost.remedy", facts)))
         .join("\n");
@@ -612,7 +612,7 @@ describe("a lost slot with the name that a standby uses", () => {
 it("creates no slot during a failover for a standby that uses none", () => {
   const killed = recorded("primary-killed");
   const titles = (members: Members): readonly string[] =>
-    failoverAction.plan(buildServersSnapshot(members), "pg-2").steps.map(({ title }) => title.code);
+    failoverAction.plan(buildPostgresClusterSnapshot(members), "pg-2").steps.map(({ title }) => title.code);
   expect(titles(killed)).toContain("postgresql/step.createSlot");
   const slotless = titles(saying(killed, "pg-3", { primarySlotName: "" }));
   expect(slotless).not.toContain("postgresql/step.createSlot");
@@ -621,5 +621,5 @@ it("creates no slot during a failover for a standby that uses none", () => {
 
 it("parses the required number of synchronous standbys as PostgreSQL does", () => {
   const needs = ["FIRST 2 (a, b, c)", "any 3 (*)", " 2(a,b)", "a, b", "*", '"FIRST 3 (x)"', "2, b"];
-  expect(needs.map(parseSynchronousCount)).toEqual([2, 3, 2, 1, 1, 1, 1]);
+  expect(needs.map(parseRequiredStandbyCount)).toEqual([2, 3, 2, 1, 1, 1, 1]);
 });

@@ -9,10 +9,10 @@ import { failoverAction, attestedFailoverAction } from "../../../../main/engine/
 import { fencePrimary } from "../../../../main/engine/postgresql/recovery/fence-primary";
 import { postgresqlConditionChecks } from "../../../../main/engine/postgresql/recovery/conditions";
 import { findFailedPrimary } from "../../../../main/engine/postgresql/recovery/lost-primary";
-import { rebuildAction, rewindAction } from "../../../../main/engine/postgresql/recovery/rewind";
+import { rebuildStandbyAction, rewindAction } from "../../../../main/engine/postgresql/recovery/rewind";
 import { switchoverAction } from "../../../../main/engine/postgresql/recovery/switchover";
 import { postgresqlSettings } from "../../../../main/engine/postgresql/settings";
-import { buildServersSnapshot } from "../../../../main/engine/postgresql/snapshot";
+import { buildPostgresClusterSnapshot } from "../../../../main/engine/postgresql/snapshot";
 import { replayCase } from "../../../../tools/record/case";
 
 type Members = readonly MemberReadings<typeof postgresqlSettings, PostgresqlProbes>[];
@@ -45,17 +45,17 @@ function readState(members: Members, name: string) {
 const listCodes = (sentences: readonly { code: string }[]) =>
   sentences.map(({ code }) => code.replace("postgresql/", ""));
 const plan = (recovery: typeof failoverAction, members: Members, target: string) =>
-  recovery.plan(buildServersSnapshot(members), target);
+  recovery.plan(buildPostgresClusterSnapshot(members), target);
 const listSteps = (planned: ReturnType<typeof plan>) =>
   planned.steps.map(({ title }) => `${title.code.replace("postgresql/step.", "")} ${title.facts["member"]}`);
 const listTargets = (recovery: typeof failoverAction, members: Members) =>
   recovery
-    .targets(buildServersSnapshot(members))
+    .targets(buildPostgresClusterSnapshot(members))
     .map(({ target, objections }) => [target, ...listCodes(objections)].join(" "));
 const detect = (code: string, members: Members) =>
   postgresqlHealthRules
     .find((rule) => rule.code === code)!
-    .find(buildServersSnapshot(members))
+    .find(buildPostgresClusterSnapshot(members))
     .map(({ facts }) => facts);
 
 describe("a second failover after pg-3 missed the failover from pg-1 to pg-2", () => {
@@ -69,7 +69,7 @@ describe("a second failover after pg-3 missed the failover from pg-1 to pg-2", (
   );
 
   it("treats the server with the latest timeline as the last primary", () => {
-    expect(findFailedPrimary(buildServersSnapshot(members))?.member).toBe("pg-2");
+    expect(findFailedPrimary(buildPostgresClusterSnapshot(members))?.member).toBe("pg-2");
   });
 
   it("is rated R3, reports the data loss, fences both former primaries and uses a new timeline", () => {
@@ -83,7 +83,7 @@ describe("a second failover after pg-3 missed the failover from pg-1 to pg-2", (
   });
 
   it("does not treat a server as the last primary if a standby has a later timeline", () => {
-    expect(findFailedPrimary(buildServersSnapshot(change(members, "pg-3", { walTimeline: 3 })))).toBeNull();
+    expect(findFailedPrimary(buildPostgresClusterSnapshot(change(members, "pg-3", { walTimeline: 3 })))).toBeNull();
   });
 
   it("prefers a standby on a later timeline to one with more WAL on an earlier timeline", () => {
@@ -99,8 +99,8 @@ it("treats the standbys' unreachable upstream as the last primary, not a stopped
     one.memberConfig.member === "p3" ? { ...one, readings: find(killed, "pg-1").readings } : one,
   );
   const members = ["p2", "p3"].reduce((all, name) => change(all, name, { walTimeline: 1 }), stopped);
-  expect(findFailedPrimary(buildServersSnapshot(members))?.member).toBe("p1");
-  expect(findFailedPrimary(buildServersSnapshot(change(members, "p3", { walTimeline: 2 })))?.member).toBe("p3");
+  expect(findFailedPrimary(buildPostgresClusterSnapshot(members))?.member).toBe("p1");
+  expect(findFailedPrimary(buildPostgresClusterSnapshot(change(members, "p3", { walTimeline: 2 })))?.member).toBe("p3");
 });
 
 describe("standby names and synchronous commits", () => {
@@ -143,7 +143,7 @@ describe("standby names and synchronous commits", () => {
 
   it("fails verification of a primary whose commits are waiting", () => {
     const check = (members: Members) =>
-      postgresqlConditionChecks["postgresql/holds.commits-complete"]!(buildServersSnapshot(members), { member: "pg-1" })
+      postgresqlConditionChecks["postgresql/holds.commits-complete"]!(buildPostgresClusterSnapshot(members), { member: "pg-1" })
         ?.code;
     expect([check(healthy), check(load("synchronous-standby-missing"))]).toEqual([
       undefined,
@@ -192,7 +192,7 @@ describe("a delayed standby", () => {
 
   it("is not rebuilt while it waits out its delay", () => {
     const waiting = change(delayed, "pg-2", { state: { receiver: null, receiveBytes: 2, replayBytes: 1 } });
-    expect(listTargets(rebuildAction, waiting)).toEqual(["pg-2 waits-out-delay"]);
+    expect(listTargets(rebuildStandbyAction, waiting)).toEqual(["pg-2 waits-out-delay"]);
   });
 });
 
@@ -214,7 +214,7 @@ it("treats a WAL receiver as proof of a running primary only if its last message
       since: takenAt - unreachableMs,
     } as const;
     const members = change(cutOff, "p2", { state: { receiver, receiverSilentMs } });
-    const snapshot = buildServersSnapshot(
+    const snapshot = buildPostgresClusterSnapshot(
       members.map((one) => (one.memberConfig.member === "p1" ? { ...one, reachability } : one)),
     );
     return listCodes(attestedFailoverAction.objections(snapshot));
@@ -273,7 +273,7 @@ it("does not blame the PostgreSQL version for a rewind when there is no primary 
       settings: { ...one.memberConfig.settings, configFile: "/etc/postgresql.conf" },
     },
   }));
-  const targets = rewindAction.targets(buildServersSnapshot(debian));
+  const targets = rewindAction.targets(buildPostgresClusterSnapshot(debian));
   expect(targets.map(({ target }) => target)).toContain("pg-1");
   expect(JSON.stringify(targets)).not.toContain("rewind-finds-no-configuration");
 });
@@ -312,7 +312,7 @@ it("refuses a rewind or a rebuild that is certain to fail", () => {
   expect(listTargets(rewindAction, localOnly)).toEqual([`${name} rewind-cannot-log-in`]);
   expect(listTargets(rewindAction, change(localOnly, "pg-1", { rewindRoles: ["replicator"] }))).toEqual([name]);
   const partial = change(stopped, name, { missingPrograms: ["pg_basebackup"] });
-  expect([listTargets(rewindAction, partial), listTargets(rebuildAction, partial)]).toEqual([
+  expect([listTargets(rewindAction, partial), listTargets(rebuildStandbyAction, partial)]).toEqual([
     [name],
     [`${name} program-missing`],
   ]);
@@ -322,5 +322,5 @@ it("finds the lost primary in a primary_conninfo that lists every host", () => {
   const settings = killed.map(({ memberConfig }) => memberConfig.settings).reverse();
   const primaryConnection = `host=${settings.map(({ host }) => host).join()} port=${settings.map(({ port }) => port).join()} user=r`;
   const members = ["pg-2", "pg-3"].reduce((all, name) => change(all, name, { state: { primaryConnection } }), killed);
-  expect(findFailedPrimary(buildServersSnapshot(members))?.member).toBe("pg-1");
+  expect(findFailedPrimary(buildPostgresClusterSnapshot(members))?.member).toBe("pg-1");
 });

@@ -7,7 +7,7 @@ import { createMessage } from "../../../../contract/i18n/message";
 import type { Condition } from "../../../../main/engine/api/recovery";
 import type { Engine } from "../../../../main/engine/api/engine";
 import type { MemberReadings } from "../../../../main/engine/api/member";
-import type { Liveness } from "../../../../main/engine/postgresql/on-disk";
+import type { PostmasterLiveness } from "../../../../main/engine/postgresql/on-disk";
 import {
   buildTimelineHistoryScript,
   parseControlFile,
@@ -22,7 +22,7 @@ import { failoverAction } from "../../../../main/engine/postgresql/recovery/fail
 import { postgresqlConditionChecks } from "../../../../main/engine/postgresql/recovery/conditions";
 import { startPrimary } from "../../../../main/engine/postgresql/recovery/start-primary";
 import { postgresqlSettings } from "../../../../main/engine/postgresql/settings";
-import { buildServersSnapshot } from "../../../../main/engine/postgresql/snapshot";
+import { buildPostgresClusterSnapshot } from "../../../../main/engine/postgresql/snapshot";
 import { replayCase } from "../../../../tools/record/case";
 
 type Member = MemberReadings<typeof postgresqlSettings, PostgresqlProbes>;
@@ -50,11 +50,11 @@ const saying = (members: Members, name: string, change: Partial<ServerState>): M
       ? { ...readings, state: { ...state, value: { ...state.value, ...change } } }
       : readings;
   });
-const onDisk = (members: Members, names: readonly string[], change: Partial<Liveness>): Members =>
+const onDisk = (members: Members, names: readonly string[], change: Partial<PostmasterLiveness>): Members =>
   having(members, names, (readings) => {
     const { liveness } = readings;
     if (liveness.kind !== "value") return readings;
-    return { ...readings, liveness: { ...liveness, value: { ...liveness.value, ...change } as Liveness } };
+    return { ...readings, liveness: { ...liveness, value: { ...liveness.value, ...change } as PostmasterLiveness } };
   });
 const unseen = (members: Members, name: string): Members =>
   having(members, [name], (readings) => {
@@ -86,7 +86,7 @@ const killed = closing(
 
 /** Returns the targets that can be started, or the blocker codes. */
 function offered(members: Members): unknown {
-  const snapshot = buildServersSnapshot(members);
+  const snapshot = buildPostgresClusterSnapshot(members);
   const targets = startPrimary
     .targets(snapshot)
     .flatMap(({ target, objections }) =>
@@ -98,9 +98,9 @@ function offered(members: Members): unknown {
 
 /** Returns the codes of the step's failed preconditions. */
 function refusals(members: Members): readonly string[] {
-  const [step] = startPrimary.plan(buildServersSnapshot(killed), "pg-1").steps;
+  const [step] = startPrimary.plan(buildPostgresClusterSnapshot(killed), "pg-1").steps;
   const judged = (claim: Condition): readonly string[] => {
-    const why = postgresqlConditionChecks[claim.code]?.(buildServersSnapshot(members), claim.facts);
+    const why = postgresqlConditionChecks[claim.code]?.(buildPostgresClusterSnapshot(members), claim.facts);
     return why == null ? [] : [why.code.replace("postgresql/", "")];
   };
   return [...new Set((step?.preconditions ?? []).flatMap(judged))];
@@ -109,7 +109,7 @@ function refusals(members: Members): readonly string[] {
 describe("starting a stopped primary", () => {
   it("is offered if all other servers show that none was promoted, and reconnects the standbys", () => {
     expect([offered(inCycle), offered(killed), refusals(killed)]).toEqual([["pg-1"], ["pg-1"], []]);
-    const { steps, goal, warnings } = startPrimary.plan(buildServersSnapshot(killed), "pg-1");
+    const { steps, goal, warnings } = startPrimary.plan(buildPostgresClusterSnapshot(killed), "pg-1");
     expect(steps.map(({ node, title }) => [node, title.code])).toEqual([["pg-1", "postgresql/step.start"]]);
     expect(goal).toEqual([
       { code: "postgresql/holds.sole-primary", facts: { member: "pg-1" } },
@@ -119,7 +119,7 @@ describe("starting a stopped primary", () => {
       })),
     ]);
     expect(warnings[0]?.code).toBe("postgresql/warning.recovers-first");
-    const shutDown = startPrimary.plan(buildServersSnapshot(closing(killed, { isShutDown: true })), "pg-1");
+    const shutDown = startPrimary.plan(buildPostgresClusterSnapshot(closing(killed, { isShutDown: true })), "pg-1");
     expect(shutDown.warnings[0]?.code).toBe("postgresql/warning.was-shut-down");
   });
 
@@ -132,14 +132,14 @@ describe("starting a stopped primary", () => {
       ...readings,
       replay: { ...readings.replay, value: { ...readings.replay.value, delayMs: 3_600_000 } },
     }));
-    const { goal } = startPrimary.plan(buildServersSnapshot(delayed), "pg-1");
+    const { goal } = startPrimary.plan(buildPostgresClusterSnapshot(delayed), "pg-1");
     const awaited = goal.filter(({ code }) => code === "postgresql/holds.streams");
     expect(awaited.map(({ facts }) => facts["member"])).toEqual(["pg-2"]);
   });
 
   it("does not wait for a standby that had already stopped following it", () => {
     const long = saying(killed, "pg-3", { receiveBytes: 1 << 24, replayBytes: 1 << 24 });
-    const { goal } = startPrimary.plan(buildServersSnapshot(long), "pg-1");
+    const { goal } = startPrimary.plan(buildPostgresClusterSnapshot(long), "pg-1");
     expect(goal.map(({ facts }) => facts["member"])).toEqual(["pg-1", "pg-2"]);
   });
 
@@ -164,7 +164,7 @@ describe("starting a stopped primary", () => {
   });
 
   it("is refused if it is fenced, by a failover or otherwise", () => {
-    const locked = (lock: Liveness["locks"][number]): Members => onDisk(killed, ["pg-1"], { locks: [lock] });
+    const locked = (lock: PostmasterLiveness["locks"][number]): Members => onDisk(killed, ["pg-1"], { locks: [lock] });
     expect((["own", "recovery.conf", "masked"] as const).map((lock) => offered(locked(lock)))).toEqual([
       ["was-replaced"],
       ["kept-down"],
@@ -234,7 +234,7 @@ describe("starting a stopped primary", () => {
     const { readings } = inCycle.find(({ memberConfig }) => memberConfig.member === "pg-1")!;
     const own = readings.liveness.kind === "value" && "keptSlots" in readings.liveness.value;
     const plan = startPrimary.plan(
-      buildServersSnapshot(onDisk(killed, ["pg-1"], { keptSlots: ["slot_far_away"] })),
+      buildPostgresClusterSnapshot(onDisk(killed, ["pg-1"], { keptSlots: ["slot_far_away"] })),
       "pg-1",
     );
     expect([own, plan.risk, plan.warnings[0]]).toEqual([
@@ -242,7 +242,7 @@ describe("starting a stopped primary", () => {
       "R3",
       { code: "postgresql/warning.slots-of-others", facts: { primary: "pg-1", slots: "slot_far_away" } },
     ]);
-    expect(startPrimary.plan(buildServersSnapshot(killed), "pg-1").risk).toBeUndefined();
+    expect(startPrimary.plan(buildPostgresClusterSnapshot(killed), "pg-1").risk).toBeUndefined();
   });
 
   it("has a higher risk if another tool may promote a server in the meantime", () => {
@@ -250,7 +250,7 @@ describe("starting a stopped primary", () => {
       ...readings,
       managers: { kind: "value", value: ["repmgrd"], evidence: readings.managers.evidence },
     }));
-    const { risk, warnings } = startPrimary.plan(buildServersSnapshot(managed), "pg-1");
+    const { risk, warnings } = startPrimary.plan(buildPostgresClusterSnapshot(managed), "pg-1");
     expect([risk, warnings[0]?.code]).toEqual(["R3", "postgresql/warning.other-managers"]);
   });
 });
@@ -273,7 +273,7 @@ it("reads a server's latest timeline from its history files, and returns none if
 
 describe("failing over instead of starting the primary", () => {
   const planned = (members: Members): readonly unknown[] => {
-    const { risk, warnings } = failoverAction.plan(buildServersSnapshot(members), "pg-2");
+    const { risk, warnings } = failoverAction.plan(buildPostgresClusterSnapshot(members), "pg-2");
     return [risk, ...warnings.filter(({ code }) => /lacks|slots-of-others/.test(code)).map(({ facts }) => facts)];
   };
 

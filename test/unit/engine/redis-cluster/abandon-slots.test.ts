@@ -6,7 +6,7 @@ import { abandonLostSlotsAction } from "../../../../main/engine/redis-cluster/re
 import { redisClusterEvaluators } from "../../../../main/engine/redis-cluster/recovery/conditions";
 import { redisClusterSettings } from "../../../../main/engine/redis-cluster/settings";
 import { buildRedisClusterSnapshot, type ClusterSnapshot } from "../../../../main/engine/redis-cluster/snapshot";
-import type { KnownNode } from "../../../../main/engine/redis-cluster/topology";
+import type { ClusterNodesEntry } from "../../../../main/engine/redis-cluster/topology";
 import { replayCase } from "../../../../tools/record/case";
 
 type Members = readonly MemberReadings<typeof redisClusterSettings, RedisClusterProbes>[];
@@ -21,7 +21,7 @@ const idOf = (member: string): string =>
   gone.find(({ memberConfig }) => memberConfig.member === member)?.memberConfig.settings.nodeId ?? "";
 
 /** Returns the recorded snapshot with one member's description of itself changed. */
-function telling(member: string, change: Partial<KnownNode>): ClusterSnapshot {
+function telling(member: string, change: Partial<ClusterNodesEntry>): ClusterSnapshot {
   return buildRedisClusterSnapshot(
     gone.map((one): Members[number] => {
       const { nodes } = one.readings;

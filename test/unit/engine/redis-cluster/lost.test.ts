@@ -7,7 +7,7 @@ import { redisClusterSettings } from "../../../../main/engine/redis-cluster/sett
 import { buildRedisClusterSnapshot } from "../../../../main/engine/redis-cluster/snapshot";
 import { redisClusterEvaluators } from "../../../../main/engine/redis-cluster/recovery/conditions";
 import { restartNodeAction, startNodeAction } from "../../../../main/engine/redis-cluster/recovery/restart";
-import type { KnownNode } from "../../../../main/engine/redis-cluster/topology";
+import type { ClusterNodesEntry } from "../../../../main/engine/redis-cluster/topology";
 import { replayCase } from "../../../../tools/record/case";
 
 type Members = readonly MemberReadings<typeof redisClusterSettings, RedisClusterProbes>[];
@@ -21,7 +21,7 @@ const killed: Members = replayCase(
 const victim = "r1";
 
 /** Returns the masters that count as lost after each viewer's entry for the killed master is changed. */
-function lost(change: (viewer: string) => Partial<KnownNode>, members: Members = killed): readonly string[] {
+function lost(change: (viewer: string) => Partial<ClusterNodesEntry>, members: Members = killed): readonly string[] {
   const id = killed.find(({ memberConfig }) => memberConfig.member === victim)?.memberConfig.settings.nodeId;
   const snapshot = buildRedisClusterSnapshot(
     members.map((one): Members[number] => {

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import type { Engine } from "../../../../main/engine/api/engine";
 import type { MemberReadings } from "../../../../main/engine/api/member";
 import { createSentinelProbes, type RedisSentinelProbes } from "../../../../main/engine/redis-sentinel/probes";
-import { forgetStaleEntriesAction } from "../../../../main/engine/redis-sentinel/recovery/forget";
+import { removeDeadMembersAction } from "../../../../main/engine/redis-sentinel/recovery/forget";
 import { conditions } from "../../../../main/engine/redis-sentinel/recovery/conditions";
 import { redisSentinelSettings } from "../../../../main/engine/redis-sentinel/settings";
 import {
@@ -16,7 +16,7 @@ const parts = { id: "redis-sentinel", settings: redisSentinelSettings, probes: c
 const recorded = (name: string): readonly MemberReadings<typeof redisSentinelSettings, RedisSentinelProbes>[] =>
   replayCase(parts as unknown as Engine<typeof redisSentinelSettings, RedisSentinelProbes, unknown>, name);
 const codes = (snapshot: SentinelSnapshot): readonly string[] =>
-  forgetStaleEntriesAction.objections(snapshot).map(({ code }) => code);
+  removeDeadMembersAction.objections(snapshot).map(({ code }) => code);
 
 describe("making the sentinels forget dead members", () => {
   const members = recorded("after-master-killed");
@@ -40,7 +40,7 @@ describe("making the sentinels forget dead members", () => {
     if (gone === undefined || serving === undefined) throw new Error("the recording has no dead member");
     const data = snapshot.data.map((one) => (one === gone ? { ...one, memberState: serving } : one));
     const back = { ...snapshot, data: data.filter(({ member }) => member !== master), members: data };
-    expect(forgetStaleEntriesAction.objections(back)).toMatchObject(
+    expect(removeDeadMembersAction.objections(back)).toMatchObject(
       expect.arrayContaining([{ code: "redis-sentinel/dead-serves", facts: { members: gone.member } }]) as unknown[],
     );
   });
@@ -50,7 +50,7 @@ describe("a former master that the sentinels forget", () => {
   it("is fenced first, because no sentinel would make it a replica afterwards", () => {
     const snapshot = buildSentinelSnapshot(recorded("after-master-killed"));
     const gone = snapshot.data.find(({ memberState }) => memberState.kind === "stopped")?.member ?? "";
-    const { steps, goal } = forgetStaleEntriesAction.plan(snapshot, "all that are dead");
+    const { steps, goal } = removeDeadMembersAction.plan(snapshot, "all that are dead");
     expect(steps[0]?.title).toMatchObject({ code: "redis-sentinel/step.keepDown", facts: { member: gone } });
     expect(steps.at(-1)?.preconditions).toContainEqual(conditions.stopped(gone));
     expect(goal).toContainEqual(conditions.stopped(gone));
@@ -59,7 +59,7 @@ describe("a former master that the sentinels forget", () => {
   it("is not forgotten while it is hung, because it may resume", () => {
     const hung = buildSentinelSnapshot(recorded("master-hung"));
     const member = hung.data.find(({ memberState }) => memberState.kind === "hung")?.member;
-    expect(forgetStaleEntriesAction.objections(hung)).toContainEqual({
+    expect(removeDeadMembersAction.objections(hung)).toContainEqual({
       code: "redis-sentinel/not-proven-stopped",
       facts: { member },
     });

@@ -7,15 +7,15 @@ import { decommissionNodeManager, recommissionNodeManager } from "../../../../ma
 import { failover } from "../../../../main/engine/yarn/recovery/failover";
 import { restartDaemon } from "../../../../main/engine/yarn/recovery/restart";
 import {
-  parseResourceManager,
+  parseResourceManagerStatus,
   type YarnClusterInfo,
-  type ListedNodeManager,
-  type ResourceManagerView,
+  type NodeManagerReport,
+  type ResourceManagerStatus,
   type PendingApplication,
 } from "../../../../main/engine/yarn/resource-manager";
 import { yarnSettings } from "../../../../main/engine/yarn/settings";
 import { buildYarnSnapshot, type YarnSnapshot } from "../../../../main/engine/yarn/snapshot";
-import { countSpareNodes, assessYarnTolerance } from "../../../../main/engine/yarn/tolerance";
+import { countSpareNodeManagers, assessYarnFaultTolerance } from "../../../../main/engine/yarn/tolerance";
 import { ValueUnavailableError, type Reading, type Readings } from "../../../../main/probe/probe";
 import { readResponse, replayCase } from "../../../../tools/record/case";
 
@@ -26,9 +26,9 @@ const recorded = (name = "healthy"): Members =>
   replayCase(parts as unknown as Engine<typeof yarnSettings, YarnProbes, unknown>, name);
 
 interface Told {
-  readonly resourceManager: ResourceManagerView;
+  readonly resourceManager: ResourceManagerStatus;
   readonly info: YarnClusterInfo;
-  readonly gone: readonly ListedNodeManager[];
+  readonly gone: readonly NodeManagerReport[];
   readonly waiting: readonly PendingApplication[];
   readonly excluded: readonly string[];
   readonly zooKeepers: readonly string[];
@@ -70,7 +70,7 @@ function found(snapshot: YarnSnapshot): readonly string[] {
   );
 }
 
-const y3: ListedNodeManager = {
+const y3: NodeManagerReport = {
   name: "y3:8041",
   host: "y3",
   rack: "/default-rack",
@@ -80,7 +80,7 @@ const y3: ListedNodeManager = {
   usedMb: 0,
   availableMb: 0,
 };
-const withoutY3 = (view: ResourceManagerView): ResourceManagerView => ({
+const withoutY3 = (view: ResourceManagerStatus): ResourceManagerStatus => ({
   ...view,
   nodeManagers: view.nodeManagers.filter(({ host }) => host !== y3.host),
 });
@@ -126,7 +126,7 @@ describe("a ResourceManager", () => {
   it("that is stopped leaves no standby, and can be started", () => {
     const snapshot = buildYarnSnapshot(stopped(standby()));
     expect(found(snapshot)).toEqual([`yarn/ResourceManagerStopped ${standby()}`]);
-    expect(assessYarnTolerance(snapshot)[0]).toMatchObject({ has: 1, tolerates: 0 });
+    expect(assessYarnFaultTolerance(snapshot)[0]).toMatchObject({ has: 1, tolerates: 0 });
     expect(restartDaemon.targets(snapshot).find(({ target }) => target === standby())?.objections).toEqual([]);
   });
 
@@ -139,7 +139,7 @@ describe("a ResourceManager", () => {
     expect(found(buildYarnSnapshot(terminated))).toEqual([]);
     const cutOff = told("zooKeepers", () => [], undefined, terminated);
     expect(found(buildYarnSnapshot(cutOff))).toEqual([`yarn/NoZooKeeper ${standby()}`]);
-    expect(assessYarnTolerance(buildYarnSnapshot(cutOff))[0]).toMatchObject({ tolerates: 0 });
+    expect(assessYarnFaultTolerance(buildYarnSnapshot(cutOff))[0]).toMatchObject({ tolerates: 0 });
   });
 
   it("is not reported as disconnected, nor is a NodeManager, based on a truncated connection table", () => {
@@ -195,11 +195,11 @@ it("reports an application that has waited for 30 seconds, and what it is waitin
 });
 
 it("counts how many NodeManagers can fail, largest first, while leaving capacity for running containers", () => {
-  expect(countSpareNodes([512, 512, 512], 0)).toBe(2);
-  expect(countSpareNodes([512, 512, 512], 600)).toBe(1);
-  expect(countSpareNodes([256, 512, 1_024], 700)).toBe(1);
-  expect(countSpareNodes([512], 600)).toBe(-1);
-  expect(countSpareNodes([], 0)).toBe(-1);
+  expect(countSpareNodeManagers([512, 512, 512], 0)).toBe(2);
+  expect(countSpareNodeManagers([512, 512, 512], 600)).toBe(1);
+  expect(countSpareNodeManagers([256, 512, 1_024], 700)).toBe(1);
+  expect(countSpareNodeManagers([512], 600)).toBe(-1);
+  expect(countSpareNodeManagers([], 0)).toBe(-1);
 });
 
 it("recognizes a formerly active ResourceManager as a standby although it has no RPC metrics", () => {
@@ -207,7 +207,7 @@ it("recognizes a formerly active ResourceManager as a standby although it has no
   // Reproduces the response of a ResourceManager that resumed after hanging for a minute. Its other beans were
   // unchanged.
   const text = response.replaceAll("name=RpcActivityForPort", "name=Gone");
-  expect(parseResourceManager(text)).toMatchObject({ state: "standby", calls: null });
+  expect(parseResourceManagerStatus(text)).toMatchObject({ state: "standby", calls: null });
 });
 
 it("does not decommission a NodeManager if the exclude file would also decommission another", () => {

@@ -7,7 +7,7 @@ import type { Engine } from "../../../../main/engine/api/engine";
 import type { MemberReadings } from "../../../../main/engine/api/member";
 import {
   createZookeeperProbes,
-  type OnDiskState,
+  type ZookeeperOnDiskState,
   type ZookeeperProbes,
 } from "../../../../main/engine/zookeeper/probes";
 import { restartServer } from "../../../../main/engine/zookeeper/recovery/restart";
@@ -35,7 +35,7 @@ function behind(listVersion: number | null): EnsembleSnapshot {
     members.map((one) => {
       const { disk } = one.readings;
       if (one.memberConfig.member !== dead || disk.kind !== "value") return one;
-      const older: OnDiskState = { ...disk.value, servers: disk.value.servers.slice(1), listVersion };
+      const older: ZookeeperOnDiskState = { ...disk.value, servers: disk.value.servers.slice(1), listVersion };
       return { ...one, readings: { ...one.readings, disk: { ...disk, value: older } } };
     }),
   );
@@ -75,7 +75,7 @@ describe("the server list's version, read from real configuration files", () => 
   afterAll(() => rmSync(folder, { recursive: true }));
 
   /** Writes the files in the layout of the lab's ZooKeeper 3.8 and probes them. */
-  function asked(dynamicName: string | null): OnDiskState {
+  function asked(dynamicName: string | null): ZookeeperOnDiskState {
     const configFile = join(folder, "zoo.cfg");
     const dataDirectory = join(folder, "data");
     mkdirSync(dataDirectory, { recursive: true });

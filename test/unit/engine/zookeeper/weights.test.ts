@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
-import { formatListsForComparison, parseServerLines } from "../../../../main/engine/zookeeper/server-lines";
+import { formatServerListsForComparison, parseServerLines } from "../../../../main/engine/zookeeper/server-lines";
 import { readResponse } from "../../../../tools/record/case";
 
 describe("server weights in an ensemble with hierarchical quorums", () => {
   const recorded = (probe: string): string => readResponse("zookeeper", "weights", "z1", probe);
   const compared = (configuration: string): readonly string[] =>
-    formatListsForComparison(
+    formatServerListsForComparison(
       [recorded("conf"), configuration].map((text) => ({
         servers: parseServerLines(text),
         isWhole: true,
