@@ -16,7 +16,12 @@ import { evidenceDetailSchema } from "../model/metric";
 import { healthLevelSchema } from "../model/health";
 import { historyRequestSchema, metricHistorySchema } from "../model/metric-history";
 import { hostKeysSchema, suspendedPasswordLoginSchema } from "../model/host-keys";
-import { importColumnMappingSchema, importFormatSchema, importOutcomeSchema, importPreviewSchema } from "../model/hosts";
+import {
+  importColumnMappingSchema,
+  importFormatSchema,
+  importOutcomeSchema,
+  importPreviewSchema,
+} from "../model/hosts";
 import {
   addressToHostMapSchema,
   promptResponseSchema,

@@ -40,6 +40,9 @@ export function isStale({ takenAt, staleAfterMs }: PollFreshness, nowMs: number)
  * Returns the level adjusted for staleness: a stale healthy level becomes unknown, while a degraded or critical level
  * is kept.
  */
-export function getLevelWithStaleness(seen: PollFreshness & { readonly level: HealthLevel }, nowMs: number): HealthLevel {
+export function getLevelWithStaleness(
+  seen: PollFreshness & { readonly level: HealthLevel },
+  nowMs: number,
+): HealthLevel {
   return isStale(seen, nowMs) ? getMostSevereLevel([seen, { level: "unknown" }]) : seen.level;
 }

@@ -120,7 +120,10 @@ export interface RelatedCluster<T> {
 }
 
 /** Lists the clusters that share a host or a dependency with a cluster, with those that it relies on first. */
-export function findRelatedClusters<T extends ClusterHosts>(own: ClusterHosts, fleet: Iterable<T>): readonly RelatedCluster<T>[] {
+export function findRelatedClusters<T extends ClusterHosts>(
+  own: ClusterHosts,
+  fleet: Iterable<T>,
+): readonly RelatedCluster<T>[] {
   const hosts = new Set(own.nodes);
   return [...fleet]
     .flatMap((cluster): readonly RelatedCluster<T>[] => {

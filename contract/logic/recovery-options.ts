@@ -6,7 +6,10 @@ export function getOptionValue(option: RecoveryOption, values: RecoveryOptionVal
 }
 
 /** Validates the option values for a recovery, and returns a message for each unknown option or out-of-range value. */
-export function listOptionProblems(options: readonly RecoveryOption[], values: RecoveryOptionValues): readonly Message[] {
+export function listOptionProblems(
+  options: readonly RecoveryOption[],
+  values: RecoveryOptionValues,
+): readonly Message[] {
   return Object.entries(values).flatMap(([name, value]) => {
     const option = options.find((one) => one.name === name);
     if (option === undefined)

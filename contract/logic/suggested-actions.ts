@@ -25,7 +25,9 @@ export function listSuggestedActions(
   recoveries: readonly RecoveryOffer[],
 ): readonly SuggestedAction[] {
   if (finding.level === "unknown") return [];
-  const relatedFindings = [finding, ...listFindingsCausedBy(finding, findings)].filter(({ level }) => level !== "unknown");
+  const relatedFindings = [finding, ...listFindingsCausedBy(finding, findings)].filter(
+    ({ level }) => level !== "unknown",
+  );
   // Suggests each recovery once. Recoveries that fix the finding itself come before those that fix the findings it
   // causes.
   const offered = new Map<string, SuggestedAction>();
@@ -89,7 +91,8 @@ function chooseTarget(offer: RecoveryOffer, finding: Finding, findings: readonly
   if (finding.subject.kind === "cluster" || finding.subject.kind === "node") return pick(targets);
   const own = pick(findOwnTargets(offer, finding));
   // Do not fall back to an unrelated target if the recovery may lose data or could fail over the wrong shard.
-  if (own !== undefined || risk === "R3" || (isLeaderChangeAction(action) && finding.subject.kind === "object")) return own;
+  if (own !== undefined || risk === "R3" || (isLeaderChangeAction(action) && finding.subject.kind === "object"))
+    return own;
   const affectedTargets = new Set(
     findings.flatMap(({ code, subject }) =>
       code === finding.code && "member" in subject ? ["object" in subject ? subject.object : subject.member] : [],

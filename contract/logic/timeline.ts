@@ -121,7 +121,9 @@ function findCyclicRootCodes(spans: readonly FindingTimeSpan[]): ReadonlySet<str
   const kinds = new Map<string, Finding>();
   for (const { finding } of spans)
     if (finding.explainedBy === null || !kinds.has(finding.code)) kinds.set(finding.code, finding);
-  return new Set(listRootCauseFindings([...kinds.values()]).flatMap((one) => (one.explainedBy === null ? [] : [one.code])));
+  return new Set(
+    listRootCauseFindings([...kinds.values()]).flatMap((one) => (one.explainedBy === null ? [] : [one.code])),
+  );
 }
 
 /** A leader that lost its role longer ago than this is not considered the direct predecessor. */

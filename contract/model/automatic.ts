@@ -21,7 +21,11 @@ export type AutoRecoveryPolicy = z.infer<typeof autoRecoveryPolicySchema>;
  */
 export const autoRecoveryDelayBoundsSeconds = { least: 3, most: 600 } as const;
 export const defaultAutoRecoveryDelaySeconds = 30;
-export const autoRecoveryDelaySecondsSchema = z.number().int().min(autoRecoveryDelayBoundsSeconds.least).max(autoRecoveryDelayBoundsSeconds.most);
+export const autoRecoveryDelaySecondsSchema = z
+  .number()
+  .int()
+  .min(autoRecoveryDelayBoundsSeconds.least)
+  .max(autoRecoveryDelayBoundsSeconds.most);
 
 /** The kind of a recovery that can start automatically, and the findings that trigger it. */
 export const autoRecoveryTriggerSchema = z.object({

@@ -99,7 +99,9 @@ export function listIncidents(past: Pick<EventHistory, "episodes">, runs: readon
       consequences:
         cause === null ? [] : listCausedFindingsInOrder(cause, findings).filter(({ level }) => level !== "unknown"),
       takeovers: leads.filter(({ fromMs }) => isWithinIncident(interval, fromMs)).map(({ kind: _kind, ...one }) => one),
-      runs: runs.filter((run) => isWithinIncident(interval, run.approvedAt) || wasRecoveryRunningAt(run, interval.fromMs)),
+      runs: runs.filter(
+        (run) => isWithinIncident(interval, run.approvedAt) || wasRecoveryRunningAt(run, interval.fromMs),
+      ),
     };
   });
 }
@@ -171,7 +173,10 @@ export function wasRecoveryRunningAt(
  * before the outage, the run must have succeeded, and the outage must have ended with it. A failover of an already
  * unhealthy cluster does not count.
  */
-export function findPlannedOutageRun({ episodes }: Pick<EventHistory, "episodes">, outage: Incident): RunRecord | undefined {
+export function findPlannedOutageRun(
+  { episodes }: Pick<EventHistory, "episodes">,
+  outage: Incident,
+): RunRecord | undefined {
   return outage.runs.find(({ action, state, isAutomatic, approvedAt, endedAt }) => {
     if (state !== "done" || isAutomatic === true || endedAt === null || approvedAt > outage.fromMs) return false;
     if (outage.end !== "over" || outage.untilMs > endedAt + pollDelayMs) return false;

@@ -35,7 +35,9 @@ export const preflightSchema = z.object({
 });
 export type Preflight = z.infer<typeof preflightSchema>;
 
-export function countPreflightResults({ recoveries }: Preflight): Record<"wouldWork" | "blocked" | "notChecked", number> {
+export function countPreflightResults({
+  recoveries,
+}: Preflight): Record<"wouldWork" | "blocked" | "notChecked", number> {
   const count = (...statuses: PreflightStatus[]): number =>
     recoveries.filter(({ status }) => statuses.includes(status)).length;
   return { wouldWork: count("would-work"), blocked: count("blocked", "partly"), notChecked: count("not-checked") };

@@ -24,7 +24,10 @@ export interface AlertPollInput {
 const confirmAfterMs = { critical: 0, degraded: 15_000, unknown: 30_000, watch: 60_000 } as const;
 const clearPollsToResolve = 2;
 
-export function isClusterInChannelScope({ clusterIds, environments }: AlertChannel, { clusterId, environment }: Cluster): boolean {
+export function isClusterInChannelScope(
+  { clusterIds, environments }: AlertChannel,
+  { clusterId, environment }: Cluster,
+): boolean {
   if (clusterIds.length > 0 && !clusterIds.includes(clusterId)) return false;
   return environments.length === 0 || (environment !== undefined && environments.includes(environment));
 }
@@ -39,7 +42,9 @@ export function updateAlertsFromPoll(state: AlertState, poll: AlertPollInput): A
   const known = state.active.filter(({ clusterId }) => clusterId === cluster.clusterId);
   const events: (readonly [channel: string, event: AlertEvent])[] = [];
   const emit = (channels: readonly string[], alert: Alert, type: AlertEvent["type"]): void =>
-    void events.push(...channels.map((channel) => [channel, createAlertEvent(alert, type, assessment.takenAt)] as const));
+    void events.push(
+      ...channels.map((channel) => [channel, createAlertEvent(alert, type, assessment.takenAt)] as const),
+    );
   const unreachableNodes = listUnreachableHosts(assessment);
 
   const lasting = known.flatMap((alert): readonly ActiveAlert[] => {
@@ -88,7 +93,8 @@ export function pruneAlertState(
     queues: state.queues.filter(({ channel }) => channels.has(channel)),
   };
   for (const alert of active.filter(({ clusterId }) => !clusterIds.has(clusterId)))
-    for (const channel of alert.channels) next = enqueueAlertEvent(next, channel, createAlertEvent(alert, "withdrawn", nowMs));
+    for (const channel of alert.channels)
+      next = enqueueAlertEvent(next, channel, createAlertEvent(alert, "withdrawn", nowMs));
   return next;
 }
 
@@ -98,7 +104,9 @@ export function pruneAlertState(
  */
 function isDue(channel: AlertChannel, { level }: Alert, { cluster, isMuted, isQuiet }: AlertPollInput): boolean {
   if (isMuted || (isQuiet && !channel.ignoresQuietHours)) return false;
-  return isClusterInChannelScope(channel, cluster) && alertLevels.indexOf(level) <= alertLevels.indexOf(channel.minLevel);
+  return (
+    isClusterInChannelScope(channel, cluster) && alertLevels.indexOf(level) <= alertLevels.indexOf(channel.minLevel)
+  );
 }
 
 function listConfirmedAlerts({ cluster, assessment, wording }: AlertPollInput): readonly Alert[] {

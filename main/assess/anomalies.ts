@@ -114,7 +114,9 @@ function findIndividualAnomalies(group: readonly SmoothedMetric[]): readonly Met
   return [...new Set(group.map(({ of }) => of.kind))].flatMap((kind) => {
     const alike = group.filter(({ of }) => of.kind === kind);
     const peers =
-      alike.length < minPeerCount ? null : getRangeWithoutOutliers(alike.map(({ value }) => ({ low: value, high: value })));
+      alike.length < minPeerCount
+        ? null
+        : getRangeWithoutOutliers(alike.map(({ value }) => ({ low: value, high: value })));
     return alike.flatMap((one) => {
       const past = peers === null ? combinedBaseline : one.own;
       const compared = [peers, past].flatMap((range) => range ?? []);

@@ -240,7 +240,9 @@ function requireSecondPoll(previous: Assessment | null, finding: Finding): Findi
 }
 
 function blockUntilConfirmed(offer: RecoveryOffer, findings: readonly Finding[]): RecoveryOffer {
-  const isUnconfirmed = findings.some((finding) => isAwaitingConfirmation(finding) && offer.answers.includes(finding.code));
+  const isUnconfirmed = findings.some(
+    (finding) => isAwaitingConfirmation(finding) && offer.answers.includes(finding.code),
+  );
   return isUnconfirmed
     ? { ...offer, objections: [createMessage("assess/seen-once.reason"), ...offer.objections] }
     : offer;

@@ -1,6 +1,11 @@
 import type { DetectedProblem, HealthRule } from "../engine/api/rules";
 import type { AnomalyHistory } from "./anomalies";
-import { listThroughputMetrics, throughputWindowMinutes, appendMetricSamples, type PolledMetrics } from "./watched-metrics";
+import {
+  listThroughputMetrics,
+  throughputWindowMinutes,
+  appendMetricSamples,
+  type PolledMetrics,
+} from "./watched-metrics";
 
 /**
  * Throughput drops are not reported if the normal rate is below this, because such traffic is mostly monitoring and

@@ -126,7 +126,9 @@ export const alertCommands: readonly CoreCommand[] = [
     examples: ["alerts change ops --environment production --heartbeat 1d"],
     access: "read",
     run: async (context, [name = ""], options) => {
-      const found = (await sendCoreRequest(context, "alerts:list", undefined)).find(({ channel }) => channel.name === name);
+      const found = (await sendCoreRequest(context, "alerts:list", undefined)).find(
+        ({ channel }) => channel.name === name,
+      );
       const { channel } = found ?? failCommand(context, createMessage("alerts/channel-unknown", { name }));
       return saveChannel(context, { ...channel, ...(await readChannelOptions(context, options)) }, true);
     },

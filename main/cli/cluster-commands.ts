@@ -87,7 +87,14 @@ export const settingsCommand: CoreCommand = {
 
 function parseNoticeSeconds(value: string): number {
   const { data } = autoRecoveryDelaySecondsSchema.safeParse(/^\d+$/.test(value) ? Number(value) : NaN);
-  return data ?? rejectInvalidValue("notice", value, `${autoRecoveryDelayBoundsSeconds.least}..${autoRecoveryDelayBoundsSeconds.most}`);
+  return (
+    data ??
+    rejectInvalidValue(
+      "notice",
+      value,
+      `${autoRecoveryDelayBoundsSeconds.least}..${autoRecoveryDelayBoundsSeconds.most}`,
+    )
+  );
 }
 
 export const autoRecoveryCommand: CoreCommand = {

@@ -7,7 +7,14 @@ import { createCore } from "../core/core";
 import type { Core } from "../core/ipc/port";
 import { findNewerFormatFile } from "../store/newer-data";
 import { unavailableKeyStorage } from "../store/secrets";
-import { sendCoreRequest, failCommand, CommandAborted, UsageError, type CommandDeps, type CommandOutput } from "./context";
+import {
+  sendCoreRequest,
+  failCommand,
+  CommandAborted,
+  UsageError,
+  type CommandDeps,
+  type CommandOutput,
+} from "./context";
 import type { FileDialogPaths, CoreCommand, Options } from "./definition";
 import { createOutput } from "./output";
 import { findCommand, parseCommandLine, splitArguments, type SplitArguments } from "./parse";

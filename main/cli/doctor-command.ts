@@ -26,7 +26,9 @@ export const doctorCommand: CoreCommand = {
  */
 async function runDoctor(context: CommandContext, name: string): Promise<number> {
   const { deps, translate } = context;
-  const preflight = await sendCoreRequest(context, "preflight:run", { clusterId: await resolveClusterId(context, name) });
+  const preflight = await sendCoreRequest(context, "preflight:run", {
+    clusterId: await resolveClusterId(context, name),
+  });
   const counts = countPreflightResults(preflight);
   // Validate the password file even if this run needed no password, because `evenkeel watch` refuses to start if the
   // file is unusable.

@@ -1,6 +1,11 @@
 import { randomUUID } from "node:crypto";
 import { resolve } from "node:path";
-import { hostImportColumnTypes, importFormatSchema, type ImportColumnMapping, type ImportProblem } from "../../contract/model/hosts";
+import {
+  hostImportColumnTypes,
+  importFormatSchema,
+  type ImportColumnMapping,
+  type ImportProblem,
+} from "../../contract/model/hosts";
 import { loginSchema, type Login, type LoginChange, type Transport } from "../../contract/model/inventory";
 import { createMessage } from "../../contract/i18n/message";
 import { escapeInvisibleChars } from "../../contract/logic/escape-invisible";
@@ -15,7 +20,12 @@ import {
 } from "./context";
 import type { CoreCommand } from "./definition";
 import { describeImportFormat, formatImportDiff } from "./import-diff";
-import { parseAddressHostPairs, printAttemptedHosts, printDiscoveryProblems, toServiceAccess } from "./discover-command";
+import {
+  parseAddressHostPairs,
+  printAttemptedHosts,
+  printDiscoveryProblems,
+  toServiceAccess,
+} from "./discover-command";
 import { printPreflightSummary } from "./doctor-command";
 import { toJsonMessage } from "./output";
 

@@ -1,7 +1,13 @@
 import type { Assessment } from "../../contract/model/assessment";
 import type { RecoveryOffer } from "../../contract/model/recovery";
 import { createMessage, type Message } from "../../contract/i18n/message";
-import { approvalOptions, approveAndRunPlan, checkApprovalOptions, reportRefusal, requireWritableJournal } from "./approve-plan";
+import {
+  approvalOptions,
+  approveAndRunPlan,
+  checkApprovalOptions,
+  reportRefusal,
+  requireWritableJournal,
+} from "./approve-plan";
 import { fetchFreshAssessment, failCommand, rejectInvalidValue, UsageError, type CommandContext } from "./context";
 import type { CoreCommand, Options } from "./definition";
 import { printTable, toJsonMessage } from "./output";
@@ -19,7 +25,10 @@ const shortcutActions = {
 } as const;
 type Shortcut = keyof typeof shortcutActions;
 
-export function findFailoverOrSwitchover(offers: readonly RecoveryOffer[], shortcut: Shortcut): RecoveryOffer | undefined {
+export function findFailoverOrSwitchover(
+  offers: readonly RecoveryOffer[],
+  shortcut: Shortcut,
+): RecoveryOffer | undefined {
   return shortcutActions[shortcut]
     .flatMap((name) => offers.filter(({ action }) => stripEnginePrefix(action) === name))
     .find(({ risk }) => shortcut === "failover" || risk !== "R3");
@@ -57,7 +66,8 @@ async function recover(
   const assessment = await fetchFreshAssessment(context, cluster);
   const offer = findOffer(assessment);
   const skipsPrompt = options.yes === true || options.confirm !== undefined;
-  const chosen = target ?? chooseRecoveryTarget(offer, isShortcut && (!skipsPrompt || options.fingerprint !== undefined));
+  const chosen =
+    target ?? chooseRecoveryTarget(offer, isShortcut && (!skipsPrompt || options.fingerprint !== undefined));
   if (typeof chosen !== "string") return reportRefusal(context, chosen);
   const { clusterId, name } = assessment;
   const { command } = options;

@@ -2,7 +2,13 @@ import { formatValueWithUnit } from "../../contract/i18n/format";
 import type { RunRecord } from "../../contract/model/recovery";
 import { createMessage } from "../../contract/i18n/message";
 import { isUndoing } from "../recovery/journal/run-state";
-import { approvalOptions, approveAndRunPlan, checkApprovalOptions, getRunExitCode, requireWritableJournal } from "./approve-plan";
+import {
+  approvalOptions,
+  approveAndRunPlan,
+  checkApprovalOptions,
+  getRunExitCode,
+  requireWritableJournal,
+} from "./approve-plan";
 import { sendCoreRequest, resolveClusterId, rejectInvalidValue, type CommandContext } from "./context";
 import type { CoreCommand } from "./definition";
 import { printTable } from "./output";
@@ -115,7 +121,9 @@ export const runsCommands: readonly CoreCommand[] = [
       if (options.note?.trim() === "") rejectInvalidValue("--note", options.note, "cli/expected.text");
       const { runId, verdict, state } = await findRun(context, id);
       const note = options.note ?? translate(verdict ?? createMessage(`cli/run.${state}`)).slice(0, 2_000);
-      context.data({ run: toRunJson(context, await sendCoreRequest(context, "recovery:acknowledge", { runId, note })) });
+      context.data({
+        run: toRunJson(context, await sendCoreRequest(context, "recovery:acknowledge", { runId, note })),
+      });
       deps.out(translate(createMessage("cli/run.acknowledged", { id: shortenRunId(runId) })));
       return 0;
     },

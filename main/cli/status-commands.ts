@@ -5,7 +5,12 @@ import { compareSeverity, getMostSevereLevel } from "../../contract/logic/level"
 import type { RunRecord } from "../../contract/model/recovery";
 import { createMessage } from "../../contract/i18n/message";
 import { clusterStatusCategories } from "../../contract/model/status";
-import { getStatusAtLastPoll, evaluateBalance, evaluateConsistency, getVerdictHeadline } from "../../contract/logic/verdicts";
+import {
+  getStatusAtLastPoll,
+  evaluateBalance,
+  evaluateConsistency,
+  getVerdictHeadline,
+} from "../../contract/logic/verdicts";
 import { sendCoreRequest, resolveClusterId, failCommand, joinSentences, type CommandContext } from "./context";
 import type { CoreCommand } from "./definition";
 import { hasMessage, printTable, toJsonMessage, type TableCell } from "./output";

@@ -46,7 +46,8 @@ export const watchCommand: CoreCommand = {
     await requireWritableJournal(context);
     const names = new Map<string, string>();
     const readFleet = async (): Promise<void> => {
-      for (const { clusterId, name } of await sendCoreRequest(context, "fleet:read", undefined)) names.set(clusterId, name);
+      for (const { clusterId, name } of await sendCoreRequest(context, "fleet:read", undefined))
+        names.set(clusterId, name);
     };
     const passwords = await readPasswordFile(process.env);
     if ("problem" in passwords) failCommand(context, passwords.problem);

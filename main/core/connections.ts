@@ -62,7 +62,10 @@ const promptTimeoutMs = 60_000;
  * Creates the SSH and database connection pools and their credential stores. `onServiceDisconnect` is called with the
  * host name when a database closes a persistent connection.
  */
-export function createConnectionServices(context: CoreContext, onServiceDisconnect: (node: string) => void): ConnectionServices {
+export function createConnectionServices(
+  context: CoreContext,
+  onServiceDisconnect: (node: string) => void,
+): ConnectionServices {
   const { core, clock, care, operator, announce, getDataPath, inventory, hosts } = context;
   const questions = createPromptQueue({
     newId: randomUUID,

@@ -54,7 +54,8 @@ export function openCoreContext(core: CoreDeps, announce: EventPublisher): CoreC
     announce,
     getDataPath,
     leaders,
-    getEngineForCluster: (cluster) => wrapEngineWithLastLeader(findEngine(cluster), () => leaders.findLeader(cluster.clusterId)),
+    getEngineForCluster: (cluster) =>
+      wrapEngineWithLastLeader(findEngine(cluster), () => leaders.findLeader(cluster.clusterId)),
     operator: userInfo().username,
     findDataBlocker: () => findDataDirectoryBlocker(core.userDataDirectory, stores, damage),
     findCluster: (clusterId) => stores.inventory.read().find((cluster) => cluster.clusterId === clusterId) ?? null,

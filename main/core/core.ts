@@ -22,7 +22,9 @@ export function createCore(deps: CoreDeps): Core & { readonly resumed: Promise<v
   const listeners = new Set<CoreListener>();
   const context = openCoreContext(deps, (name, payload) => listeners.forEach((listener) => listener(name, payload)));
   const { clock, inventory, debugLog } = context;
-  const connections = createConnectionServices(context, (node) => pollHostClustersSoon(fleet.listHosts(), monitor, node));
+  const connections = createConnectionServices(context, (node) =>
+    pollHostClustersSoon(fleet.listHosts(), monitor, node),
+  );
   const { access, vault } = connections;
   const alerting = startAlerting({ ...context, vault });
   const notifier = createNotifier(context, alerting);

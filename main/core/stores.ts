@@ -77,7 +77,11 @@ export function openDataDirectory(
  * the data, which blocks all recoveries. "fallback" means that a corrupt file has not been acknowledged, which blocks
  * automatic recoveries.
  */
-export function findDataDirectoryBlocker(directory: string, stores: Stores, damage: CorruptFileTracker): "newer" | "fallback" | null {
+export function findDataDirectoryBlocker(
+  directory: string,
+  stores: Stores,
+  damage: CorruptFileTracker,
+): "newer" | "fallback" | null {
   // Read each settings file, because corruption or a newer format is detected only when a file is read.
   for (const document of [stores.inventory, stores.preferences, stores.hosts, stores.maintenance]) document.read();
   const newer = findNewerFormatError(directory, formatMarkerFileName);

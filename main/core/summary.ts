@@ -74,7 +74,8 @@ export function buildClusterSummary(
 function summarizeHosts({ nodes, members }: Assessment): NonNullable<ClusterSummary["hosts"]> {
   return nodes.map(({ node, level, reachability, figures }) => {
     const own = members.filter((member) => member.node === node);
-    const read = (name: string): number | null => getNumericMetricValue(figures.find((one) => one.name === name)?.figure);
+    const read = (name: string): number | null =>
+      getNumericMetricValue(figures.find((one) => one.name === name)?.figure);
     return {
       node,
       level: getMostSevereLevel([{ level }, ...own, { level: reachability.state === "reachable" ? "ok" : "unknown" }]),

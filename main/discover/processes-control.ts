@@ -7,7 +7,12 @@ import {
   hasPacemakerDropIn,
   isGeneralPurposeUnit,
 } from "../engine/shared/control/systemd";
-import type { Container, DirectProcessControl, ExternalOrchestrator, SystemdUnit } from "../engine/shared/service-control";
+import type {
+  Container,
+  DirectProcessControl,
+  ExternalOrchestrator,
+  SystemdUnit,
+} from "../engine/shared/service-control";
 import type { ListedProcess, ProcessListing } from "./processes-listing";
 
 /** What systemd and the container runtimes report about the listed processes. */
@@ -15,7 +20,10 @@ export interface HostServiceInfo {
   /** The properties of each unit, keyed by `getSystemdUnitKey`. */
   readonly units: ReadonlyMap<string, ReadonlyMap<string, string>>;
   /** The container of each process, keyed by PID. */
-  readonly containers: ReadonlyMap<number, { readonly container: Container; readonly manager: ExternalOrchestrator | null }>;
+  readonly containers: ReadonlyMap<
+    number,
+    { readonly container: Container; readonly manager: ExternalOrchestrator | null }
+  >;
 }
 
 export function getSystemdUnitKey({ unit, user }: SystemdUnit): string {
@@ -73,7 +81,10 @@ function findOutputFile(process: ListedProcess): string {
 }
 
 function completeUnit(unit: SystemdUnit, { units }: HostServiceInfo): SystemdUnit {
-  return { ...unit, ...(units.get(getSystemdUnitKey(unit))?.get("RemainAfterExit") === "yes" && { remainsActive: true }) };
+  return {
+    ...unit,
+    ...(units.get(getSystemdUnitKey(unit))?.get("RemainAfterExit") === "yes" && { remainsActive: true }),
+  };
 }
 
 function describeContainer(container: Container, serviceInfo: HostServiceInfo): DirectProcessControl {
@@ -84,7 +95,11 @@ function describeContainer(container: Container, serviceInfo: HostServiceInfo): 
   };
 }
 
-function findHostControl(process: ListedProcess, listing: ProcessListing, serviceInfo: HostServiceInfo): DirectProcessControl {
+function findHostControl(
+  process: ListedProcess,
+  listing: ProcessListing,
+  serviceInfo: HostServiceInfo,
+): DirectProcessControl {
   if (isUnderCloudera(process)) return describeLaunch(process, listing);
   const supervised = (name: string): string | null =>
     process.lines.find((line) => line.startsWith(`SUPERVISOR_${name}_NAME=`))?.split("=")[1] ?? null;
@@ -111,7 +126,9 @@ function isOwnUnit(
   { units }: HostServiceInfo,
 ): boolean {
   const group = listUnitProcesses(table, unit.unit, unit.user?.uid);
-  return findUnrelatedProcesses(group, Number(units.get(getSystemdUnitKey(unit))?.get("MainPID") ?? 0), pid).length === 0;
+  return (
+    findUnrelatedProcesses(group, Number(units.get(getSystemdUnitKey(unit))?.get("MainPID") ?? 0), pid).length === 0
+  );
 }
 
 function describeLaunch(process: ListedProcess, listing: ProcessListing): DirectProcessControl {

@@ -63,7 +63,10 @@ async function showUnits(
   { processes }: ProcessListing,
   containers: readonly { readonly container: Container }[],
 ): Promise<HostServiceInfo["units"]> {
-  const found = [...processes.map(findProcessSystemdUnit), ...containers.map(({ container }) => container.unit ?? null)];
+  const found = [
+    ...processes.map(findProcessSystemdUnit),
+    ...containers.map(({ container }) => container.unit ?? null),
+  ];
   const units = new Map(
     found.filter((unit): unit is SystemdUnit => unit !== null).map((unit) => [getSystemdUnitKey(unit), unit]),
   );

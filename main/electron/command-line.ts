@@ -119,6 +119,8 @@ function writeRelayedOutput(child: UtilityProcess): void {
     if (message.kind === "flush")
       void streams
         .flush()
-        .then((isWritten) => child.postMessage({ kind: "flushed", isOutputLost: !isWritten } satisfies OutputFlushResponse));
+        .then((isWritten) =>
+          child.postMessage({ kind: "flushed", isOutputLost: !isWritten } satisfies OutputFlushResponse),
+        );
   });
 }

@@ -77,7 +77,11 @@ function resolveLogin(
       : readVariableText(names, defaults, unread);
   const connection = lookUp(["ansible_connection"]);
   if (connection !== null && !sshConnectionTypes.has(connection.text)) {
-    const connectionProblem: HostProblem = { at: connection.at, code: "import/not-ssh", facts: { connection: connection.text } };
+    const connectionProblem: HostProblem = {
+      at: connection.at,
+      code: "import/not-ssh",
+      facts: { connection: connection.text },
+    };
     return { login: null, unread, notTaken: [connectionProblem] };
   }
   const host = lookUp(hostVariableNames);

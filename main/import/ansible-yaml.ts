@@ -32,7 +32,8 @@ export function readAnsibleYaml(text: string, file: string, inventory = createAn
     return inventory;
   }
   const groups = yaml.entries(yaml.root);
-  if (groups === null || groups.length === 0) addInventoryProblem(inventory, { file, line: null }, "import/yaml-no-groups");
+  if (groups === null || groups.length === 0)
+    addInventoryProblem(inventory, { file, line: null }, "import/yaml-no-groups");
   else if (groups.some(({ key }) => key === "plugin"))
     addInventoryProblem(inventory, { file, line: null }, "import/yaml-plugin");
   else
@@ -74,7 +75,8 @@ function readGroup(
       });
     else
       for (const entry of entries) {
-        if (entry.key === null) addInventoryProblem(inventory, yaml.getNodePosition(entry.keyNode), "import/yaml-key-no-text");
+        if (entry.key === null)
+          addInventoryProblem(inventory, yaml.getNodePosition(entry.keyNode), "import/yaml-key-no-text");
         else if (key === "vars") setGroupVariable(inventory, name, entry.key, yaml.value(entry.value), at);
         else if (key === "hosts") readHost(inventory, yaml, name, entry.key, entry.value, entry.keyNode);
         else readChild(inventory, yaml, name, { ...entry, key: entry.key }, depth);

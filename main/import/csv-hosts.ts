@@ -127,7 +127,8 @@ function splitRows(written: string, file: string, brokenRows: ImportProblem[]): 
   // Returns true for a row to skip: a `#` comment, or a ruler line as in a Markdown table. A comment with two or more
   // headings is not skipped, because some tools write the header row as a comment.
   const isDecoration = (cells: readonly string[]): boolean =>
-    (/^#(?:\D|$)/.test(cells[0] ?? "") && countKnownHeadings(cells) < 2) || cells.every((cell) => /^[-=+:\s]*$/.test(cell));
+    (/^#(?:\D|$)/.test(cells[0] ?? "") && countKnownHeadings(cells) < 2) ||
+    cells.every((cell) => /^[-=+:\s]*$/.test(cell));
   return records
     .filter(({ record }) => !isDecoration(record))
     .map(({ record, info }) => ({ cells: record, line: info.lines }));

@@ -65,7 +65,9 @@ export function readHostList(text: string, file: string): ParsedHosts {
     const [, address, user] = pattern.exec(line.text) ?? [];
     return expand(user === undefined ? splitNodeSets(line.text) : [`${user}@${address}`], { file, line: line.number });
   });
-  return collectHostsFromRows([...new Map(rows.map((row) => [JSON.stringify("host" in row ? row.host : row), row])).values()]);
+  return collectHostsFromRows([
+    ...new Map(rows.map((row) => [JSON.stringify("host" in row ? row.host : row), row])).values(),
+  ]);
 }
 
 /**

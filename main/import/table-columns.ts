@@ -97,7 +97,11 @@ export function findIpColumns(headings: readonly string[], rows: readonly (reado
   });
 }
 
-function findChoice(choices: readonly ImportColumnMapping[], heading: string, index: number): HostImportColumnType | undefined {
+function findChoice(
+  choices: readonly ImportColumnMapping[],
+  heading: string,
+  index: number,
+): HostImportColumnType | undefined {
   const isMeant = ({ column }: ImportColumnMapping): boolean =>
     /^\d+$/.test(column) ? Number(column) === index + 1 : normalizeHeading(column) === normalizeHeading(heading);
   return choices.findLast(isMeant)?.meaning;
@@ -125,11 +129,16 @@ export function countKnownHeadings(cells: readonly string[], choices: readonly I
 }
 
 /** Returns the index of the first row with the most recognized headings, or -1 if there is none. */
-export function findHeadingRow(rows: readonly (readonly string[])[], choices: readonly ImportColumnMapping[] = []): number {
+export function findHeadingRow(
+  rows: readonly (readonly string[])[],
+  choices: readonly ImportColumnMapping[] = [],
+): number {
   const firstData = rows.findIndex(
     (cells, at) => at > maxRowsBeforeHeadings || cells.some((cell) => isIP(cell.trim()) !== 0),
   );
-  const counts = rows.slice(0, firstData < 0 ? undefined : firstData).map((cells) => countKnownHeadings(cells, choices));
+  const counts = rows
+    .slice(0, firstData < 0 ? undefined : firstData)
+    .map((cells) => countKnownHeadings(cells, choices));
   const maxCount = Math.max(0, ...counts);
   const at = maxCount === 0 ? -1 : counts.indexOf(maxCount);
   // In a plain list of hosts, a host named "server" or "node" must not be mistaken for the header row.
@@ -197,7 +206,10 @@ export function assignColumnMeanings(
  * Guesses the columns of a table without headings. Only two layouts are unambiguous: a single column of hosts, or a
  * name and an IP address.
  */
-export function guessHeaderlessColumns(rows: readonly (readonly string[])[], width: number): readonly ImportColumnMapping[] {
+export function guessHeaderlessColumns(
+  rows: readonly (readonly string[])[],
+  width: number,
+): readonly ImportColumnMapping[] {
   if (width === 1) return [{ column: "1", meaning: "address" }];
   const holdsIps = [0, 1].map((column) => rows.every((cells) => isIP(normalizeCell(cells[column] ?? "")) !== 0));
   if (width !== 2 || holdsIps[0] === holdsIps[1]) return [];

@@ -176,7 +176,10 @@ export function createMonitor(options: MonitorDeps): Monitor {
 
   function add(cluster: Cluster): void {
     remove(cluster.clusterId);
-    const peers = createPeerReachabilityCheck({ ...deps, isRecovering: () => deps.isRecovering?.(cluster.clusterId) === true });
+    const peers = createPeerReachabilityCheck({
+      ...deps,
+      isRecovering: () => deps.isRecovering?.(cluster.clusterId) === true,
+    });
     let listChecks: ReturnType<typeof prepareLivenessChecks> | undefined;
     const cycle = createPollCycle(
       { ...deps, staleAfter, peers },

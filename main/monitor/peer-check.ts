@@ -50,14 +50,21 @@ const networkErrorKinds: readonly SshErrorKind[] = [
 
 type PeerDialResult = "reached" | "not-reached" | "unknown";
 
-export function createPeerReachabilityCheck({ access, isRecovering }: PeerReachabilityCheckDeps): PeerReachabilityCheck {
+export function createPeerReachabilityCheck({
+  access,
+  isRecovering,
+}: PeerReachabilityCheckDeps): PeerReachabilityCheck {
   const linksByHost = new Map<string, readonly ReplicationConnection[]>();
   /** The number of consecutive failed checks, for each host that has not reconnected since it failed one. */
   const failures = new Map<string, number>();
   const checking = new Set<string>();
   const isReady = (node: string): boolean => access.node(node).state().state === "ready";
 
-  async function checkHost(node: string, links: readonly ReplicationConnection[], polled: Promise<unknown>): Promise<void> {
+  async function checkHost(
+    node: string,
+    links: readonly ReplicationConnection[],
+    polled: Promise<unknown>,
+  ): Promise<void> {
     const host = access.node(node);
     const link = host.state();
     const own = { hasAnswered: false };
@@ -68,7 +75,9 @@ export function createPeerReachabilityCheck({ access, isRecovering }: PeerReacha
       if ((await settlesWithin(pendingResponse, silentHostMs)) && own.hasAnswered) return;
     } else if (link.state !== "broken" || !isNetworkError(link.error)) return void failures.delete(node);
     const testingPeers = links.filter(({ from }) => isReady(from)).slice(0, maxTestingPeers);
-    const dialResults = await Promise.all(testingPeers.map(({ from, target }) => dialFromPeer(access.node(from), target)));
+    const dialResults = await Promise.all(
+      testingPeers.map(({ from, target }) => dialFromPeer(access.node(from), target)),
+    );
     const peers = testingPeers.filter((_, at) => dialResults[at] === "not-reached").map(({ from }) => from);
     const hasReconnected = link.state === "broken" && isReady(node);
     if (peers.length > 0 && !dialResults.includes("reached") && !own.hasAnswered && !hasReconnected) {

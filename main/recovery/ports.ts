@@ -66,13 +66,23 @@ export interface StepPerformer {
    * approved. Returns `not-sent` if the command differs from the one shown in the plan, if the host no longer holds the
    * run's lease, or if the local time is past `latestAt`.
    */
-  perform(id: string, step: StepSendParams, effect: RecoveryStepCommand, leaseId: string, latestAt: number): Promise<StepOutcome>;
+  perform(
+    id: string,
+    step: StepSendParams,
+    effect: RecoveryStepCommand,
+    leaseId: string,
+    latestAt: number,
+  ): Promise<StepOutcome>;
   /**
    * Asks the node for the outcome of the command sent under `id`, waiting up to `withinMs`. Sends nothing that changes
    * the cluster. Do not use this for API calls, because the node does not record them and would report that they never
    * ran.
    */
-  recall(id: string, step: Pick<StepSendParams, "node" | "reachedAs" | "reboots">, withinMs: number): Promise<StepOutcome>;
+  recall(
+    id: string,
+    step: Pick<StepSendParams, "node" | "reachedAs" | "reboots">,
+    withinMs: number,
+  ): Promise<StepOutcome>;
 }
 
 /** The fields of an approved step that are needed to send it. */

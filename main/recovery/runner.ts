@@ -272,7 +272,13 @@ async function rehearse(
   snapshot: unknown,
 ): Promise<PlanResponse> {
   const observer = { observe: () => Promise.resolve({ snapshot: snapshot as never, takenAt: deps.clock.nowMs() }) };
-  const drafted = await draftRecoveryPlan({ ...deps, observer }, cluster, { action, target, command: "", leftOut: [] }, [], []);
+  const drafted = await draftRecoveryPlan(
+    { ...deps, observer },
+    cluster,
+    { action, target, command: "", leftOut: [] },
+    [],
+    [],
+  );
   return "objections" in drafted
     ? { state: "refused", objections: [...drafted.objections] }
     : { state: "planned", plan: drafted.draft.plan };

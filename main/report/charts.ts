@@ -1,5 +1,9 @@
 import type { Balance } from "../../contract/model/balance";
-import { computeBalanceLimits, findImbalancedMembers, getNumericMetricValue } from "../../contract/logic/balance-limits";
+import {
+  computeBalanceLimits,
+  findImbalancedMembers,
+  getNumericMetricValue,
+} from "../../contract/logic/balance-limits";
 import { formatValueWithUnit } from "../../contract/i18n/format";
 import type { HealthLevel } from "../../contract/model/health";
 import type { TimeInterval } from "../../contract/model/event-history";

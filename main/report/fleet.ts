@@ -42,7 +42,8 @@ function buildFleetSummary(
           length: formatEventDuration(criticalMs, language),
         });
   const uncertainCount = reports.filter(
-    ({ period }) => period.fearedMs > 0 || (getWorstLevelInPeriod(period) === "unknown" && !isMostlyUnmonitored(period)),
+    ({ period }) =>
+      period.fearedMs > 0 || (getWorstLevelInPeriod(period) === "unknown" && !isMostlyUnmonitored(period)),
   ).length;
   const caveats = [
     ...(uncertainCount === 0 ? [] : [translate("report/fleet.untold", { count: uncertainCount })]),

@@ -12,7 +12,13 @@ import { createMessage, type Catalogue } from "../../contract/i18n/message";
 import { isReplicaStateTable } from "../../contract/logic/verdicts";
 import { buildReportSummary } from "./summary";
 import { renderSummaryPage, renderSummaryAppendix } from "./summary-html";
-import { renderHtmlDocument, escapeHtml, levelSymbols, createReportHtmlContext, type ReportHtmlContext } from "./html-page";
+import {
+  renderHtmlDocument,
+  escapeHtml,
+  levelSymbols,
+  createReportHtmlContext,
+  type ReportHtmlContext,
+} from "./html-page";
 import { drawBalanceChart, drawDataStateCounts, drawTopology } from "./charts";
 
 /**
@@ -274,7 +280,8 @@ function renderOmittedCount(page: ReportHtmlContext, count: number): string {
 }
 
 function renderRun(page: ReportHtmlContext, one: RunRecord): string {
-  const at = (time: number | null): string => (time === null ? "—" : formatValueWithUnit(time, "instant", page.report.language));
+  const at = (time: number | null): string =>
+    time === null ? "—" : formatValueWithUnit(time, "instant", page.report.language);
   const steps = one.steps.map(
     (step) =>
       `<li><b>${page.said(step.step.title)}</b> — ${page.buildMessage(`report/step.${step.state}`)} · ${at(step.startedAt)} – ${at(step.endedAt)}

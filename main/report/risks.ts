@@ -15,7 +15,10 @@ const maxDecisions = 5;
 /**
  * Lists the impact of losing one more server, most severe first. Missing or stale data is reported as an unknown risk.
  */
-export function listServerLossRisks(formatter: ReportFormatter, { assessment, isStale, levelNow }: Report): readonly string[] {
+export function listServerLossRisks(
+  formatter: ReportFormatter,
+  { assessment, isStale, levelNow }: Report,
+): readonly string[] {
   const { translate, said } = formatter;
   const { ifGone, tolerances } = assessment;
   const counted = tolerances.filter(({ isAside }) => isAside !== true);

@@ -1,6 +1,11 @@
 import type { HealthLevel } from "../../contract/model/health";
 import { getMostSevereLevel } from "../../contract/logic/level";
-import { isMostlyUnmonitored, getWorstLevelInPeriod, type Incident, type PeriodSummary } from "../../contract/model/period";
+import {
+  isMostlyUnmonitored,
+  getWorstLevelInPeriod,
+  type Incident,
+  type PeriodSummary,
+} from "../../contract/model/period";
 import type { Report } from "../../contract/model/report";
 import type { Catalogue, MessageCode } from "../../contract/i18n/message";
 import { evaluateBalance, evaluateConsistency, type BalanceOrConsistencyVerdict } from "../../contract/logic/verdicts";

@@ -122,7 +122,9 @@ export function createRemoteCommandRunner(deps: NodeCommandDeps, requireSessionI
     const base = getCommandRecordDirectory(login.isRoot);
     const claim = (nonce: string): string =>
       buildDurableStartScript({ id, command, line, limits, nonce, viaSudo: isViaSudo, base, ...(lease && { lease }) });
-    const sendAndReadState = async (password?: (attempt: number) => Promise<string | null>): Promise<DurableCommandState> =>
+    const sendAndReadState = async (
+      password?: (attempt: number) => Promise<string | null>,
+    ): Promise<DurableCommandState> =>
       parseDurableState(deps.node, await send(getConnection, extendedLimits, claim, password), login.account, command);
     return isViaSudo ? runWithSudoPassword(sendAndReadState, wasDurableSudoAccepted) : sendAndReadState();
   }

@@ -175,7 +175,8 @@ export function createSshAccess(deps: SshAccessDeps): SshAccess {
         const shown = deps.systemSsh === undefined ? null : inferSystemSshRequirement(error);
         // Retry with the system ssh client if the error calls for it. This is safe, because no password has been
         // requested and no host key accepted yet.
-        if (shown === null || !canFallBackToSystemSsh(chosen)) throw explainUnsupportedAuthMethod(error, chosen, resolved.host);
+        if (shown === null || !canFallBackToSystemSsh(chosen))
+          throw explainUnsupportedAuthMethod(error, chosen, resolved.host);
         const connection = await attempt(resolved, shown, unwanted);
         learned = shown.kind === "certificates" ? null : shown;
         return connection;

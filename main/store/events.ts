@@ -154,7 +154,9 @@ export function createEventHistoryStore(deps: EventHistoryDeps): EventHistorySto
         if (waiting.episodes.size <= maxPendingEpisodes) break;
         waiting.episodes.delete(key);
       }
-      pendingEvidence = [...pendingEvidence, ...selectEvidenceToSave(changed, lookupEvidence)].slice(-maxPendingEvidence);
+      pendingEvidence = [...pendingEvidence, ...selectEvidenceToSave(changed, lookupEvidence)].slice(
+        -maxPendingEvidence,
+      );
       scheduleFlush(changed.length > 0 ? changeFlushDelayMs : idleFlushDelayMs);
       return changed.length === 0 ? null : Math.min(...changed.map(({ fromMs, overMs }) => overMs ?? fromMs));
     },
@@ -189,7 +191,8 @@ export function createEventHistoryStore(deps: EventHistoryDeps): EventHistorySto
       const lasting = findOngoingPeriodStart([...known.values()], current ?? null, nowMs);
       const overlaps = (one: TimeInterval): boolean => one.untilMs >= fromMs && one.fromMs <= untilMs;
       /** Extends an event that is still ongoing from the latest poll to the current time. */
-      const extendToNow = (one: EventInterval): TimeInterval => (one.end === "lasts" ? { ...one, untilMs: nowMs } : one);
+      const extendToNow = (one: EventInterval): TimeInterval =>
+        one.end === "lasts" ? { ...one, untilMs: nowMs } : one;
       return {
         fromMs,
         untilMs,

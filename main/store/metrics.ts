@@ -1,7 +1,12 @@
 import { setImmediate as pause } from "node:timers/promises";
 import type { DatabaseSyncInstance, StatementSyncInstance } from "@photostructure/sqlite";
 import type { Assessment } from "../../contract/model/assessment";
-import type { DailyMetricMean, MetricHistory, HistoryPoint, HourlyMetricRange } from "../../contract/model/metric-history";
+import type {
+  DailyMetricMean,
+  MetricHistory,
+  HistoryPoint,
+  HourlyMetricRange,
+} from "../../contract/model/metric-history";
 import { createMessage, type Message } from "../../contract/i18n/message";
 import { extractMetricSamples } from "./metric-samples";
 import { createHourlyMetricReader } from "./metric-hours";
@@ -392,7 +397,12 @@ function lacksMinutes(store: OpenDatabase, clusterId: string, series: string, fr
   return getFirstTimestamp(1) - getFirstTimestamp(2) > 2 * rings[2].stepMs;
 }
 
-function readDailyMeans(store: OpenDatabase, clusterId: string, series: string, nowMs: number): readonly DailyMetricMean[] {
+function readDailyMeans(
+  store: OpenDatabase,
+  clusterId: string,
+  series: string,
+  nowMs: number,
+): readonly DailyMetricMean[] {
   const found = store.findSeries.get(clusterId, series) as { id: number } | undefined;
   if (found === undefined) return [];
   const rows = store.readDays.all(nowMs, found.id) as readonly { daysAgo: number; mean: number; steps: number }[];

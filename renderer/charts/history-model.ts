@@ -54,7 +54,11 @@ export interface HealthLevelSpan extends TimeSpan {
 }
 
 /** Merges consecutive points with the same health level into spans. Unmonitored time is not covered by any span. */
-export function buildHealthLevelSpans(points: readonly HistoryPoint[], stepMs: number, gapMs: number): readonly HealthLevelSpan[] {
+export function buildHealthLevelSpans(
+  points: readonly HistoryPoint[],
+  stepMs: number,
+  gapMs: number,
+): readonly HealthLevelSpan[] {
   const spans: HealthLevelSpan[] = [];
   for (const { atMs, high } of points) {
     const level = healthLevelsBestFirst[high] ?? "unknown";

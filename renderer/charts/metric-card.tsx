@@ -40,7 +40,10 @@ const Card = memo(function Card(props: {
   const [isHovered, setHovered] = useState(false);
   const series = [healthLevelSeriesId, ...spec.lines.map((line) => line.series)];
   const history = useMetricHistory(clusterId, series, spansMs[span], { refreshMs: 30_000, isPaused: isHovered });
-  const window = useMemo(() => history && getChartTimeSpan(history, healthLevelSeriesId, spansMs[span]), [history, span]);
+  const window = useMemo(
+    () => history && getChartTimeSpan(history, healthLevelSeriesId, spansMs[span]),
+    [history, span],
+  );
   const openLogs = useOpenLogs(clusterId);
   const loading = (
     <p className="chart-empty" style={{ height: height + 20 }}>

@@ -98,7 +98,9 @@ export function buildChartRows(
 
 /** Returns the intervals within the time window in which the cluster was not polled. */
 export function findMonitoringGaps(history: MetricHistory, window: TimeSpan): readonly TimeSpan[] {
-  const polls = findSeriesPoints(history, healthLevelSeriesId).filter(({ atMs }) => atMs >= window.fromMs && atMs <= window.untilMs);
+  const polls = findSeriesPoints(history, healthLevelSeriesId).filter(
+    ({ atMs }) => atMs >= window.fromMs && atMs <= window.untilMs,
+  );
   return findTimeGaps(polls, window, history.gapMs);
 }
 

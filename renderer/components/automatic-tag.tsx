@@ -6,7 +6,10 @@ import { useStore } from "../state/store";
  * A tag showing that automatic recovery is enabled for a cluster. Hidden in read-only mode or if automatic recovery is
  * turned off globally.
  */
-export function AutoRecoveryTag(props: { readonly clusterId: string; readonly isShort?: boolean }): ReactElement | null {
+export function AutoRecoveryTag(props: {
+  readonly clusterId: string;
+  readonly isShort?: boolean;
+}): ReactElement | null {
   const { t } = useTranslator();
   const code = useAutoRecoveryLabel(props.clusterId);
   return code === null ? null : (

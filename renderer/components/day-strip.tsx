@@ -8,7 +8,11 @@ import type { HealthLevelSpan } from "../charts/history-model";
 const width = 96;
 
 /** A strip showing a cluster's health over the last 24 hours, which makes flapping easy to spot. */
-export const DailyHealthStrip = memo(function DailyHealthStrip({ clusterId }: { readonly clusterId: string }): ReactElement | null {
+export const DailyHealthStrip = memo(function DailyHealthStrip({
+  clusterId,
+}: {
+  readonly clusterId: string;
+}): ReactElement | null {
   const day = useDailyHealth(clusterId);
   return day === null ? null : <HealthLevelStrip {...day} width={width} height={10} />;
 });

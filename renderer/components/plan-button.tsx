@@ -20,7 +20,11 @@ interface PlanButtonProps {
  * A button that opens the plan for a recovery action, with inputs for its target and options. If the action is blocked,
  * the reason is shown instead. Hidden if the data is historical or stale.
  */
-export function PlanRecoveryButton({ wanted: { action, target }, assessment, describe }: PlanButtonProps): ReactElement | null {
+export function PlanRecoveryButton({
+  wanted: { action, target },
+  assessment,
+  describe,
+}: PlanButtonProps): ReactElement | null {
   const [values, setValues] = useState<RecoveryOptionValues>({});
   const { t, said } = useTranslator();
   const isStale = useIsStale(assessment);
@@ -35,7 +39,9 @@ export function PlanRecoveryButton({ wanted: { action, target }, assessment, des
       <span className="strong small" style={{ width: "100%" }}>
         {t(action)}
       </span>
-      {offer.options !== undefined && <RecoveryOptionFields options={offer.options} values={values} change={setValues} />}
+      {offer.options !== undefined && (
+        <RecoveryOptionFields options={offer.options} values={values} change={setValues} />
+      )}
       <RecoveryTargetPicker
         offer={offer}
         suggested={target}

@@ -22,7 +22,11 @@ export function Timestamp({
   const { language } = useTranslator();
   const text = useClock((now) => formatLocalTime(atMs, now, language, withSeconds));
   return (
-    <time className="nowrap" dateTime={new Date(atMs).toISOString()} title={formatValueWithUnit(atMs, "instant", language)}>
+    <time
+      className="nowrap"
+      dateTime={new Date(atMs).toISOString()}
+      title={formatValueWithUnit(atMs, "instant", language)}
+    >
       {text}
     </time>
   );
@@ -35,7 +39,8 @@ export function DataAge({ takenAt, staleAfterMs }: PollFreshness): ReactElement 
     if (takenAt === null) return t("ui/never");
     if (isInFuture(takenAt, now)) return t("ui/stale-clock");
     const ageMs = Math.floor(Math.max(0, now - takenAt) / 1_000) * 1_000;
-    if (isStale({ takenAt, staleAfterMs }, now)) return t("ui/stale", { age: formatValueWithUnit(ageMs, "duration", language) });
+    if (isStale({ takenAt, staleAfterMs }, now))
+      return t("ui/stale", { age: formatValueWithUnit(ageMs, "duration", language) });
     return ageMs < 1_000 ? t("ui/just-now") : t("ui/ago", { age: formatValueWithUnit(ageMs, "duration", language) });
   });
   const old = useClock((now) => takenAt !== null && isStale({ takenAt, staleAfterMs }, now));

@@ -13,7 +13,10 @@ export function serializeClusterStates(fleet: Iterable<ClusterSummary>): string 
  * Fills clusters that have not been polled yet with their state from the previous session. These rows are marked stale,
  * so they are never shown as healthy and offer no actions. Saved data in an incompatible format is ignored.
  */
-export function applySavedClusterStates(fleet: readonly ClusterSummary[], saved: string | null): readonly ClusterSummary[] {
+export function applySavedClusterStates(
+  fleet: readonly ClusterSummary[],
+  saved: string | null,
+): readonly ClusterSummary[] {
   const last = new Map(parseLastKnown(saved ?? "[]").map((one) => [one.clusterId, one]));
   return fleet.map((row) => (row.takenAt === null ? { ...row, ...last.get(row.clusterId), staleAfterMs: 0 } : row));
 }

@@ -9,7 +9,11 @@ import { useClock } from "./clock";
 import { useStore } from "./store";
 import { reuseUnchangedParts, type Fleet } from "./structural-sharing";
 
-let cache: { fleet: Fleet | null; layout: readonly ClusterHosts[]; platforms: readonly RelatedClusterGroup<ClusterHosts>[] } = {
+let cache: {
+  fleet: Fleet | null;
+  layout: readonly ClusterHosts[];
+  platforms: readonly RelatedClusterGroup<ClusterHosts>[];
+} = {
   fleet: null,
   layout: [],
   platforms: [],

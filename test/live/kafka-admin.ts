@@ -19,7 +19,11 @@ export interface PartitionAssignment {
  * default.
  */
 export function createKafkaAdmin(lab: () => Lab, first: string) {
-  async function askOf(broker: string, request: KafkaRequestName, body: KafkaMessageFields): Promise<KafkaMessageFields> {
+  async function askOf(
+    broker: string,
+    request: KafkaRequestName,
+    body: KafkaMessageFields,
+  ): Promise<KafkaMessageFields> {
     const socket = connect({ host: lab().host(broker).address, port: 9092 });
     const session = await openKafkaSession(socket, { service: "Kafka", node: broker });
     return session.ask(request, body).finally(() => session.drop());

@@ -28,7 +28,8 @@ interface Producer {
 }
 
 const noProducer: Producer = { id: -1, epoch: -1 };
-const getList = (fields: KafkaMessageFields, name: string): readonly KafkaMessageFields[] => fields[name] as readonly KafkaMessageFields[];
+const getList = (fields: KafkaMessageFields, name: string): readonly KafkaMessageFields[] =>
+  fields[name] as readonly KafkaMessageFields[];
 
 /** `addressOf` maps a broker's name to its network address. */
 export function createKafkaProducer(first: string, getAddress: (broker: string) => string): KafkaProducer {

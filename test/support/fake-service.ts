@@ -1,7 +1,12 @@
 import type { Cluster } from "../../contract/model/inventory";
 import { createMessage } from "../../contract/i18n/message";
 import { defineEngine, type AnyEngine } from "../../main/engine/api/engine";
-import { createConditionEvaluator, type Condition, type RecoveryStepCommand, type Step } from "../../main/engine/api/recovery";
+import {
+  createConditionEvaluator,
+  type Condition,
+  type RecoveryStepCommand,
+  type Step,
+} from "../../main/engine/api/recovery";
 import type { SettingFields } from "../../main/engine/api/member";
 import type { Probes } from "../../main/probe/probe";
 import type { ClusterObserver, StepOutcome, StepPerformer } from "../../main/recovery/ports";

@@ -27,7 +27,12 @@ export async function benchCycle(cycles: number): Promise<void> {
     userDataDirectory: directory,
     version: "bench",
     electron: "none",
-    shell: { keyStorage: unavailableKeyStorage, chooseSavePath: resolveNull, chooseOpenPath: resolveNull, printPdf: null },
+    shell: {
+      keyStorage: unavailableKeyStorage,
+      chooseSavePath: resolveNull,
+      chooseOpenPath: resolveNull,
+      printPdf: null,
+    },
     sshConfigPath: lab.sshConfigPath,
     interactive: false,
     watch: false,

@@ -171,7 +171,12 @@ function buildResponses(usedBrokerCount: number): ProbeResponses {
     encodeMetadataResponse(racked, [...topics.slice(at * 100), ...topics.slice(0, at * 100)]),
   );
   const buildLayoutResponse = (server: number): string =>
-    decodeResponseToJson("Metadata", metadataVersion, frames[server % frames.length] ?? Buffer.alloc(0), metadataResponseFields);
+    decodeResponseToJson(
+      "Metadata",
+      metadataVersion,
+      frames[server % frames.length] ?? Buffer.alloc(0),
+      metadataResponseFields,
+    );
   const shared: Readonly<Record<string, unknown>> = {
     served: { ...success, clusterId: "bench", endpointType: 1, controllerId: 1 },
     moving: { ...success, topics: [] },

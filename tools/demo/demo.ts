@@ -40,7 +40,12 @@ async function addDemoCluster(lab: EmbeddedCluster, directory: string): Promise<
     userDataDirectory: directory,
     version: "demo",
     electron: "none",
-    shell: { keyStorage: unavailableKeyStorage, chooseSavePath: resolveNull, chooseOpenPath: resolveNull, printPdf: null },
+    shell: {
+      keyStorage: unavailableKeyStorage,
+      chooseSavePath: resolveNull,
+      chooseOpenPath: resolveNull,
+      printPdf: null,
+    },
     sshConfigPath: lab.sshConfigPath,
     interactive: false,
     watch: false,

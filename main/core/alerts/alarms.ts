@@ -1,6 +1,11 @@
 import type { Assessment } from "../../../contract/model/assessment";
 import type { EventPayload } from "../../../contract/ipc/channels";
-import { findPossibleOutage, isAwaitingConfirmation, getFindingMessage, listRootCauseFindings } from "../../../contract/logic/findings";
+import {
+  findPossibleOutage,
+  isAwaitingConfirmation,
+  getFindingMessage,
+  listRootCauseFindings,
+} from "../../../contract/logic/findings";
 import type { Preferences } from "../../../contract/model/preferences";
 import { formatMessage, getMessageTemplate } from "../../../contract/i18n/format-message";
 import { createMessage, type Catalogue } from "../../../contract/i18n/message";
@@ -93,7 +98,9 @@ function computeNextAlarmState(
     return { next: { trouble, ...seen, notifiedCodes: [...earlierCodes, ...newCodes] }, kind: trouble, newCodes };
   if (last === null) return { next: null, kind: null };
   if (trouble !== null) return { next: { ...last, ...seen }, kind: null };
-  const isUnconfirmed = findings.some((one) => one === possibleOutage || (one.mayBeCritical && last.codes.includes(one.code)));
+  const isUnconfirmed = findings.some(
+    (one) => one === possibleOutage || (one.mayBeCritical && last.codes.includes(one.code)),
+  );
   if (isUnconfirmed) return { next: { ...last, improvedPollCount: 0 }, kind: null };
   // A problem does not count as resolved just because the host that reported it became unreachable.
   const isBetter = level !== "unknown" && reached >= last.reached;
@@ -106,7 +113,9 @@ function getAlarmSeverity({ level, findings, takenAt }: Assessment): AlarmSeveri
   if (level === "critical") return "critical";
   const possibleOutage = findPossibleOutage(findings);
   if (possibleOutage === undefined) return null;
-  return possibleOutage.isCorroborated || takenAt - possibleOutage.firstSeenAt >= unconfirmedAlarmDelayMs ? "feared" : null;
+  return possibleOutage.isCorroborated || takenAt - possibleOutage.firstSeenAt >= unconfirmedAlarmDelayMs
+    ? "feared"
+    : null;
 }
 
 /**

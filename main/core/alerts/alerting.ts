@@ -47,7 +47,12 @@ const tickMs = 1_000;
 export function startAlerting(deps: AlertingDeps): Alerting {
   const { core, clock, inventory, preferences, vault, care } = deps;
   const locate = (file: string): string => join(core.userDataDirectory, file);
-  const channels = openJsonDocument<AlertChannel[]>(locate("alert-channels.json"), z.array(alertChannelSchema), [], care);
+  const channels = openJsonDocument<AlertChannel[]>(
+    locate("alert-channels.json"),
+    z.array(alertChannelSchema),
+    [],
+    care,
+  );
   let lock: LockResult | null = null;
   const getAlertTranslator = (): AlertTranslator => {
     const { language } = preferences.read();

@@ -6,7 +6,9 @@ import { SshError } from "../../ssh/ssh-error";
  * The result of an SSH connection attempt: `ready` if connected, `silent` if the host is unreachable, and `refused` if
  * it responded but the login failed.
  */
-export type HostConnectResult = { readonly kind: "ready" | "silent" } | { readonly kind: "refused"; readonly reason: Message };
+export type HostConnectResult =
+  | { readonly kind: "ready" | "silent" }
+  | { readonly kind: "refused"; readonly reason: Message };
 
 const networkErrors: readonly SshError["kind"][] = [
   "unresolvable",

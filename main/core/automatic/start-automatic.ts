@@ -16,7 +16,9 @@ import type { CoreContext } from "../context";
 import type { Notifier } from "../alerts/notifier";
 import type { HandlerDeps } from "../handlers/handler-deps";
 
-type AutoRecoveryServices = Pick<HandlerDeps, "access" | "runner" | "fleet" | "monitor"> & { readonly notifier: Notifier };
+type AutoRecoveryServices = Pick<HandlerDeps, "access" | "runner" | "fleet" | "monitor"> & {
+  readonly notifier: Notifier;
+};
 
 const exitStatusQueryLimits = {
   deadlineMs: 10_000,

@@ -63,7 +63,11 @@ export async function readPasswordFile(environment: Environment): Promise<Passwo
  * Returns the name of the cluster whose service listens at `target`. If `target` is null, returns the names of all
  * clusters on the host.
  */
-export function listClusterNamesByAddress(clusters: readonly Cluster[], node: string, target: string | null): readonly string[] {
+export function listClusterNamesByAddress(
+  clusters: readonly Cluster[],
+  node: string,
+  target: string | null,
+): readonly string[] {
   const owner = target === null ? null : findClusterByAddress(clusters, { node, target });
   const onHost = clusters.filter(({ nodes }) => nodes.some((one) => one.node === node));
   return onHost.filter((cluster) => target === null || cluster === owner).map(({ name }) => name);

@@ -99,7 +99,9 @@ export function createSavedSecretPrompter(
       const names = listSecretNamesForPrompt(question);
       // Use a saved secret only on the first attempt. After a rejection, the user decides what to try next.
       const isFirst = "attempt" in question && question.attempt === 1;
-      const savedResponse = isFirst ? await findSavedSecret([...names, ...(await listClusterSecretNames(question))]) : null;
+      const savedResponse = isFirst
+        ? await findSavedSecret([...names, ...(await listClusterSecretNames(question))])
+        : null;
       if (savedResponse !== null) return savedResponse;
       const answer = await userPrompter.ask(question, signal);
       if (answer.kind !== "secret" || !answer.keep) return answer;

@@ -1,6 +1,13 @@
 import type { KnownCertificate } from "../../../contract/model/certificates";
 import type { RequestOutput, RequestInput } from "../../../contract/ipc/channels";
-import type { AddressToHostMap, Discovery, KnownHost, Login, Node, ServiceAccess } from "../../../contract/model/inventory";
+import type {
+  AddressToHostMap,
+  Discovery,
+  KnownHost,
+  Login,
+  Node,
+  ServiceAccess,
+} from "../../../contract/model/inventory";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import { discoverClusters } from "../../discover/discover";
 import { inspectProcesses } from "../../discover/processes";

@@ -62,10 +62,12 @@ function planRecoveries(
     const first = await gatherReadings(reader, engine, cluster.members, null);
     const { members } = await gatherReadings(reader, engine, cluster.members, first, "recovery");
     const recoveries = await Promise.all(
-      choosePreflightTestCases(engine, members).map(async ({ action, trials, blockers, notes }): Promise<PreflightRecovery> => {
-        const checks = await Promise.all(trials.map((trial) => plan(action, trial)));
-        return { action, status: decideStatus(checks, blockers), checks, reasons: [...blockers, ...notes] };
-      }),
+      choosePreflightTestCases(engine, members).map(
+        async ({ action, trials, blockers, notes }): Promise<PreflightRecovery> => {
+          const checks = await Promise.all(trials.map((trial) => plan(action, trial)));
+          return { action, status: decideStatus(checks, blockers), checks, reasons: [...blockers, ...notes] };
+        },
+      ),
     );
     const snapshot = engine.snapshot(members);
     const problems = engine.health

@@ -27,7 +27,10 @@ type RequestName =
 /**
  * Creates the handlers that read or export current and historical cluster data: assessments, metrics, logs and reports.
  */
-export function createClusterDataHandlers(deps: HandlerDeps, { clusterOf }: RequestHelpers): Pick<Handlers, RequestName> {
+export function createClusterDataHandlers(
+  deps: HandlerDeps,
+  { clusterOf }: RequestHelpers,
+): Pick<Handlers, RequestName> {
   return {
     "fleet:read": () => {
       deps.fleet.syncInventory();

@@ -1,6 +1,11 @@
 import type { AutoRecoveryKind } from "../../../contract/model/automatic";
 import type { FindingCode } from "../../../contract/model/health";
-import type { DeferredFence, RecoveryOptionValues, RecoveryOption, RecoveryRiskLevel } from "../../../contract/model/recovery";
+import type {
+  DeferredFence,
+  RecoveryOptionValues,
+  RecoveryOption,
+  RecoveryRiskLevel,
+} from "../../../contract/model/recovery";
 import { createMessage, type MessageParam, type Message } from "../../../contract/i18n/message";
 import type { HadoopCall, HttpCall, KafkaCall, PostgresCall, RedisCall } from "../../probe/probe";
 import type { Command } from "../../ssh/access";

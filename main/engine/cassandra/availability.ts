@@ -141,7 +141,12 @@ export function computeConsistencyFaultTolerance(
   };
   const isLive = (at: number): boolean =>
     side?.reaches[at] === true && (without === null || places[at]?.node?.member !== without);
-  return computeRingFaultTolerance(getReplicasForConsistencyLevel(snapshot, keyspace, level), level.needs, isLive, getDomainName);
+  return computeRingFaultTolerance(
+    getReplicasForConsistencyLevel(snapshot, keyspace, level),
+    level.needs,
+    isLive,
+    getDomainName,
+  );
 }
 
 /**

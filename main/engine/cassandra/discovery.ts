@@ -4,7 +4,13 @@ import type { HostDiscoveryResult, EngineDiscovery, DiscoveryContext, HostProces
 import { parseFilteredYaml } from "../shared/config-files/yaml";
 import { buildYamlFilter } from "../shared/config-files/yaml-filter";
 import { toProcessFilePath } from "../shared/control/host-access";
-import { findSystemProperty, listClassPath, mapServerAddressToHost, mapServerPathsToHost, resolveProcessPath } from "../shared/java-process";
+import {
+  findSystemProperty,
+  listClassPath,
+  mapServerAddressToHost,
+  mapServerPathsToHost,
+  resolveProcessPath,
+} from "../shared/java-process";
 import { isLoopback } from "../shared/loopback";
 import { readAsOwner } from "../shared/read-as-owner";
 import { serializeControl } from "../shared/service-control";
@@ -209,7 +215,10 @@ function buildSettings(
     address: `${reached}:${configured.setting("storage_port") ?? "7000"}`,
     jmxPort: findJmxPort(process),
     configFile: mapServerPathsToHost(process, configured.file ?? ""),
-    dataDirectory: mapServerPathsToHost(process, configured.dataDirectory || `${storageDirectory || "/var/lib/cassandra"}/data`),
+    dataDirectory: mapServerPathsToHost(
+      process,
+      configured.dataDirectory || `${storageDirectory || "/var/lib/cassandra"}/data`,
+    ),
     storageDirectory: mapServerPathsToHost(process, storageDirectory),
     hintsDirectory: mapServerPathsToHost(
       process,

@@ -1,6 +1,11 @@
 import type { FailureImpact } from "../../../contract/model/tolerance";
 import { createMessage } from "../../../contract/i18n/message";
-import { getReplicasForConsistencyLevel, formatConsistencyLevel, listQuorumLevels, getPartitionSides } from "./availability";
+import {
+  getReplicasForConsistencyLevel,
+  formatConsistencyLevel,
+  listQuorumLevels,
+  getPartitionSides,
+} from "./availability";
 import { findCriticalNodes } from "./ring";
 import { isServingClients, listKeyspacesUsedByClients, type CassandraSnapshot, type CassandraNode } from "./snapshot";
 

@@ -39,7 +39,10 @@ export function getLastRepairTime(snapshot: CassandraSnapshot, table: CassandraT
 }
 
 /** Lists the successful repairs that this node coordinated and that covered all replicas of their ranges. */
-export function listSuccessfulRepairs({ readings: { repairs } }: CassandraNode, keyspace: string): readonly CassandraRepair[] {
+export function listSuccessfulRepairs(
+  { readings: { repairs } }: CassandraNode,
+  keyspace: string,
+): readonly CassandraRepair[] {
   return repairs.kind === "value"
     ? repairs.value.filter((one) => one.isWhole && one.hasSucceeded && one.keyspace === keyspace)
     : [];
@@ -62,6 +65,9 @@ function getRecentRepairTime(snapshot: CassandraSnapshot, { keyspace, table }: C
   const since = coverageCache.get(snapshot) ?? new Map<string, number | null>();
   coverageCache.set(snapshot, since);
   if (!since.has(key))
-    since.set(key, findLastCompleteRepairTime(repairs.filter(({ ranges }, at) => isOwn[at] === true && ranges.length > 0)));
+    since.set(
+      key,
+      findLastCompleteRepairTime(repairs.filter(({ ranges }, at) => isOwn[at] === true && ranges.length > 0)),
+    );
   return since.get(key) ?? null;
 }

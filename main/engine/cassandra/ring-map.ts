@@ -2,7 +2,12 @@ import type { SlotMap } from "../../../contract/model/consistency";
 import { createMessage } from "../../../contract/i18n/message";
 import { findGossipDataSizeBytes } from "./moves";
 import { getReplicationFactor, computeEffectiveOwnership, type Ring } from "./ring";
-import { listKeyspacesUsedByClients, type CassandraSnapshot, type RingMember, type DistributedKeyspace } from "./snapshot";
+import {
+  listKeyspacesUsedByClients,
+  type CassandraSnapshot,
+  type RingMember,
+  type DistributedKeyspace,
+} from "./snapshot";
 
 /** The number of slots into which the ring is divided for drawing. */
 const ringSlotCount = 10_000;

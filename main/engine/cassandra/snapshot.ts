@@ -163,7 +163,8 @@ const stateByGossipStatus: ReadonlyMap<string, RespondingState> = new Map([
  * Converts a gossip status such as `BOOT` to `joining`, `leaving`, `left` or `moving`. Returns null for any other
  * status.
  */
-export const parseGossipTopologyChange = (status: string): RespondingState | null => stateByGossipStatus.get(status) ?? null;
+export const parseGossipTopologyChange = (status: string): RespondingState | null =>
+  stateByGossipStatus.get(status) ?? null;
 
 function computeNodeState(
   member: string,

@@ -18,8 +18,10 @@ import {
 
 export function assessEtcdConsistency(snapshot: EtcdSnapshot): Consistency {
   const { members } = snapshot;
-  const compareAcrossMembers = (name: string, getValue: (member: EtcdMember) => ObservedMetric): MemberValueComparison =>
-    compareMemberValues(`etcd/claim.${name}`, members, getValue);
+  const compareAcrossMembers = (
+    name: string,
+    getValue: (member: EtcdMember) => ObservedMetric,
+  ): MemberValueComparison => compareMemberValues(`etcd/claim.${name}`, members, getValue);
   return {
     witnesses: [
       compareAcrossMembers("leader", ({ status }) =>

@@ -187,7 +187,10 @@ async function discoverMember(
 }
 
 /** The name and peer URL in the cluster's member list take precedence over the startup settings. */
-function getListedSettings({ name, peerUrls }: EtcdMemberListEntry): { readonly name: string; readonly peerUrl: string } {
+function getListedSettings({ name, peerUrls }: EtcdMemberListEntry): {
+  readonly name: string;
+  readonly peerUrl: string;
+} {
   return { name, peerUrl: peerUrls[0] ?? "" };
 }
 

@@ -67,7 +67,10 @@ function assessDataNodeBalance(snapshot: HdfsSnapshot): readonly Balance[] {
     ),
   );
   return [
-    assessStoreBalance("hdfs/balance.used", stores, id, { action: startBalancer.action, target: lowestBalancerBandwidthLabel }),
+    assessStoreBalance("hdfs/balance.used", stores, id, {
+      action: startBalancer.action,
+      target: lowestBalancerBandwidthLabel,
+    }),
     // Rack utilization is shown but never reported as unbalanced. A small rack is expected to be fuller, because every
     // block needs a replica in a second rack.
     ...(racks.length > 1

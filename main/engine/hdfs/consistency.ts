@@ -132,7 +132,9 @@ function buildLostFilesTables(snapshot: HdfsSnapshot): readonly DetailTableData[
 function getReportedActive({ nameNodes }: HdfsSnapshot, { answer }: DataNode): ReturnType<typeof extractMetric> {
   return extractMetric(answer, "text", (view) => {
     // Ignores NameNodes that have not responded recently, because a DataNode keeps reporting their last known state.
-    const active = view.nameNodes.filter(({ state, silentMs }) => state === "active" && silentMs < dataNodeHeartbeatWarningMs);
+    const active = view.nameNodes.filter(
+      ({ state, silentMs }) => state === "active" && silentMs < dataNodeHeartbeatWarningMs,
+    );
     if (active.length === 0) return createMessage("hdfs/knows-no-active");
     return active
       .map(

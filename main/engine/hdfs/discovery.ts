@@ -128,7 +128,9 @@ export const hdfsDiscovery: EngineDiscovery = {
   processNames: ["java", "jsvc"],
   look: async (access, discoveryContext) => {
     const daemons = await findHadoopDaemons("hdfs", access, discoveryContext, Object.values(hdfsDaemonMainClasses));
-    return mergeDiscoveryResults(await Promise.all(daemons.map((daemon) => discoverNameservices(access, discoveryContext, daemon))));
+    return mergeDiscoveryResults(
+      await Promise.all(daemons.map((daemon) => discoverNameservices(access, discoveryContext, daemon))),
+    );
   },
 };
 
@@ -221,12 +223,17 @@ async function discoverDaemon(
     excludeFile: isListOfLines ? mapServerPathsToHost(process, configuration.setting("dfs.hosts.exclude") ?? "") : "",
     nameDirectories:
       kind === "namenode"
-        ? mapServerPathsToHost(process, listDirectories(configuration, ["dfs.namenode.name.dir", "dfs.namenode.edits.dir"]))
+        ? mapServerPathsToHost(
+            process,
+            listDirectories(configuration, ["dfs.namenode.name.dir", "dfs.namenode.edits.dir"]),
+          )
         : "",
     reservedBytes:
       parseSize(configuration.setting("dfs.namenode.resource.du.reserved")) ?? hdfsSettings.reservedBytes.default,
     dataDirectories:
-      kind === "datanode" ? mapServerPathsToHost(process, listDirectories(configuration, ["dfs.datanode.data.dir"])) : "",
+      kind === "datanode"
+        ? mapServerPathsToHost(process, listDirectories(configuration, ["dfs.datanode.data.dir"]))
+        : "",
     tool: daemon.tool,
     account: process.account === "" ? "hdfs" : process.account,
     control: serializeControl(daemon.control),
@@ -321,7 +328,9 @@ async function queryPeers(discoveryContext: DiscoveryContext, memberConfig: Hdfs
 }
 
 function detectDaemonKind(argv: readonly string[]): HdfsDaemonKind {
-  const found = (Object.keys(hdfsDaemonMainClasses) as HdfsDaemonKind[]).find((kind) => argv.includes(hdfsDaemonMainClasses[kind]));
+  const found = (Object.keys(hdfsDaemonMainClasses) as HdfsDaemonKind[]).find((kind) =>
+    argv.includes(hdfsDaemonMainClasses[kind]),
+  );
   return found ?? "datanode";
 }
 

@@ -58,7 +58,9 @@ export function listZooKeeperElectionStatuses(
 ): readonly ZooKeeperElectionStatus[] {
   return splitCommaList(settings.zooKeepers).flatMap((name, at) => {
     const [answer, lock, lastActive] = ["serves", "lock", "lastActive"].map((probe) => readings[`${probe}${at}`]);
-    return answer && lock && lastActive ? [{ name, state: getZooKeeperServingState(answer), answer, lock, lastActive }] : [];
+    return answer && lock && lastActive
+      ? [{ name, state: getZooKeeperServingState(answer), answer, lock, lastActive }]
+      : [];
   });
 }
 

@@ -100,7 +100,10 @@ const isNoOpMethod = (method: string): boolean => /^shell\((?:(?:\/usr)?\/bin\/)
  * Returns the reason why `sshfence` cannot log in to the other NameNode's host, or null. Its Java SSH client requires
  * every key file to exist and does not support ed25519 host keys (Hadoop 3.4).
  */
-export function findSshFenceProblem({ lacksKey }: FencingConfig, other: Reading<FencingConfig>): SshFenceProblem | null {
+export function findSshFenceProblem(
+  { lacksKey }: FencingConfig,
+  other: Reading<FencingConfig>,
+): SshFenceProblem | null {
   if (lacksKey) return "own-key";
   const hostKeys = other.kind === "value" ? other.value.hostKeys : [];
   return hostKeys.length > 0 && hostKeys.every((kind) => kind === "ed25519") ? "host-key" : null;

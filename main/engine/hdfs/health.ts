@@ -200,7 +200,8 @@ const rules: readonly HdfsHealthRule[] = [
     daemon.kind === "namenode" && isStoppedWithoutFsImage(daemon) ? { of: "liveness" } : null,
   ),
   each("hdfs/NameNodeStopped", "degraded", (daemon, snapshot) => {
-    if (daemon.kind !== "namenode" || daemon.memberState.kind !== "stopped" || isStoppedWithoutFsImage(daemon)) return null;
+    if (daemon.kind !== "namenode" || daemon.memberState.kind !== "stopped" || isStoppedWithoutFsImage(daemon))
+      return null;
     const active = joinMemberNames(listActiveNameNodes(snapshot));
     const serving = active === "" ? "hdfs/none-seen-active" : "hdfs/active-now";
     return { of: "liveness", facts: { active, serving: hasSingleNameNode(snapshot) ? "hdfs/only-namenode" : serving } };
@@ -240,7 +241,8 @@ const rules: readonly HdfsHealthRule[] = [
   notRead,
   createUnmonitoredDaemonRule(
     "hdfs",
-    (snapshot) => listUnmonitoredDaemons(snapshot).map(({ kind, name }) => ({ service: hdfsDaemonDisplayNames[kind], name })),
+    (snapshot) =>
+      listUnmonitoredDaemons(snapshot).map(({ kind, name }) => ({ service: hdfsDaemonDisplayNames[kind], name })),
     ({ nameNodes }) => nameNodes,
   ),
   createIncompleteStatusRule(

@@ -149,7 +149,10 @@ function buildJournalNodeMetrics({ answer }: JournalNode): readonly NamedMetric[
       notableRise: anomalyThresholds.writeMs,
       figure: extractMetric(answer, "duration", ({ syncMs }) => getValueOrNotReportedMessage(syncMs)),
     },
-    { name: "hdfs/figure.version", figure: extractMetric(answer, "text", ({ version }) => getValueOrNotReportedMessage(version)) },
+    {
+      name: "hdfs/figure.version",
+      figure: extractMetric(answer, "text", ({ version }) => getValueOrNotReportedMessage(version)),
+    },
   ];
 }
 
@@ -167,13 +170,20 @@ function buildDataNodeMetrics(dataNode: DataNode): readonly NamedMetric[] {
     },
     {
       name: "hdfs/figure.volumesOff",
-      figure: extractMetric(answer, "ratio", () => computeMaxUtilizationDeviation(listVolumeStorageUsage(dataNode)) / 100),
+      figure: extractMetric(
+        answer,
+        "ratio",
+        () => computeMaxUtilizationDeviation(listVolumeStorageUsage(dataNode)) / 100,
+      ),
     },
     { name: "hdfs/figure.failedVolumes", figure: extractMetric(answer, "count", (view) => view.failedVolumes.length) },
     {
       name: "hdfs/figure.transfers",
       figure: extractMetric(answer, "count", ({ transfers }) => getValueOrNotReportedMessage(transfers)),
     },
-    { name: "hdfs/figure.version", figure: extractMetric(answer, "text", ({ version }) => getValueOrNotReportedMessage(version)) },
+    {
+      name: "hdfs/figure.version",
+      figure: extractMetric(answer, "text", ({ version }) => getValueOrNotReportedMessage(version)),
+    },
   ];
 }

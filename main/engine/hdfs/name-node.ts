@@ -132,7 +132,8 @@ export function parseNameNodeStatus(text: string): NameNodeStatus {
         done: readOptionalField(() => bean("StartupProgress")?.number("PercentComplete")) ?? 0,
       }),
     );
-  const parseNestedJson = (name: string): JsonFieldReader => parseJsonObject(`${responseLabel}: ${name}`, info.text(name));
+  const parseNestedJson = (name: string): JsonFieldReader =>
+    parseJsonObject(`${responseLabel}: ${name}`, info.text(name));
   return {
     state: status.text("State"),
     clusterId: info.text("ClusterId"),
@@ -173,7 +174,11 @@ export function parseNameNodeStatus(text: string): NameNodeStatus {
   };
 }
 
-function readBlockCounts(info: JsonFieldReader, system: JsonFieldReader, replicated: JsonFieldReader | null): NameNodeStatus["blocks"] {
+function readBlockCounts(
+  info: JsonFieldReader,
+  system: JsonFieldReader,
+  replicated: JsonFieldReader | null,
+): NameNodeStatus["blocks"] {
   return {
     total: system.count("BlocksTotal"),
     missing: system.count("MissingBlocks"),

@@ -100,5 +100,9 @@ export function buildHdfsHttpLogin(memberConfig: HdfsMemberConfig): HttpLogin {
 
 export function buildHdfsRpcLogin(memberConfig: HdfsMemberConfig): HadoopLogin {
   const { host, port, account } = memberConfig.settings;
-  return { service: hdfsDaemonDisplayNames[getDaemonKind(memberConfig)], target: { kind: "tcp", host, port }, user: account };
+  return {
+    service: hdfsDaemonDisplayNames[getDaemonKind(memberConfig)],
+    target: { kind: "tcp", host, port },
+    user: account,
+  };
 }

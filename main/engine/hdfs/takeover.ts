@@ -20,7 +20,8 @@ export function lacksZooKeeperSession({ nameNodes }: HdfsSnapshot, controller: F
   // slow network can make a server appear unreachable.
   const hasNone = zooKeepers?.kind === "value" && zooKeepers.value.length === 0;
   const isLost = ({ state }: ZooKeeperElectionStatus): boolean => state === "out" || (state === "unreached" && hasNone);
-  if ((servers.length > 0 && servers.every(isLost)) || listZooKeepersWithoutQuorum([controller]).length > 0) return true;
+  if ((servers.length > 0 && servers.every(isLost)) || listZooKeepersWithoutQuorum([controller]).length > 0)
+    return true;
   const nameNode = nameNodes.find((one) => one.node === node);
   const isServing = nameNode?.memberState.kind === "active" || nameNode?.memberState.kind === "standby";
   if (!isServing || getNameNodeHealthCheckError(nameNode.health) !== null) return false;
@@ -36,7 +37,9 @@ export function lacksZooKeeperSession({ nameNodes }: HdfsSnapshot, controller: F
  * Lists the ZooKeeper servers that are confirmed out of service, but only if ZooKeeper has lost quorum. Returns an
  * empty list if it may still have quorum.
  */
-export function listZooKeepersWithoutQuorum(controllers: readonly FailoverController[]): readonly ZooKeeperElectionStatus[] {
+export function listZooKeepersWithoutQuorum(
+  controllers: readonly FailoverController[],
+): readonly ZooKeeperElectionStatus[] {
   const allServers = controllers.flatMap(({ servers }) => servers);
   if (allServers.some(({ state }) => state === "serving")) return [];
   const out = new Map(allServers.filter(({ state }) => state === "out").map((one) => [one.name, one]));

@@ -97,10 +97,10 @@ export function estimateMinReplicas(snapshot: HdfsSnapshot, view: NameNodeStatus
   const coded = view.erasureCoding.map(({ parity }) => parity + 1);
   // Assumes a single replica if any block is on its last replica, unreported or awaiting replication. The NameNode does
   // not report replica counts for the last two.
-  const buildTolerance = lastReplica + unreported + pending > 0 ? 1 : Math.min(fewest, ...coded);
+  const counted = lastReplica + unreported + pending > 0 ? 1 : Math.min(fewest, ...coded);
   return Math.max(
     0,
-    Math.min(buildTolerance - getOfflineDataNodes(snapshot).counted.length, listServingDataNodes(snapshot).length),
+    Math.min(counted - getOfflineDataNodes(snapshot).counted.length, listServingDataNodes(snapshot).length),
   );
 }
 

@@ -150,7 +150,9 @@ export function listVolumeStorageUsage({ member, answer }: DataNode): readonly S
     }))
     .filter(({ capacityBytes }) => capacityBytes > 0);
   const kinds = [...new Set(volumes.map(({ kind }) => kind))].map((kind) => volumes.filter((one) => one.kind === kind));
-  return kinds.sort((one, other) => computeMaxUtilizationDeviation(other) - computeMaxUtilizationDeviation(one))[0] ?? [];
+  return (
+    kinds.sort((one, other) => computeMaxUtilizationDeviation(other) - computeMaxUtilizationDeviation(one))[0] ?? []
+  );
 }
 
 export function getDiskBalancerPlan(daemon: HdfsDaemon | null): DiskBalancerPlan | null {

@@ -1,4 +1,8 @@
-import { partitionStates, type PartitionOrBlockStateCounts, type PartitionMap } from "../../../contract/model/consistency";
+import {
+  partitionStates,
+  type PartitionOrBlockStateCounts,
+  type PartitionMap,
+} from "../../../contract/model/consistency";
 import { createMessage } from "../../../contract/i18n/message";
 import { createKnownMetric, createMissingMetric } from "../shared/metric-values";
 import type { PartitionWithIsrStatus } from "./partitions";

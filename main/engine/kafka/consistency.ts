@@ -4,7 +4,12 @@ import type { Reading } from "../../probe/probe";
 import { buildDetailTable } from "../shared/detail-table";
 import { extractMetric, markNotApplicable } from "../shared/metric-values";
 import { compareMemberValues } from "../shared/member-agreement";
-import { estimateConsumerLagMs, computeConsumerGroupProgress, type ConsumerGroup, type ConsumerGroupProgress } from "./groups";
+import {
+  estimateConsumerLagMs,
+  computeConsumerGroupProgress,
+  type ConsumerGroup,
+  type ConsumerGroupProgress,
+} from "./groups";
 import { formatPartitionName, type LocalQuorumState } from "./parsers";
 import { summarizePartitionHealth } from "./consistency-partitions";
 import { listFailedLogDirectories, listLostReplicas } from "./directories";

@@ -227,7 +227,8 @@ function buildSettings(
   const isBroker = usesZooKeeper || roles.includes("broker");
   const main = isBroker ? clientListener : controllerListener;
   const usesTls = (listener: KafkaListener | undefined): boolean => listener?.protocol.endsWith("SSL") ?? false;
-  const requiresLogin = (listener: KafkaListener | undefined): boolean => listener?.protocol.startsWith("SASL") ?? false;
+  const requiresLogin = (listener: KafkaListener | undefined): boolean =>
+    listener?.protocol.startsWith("SASL") ?? false;
   const logs = findSystemProperty(process, "kafka.logs.dir");
   const metadataDirectory = setting("metadata.log.dir") ?? listLogDirectories(configured)[0] ?? "";
   return {

@@ -66,7 +66,9 @@ export interface AffectedPartitions<P> {
  * Computes the affected partitions for each active broker in a single pass, because a large cluster has tens of
  * thousands of partitions.
  */
-export function computeAffectedPartitionsPerBroker<P extends Pick<PartitionWithIsrStatus, "leader" | "replicas" | "inSync" | "least">>(
+export function computeAffectedPartitionsPerBroker<
+  P extends Pick<PartitionWithIsrStatus, "leader" | "replicas" | "inSync" | "least">,
+>(
   partitions: readonly P[],
   inService: ReadonlySet<number>,
   alsoDown: ReadonlySet<number>,

@@ -262,6 +262,10 @@ function isOffline({ leader }: PartitionWithIsrStatus): boolean {
  * Lists the offline partitions. While ZooKeeper is down no new leader is elected, so the metadata may still name a
  * leader that is down.
  */
-function listOfflinePartitions({ partitions, gone, zooKeeperOutage }: KafkaSnapshot): readonly PartitionWithIsrStatus[] {
+function listOfflinePartitions({
+  partitions,
+  gone,
+  zooKeeperOutage,
+}: KafkaSnapshot): readonly PartitionWithIsrStatus[] {
   return partitions.filter((one) => isOffline(one) || (zooKeeperOutage === "lost" && gone.has(one.leader)));
 }

@@ -37,7 +37,10 @@ export const emptyPartitionCounts: BrokerPartitionCounts = {
 };
 
 /** Lists the in-sync replicas that are running. The metadata lists a dead broker until the controller removes it. */
-export function listLiveInSyncReplicas({ inSync }: Pick<Partition, "inSync">, gone: ReadonlySet<number>): readonly number[] {
+export function listLiveInSyncReplicas(
+  { inSync }: Pick<Partition, "inSync">,
+  gone: ReadonlySet<number>,
+): readonly number[] {
   return gone.size === 0 ? inSync : inSync.filter((id) => !gone.has(id));
 }
 

@@ -45,7 +45,12 @@ import {
   type ConsumerGroupAssignments,
   type CommittedOffsets,
 } from "./group-parsers";
-import { buildReadHighWatermarksScript, parseHighWatermarks, parseEligibleLeaders, type EligibleLeaders } from "./offline-parsers";
+import {
+  buildReadHighWatermarksScript,
+  parseHighWatermarks,
+  parseEligibleLeaders,
+  type EligibleLeaders,
+} from "./offline-parsers";
 import { createDiskInspectionProbe, type LogDirectoryDiskState } from "./on-disk";
 import {
   parseIdleProducers,
@@ -232,7 +237,10 @@ function createConfigsProbe(memberConfig: KafkaMemberConfig): Probe<TopicConfigs
     parseTopicConfigs,
   );
   if (!memberConfig.settings.usesZooKeeper) return probe;
-  return { ...probe, isNeeded: (others) => findZooKeeperOutage(listZooKeeperServerStatuses(memberConfig, others)) === null };
+  return {
+    ...probe,
+    isNeeded: (others) => findZooKeeperOutage(listZooKeeperServerStatuses(memberConfig, others)) === null,
+  };
 }
 
 /** Creates the probes for consumer groups and transactions. */

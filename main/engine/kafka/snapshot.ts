@@ -42,7 +42,9 @@ import { findZooKeeperOutage, listZooKeeperServerStatuses, type ZooKeeperServerS
  * The current state of a server. A fenced broker is running and responding, but the controllers have taken it out of
  * service.
  */
-export type KafkaServerState = { readonly kind: "broker" | "controller" | "combined" | "fenced" } | UnresponsiveMemberState;
+export type KafkaServerState =
+  | { readonly kind: "broker" | "controller" | "combined" | "fenced" }
+  | UnresponsiveMemberState;
 
 export interface KafkaServer {
   readonly memberConfig: KafkaMemberConfig;
@@ -110,7 +112,9 @@ export function buildKafkaSnapshot(members: readonly ServerReadings[]): KafkaSna
   const quorum = findLatestQuorum(members);
   const zooKeeperOutage =
     quorum === null
-      ? findZooKeeperOutage(members.flatMap(({ memberConfig, readings }) => listZooKeeperServerStatuses(memberConfig, readings)))
+      ? findZooKeeperOutage(
+          members.flatMap(({ memberConfig, readings }) => listZooKeeperServerStatuses(memberConfig, readings)),
+        )
       : null;
   const reported =
     quorum === null
@@ -179,7 +183,9 @@ function selectCurrentLayout(
   if (upToDate.length === 0) return reported.sort((one, other) => one.behindMs - other.behindMs)[0] ?? null;
   const findFirstMatchingIndex = ({ layout }: (typeof upToDate)[number]): number =>
     upToDate.findIndex((one) => isSameLayout(one.layout, layout));
-  return findMostReportedValue(upToDate.map((says) => ({ says, text: String(findFirstMatchingIndex(says)), epoch: 0 })));
+  return findMostReportedValue(
+    upToDate.map((says) => ({ says, text: String(findFirstMatchingIndex(says)), epoch: 0 })),
+  );
 }
 
 /**

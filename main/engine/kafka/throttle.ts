@@ -31,7 +31,8 @@ function listBrokerThrottles({ layout, servers }: KafkaSnapshot): readonly Broke
 export function listThrottles(snapshot: KafkaSnapshot): readonly ReplicationThrottleSetting[] | Message {
   const brokerThrottles = listBrokerThrottles(snapshot);
   if ("code" in brokerThrottles) return brokerThrottles;
-  const key = ({ resourceType, resourceName, name }: ReplicationThrottleSetting): string => `${resourceType} ${resourceName} ${name}`;
+  const key = ({ resourceType, resourceName, name }: ReplicationThrottleSetting): string =>
+    `${resourceType} ${resourceName} ${name}`;
   const all = new Map(brokerThrottles.flatMap(({ throttles }) => throttles.map((one) => [key(one), one] as const)));
   return [...all].sort(([one], [other]) => one.localeCompare(other)).map(([, throttle]) => throttle);
 }
@@ -40,7 +41,10 @@ export function listThrottles(snapshot: KafkaSnapshot): readonly ReplicationThro
  * Checks that every broker reports the given replication throttle settings. Returns null if so, otherwise a message
  * that explains why not.
  */
-export function checkThrottlesSet(snapshot: KafkaSnapshot, wanted: readonly ReplicationThrottleSetting[]): Message | null {
+export function checkThrottlesSet(
+  snapshot: KafkaSnapshot,
+  wanted: readonly ReplicationThrottleSetting[],
+): Message | null {
   const brokerThrottles = listBrokerThrottles(snapshot);
   if ("code" in brokerThrottles) return brokerThrottles;
   const without = brokerThrottles.find(({ nodeId, throttles }) =>
@@ -57,7 +61,10 @@ export function checkThrottlesSet(snapshot: KafkaSnapshot, wanted: readonly Repl
  * Checks that no broker still reports the given replication throttle settings. Returns null if so, otherwise a message
  * that explains why not.
  */
-export function checkThrottlesRemoved(snapshot: KafkaSnapshot, unwanted: readonly ReplicationThrottleSetting[] | "any"): Message | null {
+export function checkThrottlesRemoved(
+  snapshot: KafkaSnapshot,
+  unwanted: readonly ReplicationThrottleSetting[] | "any",
+): Message | null {
   const brokerThrottles = listBrokerThrottles(snapshot);
   if ("code" in brokerThrottles) return brokerThrottles;
   const still = brokerThrottles.find(({ throttles }) =>

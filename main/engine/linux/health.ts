@@ -51,16 +51,18 @@ function createUsageRule(code: FindingCode, usedRatio: (system: FileSystem) => n
     code,
     level: "watch",
     find: detectPerHost((host) =>
-      (host.facts.kind === "value" ? host.facts.value.fileSystems : []).flatMap((system): readonly DetectedProblem[] => {
-        const ratio = usedRatio(system);
-        if (ratio < diskWatchRatio) return [];
-        const { mountedOn, availableBytes } = system;
-        const full = ratio >= diskCriticalRatio ? "critical" : ratio >= diskDegradedRatio ? "degraded" : "watch";
-        const level = isBootPartition(mountedOn) ? "watch" : full;
-        const facts = { node: host.node, mountedOn, ratio, availableBytes };
-        const subject = { kind: "object", object: mountedOn, member: host.node } as const;
-        return [{ subject, facts, evidence: [host.facts.evidence.id], level }];
-      }),
+      (host.facts.kind === "value" ? host.facts.value.fileSystems : []).flatMap(
+        (system): readonly DetectedProblem[] => {
+          const ratio = usedRatio(system);
+          if (ratio < diskWatchRatio) return [];
+          const { mountedOn, availableBytes } = system;
+          const full = ratio >= diskCriticalRatio ? "critical" : ratio >= diskDegradedRatio ? "degraded" : "watch";
+          const level = isBootPartition(mountedOn) ? "watch" : full;
+          const facts = { node: host.node, mountedOn, ratio, availableBytes };
+          const subject = { kind: "object", object: mountedOn, member: host.node } as const;
+          return [{ subject, facts, evidence: [host.facts.evidence.id], level }];
+        },
+      ),
     ),
   };
 }

@@ -68,7 +68,8 @@ function findTimelineBlocker(snapshot: PatroniSnapshot, target: PatroniMember): 
   const leader = findSoleLeader(snapshot);
   const expectedTimeline = leader === null ? null : getTimeline(leader);
   const timeline = getTimeline(target);
-  if (expectedTimeline === null || timeline === null) return createMessage("patroni/timeline-unknown", { member: target.member });
+  if (expectedTimeline === null || timeline === null)
+    return createMessage("patroni/timeline-unknown", { member: target.member });
   return timeline === expectedTimeline
     ? null
     : createMessage("patroni/other-timeline", { member: target.member, timeline, leaderTimeline: expectedTimeline });
@@ -101,7 +102,9 @@ export function listCloneSourceBlockers(snapshot: PatroniSnapshot, leader: strin
 
 function hasOtherSystemIdentifier(snapshot: PatroniSnapshot, { status }: PatroniMember): boolean {
   const leader = findSoleLeader(snapshot)?.status;
-  const [own, leaderSystemId] = [status, leader].map((one) => (one?.kind === "value" ? one.value.systemIdentifier : null));
+  const [own, leaderSystemId] = [status, leader].map((one) =>
+    one?.kind === "value" ? one.value.systemIdentifier : null,
+  );
   return own != null && leaderSystemId != null && own !== leaderSystemId;
 }
 
@@ -117,7 +120,10 @@ export function listUnverifiedCandidates(snapshot: PatroniSnapshot): readonly st
       !isKeptFromLeading &&
       (settings?.isSynchronous !== true || synchronousRoles.has(role)),
   );
-  return [...listMembersInUnknownState(members).map(({ member }) => member), ...unmonitoredMembers.map(({ name }) => name)];
+  return [
+    ...listMembersInUnknownState(members).map(({ member }) => member),
+    ...unmonitoredMembers.map(({ name }) => name),
+  ];
 }
 
 /** Members that Patroni would promote now if the leader were lost. */

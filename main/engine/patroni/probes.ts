@@ -4,7 +4,11 @@ import { ValueUnavailableError, ParseError, type ProbeQuery, type Probe } from "
 import { createActivityProbe, type ProcessActivityStats } from "../shared/process-activity";
 import { mapPathToHost } from "../shared/control/container";
 import { parseServiceControl } from "../shared/service-control";
-import { createSqlProbeFactory, createSharedPostgresProbes, type SharedPostgresProbes } from "../shared/postgresql-server/probes";
+import {
+  createSqlProbeFactory,
+  createSharedPostgresProbes,
+  type SharedPostgresProbes,
+} from "../shared/postgresql-server/probes";
 import { buildLivenessScript, parseLiveness, type Liveness } from "../shared/process-liveness";
 import {
   parseClusterResponse,
@@ -101,7 +105,8 @@ export function createPatroniProbes(memberConfig: PatroniMemberConfig): PatroniP
         script: settings.dataDirectory === "" ? "echo unasked" : buildFindPostmasterScript(settings.dataDirectory),
         ...asAccount,
       },
-      parse: settings.dataDirectory === "" ? createSkippedParser("patroni/data-directory-unknown") : parsePostmasterState,
+      parse:
+        settings.dataDirectory === "" ? createSkippedParser("patroni/data-directory-unknown") : parsePostmasterState,
     },
     liveness: {
       ask: { kind: "read", script: buildLivenessScript(process), ...asAccount },

@@ -40,7 +40,9 @@ export function parseSynchronousStandbyNames(setting: string): readonly string[]
  * PostgreSQL.
  */
 export function isListedAsSynchronous(setting: string, name: string): boolean {
-  return parseSynchronousStandbyNames(setting).some((listed) => listed === "*" || listed.toLowerCase() === name.toLowerCase());
+  return parseSynchronousStandbyNames(setting).some(
+    (listed) => listed === "*" || listed.toLowerCase() === name.toLowerCase(),
+  );
 }
 
 export function countSynchronousStandbys(replicas: readonly ConnectedReplica[]): number {

@@ -6,7 +6,11 @@ import { extractMetric, createMissingMetric } from "../shared/metric-values";
 import { compareMemberValues } from "../shared/member-agreement";
 import { getLagBytesMetric, getLagTimeMetric } from "./members";
 import type { ReplicationSlot } from "../shared/postgresql-server/probes";
-import { forecastDiskFull, estimateMsUntilSlotInvalidated, findPossibleDiskFullRisk } from "../shared/postgresql-server/slots";
+import {
+  forecastDiskFull,
+  estimateMsUntilSlotInvalidated,
+  findPossibleDiskFullRisk,
+} from "../shared/postgresql-server/slots";
 import type { ServerState } from "./probes";
 import {
   listPrimaries,
@@ -105,7 +109,10 @@ function buildSlotTable({ servers }: PostgresClusterSnapshot): DetailTableData {
 }
 
 /** Returns the time until the disk is full or the slot is invalidated, whichever comes first. */
-function estimateSlotTimeLeft(server: PostgresServerSnapshot, slot: ReplicationSlot): number | Message | ObservedMetric {
+function estimateSlotTimeLeft(
+  server: PostgresServerSnapshot,
+  slot: ReplicationSlot,
+): number | Message | ObservedMetric {
   const until = forecastDiskFull(server, slot)?.untilFullMs ?? estimateMsUntilSlotInvalidated(server, slot);
   if (until !== null) return until;
   const undetermined = findPossibleDiskFullRisk(server, slot);

@@ -8,7 +8,12 @@ import { isLoopback } from "../shared/loopback";
 import { serializeControl, type ProcessLaunchContext } from "../shared/service-control";
 import { getInitialTlsSettings, tryPlaintextThenTls } from "../shared/tls";
 import { parseConninfo, buildRedactedConninfoSql } from "./conninfo";
-import { findServers, isPostgresProcessName, type DiscoveredPostgresSocket, type PostgresHostScanResult } from "./find-servers";
+import {
+  findServers,
+  isPostgresProcessName,
+  type DiscoveredPostgresSocket,
+  type PostgresHostScanResult,
+} from "./find-servers";
 import { pgCtlControl, buildPostgresLogin, type PostgresqlMemberConfig } from "./settings";
 import { findHostPath } from "./tools";
 
@@ -113,7 +118,11 @@ function formatEnvironment(environment: Readonly<Record<string, string>>): strin
     .join(" ");
 }
 
-function listArchiveVariables({ withheld = [], required = [], environment = {} }: ProcessLaunchContext): readonly string[] {
+function listArchiveVariables({
+  withheld = [],
+  required = [],
+  environment = {},
+}: ProcessLaunchContext): readonly string[] {
   const names = [...withheld, ...required, ...Object.keys(environment)];
   return names.filter((name) => /^(WAL[GE]|PGBACKREST|BARMAN|AWS|AZURE|GOOGLE|GCS|OS)_/.test(name));
 }

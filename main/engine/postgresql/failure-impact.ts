@@ -5,7 +5,12 @@ import { getSynchronousRequirement } from "./commits";
 import { predictFailoverImpact } from "./readiness";
 import { findStandbySettingTooLow, rankStandbys } from "./recovery/candidates";
 import { findPausedReplayBlocker, mayBePrimary } from "./recovery/conditions";
-import { isStreamingFrom, findSolePrimary, type PostgresServerSnapshot, type PostgresClusterSnapshot } from "./snapshot";
+import {
+  isStreamingFrom,
+  findSolePrimary,
+  type PostgresServerSnapshot,
+  type PostgresClusterSnapshot,
+} from "./snapshot";
 import { listStandbysOfClonedPrimary } from "./system-identifiers";
 import { hasNoPrimary } from "./tolerance";
 
@@ -38,7 +43,11 @@ export function assessPostgresqlFailureImpact(
     heirs,
     mayMiss: snapshot.servers.some((one) => one !== primary && mayBePrimary(one)),
   };
-  const impacts = assessFailoverImpact("postgresql", succession, predictFailoverImpact(snapshot, primary, failedMembers));
+  const impacts = assessFailoverImpact(
+    "postgresql",
+    succession,
+    predictFailoverImpact(snapshot, primary, failedMembers),
+  );
   const isEachNeeded = areAllStandbysRequired(snapshot, standbys.length - survivors.length);
   if (isEachNeeded === false) return impacts;
   const primaryImpacts = impacts.filter(({ member }) => member === primary.member);
@@ -52,7 +61,10 @@ export function assessPostgresqlFailureImpact(
  * Predicts the impact of losing a standby while there is no primary, based on whether another standby could still be
  * promoted.
  */
-function assessLossWithoutPrimary({ member }: PostgresServerSnapshot, standbys: readonly PostgresServerSnapshot[]): FailureImpact {
+function assessLossWithoutPrimary(
+  { member }: PostgresServerSnapshot,
+  standbys: readonly PostgresServerSnapshot[],
+): FailureImpact {
   const nextCandidate = standbys.find((one) => one.member !== member);
   return nextCandidate === undefined
     ? { member, level: "critical", outcome: createMessage("postgresql/gone.nobody-left") }

@@ -12,7 +12,12 @@ import {
 import { anomalyThresholds } from "../shared/anomaly-thresholds";
 import { getCacheHitRatioMetric } from "../shared/postgresql-server/blocks";
 import type { SessionActivity, ServerState } from "./probes";
-import { findSolePrimary, explainMissingWalReceiver, type PostgresServerSnapshot, type PostgresClusterSnapshot } from "./snapshot";
+import {
+  findSolePrimary,
+  explainMissingWalReceiver,
+  type PostgresServerSnapshot,
+  type PostgresClusterSnapshot,
+} from "./snapshot";
 
 /** Builds one row per server, with the metrics for the members table. Aliases of a server come last. */
 export function listPostgresqlMembers(snapshot: PostgresClusterSnapshot): readonly EngineMember[] {
@@ -100,7 +105,11 @@ function listServerMetrics(server: PostgresServerSnapshot, snapshot: PostgresClu
       notableRise: anomalyThresholds.waiting,
       figure: getSessionActivityMetric(server, "count", (activity) => activity.commitWaitCount),
     },
-    { name: "postgresql/figure.hitRatio", charted: "ratio", figure: getCacheHitRatioMetric(server.state, server.blocks) },
+    {
+      name: "postgresql/figure.hitRatio",
+      charted: "ratio",
+      figure: getCacheHitRatioMetric(server.state, server.blocks),
+    },
     { name: "postgresql/figure.version", figure: of("text", (state) => formatVersion(state.versionNumber)) },
     { name: "postgresql/figure.startedAt", figure: of("instant", (state) => state.startedAt) },
   ];

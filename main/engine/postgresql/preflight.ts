@@ -1,7 +1,13 @@
 import { createMessage } from "../../../contract/i18n/message";
 import { mapReadingValue, type PreflightSupport } from "../shared/preflight";
 import type { ServerState } from "./probes";
-import { findSolePrimary, listStandbys, findUpstreamServer, type PostgresServerSnapshot, type PostgresClusterSnapshot } from "./snapshot";
+import {
+  findSolePrimary,
+  listStandbys,
+  findUpstreamServer,
+  type PostgresServerSnapshot,
+  type PostgresClusterSnapshot,
+} from "./snapshot";
 
 const rejoinActions = [
   "postgresql/rejoin-as-standby",
@@ -60,7 +66,11 @@ export const postgresqlPreflight: PreflightSupport<PostgresClusterSnapshot> = {
  * Simulates the standbys losing their connection to the primary. Standbys that were streaming are assumed to have
  * received all WAL, so that each can be promoted.
  */
-function disconnectStandbys<S extends PostgresClusterSnapshot>(snapshot: S, now: S, primary: PostgresServerSnapshot): S {
+function disconnectStandbys<S extends PostgresClusterSnapshot>(
+  snapshot: S,
+  now: S,
+  primary: PostgresServerSnapshot,
+): S {
   const positions = now.servers.flatMap(({ state }) =>
     state.kind === "value"
       ? [state.value.writeBytes ?? 0, state.value.receiveBytes ?? 0, state.value.replayBytes ?? 0]
@@ -95,6 +105,10 @@ function simulatePromotion<S extends PostgresClusterSnapshot>(snapshot: S, membe
   return { ...snapshot, servers };
 }
 
-function replaceServerState(server: PostgresServerSnapshot, kind: "primary" | "standby", state: ServerState): PostgresServerSnapshot {
+function replaceServerState(
+  server: PostgresServerSnapshot,
+  kind: "primary" | "standby",
+  state: ServerState,
+): PostgresServerSnapshot {
   return { ...server, memberState: { kind, state }, state: mapReadingValue(server.state, () => state) };
 }

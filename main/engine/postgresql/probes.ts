@@ -8,7 +8,11 @@ import {
   parseActivity,
   type ProcessActivityStats as ProcessActivity,
 } from "../shared/process-activity";
-import { createSqlProbeFactory, createSharedPostgresProbes, type SharedPostgresProbes } from "../shared/postgresql-server/probes";
+import {
+  createSqlProbeFactory,
+  createSharedPostgresProbes,
+  type SharedPostgresProbes,
+} from "../shared/postgresql-server/probes";
 import {
   healthIndicatorColumns,
   parseHealthIndicators,
@@ -26,7 +30,11 @@ import {
   externalTablespacesSql,
   unloggedDatabasesSql,
 } from "./recovery-probes";
-import { buildReadConfigSettingsScript, parseConfigFileSettings, type ConfigFileReplicationSettings } from "./stored-settings";
+import {
+  buildReadConfigSettingsScript,
+  parseConfigFileSettings,
+  type ConfigFileReplicationSettings,
+} from "./stored-settings";
 import { buildWalTimelineScript, parseWalTimeline } from "./wal-timeline";
 import { findHostDataDirectory, findHostPath, isInContainer } from "./tools";
 import { haManagersProbe } from "./other-managers";

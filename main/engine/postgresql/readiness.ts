@@ -40,13 +40,18 @@ export function predictFailoverImpact(
     ...(!isRisky && lossBytes !== null && { lossBytes }),
     notes: [
       describePotentialLoss("postgresql", [lossBytes]),
-      ...(isRisky ? [createMessage("postgresql/gone.risky"), ...assessUnmonitoredSlotRisk(simulated, primary).warnings] : []),
+      ...(isRisky
+        ? [createMessage("postgresql/gone.risky"), ...assessUnmonitoredSlotRisk(simulated, primary).warnings]
+        : []),
     ],
   };
 }
 
 /** Simulates a snapshot in which the given servers are stopped and their standbys no longer stream. */
-function simulateStoppedServers(snapshot: PostgresClusterSnapshot, stoppedMembers: ReadonlySet<string>): PostgresClusterSnapshot {
+function simulateStoppedServers(
+  snapshot: PostgresClusterSnapshot,
+  stoppedMembers: ReadonlySet<string>,
+): PostgresClusterSnapshot {
   const servers = snapshot.servers.map((server): PostgresServerSnapshot => {
     const { memberState, member } = server;
     if (stoppedMembers.has(member)) return { ...server, memberState: { kind: "stopped" } };

@@ -240,7 +240,9 @@ export function explainMissingWalReceiver({ activity }: ServerState): Message {
 
 export function listPrimaries({
   servers,
-}: PostgresClusterSnapshot): readonly (PostgresServerSnapshot & { memberState: PostgresqlMemberState & { kind: "primary" } })[] {
+}: PostgresClusterSnapshot): readonly (PostgresServerSnapshot & {
+  memberState: PostgresqlMemberState & { kind: "primary" };
+})[] {
   return servers.filter(
     (server): server is PostgresServerSnapshot & { memberState: PostgresqlMemberState & { kind: "primary" } } =>
       server.memberState.kind === "primary",
@@ -249,7 +251,9 @@ export function listPrimaries({
 
 export function listStandbys({
   servers,
-}: PostgresClusterSnapshot): readonly (PostgresServerSnapshot & { memberState: PostgresqlMemberState & { kind: "standby" } })[] {
+}: PostgresClusterSnapshot): readonly (PostgresServerSnapshot & {
+  memberState: PostgresqlMemberState & { kind: "standby" };
+})[] {
   return servers.filter(
     (server): server is PostgresServerSnapshot & { memberState: PostgresqlMemberState & { kind: "standby" } } =>
       server.memberState.kind === "standby",
@@ -310,7 +314,10 @@ export function detectUnmonitoredPrimary(snapshot: PostgresClusterSnapshot): Mes
   const downServers = servers.filter(
     ({ memberState }) => memberState.kind === "stopped" || memberState.kind === "hung",
   );
-  if (servers.some(({ memberState }) => memberState.kind === "primary") || downServers.some((one) => !hasStandbySignalFile(one)))
+  if (
+    servers.some(({ memberState }) => memberState.kind === "primary") ||
+    downServers.some((one) => !hasStandbySignalFile(one))
+  )
     return null;
   const streamingStandby = listStandbys(snapshot).find(
     ({ memberState: { state } }) =>
@@ -392,7 +399,10 @@ function findServerByAddress<P extends ServerAddresses>(
  * Returns the monitored server that a standby's connection string points at, or null if there is none. The standby
  * itself is excluded.
  */
-export function findUpstreamServer(state: ServerState, servers: readonly PostgresServerSnapshot[]): PostgresServerSnapshot | null {
+export function findUpstreamServer(
+  state: ServerState,
+  servers: readonly PostgresServerSnapshot[],
+): PostgresServerSnapshot | null {
   const others = servers.filter((server) => server.state.kind !== "value" || server.state.value !== state);
   const listed = listUpstreamAddresses(state).map((address) => findServerByAddress(others, address));
   // If the connection string lists several hosts, choose the one that is or was the primary, because libpq connects to
@@ -418,7 +428,10 @@ function listUpstreamAddresses(state: ServerState): readonly Address[] {
  * Returns the server that currently has the standby's upstream address. It can be the standby itself, or null if the
  * address is unknown.
  */
-export function findServerAtUpstreamAddress(state: ServerState, servers: readonly PostgresServerSnapshot[]): PostgresServerSnapshot | null {
+export function findServerAtUpstreamAddress(
+  state: ServerState,
+  servers: readonly PostgresServerSnapshot[],
+): PostgresServerSnapshot | null {
   return findServerByAddress(servers, getUpstreamAddress(state));
 }
 
@@ -453,7 +466,11 @@ export function getConfiguredSlot({ memberState, liveness }: PostgresServerSnaps
  * Returns true if a slot on a standby is left over from when that server was the primary: it is inactive and no other
  * standby is configured to use it. Synchronized failover slots (PostgreSQL 17 and newer) do not count.
  */
-export function isLeftoverSlot({ servers }: PostgresClusterSnapshot, standby: PostgresServerSnapshot, slot: ReplicationSlot): boolean {
+export function isLeftoverSlot(
+  { servers }: PostgresClusterSnapshot,
+  standby: PostgresServerSnapshot,
+  slot: ReplicationSlot,
+): boolean {
   if (slot.isActive || slot.isSynced || slot.walStatus === null || slot.walStatus === "lost") return false;
   return !servers.some(
     (other) =>

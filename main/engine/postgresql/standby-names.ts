@@ -20,11 +20,17 @@ export function getStandbyApplicationName(server: PostgresServerSnapshot): strin
  * without one gets a name from the new primary's `synchronous_standby_names`: the only unused entry, or else the name
  * that the new primary had as a standby.
  */
-export function chooseStandbyApplicationName(server: PostgresServerSnapshot, primary: PostgresServerSnapshot, servers: readonly PostgresServerSnapshot[]): string {
+export function chooseStandbyApplicationName(
+  server: PostgresServerSnapshot,
+  primary: PostgresServerSnapshot,
+  servers: readonly PostgresServerSnapshot[],
+): string {
   const own = findApplicationName(server);
   if (own !== null) return own;
   const setting = primary.state.kind === "value" ? primary.state.value.synchronousStandbyNames : "";
-  const listed = [server.member, getStandbyApplicationName(server)].find((name) => isListedAsSynchronous(setting, name));
+  const listed = [server.member, getStandbyApplicationName(server)].find((name) =>
+    isListedAsSynchronous(setting, name),
+  );
   if (listed !== undefined) return listed;
   // A standby that is not in `synchronous_standby_names` keeps its name, so it stays asynchronous.
   if (server.memberState.kind === "standby") return getStandbyApplicationName(server);

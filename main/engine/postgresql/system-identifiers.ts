@@ -30,7 +30,10 @@ export function findSystemIdMismatches({ servers }: PostgresClusterSnapshot): re
  * Refuses to promote a server, or to copy data from it, unless most servers share its system identifier. If the primary
  * was reinitialized, the standbys hold the only copy of the old data.
  */
-export function checkMajoritySystemId(snapshot: PostgresClusterSnapshot, server: PostgresServerSnapshot): readonly Message[] {
+export function checkMajoritySystemId(
+  snapshot: PostgresClusterSnapshot,
+  server: PostgresServerSnapshot,
+): readonly Message[] {
   const mismatchedServers = findSystemIdMismatches(snapshot);
   return mismatchedServers !== null && !mismatchedServers.includes(server)
     ? []

@@ -16,7 +16,10 @@ export const unmonitoredStandbyRule = createUnmonitoredMemberRule<PostgresCluste
  * Lists the standbys that are connected to `source` but are not monitored. Each monitored server is matched to at most
  * one connection, preferably by both address and name. The connections that remain are returned.
  */
-function listUnmonitoredStandbys(source: PostgresServerSnapshot, servers: readonly PostgresServerSnapshot[]): readonly ConnectedReplica[] {
+function listUnmonitoredStandbys(
+  source: PostgresServerSnapshot,
+  servers: readonly PostgresServerSnapshot[],
+): readonly ConnectedReplica[] {
   if (source.replication.kind !== "value") return [];
   // Ignore backups and WAL archivers, which report no replay position, and logical subscribers. Also remove duplicates,
   // because a reconnected standby is listed twice until wal_sender_timeout.
@@ -28,10 +31,12 @@ function listUnmonitoredStandbys(source: PostgresServerSnapshot, servers: readon
   const hasName = (server: PostgresServerSnapshot, { applicationName }: ConnectedReplica): boolean =>
     applicationName === server.member || applicationName === getStandbyApplicationName(server);
   const criteria = [
-    (server: PostgresServerSnapshot, replica: ConnectedReplica) => hasAddress(server, replica) && hasName(server, replica),
+    (server: PostgresServerSnapshot, replica: ConnectedReplica) =>
+      hasAddress(server, replica) && hasName(server, replica),
     hasAddress,
     // Fall back to matching by name, because NAT or a container bridge can hide the standby's real address.
-    (server: PostgresServerSnapshot, replica: ConnectedReplica) => mayStreamFrom(server, source, servers) && hasName(server, replica),
+    (server: PostgresServerSnapshot, replica: ConnectedReplica) =>
+      mayStreamFrom(server, source, servers) && hasName(server, replica),
     (server: PostgresServerSnapshot) => mayStreamFrom(server, source, servers),
   ];
   for (const matches of criteria)
@@ -52,7 +57,11 @@ function hasAddress({ addresses, sites }: PostgresServerSnapshot, { clientAddres
   );
 }
 
-function mayStreamFrom({ memberState }: PostgresServerSnapshot, source: PostgresServerSnapshot, servers: readonly PostgresServerSnapshot[]): boolean {
+function mayStreamFrom(
+  { memberState }: PostgresServerSnapshot,
+  source: PostgresServerSnapshot,
+  servers: readonly PostgresServerSnapshot[],
+): boolean {
   if (memberState.kind !== "standby") return memberState.kind !== "stopped" && memberState.kind !== "primary";
   return (findUpstreamServer(memberState.state, servers) ?? source) === source;
 }

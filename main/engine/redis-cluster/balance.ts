@@ -76,7 +76,12 @@ function getSlotCountMetric({ known: { ranges }, node }: Master): ObservedMetric
 function getDatasetSizeMetric({ node }: Master): ObservedMetric {
   return node === null
     ? unmonitoredMetric
-    : buildRedisInfoMetric(node, "bytes", createMessage("probe/not-told"), ({ memory }) => memory?.datasetBytes ?? null);
+    : buildRedisInfoMetric(
+        node,
+        "bytes",
+        createMessage("probe/not-told"),
+        ({ memory }) => memory?.datasetBytes ?? null,
+      );
 }
 
 function getCommandRateMetric({ node }: Master): ObservedMetric {

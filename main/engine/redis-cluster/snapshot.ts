@@ -12,7 +12,13 @@ import {
 } from "../shared/redis-server/server";
 import { defaultValidityFactor, type ClusterSettings, type ClusterState, type RedisClusterProbes } from "./probes";
 import type { RedisClusterMemberConfig, redisClusterSettings } from "./settings";
-import { allHashSlotRanges, formatSlotRanges, subtractSlotRanges, type ClusterNodesEntry, type SlotRange } from "./topology";
+import {
+  allHashSlotRanges,
+  formatSlotRanges,
+  subtractSlotRanges,
+  type ClusterNodesEntry,
+  type SlotRange,
+} from "./topology";
 import { migrateLegacyStartCommand } from "../shared/redis-server/settings";
 
 export interface ClusterNode extends RedisServer {
@@ -183,7 +189,8 @@ export function listSlotOwningMasters({
   nodes,
 }: ClusterSnapshot): readonly (ClusterNode & { readonly own: ClusterNodesEntry })[] {
   return nodes.filter(
-    (node): node is ClusterNode & { own: ClusterNodesEntry } => node.own?.role === "master" && node.own.ranges.length > 0,
+    (node): node is ClusterNode & { own: ClusterNodesEntry } =>
+      node.own?.role === "master" && node.own.ranges.length > 0,
   );
 }
 

@@ -37,7 +37,9 @@ export function rankFailoverCandidates(snapshot: ReplicationSnapshot): readonly 
     .filter((replica) => findPromotionBlocker(replica) === null)
     .toSorted(
       (one, other) =>
-        isStale(one) - isStale(other) || getReplicaOffsetBytes(other) - getReplicaOffsetBytes(one) || getPriority(one) - getPriority(other),
+        isStale(one) - isStale(other) ||
+        getReplicaOffsetBytes(other) - getReplicaOffsetBytes(one) ||
+        getPriority(one) - getPriority(other),
     );
 }
 

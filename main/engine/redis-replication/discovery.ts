@@ -48,7 +48,9 @@ async function inspectServer(
     if ((await findSentinelManagedServer(ask, { place: found, info })) !== null) return emptyDiscovery;
     const resolved = await resolveMaster(ask, found, replication);
     const configured = replication.role === "replica" ? [getMasterAddress(replication)] : [];
-    const masters = (resolved === null ? configured : [resolved]).filter(({ port }) => port !== fencingMasterAddress.port);
+    const masters = (resolved === null ? configured : [resolved]).filter(
+      ({ port }) => port !== fencingMasterAddress.port,
+    );
     const related = [...masters, ...replication.replicas];
     const announced = await findAnnouncedAddress(ask, found, related);
     const own = [announced, ...[ask.address, access.node, "127.0.0.1"].map((host) => ({ host, port: found.port }))];

@@ -114,7 +114,8 @@ const noCandidateRule: Rule = {
     // or disconnected.
     const areAllExcluded =
       replicas.length === snapshot.servers.length - 1 && replicas.every((one) => getReplicaState(one)?.priority === 0);
-    if (master === null || replicas.length === 0 || !areAllExcluded || listSwitchoverCandidates(snapshot).length > 0) return [];
+    if (master === null || replicas.length === 0 || !areAllExcluded || listSwitchoverCandidates(snapshot).length > 0)
+      return [];
     const evidence = replicas.map(({ info }) => info.evidence.id);
     return [{ subject: { kind: "cluster" }, facts: { master: master.member }, evidence }];
   },
@@ -167,7 +168,9 @@ export const replicationHealthRules: readonly Rule[] = [
     code: "redis-replication/ReplicaLinkDown",
     level: "degraded",
     find: checkEachServer((server, snapshot) =>
-      isFenced(server) ? null : detectReplicationLinkDown("redis-replication", server, getReplicationSourceName(snapshot, server)),
+      isFenced(server)
+        ? null
+        : detectReplicationLinkDown("redis-replication", server, getReplicationSourceName(snapshot, server)),
     ),
   },
   {

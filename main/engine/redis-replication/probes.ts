@@ -2,7 +2,11 @@ import { parseRedisMap, type SlowLogEntry } from "../../probe/parse/redis-lists"
 import { parseStringReply } from "../../probe/parse/redis-reply";
 import type { Probe, Reading } from "../../probe/probe";
 import { parseAddress } from "../shared/redis-server/address";
-import { buildRedisConfigScanCommand, parseRedisConfigScan, type RedisConfigFile } from "../shared/redis-server/config-file";
+import {
+  buildRedisConfigScanCommand,
+  parseRedisConfigScan,
+  type RedisConfigFile,
+} from "../shared/redis-server/config-file";
 import { countSentinelsCommand, parseSentinelCount } from "../shared/redis-server/sentinel-presence";
 import {
   createRedisCommandProbe,
@@ -69,7 +73,10 @@ function buildConfigProbes({ settings }: ReplicationMemberConfig): Pick<Replicat
   const readAs = (runAs: string): Probe<RedisConfigFile> => ({
     ask: {
       kind: "run",
-      command: { argv: buildRedisConfigScanCommand(configFile, dataDirectory, [readOnlySetting, "slave-read-only"]), runAs },
+      command: {
+        argv: buildRedisConfigScanCommand(configFile, dataDirectory, [readOnlySetting, "slave-read-only"]),
+        runAs,
+      },
     },
     parse: parseRedisConfigScan,
     asked: "for-recoveries",
@@ -80,7 +87,10 @@ function buildConfigProbes({ settings }: ReplicationMemberConfig): Pick<Replicat
     return { config: readAs("root") };
   return {
     config: readAs(account),
-    rootConfig: { ...readAs("root"), isNeeded: ({ config }) => !isWritable(config as Reading<RedisConfigFile>, configFile) },
+    rootConfig: {
+      ...readAs("root"),
+      isNeeded: ({ config }) => !isWritable(config as Reading<RedisConfigFile>, configFile),
+    },
   };
 }
 

@@ -169,7 +169,10 @@ export function getReplicationSourceName(snapshot: ReplicationSnapshot, replica:
   );
 }
 
-export function listDirectReplicas(snapshot: ReplicationSnapshot, source: ReplicationServer): readonly ReplicationServer[] {
+export function listDirectReplicas(
+  snapshot: ReplicationSnapshot,
+  source: ReplicationServer,
+): readonly ReplicationServer[] {
   return snapshot.servers.filter((server) => findReplicationSource(snapshot, server) === source);
 }
 

@@ -211,7 +211,10 @@ export function getReplicationSource(server: RedisDataServer): string | null {
  * Returns whether any sentinel lists this server as a replica, or null if no sentinel could be queried. Sentinels learn
  * of replicas only from the master's INFO, so they never list a chained replica.
  */
-export function isKnownToSentinels({ sentinels, places }: SentinelSnapshot, { member }: RedisDataServer): boolean | null {
+export function isKnownToSentinels(
+  { sentinels, places }: SentinelSnapshot,
+  { member }: RedisDataServer,
+): boolean | null {
   const told = sentinels.flatMap(({ replicas }) => (replicas.kind === "value" ? [replicas.value] : []));
   return told.length === 0 ? null : told.flat().some(({ address }) => places.get(address) === member);
 }

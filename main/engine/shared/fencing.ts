@@ -144,6 +144,9 @@ function buildTerminateSteps(
  * Builds the command that kills a hung process directly. A process in a container is killed as root, because its user
  * may map to a different account on the host.
  */
-function buildKillEffect({ control, account }: MemberWithProcess["memberConfig"]["settings"], pid: number): RecoveryStepCommand {
+function buildKillEffect(
+  { control, account }: MemberWithProcess["memberConfig"]["settings"],
+  pid: number,
+): RecoveryStepCommand {
   return createKillEffect(null, findContainer(parseServiceControl(control)) === null ? account : "root", pid);
 }

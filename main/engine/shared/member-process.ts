@@ -52,7 +52,11 @@ export function classifyUnresponsiveMember(
     return isErrorFromOpenPort(reason) ? { kind: "refusing", reason } : { kind: "stopped" };
   if (!isTimeoutMessage(reason) && !liveness.value.isStopped) return { kind: "refusing", reason };
   const { pid } = liveness.value;
-  const toUnresponsive = (contradicts: Message): UnresponsiveMemberState => ({ kind: "silent", pid, reason: contradicts });
+  const toUnresponsive = (contradicts: Message): UnresponsiveMemberState => ({
+    kind: "silent",
+    pid,
+    reason: contradicts,
+  });
   if (receivers.length > 0)
     return toUnresponsive(createMessage(`${engine}/silent.feeds`, { member, pid, receivers: receivers.join(", ") }));
   const seen = compareActivity(activityBefore, activity);
@@ -142,7 +146,10 @@ export function createProcessChecks<S>(
  * Returns one condition per member stating its current role, so that a plan is refused if a role changes before it
  * runs.
  */
-export function listCurrentRoleConditions(engine: ServerEngineId, members: readonly MemberWithProcess[]): readonly Condition[] {
+export function listCurrentRoleConditions(
+  engine: ServerEngineId,
+  members: readonly MemberWithProcess[],
+): readonly Condition[] {
   return members.map(({ member, memberState }) =>
     createMessage(`${engine}/holds.standing`, { member, standing: `${engine}/role.${memberState.kind}` }),
   );

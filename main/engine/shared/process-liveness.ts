@@ -108,9 +108,9 @@ function parseInitStartTicks(lines: readonly string[]): number | null {
  * Computes a process's age from the uptime and its start time. In a container, uptime may count from the container's
  * start, so the start time of PID 1 is used as an offset.
  */
-function computeAgeMs(parseUptimeTicks: number, started: number, first: number | null): number | null {
-  if (parseUptimeTicks >= started) return (parseUptimeTicks - started) * 10;
-  const age = first === null ? -1 : parseUptimeTicks - (started - first);
+function computeAgeMs(uptimeTicks: number, started: number, first: number | null): number | null {
+  if (uptimeTicks >= started) return (uptimeTicks - started) * 10;
+  const age = first === null ? -1 : uptimeTicks - (started - first);
   return age < 0 ? null : age * 10;
 }
 

@@ -72,7 +72,9 @@ function parsePlain(text: string): object {
  * commands or cluster manager on top of it.
  */
 export function getUnderlyingProcessControl(control: ServiceControl | null): DirectProcessControl | null {
-  return control?.kind === "commands" || control?.kind === "managed" ? getUnderlyingProcessControl(control.found) : control;
+  return control?.kind === "commands" || control?.kind === "managed"
+    ? getUnderlyingProcessControl(control.found)
+    : control;
 }
 
 /** The settings for the operator's own commands, added to every engine that has a `control` setting. */

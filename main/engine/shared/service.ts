@@ -1,6 +1,10 @@
 import type { Command } from "../../ssh/access";
 import type { ServiceControlAction, RecoveryStepCommand } from "../api/recovery";
-import { buildContainerFenceCommand, buildContainerStartCommand, buildContainerStopCommand } from "./control/container-commands";
+import {
+  buildContainerFenceCommand,
+  buildContainerStartCommand,
+  buildContainerStopCommand,
+} from "./control/container-commands";
 import { buildLaunchCommand, buildTerminateCommand } from "./control/launch-commands";
 import { isGeneralPurposeUnit, buildSystemctlCommand, buildUnitScript } from "./control/systemd";
 import { serializeControl, type ServiceControl } from "./service-control";
@@ -31,7 +35,11 @@ export function createStopEffect(control: ServiceControl, account: string, pid: 
  * Creates the command that stops a replaced server and keeps it from restarting. Pass `hungPid` if its process is hung.
  * `createStartEffect` reverses this.
  */
-export function createFenceEffect(control: ServiceControl, account: string, hungPid: number | null = null): RecoveryStepCommand {
+export function createFenceEffect(
+  control: ServiceControl,
+  account: string,
+  hungPid: number | null = null,
+): RecoveryStepCommand {
   return createControlEffect(buildFenceCommand(control, account, hungPid), "fence", control, account, hungPid ?? 0);
 }
 
@@ -170,5 +178,8 @@ export function chooseOperatorCommandAccount({ runAs, found }: OperatorCommands,
 function buildOperatorCommand(control: OperatorCommands, line: string, account: string): Command {
   const [program = "", ...words] = line.split(/ +/);
   const isSimple = /^[\w@%+:,./= -]+$/.test(line) && !program.includes("=");
-  return { argv: isSimple ? [program, ...words] : ["/bin/sh", "-c", line], runAs: chooseOperatorCommandAccount(control, account) };
+  return {
+    argv: isSimple ? [program, ...words] : ["/bin/sh", "-c", line],
+    runAs: chooseOperatorCommandAccount(control, account),
+  };
 }

@@ -2,7 +2,12 @@ import type { Balance } from "../../../contract/model/balance";
 import { createMessage } from "../../../contract/i18n/message";
 import { createKnownMetric, createMissingMetric } from "../shared/metric-values";
 import { computeBalance } from "../shared/shares";
-import { findActiveResourceManager, getActiveResourceManagerStatus, findNodeManagerMember, type YarnSnapshot } from "./snapshot";
+import {
+  findActiveResourceManager,
+  getActiveResourceManagerStatus,
+  findNodeManagerMember,
+  type YarnSnapshot,
+} from "./snapshot";
 
 /**
  * Reports the memory utilization of each running NodeManager. It is never flagged as unbalanced, because YARN does not

@@ -26,7 +26,13 @@ import { serializeControl } from "../shared/service-control";
 import { getInitialTlsSettings } from "../shared/tls";
 import { parseNodeManagerHostName } from "./node-manager";
 import { parseResourceManagerStatus } from "./resource-manager";
-import { yarnDaemonMainClasses, buildYarnHttpLogin, yarnSettings, type YarnDaemonKind, type YarnMemberConfig } from "./settings";
+import {
+  yarnDaemonMainClasses,
+  buildYarnHttpLogin,
+  yarnSettings,
+  type YarnDaemonKind,
+  type YarnMemberConfig,
+} from "./settings";
 
 /** A ResourceManager listed in the configuration. Its ID is empty if the cluster has only one ResourceManager. */
 interface ConfiguredResourceManager {
@@ -71,7 +77,9 @@ export const yarnDiscovery: EngineDiscovery = {
   processNames: ["java", "jsvc"],
   look: async (access, discoveryContext) => {
     const daemons = await findHadoopDaemons("yarn", access, discoveryContext, Object.values(yarnDaemonMainClasses));
-    return mergeDiscoveryResults(await Promise.all(daemons.map((daemon) => discoverDaemon(access, discoveryContext, daemon))));
+    return mergeDiscoveryResults(
+      await Promise.all(daemons.map((daemon) => discoverDaemon(access, discoveryContext, daemon))),
+    );
   },
 };
 
@@ -82,7 +90,9 @@ async function discoverDaemon(
 ): Promise<HostDiscoveryResult> {
   const { configuration, process } = daemon;
   const { setting } = configuration;
-  const kind: YarnDaemonKind = process.argv.includes(yarnDaemonMainClasses.resourcemanager) ? "resourcemanager" : "nodemanager";
+  const kind: YarnDaemonKind = process.argv.includes(yarnDaemonMainClasses.resourcemanager)
+    ? "resourcemanager"
+    : "nodemanager";
   const layout = parseYarnLayout(configuration);
   if (daemon.configurationDirectory === "")
     return {
@@ -148,7 +158,9 @@ async function queryPeers(discoveryContext: DiscoveryContext, memberConfig: Yarn
   const login = buildYarnHttpLogin(memberConfig);
   try {
     if (memberConfig.settings.kind === "nodemanager") {
-      const host = parseNodeManagerHostName(await discoveryContext.call({ kind: "http", login, method: "GET", path: "/ws/v1/node/info" }));
+      const host = parseNodeManagerHostName(
+        await discoveryContext.call({ kind: "http", login, method: "GET", path: "/ws/v1/node/info" }),
+      );
       return {
         name: formatAddress({
           host,

@@ -1,7 +1,11 @@
 import type { FindingCode, FindingSubject } from "../../../contract/model/health";
 import { createMessage } from "../../../contract/i18n/message";
 import type { DetectedProblem, HealthRule } from "../api/rules";
-import { createHadoopDaemonHealthRules, createIncompleteStatusRule, createUnmonitoredDaemonRule } from "../shared/hadoop/health";
+import {
+  createHadoopDaemonHealthRules,
+  createIncompleteStatusRule,
+  createUnmonitoredDaemonRule,
+} from "../shared/hadoop/health";
 import { addSingleMasterMessageParam } from "../shared/hadoop/single-master";
 import { isLoopback } from "../shared/loopback";
 import { listMembersInUnknownState } from "../shared/member-process";
@@ -227,7 +231,10 @@ const rules: readonly Rule[] = [
   createUnmonitoredDaemonRule(
     "yarn",
     (snapshot) =>
-      listUnmonitoredResourceManagers(snapshot).map((name) => ({ service: yarnDaemonDisplayNames.resourcemanager, name })),
+      listUnmonitoredResourceManagers(snapshot).map((name) => ({
+        service: yarnDaemonDisplayNames.resourcemanager,
+        name,
+      })),
     ({ daemons }) => daemons,
   ),
   createIncompleteStatusRule(

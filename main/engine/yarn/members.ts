@@ -67,7 +67,10 @@ function buildResourceManagerMetrics({ answer, info, memberState }: ResourceMana
       name: "yarn/figure.startedAt",
       figure: extractMetric(info, "instant", ({ startedAt }) => getValueOrNotReportedMessage(startedAt)),
     },
-    { name: "yarn/figure.version", figure: extractMetric(info, "text", ({ version }) => getValueOrNotReportedMessage(version)) },
+    {
+      name: "yarn/figure.version",
+      figure: extractMetric(info, "text", ({ version }) => getValueOrNotReportedMessage(version)),
+    },
   ];
 }
 

@@ -188,7 +188,8 @@ const readPositive = (value: number): number | null => (value > 0 ? value : null
 
 /** Parses the list of running applications, which has the same format as that of the pending ones. */
 export function parseRunningApplications(text: string): readonly RunningApplication[] {
-  const applications = parseYarnRestResponse("the running applications", text).objectOrNull("apps")?.objects("app") ?? [];
+  const applications =
+    parseYarnRestResponse("the running applications", text).objectOrNull("apps")?.objects("app") ?? [];
   return applications.map((one) => ({
     id: one.text("id"),
     name: one.textOrNull("name") ?? "",
@@ -223,7 +224,8 @@ export interface PendingApplication {
  * ```
  */
 export function parsePendingApplications(text: string): readonly PendingApplication[] {
-  const applications = parseYarnRestResponse("the applications that wait", text).objectOrNull("apps")?.objects("app") ?? [];
+  const applications =
+    parseYarnRestResponse("the applications that wait", text).objectOrNull("apps")?.objects("app") ?? [];
   return applications.map((one) => ({
     id: one.text("id"),
     name: one.textOrNull("name") ?? "",
@@ -243,6 +245,8 @@ export function parsePendingApplications(text: string): readonly PendingApplicat
  * `memorySeconds`. If neither is reported, an application older than five minutes is assumed to have run.
  */
 function mayHaveRun(application: JsonFieldReader): boolean {
-  const used = readOptionalField(() => application.number(application.has("launchTime") ? "launchTime" : "memorySeconds"));
+  const used = readOptionalField(() =>
+    application.number(application.has("launchTime") ? "launchTime" : "memorySeconds"),
+  );
   return used === null ? application.count("elapsedTime") > 5 * 60_000 : used !== 0;
 }

@@ -66,5 +66,9 @@ export function buildYarnHttpLogin(memberConfig: YarnMemberConfig): HttpLogin {
 
 export function buildYarnRpcLogin(memberConfig: YarnMemberConfig): HadoopLogin {
   const { host, port, account } = memberConfig.settings;
-  return { service: yarnDaemonDisplayNames[getDaemonKind(memberConfig)], target: { kind: "tcp", host, port }, user: account };
+  return {
+    service: yarnDaemonDisplayNames[getDaemonKind(memberConfig)],
+    target: { kind: "tcp", host, port },
+    user: account,
+  };
 }

@@ -2,7 +2,12 @@ import { createMessage } from "../../../contract/i18n/message";
 import type { FaultTolerance } from "../../../contract/model/tolerance";
 import { listMembersInUnknownState } from "../shared/member-process";
 import type { ResourceManagerStatus } from "./resource-manager";
-import { findActiveResourceManager, getActiveResourceManagerStatus, listFailoverCandidates, type YarnSnapshot } from "./snapshot";
+import {
+  findActiveResourceManager,
+  getActiveResourceManagerStatus,
+  listFailoverCandidates,
+  type YarnSnapshot,
+} from "./snapshot";
 
 /** Computes how many more daemons can fail before scheduling stops or the running containers no longer fit. */
 export function assessYarnFaultTolerance(snapshot: YarnSnapshot): readonly FaultTolerance[] {

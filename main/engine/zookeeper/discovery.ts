@@ -90,7 +90,9 @@ function parseZookeeperConfig(text: string): ZookeeperConfig {
 export const zookeeperDiscovery: EngineDiscovery = {
   processNames: ["java"],
   look: async (access, discoveryContext) => {
-    const processes = (await discoveryContext.processes()).filter(({ argv }) => argv.some((word) => mainClassPattern.test(word)));
+    const processes = (await discoveryContext.processes()).filter(({ argv }) =>
+      argv.some((word) => mainClassPattern.test(word)),
+    );
     const discovered = await Promise.all(processes.map((process) => discoverServer(access, discoveryContext, process)));
     return mergeDiscoveryResults(discovered);
   },
@@ -121,7 +123,8 @@ async function discoverServer(
     // A server that is not serving is still added to the cluster, and the error is shown with it.
     problems.push(discoveryContext.describeReason(error));
   }
-  const servers = configured.servers.length > 0 ? configured.servers : await queryServerList(discoveryContext, memberConfig);
+  const servers =
+    configured.servers.length > 0 ? configured.servers : await queryServerList(discoveryContext, memberConfig);
   const own = servers.find(({ id }) => id === settings.serverId);
   // Builds one key per `server.N` line. Discovery groups servers that share any key into one cluster, even if their
   // server lists have diverged. Lines with 0.0.0.0, common in containers, are skipped because they do not identify an

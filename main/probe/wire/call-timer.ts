@@ -4,7 +4,11 @@ import type { ServicePasswordProvider } from "./service-login";
  * Starts the timeout of a service call and returns a function that gives the remaining milliseconds. If the call waits
  * for a password, the timeout restarts after that wait.
  */
-export function startDeadlineCountdown(deadlineMs: number, passwords: ServicePasswordProvider, node: string): () => number {
+export function startDeadlineCountdown(
+  deadlineMs: number,
+  passwords: ServicePasswordProvider,
+  node: string,
+): () => number {
   const startedAt = performance.now();
   return () => deadlineMs - (performance.now() - Math.max(startedAt, passwords.lastWaitEndedAt?.(node) ?? 0));
 }

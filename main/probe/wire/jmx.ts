@@ -2,7 +2,12 @@ import type { Duplex } from "node:stream";
 import type { NodeAccess } from "../../ssh/access";
 import type { JmxCall } from "../probe";
 import { withDeadline } from "./deadline";
-import { encodeJavaString, javaTypeCodes, type JavaSerializationReader, type DeserializedJavaValue } from "./java-objects";
+import {
+  encodeJavaString,
+  javaTypeCodes,
+  type JavaSerializationReader,
+  type DeserializedJavaValue,
+} from "./java-objects";
 import {
   rmiRegistryLookupMethodId,
   computeRmiMethodId,
@@ -22,7 +27,9 @@ const [objectNameType, subjectType] = ["Ljavax/management/ObjectName;", "Ljavax/
  */
 const methods = {
   newClient: computeRmiMethodId("newClient(Ljava/lang/Object;)Ljavax/management/remote/rmi/RMIConnection;"),
-  queryNames: computeRmiMethodId(`queryNames(${objectNameType}Ljava/rmi/MarshalledObject;${subjectType})Ljava/util/Set;`),
+  queryNames: computeRmiMethodId(
+    `queryNames(${objectNameType}Ljava/rmi/MarshalledObject;${subjectType})Ljava/util/Set;`,
+  ),
   getAttribute: computeRmiMethodId(`getAttribute(${objectNameType}Ljava/lang/String;${subjectType})Ljava/lang/Object;`),
   close: computeRmiMethodId("close()V"),
 };

@@ -17,7 +17,12 @@ import {
  */
 export interface RmiConnection {
   /** Calls a remote method. Rejects with `RmiRefusedError` if the method throws, and with WireError for any other failure. */
-  call<T>(objectId: Buffer, method: Buffer, given: readonly Buffer[], read: (answer: JavaSerializationReader) => T): Promise<T>;
+  call<T>(
+    objectId: Buffer,
+    method: Buffer,
+    given: readonly Buffer[],
+    read: (answer: JavaSerializationReader) => T,
+  ): Promise<T>;
   /**
    * Sends an RMI DgcAck for each response received so far. The JVM may then garbage-collect the remote objects that it
    * returned, so call this only after using them.

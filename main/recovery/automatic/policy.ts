@@ -114,7 +114,9 @@ export function findAutoRecoveryBlocker(
   // Determine the failure time used to judge whether the last replica lag measurement is recent enough. An unreachable
   // leader may still be accepting writes, so for a power-off this time keeps advancing.
   const failedAt =
-    kind === "power-off" ? Math.max(finding.firstSeenAt, nowMs - autoRecoveryDelayBoundsSeconds.most * 1000) : finding.firstSeenAt;
+    kind === "power-off"
+      ? Math.max(finding.firstSeenAt, nowMs - autoRecoveryDelayBoundsSeconds.most * 1000)
+      : finding.firstSeenAt;
   const unready =
     kind === "fail-over" || kind === "power-off" ? checkFailoverReadiness(ready, failedAt, assessment) : null;
   if (unready !== null) return unready;

@@ -103,7 +103,8 @@ function mayBecomeReady(step: PlanStep, observation: ClusterObservation, isRollb
   const isLacking = observation.missing(step.preconditions) !== null;
   const isAwaited = observation.missing(step.awaited) !== null;
   return (
-    observation.missing(step.postconditions) !== null && (isRollbackStep ? isLacking || isAwaited : isAwaited && !isLacking)
+    observation.missing(step.postconditions) !== null &&
+    (isRollbackStep ? isLacking || isAwaited : isAwaited && !isLacking)
   );
 }
 

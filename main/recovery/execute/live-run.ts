@@ -20,7 +20,7 @@ export interface LiveRun {
    * Saves a change to the run in the journal, then notifies listeners. Throws RecoveryError if the write fails; no
    * further command may be sent after that.
    */
-  readonly record: (updateStep: Partial<RunRecord>) => void;
+  readonly record: (change: Partial<RunRecord>) => void;
   /** Sends the run's current state to listeners, such as the UI, without writing it to the journal. */
   readonly tell: (run: RunRecord) => void;
   readonly isStopAsked: () => boolean;
@@ -136,8 +136,8 @@ export function updateStep(live: LiveRun, index: number, step: Partial<RunStep>)
   live.record(patchStep(live.run(), index, step));
 }
 
-export function patchStep(run: RunRecord, index: number, updateStep: Partial<RunStep>): Pick<RunRecord, "steps"> {
-  return { steps: run.steps.map((step, at) => (at === index ? { ...step, ...updateStep } : step)) };
+export function patchStep(run: RunRecord, index: number, change: Partial<RunStep>): Pick<RunRecord, "steps"> {
+  return { steps: run.steps.map((step, at) => (at === index ? { ...step, ...change } : step)) };
 }
 
 export function getRunStep(run: RunRecord, index: number): RunStep {

@@ -92,7 +92,8 @@ export function listStepsToUndo(
   return run.steps
     .flatMap((one, index) => {
       const { undo } = one.step;
-      if (index <= past || one.undoes !== null || !wasStepSent(one) || undo.kind !== "by" || undone.has(index)) return [];
+      if (index <= past || one.undoes !== null || !wasStepSent(one) || undo.kind !== "by" || undone.has(index))
+        return [];
       // Do not undo a step whose result was already in place before it ran. The exception is an undo without
       // postconditions, which always runs because the earlier state is unknown.
       return one.wasSo && undo.postconditions.length > 0 ? [] : [{ index, undo }];
@@ -141,7 +142,9 @@ export function mustServerStayDown(run: RunRecord): boolean {
  * restart of an earlier server or a custom command.
  */
 export function getStateAfterRollback(run: RunRecord): "undone" | "failed" {
-  const stays = run.steps.some((one) => isConfirmedIrreversible(one) || (isCustomCommand(one.step) && wasStepSent(one)));
+  const stays = run.steps.some(
+    (one) => isConfirmedIrreversible(one) || (isCustomCommand(one.step) && wasStepSent(one)),
+  );
   return stays ? "failed" : "undone";
 }
 
@@ -172,7 +175,8 @@ export function findInterruptedStep(run: RunRecord): number | null {
   const isStopRequested = run.acts.slice(approvedAt + 1).some(({ kind }) => kind === "stop-asked");
   // A run that failed because a server was slow to stop is rolled back. A server that failed to start is left to an
   // operator.
-  const isMidway = run.state === "stopped" || (run.state === "failed" && run.steps.findLast(wasStepSent)?.step.takesBack);
+  const isMidway =
+    run.state === "stopped" || (run.state === "failed" && run.steps.findLast(wasStepSent)?.step.takesBack);
   const isLeft = isMidway === true && run.acknowledgement === null && !isStopRequested;
   return isLeft && listRollbackSteps(run, at).length > 0 ? at : null;
 }

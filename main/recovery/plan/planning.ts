@@ -13,7 +13,14 @@ import type {
 } from "../../../contract/model/recovery";
 import { createMessage, type Message } from "../../../contract/i18n/message";
 import { getRollingProgress } from "../../../contract/logic/rolling-progress";
-import type { Condition, Operation, RecoveryStepCommand, PlannedSteps, RecoveryAction, Step } from "../../engine/api/recovery";
+import type {
+  Condition,
+  Operation,
+  RecoveryStepCommand,
+  PlannedSteps,
+  RecoveryAction,
+  Step,
+} from "../../engine/api/recovery";
 import { observeCluster, createObservation, takeFreshSnapshot, type ObservationDeps } from "../execute/observe";
 import type { StepPerformer } from "../ports";
 import {
@@ -201,7 +208,10 @@ export async function draftUndoPlan(
   const unmetPrecondition = observation.missing([...first.preconditions, ...first.awaited]);
   // If the undo's full preconditions cannot be confirmed, fall back to the smaller set used for automatic rollback. The
   // operator must then confirm that the undo is safe.
-  const needed = [...(unmetPrecondition === null ? first.preconditions : getRollbackPreconditions(first)), ...first.awaited];
+  const needed = [
+    ...(unmetPrecondition === null ? first.preconditions : getRollbackPreconditions(first)),
+    ...first.awaited,
+  ];
   const unsafe = observation.missing(needed);
   if (unsafe !== null) return { objections: [unmetPrecondition ?? unsafe] };
   const reason = createMessage("recovery/undo-of-undo");

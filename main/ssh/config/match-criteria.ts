@@ -92,6 +92,7 @@ function matchesHost(patterns: readonly string[], name: string): boolean {
 }
 
 export function matchesPatternList(patterns: readonly string[], text: string): boolean {
-  if (patterns.some((pattern) => pattern.startsWith("!") && matchesWildcardPattern(pattern.slice(1), text))) return false;
+  if (patterns.some((pattern) => pattern.startsWith("!") && matchesWildcardPattern(pattern.slice(1), text)))
+    return false;
   return patterns.some((pattern) => !pattern.startsWith("!") && matchesWildcardPattern(pattern, text));
 }

@@ -272,7 +272,8 @@ function collectSettings(config: SshConfig, login: Login): CollectedSettings {
       // A block's condition is evaluated once, at its start. Settings inside the block do not affect it.
       const candidate = { original: login.host, hostName, user, localUser: config.desktop.user, isFinal };
       const matchResult = evaluateBlockCondition(condition, candidate);
-      if (typeof matchResult === "string") undecided ??= { kind: "setting", keyword: matchResult, ...at, hasOtherAuthMethods: false };
+      if (typeof matchResult === "string")
+        undecided ??= { kind: "setting", keyword: matchResult, ...at, hasOtherAuthMethods: false };
       if (matchResult !== true) continue;
       for (const entry of entries) {
         if (entry.kind === "include") {
@@ -322,7 +323,10 @@ function flattenBlocks(blocks: readonly SshConfigBlock[]): readonly SshConfigBlo
  * Returns whether a `Host` or `Match` block applies to a host. If that depends on a criterion that Evenkeel cannot
  * evaluate, such as `Match exec`, returns its keyword instead.
  */
-function evaluateBlockCondition(condition: SshConfigBlockCondition, candidate: SshMatchContext): boolean | SystemSshKeyword {
+function evaluateBlockCondition(
+  condition: SshConfigBlockCondition,
+  candidate: SshMatchContext,
+): boolean | SystemSshKeyword {
   switch (condition.kind) {
     case "always":
       return true;

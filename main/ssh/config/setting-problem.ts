@@ -13,9 +13,9 @@ export interface SshConfigProblem {
 type ArgumentValidator = (words: readonly string[]) => boolean;
 
 const singleArgument =
-  (validators: (word: string) => boolean): ArgumentValidator =>
+  (isValid: (word: string) => boolean): ArgumentValidator =>
   ([word = "", ...more]) =>
-    more.length === 0 && validators(word);
+    more.length === 0 && isValid(word);
 const oneOf = (choices: string): ArgumentValidator =>
   singleArgument((word) => choices.split(" ").includes(word.toLowerCase()));
 const booleanValues = "yes no true false";

@@ -177,7 +177,10 @@ function getSettingArguments({ keyword, rest, words }: ConfigLine): readonly str
   return /command$|^proxyjump$/.test(keyword) ? [rest.replace(/^[ \t=]+/, "")] : (words ?? []);
 }
 
-function createGlobalBlock(at: SshConfigLocation, entries: SshConfigEntry[]): SshConfigBlock & { entries: SshConfigEntry[] } {
+function createGlobalBlock(
+  at: SshConfigLocation,
+  entries: SshConfigEntry[],
+): SshConfigBlock & { entries: SshConfigEntry[] } {
   return { condition: { kind: "always" }, at, entries };
 }
 

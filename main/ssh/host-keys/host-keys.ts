@@ -53,7 +53,8 @@ export async function readKnownKeys(login: ResolvedLogin): Promise<readonly Know
 
 /** Returns true if a host key has been revoked. Throws SshError if a file cannot be read. */
 export async function isHostKeyRevoked(login: ResolvedLogin, key: Buffer): Promise<boolean> {
-  const isListed = (await wrapReadError(login, () => findRevocationListWithKey(login.revokedHostKeysFiles, key))) !== null;
+  const isListed =
+    (await wrapReadError(login, () => findRevocationListWithKey(login.revokedHostKeysFiles, key))) !== null;
   return isListed || evaluateHostKey(await readHostLinesOrThrow(login), key).kind === "revoked";
 }
 

@@ -42,7 +42,10 @@ interface CertificateFile {
  * (unless IdentitiesOnly is set), then keys that exist only in files. As in OpenSSH, an unresponsive agent is treated
  * as empty.
  */
-export async function collectSshIdentities(login: ResolvedLogin, openKey: KeyUnlocker): Promise<CollectedSshIdentities> {
+export async function collectSshIdentities(
+  login: ResolvedLogin,
+  openKey: KeyUnlocker,
+): Promise<CollectedSshIdentities> {
   const files = (
     await Promise.all(login.identityFiles.map((path) => readIdentityFile(login.host, path, openKey)))
   ).flatMap((file) => (file === null ? [] : [file]));

@@ -46,9 +46,17 @@ export function buildDurableStartScript(request: DurableCommandRequest): string 
     ["ek_stdin", request.command.stdin ?? ""],
   ] as const;
   const set = values.map(([name, value]) => `${name}=${quoteShellArgs([value])}\n`).join("");
-  const args = [request.id, String(Math.ceil(request.limits.deadlineMs / 1000)), String(request.limits.maxBytes), request.nonce];
+  const args = [
+    request.id,
+    String(Math.ceil(request.limits.deadlineMs / 1000)),
+    String(request.limits.maxBytes),
+    request.nonce,
+  ];
   if (request.lease !== undefined) args.push(request.lease.id, String(Math.ceil(request.lease.livesMs / 1000)));
-  return wrapScriptInMarkers(`{\n${set}eval "$ek_script"\nek_claim ${request.base} ${quoteShellArgs(args)}\n}\n`, request.nonce);
+  return wrapScriptInMarkers(
+    `{\n${set}eval "$ek_script"\nek_claim ${request.base} ${quoteShellArgs(args)}\n}\n`,
+    request.nonce,
+  );
 }
 
 /** Builds the script that reports on, withdraws or cancels the durable command with this ID. */
@@ -139,7 +147,10 @@ export function parseDurableState(
   }
 }
 
-function parseDoneState([code = "", how, dropped = "held", since]: readonly string[], output: string): DurableCommandState {
+function parseDoneState(
+  [code = "", how, dropped = "held", since]: readonly string[],
+  output: string,
+): DurableCommandState {
   const ending = /^\d+$/.test(code) ? parseExitStatus(Number(code)) : null;
   if (ending === null || !(ending.kind === "exited" || ending.kind === "killed" || ending.kind === "start-failed"))
     return { kind: "unseen" };

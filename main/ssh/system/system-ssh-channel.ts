@@ -1,7 +1,14 @@
 import { Duplex, Readable } from "node:stream";
 import type { Socket } from "node:net";
 import type { ShellChannel } from "../transport";
-import { sshMessageTypes, muxHelloMessageType, buildMuxPacket, muxProxyRequestType, muxProxyReplyType, muxProtocolVersion } from "./system-ssh-wire";
+import {
+  sshMessageTypes,
+  muxHelloMessageType,
+  buildMuxPacket,
+  muxProxyRequestType,
+  muxProxyReplyType,
+  muxProtocolVersion,
+} from "./system-ssh-wire";
 import { PacketSplitter, buildProxyPacket, readProxyPacket } from "./system-ssh-wire";
 import { SshWireReader, encodeSshString, encodeUint32 } from "../keys/wire-format";
 

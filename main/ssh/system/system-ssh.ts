@@ -14,7 +14,12 @@ import type { ResolvedLogin } from "../config/resolved-login";
 import { getErrorText, SshError } from "../ssh-error";
 import { installAskpass, type Askpass } from "./system-ssh-askpass";
 import { ChannelRefusedError, openMuxProxy, type ProxiedChannels } from "./system-ssh-channel";
-import { buildControlMasterConfig, buildLoginArgs, buildControlMasterArgs, getHostKeyStrictness } from "./system-ssh-config";
+import {
+  buildControlMasterConfig,
+  buildLoginArgs,
+  buildControlMasterArgs,
+  getHostKeyStrictness,
+} from "./system-ssh-config";
 import { parseSshError, countAuthenticatedHops } from "./system-ssh-error";
 import { createLoginPromptHandler, type LoginPromptHandler, type SystemSshPromptDeps } from "./system-ssh-exchange";
 import { runSsh, startSshWatchdog, startSsh, type SshWatchdog } from "./system-ssh-process";
@@ -180,7 +185,12 @@ function terminateMaster(controlPath: string): Promise<void> {
   return new Promise((resolve) => {
     const socket = connectSocket(controlPath);
     socket.once("connect", () =>
-      socket.end(Buffer.concat([buildMuxPacket(muxHelloMessageType, muxProtocolVersion), buildMuxPacket(muxTerminateRequestType, 1)])),
+      socket.end(
+        Buffer.concat([
+          buildMuxPacket(muxHelloMessageType, muxProtocolVersion),
+          buildMuxPacket(muxTerminateRequestType, 1),
+        ]),
+      ),
     );
     socket.resume();
     socket.once("error", () => resolve());

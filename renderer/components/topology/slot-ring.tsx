@@ -33,7 +33,9 @@ export function SlotRing({ map, members }: SlotRingProps): ReactElement {
   const getOwnerFill = (owner: string, look: number): string =>
     ({ down: "var(--critical)", unread: "var(--line2)", up: `url(#${id}-${look})` })[readState(owner)];
   const formatSlotAmount = (slots: number): string =>
-    isShare ? formatValueWithUnit(slots / map.slotCount, "ratio", language) : formatValueWithUnit(slots, "count", language);
+    isShare
+      ? formatValueWithUnit(slots / map.slotCount, "ratio", language)
+      : formatValueWithUnit(slots, "count", language);
   return (
     <Card withBorder className="card" bg="var(--raised)">
       <Title order={2} size="h4">

@@ -12,7 +12,13 @@ import { DiscoveredClusterList } from "./found-clusters";
 /**
  * A dialog that discovers a cluster from one host and saves it. The form unmounts on close, so it always opens empty.
  */
-export function AddClusterDialog({ isOpen, close }: { readonly isOpen: boolean; readonly close: () => void }): ReactElement {
+export function AddClusterDialog({
+  isOpen,
+  close,
+}: {
+  readonly isOpen: boolean;
+  readonly close: () => void;
+}): ReactElement {
   const { t } = useTranslator();
   // Delay opening the dialog by one render. Mantine records which element to refocus only when a modal changes from
   // closed to open, and this lazily loaded one could otherwise mount already open.
@@ -54,7 +60,9 @@ function AddClusterForm({ close }: { readonly close: () => void }): ReactElement
       ...(transport !== "auto" && { transport }),
     };
     setFound(
-      await unwrapOrShowError(request("discovery:start", { discoveryId: crypto.randomUUID(), login, service, addressHosts })),
+      await unwrapOrShowError(
+        request("discovery:start", { discoveryId: crypto.randomUUID(), login, service, addressHosts }),
+      ),
     );
     setRunning(false);
   }

@@ -1,6 +1,12 @@
 import { Alert, Button, Checkbox, Code, Group, Modal, Paper, Stack, Text, TextInput } from "@mantine/core";
 import { useEffect, useState, type SubmitEvent, type ReactElement } from "react";
-import type { AddressToHostMap, Login, MemberChange, Rediscovery, ServiceAccess } from "../../../contract/model/inventory";
+import type {
+  AddressToHostMap,
+  Login,
+  MemberChange,
+  Rediscovery,
+  ServiceAccess,
+} from "../../../contract/model/inventory";
 import type { Message } from "../../../contract/i18n/message";
 import { escapeInvisibleChars } from "../../../contract/logic/escape-invisible";
 import { request } from "../../api";

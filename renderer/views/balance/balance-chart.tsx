@@ -175,7 +175,9 @@ function BarTooltip({
       <b>{bar.member}</b> <span className="dim">{bar.group}</span>
       <div>{bar.amount.state === "known" ? known(bar.amount) : said(bar.amount.reason)}</div>
       {bar.after !== null && (
-        <div className="dim">{t("ui/balance.after") + t("ui/colon") + formatValueWithUnit(bar.after, unit, language)}</div>
+        <div className="dim">
+          {t("ui/balance.after") + t("ui/colon") + formatValueWithUnit(bar.after, unit, language)}
+        </div>
       )}
     </div>
   );

@@ -1,5 +1,10 @@
 import type { Balance, BalancePlan, DataMoveProgress } from "../../../contract/model/balance";
-import { computeBalanceLimits, findImbalancedMembers, predictRebalancedAmounts, getNumericMetricValue } from "../../../contract/logic/balance-limits";
+import {
+  computeBalanceLimits,
+  findImbalancedMembers,
+  predictRebalancedAmounts,
+  getNumericMetricValue,
+} from "../../../contract/logic/balance-limits";
 import type { ObservedMetric } from "../../../contract/model/metric";
 import type { RunRecord } from "../../../contract/model/recovery";
 import { compareSeverity } from "../../../contract/logic/level";
@@ -54,7 +59,9 @@ export function sortBarsByDeviation(balance: Balance, bars: readonly BalanceBar[
 export function pickDefaultBalanceMetric(balances: readonly Balance[]): Balance | undefined {
   const skewed = balances.filter(({ verdict }) => verdict === "skewed");
   return (
-    skewed.sort((one, other) => compareSeverity(getBalanceHealthLevel(one) ?? "ok", getBalanceHealthLevel(other) ?? "ok"))[0] ??
+    skewed.sort((one, other) =>
+      compareSeverity(getBalanceHealthLevel(one) ?? "ok", getBalanceHealthLevel(other) ?? "ok"),
+    )[0] ??
     balances.find(({ verdict }) => verdict !== "no-goal") ??
     balances.find(({ shares }) => shares.some(({ amount }) => amount.state === "known")) ??
     balances[0]
@@ -118,5 +125,8 @@ export function sumBytesToMove({ moves }: BalancePlan): number | null {
 export function findLargestRebalancePlan(plan: BalancePlan, balances: readonly Balance[]): BalancePlan {
   return balances
     .flatMap((one) => (one.plan?.action === plan.action && one.plan.target === plan.target ? [one.plan] : []))
-    .reduce((largest, one) => ((sumBytesToMove(one) ?? 0) > (sumBytesToMove(largest) ?? Infinity) ? one : largest), plan);
+    .reduce(
+      (largest, one) => ((sumBytesToMove(one) ?? 0) > (sumBytesToMove(largest) ?? Infinity) ? one : largest),
+      plan,
+    );
 }

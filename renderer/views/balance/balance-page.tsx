@@ -111,7 +111,13 @@ function MeasurePanel({ balance, assessment, choose }: MeasurePanelProps): React
   );
 }
 
-function Legend({ bars, hasLimit }: { readonly bars: readonly BalanceBar[]; readonly hasLimit: boolean }): ReactElement {
+function Legend({
+  bars,
+  hasLimit,
+}: {
+  readonly bars: readonly BalanceBar[];
+  readonly hasLimit: boolean;
+}): ReactElement {
   const { t } = useTranslator();
   const entries = [
     ["range", hasLimit],

@@ -102,7 +102,9 @@ function RebalanceRun({ run, newest, assessment, canAct }: RebalanceRunProps): R
         <Button
           variant="default"
           flex="none"
-          onClick={() => void acknowledgeRunAndOpenPlan(newest, next, t("ui/acknowledged-by-next", { act: title(next) }))}
+          onClick={() =>
+            void acknowledgeRunAndOpenPlan(newest, next, t("ui/acknowledged-by-next", { act: title(next) }))
+          }
         >
           {next.action === run.action ? t("ui/moves.resume") : title(next)}…
         </Button>

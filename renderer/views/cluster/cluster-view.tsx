@@ -113,7 +113,9 @@ function TabStatusIcon({
   const aspect = clusterStatusCategories.find((one) => tabByAspect[one] === page);
   const row = useStore(({ fleet }) => (aspect === undefined ? undefined : fleet?.get(clusterId)));
   const level = useClock((now) =>
-    aspect === undefined || row === undefined ? "ok" : markStaleStatusUnknown(row.status ?? unknownStatus, row, now)[aspect],
+    aspect === undefined || row === undefined
+      ? "ok"
+      : markStaleStatusUnknown(row.status ?? unknownStatus, row, now)[aspect],
   );
   return level === "ok" ? null : <LevelIcon level={level} size={15} />;
 }

@@ -17,7 +17,11 @@ function useNeighbours(clusterId: string): readonly RelatedCluster<ClusterSummar
 }
 
 /** Shows an alert for each failed related cluster or unreachable host that probably causes this cluster's problems. */
-export const LikelyCauseAlerts = memo(function LikelyCauseAlerts({ clusterId }: { readonly clusterId: string }): ReactElement {
+export const LikelyCauseAlerts = memo(function LikelyCauseAlerts({
+  clusterId,
+}: {
+  readonly clusterId: string;
+}): ReactElement {
   const platform = useClusterPlatform(clusterId);
   const causes = useRootCauses(platform === undefined ? [] : [platform]).filter(({ affected }) =>
     affected.includes(clusterId),

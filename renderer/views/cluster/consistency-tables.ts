@@ -12,7 +12,9 @@ export function sortDisagreementsFirst(tables: readonly MemberValueComparison[])
 }
 
 /** Returns the value that the most members report, or null if no member reported a value. */
-export function findMostCommonValue({ witnesses }: MemberValueComparison): (ObservedMetric & { state: "known" }) | null {
+export function findMostCommonValue({
+  witnesses,
+}: MemberValueComparison): (ObservedMetric & { state: "known" }) | null {
   const counts = new Map<string, { figure: ObservedMetric & { state: "known" }; count: number }>();
   for (const { says } of witnesses) {
     if (says.state !== "known") continue;

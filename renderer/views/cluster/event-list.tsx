@@ -63,7 +63,10 @@ export function EventList({ clusterId, all, show, showLogs }: EventListProps): R
   );
 }
 
-function FailoverCauseToggle(props: { readonly clusterId: string; readonly takeover: LeaderChangeEvent }): ReactElement {
+function FailoverCauseToggle(props: {
+  readonly clusterId: string;
+  readonly takeover: LeaderChangeEvent;
+}): ReactElement {
   const { t } = useTranslator();
   const [isOpen, setOpen] = useState(false);
   return (

@@ -7,7 +7,13 @@ import { unwrapOrShowError } from "../../state/store";
 import { SshClientSelect } from "../../components/transport-select";
 
 /** A link that opens a dialog for changing a host's SSH user, port and client. */
-export function ChangeSshLoginLink({ clusterId, node }: { readonly clusterId: string; readonly node: string }): ReactElement {
+export function ChangeSshLoginLink({
+  clusterId,
+  node,
+}: {
+  readonly clusterId: string;
+  readonly node: string;
+}): ReactElement {
   const { t } = useTranslator();
   const [nodes, setNodes] = useState<readonly Node[] | null>(null);
   const kept = nodes?.find((one) => one.node === node);

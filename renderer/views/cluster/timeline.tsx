@@ -203,7 +203,13 @@ function TimelineChart({ history, whole, load, marks, atMs, choose }: TimelineCh
   );
 }
 
-function MarkerLine({ mark, bottom }: { readonly mark: PositionedTimelineMarker; readonly bottom: number }): ReactElement {
+function MarkerLine({
+  mark,
+  bottom,
+}: {
+  readonly mark: PositionedTimelineMarker;
+  readonly bottom: number;
+}): ReactElement {
   const { x, name } = mark;
   // An unlabelled marker starts lower, so that it does not cross other markers' labels.
   const top = name === null ? heights.marks + heights.strip / 2 : 8;

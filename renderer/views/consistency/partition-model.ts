@@ -16,7 +16,11 @@ export interface PartitionMapLine {
  * Builds the rows of the Kafka partition map for the topics that match the search text. Each row holds up to `perLine`
  * partitions, and the least healthy topics come first.
  */
-export function buildPartitionMapLines({ topics }: PartitionMap, text: string, perLine: number): readonly PartitionMapLine[] {
+export function buildPartitionMapLines(
+  { topics }: PartitionMap,
+  text: string,
+  perLine: number,
+): readonly PartitionMapLine[] {
   return topics
     .filter(({ topic }) => text === "" || matchesSearch(text, [topic]))
     .map((one) => ({ ...one, worst: partitionStates.findIndex((_state, at) => one.states.includes(String(at))) }))

@@ -6,7 +6,12 @@ import { useTranslator } from "../../i18n/translator";
 import { useOpenEvidence } from "../../components/evidence-drawer";
 import { LevelIcon } from "../../components/level-icon";
 import { SearchField } from "../../components/search-field";
-import { findWorstPartition, buildPartitionMapLines, readPartitionState, type PartitionMapLine } from "./partition-model";
+import {
+  findWorstPartition,
+  buildPartitionMapLines,
+  readPartitionState,
+  type PartitionMapLine,
+} from "./partition-model";
 import { DataStateCounts } from "./state-counts";
 
 interface SelectedPartition {

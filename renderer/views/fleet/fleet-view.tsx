@@ -17,7 +17,9 @@ import { FleetHeadline } from "./headline";
 import { IncidentCard } from "./incident-card";
 import { ProblemsSinceLastVisit } from "./since-last-visit";
 
-const AddCluster = lazy(() => import("../add-cluster/add-cluster").then((file) => ({ default: file.AddClusterDialog })));
+const AddCluster = lazy(() =>
+  import("../add-cluster/add-cluster").then((file) => ({ default: file.AddClusterDialog })),
+);
 const ImportHosts = lazy(() => import("../hosts/import-hosts").then((file) => ({ default: file.ImportHosts })));
 
 /** The maximum number of incident cards. Further critical clusters appear as ordinary rows. */

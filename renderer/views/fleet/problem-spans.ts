@@ -32,7 +32,11 @@ export function listProblemsSince(
     .sort((one, other) => other.span.fromMs - one.span.fromMs);
 }
 
-function classifyProblemEnd(span: HealthLevelSpan, next: HealthLevelSpan | undefined, now: ClusterSummary): UnhealthyPeriod["end"] {
+function classifyProblemEnd(
+  span: HealthLevelSpan,
+  next: HealthLevelSpan | undefined,
+  now: ClusterSummary,
+): UnhealthyPeriod["end"] {
   if (next === undefined) return now.level === span.level && now.staleAfterMs > 0 ? "lasts" : "unseen";
   if (next.fromMs > span.untilMs) return "unseen";
   return problemLevels.includes(next.level) ? "changed" : "over";

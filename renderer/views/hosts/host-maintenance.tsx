@@ -111,7 +111,10 @@ function ActiveMaintenance({
           {t("ui/colon")}
           {known.reason} <span className="dim">({known.operator})</span>
         </span>
-        <Button variant="default" onClick={() => void unwrapOrShowError(request("maintenance:end", { node: known.node }))}>
+        <Button
+          variant="default"
+          onClick={() => void unwrapOrShowError(request("maintenance:end", { node: known.node }))}
+        >
           {t("ui/maintenance.end")}
         </Button>
       </div>

@@ -36,7 +36,11 @@ export function HostMaintenancePlanView({ node, plan, way, close }: Props): Reac
 
   async function approve(): Promise<void> {
     setRunning(true);
-    close(await unwrapOrShowError(request("maintenance:approve", { node, hostPlanId, typed, reason: reason.trim(), forMs })));
+    close(
+      await unwrapOrShowError(
+        request("maintenance:approve", { node, hostPlanId, typed, reason: reason.trim(), forMs }),
+      ),
+    );
   }
 
   return (

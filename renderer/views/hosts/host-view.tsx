@@ -34,7 +34,8 @@ export function HostView({ node }: { readonly node: string }): ReactElement {
     setProblem(why);
   }
 
-  if (planned !== null && planned !== "asked") return <HostMaintenancePlanView node={node} {...planned} close={close} />;
+  if (planned !== null && planned !== "asked")
+    return <HostMaintenancePlanView node={node} {...planned} close={close} />;
   const buttonOf: HostStopImpactProps["buttonOf"] = (way) => (
     <Button disabled={isReadOnly} loading={planned === "asked"} onClick={() => void requestPlan(way)}>
       {t(`ui/host-plan.${way}`, { node })}…

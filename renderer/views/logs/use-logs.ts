@@ -29,14 +29,16 @@ export function useLogs(clusterId: string, isLive: boolean, atMs: number | null)
   const [readings, setReadings] = useState(0);
   useEffect(() => {
     let isCancelled = false;
-    void unwrapOrShowError(request("logs:read", { clusterId, mostLines, ...(atMs !== null && { atMs }) })).then((answer) => {
-      if (isCancelled) return;
-      if (answer !== null) {
-        setLogs(answer);
-        setReadings((count) => count + 1);
-      }
-      setReading(false);
-    });
+    void unwrapOrShowError(request("logs:read", { clusterId, mostLines, ...(atMs !== null && { atMs }) })).then(
+      (answer) => {
+        if (isCancelled) return;
+        if (answer !== null) {
+          setLogs(answer);
+          setReadings((count) => count + 1);
+        }
+        setReading(false);
+      },
+    );
     return () => {
       isCancelled = true;
     };

@@ -5,7 +5,13 @@ import { memo, useDeferredValue, useMemo, useState, type ReactElement } from "re
 import type { MetricHistory } from "../../../contract/model/metric-history";
 import { buildEventTimeline, getTimelineEventLevel } from "../../../contract/logic/timeline";
 import { request } from "../../api";
-import { findSeriesPoints, healthLevelSeriesId, listCsvRows, maxChartLines, type ChartSpec } from "../../charts/series-model";
+import {
+  findSeriesPoints,
+  healthLevelSeriesId,
+  listCsvRows,
+  maxChartLines,
+  type ChartSpec,
+} from "../../charts/series-model";
 import { plotMargin, useMetricLabel, useOpenLogs } from "../../charts/shared";
 import { TimeChart, type ChartEvent } from "../../charts/time-chart";
 import { ZoomBar } from "../../charts/zoom-bar";
@@ -49,7 +55,10 @@ export const MetricCharts = memo(function MetricCharts({ clusterId, specs, ...pi
     isPaused: isHovered || zoom !== null,
   });
   const week = useMetricHistory(clusterId, series, 8 * spansMs.day, { refreshMs: hourMs });
-  const whole = useMemo(() => history && getChartTimeSpan(history, healthLevelSeriesId, spansMs[span]), [history, span]);
+  const whole = useMemo(
+    () => history && getChartTimeSpan(history, healthLevelSeriesId, spansMs[span]),
+    [history, span],
+  );
   const window = useDeferredValue(zoom) ?? whole;
   const events = useEvents(clusterId, spansMs[span]);
   const openLogs = useOpenLogs(clusterId);
@@ -58,7 +67,9 @@ export const MetricCharts = memo(function MetricCharts({ clusterId, specs, ...pi
 
   async function exportCsv(): Promise<void> {
     if (!isReady) return;
-    const saved = await unwrapOrShowError(request("metrics:export", { rows: listCsvRows(specs, history, window, label) }));
+    const saved = await unwrapOrShowError(
+      request("metrics:export", { rows: listCsvRows(specs, history, window, label) }),
+    );
     if (saved !== null) useStore.setState({ written: saved.path });
   }
 
@@ -147,9 +158,11 @@ function HealthStrip({
 }): ReactElement {
   const { t } = useTranslator();
   const { ref, width } = useElementSize();
-  const spans = buildHealthLevelSpans(findSeriesPoints(history, healthLevelSeriesId), history.stepMs, history.gapMs).filter(
-    ({ fromMs, untilMs }) => untilMs > window.fromMs && fromMs < window.untilMs,
-  );
+  const spans = buildHealthLevelSpans(
+    findSeriesPoints(history, healthLevelSeriesId),
+    history.stepMs,
+    history.gapMs,
+  ).filter(({ fromMs, untilMs }) => untilMs > window.fromMs && fromMs < window.untilMs);
   return (
     <div className="row" style={{ gap: 0, paddingRight: plotMargin.right }}>
       <span className="dim small" style={{ width: plotMargin.left }}>

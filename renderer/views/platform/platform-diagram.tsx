@@ -70,7 +70,13 @@ function buildArrowPath(start: ClusterGridPosition, end: ClusterGridPosition): s
   return `M${x1} ${y1} C${middle} ${y1} ${middle} ${y2} ${x2} ${y2}`;
 }
 
-function ClusterBox({ cluster, cell }: { readonly cluster: ClusterSummary; readonly cell: ClusterGridPosition }): ReactElement {
+function ClusterBox({
+  cluster,
+  cell,
+}: {
+  readonly cluster: ClusterSummary;
+  readonly cell: ClusterGridPosition;
+}): ReactElement {
   const { t, said, has } = useTranslator();
   const level = useCurrentHealthLevel(cluster);
   const { clusterId, name, engine, worstFinding } = cluster;

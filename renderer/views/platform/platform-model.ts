@@ -14,7 +14,10 @@ export interface ClusterGridPosition {
  * Assigns each cluster a column and row in the dependency diagram. If an arrow passes through a column, the first row
  * of that column is left empty for the arrow.
  */
-export function layOutDependencyDiagram({ clusters, dependencies }: RelatedClusterGroup<ClusterHosts>): readonly ClusterGridPosition[] {
+export function layOutDependencyDiagram({
+  clusters,
+  dependencies,
+}: RelatedClusterGroup<ClusterHosts>): readonly ClusterGridPosition[] {
   // Returns the length of a cluster's longest dependency chain. The recursion ends because dependencies between engines
   // have no cycles.
   const getDepth = (clusterId: string): number =>

@@ -28,7 +28,9 @@ function CancelDelaySelect(props: {
   // presets.
   const choices = [...new Set([...noticeChoicesSeconds, props.seconds])].sort((one, other) => one - other);
   const change = (seconds: number): void =>
-    void unwrapOrShowError(request("automatic:set-notice", { clusterId, seconds })).then((now) => now && onChanged(now));
+    void unwrapOrShowError(request("automatic:set-notice", { clusterId, seconds })).then(
+      (now) => now && onChanged(now),
+    );
   return (
     <div className="row between wraps" style={{ padding: "6px 0" }}>
       <span>{t("ui/by-itself.notice")}</span>
@@ -54,7 +56,9 @@ export function AutoRecoveryCard({ assessment }: { readonly assessment: Assessme
   const [isConfirming, setConfirming] = useState(false);
   const [kindToConfirm, setKindToConfirm] = useState<AutoRecoveryKind>("fail-over");
   const allow = (kind: AutoRecoveryKind, mode: (typeof autoRecoveryModes)[number] | null): void =>
-    void unwrapOrShowError(request("automatic:allow", { clusterId, kind, mode })).then((now) => now && setAutomation(now));
+    void unwrapOrShowError(request("automatic:allow", { clusterId, kind, mode })).then(
+      (now) => now && setAutomation(now),
+    );
   // Load the automatic recovery settings and log. Reload them whenever a recovery is scheduled, started or cancelled,
   // because that adds a log entry.
   useEffect(

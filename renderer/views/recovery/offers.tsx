@@ -146,7 +146,13 @@ function UnblockingOptions({ offer, isBlocked, draw }: Omit<OfferProps, "suggest
   return (
     <div className="row wraps" style={{ alignItems: "end", marginTop: 4 }}>
       <RecoveryOptionFields options={options} values={values} change={setValues} />
-      <RecoveryTargetPicker offer={offer} suggested={targets[0].target} values={values} isBlocked={isBlocked} plan={draw} />
+      <RecoveryTargetPicker
+        offer={offer}
+        suggested={targets[0].target}
+        values={values}
+        isBlocked={isBlocked}
+        plan={draw}
+      />
     </div>
   );
 }

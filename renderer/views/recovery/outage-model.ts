@@ -1,5 +1,10 @@
 import type { EventHistory } from "../../../contract/model/event-history";
-import { findPlannedOutageRun, listIncidents, wasRecoveryRunningAt, type Incident } from "../../../contract/model/period";
+import {
+  findPlannedOutageRun,
+  listIncidents,
+  wasRecoveryRunningAt,
+  type Incident,
+} from "../../../contract/model/period";
 import type { RunRecord } from "../../../contract/model/recovery";
 
 /**
@@ -23,6 +28,7 @@ export function findOutageForRun(
   run: RunRecord,
 ): (Incident & { readonly isPlanned: boolean }) | null {
   const outage =
-    findOutageAt(past, run.approvedAt) ?? listIncidents(past, [run]).find(({ fromMs }) => wasRecoveryRunningAt(run, fromMs));
+    findOutageAt(past, run.approvedAt) ??
+    listIncidents(past, [run]).find(({ fromMs }) => wasRecoveryRunningAt(run, fromMs));
   return outage === undefined ? null : { ...outage, isPlanned: findPlannedOutageRun(past, outage) !== undefined };
 }

@@ -27,7 +27,9 @@ export function HelpSettings(): ReactElement {
         label={t("ui/help.debug-log")}
         checked={preferences.debugLog === true}
         onChange={(event) =>
-          void unwrapOrShowError(request("preferences:write", { ...preferences, debugLog: event.currentTarget.checked }))
+          void unwrapOrShowError(
+            request("preferences:write", { ...preferences, debugLog: event.currentTarget.checked }),
+          )
         }
       />
       <Text size="sm" c="dimmed">

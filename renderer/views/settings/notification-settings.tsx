@@ -68,7 +68,10 @@ function NotificationTest(): ReactElement {
   return (
     <>
       <Group>
-        <Button variant="default" onClick={() => void unwrapOrShowError(request("desktop:test-notification", undefined))}>
+        <Button
+          variant="default"
+          onClick={() => void unwrapOrShowError(request("desktop:test-notification", undefined))}
+        >
           {t("ui/notifications.test")}
         </Button>
       </Group>

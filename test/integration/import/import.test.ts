@@ -120,7 +120,9 @@ unclear ${command("ssh -W %h:%p %r@192.0.2.10")}
     const own = { path: "/nowhere", read: () => Promise.resolve({ hosts: [], refused: [] }) };
     expect((await readHostsFromFile(config, null, own)).found).toEqual(found);
     put("ansible.cfg", "[defaults]\nremote_user = root\n");
-    expect(said((await readHostsFromFile(config, null, own)).found.unreadable)).toEqual([[null, "import/config-no-inventory"]]);
+    expect(said((await readHostsFromFile(config, null, own)).found.unreadable)).toEqual([
+      [null, "import/config-no-inventory"],
+    ]);
   });
 
   it("merges all inventories named in an ansible.cfg, with later ones overriding earlier ones", async () => {

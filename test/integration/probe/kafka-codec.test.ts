@@ -50,6 +50,8 @@ describe("a partly decoded response", () => {
       ).toThrow();
     const claims = Buffer.from(frame);
     claims[5] = 120;
-    expect(() => decodeResponseToJson("Metadata", metadataVersion, claims, metadataResponseFields)).toThrow("a list of");
+    expect(() => decodeResponseToJson("Metadata", metadataVersion, claims, metadataResponseFields)).toThrow(
+      "a list of",
+    );
   });
 });

@@ -106,7 +106,10 @@ describe.skipIf((isSshdMissing || !canMakeAccounts || present.length < shells.le
         channel.stderr.resume();
         const closed = new Promise((resolve) => channel.once("close", resolve));
         channel.end(
-          Buffer.from(wrapScriptInMarkers(`${quoteShellArgs(["/usr/bin/printf", "%s\\0", ...argv])}\n`, "mark"), "latin1"),
+          Buffer.from(
+            wrapScriptInMarkers(`${quoteShellArgs(["/usr/bin/printf", "%s\\0", ...argv])}\n`, "mark"),
+            "latin1",
+          ),
         );
         await closed;
         const framedAnswer = Buffer.concat(pieces).toString("latin1");

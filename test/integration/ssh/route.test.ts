@@ -113,7 +113,8 @@ describe.skipIf(isSshdMissing)("the route to a node", () => {
     };
     const performer = (
       wire: ServiceClient["call"] = () => Promise.reject(new Error("nothing is called")),
-    ): StepPerformer => createStepPerformer({ access, clock: systemClock, wire: { call: wire, close: () => undefined } });
+    ): StepPerformer =>
+      createStepPerformer({ access, clock: systemClock, wire: { call: wire, close: () => undefined } });
     const send = (by: StepPerformer, id: string, effect: RecoveryStepCommand): ReturnType<StepPerformer["perform"]> =>
       by.perform(
         id,

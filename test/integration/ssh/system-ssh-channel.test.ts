@@ -38,7 +38,10 @@ describe("a control socket that violates the protocol", () => {
 
   it.each([
     ["ssh/system-ssh.not-its-protocol", [Buffer.from("SSH-2.0-OpenSSH_9.2\r\n")]],
-    ["ssh/system-ssh.no-proxy", [buildMuxPacket(muxHelloMessageType, muxProtocolVersion), buildMuxPacket(muxTerminateRequestType, 1)]],
+    [
+      "ssh/system-ssh.no-proxy",
+      [buildMuxPacket(muxHelloMessageType, muxProtocolVersion), buildMuxPacket(muxTerminateRequestType, 1)],
+    ],
     [
       "ssh/system-ssh.not-its-protocol",
       [

@@ -21,7 +21,9 @@ const makeCluster = (name, environment?) => ({ clusterId: name, name, engine: "p
  * -9`.
  */
 function openWorld(given, clusters = [makeCluster("db")]) {
-  const channels = [given].flat().map((channel) => ({ ...alertChannelDefaults, name: "c", kind: "webhook", ...channel }));
+  const channels = [given]
+    .flat()
+    .map((channel) => ({ ...alertChannelDefaults, name: "c", kind: "webhook", ...channel }));
   let stored = JSON.stringify(emptyAlertState);
   const start = () =>
     createAlertDispatcher({

@@ -90,7 +90,11 @@ function seasonal(random: () => number): (atMs: number) => Values {
 }
 
 /** Aggregates a series' minute values into hours, as the store does. */
-function readHourlyMetrics(valueAt: (atMs: number) => number, fromMs: number, untilMs: number): readonly HourlyMetricRange[] {
+function readHourlyMetrics(
+  valueAt: (atMs: number) => number,
+  fromMs: number,
+  untilMs: number,
+): readonly HourlyMetricRange[] {
   const hours: HourlyMetricRange[] = [];
   for (let atMs = fromMs; atMs < untilMs; atMs += hourMs) {
     const means = Array.from({ length: 60 }, (_, minute) => {

@@ -6,7 +6,11 @@ import { trackDataMoveProgress } from "../../../main/assess/move-progress";
 function listSecondsLeft(...readings: (number | null)[]) {
   let moves: DataMoveProgress[] = [];
   return readings.map((leftBytes, at) => {
-    moves = trackDataMoveProgress([{ id: "one", title: { code: "", facts: {} }, leftBytes, pause: null }], moves, at * 1_000);
+    moves = trackDataMoveProgress(
+      [{ id: "one", title: { code: "", facts: {} }, leftBytes, pause: null }],
+      moves,
+      at * 1_000,
+    );
     return moves[0]!.leftMs === null ? null : moves[0]!.leftMs / 1_000;
   });
 }

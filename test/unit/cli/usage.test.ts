@@ -298,7 +298,10 @@ describe("the shortcut commands", () => {
         objections: [],
         targets: leaders.map((relieves, at) => ({ target: `r${at}`, relieves, objections: [] })),
       }) as never;
-    expect([chooseRecoveryTarget(offer("a", "a"), true), chooseRecoveryTarget(offer("a"), false)]).toEqual(["r0", "r0"]);
+    expect([chooseRecoveryTarget(offer("a", "a"), true), chooseRecoveryTarget(offer("a"), false)]).toEqual([
+      "r0",
+      "r0",
+    ]);
     expect(() => chooseRecoveryTarget(offer("a", "b"), true)).toThrow("cli/needs-target");
     expect(() => chooseRecoveryTarget(offer("a", "a"), false)).toThrow("cli/needs-target");
   });

@@ -25,8 +25,8 @@ it.each<[HealthLevel, HealthLevel]>([
   // After this computer was suspended, all earlier readings are stale.
   expect(getLevelWithStaleness({ ...seen, staleAfterMs: 0 }, 1_000)).toBe(now);
   expect(getLevelWithStaleness({ ...seen, takenAt: null }, 1_000)).toBe(now);
-  expect([getLevelWithStaleness(seen, seen.takenAt - 2_000), getLevelWithStaleness(seen, seen.takenAt - 2_001)]).toEqual([
-    level,
-    now,
-  ]);
+  expect([
+    getLevelWithStaleness(seen, seen.takenAt - 2_000),
+    getLevelWithStaleness(seen, seen.takenAt - 2_001),
+  ]).toEqual([level, now]);
 });

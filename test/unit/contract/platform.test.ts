@@ -21,10 +21,12 @@ it("finds the clusters on the same hosts, dependencies first", () => {
     summarize("locks", "zookeeper", ["h1", "z9"]),
     summarize("far", "zookeeper", ["z9"]),
   ];
-  expect(findRelatedClusters(hdfs, fleet).map((one) => [one.cluster.clusterId, one.relation, one.sharedHosts])).toEqual([
-    ["locks", "dependency", ["h1"]],
-    ["jobs", "dependent", ["h2"]],
-  ]);
+  expect(findRelatedClusters(hdfs, fleet).map((one) => [one.cluster.clusterId, one.relation, one.sharedHosts])).toEqual(
+    [
+      ["locks", "dependency", ["h1"]],
+      ["jobs", "dependent", ["h2"]],
+    ],
+  );
 });
 
 it.each([

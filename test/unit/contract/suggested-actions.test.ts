@@ -33,7 +33,9 @@ describe("the suggested actions for a finding", () => {
       "start-primary pg-1",
       "failover pg-2",
     ]);
-    expect(listActionLabels("redis-cluster", "majority-killed", selectTopSuggestedActions).join()).toMatch(/(?<!not )takeover/);
+    expect(listActionLabels("redis-cluster", "majority-killed", selectTopSuggestedActions).join()).toMatch(
+      /(?<!not )takeover/,
+    );
   });
 
   it("target the finding's own subject", () => {

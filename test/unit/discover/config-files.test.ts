@@ -8,7 +8,10 @@ import type { EngineDiscovery } from "../../../main/engine/api/discovery";
 import { etcdDiscovery } from "../../../main/engine/etcd/discovery";
 import { hdfsDiscovery } from "../../../main/engine/hdfs/discovery";
 import { kafkaDiscovery } from "../../../main/engine/kafka/discovery";
-import { readPatroniConfigScript, parsePatroniConfig as parsePatroni } from "../../../main/engine/patroni/configuration";
+import {
+  readPatroniConfigScript,
+  parsePatroniConfig as parsePatroni,
+} from "../../../main/engine/patroni/configuration";
 import { parseFilteredYaml } from "../../../main/engine/shared/config-files/yaml";
 import { buildYamlFilter } from "../../../main/engine/shared/config-files/yaml-filter";
 import { parseHadoopConfiguration } from "../../../main/engine/shared/hadoop/configuration";

@@ -51,7 +51,9 @@ describe.each([hostEngine, ...engines].map((engine) => ({ id: engine.id, engine 
 
   it.each(names)("%s shows every finding, either directly or under the finding that explains it", (name) => {
     const { findings } = engine.open((opened) => assessCase(opened, name));
-    const told = new Set(listRootCauseFindings(findings).flatMap((one) => [one, ...listFindingsCausedBy(one, findings)]));
+    const told = new Set(
+      listRootCauseFindings(findings).flatMap((one) => [one, ...listFindingsCausedBy(one, findings)]),
+    );
     expect(findings.filter((one) => !told.has(one))).toEqual([]);
   });
 

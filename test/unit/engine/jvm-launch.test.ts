@@ -84,7 +84,9 @@ it("starts a Cassandra node by its script with its own properties, but never aga
   expect(findCassandraServiceControl(startByHand(words), "/c/bin/cassandra")).toMatchObject({
     start: ["/c/bin/cassandra", "-p", "/p", "-Dcassandra.config=file:/c.yaml"],
   });
-  expect(findCassandraServiceControl(startByHand(words, { JVM_OPTS: "-Xmx1g" }), "/c/bin/cassandra").kind).toBe("plain");
+  expect(findCassandraServiceControl(startByHand(words, { JVM_OPTS: "-Xmx1g" }), "/c/bin/cassandra").kind).toBe(
+    "plain",
+  );
 });
 
 it("maps a container's ports and volumes to its host", () => {

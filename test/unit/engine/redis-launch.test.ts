@@ -3,7 +3,10 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { buildRedisConfigScanCommand, parseRedisConfigScan } from "../../../main/engine/shared/redis-server/config-file";
+import {
+  buildRedisConfigScanCommand,
+  parseRedisConfigScan,
+} from "../../../main/engine/shared/redis-server/config-file";
 import { reconstructRedisStartOptions } from "../../../main/engine/shared/redis-server/launch-options";
 import { migrateLegacyStartCommand } from "../../../main/engine/shared/redis-server/settings";
 import { parseServiceControl } from "../../../main/engine/shared/service-control";
@@ -33,7 +36,9 @@ describe("a configuration file", () => {
   });
 
   it.each(["missing.conf", "redis.conf"])("counts as unreadable if it includes %s", (name) => {
-    expect(() => parseRedisConfigScan(readConfig({ "redis.conf": `include ${name}\n` }))).toThrow(ValueUnavailableError);
+    expect(() => parseRedisConfigScan(readConfig({ "redis.conf": `include ${name}\n` }))).toThrow(
+      ValueUnavailableError,
+    );
   });
 });
 

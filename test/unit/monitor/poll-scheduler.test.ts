@@ -1,5 +1,9 @@
 import { describe, expect, it, vi } from "vitest";
-import { createPollScheduler, createPollCpuTimeMeter, computePollIntervalsMs } from "../../../main/monitor/poll-scheduler";
+import {
+  createPollScheduler,
+  createPollCpuTimeMeter,
+  computePollIntervalsMs,
+} from "../../../main/monitor/poll-scheduler";
 
 describe("a cluster's poll scheduler", () => {
   it("continues after a poll throws, reports the error, and rejects only the caller that requested that poll", async () => {

@@ -78,7 +78,9 @@ describe("key metrics", () => {
   );
 
   it("count the servers that are missing from a total", () => {
-    const metric = listChartMetrics(read("postgresql/standby-stopped")).find(({ id }) => id.endsWith("figure.connections"));
+    const metric = listChartMetrics(read("postgresql/standby-stopped")).find(({ id }) =>
+      id.endsWith("figure.connections"),
+    );
     expect(summarizeMetric(metric!)).toMatchObject({ isTotal: true, unreadCount: 1 });
   });
 });

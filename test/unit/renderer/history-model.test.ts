@@ -22,9 +22,14 @@ describe("a metric's history", () => {
   });
 
   it("merges adjacent periods with the same level, but never across a gap", () => {
-    const at = (atMs: number, level: (typeof healthLevelsBestFirst)[number]) => point(atMs, healthLevelsBestFirst.indexOf(level));
+    const at = (atMs: number, level: (typeof healthLevelsBestFirst)[number]) =>
+      point(atMs, healthLevelsBestFirst.indexOf(level));
     expect(
-      buildHealthLevelSpans([at(0, "ok"), at(10, "ok"), at(20, "critical"), at(100, "critical"), at(110, "unknown")], 10, 25),
+      buildHealthLevelSpans(
+        [at(0, "ok"), at(10, "ok"), at(20, "critical"), at(100, "critical"), at(110, "unknown")],
+        10,
+        25,
+      ),
     ).toEqual([
       { level: "ok", fromMs: 0, untilMs: 20 },
       { level: "critical", fromMs: 20, untilMs: 30 },
@@ -38,9 +43,10 @@ describe("a metric's history", () => {
     const [member] = assessment.members;
     const figure = { state: "missing", reason: { code: "probe/not-told", facts: {} }, evidence: null } as const;
     const listWith = (more: object) =>
-      listChartMetrics({ ...assessment, members: [{ ...member!, figures: [{ ...member!.figures[0]!, ...more }] }] }).filter(
-        ({ group }) => group === "servers",
-      );
+      listChartMetrics({
+        ...assessment,
+        members: [{ ...member!, figures: [{ ...member!.figures[0]!, ...more }] }],
+      }).filter(({ group }) => group === "servers");
     const lag = [{ unit: "bytes", lines: [{ subject: "db-2", series: "member/postgresql/figure.lagBytes/db-2" }] }];
     expect(listWith({})).toMatchObject(lag);
     expect(listWith({ figure, charted: "bytes" })).toMatchObject(lag);

@@ -5,7 +5,12 @@ import { formatMessage } from "../../../contract/i18n/format-message";
 import { getReportStartMs } from "../../../main/core/handlers/export-report";
 import { catalogues } from "../../../main/core/catalogue";
 import { postgresql } from "../../../main/engine/postgresql";
-import { compareReports, findPreviousReport, toReportBaseline, addReportBaseline } from "../../../main/report/since-last";
+import {
+  compareReports,
+  findPreviousReport,
+  toReportBaseline,
+  addReportBaseline,
+} from "../../../main/report/since-last";
 import { assessCase } from "../../../tools/record/evaluate-case";
 
 const minuteMs = 60_000;

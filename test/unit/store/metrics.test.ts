@@ -99,7 +99,12 @@ describe("the metric history", () => {
     now = start + 40_000;
     const read = await history.read("one", [lagSeriesId, buildSeriesId({ kind: "level" })], start, 10_000);
     expect(read.series[0]?.points.map(({ atMs }) => atMs - start)).toEqual([0, 30_000]);
-    expect(read.series[1]?.points.map(({ high }) => healthLevelsBestFirst[high])).toEqual(["ok", "unknown", "unknown", "ok"]);
+    expect(read.series[1]?.points.map(({ high }) => healthLevelsBestFirst[high])).toEqual([
+      "ok",
+      "unknown",
+      "unknown",
+      "ok",
+    ]);
     await history.close();
   });
 

@@ -13,7 +13,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { SecretName } from "../../../contract/model/secrets";
-import { createSecretVault, unavailableKeyStorage, type KeyStorage, type SecretVault } from "../../../main/store/secrets";
+import {
+  createSecretVault,
+  unavailableKeyStorage,
+  type KeyStorage,
+  type SecretVault,
+} from "../../../main/store/secrets";
 import { createFakeKeyStorage } from "../../support/fake-key-storage";
 
 const secret = "correct horse battery staple";

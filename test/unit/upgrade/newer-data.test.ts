@@ -134,7 +134,10 @@ describe("data written by this version", () => {
       debug: JSON.parse(fixture.read("debug.log").split("\n")[0]!).format,
       lock: fixture.readJson("journal.lock").format,
       ...Object.fromEntries(
-        ["history", "past", "known"].map((name) => [name, readDatabaseFormatVersion(join(fixture.data, `${name}.sqlite`))]),
+        ["history", "past", "known"].map((name) => [
+          name,
+          readDatabaseFormatVersion(join(fixture.data, `${name}.sqlite`)),
+        ]),
       ),
     };
     expect(Object.entries(formats).filter(([, number]) => number !== currentFormatVersion)).toEqual([]);

@@ -98,16 +98,18 @@ export const clientAccessHealthRules: readonly HealthRule<CassandraSnapshot>[] =
     level: "watch",
     find: ({ nodes, places }) => {
       const known = new Set([...places.map(({ told }) => told.address), ...nodes.map(({ address }) => address)]);
-      return nodes.filter(isServingClients).flatMap(({ member, readings: { peers }, views }): readonly DetectedProblem[] => {
-        if (peers.kind !== "value" || places.length === 0) return [];
-        // A peer is stale only if it is both missing from the ring and not seen as up, because a node that has just
-        // joined is not listed everywhere yet.
-        const stale = peers.value.filter(({ address }) => !known.has(address) && views.get(address) !== "up");
-        const facts = { member, addresses: stale.map(({ address }) => address).join(", ") };
-        return stale.length === 0
-          ? []
-          : [{ subject: { kind: "member", member }, facts, evidence: [peers.evidence.id] }];
-      });
+      return nodes
+        .filter(isServingClients)
+        .flatMap(({ member, readings: { peers }, views }): readonly DetectedProblem[] => {
+          if (peers.kind !== "value" || places.length === 0) return [];
+          // A peer is stale only if it is both missing from the ring and not seen as up, because a node that has just
+          // joined is not listed everywhere yet.
+          const stale = peers.value.filter(({ address }) => !known.has(address) && views.get(address) !== "up");
+          const facts = { member, addresses: stale.map(({ address }) => address).join(", ") };
+          return stale.length === 0
+            ? []
+            : [{ subject: { kind: "member", member }, facts, evidence: [peers.evidence.id] }];
+        });
     },
   },
 ];

@@ -33,7 +33,8 @@ export const {
 } = defineConditions<CassandraSnapshot>("cassandra")({
   ...createProcessChecks("cassandra", findNode),
   ...ringMembershipChecks,
-  othersUp: (now, facts: MemberConditionParams): Message | null => ringMembershipChecks.othersUp(now, facts) ?? checkGossipReadable(now),
+  othersUp: (now, facts: MemberConditionParams): Message | null =>
+    ringMembershipChecks.othersUp(now, facts) ?? checkGossipReadable(now),
   /**
    * Passes when the node responds to CQL in the normal state. Used to verify a node's start if gossip cannot be read.
    */
@@ -51,7 +52,9 @@ export const {
     const [node, place] = [findNode(now, member), findRingMember(now, member)];
     if (node?.memberState.kind !== "normal" || place === null)
       return createMessage("cassandra/does-not-serve", { member });
-    const unawareNodes = now.nodes.filter((one) => one !== node && isServingClients(one) && !place.seenAliveBy.includes(one));
+    const unawareNodes = now.nodes.filter(
+      (one) => one !== node && isServingClients(one) && !place.seenAliveBy.includes(one),
+    );
     return unawareNodes.length === 0
       ? null
       : createMessage("cassandra/not-heard-yet", { member, by: unawareNodes.map((one) => one.member).join(", ") });
@@ -125,7 +128,11 @@ export function checkGossipReadable({ nodes }: CassandraSnapshot): Message | nul
     : createMessage("cassandra/gossip-unread", { members: nodesWithoutGossip.map(({ member }) => member).join(", ") });
 }
 
-function checkLevelsWithout(now: CassandraSnapshot, member: string, levels: readonly ConsistencyLevelTolerance[]): Message | null {
+function checkLevelsWithout(
+  now: CassandraSnapshot,
+  member: string,
+  levels: readonly ConsistencyLevelTolerance[],
+): Message | null {
   if (now.ring === null) return createMessage("cassandra/no-ring");
   // Cassandra always has system keyspaces, so an empty list means that the keyspaces could not be read.
   if (now.keyspaces.length === 0) return createMessage("cassandra/table.keyspaces.empty");

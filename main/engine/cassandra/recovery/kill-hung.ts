@@ -21,6 +21,9 @@ export const killHungNode: RecoveryAction<CassandraSnapshot> = {
   plan: (snapshot, target) => {
     const node = findNode(snapshot, target);
     if (node === null) return emptyPlannedSteps;
-    return { ...planMemberFencing("cassandra", node), assumptions: listCurrentRoleConditions("cassandra", snapshot.nodes) };
+    return {
+      ...planMemberFencing("cassandra", node),
+      assumptions: listCurrentRoleConditions("cassandra", snapshot.nodes),
+    };
   },
 };

@@ -1,7 +1,12 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { listFaultToleranceReductions, estimateStreaming, simulateNodeRemoval, type StreamingEstimate } from "../moves";
 import { getReplicationFactor } from "../ring";
-import { listKeyspacesUsedByClients, type CassandraSnapshot, type RingMember, type DistributedKeyspace } from "../snapshot";
+import {
+  listKeyspacesUsedByClients,
+  type CassandraSnapshot,
+  type RingMember,
+  type DistributedKeyspace,
+} from "../snapshot";
 import type { NodeIdentityParams } from "./ring-checks";
 
 /** The timeout for streaming a node's data when it leaves or is replaced. Streaming a full disk can take days. */

@@ -62,7 +62,10 @@ function buildLevelTolerance(
  * Lists each keyspace's fault tolerance at the consistency level that the operator chose. Skips keyspaces with one
  * replica, which cannot stay available during a restart and are reported in a warning instead.
  */
-export function listTolerancesAtConsistency(now: CassandraSnapshot, chosen: string): readonly ConsistencyLevelTolerance[] {
+export function listTolerancesAtConsistency(
+  now: CassandraSnapshot,
+  chosen: string,
+): readonly ConsistencyLevelTolerance[] {
   return getConsistencyLevelTolerances(now).filter(
     ({ keyspace, level, isMajority }) =>
       getReplicationFactor(keyspace.replication) > 1 &&
@@ -76,5 +79,7 @@ export function formatKeyspaceConsistencyLevels(levels: readonly ConsistencyLeve
 
 /** Returns a comma-separated list of the keyspaces that have too few replicas to keep quorum when one node is down. */
 export function formatKeyspacesWithoutQuorumSpare(now: CassandraSnapshot): string {
-  return formatKeyspaceConsistencyLevels(getConsistencyLevelTolerances(now).filter(({ isMajority, maySpare }) => isMajority && !maySpare));
+  return formatKeyspaceConsistencyLevels(
+    getConsistencyLevelTolerances(now).filter(({ isMajority, maySpare }) => isMajority && !maySpare),
+  );
 }

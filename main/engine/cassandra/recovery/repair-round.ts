@@ -37,7 +37,10 @@ export function listSubrangesToRepair(
   const replicas = keyspaces.find(({ name }) => name === keyspace)?.replicas;
   if (ring === null || replicas === undefined) return [];
   // Assume that a node of unknown size is large.
-  const bytes = places.reduce((sum, { node }) => sum + ((node && getMetricNumber(getDataSizeMetric(node))) ?? Infinity), 0);
+  const bytes = places.reduce(
+    (sum, { node }) => sum + ((node && getMetricNumber(getDataSizeMetric(node))) ?? Infinity),
+    0,
+  );
   const count = Math.min(maxSubranges, 2 ** Math.ceil(Math.log2(bytes / subrangeBytes)));
   return splitIntoSubranges(ring, count).flatMap((spans, at) => {
     const [by, ...others] = (replicas[at] ?? []).map((holder) => places[holder]?.node);

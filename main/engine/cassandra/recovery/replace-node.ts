@@ -72,7 +72,8 @@ export const replaceNode: RecoveryAction<CassandraSnapshot> = {
 function listBlockers(snapshot: CassandraSnapshot, node: CassandraNode): readonly Message[] {
   const { member, memberConfig } = node;
   const place = findRingMember(snapshot, member);
-  if (place === null || isRemovedFromRing(snapshot, node)) return [createMessage("cassandra/has-no-tokens", { member })];
+  if (place === null || isRemovedFromRing(snapshot, node))
+    return [createMessage("cassandra/has-no-tokens", { member })];
   const control = parseServiceControl(memberConfig.settings.control);
   // Automatic replacement requires a systemd system unit, because the `replace_address_first_boot` option is passed in
   // a drop-in file.

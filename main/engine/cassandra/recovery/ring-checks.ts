@@ -143,7 +143,10 @@ export const ringMembershipChecks = {
       ? null
       : createMessage("cassandra/is-barred", { member });
   },
-  seedsAre: (now: CassandraSnapshot, { member, line }: MemberConditionParams & { readonly line: string }): Message | null => {
+  seedsAre: (
+    now: CassandraSnapshot,
+    { member, line }: MemberConditionParams & { readonly line: string },
+  ): Message | null => {
     const storage = findNode(now, member)?.readings.storage;
     return storage?.kind === "value" && storage.value.seeds?.line === line
       ? null

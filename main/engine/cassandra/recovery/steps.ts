@@ -12,7 +12,10 @@ export const startupTimeoutMs = 900_000;
  * Builders for the steps that stop, start and restart a Cassandra node. The stop timeout is long because draining
  * flushes all memtables to disk.
  */
-export const cassandraProcessSteps = createProcessSteps("cassandra", conditions, { stopMs: 600_000, startMs: startupTimeoutMs });
+export const cassandraProcessSteps = createProcessSteps("cassandra", conditions, {
+  stopMs: 600_000,
+  startMs: startupTimeoutMs,
+});
 
 /** Shell script that runs two commands separated by `--then`. The second runs even if the first fails. */
 const runInSequenceScript = `(first=1; for word; do [ -z "$first" ] || set --; first=; [ "$word" != --then ] || break; set -- "$@" "$word"; done; "$@")

@@ -142,7 +142,8 @@ export const {
     checkDataDirectory(now, facts, ({ isThere, kept }, name) => !isThere && kept.includes(name), "etcd/not-kept-aside"),
   putBack: (now, facts: MovedDataParams) =>
     checkDataDirectory(now, facts, ({ isThere, kept }, name) => isThere && !kept.includes(name), "etcd/not-put-back"),
-  emptied: (now, facts: MemberConditionParams) => checkDataDirectory(now, facts, ({ isThere }) => !isThere, "etcd/data-there"),
+  emptied: (now, facts: MemberConditionParams) =>
+    checkDataDirectory(now, facts, ({ isThere }) => !isThere, "etcd/data-there"),
   /** The member's account has permission to rename its data directory. */
   mayRename: (now, { member }: MemberConditionParams) => {
     const own = findEtcdMember(now, member);

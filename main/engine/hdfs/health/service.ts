@@ -10,7 +10,13 @@ import {
   getDefaultReplication,
   type HdfsSnapshot,
 } from "../snapshot";
-import { clusterFindingSubject, each, createFileSystemHealthRule, type HdfsHealthRule, createDataNodeHealthRule } from "./rules";
+import {
+  clusterFindingSubject,
+  each,
+  createFileSystemHealthRule,
+  type HdfsHealthRule,
+  createDataNodeHealthRule,
+} from "./rules";
 
 /**
  * Warn if this many transactions have been written since the last checkpoint. It is five times the default of
@@ -35,7 +41,9 @@ export const hdfsAvailabilityRules: readonly HdfsHealthRule[] = [
       const active = findActiveNameNode(snapshot);
       if (active === null || getActiveNameNodeStatus(snapshot) === null) return [];
       if (listServingDataNodes(snapshot).some(({ state }) => state === "In Service")) return [];
-      return [{ subject: clusterFindingSubject, facts: { member: active.member }, evidence: [active.answer.evidence.id] }];
+      return [
+        { subject: clusterFindingSubject, facts: { member: active.member }, evidence: [active.answer.evidence.id] },
+      ];
     },
   },
   {
@@ -66,10 +74,13 @@ export const hdfsAvailabilityRules: readonly HdfsHealthRule[] = [
       ? null
       : { of: "liveness", facts: { stored, clusterId: getActiveNameNodeStatus(snapshot)?.clusterId ?? "" } };
   }),
-  createDataNodeHealthRule("hdfs/AdvertisesLoopback", "degraded", ({ address, isDead }, _isGone, _active, { daemons }) =>
-    !isDead && isLoopback(parseAddress(address, 0).host) && daemons.some(({ node }) => node !== daemons[0]?.node)
-      ? { address }
-      : null,
+  createDataNodeHealthRule(
+    "hdfs/AdvertisesLoopback",
+    "degraded",
+    ({ address, isDead }, _isGone, _active, { daemons }) =>
+      !isDead && isLoopback(parseAddress(address, 0).host) && daemons.some(({ node }) => node !== daemons[0]?.node)
+        ? { address }
+        : null,
   ),
   each("hdfs/SecondaryStopped", "degraded", ({ kind, memberState }) =>
     kind === "secondarynamenode" && memberState.kind === "stopped" ? { of: "liveness" } : null,

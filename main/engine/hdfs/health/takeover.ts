@@ -1,5 +1,11 @@
 import type { FindingCode } from "../../../../contract/model/health";
-import { findNoOpFencingMethod, checkSshFenceKeyAuthorized, usesSshFence, canFenceWithoutSsh, type SshFenceProblem } from "../fencing";
+import {
+  findNoOpFencingMethod,
+  checkSshFenceKeyAuthorized,
+  usesSshFence,
+  canFenceWithoutSsh,
+  type SshFenceProblem,
+} from "../fencing";
 import { findUnreachableNameNode } from "../lost-name-node";
 import { getNameNodeHealthCheckError } from "../probes";
 import { findStandbyLag, listFailoverReadinessBlockers, type NameNode } from "../snapshot";
@@ -22,7 +28,9 @@ export const failoverReadinessRules: readonly HdfsHealthRule[] = [
       if (lost === null) return [];
       const { nameNode, silentMs, witnesses } = lost;
       const evidence = [...snapshot.nameNodes, ...witnesses.slice(0, 5)].map(({ answer }) => answer.evidence.id);
-      return [{ subject: clusterFindingSubject, facts: { member: nameNode.member, node: nameNode.node, silentMs }, evidence }];
+      return [
+        { subject: clusterFindingSubject, facts: { member: nameNode.member, node: nameNode.node, silentMs }, evidence },
+      ];
     },
   },
   {
@@ -46,7 +54,9 @@ export const failoverReadinessRules: readonly HdfsHealthRule[] = [
       const lost = snapshot.controllers.filter((one) => lacksZooKeeperSession(snapshot, one));
       if (lost.length === 0) return [];
       const evidence = lost.map(({ zooKeepers, answer }) => (zooKeepers ?? answer).evidence.id);
-      return [{ subject: clusterFindingSubject, facts: { members: joinMemberNames(lost), count: lost.length }, evidence }];
+      return [
+        { subject: clusterFindingSubject, facts: { members: joinMemberNames(lost), count: lost.length }, evidence },
+      ];
     },
   },
   createFencingFaultRule("hdfs/FencingCannotWork", "host-key"),
@@ -100,7 +110,9 @@ export const failoverReadinessRules: readonly HdfsHealthRule[] = [
     // With Kerberos the readiness RPC is unavailable, so the safe mode status from JMX is the only source.
     const safeMode = answer.kind === "value" && answer.value.safeMode !== "" ? answer.value.safeMode : null;
     const said =
-      (readiness?.kind === "value" ? readiness.value.notReady : null) ?? getNameNodeHealthCheckError(health) ?? safeMode;
+      (readiness?.kind === "value" ? readiness.value.notReady : null) ??
+      getNameNodeHealthCheckError(health) ??
+      safeMode;
     return said === null || listFailoverReadinessBlockers(snapshot, daemon).length === 0 ? null : { facts: { said } };
   }),
   each("hdfs/StandbyBehind", "degraded", (daemon, snapshot) => {

@@ -11,10 +11,11 @@ export function buildDfsAdminOperation(
   ...args: readonly string[]
 ): RecoveryStepCommand {
   const protocol = "org.apache.hadoop.hdfs.protocol.ClientProtocol";
-  return buildHadoopRpcOrCliOperation(memberConfig, { kind: "hadoop", login: buildHdfsRpcLogin(memberConfig), protocol, ...call }, [
-    ...buildDfsAdminArgs(memberConfig),
-    ...args,
-  ]);
+  return buildHadoopRpcOrCliOperation(
+    memberConfig,
+    { kind: "hadoop", login: buildHdfsRpcLogin(memberConfig), protocol, ...call },
+    [...buildDfsAdminArgs(memberConfig), ...args],
+  );
 }
 
 const buildDfsAdminArgs = ({ settings }: HdfsMemberConfig): readonly string[] => [

@@ -1,6 +1,11 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { MemberConditionParams, ProcessConditionParams } from "../../shared/conditions";
-import { listRunningBalancers, getDiskBalancerPlan, estimateBytesToMove, listDataNodeStorageUsage } from "../utilization";
+import {
+  listRunningBalancers,
+  getDiskBalancerPlan,
+  estimateBytesToMove,
+  listDataNodeStorageUsage,
+} from "../utilization";
 import { findDaemon, findNameNode, type HdfsSnapshot } from "../snapshot";
 
 /** The conditions that recoveries check for the balancer and the disk balancer. */
@@ -37,7 +42,10 @@ export const balancerConditionChecks = {
     if (plan === null) return createMessage("hdfs/disk-balancer-off", { member });
     return plan.isRunning ? createMessage("hdfs/disk-balancer-runs", { member }) : null;
   },
-  newDiskPlan: (now: HdfsSnapshot, { member, before }: MemberConditionParams & { readonly before: string }): Message | null => {
+  newDiskPlan: (
+    now: HdfsSnapshot,
+    { member, before }: MemberConditionParams & { readonly before: string },
+  ): Message | null => {
     const plan = getDiskBalancerPlan(findDaemon(now, member));
     return plan !== null && plan.id !== "" && plan.id !== before
       ? null

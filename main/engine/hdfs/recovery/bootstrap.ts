@@ -6,7 +6,13 @@ import { splitCommaList } from "../../shared/hadoop/configuration";
 import { planMemberFencing } from "../../shared/fencing";
 import { listControlBlockers, listCurrentRoleConditions, emptyPlannedSteps } from "../../shared/member-process";
 import { parseServiceControl } from "../../shared/service-control";
-import { findActiveNameNode, isStoppedWithoutFsImage, findNameNode, type HdfsSnapshot, type NameNode } from "../snapshot";
+import {
+  findActiveNameNode,
+  isStoppedWithoutFsImage,
+  findNameNode,
+  type HdfsSnapshot,
+  type NameNode,
+} from "../snapshot";
 import { conditions } from "./conditions";
 import { hdfsDaemonStepBuilders } from "./restart";
 

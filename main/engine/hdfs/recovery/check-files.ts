@@ -45,7 +45,9 @@ export const runHdfsFsck: RecoveryAction<HdfsSnapshot> = {
     const active = findActiveNameNode(snapshot);
     const files = getActiveNameNodeStatus(snapshot)?.files ?? 0;
     if (files > maxFsckFiles) return [createMessage("hdfs/too-many-files", { files })];
-    return active === null ? [createMessage("hdfs/no-one-active")] : checkHadoopCliAvailable("hdfs", active.memberConfig);
+    return active === null
+      ? [createMessage("hdfs/no-one-active")]
+      : checkHadoopCliAvailable("hdfs", active.memberConfig);
   },
   targets: () => [{ target: "/", objections: [] }],
 

@@ -37,7 +37,10 @@ function getDataNodeAdminState(now: HdfsSnapshot, member: string, name: string):
 }
 
 /** Lists the forms in which an exclude file may name a DataNode: host name or IP address, with or without the port. */
-export function listDataNodeExcludeFileNames({ name, address }: Pick<NameNodeDataNodeEntry, "name" | "address">): readonly string[] {
+export function listDataNodeExcludeFileNames({
+  name,
+  address,
+}: Pick<NameNodeDataNodeEntry, "name" | "address">): readonly string[] {
   return [name, address].flatMap((one) => [one, parseAddress(one, 0).host]);
 }
 

@@ -111,7 +111,9 @@ export function listRefreshNodesBlockers(snapshot: HdfsSnapshot): readonly Messa
   // service after the next failover.
   const unmonitored = listUnmonitoredNameNodes(snapshot, false);
   return [
-    ...unmonitored.map((name) => createMessage("hdfs/DaemonNotFound", { service: hdfsDaemonDisplayNames.namenode, name })),
+    ...unmonitored.map((name) =>
+      createMessage("hdfs/DaemonNotFound", { service: hdfsDaemonDisplayNames.namenode, name }),
+    ),
     ...nameNodes.flatMap(({ member }) => checks.runs(snapshot, { member }) ?? []),
     ...nameNodes
       .filter(({ memberConfig }) => memberConfig.settings.excludeFile === "")

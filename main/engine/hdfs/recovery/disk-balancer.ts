@@ -1,6 +1,10 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction, Step } from "../../api/recovery";
-import { buildHadoopCliOperation, buildHadoopRpcOrCliOperation, checkHadoopCliAvailable } from "../../shared/hadoop/command-line";
+import {
+  buildHadoopCliOperation,
+  buildHadoopRpcOrCliOperation,
+  checkHadoopCliAvailable,
+} from "../../shared/hadoop/command-line";
 import { parseAddress, formatAddress } from "../../shared/hadoop/configuration";
 import { listCurrentRoleConditions, emptyPlannedSteps } from "../../shared/member-process";
 import {

@@ -6,7 +6,11 @@ import { listCurrentRoleConditions, emptyPlannedSteps } from "../../shared/membe
 import { findActiveNameNode, getActiveNameNodeStatus, getDefaultReplication, type HdfsSnapshot } from "../snapshot";
 import { buildDfsAdminOperation } from "./admin";
 import { checks, conditions } from "./conditions";
-import { listRefreshNodesBlockers, listDecommissionCapacityBlockers, listDataNodeDecommissionStates } from "./decommission";
+import {
+  listRefreshNodesBlockers,
+  listDecommissionCapacityBlockers,
+  listDataNodeDecommissionStates,
+} from "./decommission";
 
 const rejectionWatchMs = 10_000;
 
@@ -29,7 +33,11 @@ function planRefreshNodes(snapshot: HdfsSnapshot): PlannedSteps {
   const excluded = findActiveNameNode(snapshot)?.excluded ?? null;
   if (excluded === null) return emptyPlannedSteps;
   if (excluded.kind !== "value") return { ...emptyPlannedSteps, objections: [excluded.reason] };
-  const { leaving, returning, warnings } = previewExcludeFileReload("hdfs", excluded.value, listDataNodeDecommissionStates(snapshot));
+  const { leaving, returning, warnings } = previewExcludeFileReload(
+    "hdfs",
+    excluded.value,
+    listDataNodeDecommissionStates(snapshot),
+  );
   const lists = nameNodes.map(({ member }) => ({ member, names: formatExcludeList(excluded.value) }));
   const listsMatch = lists.map((one) => conditions.listIs(one));
   const steps = nameNodes.map(({ member, node, memberConfig }): Step => ({

@@ -101,7 +101,10 @@ export const restartDaemon: RecoveryAction<HdfsSnapshot> = {
 };
 
 /** Lists the warnings shown before a NameNode is stopped or started. */
-export function listNameNodeRestartWarnings(snapshot: HdfsSnapshot, { member, memberState }: HdfsDaemon): readonly Message[] {
+export function listNameNodeRestartWarnings(
+  snapshot: HdfsSnapshot,
+  { member, memberState }: HdfsDaemon,
+): readonly Message[] {
   const count = findExcessiveEditLogBacklog(snapshot);
   const slowStart = count === null ? [] : [createMessage("hdfs/warning.slow-start", { member, count })];
   if (memberState.kind === "stopped" || memberState.kind === "hung") return slowStart;

@@ -78,7 +78,10 @@ export const rollingRestart = createRollingRecovery<HdfsSnapshot>({
     const active = findActiveNameNode(snapshot);
     if (active === null) return [];
     if (hasSingleNameNode(snapshot))
-      return buildRollingMemberPlans(restartDaemon, snapshot, [...snapshot.daemons.filter((one) => one !== active), active]);
+      return buildRollingMemberPlans(restartDaemon, snapshot, [
+        ...snapshot.daemons.filter((one) => one !== active),
+        active,
+      ]);
     const others = snapshot.nameNodes.filter((one) => one !== active);
     const standbys = others.filter(({ memberState }) => memberState.kind !== "observer");
     const last = buildStandbyTurn(snapshot, active);
@@ -86,10 +89,12 @@ export const rollingRestart = createRollingRecovery<HdfsSnapshot>({
       ...buildRollingMemberPlans(restartDaemon, snapshot, snapshot.journalNodes),
       ...others.map((one) => buildStandbyTurn(snapshot, one)),
       ...buildRollingMemberPlans(restartDaemon, snapshot, snapshot.dataNodes),
-      buildRollingLeaderPlan(active.member, buildRollingMemberPlans(failover, snapshot, standbys), last.objections, ({ steps }) => [
-        ...steps,
-        ...last.plan().steps,
-      ]),
+      buildRollingLeaderPlan(
+        active.member,
+        buildRollingMemberPlans(failover, snapshot, standbys),
+        last.objections,
+        ({ steps }) => [...steps, ...last.plan().steps],
+      ),
     ];
   },
 });

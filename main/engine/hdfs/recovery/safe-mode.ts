@@ -127,7 +127,10 @@ function checkFreeSpace(nameNode: NameNode): Message | null {
     : createMessage("hdfs/disk-still-low", { member, freeBytes: freeBytes.value, reservedBytes });
 }
 
-export function buildSetSafeModeOperation({ memberConfig }: NameNode, action: keyof typeof safeModeActions): RecoveryStepCommand {
+export function buildSetSafeModeOperation(
+  { memberConfig }: NameNode,
+  action: keyof typeof safeModeActions,
+): RecoveryStepCommand {
   return buildDfsAdminOperation(
     memberConfig,
     { method: "setSafeMode", request: { 1: safeModeActions[action], 2: 0 } },

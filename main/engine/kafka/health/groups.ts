@@ -52,7 +52,10 @@ export const consumerGroupRules: readonly Rule[] = [
   ),
   defineGroupRule("kafka/GroupLeftAlone", (group) => {
     if (!isGroupAbandoned(group) || group.since === null || group.since.seconds < minStallSeconds) return null;
-    return { waiting: computeConsumerGroupProgress(group)?.waiting ?? 0, forMs: Math.round(group.since.seconds * 1000) };
+    return {
+      waiting: computeConsumerGroupProgress(group)?.waiting ?? 0,
+      forMs: Math.round(group.since.seconds * 1000),
+    };
   }),
   defineGroupRule("kafka/GroupFallsBehind", (group) => {
     const progress = computeConsumerGroupProgress(group);
@@ -90,7 +93,10 @@ function defineGroupRule(
   };
 }
 
-function buildStallParams({ since }: ConsumerGroup, stalled: readonly ConsumerPartitionProgress[]): FindingParams | null {
+function buildStallParams(
+  { since }: ConsumerGroup,
+  stalled: readonly ConsumerPartitionProgress[],
+): FindingParams | null {
   if (stalled.length === 0 || since === null || since.seconds < minStallSeconds) return null;
   return {
     partitions: formatTruncatedList(stalled.map(({ partition }) => partition)),
@@ -103,6 +109,9 @@ function buildStallParams({ since }: ConsumerGroup, stalled: readonly ConsumerPa
  * Returns true if the group has consumed up to the start of an open transaction, which is where a `read_committed`
  * consumer stops.
  */
-function isBlockedByTransaction({ transactions }: KafkaSnapshot, { partition, at }: ConsumerPartitionProgress): boolean {
+function isBlockedByTransaction(
+  { transactions }: KafkaSnapshot,
+  { partition, at }: ConsumerPartitionProgress,
+): boolean {
   return transactions.some((one) => one.partition === partition && one.startOffset === at);
 }

@@ -227,5 +227,9 @@ function checkPlacement(
   if (now.layout === null) return createMessage("kafka/partitions-untold");
   const missing = listMisplacedPartitions(now, placement, isPlaced);
   if (missing.length === 0) return null;
-  return createMessage("kafka/not-placed", { missing: missing.length, count, ...computeReplicaCopyProgress(now, missing) });
+  return createMessage("kafka/not-placed", {
+    missing: missing.length,
+    count,
+    ...computeReplicaCopyProgress(now, missing),
+  });
 }

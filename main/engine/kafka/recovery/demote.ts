@@ -55,7 +55,10 @@ export const demoteBroker: RecoveryAction<KafkaSnapshot> = {
     return {
       ...plan,
       warnings: [...plan.warnings, ...stays, createMessage("kafka/warning.demoted", { member })],
-      goal: [...plan.goal, conditions.handedOver({ member, count: all.length, placement: formatReplicaPlacement(all) })],
+      goal: [
+        ...plan.goal,
+        conditions.handedOver({ member, count: all.length, placement: formatReplicaPlacement(all) }),
+      ],
     };
   },
 };

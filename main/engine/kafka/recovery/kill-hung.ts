@@ -28,6 +28,10 @@ export const killHungServer: RecoveryAction<KafkaSnapshot> = {
       getPartitionCounts(snapshot, server.nodeId).dependent > 0 ||
       checks.majorityWithout(snapshot, { member: target }) !== null;
     const needed = isNeeded ? [createMessage("kafka/warning.is-needed", { member: target })] : [];
-    return { ...fencePlan, warnings: [...needed, ...warnings], assumptions: listCurrentRoleConditions("kafka", [server]) };
+    return {
+      ...fencePlan,
+      warnings: [...needed, ...warnings],
+      assumptions: listCurrentRoleConditions("kafka", [server]),
+    };
   },
 };

@@ -4,9 +4,21 @@ import type { PlannedSteps, RecoveryAction } from "../../api/recovery";
 import { emptyPlannedSteps } from "../../shared/member-process";
 import { listPartitionPlacements, listBrokerCapacities } from "../placement";
 import { describeReassignToolCost } from "../preview";
-import { getPartitionCounts, findServer, findBrokerForAdminRequests, type KafkaSnapshot, type KafkaServer } from "../snapshot";
+import {
+  getPartitionCounts,
+  findServer,
+  findBrokerForAdminRequests,
+  type KafkaSnapshot,
+  type KafkaServer,
+} from "../snapshot";
 import { maxPartitionMovesPerRun, type BrokerCapacity, type PartitionPlacement } from "../placement-model";
-import { planBrokerDrain, planPartitionRebalance, isPartitionDistributionUneven, planBrokerOffload, type RebalanceResult } from "../rebalance";
+import {
+  planBrokerDrain,
+  planPartitionRebalance,
+  isPartitionDistributionUneven,
+  planBrokerOffload,
+  type RebalanceResult,
+} from "../rebalance";
 import { checks, conditions } from "./conditions";
 import { buildReassignmentPlan, partitionReassignmentOptions } from "./moves";
 

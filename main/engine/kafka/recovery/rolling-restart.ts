@@ -81,7 +81,9 @@ function buildPlan(snapshot: KafkaSnapshot, batches: readonly (readonly KafkaSer
   if (adminBroker === null) return emptyPlannedSteps;
   const unwatched = listUnmonitoredServerNames(snapshot);
   const leftOut =
-    unwatched.length === 0 ? [] : [createMessage("kafka/warning.unwatched", { members: formatTruncatedList(unwatched) })];
+    unwatched.length === 0
+      ? []
+      : [createMessage("kafka/warning.unwatched", { members: formatTruncatedList(unwatched) })];
   // End with a preferred leader election only in KRaft mode. In ZooKeeper mode the request must go to the controller,
   // which is unknown until the restarts finish.
   const elects = !usesZooKeeper(snapshot);

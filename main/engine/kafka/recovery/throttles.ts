@@ -16,7 +16,10 @@ const [set, remove] = [0, 1];
  * Builds the same throttle settings as Kafka's reassignment tool, with one default rate for all brokers. Old and new
  * replicas are throttled in both directions, so that a rollback is throttled too.
  */
-export function buildReplicationThrottleSettings(moves: readonly PartitionMove[], bytesPerSecond: number): readonly ReplicationThrottleSetting[] {
+export function buildReplicationThrottleSettings(
+  moves: readonly PartitionMove[],
+  bytesPerSecond: number,
+): readonly ReplicationThrottleSetting[] {
   const replicas = new Map<string, string[]>();
   for (const { topic, index, replicas: from, to } of moves) {
     const copies = [...new Set([...from, ...to])].map((id) => `${index}:${id}`);
@@ -44,7 +47,10 @@ export function buildSetThrottlesRequest(by: KafkaServer, throttles: readonly Re
   return buildAlterConfigsCall(by, throttles, ({ name, value }) => ({ name, configOperation: set, value }));
 }
 
-export function buildRemoveThrottlesRequest(by: KafkaServer, throttles: readonly ReplicationThrottleSetting[]): KafkaCall {
+export function buildRemoveThrottlesRequest(
+  by: KafkaServer,
+  throttles: readonly ReplicationThrottleSetting[],
+): KafkaCall {
   return buildAlterConfigsCall(by, throttles, ({ name }) => ({ name, configOperation: remove, value: null }));
 }
 

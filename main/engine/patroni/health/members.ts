@@ -90,10 +90,19 @@ export const memberHealthRules: readonly PatroniHealthRule[] = [
         member.listed?.timeline ?? getTimeline(member),
         leader === null ? null : getTimeline(leader),
       ];
-      if (leader === null || member.memberState.kind !== "replica" || own === null || expectedTimeline === null || own === expectedTimeline)
+      if (
+        leader === null ||
+        member.memberState.kind !== "replica" ||
+        own === null ||
+        expectedTimeline === null ||
+        own === expectedTimeline
+      )
         return null;
       const { state } = member.memberState.status;
-      return { facts: { timeline: own, leader: leader.member, leaderTimeline: expectedTimeline, state }, of: "cluster" };
+      return {
+        facts: { timeline: own, leader: leader.member, leaderTimeline: expectedTimeline, state },
+        of: "cluster",
+      };
     },
     ["patroni/NotStreaming", "patroni/ReplicaLagging"],
   ),

@@ -1,4 +1,8 @@
-import { createSlotHealthRules, createWorkloadHealthRules, type PostgresqlServer } from "../../shared/postgresql-server/health";
+import {
+  createSlotHealthRules,
+  createWorkloadHealthRules,
+  type PostgresqlServer,
+} from "../../shared/postgresql-server/health";
 import type { PatroniSnapshot } from "../snapshot";
 import type { PatroniHealthRule } from "./rule";
 

@@ -58,7 +58,9 @@ export const {
   },
   mostAdvanced: (now, { member }: MemberConditionParams) => {
     const target = findMember(now, member);
-    return target === null ? createMessage("patroni/is-not-replica", { member }) : checkMostAdvancedReplica(now, target);
+    return target === null
+      ? createMessage("patroni/is-not-replica", { member })
+      : checkMostAdvancedReplica(now, target);
   },
   follows: (now, { member }: MemberConditionParams) => checkFollowsLeader(now, member),
   /**
@@ -99,7 +101,8 @@ export const {
     listWritableMembers(now).some((one) => one.member === member && getPostmasterPid(one) === pid)
       ? null
       : createMessage("patroni/does-not-take-writes", { member }),
-  replaced: (now, { member }: MemberConditionParams) => checkOtherLeaderWritable(now, member) ?? checkWasReplaced(now, member),
+  replaced: (now, { member }: MemberConditionParams) =>
+    checkOtherLeaderWritable(now, member) ?? checkWasReplaced(now, member),
   answers: (now, { member }: MemberConditionParams) =>
     findMember(now, member)?.status.kind === "value" ? null : createMessage("patroni/does-not-answer", { member }),
 });
@@ -154,7 +157,9 @@ export function checkNoLeader(now: PatroniSnapshot): Message | null {
     listRespondingMembers(now).every(({ memberState }) => memberState.status.isUnlocked);
   return named.length === 0 && isUnlocked
     ? null
-    : createMessage("patroni/leader-is-named", { leader: named.map((name) => toInventoryMemberName(now, name)).join(", ") });
+    : createMessage("patroni/leader-is-named", {
+        leader: named.map((name) => toInventoryMemberName(now, name)).join(", "),
+      });
 }
 
 function checkFollowsLeader(now: PatroniSnapshot, member: string): Message | null {

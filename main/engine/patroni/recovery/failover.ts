@@ -1,7 +1,12 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../api/recovery";
 import { emptyPlannedSteps } from "../../shared/member-process";
-import { findPausedReplayBlocker, isSynchronousStandby, listSynchronousStandbys, mayMissQuorumCommits } from "../candidates";
+import {
+  findPausedReplayBlocker,
+  isSynchronousStandby,
+  listSynchronousStandbys,
+  mayMissQuorumCommits,
+} from "../candidates";
 import {
   findMember,
   toInventoryMemberName,
@@ -63,7 +68,8 @@ export const failoverAction: RecoveryAction<PatroniSnapshot> = {
       steps: [buildFailoverStep(target)],
       warnings: [
         createMessage("patroni/warning.unchecked", { member: target.member }),
-        ...(snapshot.settings?.isSynchronous === true && (!isSynchronousStandby(target) || mayMissQuorumCommits(snapshot))
+        ...(snapshot.settings?.isSynchronous === true &&
+        (!isSynchronousStandby(target) || mayMissQuorumCommits(snapshot))
           ? [createMessage("patroni/warning.commits-lost", { member: target.member })]
           : []),
         ...listPatroniPausedWarnings(snapshot, target.member),

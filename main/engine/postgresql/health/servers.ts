@@ -15,7 +15,8 @@ import {
 import { findSystemIdMismatches } from "../system-identifiers";
 import { clusterFindingSubject, createPerServerDetector, toMemberSubject } from "./subjects";
 
-const joinServerNames = (servers: readonly PostgresServerSnapshot[]): string => servers.map((server) => server.member).join(", ");
+const joinServerNames = (servers: readonly PostgresServerSnapshot[]): string =>
+  servers.map((server) => server.member).join(", ");
 
 /** Health rules for the state of each server and for the number of primaries. */
 export const serverStateHealthRules: readonly HealthRule<PostgresClusterSnapshot>[] = [
@@ -66,7 +67,9 @@ export const serverStateHealthRules: readonly HealthRule<PostgresClusterSnapshot
         odd: joinServerNames(mismatchedServers ?? []),
         members: identifiers.map(({ server, id }) => `${server.member}: ${id}`).join(", "),
       };
-      return [{ subject: clusterFindingSubject, facts, evidence: identifiers.map(({ server }) => server.state.evidence.id) }];
+      return [
+        { subject: clusterFindingSubject, facts, evidence: identifiers.map(({ server }) => server.state.evidence.id) },
+      ];
     },
   },
   {
@@ -188,7 +191,11 @@ function describeUnknownServers(unknown: readonly PostgresServerSnapshot[]): {
   };
 }
 
-function buildPartialReadFinding(server: PostgresServerSnapshot, evidence: EvidenceId, cannotTell: Message): UnconfirmedProblem {
+function buildPartialReadFinding(
+  server: PostgresServerSnapshot,
+  evidence: EvidenceId,
+  cannotTell: Message,
+): UnconfirmedProblem {
   return {
     subject: { kind: "object", object: evidence, member: server.member },
     facts: { member: server.member },

@@ -4,7 +4,10 @@ import type { PostgresqlServer } from "../../shared/postgresql-server/health";
 import type { PostgresServerSnapshot, PostgresClusterSnapshot } from "../snapshot";
 
 export const clusterFindingSubject: FindingSubject = { kind: "cluster" };
-export const toMemberSubject = (server: PostgresServerSnapshot): FindingSubject => ({ kind: "member", member: server.member });
+export const toMemberSubject = (server: PostgresServerSnapshot): FindingSubject => ({
+  kind: "member",
+  member: server.member,
+});
 
 /** Wraps a per-server health check in a function that runs it on every server in the snapshot. */
 export function createPerServerDetector<D extends PossiblyUnconfirmedProblem>(

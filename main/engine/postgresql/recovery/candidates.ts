@@ -36,7 +36,10 @@ export function rankStandbys(snapshot: PostgresClusterSnapshot): ReturnType<type
  * standby cannot replay all WAL, and shuts down if it is promoted. If the primary's settings are unknown, a paused
  * standby is compared with the other standbys.
  */
-export function findStandbySettingTooLow({ servers }: PostgresClusterSnapshot, server: PostgresServerSnapshot): Message | null {
+export function findStandbySettingTooLow(
+  { servers }: PostgresClusterSnapshot,
+  server: PostgresServerSnapshot,
+): Message | null {
   if (server.memberState.kind !== "standby") return null;
   const { limits, receiveBytes, replayBytes } = server.memberState.state;
   const isPaused = isReplayPaused(server);
@@ -63,7 +66,10 @@ export function findStandbySettingTooLow({ servers }: PostgresClusterSnapshot, s
  * Lists the standbys that have more WAL or a newer timeline than the promotion target. They would need pg_rewind before
  * they could replicate from it.
  */
-export function listStandbysAheadOfTarget(snapshot: PostgresClusterSnapshot, target: PostgresServerSnapshot): readonly PostgresServerSnapshot[] {
+export function listStandbysAheadOfTarget(
+  snapshot: PostgresClusterSnapshot,
+  target: PostgresServerSnapshot,
+): readonly PostgresServerSnapshot[] {
   return listStandbys(snapshot).filter(
     (other) =>
       (getReceivedWalPosition(other) ?? 0) > (getReceivedWalPosition(target) ?? 0) ||

@@ -130,7 +130,9 @@ export const {
     if (syncRequirement === null) return null;
     if (server.replication.kind !== "value") return server.replication.reason;
     const has = countSynchronousStandbys(server.replication.value);
-    return has >= syncRequirement.needs ? null : createMessage("postgresql/commits-wait", { member, ...syncRequirement, has });
+    return has >= syncRequirement.needs
+      ? null
+      : createMessage("postgresql/commits-wait", { member, ...syncRequirement, has });
   },
   /**
    * Passes if there is one primary and every other server is a streaming or delayed standby. A standby may stream from
@@ -200,7 +202,9 @@ export const {
     checkReceivedAllWal(now, member, findServer(now, primary)),
   mostAdvanced: (now, { member }: MemberConditionParams) => {
     const target = findServer(now, member);
-    return target === null ? createMessage("postgresql/is-not-standby", { member }) : checkMostAdvancedStandby(now, target);
+    return target === null
+      ? createMessage("postgresql/is-not-standby", { member })
+      : checkMostAdvancedStandby(now, target);
   },
   pointsAt: (now, { member, connection }: MemberConditionParams & { readonly connection: string }) => {
     const set = getServerState(now, member)?.primaryConnection ?? null;
@@ -257,7 +261,10 @@ function checkIsPrepared(
     : createMessage("postgresql/not-prepared", { member, gid });
 }
 
-function checkNotPrepared(now: PostgresClusterSnapshot, facts: PreparedNameParams | PreparedTransactionParams): Message | null {
+function checkNotPrepared(
+  now: PostgresClusterSnapshot,
+  facts: PreparedNameParams | PreparedTransactionParams,
+): Message | null {
   const { member, gid } = facts;
   const prepared = findServer(now, member)?.prepared;
   if (prepared?.kind !== "value") return createMessage("postgresql/prepared-not-read", { member });
@@ -284,7 +291,11 @@ function listFileLocks(server: PostgresServerSnapshot | null): readonly StartupB
 }
 
 /** Returns a blocker unless the standby has received all WAL of the cleanly stopped old primary. */
-function checkReceivedAllWal(now: PostgresClusterSnapshot, member: string, old: PostgresServerSnapshot | null): Message | null {
+function checkReceivedAllWal(
+  now: PostgresClusterSnapshot,
+  member: string,
+  old: PostgresServerSnapshot | null,
+): Message | null {
   const target = findServer(now, member);
   const received = target === null ? null : getReceivedWalPosition(target);
   if (received === null) return createMessage("postgresql/lag-unknown", { member });
@@ -319,7 +330,11 @@ export function findServer(snapshot: PostgresClusterSnapshot, member: string): P
  * Returns a blocker if any other server is or may be a primary. A server that the operator has attested is powered off
  * is ignored as long as it stays unreachable.
  */
-function checkNoOtherPrimary(now: PostgresClusterSnapshot, member: string, attested: readonly string[]): Message | null {
+function checkNoOtherPrimary(
+  now: PostgresClusterSnapshot,
+  member: string,
+  attested: readonly string[],
+): Message | null {
   if (listPrimaries(now).some((server) => server.member !== member))
     return createMessage("postgresql/a-primary-is-there");
   const undetermined = now.servers.filter(
@@ -413,7 +428,11 @@ export function findSlot(server: PostgresServerSnapshot | null, slot: string): R
   return (server?.slots.kind === "value" ? server.slots.value.find(({ name }) => name === slot) : null) ?? null;
 }
 
-export function checkReplayLag(snapshot: PostgresClusterSnapshot, member: string, allowedBytes: number): Message | null {
+export function checkReplayLag(
+  snapshot: PostgresClusterSnapshot,
+  member: string,
+  allowedBytes: number,
+): Message | null {
   const written = findSolePrimary(snapshot)?.memberState.state.writeBytes ?? null;
   const memberState = findServer(snapshot, member)?.memberState;
   if (written === null || memberState?.kind !== "standby" || memberState.state.replayBytes === null)
@@ -426,7 +445,11 @@ export function checkReplayLag(snapshot: PostgresClusterSnapshot, member: string
  * Returns a blocker if a streaming standby's receive lag is too high. A standby that is not streaming passes, because
  * the primary's shutdown does not wait for it.
  */
-export function checkReceiveLag(snapshot: PostgresClusterSnapshot, member: string, allowedBytes: number): Message | null {
+export function checkReceiveLag(
+  snapshot: PostgresClusterSnapshot,
+  member: string,
+  allowedBytes: number,
+): Message | null {
   const primary = findSolePrimary(snapshot);
   const server = findServer(snapshot, member);
   const written = primary?.memberState.state.writeBytes ?? null;
@@ -440,7 +463,10 @@ export function checkReceiveLag(snapshot: PostgresClusterSnapshot, member: strin
 }
 
 /** Returns a blocker if a responding standby has received more WAL than the target, because that WAL would be lost. */
-export function checkMostAdvancedStandby(snapshot: PostgresClusterSnapshot, target: PostgresServerSnapshot): Message | null {
+export function checkMostAdvancedStandby(
+  snapshot: PostgresClusterSnapshot,
+  target: PostgresServerSnapshot,
+): Message | null {
   const own = getReceivedWalPosition(target);
   if (own === null) return createMessage("postgresql/lag-unknown", { member: target.member });
   for (const other of listStandbys(snapshot)) {

@@ -117,7 +117,10 @@ function listInactiveSlots(snapshot: PostgresClusterSnapshot): readonly Replicat
 }
 
 /** Blocks dropping a slot that a server is configured to use, or will use when it rejoins. */
-function listTargetBlockers(snapshot: PostgresClusterSnapshot, { name, walStatus }: ReplicationSlot): readonly Message[] {
+function listTargetBlockers(
+  snapshot: PostgresClusterSnapshot,
+  { name, walStatus }: ReplicationSlot,
+): readonly Message[] {
   const user = snapshot.servers.find((server) => (getConfiguredSlot(server) ?? getSlotName(server)) === name);
   // Allow the drop if no server uses the slot or the slot is already invalidated. A standby gets a new slot when it is
   // rebuilt.

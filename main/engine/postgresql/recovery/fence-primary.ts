@@ -1,7 +1,13 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../api/recovery";
 import { emptyPlannedSteps } from "../../shared/member-process";
-import { listPrimaries, listStandbys, findUpstreamServer, type PostgresServerSnapshot, type PostgresClusterSnapshot } from "../snapshot";
+import {
+  listPrimaries,
+  listStandbys,
+  findUpstreamServer,
+  type PostgresServerSnapshot,
+  type PostgresClusterSnapshot,
+} from "../snapshot";
 import { checkSameSystemId } from "../system-identifiers";
 import { compareTimelines } from "../timelines";
 import { listFileAccessBlockers } from "./join-context";
@@ -74,7 +80,10 @@ export const fencePrimary: RecoveryAction<PostgresClusterSnapshot> = {
 };
 
 /** Returns the primary with the latest timeline, excluding the one to be fenced. */
-function findSurvivingPrimary(snapshot: PostgresClusterSnapshot, fenced: PostgresServerSnapshot): PostgresServerSnapshot | undefined {
+function findSurvivingPrimary(
+  snapshot: PostgresClusterSnapshot,
+  fenced: PostgresServerSnapshot,
+): PostgresServerSnapshot | undefined {
   return listPrimaries(snapshot)
     .filter(({ member }) => member !== fenced.member)
     .sort(compareTimelines)

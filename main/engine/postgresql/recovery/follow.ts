@@ -5,7 +5,14 @@ import { findTimeline } from "../timelines";
 import { isOlderThan } from "../versions";
 import { isPausedOrDelayed } from "./candidates";
 import { conditions } from "./conditions";
-import { quoteSqlLiteral, buildIrreversibleUndo, getSlotName, buildStartStep, buildSqlCall, buildStopStep } from "./steps";
+import {
+  quoteSqlLiteral,
+  buildIrreversibleUndo,
+  getSlotName,
+  buildStartStep,
+  buildSqlCall,
+  buildStopStep,
+} from "./steps";
 import {
   buildWriteStandbySettingsEffect,
   buildUpstreamConnection,
@@ -20,7 +27,10 @@ const joinTimeoutMs = 60_000;
  * Lists the conditions that confirm that a standby replicates from the primary. A delayed or paused standby only has to
  * be running, because it does not stream until it has replayed the WAL that it already has.
  */
-export function listStandbyJoinedConditions(standby: PostgresServerSnapshot, primary: PostgresServerSnapshot): readonly Condition[] {
+export function listStandbyJoinedConditions(
+  standby: PostgresServerSnapshot,
+  primary: PostgresServerSnapshot,
+): readonly Condition[] {
   const { member } = standby;
   return isPausedOrDelayed(standby)
     ? [conditions.standby(member)]
@@ -83,7 +93,8 @@ export const appendSettingsScript = '{ echo; settings; } >>"$data/postgresql.aut
  */
 function buildRepointEffect(standby: PostgresServerSnapshot, upstream: UpstreamConnection): RecoveryStepCommand {
   const script = `${appendSettingsScript} && "$bin/pg_ctl" reload -D "$data"`;
-  if (upstream.secretsFrom !== null) return buildWriteStandbySettingsEffect(standby, upstream, { script, state: "running" });
+  if (upstream.secretsFrom !== null)
+    return buildWriteStandbySettingsEffect(standby, upstream, { script, state: "running" });
   // ALTER SYSTEM cannot be sent in the same query string as another statement.
   return {
     kind: "calls",
@@ -95,7 +106,11 @@ function buildRepointEffect(standby: PostgresServerSnapshot, upstream: UpstreamC
 }
 
 /** Makes a stopped server start as a standby. */
-export function buildConfigureStandbyStep(server: PostgresServerSnapshot, upstream: UpstreamConnection, slot: string): Step {
+export function buildConfigureStandbyStep(
+  server: PostgresServerSnapshot,
+  upstream: UpstreamConnection,
+  slot: string,
+): Step {
   // Write a marker into standby.signal, so that a later poll can verify that this step completed. PostgreSQL ignores
   // the file's content.
   const mark = buildStandbySignalMarker(server, upstream.connection, slot);
@@ -120,7 +135,11 @@ export function buildConfigureStandbyStep(server: PostgresServerSnapshot, upstre
  * Builds the text that is written to standby.signal as proof that the standby settings were saved. It always differs
  * from the file's current content, so that a failed step cannot look successful.
  */
-export function buildStandbySignalMarker({ liveness }: PostgresServerSnapshot, connection: string, slot: string): string {
+export function buildStandbySignalMarker(
+  { liveness }: PostgresServerSnapshot,
+  connection: string,
+  slot: string,
+): string {
   // Replace spaces and special characters, so that the shell's `read` returns the standby.signal marker unchanged.
   const mark = `${connection} ${slot}`.replace(/[^A-Za-z0-9_.:=-]+/g, "/");
   return liveness.kind === "value" && liveness.value.standbyMark === mark ? `${mark}/again` : mark;

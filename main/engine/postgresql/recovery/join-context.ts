@@ -16,7 +16,12 @@ import { buildStartLockCommands } from "./start-lock";
 import { chooseStandbyApplicationName } from "../standby-names";
 import { listStandbyJoinedConditions } from "./follow";
 import { getSlotName } from "./steps";
-import { buildUpstreamConnection, getUpstreamConnection, canReadConninfoPasswordFromDisk, type UpstreamConnection } from "./upstream";
+import {
+  buildUpstreamConnection,
+  getUpstreamConnection,
+  canReadConninfoPasswordFromDisk,
+  type UpstreamConnection,
+} from "./upstream";
 
 /** The parameters for making a server a standby of the current primary, shared by rejoin, rewind and rebuild. */
 export interface StandbyJoinContext {
@@ -27,7 +32,10 @@ export interface StandbyJoinContext {
   readonly joined: readonly Condition[];
 }
 
-export function buildStandbyJoinContext(snapshot: PostgresClusterSnapshot, targetName: string): StandbyJoinContext | null {
+export function buildStandbyJoinContext(
+  snapshot: PostgresClusterSnapshot,
+  targetName: string,
+): StandbyJoinContext | null {
   const primary = findSolePrimary(snapshot);
   const target = findServer(snapshot, targetName);
   if (primary === null || target === null) return null;
@@ -36,7 +44,11 @@ export function buildStandbyJoinContext(snapshot: PostgresClusterSnapshot, targe
   return {
     primary,
     target,
-    upstream: buildUpstreamConnection(primary, conninfoSource, chooseStandbyApplicationName(target, primary, snapshot.servers)),
+    upstream: buildUpstreamConnection(
+      primary,
+      conninfoSource,
+      chooseStandbyApplicationName(target, primary, snapshot.servers),
+    ),
     slot: getSlotName(target),
     joined: listStandbyJoinedConditions(target, primary),
   };
@@ -47,7 +59,9 @@ export function listStandbyJoinBlockers(snapshot: PostgresClusterSnapshot): read
   if (primary === null) return [createMessage("postgresql/no-sole-primary")];
   return [
     ...checkMajoritySystemId(snapshot, primary),
-    ...(findServerToCopyConninfo(snapshot, primary) === undefined ? [createMessage("postgresql/no-connection-to-copy")] : []),
+    ...(findServerToCopyConninfo(snapshot, primary) === undefined
+      ? [createMessage("postgresql/no-connection-to-copy")]
+      : []),
   ];
 }
 
@@ -66,7 +80,12 @@ export function listFileAccessBlockers({ liveness, node }: PostgresServerSnapsho
  * stops the server or changes its files. Evenkeel's own fencing file on a stopped server does not count, because the
  * plan removes it.
  */
-export function listStartBlockers({ liveness, member, node, memberConfig }: PostgresServerSnapshot): readonly Message[] {
+export function listStartBlockers({
+  liveness,
+  member,
+  node,
+  memberConfig,
+}: PostgresServerSnapshot): readonly Message[] {
   const { control, archiveVariables: names } = memberConfig.settings;
   const losesVariables = control === pgCtlControl && names !== "";
   const environment = losesVariables ? [createMessage("postgresql/start-loses-variables", { member, names })] : [];
@@ -84,7 +103,10 @@ export function listStartBlockers({ liveness, member, node, memberConfig }: Post
  * Blocks an action if the server's slot was invalidated. The WAL that it needs has been removed and a new slot would
  * not restore it, so the server must be rebuilt.
  */
-export function listInvalidatedSlotBlockers(snapshot: PostgresClusterSnapshot, server: PostgresServerSnapshot): readonly Message[] {
+export function listInvalidatedSlotBlockers(
+  snapshot: PostgresClusterSnapshot,
+  server: PostgresServerSnapshot,
+): readonly Message[] {
   const lost = findLostSlot(snapshot, server);
   return lost !== null && mayUseSlotOnPrimary(lost.primary, server, snapshot)
     ? [createMessage("postgresql/slot-is-lost-for", lost.facts)]
@@ -95,7 +117,10 @@ export function listInvalidatedSlotBlockers(snapshot: PostgresClusterSnapshot, s
  * Warns if the primary has an invalidated slot named for this server that the server does not use, because it uses no
  * slot or streams from another standby.
  */
-export function listInvalidatedSlotWarnings(snapshot: PostgresClusterSnapshot, server: PostgresServerSnapshot): readonly Message[] {
+export function listInvalidatedSlotWarnings(
+  snapshot: PostgresClusterSnapshot,
+  server: PostgresServerSnapshot,
+): readonly Message[] {
   const lost = findLostSlot(snapshot, server);
   return lost !== null && !mayUseSlotOnPrimary(lost.primary, server, snapshot)
     ? [createMessage("postgresql/warning.lost-slot-left-over", lost.facts)]
@@ -117,7 +142,11 @@ function findLostSlot(
  * Returns whether the server may use a slot on this primary. A stopped server's files show the slot name but not which
  * server holds the slot.
  */
-function mayUseSlotOnPrimary(primary: PostgresServerSnapshot, server: PostgresServerSnapshot, { servers }: PostgresClusterSnapshot): boolean {
+function mayUseSlotOnPrimary(
+  primary: PostgresServerSnapshot,
+  server: PostgresServerSnapshot,
+  { servers }: PostgresClusterSnapshot,
+): boolean {
   if (getConfiguredSlot(server) === "") return false;
   if (server.memberState.kind !== "standby") return true;
   const upstream = findUpstreamServer(server.memberState.state, servers);
@@ -129,10 +158,16 @@ function mayUseSlotOnPrimary(primary: PostgresServerSnapshot, server: PostgresSe
  * other standbys, then the primary. The target qualifies only if its password can be read from its files, because it is
  * stopped when the password is needed.
  */
-export function findServerToCopyConninfo(snapshot: PostgresClusterSnapshot, primary: PostgresServerSnapshot, target?: PostgresServerSnapshot): PostgresServerSnapshot | undefined {
+export function findServerToCopyConninfo(
+  snapshot: PostgresClusterSnapshot,
+  primary: PostgresServerSnapshot,
+  target?: PostgresServerSnapshot,
+): PostgresServerSnapshot | undefined {
   const isUsable = (server: PostgresServerSnapshot): boolean =>
     hasReadableConninfo(server) &&
-    (server !== target || getUpstreamConnection(server).secretsFrom === null || canReadConninfoPasswordFromDisk(server));
+    (server !== target ||
+      getUpstreamConnection(server).secretsFrom === null ||
+      canReadConninfoPasswordFromDisk(server));
   return [...(target === undefined ? [] : [target]), ...listStandbys(snapshot), primary].find(isUsable);
 }
 

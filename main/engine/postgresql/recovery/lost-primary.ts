@@ -15,7 +15,10 @@ export function isServerDown({ memberState }: PostgresServerSnapshot): boolean {
 }
 
 /** Lists the servers, other than the failed primary, that may already have been promoted. */
-export function listOtherPossiblePrimaries({ servers }: PostgresClusterSnapshot, lost: PostgresServerSnapshot): readonly PostgresServerSnapshot[] {
+export function listOtherPossiblePrimaries(
+  { servers }: PostgresClusterSnapshot,
+  lost: PostgresServerSnapshot,
+): readonly PostgresServerSnapshot[] {
   return servers.filter((server) => server !== lost && mayBePrimary(server));
 }
 
@@ -59,7 +62,9 @@ export function findFailedPrimary(snapshot: PostgresClusterSnapshot): PostgresSe
   if (isFollowedUnread && hasStandbyOnNewest && downUpstreams.length === 1) return downUpstreams[0] ?? null;
   if (latest.length === 1) return latest[0] ?? null;
   const isOutdated = (server: PostgresServerSnapshot): boolean => (findTimeline(server) ?? newest) < newest;
-  const current = downUpstreams.filter((server) => !isOutdated(server) && (latest.length === 0 || latest.includes(server)));
+  const current = downUpstreams.filter(
+    (server) => !isOutdated(server) && (latest.length === 0 || latest.includes(server)),
+  );
   if (current.length > 0 || latest.length > 0) return current.length === 1 ? (current[0] ?? null) : null;
   // No server with a known timeline created the newest one. If exactly one down server has an unknown timeline, it must
   // be the failed primary.
@@ -121,7 +126,10 @@ const idleSilenceMs = 35_000;
  * running. The `streaming` status is not enough, because it persists for a minute after a power failure. A message
  * counts for 10 seconds, or for 35 if it arrived after the host became unreachable.
  */
-export function findRecentlyStreamingStandby(snapshot: PostgresClusterSnapshot, { reachability }: PostgresServerSnapshot): StandbyServer | undefined {
+export function findRecentlyStreamingStandby(
+  snapshot: PostgresClusterSnapshot,
+  { reachability }: PostgresServerSnapshot,
+): StandbyServer | undefined {
   return listStandbys(snapshot).find((one) => {
     if (!isStreaming(one) || isStreamingFromStandby(snapshot, one)) return false;
     const silentMs = one.memberState.state.receiverSilentMs ?? 0;
@@ -148,7 +156,10 @@ export function isCascadingStandby(
  * Returns true if this standby streams from another standby and that upstream lists it in pg_stat_replication. The
  * configured address alone is not enough, because a virtual IP may have moved since the connection was opened.
  */
-function isStreamingFromStandby({ servers }: PostgresClusterSnapshot, { memberState, addresses }: StandbyServer): boolean {
+function isStreamingFromStandby(
+  { servers }: PostgresClusterSnapshot,
+  { memberState, addresses }: StandbyServer,
+): boolean {
   const source = findUpstreamServer(memberState.state, servers);
   if (source?.memberState.kind !== "standby" || source.replication.kind !== "value" || addresses.kind !== "value")
     return false;

@@ -7,7 +7,9 @@ import type { PostgresServerSnapshot, PostgresClusterSnapshot } from "../snapsho
  * or promote a second primary. Unreachable hosts are ignored here, because each recovery has its own rules for them and
  * the operator may attest that they are powered off.
  */
-export function blockIfPatroniManaged(recovery: RecoveryAction<PostgresClusterSnapshot>): RecoveryAction<PostgresClusterSnapshot> {
+export function blockIfPatroniManaged(
+  recovery: RecoveryAction<PostgresClusterSnapshot>,
+): RecoveryAction<PostgresClusterSnapshot> {
   return {
     ...recovery,
     objections: (snapshot) => {

@@ -22,7 +22,11 @@ case $config in ""|"$data/postgresql.conf") ;; *) case $options in *config[_-]fi
 
 export function buildPgCtlCommand(memberConfig: PostgresqlMemberConfig, ...words: readonly string[]): Command {
   const { binDirectory, dataDirectory } = memberConfig.settings;
-  return buildPostgresAccountCommand(memberConfig, [`${binDirectory}/pg_ctl`, ...words, "-D", dataDirectory], "running");
+  return buildPostgresAccountCommand(
+    memberConfig,
+    [`${binDirectory}/pg_ctl`, ...words, "-D", dataDirectory],
+    "running",
+  );
 }
 
 /**

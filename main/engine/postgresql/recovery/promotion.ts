@@ -52,7 +52,10 @@ export function planStandbyRepoint(
   };
 }
 
-export function listDelayedStandbyWarnings(standby: PostgresServerSnapshot, primary: PostgresServerSnapshot): readonly Message[] {
+export function listDelayedStandbyWarnings(
+  standby: PostgresServerSnapshot,
+  primary: PostgresServerSnapshot,
+): readonly Message[] {
   if (!isPausedOrDelayed(standby)) return [];
   const facts = { member: standby.member, primary: primary.member };
   return [

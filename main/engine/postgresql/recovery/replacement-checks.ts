@@ -19,7 +19,10 @@ export const maxCheckpointRecordBytes = 1 << 20;
  * Returns a message describing evidence that another server was promoted after this primary stopped, or null if there
  * is none. It also detects a promoted server that has since gone down, using timeline history files if they were read.
  */
-export function findPrimaryReplacementEvidence(snapshot: PostgresClusterSnapshot, stoppedPrimary: PostgresServerSnapshot): Message | null {
+export function findPrimaryReplacementEvidence(
+  snapshot: PostgresClusterSnapshot,
+  stoppedPrimary: PostgresServerSnapshot,
+): Message | null {
   const others = snapshot.servers.filter((one) => one !== stoppedPrimary);
   const reasons = [
     ...listStandbys(snapshot).map((one) => checkStandbyUpstream(one, stoppedPrimary, snapshot.servers)),
@@ -33,13 +36,17 @@ export function findPrimaryReplacementEvidence(snapshot: PostgresClusterSnapshot
  * a promotion, or if its control file or any server's timeline history could not be read. A single-server cluster
  * always passes.
  */
-export function checkPrimaryNotReplaced(snapshot: PostgresClusterSnapshot, stoppedPrimary: PostgresServerSnapshot): Message | null {
+export function checkPrimaryNotReplaced(
+  snapshot: PostgresClusterSnapshot,
+  stoppedPrimary: PostgresServerSnapshot,
+): Message | null {
   if (snapshot.servers.length === 1) return null;
   const unread = [stoppedPrimary.controlFile, ...snapshot.servers.map(({ latestTimeline }) => latestTimeline)].find(
     ({ kind }) => kind !== "value",
   );
   return (
-    findPrimaryReplacementEvidence(snapshot, stoppedPrimary) ?? (unread !== undefined && unread.kind !== "value" ? unread.reason : null)
+    findPrimaryReplacementEvidence(snapshot, stoppedPrimary) ??
+    (unread !== undefined && unread.kind !== "value" ? unread.reason : null)
   );
 }
 
@@ -70,7 +77,9 @@ function checkStandbyUpstream(
   // Before PostgreSQL 12, a standby that is not streaming does not show its upstream, so check only its data. A
   // promotion would still be detected from the timeline history files.
   if (isOlderThan(standby, 12) && state.receiver === null)
-    return stoppedPrimary.controlFile.kind === "value" ? checkStandbyData(standby, stoppedPrimary, stoppedPrimary.controlFile.value) : null;
+    return stoppedPrimary.controlFile.kind === "value"
+      ? checkStandbyData(standby, stoppedPrimary, stoppedPrimary.controlFile.value)
+      : null;
   if (state.primaryConnection === null) return createMessage("postgresql/connection-not-readable", { member });
   const upstream = findUpstreamServer(state, servers);
   if (upstream === stoppedPrimary && state.receiver?.status === "streaming")
@@ -80,13 +89,19 @@ function checkStandbyUpstream(
   const isPredecessor = upstream !== null && compareTimelines(upstream, stoppedPrimary) < 0;
   if (upstream !== stoppedPrimary && upstream?.memberState.kind !== "standby" && !hasNoUpstream && !isPredecessor)
     return createMessage("postgresql/may-follow-another", { ...facts, upstream: formatUpstreamName(state, servers) });
-  return stoppedPrimary.controlFile.kind === "value" ? checkStandbyData(standby, stoppedPrimary, stoppedPrimary.controlFile.value) : null;
+  return stoppedPrimary.controlFile.kind === "value"
+    ? checkStandbyData(standby, stoppedPrimary, stoppedPrimary.controlFile.value)
+    : null;
 }
 
 function checkStandbyData(
   standby: ReturnType<typeof listStandbys>[number],
   stoppedPrimary: PostgresServerSnapshot,
-  { systemIdentifier, isShutDown, checkpointBytes }: Extract<PostgresServerSnapshot["controlFile"], { kind: "value" }>["value"],
+  {
+    systemIdentifier,
+    isShutDown,
+    checkpointBytes,
+  }: Extract<PostgresServerSnapshot["controlFile"], { kind: "value" }>["value"],
 ): Message | null {
   const { member, memberState } = standby;
   if (memberState.state.systemIdentifier !== systemIdentifier)

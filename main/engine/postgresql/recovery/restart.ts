@@ -1,7 +1,13 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../api/recovery";
 import { getSynchronousRequirement } from "../commits";
-import { isDelayedStandby, isStreamingFrom, findSolePrimary, type PostgresServerSnapshot, type PostgresClusterSnapshot } from "../snapshot";
+import {
+  isDelayedStandby,
+  isStreamingFrom,
+  findSolePrimary,
+  type PostgresServerSnapshot,
+  type PostgresClusterSnapshot,
+} from "../snapshot";
 import { checks, conditions, listTopologyConditions, checkNoOtherReachablePrimary, findServer } from "./conditions";
 import { listStartBlockers } from "./join-context";
 import { getPrimaryRestartConditions, buildPreStopCheckpointStep, buildStartStep, buildStopStep } from "./steps";
@@ -79,7 +85,10 @@ export const restartServerAction: RecoveryAction<PostgresClusterSnapshot> = {
 };
 
 /** Blocks stopping a primary that could not be started again because another server's role is unknown. */
-function listRoleBlockers(snapshot: PostgresClusterSnapshot, { memberState, member }: PostgresServerSnapshot): readonly Message[] {
+function listRoleBlockers(
+  snapshot: PostgresClusterSnapshot,
+  { memberState, member }: PostgresServerSnapshot,
+): readonly Message[] {
   if (findSolePrimary(snapshot) === null) return [createMessage("postgresql/no-sole-primary")];
   const other = memberState.kind === "primary" ? checkNoOtherReachablePrimary(snapshot, member) : null;
   return other === null ? [] : [other];

@@ -21,7 +21,13 @@ import {
 } from "./join-context";
 import { chooseRewindLogin, buildBaseBackupStep, buildRewindStep } from "./resync-steps";
 import { checkProgramInstalled, listRewindBlockers, listRewindLoginWarnings } from "./rewind-checks";
-import { buildCheckpointStep, planEnsureReplicationSlot, buildStartStep, buildStopStep, planDropLeftoverSlots } from "./steps";
+import {
+  buildCheckpointStep,
+  planEnsureReplicationSlot,
+  buildStartStep,
+  buildStopStep,
+  planDropLeftoverSlots,
+} from "./steps";
 import { emptyPlannedSteps } from "../../shared/member-process";
 
 /**
@@ -88,7 +94,9 @@ function createResyncAction(
             user: chooseRewindLogin(joinContext).user,
             account: target.memberConfig.settings.account,
           }),
-          ...(isRewind ? [...listRewindLoginWarnings(joinContext), ...listInvalidatedSlotWarnings(snapshot, target)] : []),
+          ...(isRewind
+            ? [...listRewindLoginWarnings(joinContext), ...listInvalidatedSlotWarnings(snapshot, target)]
+            : []),
         ],
         assumptions: listTopologyConditions(snapshot),
         goal: [...isPrimary, ...joined],
@@ -135,7 +143,10 @@ function mayNeedResync(snapshot: PostgresClusterSnapshot, { memberState }: Postg
   return primary !== null && isConfirmedNotStreaming(memberState.state, primary.memberState.state);
 }
 
-function listRewindTargetBlockers(snapshot: PostgresClusterSnapshot, server: PostgresServerSnapshot): readonly Message[] {
+function listRewindTargetBlockers(
+  snapshot: PostgresClusterSnapshot,
+  server: PostgresServerSnapshot,
+): readonly Message[] {
   const { member, memberConfig } = server;
   const { configFile, dataDirectory } = memberConfig.settings;
   const primary = findSolePrimary(snapshot);

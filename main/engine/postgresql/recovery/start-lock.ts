@@ -50,7 +50,11 @@ for p in /proc/[0-9]*; do name=; [ "$p/cwd" -ef . ] && read -r name <"$p/comm"
  case $name in postgres|postmaster) kill -KILL "\${p#/proc/}";; esac; done 2>/dev/null; exit 0`;
 const unlockScript = `cd "$1" && read -r line <recovery.conf && case $line in ${quoteShellArgs([fencingFileHeader])}*) rm recovery.conf ;; esac`;
 
-function buildScriptEffect({ memberConfig }: PostgresServerSnapshot, script: string, ...words: readonly string[]): RecoveryStepCommand {
+function buildScriptEffect(
+  { memberConfig }: PostgresServerSnapshot,
+  script: string,
+  ...words: readonly string[]
+): RecoveryStepCommand {
   const argv = ["/bin/sh", "-c", script, "sh", findHostDataDirectory(memberConfig), ...words] as const;
   return { kind: "run", command: { argv, runAs: getDataDirectoryOsAccount(memberConfig) } };
 }
@@ -121,7 +125,10 @@ export function buildLockStoppedPrimaryStep(primary: PostgresServerSnapshot): St
  * Builds the step that prevents a running second primary from starting again once it is stopped. This step does not
  * stop it.
  */
-export function buildLockRunningPrimaryStep(primary: PostgresServerSnapshot, preconditions: readonly Condition[]): Step {
+export function buildLockRunningPrimaryStep(
+  primary: PostgresServerSnapshot,
+  preconditions: readonly Condition[],
+): Step {
   const { liveness, member } = primary;
   const pid = liveness.kind === "value" && liveness.value.kind === "running" ? liveness.value.pid : 0;
   return buildLockStep(primary, pid, [conditions.primary(member), ...preconditions], {
@@ -138,7 +145,10 @@ sync recovery.conf`;
  * Builds the step that prevents an old primary from starting when its host comes back after a failover. It works
  * whether the server is stopped, starting or running, because the state can change while the host boots.
  */
-export function buildLockReplacedPrimaryStep(server: PostgresServerSnapshot, preconditions: readonly Condition[]): Step {
+export function buildLockReplacedPrimaryStep(
+  server: PostgresServerSnapshot,
+  preconditions: readonly Condition[],
+): Step {
   return {
     ...buildLockStep(server, null, preconditions, { preconditions: [] }),
     effect: buildScriptEffect(server, lockAnyStateScript, lockText),
@@ -164,7 +174,10 @@ export function buildRemoveStartLockStep(server: PostgresServerSnapshot, precond
 }
 
 /** Returns the step that removes Evenkeel's recovery.conf fencing file, or no steps if the server does not have one. */
-export function planStartLockRemoval(server: PostgresServerSnapshot, preconditions: readonly Condition[]): readonly Step[] {
+export function planStartLockRemoval(
+  server: PostgresServerSnapshot,
+  preconditions: readonly Condition[],
+): readonly Step[] {
   const { liveness } = server;
   return liveness.kind === "value" && liveness.value.locks.includes("own")
     ? [buildRemoveStartLockStep(server, preconditions)]

@@ -118,7 +118,13 @@ function listTargetBlockers(snapshot: PostgresClusterSnapshot, last: PostgresSer
   const replaced = findPrimaryReplacementEvidence(snapshot, last);
   return [
     ...(locks.includes("own")
-      ? [createMessage("postgresql/was-replaced", { member, node, back: buildStartLockCommands(memberConfig, "own").back })]
+      ? [
+          createMessage("postgresql/was-replaced", {
+            member,
+            node,
+            back: buildStartLockCommands(memberConfig, "own").back,
+          }),
+        ]
       : []),
     ...listStartBlockers(last),
     // Also block the start if the service manager reports the unit as masked. This catches `systemctl mask --runtime`,
@@ -134,7 +140,10 @@ function listTargetBlockers(snapshot: PostgresClusterSnapshot, last: PostgresSer
  * Lists the standbys that were streaming until the primary stopped, identified by having WAL past its last checkpoint.
  * Only these are expected to reconnect, because the others may have been broken for a long time.
  */
-function listRecentStandbys(snapshot: PostgresClusterSnapshot, primary: PostgresServerSnapshot): readonly PostgresServerSnapshot[] {
+function listRecentStandbys(
+  snapshot: PostgresClusterSnapshot,
+  primary: PostgresServerSnapshot,
+): readonly PostgresServerSnapshot[] {
   const { controlFile } = primary;
   if (controlFile.kind !== "value") return [];
   return listStandbys(snapshot).filter(

@@ -69,7 +69,11 @@ export const switchoverAction: RecoveryAction<PostgresClusterSnapshot> = {
     const rejoined = listStandbyJoinedConditions(primary, target);
     const slot = getSlotName(primary);
     const haManagerRisk = assessHaManagerRisk(snapshot);
-    const upstream = buildUpstreamConnection(target, target, chooseStandbyApplicationName(primary, target, snapshot.servers));
+    const upstream = buildUpstreamConnection(
+      target,
+      target,
+      chooseStandbyApplicationName(primary, target, snapshot.servers),
+    );
     const repointPlan = planStandbyRepoint(snapshot, target, primary.member);
     return {
       steps: [
@@ -124,7 +128,10 @@ export const switchoverAction: RecoveryAction<PostgresClusterSnapshot> = {
 };
 
 /** Warns that logical slots do not move to the new primary, so their consumers must be set up again. */
-function listLogicalSlotWarnings({ slots, member }: PostgresServerSnapshot, target: PostgresServerSnapshot): readonly Message[] {
+function listLogicalSlotWarnings(
+  { slots, member }: PostgresServerSnapshot,
+  target: PostgresServerSnapshot,
+): readonly Message[] {
   const logical = slots.kind === "value" ? slots.value.filter(({ kind }) => kind === "logical") : [];
   const names = logical.map(({ name }) => name).join(", ");
   return logical.length === 0

@@ -9,7 +9,10 @@ import { quoteSqlLiteral, buildSqlCall } from "./steps";
  * Returns an error message if commits would hang on this server after its promotion, because too few of the given
  * standby names match its `synchronous_standby_names`.
  */
-export function findSyncStandbyShortage({ state, member }: PostgresServerSnapshot, names: readonly string[]): Message | null {
+export function findSyncStandbyShortage(
+  { state, member }: PostgresServerSnapshot,
+  names: readonly string[],
+): Message | null {
   const awaited = state.kind === "value" ? getSynchronousRequirement(state.value) : null;
   if (awaited === null) return null;
   const has = names.filter((name) => isListedAsSynchronous(awaited.wanted, name)).length;
@@ -62,7 +65,10 @@ export function planCommitsOnPrimary(
  * Warns if the target would commit asynchronously. `synchronous_standby_names` is not replicated, so a value set only
  * on the old primary stops applying after the promotion.
  */
-export function listAsyncReplicationWarnings(old: PostgresServerSnapshot, target: PostgresServerSnapshot): readonly Message[] {
+export function listAsyncReplicationWarnings(
+  old: PostgresServerSnapshot,
+  target: PostgresServerSnapshot,
+): readonly Message[] {
   const wanted = findSyncStandbyNames(old);
   return wanted === "" || target.lastState === null || getSynchronousRequirement(target.lastState) !== null
     ? []

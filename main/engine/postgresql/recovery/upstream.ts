@@ -1,5 +1,11 @@
 import type { RecoveryStepCommand } from "../../api/recovery";
-import { formatConninfo, isConnectionUri, parseConninfo, secretConninfoKeywords, conninfoSecretsSql } from "../conninfo";
+import {
+  formatConninfo,
+  isConnectionUri,
+  parseConninfo,
+  secretConninfoKeywords,
+  conninfoSecretsSql,
+} from "../conninfo";
 import { buildPostgresLogin } from "../settings";
 import type { PostgresServerSnapshot } from "../snapshot";
 import { buildPostgresAccountCommand } from "../tools";
@@ -29,7 +35,11 @@ export function getUpstreamConnection(server: PostgresServerSnapshot): UpstreamC
  * Builds a standby's connection string by copying that of `conninfoSource` and replacing the host and port with the
  * primary's. If `name` is given, it replaces `application_name`.
  */
-export function buildUpstreamConnection(primary: PostgresServerSnapshot, conninfoSource: PostgresServerSnapshot, name?: string): UpstreamConnection {
+export function buildUpstreamConnection(
+  primary: PostgresServerSnapshot,
+  conninfoSource: PostgresServerSnapshot,
+  name?: string,
+): UpstreamConnection {
   const options = new Map(parseConninfo(getPrimaryConninfo(conninfoSource)));
   const applicationName = name ?? options.get("application_name");
   for (const keyword of ["host", "hostaddr", "port", "application_name"]) options.delete(keyword);

@@ -1,7 +1,11 @@
 import { createMessage } from "../../../../contract/i18n/message";
 import type { DetectedProblem } from "../../api/rules";
 import { getMetricNumber } from "../../shared/metric-values";
-import { isFullSyncInProgress, buildLinkDownMessageParams, createMemberSubject } from "../../shared/redis-server/health";
+import {
+  isFullSyncInProgress,
+  buildLinkDownMessageParams,
+  createMemberSubject,
+} from "../../shared/redis-server/health";
 import { detectReplicaLag } from "../../shared/redis-server/replica-health";
 import { getReplicationInfo } from "../../shared/redis-server/server";
 import { getClusterReplicaLagMetric } from "../members";
@@ -79,7 +83,9 @@ export const failoverDisabledRule: RedisClusterRule = {
     const replicas = snapshot.shards.flatMap((shard) => shard.replicas.filter((one) => hasNoFailoverFlag(one)));
     if (snapshot.leading === null || replicas.length === 0) return [];
     const members = replicas.map((one) => getNodeName(snapshot, one)).join(", ");
-    return [{ subject: clusterFindingSubject, facts: { members }, evidence: listClusterStateEvidence(snapshot.leading.node) }];
+    return [
+      { subject: clusterFindingSubject, facts: { members }, evidence: listClusterStateEvidence(snapshot.leading.node) },
+    ];
   },
 };
 

@@ -187,7 +187,10 @@ function listFlaggedNodes(
   return [...byId.values()];
 }
 
-function resolveFailureState(snapshot: ClusterSnapshot, { id, failure }: ClusterNodesEntry): ClusterNodesEntry["failure"] {
+function resolveFailureState(
+  snapshot: ClusterSnapshot,
+  { id, failure }: ClusterNodesEntry,
+): ClusterNodesEntry["failure"] {
   if (failure !== "agreed") return failure;
   const reports = snapshot.nodes.flatMap(({ nodes }) =>
     nodes.kind === "value" ? nodes.value.filter((one) => one.id === id && !one.isMyself) : [],
@@ -226,8 +229,10 @@ export const nodeUnmonitoredRule = markAsUnmonitoredMemberRule<ClusterSnapshot>(
       })),
 });
 
-export const incompleteNodeReadingsRule = createFailedReadingRule<ClusterSnapshot>("redis-cluster/NodePartlyRead", ({ nodes }) =>
-  nodes
-    .filter(({ info }) => info.kind === "value")
-    .map((node) => ({ member: node.member, readings: [node.nodes, node.state, node.settings, node.replicas] })),
+export const incompleteNodeReadingsRule = createFailedReadingRule<ClusterSnapshot>(
+  "redis-cluster/NodePartlyRead",
+  ({ nodes }) =>
+    nodes
+      .filter(({ info }) => info.kind === "value")
+      .map((node) => ({ member: node.member, readings: [node.nodes, node.state, node.settings, node.replicas] })),
 );

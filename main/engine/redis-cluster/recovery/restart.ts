@@ -45,7 +45,11 @@ export const restartNodeAction: RecoveryAction<ClusterSnapshot> = {
     return {
       // Check that the node owns no slots, because it may have been promoted since planning, for example during a
       // rolling restart.
-      steps: clusterNodeProcessSteps.restart(node, [...before, conditions.ownsCount({ member: target, count: 0 })], joined),
+      steps: clusterNodeProcessSteps.restart(
+        node,
+        [...before, conditions.ownsCount({ member: target, count: 0 })],
+        joined,
+      ),
       warnings: [
         ...listDataLossWarnings(snapshot, node),
         ...(isClusterReplica(node) ? [] : [createMessage("redis-cluster/warning.restart", { member: target })]),

@@ -4,7 +4,13 @@ import type { RedisCall } from "../../../probe/probe";
 import { isServerStateUnknown, getServerInfo, joinMemberNames } from "../../shared/redis-server/server";
 import { getRedisServiceControl, getRedisLogin } from "../../shared/redis-server/settings";
 import { emptyPlannedSteps } from "../../shared/member-process";
-import { planSlotMoves, roundDownSlotCount, rebalanceTargetName, type SlotBalanceCriterion, type SlotMove } from "../balance";
+import {
+  planSlotMoves,
+  roundDownSlotCount,
+  rebalanceTargetName,
+  type SlotBalanceCriterion,
+  type SlotMove,
+} from "../balance";
 import {
   listSlotOwningMasters,
   findSlotConflicts,
@@ -56,7 +62,11 @@ function buildClusterManagerCommand(
  * Builds the command that adds slots to, or removes them from, a node's own slot table. The range commands need Redis
  * 7.0, so older servers receive each slot number.
  */
-export function buildSlotAssignmentCommand(node: ClusterNode, verb: "ADD" | "DEL", ranges: readonly SlotRange[]): RedisCall {
+export function buildSlotAssignmentCommand(
+  node: ClusterNode,
+  verb: "ADD" | "DEL",
+  ranges: readonly SlotRange[],
+): RedisCall {
   const takesRanges = Number.parseInt(getServerInfo(node)?.version ?? "0", 10) >= 7;
   const words = ranges.flatMap(({ from, to }) =>
     takesRanges ? [from, to] : Array.from({ length: to - from + 1 }, (_, at) => from + at),

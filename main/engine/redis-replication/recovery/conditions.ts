@@ -4,7 +4,12 @@ import { getMetricNumber } from "../../shared/metric-values";
 import { detectPersistenceFailure, detectTooFewReplicas } from "../../shared/redis-server/health";
 import { isServerDown, joinMemberNames, getReplicationInfo } from "../../shared/redis-server/server";
 import { createRedisServerChecks } from "../../shared/redis-server/steps";
-import { findPromotionBlocker, getReplicaOffsetBytes, rankFailoverCandidates, hasSameReplicationId } from "../candidates";
+import {
+  findPromotionBlocker,
+  getReplicaOffsetBytes,
+  rankFailoverCandidates,
+  hasSameReplicationId,
+} from "../candidates";
 import {
   findReplicaInfoEntry,
   findServer,
@@ -35,7 +40,8 @@ export const { conditions, checks, judges } = defineConditions<Snapshot>("redis-
   ...createRedisServerChecks<Snapshot>("redis-replication", findServer),
   noSentinel: (now) => checkNoSentinel(now),
   noMaster: (now) => (listMasters(now).length === 0 ? null : describeMasters(now)),
-  soleMaster: (now, { member }: MemberConditionParams) => (findSoleMaster(now)?.member === member ? null : describeMasters(now)),
+  soleMaster: (now, { member }: MemberConditionParams) =>
+    findSoleMaster(now)?.member === member ? null : describeMasters(now),
   master: (now, { member }: MemberConditionParams) =>
     listMasters(now).some((master) => master.member === member)
       ? null

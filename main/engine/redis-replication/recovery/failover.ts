@@ -163,7 +163,10 @@ function describeLoss(snapshot: ReplicationSnapshot, candidate: ReplicationServe
   const { member } = candidate;
   const source = findReplicationSource(snapshot, candidate);
   const leftOut = snapshot.servers.filter(
-    (server) => server !== source && isServerDown(server) && getConfiguredMasterAddress(server) !== formatAddress(fencingMasterAddress),
+    (server) =>
+      server !== source &&
+      isServerDown(server) &&
+      getConfiguredMasterAddress(server) !== formatAddress(fencingMasterAddress),
   );
   const rivals = listReplicas(snapshot).filter(
     (other) =>

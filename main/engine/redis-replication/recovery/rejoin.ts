@@ -159,7 +159,10 @@ export const rejoinAsReplicaAction: RecoveryAction<ReplicationSnapshot> = {
     const server = findServer(snapshot, target);
     const master = findSoleMaster(snapshot);
     if (server === null || master === null) return emptyPlannedSteps;
-    const assumptions = [conditions.soleMaster(master.member), ...listCurrentRoleConditions("redis-replication", [server])];
+    const assumptions = [
+      conditions.soleMaster(master.member),
+      ...listCurrentRoleConditions("redis-replication", [server]),
+    ];
     if (server.memberState.kind === "stopped") return { assumptions, ...planStartAsReplica(snapshot, server, master) };
     const keys = getServerInfo(server)?.keyCount ?? 0;
     const masterKeys = getServerInfo(master)?.keyCount ?? 0;

@@ -127,7 +127,10 @@ function planReplicaRestart(
   server: ReplicationServer,
   master: ReplicationServer,
 ): PlannedSteps {
-  const assumptions = [conditions.soleMaster(master.member), ...listCurrentRoleConditions("redis-replication", [server])];
+  const assumptions = [
+    conditions.soleMaster(master.member),
+    ...listCurrentRoleConditions("redis-replication", [server]),
+  ];
   const source = findReplicationSource(snapshot, server) ?? master;
   const isSaved = findConfiguredMaster(snapshot, server) === source;
   const saved = isSaved ? {} : planSaveRoleToConfig(server, getAnnouncedAddress(source), assumptions);

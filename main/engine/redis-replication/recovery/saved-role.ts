@@ -25,7 +25,10 @@ END { if (word[1] != "") print "replicaof", word[1], word[2] }`;
  * Builds the file edit that makes a server start as a replica of `master`, or as a master if `master` is null. Returns
  * the reason if the file cannot be edited.
  */
-export function buildReplicaofFileEdit(server: ReplicationServer, master: Address | null): RecoveryStepCommand | Message {
+export function buildReplicaofFileEdit(
+  server: ReplicationServer,
+  master: Address | null,
+): RecoveryStepCommand | Message {
   const { member, config, configAccount, memberConfig } = server;
   if (config === null) return createMessage("redis-replication/unsaved.no-file", { member });
   if (config.kind !== "value")

@@ -45,7 +45,10 @@ function planStart(server: ReplicationServer, preconditions: readonly Condition[
 }
 
 /** Returns the monitored server that this server's configuration file names as its master. */
-export function findConfiguredMaster(snapshot: ReplicationSnapshot, server: ReplicationServer): ReplicationServer | null {
+export function findConfiguredMaster(
+  snapshot: ReplicationSnapshot,
+  server: ReplicationServer,
+): ReplicationServer | null {
   const saved = getConfiguredMasterAddress(server) ?? "";
   return saved === "" ? null : findMemberByAddress(snapshot.servers, server.memberConfig, parseAddress(saved));
 }
@@ -68,7 +71,10 @@ export function planStartAsReplica(
     return joinPlanFragments(emptying, planStart(server, isSoleMaster), {
       goal: [conditions.copies({ member, master: source.member })],
     });
-  const saved = planSaveRoleToConfig(server, getAnnouncedAddress(master), [conditions.stopped(member), ...isSoleMaster]);
+  const saved = planSaveRoleToConfig(server, getAnnouncedAddress(master), [
+    conditions.stopped(member),
+    ...isSoleMaster,
+  ]);
   const followers = listDirectReplicas(snapshot, server);
   const mayStartAsMaster = saved.risk !== undefined;
   return joinPlanFragments(

@@ -119,7 +119,10 @@ export function planReplicateFromMaster(server: ReplicationServer, master: Repli
 
 export function planPersistentMasterChange(server: ReplicationServer, master: ReplicationServer): PlanFragment {
   const follows = conditions.follows({ member: server.member, master: master.member });
-  return joinPlanFragments(planReplicateFromMaster(server, master), planSaveRoleToConfig(server, getAnnouncedAddress(master), [follows]));
+  return joinPlanFragments(
+    planReplicateFromMaster(server, master),
+    planSaveRoleToConfig(server, getAnnouncedAddress(master), [follows]),
+  );
 }
 
 export function buildPromoteStep(server: ReplicationServer, preconditions: readonly Condition[]): Step {

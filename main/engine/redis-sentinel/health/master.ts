@@ -91,7 +91,9 @@ export const masterOnLoopbackRule: SentinelRule = {
   find: ({ told, data, sentinels }) => {
     const isShared = new Set([...data, ...sentinels].map(({ node }) => node)).size > 1;
     if (told === null || !isShared || !isLoopback(told.address.replace(/:\d+$/, ""))) return [];
-    return [{ subject: clusterFindingSubject, facts: { address: told.address }, evidence: [told.by.master.evidence.id] }];
+    return [
+      { subject: clusterFindingSubject, facts: { address: told.address }, evidence: [told.by.master.evidence.id] },
+    ];
   },
 };
 

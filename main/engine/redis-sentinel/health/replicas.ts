@@ -56,7 +56,11 @@ export const replicaLinkDownRule: SentinelRule = {
   code: "redis-sentinel/ReplicaLinkDown",
   level: "degraded",
   find: detectPerReplica((server, snapshot) =>
-    detectReplicationLinkDown("redis-sentinel", server, getServerNameByAddress(snapshot, getReplicationSource(server) ?? "?")),
+    detectReplicationLinkDown(
+      "redis-sentinel",
+      server,
+      getServerNameByAddress(snapshot, getReplicationSource(server) ?? "?"),
+    ),
   ),
 };
 

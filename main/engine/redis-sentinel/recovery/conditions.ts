@@ -171,7 +171,10 @@ export function checkPreferredReplicaLag(now: SentinelSnapshot, allowedBytes: nu
       getReplicaPriority(one) === lowest && (getMetricNumber(getReplicaLagMetric(now, one)) ?? Infinity) > allowedBytes,
   );
   // A disconnected replica with a better priority also counts as behind, because Sentinel may still promote it.
-  const behind = [...lagging, ...listSentinelPromotionCandidates(now).filter((one) => getReplicaPriority(one) < lowest)];
+  const behind = [
+    ...lagging,
+    ...listSentinelPromotionCandidates(now).filter((one) => getReplicaPriority(one) < lowest),
+  ];
   return behind.length === 0
     ? null
     : createMessage("redis-sentinel/preferred-behind", { members: joinMemberNames(behind) });
@@ -208,7 +211,8 @@ export function listSentinelPromotionCandidates(now: SentinelSnapshot): readonly
     .filter((one) => getReplicaPriority(one) !== 0 && isKnownToSentinels(now, one) !== false)
     .toSorted(
       (one, other) =>
-        getReplicaPriority(one) - getReplicaPriority(other) || getReplicationOffsetBytes(other) - getReplicationOffsetBytes(one),
+        getReplicaPriority(one) - getReplicaPriority(other) ||
+        getReplicationOffsetBytes(other) - getReplicationOffsetBytes(one),
     );
 }
 

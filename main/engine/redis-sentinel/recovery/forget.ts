@@ -144,7 +144,9 @@ function countServingReplicas({ data }: SentinelSnapshot, master: RedisDataServe
  * two.
  */
 function checkNoStaleEntryServing(snapshot: SentinelSnapshot): Message | null {
-  const names = new Set(listDeadMembersInSentinels(snapshot).map(({ address }) => getMemberNameByAddress(snapshot, address)));
+  const names = new Set(
+    listDeadMembersInSentinels(snapshot).map(({ address }) => getMemberNameByAddress(snapshot, address)),
+  );
   const serving = snapshot.members.filter(
     ({ member, memberState }) => memberState.kind === "serving" && names.has(member),
   );

@@ -137,7 +137,9 @@ function listReplicasAtRisk(snapshot: SentinelSnapshot, one: RedisDataServer): r
     listReplicas(snapshot).some(
       (replica) => findDataServerByAddress(snapshot, getReplicationSource(replica) ?? "") === one,
     );
-  return isMaster && mayRestartWithoutData(one) ? snapshot.data.filter((other) => other !== one && !isServerDown(other)) : [];
+  return isMaster && mayRestartWithoutData(one)
+    ? snapshot.data.filter((other) => other !== one && !isServerDown(other))
+    : [];
 }
 
 /**

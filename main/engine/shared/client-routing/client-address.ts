@@ -100,7 +100,9 @@ const routingFaults = [
   ["ClientAddressUnreachable", (members) => detectOutcome(members, "unreachable")],
 ] as const satisfies readonly (readonly [string, typeof detectDuplicates])[];
 
-export function createClientAddressRules<S>(engine: ClientRoutingEngineId): readonly HealthRule<SnapshotWithClientRouting<S>>[] {
+export function createClientAddressRules<S>(
+  engine: ClientRoutingEngineId,
+): readonly HealthRule<SnapshotWithClientRouting<S>>[] {
   return [
     ...routingFaults.map(([name, find]): HealthRule<SnapshotWithClientRouting<S>> => ({
       code: qualifyMessageCode(engine, name),
@@ -123,7 +125,10 @@ export function createClientAddressRules<S>(engine: ClientRoutingEngineId): read
 /**
  * Returns null if the client address leads to the writable leader, or otherwise a message that describes the problem.
  */
-export function checkClientsReachLeader(engine: ClientRoutingEngineId, members: readonly MemberRoutingState[]): Message | null {
+export function checkClientsReachLeader(
+  engine: ClientRoutingEngineId,
+  members: readonly MemberRoutingState[],
+): Message | null {
   // Skip the check if the operator has removed the client address.
   if (members.every(({ clientAddress }) => clientAddress === null)) return null;
   for (const [name, find] of routingFaults) {
@@ -132,5 +137,7 @@ export function checkClientsReachLeader(engine: ClientRoutingEngineId, members: 
       return createMessage(qualifyMessageCode(engine, name), seen.facts);
   }
   if (listAttempts(members).some(({ kind }) => kind === "leader")) return null;
-  return findClientAddressCheckError(members) ?? createMessage(qualifyMessageCode(engine, "client-address-not-checked"));
+  return (
+    findClientAddressCheckError(members) ?? createMessage(qualifyMessageCode(engine, "client-address-not-checked"))
+  );
 }

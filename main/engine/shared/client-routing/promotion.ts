@@ -1,7 +1,12 @@
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { Condition, PlannedSteps, Step } from "../../api/recovery";
 import { findClientAddressCheckError } from "./client-address";
-import { findSoleLeaderForRouting, qualifyMessageCode, type ClientRoutingEngineId, type MemberRoutingState } from "./routing";
+import {
+  findSoleLeaderForRouting,
+  qualifyMessageCode,
+  type ClientRoutingEngineId,
+  type MemberRoutingState,
+} from "./routing";
 
 /**
  * How a recovery changes the leader. `promotion`: Evenkeel promotes the target. `attested-promotion`: it does so

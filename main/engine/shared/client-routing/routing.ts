@@ -51,6 +51,9 @@ type MessageName<C = MessageCode> = C extends `postgresql/${infer Name}`
   : never;
 
 /** Adds the engine's prefix to the name of a shared client routing message, giving its full message code. */
-export function qualifyMessageCode<N extends MessageName>(engine: ClientRoutingEngineId, name: N): `${ClientRoutingEngineId}/${N}` {
+export function qualifyMessageCode<N extends MessageName>(
+  engine: ClientRoutingEngineId,
+  name: N,
+): `${ClientRoutingEngineId}/${N}` {
   return `${engine}/${name}`;
 }

@@ -41,7 +41,8 @@ export function buildContainerStartCommand(container: Container): Command {
 
 export function buildContainerStopCommand(container: Container, isHung: boolean): Command {
   const { unit, name } = container;
-  if (unit === undefined) return buildContainerRuntimeCommand(container, "stop", "-t", isHung ? "0" : stopSeconds, name);
+  if (unit === undefined)
+    return buildContainerRuntimeCommand(container, "stop", "-t", isHung ? "0" : stopSeconds, name);
   return isHung ? buildUnitScript(unit, killInUnit(container)) : buildSystemctlCommand(unit, "stop", unit.unit);
 }
 

@@ -22,7 +22,10 @@ export function getContainerRuntimeArgv({ runtime, ownerUid }: Runtime): Command
 }
 
 export function buildContainerRuntimeCommand(container: Runtime, ...args: readonly string[]): Command {
-  return { argv: [...getContainerRuntimeArgv(container), ...args], ...(container.runAs !== "" && { runAs: container.runAs }) };
+  return {
+    argv: [...getContainerRuntimeArgv(container), ...args],
+    ...(container.runAs !== "" && { runAs: container.runAs }),
+  };
 }
 
 /**

@@ -50,7 +50,10 @@ const format = `[${Object.values(fields)
   .map((field) => `{{json ${field}}}`)
   .join(",")}]`;
 
-export function buildInspectCommand(runtime: Parameters<typeof buildContainerRuntimeCommand>[0], nameOrId: string): Command {
+export function buildInspectCommand(
+  runtime: Parameters<typeof buildContainerRuntimeCommand>[0],
+  nameOrId: string,
+): Command {
   return buildContainerRuntimeCommand(runtime, "container", "inspect", "--format", format, nameOrId);
 }
 

@@ -11,7 +11,10 @@ export function listServiceLogSources(controlSetting: string): readonly LogSourc
   const { container } = control;
   const journal = container.unit === undefined ? [] : [describeJournal(container.unit)];
   if (container.runtime === "other") return journal;
-  return [{ kind: "container", command: buildContainerRuntimeCommand(container, "logs"), name: container.name }, ...journal];
+  return [
+    { kind: "container", command: buildContainerRuntimeCommand(container, "logs"), name: container.name },
+    ...journal,
+  ];
 }
 
 function describeJournal({ unit, user }: SystemdUnit): LogSource {

@@ -79,5 +79,8 @@ async function readContainerFailure(access: NodeAccess, container: Container, se
   });
   const status = parseContainerInspection(output?.stdout ?? "")?.status ?? "";
   if (!["exited", "restarting", "dead", "stopped"].includes(status)) return null;
-  return readCommandOutput(access, buildContainerRuntimeCommand(container, "logs", "--since", `${seconds}s`, container.name));
+  return readCommandOutput(
+    access,
+    buildContainerRuntimeCommand(container, "logs", "--since", `${seconds}s`, container.name),
+  );
 }

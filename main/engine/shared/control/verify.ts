@@ -6,7 +6,13 @@ import type { RecoveryStepCommand } from "../../api/recovery";
 import { chooseOperatorCommandAccount, buildServiceStartCommand } from "../service";
 import { parseServiceControl, type Container, type ServiceControl, type SystemdUnit } from "../service-control";
 import { isMissingRuntimePlaceholder } from "./container";
-import { describeMissingSudoRules, findForbiddenCommands, hasZeroExitCode, runElevated, runIfSudoAllows } from "./host-access";
+import {
+  describeMissingSudoRules,
+  findForbiddenCommands,
+  hasZeroExitCode,
+  runElevated,
+  runIfSudoAllows,
+} from "./host-access";
 import { buildInspectCommand, parseContainerInspection } from "./inspect-container";
 import { buildLaunchCheckCommand, getStartArguments, type UnmanagedProcessControl } from "./launch-commands";
 import { findControlBlockers } from "./blockers";
@@ -43,7 +49,10 @@ class VerificationAborted extends Error {
  * Checks that a recovery plan can run on one host: the login user may run its commands, and each stop and start can
  * work. Changes nothing, and returns the problems found. Throws SshError.
  */
-export async function verifyPlanCommandsOnHost(access: NodeAccess, effects: readonly RecoveryStepCommand[]): Promise<readonly Message[]> {
+export async function verifyPlanCommandsOnHost(
+  access: NodeAccess,
+  effects: readonly RecoveryStepCommand[],
+): Promise<readonly Message[]> {
   const { node } = access;
   const runs = effects.filter((effect) => effect.kind === "run");
   const allTags = runs.flatMap(({ controls }) => controls ?? []);
@@ -70,7 +79,8 @@ export async function verifyPlanCommandsOnHost(access: NodeAccess, effects: read
       : [],
   );
   if (staticBlockers.length > 0) return staticBlockers;
-  if (runs.some(({ command }) => isMissingRuntimePlaceholder(command))) return [createMessage("control/tool-needs-runtime", { node })];
+  if (runs.some(({ command }) => isMissingRuntimePlaceholder(command)))
+    return [createMessage("control/tool-needs-runtime", { node })];
 
   const starts = known
     .filter(({ intent }) => intent.needsStart)
@@ -359,6 +369,13 @@ async function verifyCommands(
   { node, account, needsStart }: PlannedStopOrStart,
 ): Promise<readonly Message[]> {
   const lines = needsStart ? [control.stop, control.start] : [control.stop];
-  const argv = ["/bin/sh", "-c", commandsScript, "sh", chooseOperatorCommandAccount(control, account), ...lines] as const;
+  const argv = [
+    "/bin/sh",
+    "-c",
+    commandsScript,
+    "sh",
+    chooseOperatorCommandAccount(control, account),
+    ...lines,
+  ] as const;
   return listMissingPrerequisites(requireSuccessOutput(access, await runCheckCommand(access, { argv })), node);
 }

@@ -77,7 +77,8 @@ export function readHadoopLoadMetrics({ bean, beansLike }: JmxBeans): HadoopLoad
   if (memory === null) return null;
   const sum = (name: string): number | null =>
     readOptionalField(() => ports.reduce((total, port) => total + port.count(name), 0));
-  const max = (name: string): number | null => readOptionalField(() => Math.max(...ports.map((port) => port.number(name))));
+  const max = (name: string): number | null =>
+    readOptionalField(() => Math.max(...ports.map((port) => port.number(name))));
   return {
     heapRatio: readOptionalField(() => {
       const maxMb = memory.number("MemHeapMaxM");

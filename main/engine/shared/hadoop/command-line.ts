@@ -21,7 +21,10 @@ export interface HadoopCliConfig {
   };
 }
 
-export function checkHadoopCliAvailable(engine: HadoopEngine, { member, settings }: HadoopCliConfig): readonly Message[] {
+export function checkHadoopCliAvailable(
+  engine: HadoopEngine,
+  { member, settings }: HadoopCliConfig,
+): readonly Message[] {
   return settings.tool === "" ? [createMessage(`${engine}/no-tool`, { member })] : [];
 }
 
@@ -29,11 +32,18 @@ export function checkHadoopCliAvailable(engine: HadoopEngine, { member, settings
  * Builds a recovery step's operation that runs the `hdfs` or `yarn` command with `args`. If `script` is given, that
  * shell script runs instead, and receives the command as `$0` and `args` as its arguments.
  */
-export function buildHadoopCliOperation({ settings }: HadoopCliConfig, args: readonly string[], script?: string): RecoveryStepCommand {
+export function buildHadoopCliOperation(
+  { settings }: HadoopCliConfig,
+  args: readonly string[],
+  script?: string,
+): RecoveryStepCommand {
   const { tool, account, configurationDirectory } = settings;
   const shell = script === undefined ? [] : ["/bin/sh", "-c", script];
   const argv = ["env", `HADOOP_CONF_DIR=${configurationDirectory}`, ...shell, tool, ...args] as const;
-  return { kind: "run", command: buildServerToolCommand(parseServiceControl(settings.control), account, argv, "running") };
+  return {
+    kind: "run",
+    command: buildServerToolCommand(parseServiceControl(settings.control), account, argv, "running"),
+  };
 }
 
 /**

@@ -120,7 +120,11 @@ function listVariables({ argv, account }: HostProcess, output: string): Substitu
 /**
  * Reports the configuration files that could not be read, because their settings are missing from the discovery result.
  */
-export function listUnreadableConfigFiles(engine: HadoopEngine, node: string, daemon: HadoopDaemon): readonly Message[] {
+export function listUnreadableConfigFiles(
+  engine: HadoopEngine,
+  node: string,
+  daemon: HadoopDaemon,
+): readonly Message[] {
   const files = [...new Set(daemon.configuration.unread)];
   return [...files.map((file) => createMessage(`${engine}/file-unread`, { node, file })), ...daemon.problems];
 }
@@ -173,7 +177,11 @@ async function readDaemon(engine: HadoopEngine, access: NodeAccess, process: Hos
     process,
     problems,
     configuration: parseHadoopConfiguration(defaultPathsXml + text, listVariables(process, text)),
-    control: detectHadoopServiceControl(process, { ...found, assigned, daemonScript: /^script (.+)$/m.exec(text)?.[1] ?? "" }),
+    control: detectHadoopServiceControl(process, {
+      ...found,
+      assigned,
+      daemonScript: /^script (.+)$/m.exec(text)?.[1] ?? "",
+    }),
     logFile: mapServerPathsToHost(
       process,
       logDirectory === "" || logFile === "" ? process.outputFile : `${logDirectory}/${logFile}`,
@@ -185,10 +193,9 @@ async function readDaemon(engine: HadoopEngine, access: NodeAccess, process: Hos
  * Translates a daemon's RPC and web addresses to those reachable from its host. They differ if the daemon runs in a
  * container.
  */
-export function mapContainerPortsToHost<L extends { readonly host: string; readonly port: number; readonly httpPort: number }>(
-  process: HostProcess,
-  listening: L,
-): L {
+export function mapContainerPortsToHost<
+  L extends { readonly host: string; readonly port: number; readonly httpPort: number },
+>(process: HostProcess, listening: L): L {
   const { host, port, httpPort } = listening;
   const [rpc, web] = [mapServerAddressToHost(process, host, port), mapServerAddressToHost(process, host, httpPort)];
   if (httpPort === 0) return { ...listening, ...rpc };

@@ -40,7 +40,10 @@ export function computeBufferCacheDelta(
 }
 
 /** Returns the cache hit ratio since the previous reading. The cumulative ratio would hide recent changes. */
-export function getCacheHitRatioMetric(state: Reading<BufferCacheCounters>, blocks: BufferCacheAccessDelta | null): ObservedMetric {
+export function getCacheHitRatioMetric(
+  state: Reading<BufferCacheCounters>,
+  blocks: BufferCacheAccessDelta | null,
+): ObservedMetric {
   return extractMetric(state, "ratio", () => {
     if (blocks === null) return createMessage("probe/needs-two-readings");
     return blocks.asked === 0 ? markNotApplicable(createMessage("probe/nothing-read")) : blocks.hit / blocks.asked;

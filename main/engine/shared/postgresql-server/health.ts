@@ -1,7 +1,12 @@
 import type { Evidence } from "../../../../contract/model/metric";
 import type { DetectedProblem, PossiblyUnconfirmedProblem, HealthRule } from "../../api/rules";
 import type { ArchivingStatus, PostgresqlEngineId, PreparedTransaction, ReplicationSlot } from "./probes";
-import { forecastDiskFull, estimateMsUntilSlotInvalidated, findPossibleDiskFullRisk, type ServerSlotUsage } from "./slots";
+import {
+  forecastDiskFull,
+  estimateMsUntilSlotInvalidated,
+  findPossibleDiskFullRisk,
+  type ServerSlotUsage,
+} from "./slots";
 import type { HealthIndicators } from "./health-indicators";
 import type { Reading } from "../../../probe/probe";
 
@@ -56,7 +61,10 @@ type ServerSelector<S> = (snapshot: S) => readonly PostgresqlServer[];
 type PartialDetection = Omit<DetectedProblem, "subject" | "evidence" | "facts"> & Pick<DetectedProblem, "facts">;
 
 /** Creates the health rules for the WAL that replication slots retain and the disk space that remains. */
-export function createSlotHealthRules<S>(engine: PostgresqlEngineId, getServers: ServerSelector<S>): readonly Rule<S>[] {
+export function createSlotHealthRules<S>(
+  engine: PostgresqlEngineId,
+  getServers: ServerSelector<S>,
+): readonly Rule<S>[] {
   const idle = [`${engine}/SlotInactive`, `${engine}/SlotLeftOver`] as const;
   return [
     {
@@ -168,7 +176,10 @@ export function isOutOfConnections(work: Reading<unknown>): boolean {
 }
 
 /** Creates the health rules for WAL archiving, sessions, transactions and page checksums. */
-export function createWorkloadHealthRules<S>(engine: PostgresqlEngineId, getServers: ServerSelector<S>): readonly Rule<S>[] {
+export function createWorkloadHealthRules<S>(
+  engine: PostgresqlEngineId,
+  getServers: ServerSelector<S>,
+): readonly Rule<S>[] {
   const createServerRule = (
     name: string,
     level: NonNullable<DetectedProblem["level"]>,

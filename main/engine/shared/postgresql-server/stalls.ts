@@ -26,7 +26,10 @@ export function readWriteProgress(row: PostgresRow): DiskWriteProgress {
  * Counts the sessions that waited for the disk in two consecutive polls while the WAL flush position did not move. On a
  * disk that is only slow, the position still advances.
  */
-export function countStalledWrites(before: Reading<DiskWriteProgress> | undefined, now: Reading<DiskWriteProgress>): number {
+export function countStalledWrites(
+  before: Reading<DiskWriteProgress> | undefined,
+  now: Reading<DiskWriteProgress>,
+): number {
   if (before?.kind !== "value" || now.kind !== "value" || before.value.flushBytes !== now.value.flushBytes) return 0;
   return Math.min(before.value.diskWaitCount ?? 0, now.value.diskWaitCount ?? 0);
 }

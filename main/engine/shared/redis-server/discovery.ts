@@ -232,8 +232,9 @@ export async function readSetting(
 ): Promise<string | null> {
   try {
     return (
-      parseRedisMap(name, await ask.call(buildRedisDiscoveryCommand(found, ["CONFIG", "GET", name], isSentinel))).get(name) ??
-      null
+      parseRedisMap(name, await ask.call(buildRedisDiscoveryCommand(found, ["CONFIG", "GET", name], isSentinel))).get(
+        name,
+      ) ?? null
     );
   } catch (error) {
     // If the server refuses the query, anything that depends on the setting is reported as unknown.
@@ -266,7 +267,10 @@ async function requiresPassword(
 ): Promise<boolean | null> {
   if ((compareVersion(version, "6") ?? 0) < 0) return ((await readSetting(ask, found, "requirepass")) ?? "") !== "";
   const user = await tryOptionalQuery(async () =>
-    parseRedisReplyOrThrow("ACL GETUSER", await ask.call(buildRedisDiscoveryCommand(found, ["ACL", "GETUSER", "default"]))),
+    parseRedisReplyOrThrow(
+      "ACL GETUSER",
+      await ask.call(buildRedisDiscoveryCommand(found, ["ACL", "GETUSER", "default"])),
+    ),
   );
   return user === null ? null : !JSON.stringify(user).includes('"nopass"');
 }

@@ -35,7 +35,10 @@ export function buildLinkDownMessageParams(
  * Returns message parameters for when a replica last received data from its master. Redis does not report this while
  * the link is down.
  */
-export function buildLastContactMessageParams(engine: string, replica: Replica): Readonly<Record<string, MessageParam>> {
+export function buildLastContactMessageParams(
+  engine: string,
+  replica: Replica,
+): Readonly<Record<string, MessageParam>> {
   if (!replica.isLinkUp) return { heard: `${engine}/heard.link-down` };
   return replica.lastContactSeconds === null
     ? { heard: `${engine}/heard.untold` }

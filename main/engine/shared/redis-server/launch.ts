@@ -60,7 +60,11 @@ export async function findRedisServiceControl(
   };
 }
 
-async function readConfigFile(access: NodeAccess, { account }: HostProcess, file: string): Promise<RedisConfigFile | null> {
+async function readConfigFile(
+  access: NodeAccess,
+  { account }: HostProcess,
+  file: string,
+): Promise<RedisConfigFile | null> {
   const argv = buildRedisConfigScanCommand(file, "", [...restartCriticalSettingNames, "dir", "aclfile", "user"]);
   const { output } = await runElevated(access, argv, { deadlineMs: 15_000, maxBytes: 1 << 20 }, account);
   try {

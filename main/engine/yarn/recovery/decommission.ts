@@ -81,7 +81,9 @@ export function listRefreshNodesBlockers(snapshot: YarnSnapshot): readonly Messa
   // NodeManager to service after the next failover.
   const unmonitored = listUnmonitoredResourceManagers(snapshot);
   return [
-    ...unmonitored.map((name) => createMessage("yarn/DaemonNotFound", { service: yarnDaemonDisplayNames.resourcemanager, name })),
+    ...unmonitored.map((name) =>
+      createMessage("yarn/DaemonNotFound", { service: yarnDaemonDisplayNames.resourcemanager, name }),
+    ),
     ...resourceManagers.flatMap(({ member }) => checks.runs(snapshot, { member }) ?? []),
     ...resourceManagers
       .filter(({ memberConfig }) => memberConfig.settings.excludeFile === "")

@@ -40,7 +40,11 @@ function planRefreshNodes(snapshot: YarnSnapshot): PlannedSteps {
   if (active === null || active.excluded === null || listed === null) return emptyPlannedSteps;
   const { member, node, memberConfig, excluded } = active;
   if (excluded.kind !== "value") return { ...emptyPlannedSteps, objections: [excluded.reason] };
-  const { leaving, returning, warnings } = previewExcludeFileReload("yarn", excluded.value, listNodeManagerDecommissionStates(snapshot));
+  const { leaving, returning, warnings } = previewExcludeFileReload(
+    "yarn",
+    excluded.value,
+    listNodeManagerDecommissionStates(snapshot),
+  );
   const lists = snapshot.resourceManagers.map((one) => ({
     member: one.member,
     names: formatExcludeList(excluded.value),

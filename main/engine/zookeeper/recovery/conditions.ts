@@ -15,7 +15,12 @@ import {
   type EnsembleSnapshot,
   type ZookeeperServer,
 } from "../snapshot";
-import { formatServerListsForComparison, isServerListOutdated, formatServerList, type ServerList } from "../server-lines";
+import {
+  formatServerListsForComparison,
+  isServerListOutdated,
+  formatServerList,
+  type ServerList,
+} from "../server-lines";
 
 const quorumChecks = createQuorumChecks("zookeeper", zookeeperQuorumModel);
 
@@ -55,7 +60,9 @@ export const {
 });
 
 function isServingWithQuorum(now: EnsembleSnapshot, member: string): boolean {
-  return listServersServingClients(now).some((server) => server.member === member && server.memberState.kind !== "read-only");
+  return listServersServingClients(now).some(
+    (server) => server.member === member && server.memberState.kind !== "read-only",
+  );
 }
 
 /**
@@ -82,7 +89,8 @@ export function listServerListConflicts(
   const activeList = findRunningServerList(servers.filter(({ member }) => !astray.includes(member)));
   const isEffective = (list: ServerList): boolean => activeList === null || !isServerListOutdated(list, activeList);
   const startedFiles = started.flatMap((server) => getConfiguredServerList(server) ?? []).filter(isEffective);
-  if (activeList !== null && new Set(formatServerListsForComparison([activeList, ...startedFiles])).size === 1) return [];
+  if (activeList !== null && new Set(formatServerListsForComparison([activeList, ...startedFiles])).size === 1)
+    return [];
   const files = servers.flatMap((server) => {
     const list = getConfiguredServerList(server);
     return list === null || !isEffective(list) ? [] : [{ server, list }];

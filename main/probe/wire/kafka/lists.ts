@@ -54,7 +54,11 @@ export async function queryAllKafkaResources(
   return heldBack.length === 0 ? { topics: [] } : ask(request, { topics: heldBack });
 }
 
-type SendRequest = (requestName: KafkaRequestName, body: KafkaMessageFields, newest?: number) => Promise<KafkaMessageFields>;
+type SendRequest = (
+  requestName: KafkaRequestName,
+  body: KafkaMessageFields,
+  newest?: number,
+) => Promise<KafkaMessageFields>;
 
 const getListField = (fields: KafkaMessageFields, name: string): readonly KafkaMessageFields[] =>
   (fields[name] ?? []) as readonly KafkaMessageFields[];
@@ -125,7 +129,11 @@ async function queryOfflinePartitions(
 }
 
 /** Builds a `ListOffsets` request for the end offsets of all partitions led by `leader`. */
-function buildEndOffsetsRequest(topics: readonly KafkaMessageFields[], leader: number, isolationLevel: number): KafkaMessageFields {
+function buildEndOffsetsRequest(
+  topics: readonly KafkaMessageFields[],
+  leader: number,
+  isolationLevel: number,
+): KafkaMessageFields {
   const led = topics.map((topic) => ({
     name: topic["name"],
     partitions: getListField(topic, "partitions")

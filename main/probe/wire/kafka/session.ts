@@ -23,7 +23,12 @@ export interface KafkaSession {
     limits?: { readonly maxBytes?: number; readonly newest?: number; readonly wanted?: KafkaFieldSelection },
   ): Promise<KafkaMessageFields>;
   /** Like `ask`, but resolves with the selected response fields as JSON text. */
-  tell(request: KafkaRequestName, body: KafkaMessageFields, wanted: KafkaFieldSelection, maxBytes: number): Promise<string>;
+  tell(
+    request: KafkaRequestName,
+    body: KafkaMessageFields,
+    wanted: KafkaFieldSelection,
+    maxBytes: number,
+  ): Promise<string>;
   readonly isUsable: () => boolean;
   /** Closes the session because a request timed out, and rejects all pending requests with a timeout error. */
   silence(deadlineMs: number): void;

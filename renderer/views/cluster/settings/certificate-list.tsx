@@ -87,7 +87,9 @@ function AcceptCertificatesForm({
       ...{ node, service, target },
       ...{ oldFingerprint: known.fingerprint, newFingerprint: presented.fingerprint },
     }));
-    const now = await unwrapOrShowError(request("certificates:accept", { clusterId, typed, reason, accepted: replacements }));
+    const now = await unwrapOrShowError(
+      request("certificates:accept", { clusterId, typed, reason, accepted: replacements }),
+    );
     if (now !== null) accepted(now);
   };
   return (

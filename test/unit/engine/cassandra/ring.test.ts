@@ -146,7 +146,11 @@ describe("the repair history", () => {
     expect(findLastCompleteRepairTime([first])).toBe(1);
     expect(findLastCompleteRepairTime([first, { startedAt: 5, ranges: [span(0, 5)] }])).toBe(1);
     expect(
-      findLastCompleteRepairTime([first, { startedAt: 5, ranges: [span(0, 5)] }, { startedAt: 7, ranges: [span(5, 0)] }]),
+      findLastCompleteRepairTime([
+        first,
+        { startedAt: 5, ranges: [span(0, 5)] },
+        { startedAt: 7, ranges: [span(5, 0)] },
+      ]),
     ).toBe(5);
     expect(findLastCompleteRepairTime([{ startedAt: 3, ranges: [span(4, 4)] }])).toBe(3);
   });

@@ -348,7 +348,9 @@ describe("NameNodes without failover controllers", () => {
     const idle = byHand({});
     expect(makeNameNodeActive.objections(idle)).toEqual([]);
     expect(methods(makeNameNodeActive.plan(idle, "h2:namenode").steps)).toEqual(["h2 transitionToActive"]);
-    expect(makeNameNodeActive.objections(byHand({ h1: "active" })).map(({ code }) => code)).toContain("hdfs/one-is-active");
+    expect(makeNameNodeActive.objections(byHand({ h1: "active" })).map(({ code }) => code)).toContain(
+      "hdfs/one-is-active",
+    );
   });
 
   it("fail over by demoting one and then promoting the other", () => {

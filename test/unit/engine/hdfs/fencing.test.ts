@@ -21,7 +21,9 @@ function read(hdfsSite: string, coreSite = "") {
   writeFileSync(join(folder, "core-site.xml"), `<configuration>${coreSite}</configuration>`);
   const { member } = readCase("hdfs", "healthy").members.find((one) => one.member.member === "h1:namenode")!;
   const settings = { ...member.settings, configurationDirectory: folder };
-  const { ask, parse } = createFencingConfigProbe(buildMemberConfig({ settings: hdfsSettings }, { ...member, settings }));
+  const { ask, parse } = createFencingConfigProbe(
+    buildMemberConfig({ settings: hdfsSettings }, { ...member, settings }),
+  );
   const text = execFileSync("/bin/sh", ["-c", ask.kind === "read" ? ask.script : ""], {
     encoding: "utf8",
     env: { PATH: folder },

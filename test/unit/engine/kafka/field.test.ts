@@ -133,9 +133,9 @@ describe("brokers before 3.0", () => {
     expect(await sendKafkaRequestWithFallback({ ask } as never, "DescribeCluster", { endpointType: 1 }, 1)).toEqual({
       clusterId: "c",
     });
-    await expect(sendKafkaRequestWithFallback({ ask } as never, "DescribeCluster", { endpointType: 2 }, 1)).rejects.toBe(
-      unknown,
-    );
+    await expect(
+      sendKafkaRequestWithFallback({ ask } as never, "DescribeCluster", { endpointType: 2 }, 1),
+    ).rejects.toBe(unknown);
   });
 });
 

@@ -1,5 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { createConditionEvaluator, type Condition, type RecoveryStepCommand } from "../../../../main/engine/api/recovery";
+import {
+  createConditionEvaluator,
+  type Condition,
+  type RecoveryStepCommand,
+} from "../../../../main/engine/api/recovery";
 import type { Engine } from "../../../../main/engine/api/engine";
 import type { MemberReadings } from "../../../../main/engine/api/member";
 import type { LogDirectory, Partition, ReplicationThrottleSetting } from "../../../../main/engine/kafka/parsers";

@@ -5,7 +5,10 @@ import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { parseSynchronousStandbyNames } from "../../../../main/engine/postgresql/commits";
 import { formatConninfo, parseConninfo } from "../../../../main/engine/postgresql/conninfo";
-import { buildReadConfigSettingsScript, parseConfigFileSettings } from "../../../../main/engine/postgresql/stored-settings";
+import {
+  buildReadConfigSettingsScript,
+  parseConfigFileSettings,
+} from "../../../../main/engine/postgresql/stored-settings";
 
 it.each([
   [String.raw`host = a user='re \'pl' password=x host=b`, { host: "b", user: "re 'pl" }],

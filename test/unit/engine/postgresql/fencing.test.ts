@@ -6,7 +6,11 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { Engine } from "../../../../main/engine/api/engine";
 import type { MemberReadings } from "../../../../main/engine/api/member";
 import type { RecoveryAction } from "../../../../main/engine/api/recovery";
-import { buildLivenessScript, parseLiveness, type PostmasterLiveness } from "../../../../main/engine/postgresql/on-disk";
+import {
+  buildLivenessScript,
+  parseLiveness,
+  type PostmasterLiveness,
+} from "../../../../main/engine/postgresql/on-disk";
 import { createPostgresqlProbes, type PostgresqlProbes } from "../../../../main/engine/postgresql/probes";
 import { rejoinAsStandby } from "../../../../main/engine/postgresql/recovery/rejoin";
 import { restartServerAction } from "../../../../main/engine/postgresql/recovery/restart";
@@ -15,7 +19,10 @@ import { switchoverAction } from "../../../../main/engine/postgresql/recovery/sw
 import { buildLockFailedPrimaryStep } from "../../../../main/engine/postgresql/recovery/start-lock";
 import { postgresqlHealthRules } from "../../../../main/engine/postgresql/health";
 import { postgresqlSettings } from "../../../../main/engine/postgresql/settings";
-import { buildPostgresClusterSnapshot, type PostgresClusterSnapshot } from "../../../../main/engine/postgresql/snapshot";
+import {
+  buildPostgresClusterSnapshot,
+  type PostgresClusterSnapshot,
+} from "../../../../main/engine/postgresql/snapshot";
 import { replayCase } from "../../../../tools/record/case";
 
 type Member = MemberReadings<typeof postgresqlSettings, PostgresqlProbes>;
@@ -42,7 +49,11 @@ function buildFencedSnapshot(member: string, locks: PostmasterLiveness["locks"])
 }
 
 describe("a fenced server", () => {
-  const objections = (action: RecoveryAction<PostgresClusterSnapshot>, name: string, locks: PostmasterLiveness["locks"]): unknown =>
+  const objections = (
+    action: RecoveryAction<PostgresClusterSnapshot>,
+    name: string,
+    locks: PostmasterLiveness["locks"],
+  ): unknown =>
     action
       .targets(buildFencedSnapshot(name, locks))
       .flatMap(({ target, objections: told }) => (target === name ? told : []));

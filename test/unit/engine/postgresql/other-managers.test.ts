@@ -12,7 +12,10 @@ import { failoverAction } from "../../../../main/engine/postgresql/recovery/fail
 import { restartServerAction } from "../../../../main/engine/postgresql/recovery/restart";
 import { switchoverAction } from "../../../../main/engine/postgresql/recovery/switchover";
 import { postgresqlSettings } from "../../../../main/engine/postgresql/settings";
-import { buildPostgresClusterSnapshot, type PostgresClusterSnapshot } from "../../../../main/engine/postgresql/snapshot";
+import {
+  buildPostgresClusterSnapshot,
+  type PostgresClusterSnapshot,
+} from "../../../../main/engine/postgresql/snapshot";
 import { replayCase } from "../../../../tools/record/case";
 
 const parts = { id: "postgresql", settings: postgresqlSettings, probes: createPostgresqlProbes };

@@ -19,7 +19,10 @@ import { rebuildStandbyAction, rewindAction } from "../../../../main/engine/post
 import { commitPreparedAction } from "../../../../main/engine/postgresql/recovery/resolve-prepared";
 import { switchoverAction } from "../../../../main/engine/postgresql/recovery/switchover";
 import { postgresqlSettings } from "../../../../main/engine/postgresql/settings";
-import { buildPostgresClusterSnapshot, type PostgresClusterSnapshot } from "../../../../main/engine/postgresql/snapshot";
+import {
+  buildPostgresClusterSnapshot,
+  type PostgresClusterSnapshot,
+} from "../../../../main/engine/postgresql/snapshot";
 import { formatMessage } from "../../../../contract/i18n/format-message";
 import { createMessage } from "../../../../contract/i18n/message";
 import { catalogues } from "../../../../main/core/catalogue";
@@ -202,7 +205,9 @@ describe("a failover after the primary was killed", () => {
     const claims = beforePromotion(attestedFailoverAction, seen, "pg-2");
     expect(claims.map((claim) => judged(back, claim))).toContain("postgresql/not-proven-stopped");
     const hung = withReadingsOf(killed, "pg-1", standingStill(recorded("server-hung")), "pg-3");
-    expect(codes(attestedFailoverAction.objections(buildPostgresClusterSnapshot(hung)))).toEqual(["postgresql/host-answers"]);
+    expect(codes(attestedFailoverAction.objections(buildPostgresClusterSnapshot(hung)))).toEqual([
+      "postgresql/host-answers",
+    ]);
   });
 
   it("requires operator attestation if a server is unreachable, and warns of possible data loss", () => {
@@ -220,7 +225,9 @@ describe("a failover after the primary was killed", () => {
       ["server-hung", "hung"],
       ["refused", "refusing"],
     ] as const) {
-      const running = buildPostgresClusterSnapshot(withReadingsOf(killed, "pg-3", standingStill(recorded(recording)), "pg-3"));
+      const running = buildPostgresClusterSnapshot(
+        withReadingsOf(killed, "pg-3", standingStill(recorded(recording)), "pg-3"),
+      );
       expect(running.servers.map(({ memberState }) => memberState.kind)).toEqual(["stopped", "standby", kind]);
       expect(attestedFailoverAction.objections(running)).toMatchObject([
         { code: "postgresql/may-be-primary", facts: { members: "pg-3" } },
@@ -316,8 +323,8 @@ describe("a planned switchover", () => {
     ]);
     const against = (members: Members): readonly string[] =>
       codes(
-        switchoverAction.targets(buildPostgresClusterSnapshot(members)).find(({ target }) => target === "pg-2")?.objections ??
-          [],
+        switchoverAction.targets(buildPostgresClusterSnapshot(members)).find(({ target }) => target === "pg-2")
+          ?.objections ?? [],
       );
     const far = saying(healthy, "pg-3", { receiveBytes: 1 << 20, replayBytes: 1 << 20 });
     expect([against(healthy), against(saying(healthy, "pg-3", { replayBytes: 1 << 20 }))]).toEqual([[], []]);
@@ -401,7 +408,8 @@ describe("a planned switchover", () => {
   });
 
   it("applies the same checks before starting a restarted primary", () => {
-    const start = restartServerAction.plan(buildPostgresClusterSnapshot(healthy), "pg-1").steps.at(-1)?.preconditions ?? [];
+    const start =
+      restartServerAction.plan(buildPostgresClusterSnapshot(healthy), "pg-1").steps.at(-1)?.preconditions ?? [];
     const hung = withReadingsOf(killed, "pg-3", standingStill(recorded("server-hung")), "pg-3");
     expect([killed, promoted, hung, elsewhere(2)].map((members) => refusals(start, members))).toEqual([
       [],
@@ -553,7 +561,9 @@ describe("a lost slot with the name that a standby uses", () => {
   const stepsFor = (recovery: typeof repointStandby, members: Members): readonly string[] =>
     codes(recovery.plan(buildPostgresClusterSnapshot(members), "p2").steps.map(({ title }) => title));
   const against = (recovery: typeof repointStandby, members: Members, name: string): readonly string[] =>
-    codes(recovery.targets(buildPostgresClusterSnapshot(members)).find(({ target }) => target === name)?.objections ?? []);
+    codes(
+      recovery.targets(buildPostgresClusterSnapshot(members)).find(({ target }) => target === name)?.objections ?? [],
+    );
 
   it("is recreated with a warning if the standby streams from another server", () => {
     for (const recovery of [repointStandby, rewindAction]) {

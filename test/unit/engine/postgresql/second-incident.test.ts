@@ -143,8 +143,9 @@ describe("standby names and synchronous commits", () => {
 
   it("fails verification of a primary whose commits are waiting", () => {
     const check = (members: Members) =>
-      postgresqlConditionChecks["postgresql/holds.commits-complete"]!(buildPostgresClusterSnapshot(members), { member: "pg-1" })
-        ?.code;
+      postgresqlConditionChecks["postgresql/holds.commits-complete"]!(buildPostgresClusterSnapshot(members), {
+        member: "pg-1",
+      })?.code;
     expect([check(healthy), check(load("synchronous-standby-missing"))]).toEqual([
       undefined,
       "postgresql/commits-wait",
