@@ -152,9 +152,9 @@ export function createLoginPromptHandler(
  * Tests whether a passphrase unlocks a key file, because ssh does not report this. Returns null if Evenkeel cannot
  * parse the file.
  */
-async function testPassphrase(file: string, getPassphrase: string): Promise<boolean | null> {
+async function testPassphrase(file: string, passphrase: string): Promise<boolean | null> {
   try {
-    const reading = await parsePrivateKeyText(await readKeyText(file), Buffer.from(getPassphrase, "utf8"));
+    const reading = await parsePrivateKeyText(await readKeyText(file), Buffer.from(passphrase, "utf8"));
     return reading.kind === "key" ? true : reading.kind === "wrong-passphrase" ? false : null;
   } catch {
     // If Evenkeel cannot read the file, leave it to ssh to report any problem.
