@@ -295,7 +295,7 @@ describe("parsing the state of a data directory", () => {
   it("throws on an empty or incomplete response", () => {
     expect(() => parseDataDirectoryState("")).toThrow("the data directory");
     expect(() => parseFreeSpace("", "/var/lib/etcd")).toThrow("the free space");
-    expect(() => parseRenamePermission("account 107 107\n")).toThrow("who may rename");
+    expect(() => parseRenamePermission("account 107 107\n")).toThrow("the data directory's permissions");
   });
 });
 
@@ -334,7 +334,7 @@ describe("permission to rename a data directory, checked on real directories", (
   });
 
   it("cannot be determined for an account that does not exist on the host", () => {
-    expect(() => asked(0o777, "evenkeel-nobody")).toThrow("who may rename");
+    expect(() => asked(0o777, "evenkeel-nobody")).toThrow("the data directory's permissions");
   });
 });
 
