@@ -109,7 +109,7 @@ const malformedCases: readonly (readonly [
   ["Cassandra that is none", cql, "SSH-2.0-OpenSSH_9.2\r\n", "", "garbled"],
   ["Cassandra with a frame that wants all memory", cql, ready, frame(2, 8, Buffer.alloc(0), 2 ** 31 - 1), "garbled"],
   [
-    "Cassandra with a row extends beyond its frame",
+    "Cassandra with a row beyond its frame",
     cql,
     ready,
     frame(2, 8, Buffer.from([0, 0, 0, 2, 0, 0, 0, 0, 0, 0, 0, 1, 127, 255])),
