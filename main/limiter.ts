@@ -6,8 +6,8 @@ export interface Limiter {
    */
   acquire(signal?: AbortSignal): Promise<() => void>;
   /**
-   * Waits for a free slot, then runs `work`. The slot is released when `work` finishes or after `maxHoldMs`, because a
-   * task that runs that long is assumed to be waiting for I/O.
+   * Waits for a free slot, then runs `work`. The slot is released when `work` finishes, or after `maxHoldMs` if it is
+   * still running. A task that slow is assumed to be waiting for I/O and should not hold up the others.
    */
   run<T>(work: () => Promise<T>, maxHoldMs?: number): Promise<T>;
   /** Halves the number of tasks that may run at once, to a minimum of one. */

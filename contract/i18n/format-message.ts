@@ -3,12 +3,15 @@ import { metricUnitSchema } from "../model/metric";
 import { formatValueWithUnit, messageFormats } from "./format";
 import type { Catalogue, MessageParam, Language, Message } from "./message";
 
-/** A parameter can be a message code whose template has placeholders of its own. Deeper nesting is not expanded. */
+/**
+ * A message parameter can be the code of another message, which is then expanded in place. Only one level of such
+ * nesting is expanded.
+ */
 const maxNestingDepth = 1;
 
 /**
- * Optional parameters that choose between variants of a message's advice. If such a parameter is missing, as in a
- * message stored by an older version, the general variant is shown.
+ * Optional message parameters that select which variant of a message's advice is shown. The general variant is shown if
+ * the parameter is missing, as in messages stored by older versions.
  */
 const optionalSelectors = ["topology", "cause"];
 
@@ -89,8 +92,8 @@ export function getMessageTemplate(catalogue: Catalogue, code: string): string |
 }
 
 /**
- * Formats one message parameter. A placeholder such as `{{value, unit}}` is formatted in the unit given by the
- * message's `unit` parameter, so one message can describe any metric.
+ * Formats one message parameter. The special format `unit`, as in `{{value, unit}}`, takes the actual unit from the
+ * message's `unit` parameter, so that one template works for any metric.
  */
 function formatMessageParam(
   language: Language,

@@ -44,7 +44,8 @@ function formatByteSize(value: number, language: Language): string {
   const nonFiniteText = formatNonFinite(value, language);
   if (nonFiniteText !== null) return nonFiniteText;
   const size = Math.abs(value);
-  // Values below 1, such as a very low byte rate, are shown in bytes.
+  // Pick the index of the byte unit (B, KiB, MiB, ...). Values below 1 use plain bytes, because their logarithm is
+  // negative.
   const power = size < 1 ? 0 : Math.min(byteUnits.length - 1, Math.floor(Math.log2(size) / 10));
   const scaled = value / 2 ** (10 * power);
   return `${formatDecimal(scaled, language, Number.isInteger(scaled) || scaled >= 100 ? 0 : 1)} ${byteUnits[power] ?? ""}`;

@@ -1,6 +1,9 @@
 import { z } from "zod";
 
-/** A parameter of a message. The template specifies its unit, as in `{{lagBytes, bytes}}`. */
+/**
+ * A value to insert into a message template. A number carries no unit; the template supplies the unit, as in
+ * `{{lagBytes, bytes}}`.
+ */
 export const messageParamSchema = z.union([z.string(), z.number(), z.boolean()]);
 export type MessageParam = z.infer<typeof messageParamSchema>;
 
@@ -11,7 +14,10 @@ export type MessageParam = z.infer<typeof messageParamSchema>;
 export const messageSchema = z.object({ code: z.string(), facts: z.record(z.string(), messageParamSchema) });
 export type Message = z.infer<typeof messageSchema>;
 
-/** Every known message code. Modules that own message files add their codes by declaration merging. */
+/**
+ * The registry of all message codes. It is declared empty here, and each module with a message file adds its codes
+ * through TypeScript declaration merging.
+ */
 // oxlint-disable-next-line typescript/no-empty-object-type -- filled by the parts that own message files
 export interface Messages {}
 export type MessageCode = Extract<keyof Messages, string>;

@@ -1,6 +1,6 @@
 /**
- * The names of the IPC requests and events between the renderer and the core. They are separate from their schemas
- * because every window loads the preload script, which must not bundle the schema library.
+ * The names of the IPC requests and events between the renderer and the core (the backend process). The names are kept
+ * apart from their schemas so that the preload script, which every window loads, does not bundle the schema library.
  */
 export const requestNames = [
   "about:read",

@@ -107,7 +107,10 @@ export const ipcRequests = {
     voidSchema,
   ),
   "settings:read": defineRequest(clusterId, z.array(memberSettingsSchema)),
-  /** Applies one settings change to each listed member. Fails while the cluster has an unresolved recovery. */
+  /**
+   * Applies the same settings change to each listed server of a cluster. Fails while the cluster has an unresolved
+   * recovery run.
+   */
   "settings:change": defineRequest(
     z
       .object({
@@ -120,8 +123,8 @@ export const ipcRequests = {
   ),
   "certificates:read": defineRequest(clusterId, z.array(serviceCertificateSchema)),
   /**
-   * Replaces the pinned TLS certificates with those that the services currently present. Fails unless the name that the
-   * user typed as confirmation and all fingerprints match.
+   * Replaces the pinned TLS certificates with the certificates that the services present now. The user must confirm by
+   * typing the cluster name, and the fingerprints in the request must still match.
    */
   "certificates:accept": defineRequest(
     z
@@ -151,8 +154,8 @@ export const ipcRequests = {
     voidSchema,
   ),
   /**
-   * Returns the raw server response behind a metric or finding. By default it comes from the last poll. With `atMs`, it
-   * is the stored response for a finding that was active at that time.
+   * Returns the raw server response that a metric or finding was derived from, by default from the last poll. If `atMs`
+   * is given, returns the stored response for a finding that was active at that time.
    */
   "evidence:read": defineRequest(
     z.object({ clusterId: z.string().max(64), evidenceId: z.string().max(400), atMs: z.number().optional() }).strict(),
@@ -164,8 +167,8 @@ export const ipcRequests = {
         clusterId: z.string().max(64),
         mostLines: z.number().int().min(1).max(5000),
         /**
-         * Reads only the log lines after these cursors, one cursor per member. If omitted, the last log lines of all
-         * members are read.
+         * One read position per server log; only lines after that position are returned. If omitted, the most recent
+         * lines of every server's log are returned.
          */
         after: z.array(logCursorSchema).max(10_000).optional(),
         /** Also reads the log lines written around this time, in addition to the most recent lines. */
@@ -236,8 +239,8 @@ export const ipcRequests = {
     rediscoverySchema,
   ),
   /**
-   * Saves the result of `discovery:again`. `remove` lists the members to delete among those that were not found. Fails
-   * while the cluster has a recovery in progress.
+   * Saves the result of rediscovering a cluster (`discovery:again`). A server that was no longer found is deleted only
+   * if `remove` lists it. Fails while the cluster has a recovery in progress.
    */
   "discovery:apply": defineRequest(
     z.object({ discoveryId: z.string().max(64), remove: z.array(z.string().max(255)).max(10_000) }).strict(),
@@ -249,8 +252,8 @@ export const ipcRequests = {
   ),
   "host-key:read": defineRequest(z.object({ login: loginSchema.strict() }).strict(), hostKeysSchema),
   /**
-   * Replaces the stored SSH host key with the key that the host currently presents. Fails unless the name that the user
-   * typed as confirmation and both fingerprints match.
+   * Replaces the stored SSH host key with the key that the host presents now. The user must confirm by typing the host
+   * name, and the old and new fingerprints in the request must still match.
    */
   "host-key:replace": defineRequest(
     z
@@ -277,7 +280,10 @@ export const ipcRequests = {
     z.array(nodeSchema),
   ),
   "logins:stopped": defineRequest(voidSchema, z.array(suspendedPasswordLoginSchema)),
-  /** Re-enables prompts for passwords and passphrases at the user's request. */
+  /**
+   * Re-enables password and passphrase prompts, which are suspended after repeated failed logins. Sent only at the
+   * user's request.
+   */
   "logins:ask-again": defineRequest(voidSchema, voidSchema),
   "secrets:read": defineRequest(voidSchema, savedSecretsSchema),
   /** Deletes a saved secret. A null name deletes all saved secrets. */
@@ -303,7 +309,10 @@ export const ipcRequests = {
       .strict(),
     planResponseSchema,
   ),
-  /** Plans the remainder of a rolling operation that ended early, for the members not yet processed. */
+  /**
+   * Plans how to finish an interrupted rolling operation, such as a rolling restart. The plan covers only the servers
+   * that were not yet processed.
+   */
   "recovery:plan-rest": defineRequest(runId, planResponseSchema),
   "recovery:plan-undo": defineRequest(runId, planResponseSchema),
   /**
@@ -349,8 +358,8 @@ export const ipcRequests = {
     hostMaintenancePlanSchema,
   ),
   /**
-   * Runs a host maintenance plan and, when it finishes, returns the failure reason or null. If the plan moved roles off
-   * the host, the host then enters maintenance for `forMs`.
+   * Runs a host maintenance plan to its end, and returns the reason for a failure or null on success. After a plan that
+   * moves leader roles off the host, the host enters maintenance for the requested duration (`forMs`).
    */
   "maintenance:approve": defineRequest(
     maintenanceRequestSchema.extend({ hostPlanId: z.string().max(64), typed: z.string().max(400) }),
@@ -388,7 +397,8 @@ export const ipcRequests = {
         format: reportFormatSchema,
         language: languageSchema,
         /**
-         * The period that the report covers; `last` starts at the end of the previous report. The default is one day.
+         * The length of the period that the report covers; the default is one day. The value "last" means the time
+         * since the previous report.
          */
         periodMs: z
           .number()
@@ -433,7 +443,7 @@ export const ipcEvents = {
   "alarm:raised": z.object({
     clusterId: z.string(),
     kind: z.enum(["critical", "over", "by-itself"]),
-    /** Set if an automatic recovery failed or could not be logged. */
+    /** Marks the alarm as urgent. Set if an automatic recovery failed or could not be written to the audit log. */
     isUrgent: z.boolean().optional(),
     title: z.string(),
     body: z.string(),

@@ -3,7 +3,10 @@ import type { ObservedMetric } from "../model/metric";
 
 export interface BalanceLimits {
   readonly mean: number;
-  /** The lowest and highest amount that a member may have; null if that side has no limit. */
+  /**
+   * The allowed range (`low` to `high`) of a balanced quantity, such as disk usage, on each server. Null means no limit
+   * on that side.
+   */
   readonly low: number | null;
   readonly high: number | null;
 }
@@ -15,8 +18,8 @@ export function getNumericMetricValue(figure: ObservedMetric | undefined): numbe
 }
 
 /**
- * Computes the mean amount per member and the allowed range for a balance measure, such as disk usage. Returns null if
- * any member's amount is missing, because the mean would be misleading.
+ * Computes the per-server mean and the allowed range of a balanced quantity, such as disk usage. Returns null if any
+ * server's value is missing, because the mean would be misleading.
  */
 export function computeBalanceLimits({ shares, tolerance, limits }: Balance): BalanceLimits | null {
   if (limits !== undefined) return limits;
@@ -27,8 +30,8 @@ export function computeBalanceLimits({ shares, tolerance, limits }: Balance): Ba
 }
 
 /**
- * Returns the members whose amount is above or below the allowed range, farthest first. Both lists are empty unless the
- * balance verdict is `skewed`.
+ * Returns the servers that hold too much or too little of a balanced quantity, such as disk usage, with the most
+ * extreme first. Both lists are empty unless the cluster was rated `skewed` for that quantity.
  */
 export function findImbalancedMembers(balance: Balance): { readonly above: string[]; readonly below: string[] } {
   const limits = balance.verdict === "skewed" ? computeBalanceLimits(balance) : null;
@@ -48,8 +51,8 @@ export function findImbalancedMembers(balance: Balance): { readonly above: strin
 }
 
 /**
- * Predicts each member's amount after the rebalancing plan has run. Returns an empty map if there is no plan or its
- * effect is unknown.
+ * Predicts how much of the balanced quantity, such as data size, each server will hold after the rebalancing plan has
+ * run. Returns an empty map if there is no plan or its effect is unknown.
  */
 export function predictRebalancedAmounts({ shares, plan, unit }: Balance): ReadonlyMap<string, number> {
   if (plan === null) return new Map();

@@ -89,8 +89,8 @@ export function listChartMetrics(assessment: Assessment): readonly ChartMetric[]
 }
 
 /**
- * Maps a usage metric to the metric that holds its limit. Names have no engine prefix, so the map applies to all
- * engines.
+ * Maps the name of a usage metric to the name of the metric that holds its limit. The names omit the engine prefix
+ * (such as `postgresql/`), so one map serves all database types.
  */
 const limitNames: Readonly<Record<string, string>> = {
   connections: "connectionLimit",

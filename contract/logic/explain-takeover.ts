@@ -69,8 +69,8 @@ export function explainTakeover(
 }
 
 /**
- * Finds the first log line in which a member detects the loss of the leader. Lines near the time when the leader
- * stopped are preferred, because an earlier follower restart logs the same text.
+ * Finds the first log line in which another server notices that the leader is gone. Lines written around the time the
+ * leader stopped are preferred, because an unrelated follower restart may have logged the same text earlier.
  */
 function findFirstDetection(
   takeover: LeaderChangeEvent,

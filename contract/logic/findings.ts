@@ -20,9 +20,9 @@ export function listRootCauseFindings(findings: readonly Finding[]): readonly Fi
 }
 
 /**
- * Finds an unconfirmed finding that may indicate an outage, such as an unreachable primary. It counts only if other
- * hosts cannot reach that host either or the cluster is confirmed to be degraded. Otherwise it is more likely that this
- * computer has lost its connection.
+ * Finds an unconfirmed finding that may indicate an outage, such as an unreachable primary. Supporting evidence is
+ * required: other hosts also fail to reach that host, or the cluster is confirmed to be degraded. Without such
+ * evidence, this computer has probably just lost its own connection.
  */
 export function findPossibleOutage(findings: readonly Finding[]): Finding | undefined {
   const isDegraded = findings.some(({ level }) => level === "degraded");
@@ -38,8 +38,8 @@ export function listFindingsCausedBy(finding: Finding, findings: readonly Findin
 }
 
 /**
- * Returns the consequences of a finding in the order in which they were first seen. Within one poll, a stopped server
- * comes before its effects on other servers.
+ * Returns the findings that the given finding caused, in the order in which they were first seen. Among findings first
+ * seen in the same poll, those about a stopped or hung server come first.
  */
 export function listCausedFindingsInOrder(finding: Finding, findings: readonly Finding[]): readonly Finding[] {
   const getRank = ({ code, subject, explainedBy: above }: Finding): number => {
@@ -53,8 +53,8 @@ export function listCausedFindingsInOrder(finding: Finding, findings: readonly F
 }
 
 /**
- * Returns true if the first finding is directly caused by the second. If several hosts are unreachable, each member's
- * finding is matched to its own host by the host name in its `reason`.
+ * Returns true if the first finding is directly caused by the second. A cause is recorded only as a finding code, which
+ * several unreachable hosts may share, so the `reason` fields are compared to identify the right host.
  */
 function isDirectConsequence(one: Finding, { code, reason, subject }: Finding): boolean {
   if (one.explainedBy !== code) return false;
@@ -75,8 +75,8 @@ export function listDownMembers(findings: readonly Finding[]): readonly string[]
 const seenOnceCode = "assess/seen-once";
 
 /**
- * Returns true if a finding became critical in the last poll and is not yet confirmed. A single poll can be wrong, so a
- * second one follows at once.
+ * Returns true if a finding became critical in the last poll and is not yet confirmed. A single poll can be wrong, so
+ * the cluster is polled again immediately.
  */
 export function isAwaitingConfirmation({ reason }: Pick<Finding, "reason">): boolean {
   return reason?.code === `${seenOnceCode}.reason`;
@@ -91,8 +91,8 @@ function isFirstTimeout({ reason }: Finding): boolean {
 }
 
 /**
- * Returns true if polling again immediately could confirm or clear a finding. A timeout that two polls did not explain
- * is not retried a third time.
+ * Returns true if polling again immediately could confirm or clear a finding. A timeout triggers only one such extra
+ * poll.
  */
 export function shouldPollAgain(findings: readonly Finding[], before: readonly Finding[]): boolean {
   const timedOutBefore = new Set(before.filter(isFirstTimeout).map(({ subject }) => JSON.stringify(subject)));

@@ -16,7 +16,8 @@ export function getHistoricalState(
   { episodes, watched }: Pick<EventHistory, "episodes" | "watched">,
   atMs: number,
 ): HistoricalState {
-  // An episode that is still ongoing shows that the cluster is monitored, even if `atMs` is after the last poll.
+  // If a recorded event is still ongoing, the cluster is still being monitored, so a time after the last poll also
+  // counts as monitored.
   const isOngoing = episodes.some((one) => one.end === "lasts" && wasActiveAt(one, atMs));
   const wasWatched = isOngoing || watched.some(({ fromMs, untilMs }) => fromMs <= atMs && atMs <= untilMs);
   const events = wasWatched ? episodes.filter((one) => wasActiveAt(one, atMs)).map((one) => one.told) : [];
@@ -28,8 +29,8 @@ export function getHistoricalState(
 }
 
 /**
- * Returns true if the episode was active at `atMs`. `untilMs` is exclusive if the episode was seen to end, inclusive if
- * monitoring stopped first, and ignored if the episode is ongoing.
+ * Returns true if a recorded event was active at `atMs`. The end time `untilMs` is exclusive if the event was seen to
+ * end, inclusive if monitoring stopped first, and ignored if the event is ongoing.
  */
 function wasActiveAt({ fromMs, untilMs, end }: EventInterval, atMs: number): boolean {
   return fromMs <= atMs && (end === "lasts" || (end === "over" ? atMs < untilMs : atMs <= untilMs));

@@ -22,8 +22,8 @@ export interface HostShutdownImpact {
 }
 
 /**
- * Whether a host can be stopped safely. `after` means that its leader roles must be moved first. `watch` means that
- * stopping it would require immediate operator action.
+ * Whether a host can be stopped safely. The value "after" means safe only after its leader roles have been moved to
+ * other hosts. The value "watch" means that an operator would have to act as soon as the host stops.
  */
 export type HostStopVerdict = "ok" | "after" | "watch" | "unknown" | "critical";
 
@@ -36,8 +36,8 @@ export function getHostStopVerdict(stops: readonly HostShutdownImpact[]): HostSt
 }
 
 /**
- * Returns the impact of stopping a host on every cluster that has a server there, worst first. If an assessment is
- * stale, the impact is unknown.
+ * Returns the impact of stopping a host on each cluster that has a server there, worst first. The impact is unknown for
+ * a cluster whose last poll is too old.
  */
 export function assessHostStop(
   assessments: readonly Assessment[],
@@ -83,7 +83,10 @@ function assessMemberImpact(assessment: Assessment, { member, role }: MemberView
     : { level: "unknown", outcome: createMessage("assess/stop.unknown") };
 }
 
-/** Finds a recovery that moves the member's leader role to another host. Each engine lists its best target first. */
+/**
+ * Finds a recovery that moves a server's leader role to another host. The first suitable target is used, because
+ * targets are listed best first.
+ */
 function findHandoverAction(
   assessment: Assessment,
   member: string,

@@ -1,6 +1,9 @@
 import type { HealthLevel } from "../model/health";
 
-/** `unknown` ranks below confirmed problems but above `watch`, because it may hide something worse than a warning. */
+/**
+ * Health levels, most severe first. `unknown` ranks above `watch` (a warning), because data that could not be read may
+ * hide a more serious problem.
+ */
 const levelsWorstFirst: readonly HealthLevel[] = ["critical", "degraded", "unknown", "watch", "ok"];
 
 export function compareSeverity(one: HealthLevel, other: HealthLevel): number {
@@ -37,8 +40,8 @@ export function isStale({ takenAt, staleAfterMs }: PollFreshness, nowMs: number)
 }
 
 /**
- * Returns the level adjusted for staleness: a stale healthy level becomes unknown, while a degraded or critical level
- * is kept.
+ * Returns the health level to show, given the age of the last poll. If the poll is too old, a healthy level becomes
+ * unknown, while a degraded or critical level is kept.
  */
 export function getLevelWithStaleness(
   seen: PollFreshness & { readonly level: HealthLevel },

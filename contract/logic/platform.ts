@@ -7,8 +7,8 @@ export interface ClusterDependency {
   readonly from: string;
   readonly on: string;
   /**
-   * True if the cluster's configuration names the other cluster's hosts. False if the dependency is only inferred from
-   * their engine types and a shared host.
+   * True if the dependent cluster's configuration names the hosts of the cluster it depends on, as when Kafka lists its
+   * ZooKeeper hosts. False if the dependency is only inferred from the two cluster types and a shared host.
    */
   readonly isConfigured: boolean;
 }
@@ -75,8 +75,9 @@ export type RootCause =
 type ClusterState = Pick<ClusterSummary, "clusterId" | "level" | "hosts" | "takenAt" | "staleAfterMs">;
 
 /**
- * Lists the failures that cause problems in other clusters. Unreachable hosts shared by several clusters come first,
- * then critical clusters whose own dependencies are not critical. Clusters with stale readings are ignored.
+ * Lists the root causes of problems in a group of related clusters. Unreachable hosts shared by several clusters come
+ * first, followed by critical clusters that depend on no other critical cluster. Clusters whose last poll is too old
+ * are ignored.
  */
 export function findRootCauses(
   { clusters, dependencies }: RelatedClusterGroup<ClusterState>,
@@ -119,7 +120,10 @@ export interface RelatedCluster<T> {
   readonly relation: "dependency" | "dependent" | "none";
 }
 
-/** Lists the clusters that share a host or a dependency with a cluster, with those that it relies on first. */
+/**
+ * Lists the clusters that are related to the given cluster by a shared host or a dependency. The clusters that the
+ * given cluster depends on come first.
+ */
 export function findRelatedClusters<T extends ClusterHosts>(
   own: ClusterHosts,
   fleet: Iterable<T>,

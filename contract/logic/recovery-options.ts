@@ -22,8 +22,8 @@ export function listOptionProblems(
 }
 
 /**
- * Lists the reasons why a recovery cannot run. A reason that depends on an option the user has changed is omitted,
- * because it is evaluated again during planning.
+ * Lists the reasons why a recovery cannot run with the chosen options. The reasons were computed for the default
+ * options, so any reason tied to a changed option is omitted here and checked again during planning.
  */
 export function listBlockersForOptions(
   { objections, options = [] }: RecoveryOffer,

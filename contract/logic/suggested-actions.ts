@@ -16,8 +16,9 @@ export interface SuggestedAction {
 }
 
 /**
- * Lists the recoveries that resolve a finding, unblocked ones first. Each engine lists its best target first. An
- * unconfirmed finding gets no suggestions, because recoveries change the cluster.
+ * Lists the recoveries that resolve a finding, starting with those that can run now. Targets are tried in their listed
+ * order, which is best first. An unconfirmed finding gets no suggestions, because the cluster must not be changed on a
+ * suspicion.
  */
 export function listSuggestedActions(
   finding: Finding,
@@ -48,7 +49,8 @@ const maxBlockedActions = 2;
 
 /**
  * Selects the few recoveries to suggest next to a finding. A recovery that may lose data is omitted if a safer one
- * exists for the same server. If any recovery can run, blocked ones are included only if they fix the finding itself.
+ * exists for the same server. A blocked recovery is shown only if it fixes the finding directly or if no recovery can
+ * run.
  */
 export function selectTopSuggestedActions(
   finding: Finding,
@@ -74,8 +76,8 @@ export function selectTopSuggestedActions(
 }
 
 /**
- * Returns false if the recovery applies to no member, such as starting a standby when none is stopped. Such a recovery
- * is irrelevant, not blocked.
+ * Returns false if the recovery has no server to act on, such as "start a standby" when no standby is stopped. Such a
+ * recovery is treated as irrelevant instead of being shown as blocked.
  */
 function hasApplicableTarget({ targets, objections }: RecoveryOffer): boolean {
   return targets.length > 0 || objections.some(({ code }) => code !== "recovery/nobody-to-act-on");
@@ -90,7 +92,8 @@ function chooseTarget(offer: RecoveryOffer, finding: Finding, findings: readonly
     some.find(({ objections }) => objections.length === 0) ?? some[0];
   if (finding.subject.kind === "cluster" || finding.subject.kind === "node") return pick(targets);
   const own = pick(findOwnTargets(offer, finding));
-  // Do not fall back to an unrelated target if the recovery may lose data or could fail over the wrong shard.
+  // Prefer the target that the finding is about (`own`). Never substitute another target if the recovery may lose data
+  // (risk R3) or could fail over the wrong shard.
   if (own !== undefined || risk === "R3" || (isLeaderChangeAction(action) && finding.subject.kind === "object"))
     return own;
   const affectedTargets = new Set(
@@ -107,12 +110,14 @@ function findOwnTargets({ action, targets }: RecoveryOffer, { subject, facts }: 
   const object = "object" in subject ? subject.object : null;
   const replicas = String(facts["replicas"] ?? "").split(", ");
   const tests: readonly ((one: OfferTarget) => boolean)[] = [
-    // Match `slot (server)` first, because two servers may each have a replication slot of the same name.
+    // First look for a target named `<object> (<server>)`, because two servers may each have an object, such as a
+    // replication slot, with the same name.
     ({ target }) => target === `${object} (${member})`,
     ({ target }) => target === object,
     // Recoveries target a whole keyspace, so the table `shop.orders` matches the target `shop`.
     ({ target }) => object?.startsWith(`${target}.`) === true,
-    // If the leader has the problem, choose a target that takes over its role.
+    // If the finding is about the leader, match a target that would take over the leader role. `relieves` names the
+    // leader that the target would replace.
     ({ relieves }) => isLeaderChangeAction(action) && relieves === member,
     ({ target }) => isLeaderChangeAction(action) && replicas.includes(target),
     ({ target }) => target.split(", ").includes(member),

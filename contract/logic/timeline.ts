@@ -5,7 +5,10 @@ import type { EventInterval, EventHistory, TimeInterval, HistoryEvent } from "..
 import type { RunRecord } from "../model/recovery";
 import { isLeaderRole } from "./build-topology";
 
-/** A finding from its first occurrence to its last. If it clears briefly and returns, it still counts as one span. */
+/**
+ * The time span of a finding, from its first occurrence to its last. A finding that clears briefly and returns stays in
+ * the same span.
+ */
 export interface FindingTimeSpan extends TimeInterval {
   /** The finding at its most severe level. */
   readonly finding: Finding;
@@ -25,8 +28,8 @@ export interface LeaderChangeEvent {
    */
   readonly before: { readonly member: string; readonly gapMs: number } | null;
   /**
-   * If the takeover was not observed, the time at which monitoring stopped. The takeover happened between this time and
-   * `fromMs`.
+   * Set if the leader changed while the cluster was not being monitored. The change happened between this time, when
+   * monitoring stopped, and `fromMs`.
    */
   readonly unwatchedFromMs?: number;
 }
@@ -114,8 +117,8 @@ function listLoggedProblems(past: Pick<EventHistory, "episodes">): readonly Logg
 }
 
 /**
- * Finds findings that cause each other in a cycle, and returns the code of one per cycle so that the timeline shows it.
- * Only one finding per code is examined, because there may be thousands.
+ * Picks one finding code from each cycle of findings that cause each other. The timeline shows only root causes, so it
+ * would otherwise omit the whole cycle. Only one finding per code is examined, because there may be thousands.
  */
 function findCyclicRootCodes(spans: readonly FindingTimeSpan[]): ReadonlySet<string> {
   const kinds = new Map<string, Finding>();
@@ -126,7 +129,9 @@ function findCyclicRootCodes(spans: readonly FindingTimeSpan[]): ReadonlySet<str
   );
 }
 
-/** A leader that lost its role longer ago than this is not considered the direct predecessor. */
+/**
+ * When a new leader appears, a server counts as the previous leader only if it lost the role at most this long before.
+ */
 const maxLeaderGapMs = 60 * 60_000;
 /** The tolerance for comparing two members' timestamps, because members are polled at slightly different times. */
 const pollSkewMs = 15_000;
@@ -146,8 +151,8 @@ function findPreviousLeader(
 }
 
 /**
- * Finds the periods in a role that ended only because the member was temporarily unreadable, meaning that it came back
- * with the same role.
+ * Finds the recorded role periods after which the same server reappeared with the same role. Such a period ended only
+ * because the server could not be queried for a while.
  */
 function findResumedRoles(episodes: readonly EventInterval[]): ReadonlySet<EventInterval> {
   const last = new Map<string, { readonly episode: EventInterval; readonly role: string }>();
@@ -165,7 +170,7 @@ function findResumedRoles(episodes: readonly EventInterval[]): ReadonlySet<Event
 /** Lists the times at which a member changed from another role to a leader role. */
 export function listLeaderChanges({ episodes }: Pick<EventHistory, "episodes">): readonly LeaderChangeEvent[] {
   const roles = new Map<string, EventInterval & { readonly role: string }>();
-  /** Each member's latest period as leader, kept until another member takes over from it. */
+  /** Each server's most recent period as leader. An entry is removed when another server takes over the role. */
   const leads = new Map<string, EventInterval>();
   const resumed = findResumedRoles(episodes);
   return episodes.flatMap((episode): readonly LeaderChangeEvent[] => {

@@ -15,7 +15,10 @@ export interface BalanceOrConsistencyVerdict {
   /** The main result: a message, or a finding that `getVerdictHeadline` converts to a message. */
   readonly headline: Message | Finding;
   readonly details: readonly Message[];
-  /** The findings related to balance or to consistency, whichever this verdict covers, worst first. */
+  /**
+   * The findings behind this verdict, worst first: balance findings for a balance verdict, and consistency findings for
+   * a consistency verdict.
+   */
   readonly findings: readonly Finding[];
   /** A suggested recovery that can run now. */
   readonly action: { readonly action: string; readonly target: string } | null;
@@ -32,7 +35,7 @@ export function getStatusAtLastPoll(assessment: VerdictInput): ClusterStatus {
   };
 }
 
-/** The status of a cluster at `nowMs`. Stale readings are never "ok". */
+/** Returns the status of a cluster at `nowMs`. If the last poll is too old, "ok" becomes "unknown". */
 export function getCurrentClusterStatus(assessment: Assessment, nowMs: number): ClusterStatus {
   return markStaleStatusUnknown(getStatusAtLastPoll(assessment), assessment, nowMs);
 }
@@ -100,8 +103,8 @@ export function evaluateBalance(assessment: VerdictInput): BalanceOrConsistencyV
 }
 
 /**
- * Returns the health level of a balance measure, such as disk usage per server. Returns null if all values were read
- * but there is no limit to compare them with.
+ * Returns the health level for how evenly a quantity, such as disk usage, is spread over the servers. Returns null if
+ * all values are known but the quantity has no limit to compare them with.
  */
 export function getBalanceHealthLevel(balance: Balance): HealthLevel | null {
   if (balance.verdict === "skewed") return balance.goal === "must" || balance.plan !== null ? "degraded" : "watch";
@@ -138,8 +141,8 @@ function findImbalance(balance: Balance, { recoveries }: VerdictInput): readonly
 }
 
 function findUnreadShares({ measure, shares, verdict }: Balance): readonly Concern[] {
-  // Lists the members whose value is missing. A rate that needs a second poll is ignored if the measure has no limit,
-  // because it cannot change the verdict.
+  // List the servers whose value is missing. Exception: a rate that is only waiting for its second sample is ignored if
+  // the quantity has no limit (`no-goal`), because that rate cannot change the verdict.
   const unread = shares.flatMap(({ member, amount }) =>
     amount.state === "missing" && !(verdict === "no-goal" && amount.reason.code.endsWith("needs-two-readings"))
       ? [{ member, reason: amount.reason }]
@@ -162,8 +165,8 @@ function findUnreadShares({ measure, shares, verdict }: Balance): readonly Conce
 
 export function evaluateConsistency(assessment: VerdictInput): BalanceOrConsistencyVerdict {
   const { witnesses, tables, maps, states = [] } = assessment.consistency;
-  // Collect the members that reported no value. If they are known to be down, their findings are included to explain
-  // the gaps and suggest a recovery.
+  // Collect the servers that reported no value for the consistency comparison. For those known to be down, the "server
+  // is down" finding is added below, to explain the missing value and suggest a recovery.
   const unresponsive = new Set(
     witnesses.flatMap((table) => table.witnesses.flatMap(({ member, agrees }) => (agrees === null ? [member] : []))),
   );
@@ -178,8 +181,8 @@ export function evaluateConsistency(assessment: VerdictInput): BalanceOrConsiste
   const counts = states.flatMap((one) => one.counts.map((count) => ({ ...count, of: one.of })));
   const concerns: readonly Concern[] = [
     ...findings.map((finding) => describeFinding(finding, assessment)),
-    // Report partitions or blocks in an unhealthy state even if there is no finding for them, as with replicas on a
-    // host in maintenance.
+    // Report partitions or blocks in an unhealthy state even if no finding covers them. This happens, for example, when
+    // their replicas are on a host in maintenance.
     ...counts.flatMap(({ of, state, level, count }): readonly Concern[] => {
       const what = `report/data.${of}`;
       if (count.state === "missing") return [unknown(createMessage("report/verdict.partly-read", { what }))];
@@ -239,8 +242,8 @@ function describeFinding(finding: Finding, { findings, recoveries }: VerdictInpu
 }
 
 /**
- * Combines the detected problems into one verdict at the most severe level. A confirmed problem is preferred as the
- * headline, and a more severe unconfirmed one goes into the details.
+ * Combines the detected problems into one verdict at the most severe level. The worst confirmed problem becomes the
+ * headline. If an unconfirmed problem ranks higher, its details are appended.
  */
 function combineConcerns(
   concerns: readonly Concern[],

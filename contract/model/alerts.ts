@@ -15,7 +15,7 @@ export const alertChannelKinds = [
 const channelKindSchema = z.enum(alertChannelKinds);
 export type AlertChannelKind = z.infer<typeof channelKindSchema>;
 
-/** The levels that a channel can use as its minimum, most severe first. */
+/** The health levels that an alert channel can use as its alerting threshold, most severe first. */
 export const alertLevels = ["critical", "degraded", "unknown", "watch"] as const;
 export const alertLevelSchema = z.enum(alertLevels);
 
@@ -44,9 +44,9 @@ export const channelSecretRequirements: Readonly<
 export const channelNameSchema = z.string().regex(/^[\p{L}\p{N}][\p{L}\p{N} ._-]{0,63}$/u);
 
 /**
- * The source of a secret: `env:NAME`, `file:/path`, `credential:NAME` (systemd), `key-storage`, or a URL that contains
- * no secret. A request to save a channel may pass the secret itself, which is then moved to the key storage. Empty if
- * not set.
+ * Where to read a secret from: `env:NAME`, `file:/path`, `credential:NAME` (systemd) or `key-storage`. A URL that
+ * contains no secret is stored directly, and an empty string means not set. A save request may instead hold the secret
+ * itself, which is then moved to the OS key storage.
  */
 const secretSourceSchema = z.string().max(4096);
 

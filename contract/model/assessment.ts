@@ -12,7 +12,8 @@ import { failureImpactSchema, faultToleranceSchema } from "./tolerance";
 import { topologyLayoutSchema } from "./topology";
 
 /**
- * Everything known about one cluster after a polling cycle. It is the only input of the views, reports and CLI output.
+ * Everything known about one cluster after a polling cycle. The views, reports and CLI output are all built from this
+ * object alone.
  */
 export const assessmentSchema = z.object({
   clusterId: z.string(),
@@ -25,7 +26,10 @@ export const assessmentSchema = z.object({
   /** Once the assessment is older than this, the UI must mark it as stale and offer no recovery. */
   staleAfterMs: z.number(),
   level: healthLevelSchema,
-  /** The number of findings with level unknown. It is shown next to the level so that neither hides the other. */
+  /**
+   * The number of findings whose level is unknown. The UI shows this count next to the cluster's health level, so that
+   * a confirmed problem does not hide checks that could not be completed.
+   */
   unknowns: z.number(),
   nodes: z.array(nodeViewSchema),
   members: z.array(memberViewSchema),
@@ -39,7 +43,10 @@ export const assessmentSchema = z.object({
   tolerances: z.array(faultToleranceSchema),
   /** The predicted impact of losing each running server, if it can be predicted. */
   ifGone: z.array(failureImpactSchema),
-  /** The predicted impact of losing the whole host, for servers that share a host with other members of the cluster. */
+  /**
+   * For each server that shares its host with other servers of the cluster, the predicted impact of losing that whole
+   * host.
+   */
   ifHostGone: z.array(failureImpactSchema),
   recoveries: z.array(recoveryOfferSchema),
   /** Extra data for the topology diagram; omitted if the engine's tables already contain everything that is drawn. */
@@ -60,9 +67,12 @@ export const clusterSummarySchema = z.object({
   reachableNodeCount: z.number().nullable(),
   /** The names of the cluster's hosts. */
   nodes: z.array(z.string()),
-  /** Other names and addresses of those hosts. */
+  /** Alternative names and addresses of the cluster's hosts. */
   aliases: z.array(z.string()).optional(),
-  /** The services that this cluster relies on. `hosts` is empty if its settings do not say where a service runs. */
+  /**
+   * The services that this cluster relies on, such as ZooKeeper. `hosts` is empty if the cluster's settings do not say
+   * where the service runs.
+   */
   dependencies: z.array(z.object({ engine: z.string(), hosts: z.array(z.string()) })).optional(),
   /**
    * Each host with the roles of this cluster's servers on it; absent before the first poll. A value that could not be
@@ -90,7 +100,7 @@ export const clusterSummarySchema = z.object({
   worstFinding: findingSchema.nullable(),
   /** The first few findings that are caused by the worst finding. */
   consequences: z.array(findingSchema),
-  /** The most severe of the remaining findings. */
+  /** The most severe findings other than the worst finding and its consequences. */
   otherFindings: z.array(findingSchema),
   /** A recovery that can run now to resolve the worst finding; null if there is none. */
   act: z.object({ action: z.string(), target: z.string() }).nullable(),

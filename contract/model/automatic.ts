@@ -16,8 +16,8 @@ export const autoRecoveryPolicySchema = z.partialRecord(autoRecoveryKindSchema, 
 export type AutoRecoveryPolicy = z.infer<typeof autoRecoveryPolicySchema>;
 
 /**
- * The allowed range of the delay between announcing an automatic recovery and starting it, during which the operator
- * can cancel. Even with the shortest delay, one more poll must confirm the problem.
+ * The allowed range of the countdown before an automatic recovery starts, during which the operator can cancel the
+ * recovery. However short the countdown, another poll must confirm the problem before the recovery starts.
  */
 export const autoRecoveryDelayBoundsSeconds = { least: 3, most: 600 } as const;
 export const defaultAutoRecoveryDelaySeconds = 30;
@@ -40,7 +40,7 @@ export const scheduledRecoverySchema = z.object({
   mode: autoRecoveryModeSchema,
   /** The start time, by this computer's clock. */
   startsAt: z.number(),
-  /** Why the recovery is being held back, even past its start time; null if nothing blocks it. */
+  /** Why the scheduled recovery may not start, even once its start time has passed; null if nothing blocks it. */
   heldBy: messageSchema.nullable(),
 });
 export type ScheduledRecovery = z.infer<typeof scheduledRecoverySchema>;

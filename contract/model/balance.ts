@@ -3,21 +3,24 @@ import { messageSchema } from "../i18n/message";
 import { observedMetricSchema, metricUnitSchema } from "./metric";
 
 /**
- * A preview of the data moves that would rebalance the cluster. Nothing is moved until the recovery named in `action`
- * runs.
+ * A preview of the data moves that would rebalance the cluster. Creating the preview moves nothing; a separate recovery
+ * action performs the moves.
  */
 const balancePlanSchema = z.object({
   moves: z.array(
     z.object({
       from: z.string(),
       to: z.string(),
-      /** Message code of what is moved, for example slots. */
+      /** The message code that names the kind of item being moved, for example hash slots. */
       what: z.string(),
       count: z.number(),
       bytes: observedMetricSchema,
     }),
   ),
-  /** The ratio of the largest member's amount to the mean, before and after rebalancing. */
+  /**
+   * The imbalance before (`skewBefore`) and after (`skewAfter`) rebalancing, measured as the largest per-server amount
+   * divided by the mean.
+   */
   skewBefore: z.number(),
   skewAfter: z.number(),
   /** The recovery that carries out the plan, and the target to pass to it. */
@@ -43,15 +46,22 @@ export const balanceSchema = z.object({
       amount: observedMetricSchema,
       /** The rack or other failure domain of the member. */
       group: z.string().optional(),
-      /** The member's predicted amount after rebalancing; set only if it cannot be computed from the planned moves. */
+      /**
+       * The amount that this server is predicted to hold after rebalancing. Set only if the amount cannot be computed
+       * from the planned moves.
+       */
       after: z.number().optional(),
     }),
   ),
   /**
-   * The allowed range per member, for engines that define their own limits instead of using `tolerance` times the mean.
+   * The allowed range per server, if the database or Hadoop service defines its own limits. Otherwise the upper limit
+   * is the mean multiplied by `tolerance`.
    */
   limits: z.object({ mean: z.number(), low: z.number().nullable(), high: z.number().nullable() }).optional(),
-  /** The used fraction of each disk, for the servers whose disks are least even. */
+  /**
+   * Per-disk usage, as a fraction of capacity, for the servers whose data is spread most unevenly across their own
+   * disks.
+   */
   disks: z
     .array(
       z.object({
@@ -76,19 +86,28 @@ const dataMoveSchema = z.object({
   /** Identifies the transfer from one poll to the next. */
   id: z.string(),
   title: messageSchema,
-  /** Null if the amount could not be read. */
+  /** The bytes that remain to be transferred; null if the amount could not be read. */
   leftBytes: z.number().nullable(),
   /** The size of the whole transfer, if the engine reports it. */
   totalBytes: z.number().optional(),
-  /** The recovery that halts the transfer and keeps what has been moved; null if the engine has none. */
+  /**
+   * The recovery action that pauses the transfer without undoing the moves made so far; null if the transfer cannot be
+   * paused.
+   */
   pause: z.object({ action: z.string(), target: z.string() }).nullable(),
 });
 export type DataMove = z.infer<typeof dataMoveSchema>;
 
 export const dataMoveProgressSchema = dataMoveSchema.extend({
-  /** The first measurement of this transfer; null until there is one. */
+  /**
+   * The time and remaining bytes when this transfer was first measured, used to compute its rate. Null until the first
+   * measurement.
+   */
   first: z.object({ atMs: z.number(), leftBytes: z.number() }).nullable(),
-  /** The time left at the mean rate since the first measurement; null until data has been seen to move. */
+  /**
+   * The estimated time remaining, based on the mean transfer rate since the first measurement. Null until some progress
+   * has been observed.
+   */
   leftMs: z.number().nullable(),
 });
 export type DataMoveProgress = z.infer<typeof dataMoveProgressSchema>;

@@ -7,15 +7,15 @@ export const certificateSchema = z.object({
   fingerprint: z.string(),
   subject: z.string(),
   issuer: z.string(),
-  /** Milliseconds since the Unix epoch. */
+  /** The start of the certificate's validity period, in milliseconds since the Unix epoch. */
   validFrom: z.number(),
   validUntil: z.number(),
 });
 export type Certificate = z.infer<typeof certificateSchema>;
 
 /**
- * The key under which a service's certificate is stored. `target` is the address as seen from the node, such as
- * `127.0.0.1:6379`.
+ * Identifies a service endpoint, and serves as the lookup key for its pinned certificate. `target` is the service's
+ * address as seen from its host (`node`), such as `127.0.0.1:6379`.
  */
 export const serviceEndpointSchema = z.object({ node: z.string(), service: z.string(), target: z.string() });
 export type ServiceEndpoint = z.infer<typeof serviceEndpointSchema>;

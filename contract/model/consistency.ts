@@ -4,8 +4,8 @@ import { healthLevelSchema } from "./health";
 import { messageSchema } from "../i18n/message";
 
 /**
- * A comparison of one value, such as the current primary, as reported by each member. The verdict is `broken` if the
- * members disagree.
+ * Compares what each server reports for one fact, such as which server is the primary. The verdict is `broken` if the
+ * servers disagree.
  */
 const memberAgreementSchema = z.object({
   /** Message code of the compared value, for example `postgresql/claim.primary`. */
@@ -20,11 +20,14 @@ export type MemberValueComparison = z.infer<typeof memberAgreementSchema>;
  * none exist.
  */
 const detailTableSchema = z.object({
-  /** Message code of the heading. The message `<name>.empty` explains an empty table. */
+  /**
+   * The message code of the table's heading. The same code with the suffix `.empty` gives the text shown when the table
+   * has no rows.
+   */
   name: z.string(),
   columns: z.array(z.object({ name: z.string(), unit: metricUnitSchema })),
   rows: z.array(z.object({ subject: z.string(), cells: z.array(observedMetricSchema) })),
-  /** False if a required reading is missing, in which case the table may lack rows. */
+  /** False if some data could not be read from the servers, in which case the table may lack rows. */
   complete: z.boolean(),
   evidence: z.array(evidenceIdSchema),
 });
@@ -52,13 +55,16 @@ const slotMapSchema = z.object({
   ),
   /** The number of slots that would move if an owner joined or left. */
   whatIf: z.array(z.object({ change: messageSchema, slotCount: z.number() })),
-  /** False if a reading needed to build the map is missing. */
+  /** False if some data needed to build the slot map could not be read from the servers. */
   complete: z.boolean(),
   evidence: z.array(evidenceIdSchema),
 });
 export type SlotMap = z.infer<typeof slotMapSchema>;
 
-/** The number of partitions or blocks in each state. A state's health level applies only if its count is above zero. */
+/**
+ * The number of partitions or blocks in each state, such as under-replicated. Each state has a health level, which is
+ * ignored while the state's count is zero.
+ */
 const dataStatesSchema = z.object({
   of: z.enum(["partitions", "blocks"]),
   counts: z.array(z.object({ state: z.string(), level: healthLevelSchema, count: observedMetricSchema })),
@@ -91,8 +97,8 @@ export const consistencySchema = z.object({
   tables: z.array(detailTableSchema),
   maps: z.array(slotMapSchema),
   /**
-   * Partition or block counts by state. Absent for engines that replicate whole servers, and in assessments stored by
-   * earlier versions.
+   * Partition or block counts by state. Absent for databases that replicate whole servers, such as PostgreSQL, and in
+   * data stored by earlier Evenkeel versions.
    */
   states: z.array(dataStatesSchema).optional(),
   partitions: partitionMapSchema.optional(),

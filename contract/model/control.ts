@@ -24,9 +24,15 @@ const launchShape = {
    * their values are saved on its host for the next start.
    */
   withheld: z.array(envVariableNameSchema).readonly().optional(),
-  /** The variables in `withheld` that the server needs in order to start. */
+  /**
+   * The names of the environment variables that the server needs in order to start, but whose values Evenkeel does not
+   * store (a subset of `withheld`).
+   */
   required: z.array(envVariableNameSchema).readonly().optional(),
-  /** Set if a secret was removed from the arguments, so they cannot be used to start the process. */
+  /**
+   * Set if a secret was redacted from the recorded command line. That command line is then incomplete and cannot be
+   * used to start the process.
+   */
   isRedacted: z.literal(true).optional(),
   /**
    * Files that the server needs in order to restart. Evenkeel checks that they are readable before stopping the
@@ -37,7 +43,10 @@ const launchShape = {
   match: stringListSchema.optional(),
   /** The process name, as in /proc/PID/comm. */
   processName: z.string().optional(),
-  /** Set if another process of the same program was running on the host. */
+  /**
+   * Set if another process of the same program was running on the host at discovery, so that the program name alone
+   * does not identify this server.
+   */
   hasTwin: z.literal(true).optional(),
   outputFile: z.string().optional(),
   umask: z.string().optional(),
@@ -61,7 +70,7 @@ const containerSchema = z.object({
   /** The systemd unit that runs the container. */
   unit: systemdUnitSchema.optional(),
   restartPolicy: z.string(),
-  /** Podman before 5.1 cannot change the restart policy of an existing container. */
+  /** Whether the restart policy of the existing container can be changed. Podman before 5.1 cannot change it. */
   canUpdatePolicy: z.boolean(),
   isRemovedOnStop: z.boolean(),
   composeProject: z.string(),

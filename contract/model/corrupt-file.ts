@@ -1,7 +1,10 @@
 import { z } from "zod";
 import { messageSchema } from "../i18n/message";
 
-/** One of Evenkeel's data files was corrupt and has been moved aside, and the user has not yet acknowledged this. */
+/**
+ * A warning that one of Evenkeel's data files was corrupt and has been moved aside. The warning remains until the user
+ * acknowledges it.
+ */
 export const corruptFileSchema = z.object({
   damageId: z.string(),
   /** The name of the file, such as `inventory.json`. */
@@ -9,8 +12,8 @@ export const corruptFileSchema = z.object({
   /** Explains what is used instead of the file and where the corrupt copy was saved. */
   sentence: messageSchema,
   /**
-   * Set if the file is not corrupt but was written by a newer Evenkeel version while this version was running. The user
-   * cannot dismiss this warning.
+   * Set if the file is not corrupt, but a newer Evenkeel version rewrote it while this process was running. The user
+   * cannot dismiss the warning in this case.
    */
   isNewer: z.literal(true).optional(),
 });

@@ -12,8 +12,8 @@ export const historyEventSchema = z.discriminatedUnion("kind", [
   z.object({ kind: z.literal("finding"), finding: findingSchema }),
   z.object({ kind: z.literal("role"), member: z.string(), role: z.string() }),
   /**
-   * A log line that matches a known pattern. At most one line per pattern is stored per minute, or per second for lines
-   * about the loss of a leader.
+   * A server log line that matches a known pattern. At most one line per pattern is stored each minute. For lines about
+   * the loss of a leader, the limit is one per second.
    */
   logPatternMatchSchema.extend({
     kind: z.literal("log"),
@@ -45,7 +45,10 @@ export const timeIntervalSchema = z.object({ fromMs: z.number(), untilMs: z.numb
 /** A time interval, by this computer's clock. */
 export type TimeInterval = z.infer<typeof timeIntervalSchema>;
 
-/** The stored event history of a cluster. Nothing is known about times outside the `watched` intervals. */
+/**
+ * The stored event history of a cluster. Its `watched` field lists the intervals in which the cluster was monitored;
+ * nothing is known about other times.
+ */
 export const eventHistorySchema = z.object({
   fromMs: z.number(),
   untilMs: z.number(),

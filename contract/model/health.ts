@@ -19,7 +19,7 @@ const findingSubjectSchema = z.discriminatedUnion("kind", [
   z.object({ kind: z.literal("cluster") }),
   z.object({ kind: z.literal("node"), node: z.string() }),
   z.object({ kind: z.literal("member"), member: z.string() }),
-  /** An object inside the cluster, such as a slot, a transaction or a partition. */
+  /** The finding is about an object inside the cluster, such as a slot, a transaction or a partition. */
   z.object({ kind: z.literal("object"), object: z.string(), member: z.string() }),
 ]);
 export type FindingSubject = z.infer<typeof findingSubjectSchema>;
@@ -34,7 +34,8 @@ export const findingSchema = z.object({
   /** Set on an unconfirmed finding that would be critical if confirmed, such as no server accepting writes. */
   mayBeCritical: z.literal(true).optional(),
   /**
-   * Set on an unconfirmed finding about an unreachable host if the cluster's other hosts cannot reach that host either.
+   * Set if the cluster's other hosts also fail to reach the host that this unconfirmed finding is about. That makes a
+   * real outage more likely than a network problem on this computer.
    */
   isCorroborated: z.literal(true).optional(),
   evidence: z.array(evidenceIdSchema),
@@ -54,8 +55,8 @@ export const reachabilitySchema = z.discriminatedUnion("state", [
     state: z.literal("reachable"),
     roundTripMs: z.number(),
     /**
-     * When the SSH certificate used on the route to the node expires, by this computer's clock. Null if no certificate
-     * was used or the expiry is unknown, as in older recordings.
+     * The expiry time of the SSH certificate used to reach the host, by this computer's clock. Null if no certificate
+     * was used or the expiry is unknown, as in data recorded by older versions.
      */
     certifiedUntil: z.number().nullable().default(null),
   }),
@@ -71,11 +72,11 @@ export type Reachability = z.infer<typeof reachabilitySchema>;
 const namedMetricSchema = z.object({
   name: z.string(),
   figure: observedMetricSchema,
-  /** The metric's unit, set if the engine wants the metric charted over time. */
+  /** Set if the metric should be charted over time. The value is the unit of the chart. */
   charted: metricUnitSchema.optional(),
   /**
-   * The smallest rise above the baseline that counts as an anomaly, in the metric's unit. Set only if higher values are
-   * worse.
+   * The smallest increase over the metric's usual value that counts as an anomaly, in the metric's unit. Set only for
+   * metrics where higher values are worse.
    */
   notableRise: z.number().optional(),
   /** Set if the metric is the used fraction of a capacity, where 1 means full. */
@@ -89,8 +90,8 @@ export const nodeViewSchema = z.object({
   level: healthLevelSchema,
   reachability: reachabilitySchema,
   /**
-   * The SSH client used for the open connection, or for the last attempt, and why it was chosen. Null before the first
-   * attempt.
+   * Which SSH client (built-in or system `ssh`) was used for the current connection or the last attempt, and why. Null
+   * before the first attempt.
    */
   transport: z.object({ how: messageSchema, isOpen: z.boolean() }).nullable(),
   figures: z.array(namedMetricSchema),
@@ -101,7 +102,10 @@ export const memberViewSchema = z.object({
   member: z.string(),
   node: z.string(),
   level: healthLevelSchema,
-  /** The member's current role as a message code, such as `postgresql/role.primary`, or missing. */
+  /**
+   * The server's current role as a message code, such as `postgresql/role.primary`. The state is `missing` if the role
+   * could not be read.
+   */
   role: observedMetricSchema,
   figures: z.array(namedMetricSchema),
 });

@@ -16,7 +16,10 @@ export const hostKeysSchema = z.object({
 });
 export type HostKeys = z.infer<typeof hostKeysSchema>;
 
-/** One entry of the log of replaced host keys. The `begun` entry is written before the file is modified. */
+/**
+ * One entry of the audit log of SSH host key replacements. An entry marked `begun` is written before the known_hosts
+ * file is modified.
+ */
 export const hostKeyRecordSchema = z.object({
   state: z.enum(["begun", "done", "failed"]),
   at: z.number(),
@@ -29,5 +32,8 @@ export const hostKeyRecordSchema = z.object({
 });
 export type HostKeyRecord = z.infer<typeof hostKeyRecordSchema>;
 
-/** An account whose password logins are suspended until the user re-enables them. */
+/**
+ * An account for which Evenkeel has stopped trying passwords after failed logins, until the user re-enables password
+ * logins. `refusals` counts the failures.
+ */
 export const suspendedPasswordLoginSchema = z.object({ user: z.string(), refusals: z.number() });

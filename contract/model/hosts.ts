@@ -43,7 +43,7 @@ export type ImportColumnMapping = z.infer<typeof importColumnMappingSchema>;
 const importColumnSchema = z.object({ heading: z.string(), meaning: columnMeaningSchema, example: z.string() });
 export type ImportColumn = z.infer<typeof importColumnSchema>;
 
-/** An entry in the file that cannot be imported as written. `what` describes the problem and how to fix it. */
+/** An entry in a host list file that cannot be imported as written. `what` describes the problem and how to fix it. */
 const importProblemSchema = z.object({
   file: z.string(),
   /** The line number; null if the problem concerns the whole file. */
@@ -62,7 +62,7 @@ export type ImportedHostChange = z.infer<typeof hostChangeSchema>;
 
 const removedHostSchema = z.object({
   host: importedHostSchema,
-  /** Why the host is kept although the file no longer lists it; null if it will be removed. */
+  /** For a host that the imported file no longer lists: why the host is kept anyway, or null if it will be removed. */
   kept: messageSchema.nullable(),
 });
 export type RemovedHost = z.infer<typeof removedHostSchema>;

@@ -43,8 +43,8 @@ export const loginChangeSchema = z.object({
 export type LoginChange = z.infer<typeof loginChangeSchema>;
 
 /**
- * The credentials that discovery uses to connect to a cluster's services. File paths are local unless prefixed with
- * `host:`.
+ * The credentials that discovery uses to connect to a cluster's services. File paths refer to this computer, unless the
+ * prefix `host:` marks them as paths on the remote host.
  */
 export const serviceCredentialsSchema = z.object({
   user: z.string().max(255),
@@ -56,12 +56,14 @@ export type ServiceAccess = z.infer<typeof serviceCredentialsSchema>;
 export const settingValueSchema = z.union([z.string(), z.number(), z.boolean()]);
 export type SettingValue = z.infer<typeof settingValueSchema>;
 
-/** One process of an engine on one node. */
+/** A member of a cluster: one server process, such as a PostgreSQL instance, on one host. */
 export const memberSchema = z.object({
   member: nameSchema,
   node: nameSchema,
   settings: z.record(z.string(), settingValueSchema),
-  /** The discovered values of the settings that the user has overridden; null if discovery found no value. */
+  /**
+   * For each setting that the user has overridden, the value that discovery originally found, or null if it found none.
+   */
   found: z.record(z.string(), settingValueSchema.nullable()).optional(),
 });
 export type Member = z.infer<typeof memberSchema>;
@@ -69,7 +71,10 @@ export type Member = z.infer<typeof memberSchema>;
 export const nodeSchema = z.object({
   node: nameSchema,
   login: loginSchema,
-  /** Extra addresses that the operator mapped to this host, because cluster members refer to it by those addresses. */
+  /**
+   * Extra addresses by which the cluster's servers refer to this host. The operator assigns these addresses to the host
+   * manually.
+   */
   addresses: z.array(z.string()).optional(),
 });
 export type Node = z.infer<typeof nodeSchema>;
@@ -102,7 +107,8 @@ export const knownHostSchema = z.object({
   user: z.string().nullable(),
   port: z.number(),
   /**
-   * Why the host's login could not be resolved from ssh_config. If set, the other fields contain the unresolved values.
+   * Why the host's login settings could not be resolved from ssh_config. If set, the host's other fields hold the
+   * values from before ssh_config was applied.
    */
   problem: messageSchema.optional(),
 });
@@ -124,7 +130,10 @@ export const discoveredClusterSchema = z.object({
 });
 export type DiscoveredCluster = z.infer<typeof discoveredClusterSchema>;
 
-/** An address that a member reports, but that belongs to no known host and could not be reached over SSH. */
+/**
+ * A peer address that a cluster server reported during discovery, but that matches no known host and could not be
+ * reached over SSH.
+ */
 const unresolvedAddressSchema = z.object({ address: z.string(), reportedBy: z.string() });
 
 /** Maps an address reported by a cluster member to the SSH host that the operator assigned to it. */
@@ -146,8 +155,8 @@ export const discoverySchema = z.object({
 export type Discovery = z.infer<typeof discoverySchema>;
 
 /**
- * How rediscovering a saved cluster would change one member. A `not-found` member is kept unless the operator removes
- * it.
+ * The change that rediscovering a saved cluster would make to one of its servers. A server that was not found again is
+ * kept unless the operator removes it.
  */
 const memberChangeSchema = z.object({
   member: z.string(),
@@ -231,13 +240,16 @@ export const promptResponseSchema = z.discriminatedUnion("kind", [
 ]);
 export type PromptResponse = z.infer<typeof promptResponseSchema>;
 
-/** The static information that the UI needs about an engine. Everything else comes with the assessment. */
+/**
+ * The static information that the UI needs about an engine (a supported cluster type, such as PostgreSQL). Live data
+ * arrives separately with each poll.
+ */
 export const engineDescriptionSchema = z.object({
   engine: z.string(),
   /** The finding codes that the engine can raise. */
   findings: z.array(findingCodeSchema),
   recoveries: z.array(z.string()),
-  /** The findings that mean "the engine reports a member that Evenkeel does not monitor". */
+  /** The codes of the findings that are raised when the cluster reports a server that Evenkeel does not monitor. */
   unmonitoredFindings: z.array(findingCodeSchema).optional(),
 });
 export type EngineDescription = z.infer<typeof engineDescriptionSchema>;

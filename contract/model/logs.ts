@@ -33,7 +33,10 @@ export type HostTimeZone = z.infer<typeof hostTimeZoneSchema>;
 export const logCursorSchema = z
   .object({
     member: z.string().max(400),
-    /** The index of the log source in use, within the member's list of possible log sources. */
+    /**
+     * Which of the server's possible log sources, such as journald or a file, is being read, as an index into the list
+     * of those sources.
+     */
     source: z.number().int().min(0).max(50),
     isRoot: z.boolean(),
     /**
@@ -49,8 +52,8 @@ export const logCursorSchema = z
     zone: hostTimeZoneSchema,
     readAt: z.number(),
     /**
-     * If reading the log timed out, the start time of the SSH connection that was used. The log is not requested again
-     * until there is a new connection.
+     * Set after a log read timed out: the start time of the SSH connection on which the read hung. The log is not
+     * requested again until a new connection replaces that one.
      */
     hungSince: z.number().nullable(),
   })

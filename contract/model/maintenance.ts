@@ -82,7 +82,8 @@ function findRestoreAction({ recoveries }: Assessment, member: string, needsStar
         .filter(({ target, objections }) => target === member && objections.length === 0)
         .map(({ target, relieves }) => ({ act: { action, target }, relieves, byItself })),
     );
-  // Use a start action only for a stopped server, because it would restart a running one.
+  // For a stopped server, find a start or rejoin action. For a running server, find an action that hands the leader
+  // role back to it; a start action would restart it.
   const found = needsStart
     ? possible.find(({ byItself }) => byItself?.kind === "start" || byItself?.kind === "rejoin")
     : possible.find(({ relieves }) => relieves !== undefined && relieves !== member);

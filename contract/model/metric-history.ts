@@ -3,8 +3,8 @@ import type { HealthLevel } from "./health";
 import { messageSchema } from "../i18n/message";
 
 /**
- * Identifies what a stored time series measures: a member or host metric, the skew of a balance measure, or the
- * cluster's health level. The `no-successor` series is 1 while a leader has no failover candidate.
+ * Identifies what a stored time series measures: a server or host metric, the imbalance of a quantity across servers,
+ * or the cluster's health level. The `no-successor` series is 1 while a leader has no failover candidate.
  */
 export type TimeSeriesSource =
   | { readonly kind: "member" | "node"; readonly name: string; readonly figure: string }
@@ -25,8 +25,8 @@ export function buildSeriesId(of: TimeSeriesSource): string {
 }
 
 /**
- * Levels are stored as their index in this list. If a time step contains several levels, the one with the highest index
- * is shown.
+ * Health levels from best to worst. The metric history stores a level as its index in this list, and a chart shows the
+ * worst level of each time step.
  */
 export const healthLevelsBestFirst: readonly HealthLevel[] = ["ok", "watch", "unknown", "degraded", "critical"];
 
@@ -46,8 +46,8 @@ export interface DailyMetricMean {
 }
 
 /**
- * The lowest and highest per-minute mean within one hour. Each mean excludes the minute's highest reading, which may be
- * a random spike.
+ * The range of a metric within one hour: the lowest and the highest of its per-minute means. Each mean excludes that
+ * minute's highest sample, which may be a random spike.
  */
 export interface HourlyMetricRange {
   readonly atMs: number;
@@ -56,7 +56,9 @@ export interface HourlyMetricRange {
 }
 
 export const metricHistorySchema = z.object({
-  /** The length of a time step. Points more than `gapMs` apart are drawn with a gap between them. */
+  /**
+   * `stepMs` is the time covered by one chart point. Points more than `gapMs` apart are drawn with a gap between them.
+   */
   stepMs: z.number(),
   gapMs: z.number(),
   untilMs: z.number(),

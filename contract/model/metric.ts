@@ -18,7 +18,10 @@ export const metricUnitSchema = z.enum([
 ]);
 export type MetricUnit = z.infer<typeof metricUnitSchema>;
 
-/** Identifies one reading within a polling cycle: `<node>/<member>/<probe>`. */
+/**
+ * Identifies one query result within a polling cycle, as `<node>/<member>/<probe>`: the host, the server on that host,
+ * and the query.
+ */
 export const evidenceIdSchema = z.string();
 export type EvidenceId = z.infer<typeof evidenceIdSchema>;
 
@@ -55,6 +58,9 @@ export const evidenceSchema = z.object({
 });
 export type Evidence = z.infer<typeof evidenceSchema>;
 
-/** Evidence with its raw response. A long response is truncated; `rawBytes` is its size. */
+/**
+ * A command or query together with the server's raw response. A long response is truncated, and `rawBytes` gives the
+ * response size.
+ */
 export const evidenceDetailSchema = evidenceSchema.extend({ raw: z.string(), problem: messageSchema.nullable() });
 export type EvidenceDetail = z.infer<typeof evidenceDetailSchema>;

@@ -41,7 +41,9 @@ export type Incident = z.infer<typeof incidentSchema>;
 export const periodSummarySchema = timeIntervalSchema.extend({
   watchedMs: z.number(),
   levelMs: z.record(healthLevelSchema, z.number()),
-  /** The time during which the cluster was rated degraded but may have had an outage that could not be confirmed. */
+  /**
+   * The time during which the cluster was rated only degraded, although an unconfirmed finding suggested a full outage.
+   */
   fearedMs: z.number(),
   incidents: z.array(incidentSchema),
   /**
@@ -51,7 +53,7 @@ export const periodSummarySchema = timeIntervalSchema.extend({
   planned: z.array(incidentSchema).optional(),
   /** The level over time, for the timeline. */
   levels: z.array(timeIntervalSchema.extend({ level: healthLevelSchema })).optional(),
-  /** Takeovers and recovery runs outside any incident, such as planned work. */
+  /** The leader changes and recovery runs that happened outside any incident, such as planned work. */
   between: incidentSchema.pick({ takeovers: true, runs: true }),
   /**
    * Findings that did not cause an incident, sorted by start time. Unconfirmed findings are included only if they may
@@ -64,7 +66,8 @@ export const periodSummarySchema = timeIntervalSchema.extend({
 export type PeriodSummary = z.infer<typeof periodSummarySchema>;
 
 /**
- * Critical intervals this close together form one incident, because the level can fluctuate while a cluster recovers.
+ * Two periods at the critical level are merged into one incident if the gap between them is at most this long, because
+ * the level can fluctuate while a cluster recovers.
  */
 const incidentMergeGapMs = 60_000;
 const shortestGapMs = 5 * 60_000;
@@ -150,14 +153,14 @@ export function summarizePeriod(past: EventHistory, runs: readonly RunRecord[]):
 }
 
 /**
- * An outage may end this long after a recovery run and still be attributed to it, because polls detect changes with a
- * delay.
+ * An outage that ends up to this long after a recovery run still counts as caused by that run, because polling detects
+ * the end with a delay.
  */
 const pollDelayMs = 30_000;
 
 /**
- * Limits how long a recovery run counts as running. An abandoned or in-doubt run may be closed days later and must not
- * be linked to outages in between.
+ * When outages are matched to recovery runs, a run is treated as lasting at most this long. An abandoned run, or one
+ * with an unknown outcome, may be closed days later and must not be linked to every outage in between.
  */
 const maxRunMs = 6 * 3_600_000;
 
@@ -169,9 +172,9 @@ export function wasRecoveryRunningAt(
 }
 
 /**
- * Finds the planned operation, such as a switchover, that caused an outage. An operator must have approved the run
- * before the outage, the run must have succeeded, and the outage must have ended with it. A failover of an already
- * unhealthy cluster does not count.
+ * Finds the planned operation, such as a switchover, that caused an outage. The run must have been approved by an
+ * operator before the outage and must have succeeded, and the outage must have ended when the run did. A failover of an
+ * already unhealthy cluster does not count as planned.
  */
 export function findPlannedOutageRun(
   { episodes }: Pick<EventHistory, "episodes">,
@@ -200,7 +203,10 @@ function clipIncident({ fromMs, episodes }: EventHistory, incident: Incident): I
   return { ...incident, criticalMs: incident.criticalMs - beforeMs };
 }
 
-/** Returns the non-overlapping degraded intervals in which an unconfirmed finding may have hidden an outage. */
+/**
+ * Returns the intervals in which the cluster was rated degraded while an unconfirmed finding suggested a full outage.
+ * The intervals do not overlap.
+ */
 function listPossibleOutages({ episodes }: EventHistory): readonly TimeInterval[] {
   const unconfirmedEpisodes = episodes.filter(({ told }) => told.kind === "finding" && told.finding.mayBeCritical);
   const possibleOutages: TimeInterval[] = [];

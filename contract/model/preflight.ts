@@ -19,7 +19,10 @@ const preflightRecoverySchema = z.object({
   action: z.string(),
   status: preflightStatusSchema,
   checks: z.array(preflightCheckSchema),
-  /** Blockers that apply to every target, or the reasons why the recovery or some of its targets were not checked. */
+  /**
+   * Reasons that concern the recovery as a whole: what blocks it on every target, or why it or some of its targets were
+   * not checked.
+   */
   reasons: z.array(messageSchema),
 });
 export type PreflightRecovery = z.infer<typeof preflightRecoverySchema>;
@@ -28,7 +31,9 @@ export const preflightSchema = z.object({
   clusterId: z.string(),
   name: z.string(),
   takenAt: z.number(),
-  /** Problems that affect all recoveries, such as read-only mode or a member that is not monitored. */
+  /**
+   * Conditions that affect all recoveries, such as read-only mode or a cluster server that Evenkeel does not monitor.
+   */
   problems: z.array(messageSchema),
   /** The preflight result for each recovery, worst status first. */
   recoveries: z.array(preflightRecoverySchema),

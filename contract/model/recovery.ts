@@ -17,8 +17,8 @@ const recoveryOptionSchema = z.object({
   min: z.number(),
   max: z.number(),
   /**
-   * The message code of a blocking reason that changing this option may remove. Availability is initially computed with
-   * the option's default value.
+   * The message code of the blocker that depends on this option. Blockers are first computed with the option's default
+   * value, so this blocker is ignored until planning if the user chooses another value.
    */
   decides: z.string().optional(),
 });
@@ -39,15 +39,20 @@ export const recoveryOfferSchema = z.object({
     z.object({
       target: z.string(),
       objections: z.array(messageSchema),
-      /** The current leader that this recovery would move the leader role away from, so that it can be stopped. */
+      /**
+       * The current leader that this target would replace. That leader can be stopped safely once the recovery has run.
+       */
       relieves: z.string().optional(),
-      /** The transfer rate limit per server, for recoveries whose target is a choice of bandwidth. */
+      /**
+       * The transfer rate limit per server. Set only for recoveries in which the operator picks a bandwidth as the
+       * target.
+       */
       bytesPerSecond: z.number().optional(),
     }),
   ),
   /** The reasons why this recovery cannot run on any target. */
   objections: z.array(messageSchema),
-  /** Absent if the recovery can only be started manually. */
+  /** The conditions under which this recovery can start automatically. Absent if it can only be started manually. */
   byItself: autoRecoveryTriggerSchema.optional(),
   /** The unreachable hosts that this failover would power off. Present only if the cluster has a fencing command. */
   canPowerOff: z.array(z.string()).optional(),
@@ -61,8 +66,8 @@ const operationShape = {
   /** The SSH route to the node: `user@address:port`, or `ops@bastion:22 > user@address:port` with a jump host. */
   reachedAs: z.string(),
   /**
-   * True if `reachedAs` describes an SSH connection that was open during planning, false if it comes from the
-   * configuration. Null in runs recorded by older versions.
+   * True if the displayed SSH route (`reachedAs`) was taken from a connection that was open during planning, false if
+   * it was taken from the configuration. Null in runs recorded by older versions.
    */
   isConnected: z.boolean().nullable().default(null),
   /** The account the command runs as on the node. */
@@ -70,31 +75,35 @@ const operationShape = {
   /** The exact text that is sent: a command's script or the SQL statements. */
   shown: z.string(),
   /**
-   * True if the host records the command's execution, so that its outcome can be checked later. False for service calls
-   * and in runs recorded by older versions.
+   * True if the remote host keeps a record of running the command, so that the outcome can be checked later. False for
+   * calls to a database service, and in runs recorded by older versions.
    */
   isRemembered: z.boolean().default(false),
   deadlineMs: z.number(),
-  /** Conditions that fresh readings must satisfy just before the operation is sent. */
+  /** Conditions that must hold before the operation is sent. They are checked against freshly polled cluster state. */
   preconditions: z.array(messageSchema),
   /** Preconditions that the run waits for instead of failing immediately. */
   awaited: z.array(messageSchema).default([]),
-  /** Conditions that fresh readings must satisfy before the operation counts as successful. */
+  /**
+   * Conditions that must hold for the operation to count as successful. They are checked against freshly polled cluster
+   * state.
+   */
   postconditions: z.array(messageSchema),
 };
 
 const undoSchema = z.discriminatedUnion("kind", [
   /**
-   * The step is rolled back by sending the command or service call in `effect`. It is stored so that a rollback is
-   * still possible after the app restarts.
+   * The step can be rolled back by sending a command or service call. That operation is stored with the step, so that a
+   * rollback is still possible after the app restarts.
    */
   z.object({
     kind: z.literal("by"),
     ...operationShape,
     effect: z.unknown(),
     /**
-     * Alternative preconditions for the rollback. They apply if it runs immediately after a failure, or if the operator
-     * accepts the risk of missing readings. Null if there are none.
+     * Preconditions that replace the rollback's normal ones in two cases: the rollback runs immediately after a
+     * failure, or the operator accepts that some servers cannot be queried. Null if there are no such alternative
+     * preconditions.
      */
     atOnce: z.array(messageSchema).nullable().default(null),
     /** Conditions that permanently rule out a rollback once any of them is observed. */
@@ -116,7 +125,10 @@ export const planStepSchema = z.object({
   ...operationShape,
   changes: z.boolean(),
   undo: undoSchema,
-  /** If this step definitely fails, it and the reversible steps before it are rolled back immediately. */
+  /**
+   * If true and this step is known to have failed, the runner immediately rolls back this step and the reversible steps
+   * before it.
+   */
   takesBack: z.boolean().default(false),
   /**
    * The maximum time between sending the previous step and sending this one. If it is exceeded, this step is not sent.
@@ -142,24 +154,28 @@ export type PlanConfirmationMethod = z.infer<typeof confirmationSchema>;
 
 /** The state that a later run needs in order to resume a rolling operation. */
 const rollingStateSchema = z.object({
-  /** The members that were already processed by the earlier runs that this run resumes. */
+  /** The servers to skip when a rolling operation is resumed, because earlier runs already processed them. */
   leftOut: z.array(z.string()),
   /** The operator-supplied command; empty if there is none. */
   command: z.string(),
 });
 
 /**
- * A server that was unreachable during a failover and must still be fenced. The recovery in `action` fences it once its
- * host is reachable again.
+ * A server that could not be fenced (stopped from accepting writes) during a failover because its host was unreachable.
+ * `action` names the recovery that fences the server once the host is back.
  */
 const deferredFenceSchema = z.object({ action: z.string(), member: z.string(), node: z.string() });
 export type DeferredFence = z.infer<typeof deferredFenceSchema>;
 
 const deferredFenceShape = {
-  /** Unreachable servers to fence once they are reachable again. Approving this failover also approves fencing them. */
+  /**
+   * The servers that are unreachable now and will be fenced (stopped from accepting writes) when they come back.
+   * Approving this failover also approves that later fencing.
+   */
   deferredFences: z.array(deferredFenceSchema).optional(),
   /**
-   * If this recovery fences a server after an earlier failover, the run ID of that failover, whose approval is reused.
+   * Set if this recovery fences a server that was unreachable during an earlier failover. Holds the run ID of that
+   * failover, whose approval also covers this recovery.
    */
   fencesFor: z.string().optional(),
 };
@@ -182,17 +198,18 @@ export const planSchema = z.object({
   rolling: rollingStateSchema.optional(),
   ...deferredFenceShape,
   /**
-   * The host that the plan first powers off with the operator's fencing command. Set only if that host's unknown state
-   * is the plan's only risk of data loss.
+   * The host that the plan first powers off with the operator's fencing command. Set only if the plan's sole risk of
+   * data loss is that the state of this host is unknown.
    */
   powersOff: z.string().optional(),
   steps: z.array(planStepSchema),
   /** Conditions that the plan depends on. The plan is refused if any of them no longer holds. */
   assumptions: z.array(messageSchema),
-  /** Conditions that fresh readings must satisfy when the plan has finished. */
+  /** Conditions that must hold when the plan has finished. They are checked against freshly polled cluster state. */
   goal: z.array(messageSchema),
   /**
-   * How long the `goal` conditions must remain true before the run counts as successful. 0 means two consecutive polls.
+   * How long the plan's success conditions (`goal`) must stay true before the run counts as successful. 0 means that
+   * they must hold in two consecutive polls.
    */
   watchMs: z.number().default(0),
   /** What the operator should know before approving, such as possible data loss and expected downtime. */
@@ -243,9 +260,15 @@ const runStepSchema = z.object({
    * not sent because its result was already in place.
    */
   state: z.enum(["waiting", "checking", "sent", "kept", "already", "broken", "unknown", "skipped"]),
-  /** True if the step's result was in place before it was sent, so there is nothing to roll back. */
+  /**
+   * True if the cluster was already in the state that this step produces before the step was sent. Such a step needs no
+   * rollback.
+   */
   wasSo: z.boolean(),
-  /** When the step was sent or, until then, when its checks started. */
+  /**
+   * When the step's command was sent. Before it is sent, this holds the time at which the step's precondition checks
+   * started.
+   */
   startedAt: z.number().nullable(),
   endedAt: z.number().nullable(),
   /** The node's output, truncated and with secrets redacted; null until the node has responded. */
@@ -283,20 +306,23 @@ export const runRecordSchema = z.object({
   /** The local account that approved the run, and the reason that the operator entered. */
   operator: z.string(),
   reason: z.string(),
-  /** Set if the run started automatically; absent if `operator` approved it. */
+  /** Set if the run started automatically; absent if a person approved it. */
   isAutomatic: z.literal(true).optional(),
   approvedAt: z.number(),
   endedAt: z.number().nullable(),
   /**
-   * Describes the hosts that were locked against other Evenkeel instances during the run. Null if the run had no lease,
-   * as in older runs.
+   * A message that describes the run's lease: the lock on the hosts that keeps other Evenkeel instances from running a
+   * recovery at the same time. Null if the run had no lease, as in older runs.
    */
   lease: messageSchema.nullable().default(null),
-  /** The ID of the run's lease on the hosts. Null if the run had no lease, as in older runs. */
+  /**
+   * The ID of the run's lease, which locks the hosts against other Evenkeel instances. Null if the run had no lease, as
+   * in older runs.
+   */
   leaseId: z.string().nullable().default(null),
   /**
-   * The cluster conditions before the run (`origin`) and expected after it (`goal`). Comparing them with fresh readings
-   * determines the run's outcome at any later time.
+   * `origin` describes the cluster before the run, and `goal` describes the expected result. Comparing both with the
+   * current cluster state shows at any later time whether the run took effect.
    */
   origin: z.array(messageSchema),
   goal: z.array(messageSchema),
@@ -304,18 +330,18 @@ export const runRecordSchema = z.object({
   ...deferredFenceShape,
   steps: z.array(runStepSchema),
   acts: z.array(operatorEventSchema),
-  /** The result of verifying the run with fresh readings after the last step. */
+  /** The result of polling the cluster after the last step to verify that the run succeeded. */
   verdict: messageSchema.nullable(),
   /**
    * Why an immediate rollback is no longer safe, for example because another server has replaced the stopped one. Null
-   * if nothing rules it out.
+   * if no such reason has been observed.
    */
   wayBackEndedBy: messageSchema.nullable().default(null),
   /** Why the run cannot be rolled back now; null if a rollback can be requested. */
   undoObstacle: messageSchema.nullable(),
   /**
-   * The commands for manually restarting the old server, in order. Set if the run stopped that server but ended before
-   * replacing it.
+   * The commands, in order, with which the operator can manually restart the old leader. Set if the run stopped the old
+   * leader but ended before promoting a replacement.
    */
   byHand: z
     .object({

@@ -12,7 +12,7 @@ import { clusterStatusSchema } from "./status";
 export const reportFormatSchema = z.enum(["html", "pdf", "md", "csv", "figures.csv", "json"]);
 export type ReportFormat = z.infer<typeof reportFormatSchema>;
 
-/** The data of a report. Every output format is rendered from this alone. */
+/** The data of a report. Every output format is rendered from this object alone. */
 const reportSchema = z.object({
   schema: z.literal("evenkeel-report/2"),
   generatedAt: z.number(),
@@ -47,8 +47,8 @@ const reportSchema = z.object({
   mutes: z.array(muteSchema),
   runs: z.array(runRecordSchema),
   /**
-   * The hash of the recovery journal's last line. A saved report can thus reveal that the journal was later truncated
-   * or rewritten.
+   * The hash of the recovery journal's last line when the report was made. Checking the journal against this hash later
+   * reveals whether the journal was truncated or rewritten.
    */
   journalHead: z.string(),
   /** Why the journal may be missing runs; null if it is complete. */

@@ -30,7 +30,10 @@ export const clusterChangeSchema = z.object({
   at: z.number(),
   operator: z.string(),
   cluster: z.string(),
-  /** What was changed: a member (settings), a host (login), or the cluster itself (rename or removal). */
+  /**
+   * The name of what was changed: the server for a settings change, the host for a login change, or the cluster for a
+   * rename or removal.
+   */
   subject: z.string(),
   /** The old and new value of each changed field as text; null if unset. */
   changes: z.array(z.object({ name: z.string(), before: z.string().nullable(), after: z.string().nullable() })),

@@ -4,22 +4,23 @@ import { healthLevelSchema } from "./health";
 import { messageSchema } from "../i18n/message";
 
 /**
- * How many more failures the cluster can tolerate before it loses a capability, such as quorum. It is computed from the
- * observed state, not the configuration, and the worst case counts.
+ * How many more failures the cluster can tolerate in the worst case before it loses a capability, such as quorum. The
+ * number is based on the servers' observed state, not on the configuration.
  */
 export const faultToleranceSchema = z.object({
   /** The capability or data at risk, for example `postgresql/tolerance.failover-candidates`. */
   object: messageSchema,
   needs: z.number(),
-  /** Null if the required readings are missing. */
+  /** How many servers, replicas or racks are available now; null if the data could not be read. */
   has: z.number().nullable(),
   tolerates: z.number().nullable(),
   /** The failure domain, such as a rack or host, that limits the fault tolerance; null if there is none. */
   limitingDomain: z.string().nullable(),
   evidence: z.array(evidenceIdSchema),
   /**
-   * Set if this entry is excluded from the cluster's overall fault tolerance, either because another cluster reports it
-   * or because it can never be redundant.
+   * Set if this entry does not count towards the cluster's overall fault tolerance. Examples are an external service
+   * that is monitored as its own cluster, Kafka's count of racks, and Cassandra's consistency level ALL, which never
+   * tolerates a failure.
    */
   isAside: z.literal(true).optional(),
 });
@@ -29,8 +30,8 @@ export type FaultTolerance = z.infer<typeof faultToleranceSchema>;
 export const failureImpactSchema = z.object({
   member: z.string(),
   /**
-   * `ok`: clients continue without intervention. `watch`: an operator must act first. `critical`: service resumes only
-   * when this server returns.
+   * How serious the loss of this server would be. `ok`: clients continue without intervention. `watch`: service resumes
+   * after an operator acts. `critical`: service resumes only when this server returns.
    */
   level: healthLevelSchema,
   outcome: messageSchema,

@@ -18,8 +18,8 @@ export const topologyLayoutSchema = z.object({
   /** The names of the metrics shown under each member's name. */
   figures: z.array(z.string()),
   /**
-   * The groups of members to draw, each titled with a name or a message code. Links for ungrouped members are derived
-   * from the engine's replication tables.
+   * The groups of servers to draw, each titled with a name or a message code. For servers in no group, the replication
+   * links are derived from the cluster's replication status tables.
    */
   parts: z.array(z.object({ title: z.string(), members: z.array(z.string()), links: z.array(replicationLinkSchema) })),
 });

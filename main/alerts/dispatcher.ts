@@ -19,8 +19,8 @@ export interface AlertDispatcherDeps extends SecretReaders {
   /** The name of this computer, shown in heartbeats and test messages. */
   readonly hostName: string;
   /**
-   * Tries to become the process that sends alerts for this data directory. Returns false if another process is the
-   * sender.
+   * Tries to make this process the only one that sends alerts for this data directory. Returns false if another
+   * Evenkeel process already sends them.
    */
   claimSending(): boolean;
   /** Called when a channel starts failing, stops failing or drops alerts. */
@@ -51,8 +51,8 @@ export interface AlertDispatcher {
 
 export function createAlertDispatcher(deps: AlertDispatcherDeps): AlertDispatcher {
   /**
-   * Null until this process becomes the sender. The in-memory state is authoritative, so alerts are still sent when the
-   * disk is full.
+   * The active alerts and channel queues; null until this process takes on sending alerts. This in-memory copy takes
+   * precedence over the file, so alerts are still sent when the disk is full.
    */
   let state: AlertState | null = null;
   let saving = Promise.resolve();

@@ -29,13 +29,13 @@ export function enqueueAlertEvent(state: AlertState, channel: string, event: Ale
 /** Returns the events for the next message, or an empty list if no message is due yet. */
 export function selectNextAlertBatch(queue: ChannelQueue, service: AlertService, nowMs: number): readonly AlertEvent[] {
   const [first] = queue.events;
-  // Returns true if the time `untilMs` is still in the future. A time more than `maxWaitMs` ahead is ignored, because
-  // it means that the clock was set back.
+  // Returns true if the wait that ends at `untilMs` is not over yet. An end time more than `maxWaitMs` ahead can only
+  // result from the clock being set back, so that wait counts as over.
   const isWaiting = (untilMs: number): boolean => nowMs < untilMs && untilMs - nowMs <= maxWaitMs;
   if (first === undefined || isWaiting(queue.notBefore)) return [];
   if (queue.retriedCount > 0) return queue.events.slice(0, queue.retriedCount);
-  // A notification about an automatic recovery skips the merge window, so that the operator has time to cancel the
-  // recovery.
+  // Send a notification about an automatic recovery at once, without waiting to batch it with other alerts, so that the
+  // operator has time to cancel the recovery.
   const isUrgent = queue.events.some(({ type }) => type === "recovery");
   if (!isUrgent && isWaiting(first.at + mergeWindowMs)) return [];
   return queue.events.slice(0, service.countBatch(queue.events));
@@ -48,7 +48,8 @@ export function recordDelivery(
   { minIntervalMs }: AlertService,
   nowMs: number,
 ): ChannelQueue {
-  // Count how many of the sent events are still queued. Some may have been dropped by a queue overflow during the send.
+  // Count the events of the sent batch that are still in the queue. The queue may have overflowed and dropped some of
+  // them while the batch was being sent.
   const count = queue.events.filter((event) => batch.some(({ id }) => id === event.id)).length;
   const throttledQueue = { ...queue, notBefore: nowMs + minIntervalMs };
   if (delivery.outcome === "delivered") {

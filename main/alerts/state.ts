@@ -24,8 +24,8 @@ export type Alert = z.infer<typeof alertSchema>;
 const eventSchema = alertSchema.extend({
   id: z.string(),
   /**
-   * `withdrawn` means that the alert ended without being resolved, because its level changed or its cluster was
-   * removed.
+   * The event type. `withdrawn` means that the alert ended without being resolved, because its level changed or its
+   * cluster was removed.
    */
   type: z.enum(["firing", "resolved", "withdrawn", "recovery", "heartbeat", "test"]),
   at: z.number(),
@@ -37,7 +37,7 @@ const activeAlertSchema = alertSchema.extend({
   channels: z.array(z.string()),
   /** The hosts that were unreachable when the finding was last seen. */
   unreachableNodes: z.array(z.string()),
-  /** The number of consecutive polls that confirmed that the finding has cleared. */
+  /** The number of consecutive polls in which the problem behind this alert was confirmed to be gone. */
   clearPolls: z.number(),
 });
 export type ActiveAlert = z.infer<typeof activeAlertSchema>;

@@ -35,8 +35,8 @@ export function isClusterInChannelScope(
 /** Returns the alert state updated with one poll of a cluster. */
 export function updateAlertsFromPoll(state: AlertState, poll: AlertPollInput): AlertState {
   const { cluster, assessment } = poll;
-  // Skip the poll if a finding has been seen only once: the next poll will confirm or dismiss it, and it may be masking
-  // other findings.
+  // Ignore this poll if its result is already stale or a critical finding has been seen only once. Such a finding may
+  // be masking others, and the next poll will confirm or dismiss it.
   if (assessment.staleAfterMs <= 0 || assessment.findings.some(isAwaitingConfirmation)) return state;
   const confirmed = listConfirmedAlerts(poll);
   const known = state.active.filter(({ clusterId }) => clusterId === cluster.clusterId);
@@ -50,8 +50,8 @@ export function updateAlertsFromPoll(state: AlertState, poll: AlertPollInput): A
   const lasting = known.flatMap((alert): readonly ActiveAlert[] => {
     if (confirmed.some(({ key }) => key === alert.key)) return [];
     const successor = confirmed.find(({ code, subject }) => code === alert.code && subject === alert.subject);
-    // If the same finding has a different severity, withdraw the old alert. A change to "unknown" does not count,
-    // because the problem may be as severe as before.
+    // If the same problem now has an alert at a different severity (`successor`), withdraw the old alert. Keep the old
+    // alert if the new severity is "unknown", because the problem may be as severe as before.
     if (successor !== undefined && successor.level !== "unknown") {
       emit(alert.channels, alert, "withdrawn");
       return [];
@@ -99,8 +99,8 @@ export function pruneAlertState(
 }
 
 /**
- * Returns true if the alert should be sent on this channel. An alert suppressed by a mute or by quiet hours is sent
- * when they end, if it is still firing.
+ * Returns true if the alert should be sent on this channel now. An alert held back by a mute or quiet hours is sent
+ * afterwards if it is still firing.
  */
 function isDue(channel: AlertChannel, { level }: Alert, { cluster, isMuted, isQuiet }: AlertPollInput): boolean {
   if (isMuted || (isQuiet && !channel.ignoresQuietHours)) return false;
@@ -111,15 +111,15 @@ function isDue(channel: AlertChannel, { level }: Alert, { cluster, isMuted, isQu
 
 function listConfirmedAlerts({ cluster, assessment, wording }: AlertPollInput): readonly Alert[] {
   const roots = listRootCauseFindings(assessment.findings);
-  // Normally only root causes raise alerts. If no root cause is critical, the critical findings also raise alerts, so
-  // that critical-only channels are notified.
+  // Normally only root-cause findings raise alerts. If a non-critical root cause has critical consequences, those raise
+  // alerts too, so that channels that accept only critical alerts are notified.
   const hasCriticalRoot = roots.some(({ level }) => level === "critical");
   const critical = hasCriticalRoot ? [] : assessment.findings.filter(({ level }) => level === "critical");
   const alerts = [...critical, ...roots].flatMap((finding): readonly Alert[] => {
     if (!finding.isCorroborated && assessment.takenAt - finding.firstSeenAt < confirmAfterMs[finding.level]) return [];
     const subject = formatAlertSubject(finding.subject);
-    // Alert at the critical level if an unconfirmed finding may be critical. For example, such a finding is the only
-    // sign that a primary's host has lost power.
+    // Treat an unconfirmed finding that may be critical as critical. When a primary's host loses power, for example,
+    // the failure cannot be confirmed, and this finding is the only sign of it.
     const level = finding.mayBeCritical === true ? "critical" : finding.level;
     const remedy = getFindingMessage(finding, wording.has, "remedy");
     return [

@@ -18,9 +18,15 @@ import {
   type WatchedMetric,
 } from "./watched-metrics";
 
-/** The baselines and recent readings from before this poll, by series. */
+/**
+ * The metric history used to detect anomalies: for each time series, its normal range and its samples from recent
+ * polls.
+ */
 export interface AnomalyHistory {
-  /** The baseline for this time of day; null or absent if there is too little history. */
+  /**
+   * Each metric's normal range at this time of day, keyed by time series. Null or absent if there is too little
+   * history.
+   */
   readonly usual: ReadonlyMap<string, ValueRange | null>;
   readonly last: RecentMetricSamples;
 }
@@ -37,7 +43,7 @@ interface SmoothedMetric {
 
 interface MetricAnomaly {
   readonly one: SmoothedMetric;
-  /** The ratio of the value to its baseline. */
+  /** The metric's current value as a multiple of its normal value. */
   readonly times: number;
   readonly facts: Readonly<Record<string, MessageParam>>;
 }
@@ -55,8 +61,8 @@ const minPeerCount = 4;
 
 /**
  * Detects unusually high metrics that may precede a failure, on single hosts and on many hosts at once. Each finding
- * reports the worst metric and names the second worst. Hosts in `unhealthyHosts` are skipped because they already have
- * a more serious finding.
+ * reports the worst metric and names the second worst. Hosts in `unhealthyHosts` are skipped, because a more serious
+ * problem is already reported for them.
  */
 export function detectAnomalies(
   now: PolledMetrics,
@@ -83,7 +89,10 @@ export function detectAnomalies(
   };
 }
 
-/** Groups the current values by metric name, keeping only groups in which some value reaches the anomaly threshold. */
+/**
+ * Groups the servers' and hosts' smoothed values by metric name. A group is dropped if all its values are too small to
+ * count as an anomaly.
+ */
 function groupSmoothedMetrics(
   now: PolledMetrics,
   { usual, last }: AnomalyHistory,
@@ -105,8 +114,8 @@ function isAnomalous({ of, value }: Pick<SmoothedMetric, "of" | "value">, range:
 }
 
 /**
- * Finds servers whose metric is far above both their peers and their own baseline. With too few peers to compare, the
- * value must exceed the baseline of every server.
+ * Finds servers whose metric is far above both that of servers with the same role and their own normal range. If too
+ * few servers share the role, the value is compared with the combined normal range of all servers instead.
  */
 function findIndividualAnomalies(group: readonly SmoothedMetric[]): readonly MetricAnomaly[] {
   const baselines = group.flatMap(({ own }) => own ?? []);

@@ -55,16 +55,18 @@ export interface AssessmentInput<
    * sooner.
    */
   readonly staleAfter: (level: HealthLevel) => number;
-  /** If true, a finding that was not critical in `previous` stays unconfirmed until a second poll shows it too. */
+  /** If true, a newly critical finding is marked as unconfirmed until the next poll shows it too. */
   readonly confirmsCriticalFindings?: boolean;
   /**
-   * True if a replication source's host was unreachable in the last two polls, both from this computer and from its
-   * replicas.
+   * True if, in the last two polls, neither this computer nor the replicas could reach the host that the replicas
+   * replicate from.
    */
   readonly isUpstreamLost?: boolean;
 }
 
-/** Builds a cluster's assessment from one round of readings and the previous assessment. Has no side effects. */
+/**
+ * Builds a cluster's health assessment from the results of one poll and the previous assessment. Has no side effects.
+ */
 export function buildAssessment<
   F extends SettingFields,
   P extends Probes,
@@ -128,7 +130,7 @@ export function buildAssessment<
     members: entries.map((entry): MemberView => ({
       ...entry,
       figures: [...entry.figures],
-      // A member whose role could not be read has the level unknown, even if no rule reports it.
+      // A server whose role could not be read gets the health level "unknown", even if there is no finding about it.
       level: getMostSevereLevel([
         { level: getSubjectLevel(findings, [entry.member]) },
         ...(entry.role.state === "missing" && !maintained.has(entry.node) ? [{ level: "unknown" } as const] : []),
@@ -154,7 +156,10 @@ function filterMaintenance({ members }: Cluster, all: MaintenanceByHost): Mainte
   return new Map([...all].filter(([node]) => members.some((one) => one.node === node)));
 }
 
-/** Returns the hosts that have a degraded or critical finding. An empty string represents a cluster-wide finding. */
+/**
+ * Returns the names of the hosts that have a degraded or critical finding. If such a finding concerns the whole
+ * cluster, the set also contains an empty string.
+ */
 function findUnhealthyHosts(
   findings: readonly Finding[],
   nodeByMember: ReadonlyMap<string, string>,
@@ -169,7 +174,7 @@ function findUnhealthyHosts(
   );
 }
 
-/** Returns one set of members for each host that runs more than one member. */
+/** For each host that runs several of the cluster's servers, returns the set of those servers' names. */
 function groupCoLocatedMembers(entries: readonly EngineMember[]): readonly ReadonlySet<string>[] {
   const byHost = new Map<string, Set<string>>();
   for (const { node, member } of entries) byHost.set(node, (byHost.get(node) ?? new Set()).add(member));
@@ -197,8 +202,9 @@ function evaluateRules<S>(rules: readonly HealthRule<S>[], snapshot: S): readonl
 }
 
 /**
- * Sets `explainedBy` on each finding to the code of its cause. A cause must be a confirmed finding, except that an
- * unreachable host always explains why its members cannot be read.
+ * Sets `explainedBy` on each finding to the code of the finding that caused it. Normally only a confirmed finding can
+ * be a cause. The exception is an unreachable host, which always explains why the servers on that host cannot be
+ * queried.
  */
 function linkFindingCauses(rules: readonly HealthRule<unknown>[], findings: readonly Finding[]): readonly Finding[] {
   const certain = new Set(findings.filter((finding) => finding.level !== "unknown").map((finding) => finding.code));
@@ -210,8 +216,8 @@ function linkFindingCauses(rules: readonly HealthRule<unknown>[], findings: read
         : [],
     ),
   );
-  // Finds the unreachable-host finding that explains a member's finding. It also matches by host name, because the two
-  // may report different SSH errors.
+  // Given a finding about a server, returns the code of the "host unreachable" finding that caused it. The two are
+  // matched by their SSH error or, because the errors may differ, by host name.
   const findHostCause = ({ subject, reason }: Finding): FindingCode | undefined => {
     if (subject.kind !== "member" || reason === undefined) return undefined;
     const routeNode = reason.code.startsWith("ssh/") ? reason.facts["node"] : undefined;

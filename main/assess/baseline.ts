@@ -8,14 +8,17 @@ export interface ValueRange {
 const hourMs = 3_600_000;
 /** The minimum number of days of history needed to compute a baseline. */
 const minBaselineDays = 3;
-/** Once history covers the same weekday this many times, the baseline uses only that weekday. */
+/**
+ * The baseline (a metric's normal range) is computed only from past days with the same weekday as today, once the
+ * history contains this many such days.
+ */
 const minSameWeekdays = 2;
 /** A value must be at least 1.5 times the baseline to count as an anomaly. Smaller rises are normal on a busy day. */
 const anomalyFactor = 1.5;
 
 /**
- * Computes a metric's normal range for this time of day, excluding outlier days. It uses only the same weekday if
- * history covers that weekday twice, and all days otherwise. Returns null if there is too little history.
+ * Computes a metric's normal range for this time of day, excluding outlier days. If the history has at least two days
+ * with the same weekday as today, only those days are used. Returns null if there is too little history.
  */
 export function computeBaseline(hours: readonly HourlyMetricRange[], nowMs: number): ValueRange | null {
   const byDaysAgo = new Map<number, ValueRange>();

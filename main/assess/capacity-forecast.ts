@@ -19,7 +19,8 @@ export type DailyMeansBySeries = ReadonlyMap<string, readonly DailyMetricMean[]>
 export interface CapacityForecast {
   readonly perDay: number;
   /**
-   * The time until the capacity is full, based on the median slope. The earliest and latest times use the quartiles.
+   * The estimated time until the capacity is full, at the median growth rate. The earliest and latest estimates use the
+   * upper and lower quartile of the growth rate.
    */
   readonly inMs: number;
   readonly earliestMs: number;
@@ -27,9 +28,9 @@ export interface CapacityForecast {
 }
 
 /**
- * Forecasts when a capacity will be full, using the median of the slopes between all daily means (Theil-Sen estimator),
- * which a single unusual day does not affect. Returns null if growth is not steady or the capacity will not fill within
- * 30 days.
+ * Forecasts when a resource, such as a disk, will be full. The growth rate is the median slope between all pairs of
+ * daily means (Theil-Sen estimator), so one unusual day does not distort it. Returns null if growth is not steady or
+ * the resource will not fill within 30 days.
  */
 export function forecastCapacity(days: readonly DailyMetricMean[], usedRatio: number): CapacityForecast | null {
   const means = days
@@ -59,7 +60,7 @@ function isCleanedUp(means: readonly DailyMetricMean[]): boolean {
   return total(-1) >= total(1) / 2;
 }
 
-/** Returns the metrics that the engine marks as the used fraction of a capacity. */
+/** Returns the metrics that measure how full a resource is, as a fraction from 0 to 1. */
 export function listCapacityMetrics(shown: ClusterMetrics): readonly WatchedMetric[] {
   return selectMetrics(shown, ({ fillsUp }) => fillsUp === true);
 }
@@ -100,7 +101,7 @@ export const capacityRules: readonly HealthRule<CapacityForecastInput>[] = [
   {
     code: "assess/FillingUp",
     level: "watch",
-    // Reports only the member that will be full first for each metric, because replicas of the same data fill up at the
+    // For each metric, report only the server that will be full first, because replicas of the same data fill up at the
     // same rate.
     find: ({ shown, days }) => {
       const first = new Map<string, CapacityWarning>();

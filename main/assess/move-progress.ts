@@ -1,8 +1,8 @@
 import type { DataMove, DataMoveProgress } from "../../contract/model/balance";
 
 /**
- * If a transfer's remaining bytes grow by more than this fraction of the initial amount, it counts as a new transfer
- * and measurement restarts.
+ * A data transfer is treated as a new one if its remaining bytes grow by more than this fraction of the initial amount.
+ * Its rate is then measured from scratch.
  */
 const newBatchShare = 0.1;
 

@@ -3,8 +3,8 @@ import { listIrreplaceableMembers, type FailureImpact } from "../../contract/mod
 import type { HealthRule } from "../engine/api/rules";
 
 /**
- * The cluster still counts as having been redundant on a day if it lacked a failover candidate for at most this
- * fraction of the day, as happens during restarts.
+ * A cluster may lack a failover candidate for up to this fraction of a day and still count as redundant on that day.
+ * This allows for restarts.
  */
 const maxRestartFraction = 0.1;
 const minDayCoverage = 0.5;
@@ -12,8 +12,8 @@ const minDayCoverage = 0.5;
 export interface LostRedundancyInput {
   readonly now: readonly FailureImpact[];
   /**
-   * The predicted failure impacts from the previous poll. A missing failover candidate is reported only if both polls
-   * show it.
+   * The previous poll's prediction of what losing each server would cause. A missing failover candidate is reported
+   * only if the previous and the current poll both show it.
    */
   readonly before: readonly FailureImpact[];
   /** The fraction of each day during which some member had no failover candidate. */

@@ -8,15 +8,16 @@ import {
 } from "./watched-metrics";
 
 /**
- * Throughput drops are not reported if the normal rate is below this, because such traffic is mostly monitoring and
- * housekeeping.
+ * A drop in throughput is reported only if the cluster normally handles at least this many operations per second. Lower
+ * traffic is mostly monitoring and housekeeping.
  */
 const minBaselinePerSecond = 20;
 const maxBaselineFraction = 0.25;
 
 /**
  * Detects cluster throughput that stays far below normal for this time of day. The rates of all servers are summed,
- * because a failover only moves traffic between them. Every server must have both a recent rate and a baseline.
+ * because a failover only moves traffic between servers. Nothing is reported if any server lacks a recent rate or a
+ * known normal rate.
  */
 export function findThroughputDrops(now: PolledMetrics, { usual, last }: AnomalyHistory): readonly DetectedProblem[] {
   const all = listThroughputMetrics(now).filter(({ figure }) => figure.state !== "none");

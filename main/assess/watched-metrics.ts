@@ -3,7 +3,8 @@ import type { NamedMetric, FindingSubject } from "../../contract/model/health";
 import { buildSeriesId } from "../../contract/model/metric-history";
 
 /**
- * The metrics of a cluster's members and nodes. Both a finished assessment and one under construction have this shape.
+ * The metrics of a cluster's servers (`members`) and hosts (`nodes`). This subset of an assessment lets the metric
+ * checks run before the assessment is complete.
  */
 export interface ClusterMetrics {
   readonly members: readonly {
@@ -28,19 +29,19 @@ export interface WatchedMetric {
   readonly subject: FindingSubject;
   readonly node: string;
   /**
-   * The peer group, based on roles. A leader and its host are not compared with followers, because their workloads
-   * differ.
+   * The comparison group, derived from the server's role. Metrics are compared only within a group, because a leader's
+   * workload differs from a follower's.
    */
   readonly kind: string;
   readonly notableRise: number;
 }
 
-/** Returns the metrics for which the engine sets an anomaly threshold. Higher values are worse. */
+/** Returns the metrics that are checked for unusually high values, which are those that define an anomaly threshold. */
 export function listAnomalyCheckedMetrics(shown: ClusterMetrics): readonly WatchedMetric[] {
   return selectMetrics(shown, ({ notableRise }) => notableRise !== undefined);
 }
 
-/** Returns each server's throughput metric. Lower values are worse. */
+/** Returns each server's throughput metric, which is checked for unusually low values. */
 export function listThroughputMetrics({ members }: ClusterMetrics): readonly WatchedMetric[] {
   return selectMetrics({ members, nodes: [] }, ({ name }) => /\/figure\.(?:commandRate|requests|messages)$/.test(name));
 }
@@ -92,8 +93,8 @@ export const throughputWindowMinutes = 6;
 const maxSampleGapMs = 600_000;
 
 /**
- * Adds the current poll's values to the recent samples of each metric. If a metric could not be read, its samples are
- * discarded. A cached reading is added only once.
+ * Adds the current poll's values to each metric's recent samples. If a metric could not be read in this poll, its
+ * earlier samples are discarded. A cached value that appears in several polls is added only once.
  */
 export function appendMetricSamples(before: RecentMetricSamples, now: PolledMetrics): RecentMetricSamples {
   const takenAt = new Map(now.evidence.map((one) => [one.id, one.takenAt]));
@@ -106,7 +107,8 @@ export function appendMetricSamples(before: RecentMetricSamples, now: PolledMetr
     const retained = sinceMs > 0 && sinceMs <= maxSampleGapMs ? earlier.slice(1 - smoothingSampleCount) : [];
     last.set(series, sinceMs === 0 ? earlier : [...retained, { takenAt: atMs, value: figure.value }]);
   }
-  // A drop must last for minutes, so only the highest throughput reading of each minute is stored.
+  // For throughput, keep only the highest value of each minute, because a drop is reported only if it lasts for several
+  // minutes.
   for (const { series, figure } of listThroughputMetrics(now)) {
     if (figure.state !== "known" || typeof figure.value !== "number") continue;
     const minuteMs = Math.floor((takenAt.get(figure.evidence) ?? NaN) / 60_000) * 60_000;

@@ -98,9 +98,9 @@ export function getRunExitCode({ state }: RunRecord, goal: "done" | "undone"): n
 }
 
 /**
- * Checks whether --yes, --confirm or --fingerprint approves a recovery plan. Returns the confirmation text if so, an
- * error message if not, or null if none was given and the operator must be prompted. A recovery that has run often also
- * needs --confirm with the run count, which stops a looping script.
+ * Checks whether --yes, --confirm or --fingerprint approves a recovery plan. Returns the confirmation text on approval,
+ * an error message on refusal, or null if none of these options was given. A recovery that has already run many times
+ * also requires --confirm with the run count, so that a looping script cannot keep repeating it.
  */
 export function getConfirmationFromOptions(
   plan: Plan,
@@ -162,8 +162,8 @@ function followRuns(context: CommandContext, { clusterId }: Plan, show: (line: s
     let shown = started;
     let isStopRequested = false;
     for (;;) {
-      // Skip updates that are older than this approval; they have fewer operator events. Such updates can arrive
-      // because a rollback reuses the ID of the original run.
+      // Process only updates of this run from the current approval onwards. A rollback reuses the original run's ID, so
+      // older updates are recognized by their shorter list of operator actions (`acts`).
       for (const run of changes
         .splice(0)
         .filter((one) => one.runId === runId && one.acts.length >= started.acts.length)) {
@@ -195,7 +195,10 @@ function followRuns(context: CommandContext, { clusterId }: Plan, show: (line: s
   };
 }
 
-/** Fails the command unless this process, or the process it is connected to, can write the journal. */
+/**
+ * Fails the command if the recovery journal is not writable. If the command is connected to a running Evenkeel
+ * instance, that instance's access is checked.
+ */
 export async function requireWritableJournal(context: CommandContext): Promise<void> {
   const { barred } = await sendCoreRequest(context, "recovery:journal", undefined);
   if (barred !== null) failCommand(context, barred);

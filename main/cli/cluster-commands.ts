@@ -11,7 +11,7 @@ import { sendCoreRequest, parseChoice, rejectInvalidValue, resolveClusterId, fai
 import type { CoreCommand } from "./definition";
 import { toJsonMessage } from "./output";
 
-/** Commands that show or change what is stored about clusters. None of them changes a server. */
+/** The `list` command, which prints the saved clusters. Like the other commands in this file, it changes no server. */
 
 export const listCommand: CoreCommand = {
   name: "list",

@@ -100,8 +100,8 @@ async function openCore(
     failCommand(output, createMessage("cli/no-data-directory", { directory }));
   const access = command.access === "recover" && options["dry-run"] ? "plan" : command.access;
   if (access === "recover" || access === "plan") {
-    // Refuse a data directory written by a newer Evenkeel version before connecting to a running instance. That
-    // instance may be the newer version, and it would carry out this command's writes.
+    // Refuse a data directory that a newer Evenkeel version wrote. Check before connecting to a running instance,
+    // because a newer instance would accept the directory and carry out this older command's writes.
     const newer = findNewerFormatFile(directory, { skipDatabases: true });
     if (newer !== null) throw newer;
     const running = await connectToRunningCore(directory);

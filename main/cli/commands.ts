@@ -38,9 +38,9 @@ const isOption = (one: string): boolean => globalFlags.includes(one.split("=")[0
 const chromiumSwitch = /^--(no-sandbox|disable-gpu|headless|ozone-platform=.*|log-level=.*)$/;
 
 /**
- * Returns the CLI command in the app's arguments, such as `report db --format pdf`, or null if a window should open. An
- * installed app also treats an unknown word as a mistyped command, because a monitoring plugin would mistake an opened
- * window for success.
+ * Returns the CLI command in the app's arguments, such as `report db --format pdf`, or null if a window should open. In
+ * an installed app, an unknown word also counts as a command, so that a typo fails with an error. Opening a window
+ * instead would look like success to a monitoring system.
  */
 export function findCliCommand(args: readonly string[], isInstalled: boolean): readonly string[] | null {
   // The launchers in packaging/ put the user's arguments after `--`, where Chromium does not interpret them.
@@ -49,6 +49,7 @@ export function findCliCommand(args: readonly string[], isInstalled: boolean): r
   const at = args.findIndex((one) => isOption(one) || !one.startsWith("-"));
   const first = args[at] ?? "";
   const isCommand = isOption(first) || commandNames.includes(first) || (isInstalled && /^[a-z][a-z-]*$/i.test(first));
-  // Keep the options that precede the command. Dropping `--dry-run` would turn a preview into a recovery.
+  // Remove only Chromium's switches and keep Evenkeel's own options, even before the command name. Dropping `--dry-run`
+  // would turn a preview into a real recovery.
   return isCommand ? args.filter((one, index) => index >= at || !chromiumSwitch.test(one)) : null;
 }

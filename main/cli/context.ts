@@ -76,8 +76,8 @@ export async function sendCoreRequest<N extends RequestName>(
 }
 
 /**
- * Fails the command with exit code 3. The reason is printed as the first line of standard output, which monitoring
- * systems display.
+ * Fails the command with exit code 3. The reason is printed as the first line of standard output, because monitoring
+ * systems display that line.
  */
 export function failCommand(
   { deps, translate, data }: CommandOutput,
@@ -114,8 +114,8 @@ export async function resolveClusterId(context: CommandContext, name: string): P
   const fleet = await sendCoreRequest(context, "fleet:read", undefined);
   const cluster = fleet.find((one) => one.name === name || one.clusterId === name);
   if (cluster !== undefined) return cluster.clusterId;
-  // The cluster may be unknown because inventory.json was corrupt and has not been rewritten yet. If so, mention the
-  // corruption in the error.
+  // The cluster name may be unknown only because inventory.json, the list of saved clusters, was corrupt and has not
+  // been recreated. In that case, mention the corruption in the error.
   const corruption = (await sendCoreRequest(context, "damage:read", undefined)).find(
     ({ file }) => file === "inventory.json" && !existsSync(join(context.directory, file)),
   );

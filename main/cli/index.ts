@@ -29,8 +29,8 @@ port?.on("message", ({ data }: { data: MessageToCore }) => {
   if (data.kind === "shell-answer") shell?.heard(data.id, data.answer);
 });
 
-// When running under Electron, exit with code 3 on an unhandled signal. Electron reports only the exit code, so the
-// signal would otherwise look like success.
+// Under Electron, turn SIGINT, SIGTERM and SIGHUP into exit code 3 unless the command handles them. Electron reports
+// only the exit code, so being killed by a signal would otherwise look like success.
 for (const signal of port === undefined ? [] : ["SIGINT", "SIGTERM", "SIGHUP"])
   process.on(signal, () => {
     if (process.listenerCount(signal) === 1) process.exit(3);

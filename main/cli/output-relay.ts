@@ -33,15 +33,17 @@ export function watchStreamErrors(stdout: Writable, stderr: Writable): OutputStr
 }
 
 /**
- * Sends output through the message port. On Windows, Electron gives a utility process no output handles, and with
- * `stdio: "pipe"` it discards what is still unread when the process exits.
+ * Returns output streams that forward to Electron's main process through a message port. Direct output does not work:
+ * on Windows, a utility process has no output handles, and with `stdio: "pipe"` Electron discards unread output when
+ * the process exits.
  */
 export function openRelayedStreams(port: typeof process.parentPort): OutputStreams {
   const send = (request: OutputRelayRequest): void => port.postMessage(request);
   const open = (stream: "stdout" | "stderr"): Writable =>
     new Writable({
       write: (chunk: Buffer, _encoding, done) => {
-        // Copy the bytes, because a small Buffer is a view of a shared pool that would be sent whole.
+        // Copy the bytes, because a small Buffer is a view into Node's shared memory pool, and sending the view would
+        // send the entire pool.
         send({ kind: "output", stream, bytes: new Uint8Array(chunk) });
         done();
       },

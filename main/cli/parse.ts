@@ -27,8 +27,9 @@ export interface SplitArguments {
 }
 
 /**
- * Separates options from positional arguments, so that any option may precede the command (commander allows that only
- * for global options). A value starting with `--` is not consumed, so `--reason --data x` is an error.
+ * Separates options from positional arguments, so that any option may precede the command; the commander library allows
+ * that only for global options. An argument that starts with `--` is never taken as an option's value, so `--reason
+ * --data x` is an error.
  */
 export function splitArguments(argv: readonly string[]): SplitArguments {
   const [positionals, options, rest]: [string[], string[], string[]] = [[], [], [...argv]];

@@ -1,4 +1,5 @@
-// How often `evenkeel watch` rewrites the Prometheus metrics file for node_exporter's textfile collector.
+// Publishes Prometheus metrics for `evenkeel watch`, through an HTTP endpoint or a file for node_exporter's textfile
+// collector.
 import { once } from "node:events";
 import { rename, writeFile } from "node:fs/promises";
 import { createServer } from "node:http";

@@ -16,8 +16,8 @@ import { stripEnginePrefix } from "./run-text";
 import { suggestCorrections } from "./suggest";
 
 /**
- * The engine actions that the `failover` and `switchover` commands map to, in order of preference. Redis, HDFS and YARN
- * call a planned switchover "failover".
+ * The recovery actions that the `failover` and `switchover` commands map to, in order of preference. The names can
+ * differ, because Redis, HDFS and YARN call a planned switchover "failover".
  */
 const shortcutActions = {
   failover: ["failover-after-loss", "forced-failover", "make-active", "failover"],
@@ -35,9 +35,9 @@ export function findFailoverOrSwitchover(
 }
 
 /**
- * Picks the target of a recovery if the operator named none, or returns the reasons why no target is available. Among
- * several targets, it picks the first (the best) only if `canChooseBest` is set and all would replace the same leader.
- * Otherwise it throws UsageError.
+ * Picks the target of a recovery when the operator named none, or returns the reasons why no target is available. If
+ * there are several, the best is picked only when `canChooseBest` is set and all of them would replace the same leader.
+ * Any other ambiguity throws UsageError.
  */
 export function chooseRecoveryTarget(offer: RecoveryOffer, canChooseBest: boolean): string | readonly Message[] {
   if (offer.objections.length > 0) return offer.objections;

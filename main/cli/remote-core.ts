@@ -30,8 +30,8 @@ export function isJournalInUse(directory: string): boolean {
 }
 
 /**
- * Connects to the running Evenkeel process (the app or `watch`) that holds the journal lock. Returns null if there is
- * none or it has no local socket, for example because it runs on another machine.
+ * Connects to the running Evenkeel process (the app or `evenkeel watch`) that holds the journal lock. Returns null if
+ * no process holds the lock or the holder has no local socket, for example because it runs on another machine.
  */
 export async function connectToRunningCore(directory: string): Promise<Core | null> {
   for (let attempt = 0; attempt < connectAttempts && isJournalInUse(directory); attempt += 1) {
@@ -41,7 +41,8 @@ export async function connectToRunningCore(directory: string): Promise<Core | nu
       const socket = connect(control.address);
       await once(socket, "connect");
       const core = createRemoteCore(socket, control.token);
-      // Send a test request, because the kernel accepts connections even for a frozen process.
+      // Close the socket if the test request below gets no response in time. A successful connection proves nothing,
+      // because the kernel accepts connections even for a frozen process.
       const timeout = setTimeout(() => socket.destroy(), responseTimeoutMs);
       const { ok } = await core.handle("preferences:read", undefined);
       clearTimeout(timeout);
@@ -84,7 +85,8 @@ function createRemoteCore(socket: Socket, token: string): Core {
         waiting.set(lastId, (reply) => resolve(reply as RequestReply<N>));
         sendJsonLine(socket, { token, id: lastId, name, argument });
       }),
-    // Power events are not forwarded, because the other process detects system sleep itself.
+    // Ignore suspend and resume events. The Evenkeel process at the other end of the socket detects system sleep
+    // itself.
     power: () => undefined,
     onEvent: (listener) => {
       listeners.add(listener);

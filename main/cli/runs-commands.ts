@@ -70,8 +70,7 @@ function defineFollowUpCommand(name: string, request: "recovery:plan-undo" | "re
       checkApprovalOptions(options);
       await requireWritableJournal(context);
       const { runId, clusterId, clusterName } = await findRun(context, id);
-      // Poll the cluster before planning, because planning is refused if the latest readings predate this computer's
-      // last sleep.
+      // Poll the cluster first, because planning is refused if this computer has been asleep since the last poll.
       await sendCoreRequest(context, "cluster:refresh", { clusterId });
       return approveAndRunPlan(context, clusterName, await context.core.handle(request, { runId }), options);
     },

@@ -76,8 +76,8 @@ function summariseAssessment(context: CommandContext, { name, findings, members,
 }
 
 /**
- * Returns one status line per recovery run that is in progress or needs attention. The operator must see these before
- * following a finding's remedy, because an interrupted run may have stopped or fenced a server.
+ * Returns one status line per recovery run that is in progress or needs attention. The operator must see these lines
+ * before acting on any other advice, because an interrupted run may have left a server stopped or fenced.
  */
 function formatOpenRuns({ translate }: CommandContext, { openRuns }: PolledCluster): readonly string[] {
   return openRuns.map((run) => {

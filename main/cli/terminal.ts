@@ -26,9 +26,9 @@ export function trapSignals(interrupted: () => void): () => void {
 }
 
 /**
- * Returns the stream for standard error. Under Electron, the CLI process gets /dev/null instead of the terminal,
- * because libuv reopens TTY streams close-on-exec. Electron's main process then sets EVENKEEL_STDERR, and this function
- * opens the terminal directly.
+ * Returns the stream for standard error. Under Electron, the CLI process inherits /dev/null instead of the terminal,
+ * because libuv reopens TTY streams as close-on-exec. Electron's main process signals this case by setting
+ * EVENKEEL_STDERR, and the terminal is then opened directly.
  */
 export function openErrorOutput(): NodeJS.WriteStream {
   const handle = process.env.EVENKEEL_STDERR === "terminal" && !isatty(2) ? openTerminal("w") : null;
@@ -36,8 +36,8 @@ export function openErrorOutput(): NodeJS.WriteStream {
 }
 
 /**
- * Opens the input for prompts, which are written to `errors`. Electron's utility process has no standard input, so it
- * reads from the terminal directly.
+ * Opens the input from which prompt answers are read; the prompts are written to `errors`. Electron's utility process
+ * has no standard input, so there the terminal is opened directly.
  */
 export function openPromptInput(hasStandardInput: boolean, errors: Writable): PromptInput {
   let opened: NodeJS.ReadStream | null | undefined;
@@ -53,8 +53,8 @@ export function openPromptInput(hasStandardInput: boolean, errors: Writable): Pr
     read: (prompt, { isSecret, signal }) => {
       const input = open();
       if (input === null || input.readableEnded || signal.aborted) return Promise.resolve(null);
-      // When reading a secret, readline runs in terminal mode and echoes to this stream, which discards the typed
-      // characters.
+      // A stream that discards everything. While a secret is typed, readline echoes to this stream, so the characters
+      // do not appear on screen.
       const discard = new Writable({ write: (_chunk, _encoding, done) => done() });
       const lines = createInterface({ input, output: discard, terminal: isSecret, signal });
       errors.write(prompt);

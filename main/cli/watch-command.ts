@@ -24,8 +24,8 @@ import {
 } from "./run-text";
 
 /**
- * How often `evenkeel watch` checks for newly added clusters while it has none. Once it has a cluster, regular polling
- * detects new ones.
+ * How often `evenkeel watch` checks for newly added clusters while no cluster is saved. Once a cluster exists, regular
+ * polling picks up further ones.
  */
 const inventoryIntervalMs = 2_000;
 
@@ -75,7 +75,8 @@ function printEvent({ deps, data }: CommandContext, event: string, text: string,
 }
 
 /**
- * Prints notices about corrupt data files as urgent, because automatic recovery is paused until they are acknowledged.
+ * Prints an urgent warning for each corrupt data file. Automatic recovery stays paused until the user acknowledges
+ * these warnings.
  */
 function printNotices(context: CommandContext, notices: readonly CorruptFile[]): void {
   for (const notice of notices) printEvent(context, "urgent", `[urgent] ${context.translate(notice.sentence)}`);

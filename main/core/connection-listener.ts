@@ -12,8 +12,8 @@ interface ConnectionListenerDeps {
 }
 
 /**
- * Creates a listener for SSH connection changes. When a host disconnects, its clusters are polled early. When it
- * reconnects, the runner tries to resolve any run that the disconnect left in doubt.
+ * Creates a listener for SSH connection changes. When a host disconnects, its clusters are polled early. When the host
+ * reconnects, Evenkeel tries to determine the outcome of any recovery run that the disconnect interrupted.
  */
 export function createConnectionListener({
   fleet,
@@ -27,8 +27,8 @@ export function createConnectionListener({
       pollHostClustersSoon(fleet(), monitor, node);
     }
     if (state === "ready" && lost.delete(node))
-      // Try to resolve the runs that the disconnect left in doubt. If that fails, the user can still resolve them
-      // manually.
+      // Try to determine the outcome of the recovery runs that the disconnect interrupted. Errors are only logged,
+      // because the user can still resolve those runs manually.
       for (const clusterId of listClusterIdsOnHost(fleet(), node)) runner.hostIsBack(clusterId).catch(console.error);
   };
 }

@@ -116,8 +116,8 @@ export function createConnectionServices(
       platform: process.platform,
     }),
   });
-  // Maps each host name to the ID of the discovery that found it, so that the servers of a cluster that is not saved
-  // yet can share a password.
+  // Maps each host name to the ID of the discovery run that found the host. A cluster has no ID until it is saved, so
+  // its servers share cached passwords under this ID instead.
   const walks = new Map<string, string>();
   const passwords = createPasswordCache(
     savedSecretPrompter,

@@ -72,7 +72,8 @@ export function createCore(deps: CoreDeps): Core & { readonly resumed: Promise<v
     if (deps.watch && runner.barred() === null) void fences.watch(clusterId);
   };
   for (const { clusterId } of inventory.read()) watchFences(clusterId);
-  // Resolves once the runs that were interrupted between two steps have been rolled back.
+  // Roll back the recovery runs that an earlier Evenkeel process left interrupted between two steps. The promise
+  // resolves when the rollbacks have finished.
   const resumed = runner.rollBackInterruptedRuns();
 
   const core: Core = {
@@ -105,7 +106,8 @@ export function createCore(deps: CoreDeps): Core & { readonly resumed: Promise<v
       monitor.close();
       connections.questions.close();
       await closeControl?.();
-      // Flush the stores first, so that pending writes do not wait for hosts that may be unresponsive.
+      // Close the components that write to disk before closing the connections, so that an unresponsive host cannot
+      // delay pending writes.
       await alerting.close();
       await context.leaders.close();
       await context.history.close();

@@ -99,7 +99,10 @@ export function createFleetManager(deps: FleetDeps): FleetManager {
     const mutes = deps.mutes.read();
     return deps.inventory.read().map((cluster) => buildRow(cluster, mutes));
   };
-  /** The list of clusters that is being polled, or null while an inventory change is waiting to be applied. */
+  /**
+   * The saved cluster list that polling currently uses. Null while a change to one of the clusters is postponed until
+   * its recovery ends.
+   */
   let appliedInventory: readonly Cluster[] | null = null;
   /** The inventory that was last sent to the UI. */
   let emittedInventory: readonly Cluster[] | null = null;

@@ -14,7 +14,7 @@ const maxDelayMs = 3_000;
 export function createStartupDelay(hostCount: number): {
   /** Resolves when polling may start. Undefined if no delay is needed. */
   readonly painted: Promise<void> | undefined;
-  /** Call this when the window has received the data for its first page. */
+  /** Reports that the window has received the data for its first page. Polling starts shortly afterwards. */
   readonly told: () => void;
 } {
   if (hostCount < minHostsForDelay) return { painted: undefined, told: () => undefined };

@@ -73,9 +73,9 @@ export function openDataDirectory(
 }
 
 /**
- * Checks whether the state of the data directory blocks recoveries. "newer" means that a newer Evenkeel version wrote
- * the data, which blocks all recoveries. "fallback" means that a corrupt file has not been acknowledged, which blocks
- * automatic recoveries.
+ * Returns why the data directory blocks recoveries, or null. "newer" (a newer Evenkeel version wrote the data) blocks
+ * all recoveries. "fallback" (a file was corrupt and the user has not acknowledged the notice) blocks only automatic
+ * ones.
  */
 export function findDataDirectoryBlocker(
   directory: string,

@@ -9,7 +9,7 @@ import { listIrreplaceableMembers } from "../../contract/model/tolerance";
 import { getStatusAtLastPoll } from "../../contract/logic/verdicts";
 import { listClusterDependencies, listHostAliases } from "./dependencies";
 
-/** The maximum number of consequences of the worst finding that a cluster's card shows. */
+/** A cluster's card shows its worst finding, followed by at most this many other findings that the worst one caused. */
 const maxConsequences = 3;
 const maxOtherFindings = 20;
 

@@ -28,7 +28,10 @@ const maxReportedHosts = 200;
 interface UnreachableAddress {
   readonly address: string;
   readonly peer: ReportedPeer;
-  /** The host names that the member reported, plus the addresses that they resolve to on that member's host. */
+  /**
+   * The host names that a cluster server reported for the unreachable peer, plus the IP addresses that those names
+   * resolve to on the reporting server's host.
+   */
   readonly names: readonly string[];
   readonly reason: Message;
 }
@@ -119,8 +122,8 @@ async function visitHost(
   const result = await connectToHost(deps, walk, target);
   if (!("code" in result)) return discoverMembersOnHost(deps, walk, result);
   deps.progress(result);
-  // For a host that the operator specified or listed, report the login failure directly instead of searching other
-  // hosts for its address.
+  // If the operator entered this host or listed it in ssh_config, report the login failure now. For a host known only
+  // from a server's peer list, the code below goes on to look for a known host with that address.
   if (peer === undefined || deps.findSshAlias(node) !== null) {
     walk.problems.push(result);
     return [];

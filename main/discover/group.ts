@@ -12,7 +12,9 @@ export function groupMembersIntoClusters(walk: DiscoveryState): DiscoveredCluste
 type DiscoveredMember = HostDiscoveryResult["members"][number] & { readonly engine: string };
 
 /**
- * Groups members by their cluster keys first. Members that no cluster lists are then grouped by their configuration.
+ * Groups the discovered servers into clusters. Servers that share a key, such as a cluster ID, are grouped first.
+ * Unresponsive servers that no running cluster lists are then grouped by the peer addresses and cluster name in their
+ * configuration.
  */
 function groupDiscoveredMembers(walk: DiscoveryState): readonly (readonly DiscoveredMember[])[] {
   const all = walk.sighted.flatMap(({ engine, seen }) => seen.members.map((member) => ({ ...member, engine })));
@@ -35,8 +37,9 @@ function groupDiscoveredMembers(walk: DiscoveryState): readonly (readonly Discov
 }
 
 /**
- * Returns true if a member's configured cluster name cannot be used to group it. That is the case if a running cluster
- * has the same name but does not list the member, or if unrelated groups share the name.
+ * Returns true if an unresponsive server cannot be grouped by the cluster name in its configuration. That happens if a
+ * running cluster has the name but does not list the server, or if several groups with different peer addresses use the
+ * name.
  */
 function isNameAmbiguous(
   { engine, clusterName, configured }: DiscoveredMember,
@@ -82,8 +85,8 @@ function buildDiscoveredCluster(
   const nodes = new Map<string, Node>();
   const members: DiscoveredCluster["members"][number][] = [];
   for (const { member, part } of discoveredMembers) {
-    // Skip a member that was found twice because its host has two addresses. `control` is also compared, because
-    // separate containers on one host can have the same port and data directory.
+    // Skip a server that was found twice because its host has two addresses. Also compare how it is started
+    // (`control`), because two containers on one host can have the same port and data directory.
     const isTwin = members.some(
       (other) =>
         isSameHost(walk, other.node, member.node) &&

@@ -62,7 +62,8 @@ export async function findHostsByAddress(
     const logins = batch.map(async (node) => {
       deps.progress(createMessage("discover/asking-candidate", { node, addresses }));
       const result = await connectToHost(deps, walk, chooseDiscoveryTarget(deps, seed, [node]));
-      // The host may be unrelated to the cluster, so its failure is shown as progress and not as a problem.
+      // This host was only a guess and may not belong to the cluster, so a failed login is shown in the progress log
+      // and not reported as a discovery error.
       if ("code" in result) deps.progress(result);
       else checked.push(result);
     });

@@ -80,8 +80,8 @@ function scoreMatch(before: Member, found: Member): number {
   const isSame = (name: string): boolean =>
     (found.settings[name] ?? "") !== "" &&
     (found.settings[name] === before.settings[name] || found.settings[name] === before.found?.[name]);
-  // Servers match if their port is the same. If the port changed, both the data directory and the start method must
-  // match, because several servers may share a directory.
+  // Two entries are the same server if they have the same port. If the port changed, require both the same data
+  // directory and the same start method, because several servers may share a directory.
   const isSameServer =
     isSame("port") ||
     (isSame("dataDirectory") && isSame("control")) ||

@@ -112,8 +112,9 @@ async function findOwner(
 }
 
 /**
- * Prints the PIDs, among the Docker or Podman client processes `$2…`, that run or start the container `$1`. Their
- * arguments are not printed, because they may contain secrets.
+ * Shell script that prints the PIDs of the Docker or Podman clients that `run` or `start` a container. `$1` is the
+ * container name and the other arguments are the PIDs to check. Command lines are not printed, because they may contain
+ * secrets.
  */
 const clientScript = `name=$1; shift
 for pid; do words=$(tr '\\0' '\\n' <"/proc/$pid/cmdline") || continue

@@ -58,7 +58,7 @@ export function describeProcess(
     parentPid,
     name,
     argv,
-    // A container's user often has no account on the host.
+    // A container's user often has no account on the host and is listed as "UNKNOWN". Use root in that case.
     account: contained !== undefined && account === "UNKNOWN" ? "root" : account,
     program: process.one("program"),
     workingDirectory,
@@ -108,8 +108,8 @@ function findHostControl(
     const group = supervised("GROUP");
     return { kind: "supervisor", program: group === null || group === program ? program : `${group}:${program}` };
   }
-  // Treat a child of supervisord as a supervisor program even if its name is unknown. Using supervisord's systemd unit
-  // would stop all of its programs.
+  // A child of supervisord must be controlled through supervisord, even if its program name is unknown. Stopping
+  // supervisord's systemd unit instead would stop every program that supervisord runs.
   if (process.one("keeper") === "supervisord") return { kind: "supervisor", program: process.one("supervised") };
   if (process.one("keeper") === "runsv") return { kind: "runit", directory: process.one("directory") };
   const unit = findProcessSystemdUnit(process);

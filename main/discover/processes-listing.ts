@@ -133,8 +133,8 @@ function parseProcess(lines: readonly string[], ownCgroups: string): ListedProce
   const isSecret = ({ line }: { readonly line: string }): boolean => redact(line) !== line;
   const required = [...all("required"), ...variables.filter(isSecret).map(({ name }) => name)];
   const pids = one("NSpid:").trim().split(/\s+/);
-  // Extract the container ID from the process's cgroup. Ignore the host's own ID, in case the host is itself a
-  // container, and conmon's, because conmon runs outside its container.
+  // Find the container ID in the process's cgroup path. Ignore the host's own ID, in case the host is itself a
+  // container. Also ignore IDs after `conmon-`, because Podman's monitor process runs outside the container.
   const [byCgroup] = (
     all("cgroup")
       .join("\n")

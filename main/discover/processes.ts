@@ -43,8 +43,8 @@ async function readListing(
   }
   const closed = listing.processes.filter(({ workingDirectory }) => workingDirectory === "");
   if (closed.length === 0) return { listing, problems: [] };
-  // Prompt for a sudo password only if the working directory and environment are needed and no service manager provides
-  // them.
+  // Ask for a sudo password only if an unreadable process has details that systemd cannot supply: it runs in a
+  // container, has no systemd unit, or names its configuration file by a relative path.
   const mayPrompt = closed.some(
     (process) =>
       process.isInContainer ||

@@ -25,9 +25,9 @@ export interface DiscoveryDeps {
 /** A host to connect to. */
 export interface DiscoveryTarget {
   readonly node: Node;
-  /** The login to try if the host rejects the user in `node`. */
+  /** The login to try next if the host rejects the SSH user name in `node.login`. */
   readonly fallback?: Login;
-  /** Set if a member reported this host. */
+  /** Which server listed this host as a peer, and under which names. Absent for a host that the user entered. */
   readonly peer?: ReportedPeer;
 }
 
@@ -120,8 +120,8 @@ export async function discoverMembersOnHost(
 }
 
 /**
- * Chooses the SSH login for a newly reported host. A host listed in ssh_config uses that entry, although a user name
- * typed for the first host is tried first. Any other host reuses the first host's login settings.
+ * Chooses the SSH login for a host that a server listed as a peer. If the host is in ssh_config, that entry is used,
+ * but a user name typed for the starting host is tried first. Otherwise the starting host's login (`seed`) is reused.
  */
 export function chooseDiscoveryTarget(deps: DiscoveryDeps, seed: Login, names: readonly string[]): DiscoveryTarget {
   const assigned = Object.entries(deps.addressHosts ?? {}).find(([address]) => names.includes(address))?.[1];

@@ -8,8 +8,8 @@ export function getAutostartPath(configDirectory: string): string {
 }
 
 /**
- * Returns true if the autostart file exists and is not disabled. Linux desktop settings disable an entry by adding one
- * of these keys instead of deleting the file.
+ * Returns true if the Linux autostart file exists and is not disabled. Desktops disable an entry by adding
+ * `Hidden=true` or `X-GNOME-Autostart-enabled=false` instead of deleting the file.
  */
 export function isAutostartEnabled(path: string): boolean {
   return existsSync(path) && !/^(?:Hidden=true|X-GNOME-Autostart-enabled=false)\s*$/m.test(readFileSync(path, "utf8"));

@@ -87,8 +87,9 @@ function stopWithParent(child: UtilityProcess): void {
 }
 
 /**
- * Forwards SIGTERM to the CLI process and ignores SIGINT and SIGHUP. By default Electron would exit with code 0 and
- * abort a running recovery. Removing the listeners first makes Node reinstall its handler over Chromium's.
+ * Forwards SIGTERM to the CLI process and ignores SIGINT and SIGHUP, because Electron would otherwise exit with code 0
+ * and abort a running recovery. Existing listeners are removed first, which makes Node reinstall its signal handler in
+ * place of Chromium's.
  */
 function forwardSignals(child: UtilityProcess): void {
   for (const signal of terminalSignals) process.removeAllListeners(signal).on(signal, ignore);

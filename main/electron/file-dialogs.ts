@@ -21,8 +21,8 @@ export function createFileDialogs(
       return filePath;
     },
     "choose-open-path": async () => {
-      // No extension filter, because inventories often have none. On Linux the dialog's own setting (Ctrl+H) decides
-      // whether hidden files are shown.
+      // The dialog has no file extension filter, because host inventory files often have no extension. On Linux, the
+      // dialog's own setting (Ctrl+H) decides whether hidden files are shown.
       const chosen = await dialog.showOpenDialog(window, {
         defaultPath: openDirectory,
         properties: ["openFile", "showHiddenFiles"],

@@ -68,8 +68,8 @@ function startApp(): void {
   powerMonitor.on("resume", () => coreHost.power("resumed"));
   app.once("will-quit", (event) => {
     event.preventDefault();
-    // Defer the quit: if no core is running, stop() resolves immediately, and Electron ignores app.quit() during this
-    // event.
+    // Call app.quit() through setImmediate, because Electron ignores it while `will-quit` is being handled. stop() can
+    // resolve that early if no core process is running.
     void coreHost.stop().finally(() => setImmediate(() => app.quit()));
   });
 }

@@ -18,8 +18,9 @@ function getKeyStorageState(): KeyStorageState {
 }
 
 /**
- * Returns the name of the key storage backend. Electron before version 26 cannot name its Linux backend, but it reports
- * the hard-coded key fallback as unavailable.
+ * Returns the name of the operating system's key storage backend. Electron before version 26 cannot name the Linux
+ * backend, so "Secret Service" is assumed. That is safe because those versions report encryption as unavailable if they
+ * only have a hard-coded key.
  */
 function getBackendName(): string {
   if (process.platform !== "linux") return backendByPlatform[process.platform] ?? process.platform;

@@ -17,7 +17,10 @@ export function buildMenu(platform: NodeJS.Platform, t: Translate, actions: Menu
   const isMac = platform === "darwin";
   const createRoleItems = (...roles: (LabelCode & NonNullable<Item["role"]>)[]): Item[] =>
     roles.map((role) => ({ role, label: t(role) }));
-  /** The renderer handles these shortcuts itself, so the menu displays them without registering them. */
+  /**
+   * Creates a menu item that displays its keyboard shortcut without registering it, because the renderer handles the
+   * shortcut itself.
+   */
   const createAppItem = (item: MenuItemId, accelerator?: string): Item => ({
     label: t(item),
     click: () => actions.choose(item),

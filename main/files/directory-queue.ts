@@ -45,8 +45,8 @@ class DirectoryQueue {
         this.#isSilent = true;
         for (const one of [{ giveUp }, ...this.#waiting.splice(0)]) one.giveUp();
       };
-      // Defer the timeout with `setImmediate`. If the event loop was blocked, the file operation may already have
-      // finished, and its result must be handled first.
+      // Holds the `setImmediate` handle that delays the timeout by one event loop turn. If the event loop was blocked,
+      // the file operation may already have finished, and its result must be handled before the timeout.
       const late = { look: null as NodeJS.Immediate | null };
       const timer = setTimeout(() => (late.look = setImmediate(markUnresponsive)), fileTimeoutMs);
       await begin();

@@ -1,7 +1,7 @@
 /**
- * The file format version that this release writes. Formats 1 and 2 stored no version number. Increase it only for a
- * change that an older release would misread. A new optional key needs no new format, because unknown keys survive a
- * rewrite. See docs/upgrades.md.
+ * The version of the data file format that this release writes; formats 1 and 2 stored no version number. Increase the
+ * version only for a change that an older release would misread. A new optional key needs no increase, because unknown
+ * keys are kept when a file is rewritten (see docs/upgrades.md).
  */
 export const currentFormatVersion = 3;
 

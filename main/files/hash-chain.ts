@@ -19,8 +19,8 @@ export function buildHashChainedLine(
 
 export interface HashChainPosition {
   /**
-   * The digest of the last complete line. Before the first line, this is the digest that the first line must refer to,
-   * or null if that is unknown.
+   * The digest that the next line must link to, which is the digest of the last complete line read. Null if no line has
+   * been read and the starting digest is unknown.
    */
   readonly head: string | null;
   readonly lineCount: number;
@@ -29,7 +29,7 @@ export interface HashChainPosition {
 }
 
 export interface HashChainReadResult extends HashChainPosition {
-  /** The `previous` digest of the first line that was read, or null if no line was read. */
+  /** The digest that the first line read links back to (its `previous` field), or null if no line was read. */
   readonly follows: string | null;
   /** The 1-based number of the first corrupt or modified line, or null if all lines are intact. */
   readonly corruptLine: number | null;
@@ -117,8 +117,9 @@ function linksToPrevious(line: Buffer, head: string | null): boolean {
 }
 
 /**
- * Returns true if unterminated bytes can be the result of an interrupted write. A power failure may leave zeros in
- * place of unflushed data. Any other content, such as a log with converted line endings, must not be truncated.
+ * Returns true if the bytes after the log's last newline look like an interrupted write, so that they can safely be
+ * truncated. They must be the start of a valid line, or the zeros that a power failure can leave. Other content, such
+ * as a log with converted line endings, must be kept.
  */
 export function isTornWrite(bytes: Buffer, head: string | null): boolean {
   let length = bytes.length;

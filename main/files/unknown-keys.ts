@@ -55,8 +55,8 @@ export function restoreUnknownKeys(stored: unknown, known: unknown, next: unknow
 }
 
 /**
- * The keys whose values identify the same list entry before and after an update. An entry with none of these keys is
- * identified by `name`, which is less reliable because clusters can be renamed.
+ * The fields used to match an entry of a stored list with its updated version. An entry with none of these fields is
+ * matched by `name`, which is less reliable because clusters can be renamed.
  */
 const identityKeys = ["clusterId", "member", "node", "service", "target", "fromMs", "code"];
 
@@ -75,7 +75,7 @@ function matchEntries(known: readonly unknown[], next: readonly unknown[]): read
   for (const describe of [(entry: unknown): string => JSON.stringify(entry), getEntryIdentity]) {
     const taken = new Set(sources);
     const free = new Map<string, number[]>();
-    // Iterate backwards, so that pop() returns the lowest index.
+    // Collect the indexes in descending order, so that a later `pop()` returns the lowest index first.
     for (let index = known.length - 1; index >= 0; index -= 1) {
       if (taken.has(index)) continue;
       const description = describe(known[index]);

@@ -117,7 +117,7 @@ function isExistingFile(path: string): Promise<boolean> {
 }
 
 function isWorldWritable(directory: string): Promise<boolean> {
-  // On Windows, Node reports this mode bit for every directory that is not read-only.
+  // Skip the check on Windows, where Node reports every directory that is not read-only as world-writable.
   if (process.platform === "win32") return Promise.resolve(false);
   return runFileOperationWithTimeout(join(directory, "."), async () => ((await stat(directory)).mode & 0o002) !== 0);
 }

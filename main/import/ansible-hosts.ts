@@ -99,8 +99,9 @@ function resolveLogin(
     const at = variables.get(variable)?.at;
     if (at !== undefined) notTaken.push({ at, code: "import/password", facts: { variable } });
   }
-  // Options in ansible_ssh_args override variables such as ansible_user, which override the common and extra arguments.
-  // Ansible passes them to ssh in that order, and ssh uses the first value.
+  // The options parsed from `ansible_ssh_args`. They override variables such as `ansible_user`, which in turn override
+  // `ansible_ssh_common_args` and `ansible_ssh_extra_args`. Ansible passes all of these to ssh in that order, and ssh
+  // uses the first value.
   const before = read[0];
   const keys = [...(before?.identityFiles ?? []), ...(key === null ? [] : [key.text]), ...listExtraKeyFiles(read)];
   const about = [key, host, port, user, ...given.map(({ text }) => text)].find((one) => one !== null);
@@ -187,8 +188,8 @@ function isSet(value: AnsibleValue | undefined): value is AnsibleValue {
 }
 
 /**
- * Returns the text of the last of these variables that is set. If the value is vault-encrypted, a template or not a
- * scalar, records a problem and returns null.
+ * Returns the value of an Ansible variable that has several alias names; the last alias that is set wins. If the value
+ * is vault-encrypted, a template or not a scalar, records an import problem and returns null.
  */
 function readVariableText(
   names: readonly string[],

@@ -42,8 +42,8 @@ export function createAnsibleInventory(): AnsibleInventory {
 }
 
 /**
- * Records a parse problem in the inventory. Each problem counts toward the import size limit, because YAML aliases can
- * repeat a problem until memory runs out.
+ * Records a parse problem in the inventory. Each problem counts toward the import size limit, because YAML aliases
+ * could otherwise repeat one invalid entry until memory runs out.
  */
 export function addInventoryProblem(
   inventory: AnsibleInventory,
@@ -150,9 +150,9 @@ export interface InventoryLookup {
   /** Returns the sorted names of the host's direct and inherited groups, excluding `all` and `ungrouped`. */
   listHostGroups(host: string): readonly string[];
   /**
-   * Returns the host's effective variables. From lowest to highest precedence: `all` and the host's groups in the
-   * inventory file, the same in group_vars, the host in the inventory file, then host_vars. Groups are ordered by
-   * depth, then by `ansible_group_priority`, then by name.
+   * Returns the host's effective variables. From lowest to highest precedence, they come from group variables in the
+   * inventory file, group_vars, host variables in the inventory file, and host_vars. Groups start with `all` and are
+   * ordered by depth, then by `ansible_group_priority`, then by name.
    */
   getHostVariables(host: string): AnsibleVariables;
 }
@@ -166,8 +166,8 @@ export function createInventoryLookup(inventory: AnsibleInventory, folders: Grou
     if (name !== "all") for (const host of hosts) direct.set(host, [...(direct.get(host) ?? []), name]);
 
   /**
-   * Returns all groups of a host. A host listed in any other group is not in `ungrouped`, even if it is also listed
-   * there.
+   * Returns all groups of a host. As in Ansible, a host that belongs to a regular group is left out of `ungrouped`,
+   * even if the inventory lists it under `ungrouped`.
    */
   function listAllGroups(host: string): readonly string[] {
     const named = direct.get(host) ?? [];

@@ -24,17 +24,26 @@ export interface ImportBudget {
 }
 
 const maxSteps = 50_000_000;
-/** The import budget used by each host and each group. These costs allow at most 100,000 hosts or 50,000 groups. */
+/**
+ * The cost of one host, deducted from the budget that limits the size of an import. The budget covers at most 100,000
+ * hosts, or 50,000 groups at twice this cost.
+ */
 export const budgetCostPerHost = 500;
 export const budgetCostPerGroup = 1_000;
 /**
- * The import budget used by each variable, which allows at most 2,500,000. The limit is needed because each use of a
- * YAML alias copies all variables of a mapping.
+ * The cost of one variable, deducted from the budget that limits the size of an import (at most 2,500,000 variables).
+ * Variables are limited because each use of a YAML alias copies all variables of a mapping.
  */
 export const budgetCostPerVariable = 20;
-/** The import budget used by each recorded parse problem, which allows at most 500,000. */
+/**
+ * The cost of recording one parse problem, deducted from the budget that limits the size of an import (at most 500,000
+ * problems).
+ */
 export const budgetCostPerProblem = 100;
-/** The import budget used by following one link between a parent group and a child group. */
+/**
+ * The cost of following one link from a group to its parent or child, deducted from the budget that limits the work of
+ * an import.
+ */
 export const budgetCostPerGroupLink = 10;
 
 export function createImportBudget(): ImportBudget {

@@ -7,8 +7,9 @@ import { ImportLimitError } from "./budget";
 
 const maxRows = maxHostRows + maxRowsBeforeHeadings + 1;
 /**
- * The patterns that split a table with space-aligned columns. The one-space key splits at any run of blanks. The
- * two-space key splits only at a tab or at two or more blanks, so a cell may contain single spaces.
+ * Maps each whitespace column separator to the pattern that splits a row. The separator " " splits at any run of spaces
+ * or tabs. The separator "  " (two spaces) splits only at a tab or at two or more blanks, so a cell may contain single
+ * spaces.
  */
 const blankRuns: Readonly<Partial<Record<string, RegExp>>> = { " ": /[ \t]+/g, "  ": /[ \t]{2,}|\t/g };
 const separators = [",", ";", "\t", "|", "，", " ", "  "];
@@ -46,9 +47,9 @@ export function detectSeparator(text: string): { readonly separator: string; rea
           .trim()
           .split(blankRuns[separator] ?? separator),
       );
-      // Returns true if a line that was split at spaces is not a header row. With single spaces, that is the case if
-      // any word is not a known heading, or if the next row has only one cell. With wider gaps, it is the case if the
-      // line is a `#` comment.
+      // Returns true if a line is ordinary text and must not be taken for the header row. With a one-space separator, a
+      // header must consist only of known headings and must not be followed by a one-cell row. With a two-space
+      // separator, only `#` comments are ruled out.
       const isText = (cells: readonly string[], below: readonly string[] | undefined): boolean =>
         separator === " "
           ? countKnownHeadings(cells) < cells.length || below?.length === 1
@@ -61,8 +62,8 @@ export function detectSeparator(text: string): { readonly separator: string; rea
           ? 0
           : countKnownHeadings(cells),
       );
-      // Check whether every line has the same number of words. In a table without headings, spaces count as the
-      // separator only in that case, and only if no other separator occurs.
+      // True if splitting at spaces gives every line the same number of cells. Without headings, a space is chosen as
+      // the separator only if this holds and no other separator occurs.
       const isAligned =
         separator === " " && new Set(rows.filter(([first]) => first !== "").map(({ length }) => length)).size === 1;
       const cellCount =
@@ -124,8 +125,8 @@ function splitRows(written: string, file: string, brokenRows: ImportProblem[]): 
     readonly info: { readonly lines: number };
   }[];
   if (records.length > maxRows) throw new ImportLimitError();
-  // Returns true for a row to skip: a `#` comment, or a ruler line as in a Markdown table. A comment with two or more
-  // headings is not skipped, because some tools write the header row as a comment.
+  // Returns true for a row to skip: a `#` comment, or a line of dashes as in a Markdown table. A comment that contains
+  // two or more column headings is kept, because some tools write the header row as a comment.
   const isDecoration = (cells: readonly string[]): boolean =>
     (/^#(?:\D|$)/.test(cells[0] ?? "") && countKnownHeadings(cells) < 2) ||
     cells.every((cell) => /^[-=+:\s]*$/.test(cell));

@@ -40,8 +40,8 @@ export function detectHostFileFormat(path: string, text: string): Exclude<Import
   if (isClushGroups(lines)) return "clush-groups";
   if (lines.some((line) => psshLinePattern.test(line))) return "host-list";
   if (lines.some((line) => line.includes(separator)) && lines.some(mixesColumns)) return "csv";
-  // If no other format matched, read a plain list of names as an Ansible INI inventory, so that any group_vars and
-  // host_vars next to it apply.
+  // Text with `user@`, list separators or numeric ranges such as `[1-3]` is a host list. Plain names are read as an
+  // Ansible INI inventory, so that any group_vars and host_vars next to the file apply.
   return lines.some((line) => /[@,;，；]|\[\d+-\d/.test(line)) ? "host-list" : "ansible-ini";
 }
 
@@ -63,8 +63,8 @@ function isEtcHostsLine(line: string): boolean {
 }
 
 /**
- * Returns true if the second word of the lines often repeats, as in `192.0.2.11 root`. The file is then a table of
- * addresses and users, not /etc/hosts.
+ * Returns true if many lines share the same second word, such as `root` in `192.0.2.11 root`. That word is then a user
+ * name, so the file is a table and not /etc/hosts.
  */
 function repeatsNames(lines: readonly string[]): boolean {
   const names = lines.map((line) => line.split(/\s+/)[1]);

@@ -1,4 +1,5 @@
-// Expands host ranges in the notation of pdsh, ClusterShell and Slurm, such as `db[01-03,07]` and `node[0-10/2]`.
+// The maximum number of host names that one node set may expand to. A node set is a host range in the notation of pdsh,
+// ClusterShell and Slurm, such as `db[01-03,07]` or `node[0-10/2]`.
 
 const maxNames = 10_000;
 const maxSetLength = 1_000;

@@ -31,7 +31,10 @@ export function createImportProblem(
   return { file, line, what: createMessage(code, shown) };
 }
 
-/** Message parameters are truncated to this length, because a single line can be as long as the whole file. */
+/**
+ * The maximum length of a value quoted in an import error message. Longer values are truncated, because a single line
+ * can be as long as the whole file.
+ */
 const maxParamLength = 400;
 
 /** Returns the result for a file from which no hosts could be read. */

@@ -34,7 +34,8 @@ function readEntry(written: string, at: FilePosition): ParsedHostRow {
 }
 
 /**
- * Creates a node set expander that limits the total number of hosts, because one short line can expand to thousands.
+ * Returns a function that expands host ranges such as `db[01-03]`. The function limits the total number of hosts,
+ * because one short line can expand to thousands.
  */
 function createExpander(): (sets: readonly string[], at: FilePosition) => readonly ParsedHostRow[] {
   let count = 0;

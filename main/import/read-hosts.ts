@@ -75,8 +75,8 @@ async function readText(
     case "clush-groups":
       return readClusterShellGroups(text, path);
     case "ssh-config":
-      // Only the active ssh_config can be imported, because aliases from another file would not resolve when Evenkeel
-      // connects.
+      // Import an ssh_config only if it is the file that Evenkeel itself connects with (`own.path`). Host aliases from
+      // another file would not resolve when Evenkeel connects.
       return resolve(path) === resolve(own.path)
         ? importSshConfigHosts(await own.read(), path)
         : createFailedImport(

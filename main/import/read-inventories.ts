@@ -43,8 +43,8 @@ export async function readInventories(
       if (content.kind === "refused") refused = content.problem;
       if (content.kind === "text")
         refused = addInventory(content.text, file, detectHostFileFormat(file, content.text), inventory);
-      // Like Ansible, continue if a file is missing. An unreadable file fails the import, because it might set
-      // variables for hosts in the other files.
+      // As in Ansible, a missing inventory file is recorded and skipped. A file that exists but cannot be read fails
+      // the whole import, because it might set variables for hosts in the other files.
       if (refused?.what.code === "import/no-file") absent.push(refused);
       else if (refused !== null) return createFailedImport(refused);
     }
@@ -96,7 +96,8 @@ async function addVariables(
     source,
     defaults,
   );
-  // Skip a host if an unreadable file might define its port or user.
+  // Returns true if a host_vars or group_vars file for this host could not be read. Such a host is not imported,
+  // because the file might set its port or user.
   const hasUnreadableVariables = ({ name, groups: own }: ImportedHost): boolean =>
     !isConfigRead || folders.some((folder) => folder.isUnsure(name, own));
   return {

@@ -4,8 +4,8 @@ import type { ImportColumnMapping, HostImportColumnType } from "../../contract/m
 import { normalizeCell, parseSshAddress } from "./address";
 
 /**
- * The kind of data that a column heading indicates. `host` can mean the name or the address, and is used for whichever
- * of the two has no column of its own.
+ * The kind of data that a column heading indicates. A `host` column supplies the host's name or its address, whichever
+ * has no column of its own.
  */
 type ColumnKind = Exclude<HostImportColumnType, "ignore"> | "host";
 
@@ -141,7 +141,8 @@ export function findHeadingRow(
     .map((cells) => countKnownHeadings(cells, choices));
   const maxCount = Math.max(0, ...counts);
   const at = maxCount === 0 ? -1 : counts.indexOf(maxCount);
-  // In a plain list of hosts, a host named "server" or "node" must not be mistaken for the header row.
+  // Detect a false header row: a single heading word below rows that are already hosts. In a plain list, a host named
+  // "server" or "node" would otherwise be taken for the header.
   const isBelowHosts =
     maxCount === 1 && rows.slice(0, at).some((cells) => cells.length === 1 && parseSshAddress(cells[0] ?? "") !== null);
   return isBelowHosts ? -1 : at;
@@ -149,7 +150,10 @@ export function findHeadingRow(
 
 export interface ColumnAssignment {
   readonly meanings: readonly HostImportColumnType[];
-  /** The indexes of columns that compete for the same meaning. Empty if there is no conflict. */
+  /**
+   * The indexes of columns that could all supply the same field, such as two address columns. Empty if there is no
+   * conflict.
+   */
   readonly rivals: readonly number[];
 }
 
@@ -195,7 +199,8 @@ export function assignColumnMeanings(
       ipColumns.filter(isFree).map((index) => ({ kind: "address", rank: 0, index })),
     );
   }
-  // A `Host` column is ambiguous if the table also has a name column and an address column.
+  // Find a `Host` column that is still unassigned because other columns supply the name and the address. It is reported
+  // as ambiguous, since it could also be the address.
   const third = listFreeHosts().find(({ index }) => normalizeHeading(names[index] ?? "") === "host");
   if (third !== undefined && choices.length === 0)
     rivals = [third.index, meanings.indexOf("address")].sort((one, other) => one - other);

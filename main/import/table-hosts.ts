@@ -71,8 +71,8 @@ export function readHostTable(
   );
   const found = collectHostsFromRows(hostRows.map((row) => readRow(row, meanings, headings, file)));
   const unreadable = [...brokenRows, ...found.unreadable];
-  // Warn about rows that contain only a name in a table that has an address column. They are imported as hosts, but are
-  // often section titles.
+  // Find the name and address columns, in order to warn about rows that have only a name. Such rows are imported as
+  // hosts, but are often section titles.
   const [nameAt, addressAt] = [meanings.indexOf("name"), meanings.indexOf("address")];
   const isNameAlone = ({ cells }: TableRow): boolean =>
     cells.every((cell, index) => (cell.trim() !== "") === (index === nameAt));
@@ -94,7 +94,8 @@ function splitHeadings(
     rows.map(({ cells }) => cells),
     choices,
   );
-  // A header row with unrecognized headings can still be detected, because only the rows below it contain IP addresses.
+  // Returns true if a row contains an IP address. A first row without one, above rows that all have one, is taken as
+  // the header even if its headings are not recognized.
   const hasIp = ({ cells }: TableRow): boolean => cells.some((cell) => isIP(parseSshAddress(cell)?.host ?? "") !== 0);
   const [first, second] = rows;
   const isUnknownHeading =
@@ -192,8 +193,8 @@ export function maskPasswordInAddress(address: string): string {
   const at = address.lastIndexOf("@");
   const colon = address.indexOf(":", address.startsWith("ssh://") ? 4 : 0);
   if (colon >= 0 && colon < at) return `${address.slice(0, colon)}:…${address.slice(at)}`;
-  // Hide the end of `host:port:user:password`. Text with only hexadecimal digits is a mistyped IPv6 address and is
-  // shown in full.
+  // Replace everything after the second colon with "…", because text such as `host:port:user:password` contains a
+  // secret. Text that looks like a mistyped IPv6 address is shown in full.
   return /^[\da-f:.[\]/]*$/i.test(address) ? address : address.replace(/^([^:]*:[^:]*):.*/s, "$1:…");
 }
 

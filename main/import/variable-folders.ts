@@ -71,8 +71,8 @@ function createReader(budget: ImportBudget): Reader {
   const unreadable: ImportProblem[] = [];
   const sealed: ImportProblem[] = [];
   /**
-   * The remaining size and entry allowances. All variables files share them, so many small files cannot take longer to
-   * read than one large file.
+   * The number of bytes that may still be read. All variables files share this limit and the limit on directory
+   * entries, so that many small files cannot take longer to read than one large file.
    */
   let leftBytes = maxYamlBytes;
   let leftNames = maxDirectoryEntries;

@@ -53,7 +53,7 @@ export function parseLogLines(
 /** Merges several logs by timestamp and returns the last `maxLines` lines. Lines from the same log keep their order. */
 export function mergeLogLines(logs: readonly (readonly LogLine[])[], maxLines: number): readonly LogLine[] {
   const all = logs.flat();
-  // The sort is stable, so a log without any timestamps stays together at the beginning.
+  // Lines without a timestamp sort first. The sort is stable, so those lines keep their original order.
   return [...all].sort((one, other) => (one.at ?? 0) - (other.at ?? 0)).slice(-maxLines);
 }
 

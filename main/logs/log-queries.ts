@@ -23,8 +23,9 @@ export interface LogQuery<T = LogResponse> {
 const maxTailBytes = 1 << 20;
 
 /**
- * Shell snippet that sets `file` to the log's path. Normally that is `$1`. If `$6` is set, `$1` is an index file such
- * as PostgreSQL's current_logfiles, and the path is taken from its line that starts with `$6`.
+ * Shell snippet that sets `file` to the log's path, which is normally `$1`. If the keyword `$6` is set, `$1` is instead
+ * a file that lists log paths, such as PostgreSQL's current_logfiles. The path is then taken from the line that starts
+ * with the keyword.
  */
 const resolvePathScript = `file=$1
 if [ -n "$6" ]; then
@@ -33,8 +34,9 @@ if [ -n "$6" ]; then
 fi`;
 
 /**
- * Shell snippet that opens the log file. If its path came from an index file, both files must have the same owner.
- * Otherwise anyone who can write the index file could make root read any file.
+ * Shell snippet that opens the log file. If the log's path was read from another file (such as PostgreSQL's
+ * current_logfiles), both files must have the same owner. Otherwise anyone who can edit that path could make root read
+ * any file.
  */
 const openLogScript = `[ -f "$file" ] || { echo "$file: no such file" >&2; exit 1; }
 exec 3<"$file" || exit
@@ -61,9 +63,9 @@ echo "$at:$from"
 } | tail -n "$5"`;
 
 /**
- * Builds the alternative commands that read the end of a log, or the lines after `position`, in the order to try them.
- * The SSH user comes first, then root, because many logs have restricted permissions. The last resort is a plain `sudo
- * tail`, which cannot follow the log.
+ * Builds the commands that read the end of a log, or the lines after `position`, in the order to try them. The log is
+ * read as the SSH user first and then as root, because many logs have restricted permissions. The last resort is a
+ * plain `sudo tail`, which cannot continue from a position.
  */
 export function buildLogQueries(source: LogSource, lineCount: number, position: string | null): readonly LogQuery[] {
   const count = String(lineCount);
@@ -149,8 +151,9 @@ function buildContainerQuery(
 const aroundSeconds = 120;
 
 /**
- * Builds the command that reads journal or container log lines around a point in time. It passes both `--since` and
- * `--until`, because versions differ in whether a line limit counts from the start or the end.
+ * Builds the command that reads journal or container log lines around a point in time. It bounds the range with both
+ * `--since` and `--until`. A line limit alone is unreliable, because some versions of these tools count from the start
+ * of the range and others from the end.
  */
 export function buildLogTimeRangeQuery(
   source: JournalLogSource | ContainerLog,

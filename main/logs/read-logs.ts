@@ -35,7 +35,10 @@ const followDeadlineMs = 5_000;
 const maxOutputBytes = 8 << 20;
 
 interface LogReadContext extends ReadLogsDeps {
-  /** Returns a host's time zone. Each host is queried once, however many members it runs. */
+  /**
+   * Returns the time zone of the host named `node`. Each host is queried only once, even if it runs several of the
+   * cluster's servers.
+   */
   readonly zoneOf: (node: string) => Promise<HostTimeZone>;
   /** The number of lines to read per member. */
   readonly lineCount: number;
@@ -63,8 +66,8 @@ export async function readLogs(
   const context: LogReadContext = {
     ...deps,
     zoneOf: createTimeZoneCache(deps),
-    // The first read divides the line limit among the members. When following the logs, each member gets the full
-    // limit, so that no lines are lost in a large cluster.
+    // The first read divides the line limit among the cluster's members. Later reads, which fetch only new lines, give
+    // each member the full limit so that no lines are lost in a large cluster.
     lineCount: after === undefined ? Math.ceil(mostLines / Math.max(1, members.length)) : mostLines,
     deadlineMs: after === undefined ? deadlineMs : followDeadlineMs,
   };
@@ -103,7 +106,8 @@ function createTimeZoneCache({ access, nowMs }: ReadLogsDeps): LogReadContext["z
     return parseHostTimeZone(answer.stdout);
   };
   return (node) => {
-    // If the time zone cannot be read, lines without an explicit zone have no timestamp, and the log view says so.
+    // If the host's time zone cannot be read, continue without it. Log lines that do not state their own zone then get
+    // no timestamp, and the log view tells the user.
     const zone = zones.get(node) ?? read(node).catch(() => []);
     zones.set(node, zone);
     return zone;
@@ -133,8 +137,8 @@ async function readTail(
       const read = await readLogSource(context, logs, memberConfig, source, ask, from);
       if (read.lines.length > 0) return read;
       if (read.source.reason === null) empty ??= read;
-      // Do not try further log sources if the host timed out or is unreachable, because those commands would fail in
-      // the same way.
+      // A failed read has a cursor only if the host timed out or is unreachable. Stop here in that case, because the
+      // remaining log sources would fail in the same way.
       else if (read.source.cursor !== null) return empty ?? read;
       else last = read;
     }
@@ -213,8 +217,8 @@ async function readAfterCursor(
     return ask === undefined ? null : readLogSource(context, logs, memberConfig, source, ask, cursor);
   };
   const next = await read(cursor.position);
-  // If the journal had more new messages than the limit, read its newest messages instead. journalctl returns the
-  // oldest ones after a cursor, so a busy journal would never be caught up.
+  // If the journal has more new messages than the limit, drop the cursor and read the newest messages. After a cursor,
+  // journalctl returns the oldest messages first, so the reader would never catch up with a busy journal.
   return source.kind === "journal" && next?.isFull === true ? read(null) : next;
 }
 
@@ -290,7 +294,7 @@ interface Failure {
   readonly why: Message["facts"];
 }
 
-/** Runs a log query. Empty output counts as success if the log is being followed. */
+/** Runs a log query. If `isFollowed` is true, only new lines are being requested, so empty output counts as success. */
 async function runLogQuery<T>(
   access: NodeAccess,
   ask: LogQuery<T>,

@@ -25,7 +25,8 @@ export async function gatherReadings<F extends SettingFields, P extends Probes>(
   engine: Pick<Engine<F, P, unknown>, "settings" | "probes">,
   members: readonly Member[],
   /**
-   * The previous poll's results, used for computing changes and as a cache. A poll for a recovery ignores the cache.
+   * The previous poll's results, used to compute changes and to avoid repeating infrequent probes. A poll made for a
+   * recovery never reuses these results.
    */
   previous: GatheredReadings<F, P> | null,
   purpose: ProbePurpose = "cycle",
@@ -42,8 +43,8 @@ export async function gatherReadings<F extends SettingFields, P extends Probes>(
     const tlsProbes = buildCertificateProbes(probes);
     const results = await deps.take(access, member.member, { ...probes, ...tlsProbes }, cached, purpose);
     for (const result of Object.values(results)) taken.set(result.reading.evidence.id, result);
-    // Find the member in the previous poll by both node and name, because all members of the host engine have the same
-    // name.
+    // Find the member in the previous poll by both host (`node`) and name. The name alone is not unique, because the
+    // engine that monitors the hosts themselves uses the same member name on every host.
     const before = previous?.members.find(
       ({ memberConfig: { node, member: name } }) => node === member.node && name === member.member,
     );
@@ -67,8 +68,8 @@ export async function gatherReadings<F extends SettingFields, P extends Probes>(
 }
 
 /**
- * Selects the earlier reading of each probe for computing changes. If the last reading failed or is the same cached
- * reading as the current one, the one before it is used.
+ * Selects, for each probe, the earlier result against which changes are computed. This is normally the previous poll's
+ * result. If that result has no value, or was reused from the cache in the current poll, an older result is used.
  */
 function selectPreviousReadings<P extends Probes>(
   readings: Readings<P>,

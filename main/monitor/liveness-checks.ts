@@ -21,8 +21,9 @@ function isAnswered(reading: Reading<unknown>): boolean {
 }
 
 /**
- * Prepares a cluster's liveness checks, and returns a function that selects those for the services that responded in
- * the last poll. Services that did not respond need no check, because their cluster is already polled frequently.
+ * Prepares a cluster's liveness checks (lightweight requests sent between polls). The returned function takes a poll's
+ * results and selects the checks for the services that responded. The other services need no check, because their
+ * cluster is already polled frequently.
  */
 export function prepareLivenessChecks(
   deps: { readonly access: SshAccess; readonly take: ProbeRunner },

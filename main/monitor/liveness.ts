@@ -48,8 +48,9 @@ const maxChecksPerTick = 160;
  */
 const lateAfterTicks = 3;
 /**
- * Limits immediate polls. If many members are late at once, the cause is usually this computer or its network, and
- * polling them all would overload it and cause false timeouts.
+ * The maximum burst of immediate polls that failed or late liveness checks may trigger. If many checks are late at
+ * once, the cause is usually this computer or its network. Polling all those clusters at once would overload this
+ * computer and cause false timeouts.
  */
 const maxImmediatePolls = 8;
 const immediatePollsPerTick = 0.25;

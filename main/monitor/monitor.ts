@@ -32,7 +32,10 @@ import type { MetricBaselines } from "./metric-history-cache";
  * recoveries.
  */
 export interface Monitor extends ClusterObserver {
-  /** Starts polling a cluster. If `watch` is false, the cluster is polled only on request. */
+  /**
+   * Starts polling a cluster. If the monitor was created with the option `watch: false`, the cluster is polled only on
+   * request.
+   */
   add(cluster: Cluster): void;
   remove(clusterId: string): void;
   /** Polls the cluster now. Resolves when a poll that started after this call has finished. */
@@ -43,8 +46,9 @@ export interface Monitor extends ClusterObserver {
    */
   refreshSoon(clusterId: string): void;
   /**
-   * Moves the cluster's next poll forward to the shorter interval used for unhealthy clusters. If `node` is given
-   * because its connection was lost, its members get a liveness check instead, and a failed check triggers a poll.
+   * Brings the cluster's next poll forward, using the shorter interval for unhealthy clusters. Pass `node` when a
+   * connection to that host was lost. The servers on that host then get a quick liveness check instead, and only a
+   * failed check triggers a poll.
    */
   hasten(clusterId: string, node?: string): void;
   /** Schedules one extra poll of the cluster at the time `atMs`, replacing any earlier extra poll. Null cancels it. */
@@ -54,8 +58,8 @@ export interface Monitor extends ClusterObserver {
   /** Returns the interval between polls of a healthy cluster. */
   pauseMs(): number;
   /**
-   * Marks every assessment as stale, for example after this computer was asleep. Clusters are polled again once `ready`
-   * resolves, which lets connections be checked first.
+   * Marks every cluster's health assessment as stale, for example after this computer was asleep. Polling resumes once
+   * `ready` resolves, so the caller can check the SSH connections first.
    */
   distrust(ready?: Promise<void>): void;
   close(): void;
@@ -66,7 +70,7 @@ export interface MonitorDeps {
   readonly access: SshAccess;
   readonly take: ProbeRunner;
   readonly getEngineForCluster: (cluster: Cluster) => AnyEngine;
-  /** The engine that monitors the hosts of every cluster. */
+  /** The engine that monitors the machines themselves, as opposed to the services on them. All clusters share it. */
   readonly host: AnyEngine;
   /** Loads the stored history of a cluster's metrics. Never rejects. */
   readonly loadPastMetrics: (clusterId: string, shown: () => ClusterMetrics) => Promise<MetricBaselines>;
@@ -93,8 +97,8 @@ interface MonitoredCluster {
   assessment: Assessment | null;
   isHastened: boolean;
   /**
-   * The hosts that lost a connection during the current poll. They get a liveness check afterwards, because the poll
-   * may have read them before the loss.
+   * The hosts that lost a connection during the current poll. They get a liveness check afterwards, because the poll's
+   * results for them may predate the lost connection.
    */
   readonly uncheckedNodes: Set<string>;
   addedPoll?: NodeJS.Timeout;
@@ -131,15 +135,16 @@ export function createMonitor(options: MonitorDeps): Monitor {
     computePollIntervalsMs(deps.pauseMs(), countMembersByUrgency(watched.values()), cost.costMs());
   const pauseAfter = (level: HealthLevel): number => pauses()[isHealthyLevel(level) ? "calm" : "close"];
   /**
-   * Returns the age at which an assessment becomes stale: after two missed polls, or fewer if polls are minutes apart.
+   * Returns the age in milliseconds at which a cluster's health assessment becomes stale. It allows for two missed
+   * polls, or fewer if polls are minutes apart.
    */
   const staleAfter = (level: HealthLevel): number => {
     const pauseMs = pauseAfter(level);
     return pauseMs + Math.min(2 * pauseMs, Math.max(60_000, pauseMs / 2)) + 10_000;
   };
   /**
-   * A promise that is pending while SSH connections are checked after this computer wakes up. Polls wait for it, or
-   * they would report reachable hosts as unreachable.
+   * Pending while SSH connections are being checked after this computer wakes up; otherwise null. Polls wait for this
+   * promise, so that a dead connection does not make a reachable host look unreachable.
    */
   let connectionCheck: Promise<void> | null = null;
   /**
@@ -148,14 +153,14 @@ export function createMonitor(options: MonitorDeps): Monitor {
    */
   let invalidatedAt = -Infinity;
   /**
-   * The latest readings of each cluster, from polling or from a recovery. A recovery compares new readings with them,
-   * because confirming a hung server takes two readings.
+   * The latest probe results of each cluster, from regular polling or from a recovery. A recovery compares its new
+   * results with these, because a server is confirmed hung only after two observations.
    */
   const lastObservations = new Map<string, GatheredReadings<never, never>>();
 
   const liveness = startLivenessMonitor({
-    // During a recovery, schedule an earlier poll instead of polling immediately. A recovery stops servers on purpose,
-    // which would otherwise raise an alarm.
+    // During a recovery, only bring the next poll forward. A recovery stops servers on purpose, and an immediate poll
+    // would report that as a failure.
     pollNow: (clusterId) => (deps.isRecovering?.(clusterId) === true ? hasten(clusterId) : refreshSoon(clusterId)),
     pollSoon: hasten,
   });
@@ -211,13 +216,13 @@ export function createMonitor(options: MonitorDeps): Monitor {
       pace: createPollScheduler({
         pauseMs: () => {
           const { assessment } = entry;
-          // While logins to its hosts are in progress, poll the cluster at the configured interval, without slowing
-          // down for fleet size.
+          // Use the configured poll interval until the cluster has been assessed and its SSH logins have finished.
+          // After that, use the computed interval, which is longer when many clusters are monitored.
           return assessment === null || isConnecting(assessment) ? deps.pauseMs() : pauses()[getUrgency(entry)];
         },
         runLimited,
-        // An error in one cluster must not crash the core. Errors from a removed cluster are expected, because its
-        // connections were closed.
+        // Log a polling error instead of letting it crash the process. Errors from a cluster that has been removed are
+        // not logged, because closing its connections causes them.
         failed: (error) => void (isWatched() && logMonitorError(cluster.name, error)),
         turn: async () => {
           for (let pollCount = 1; ; pollCount += 1) {

@@ -3,8 +3,9 @@ import type { NodeAccess, SshAccess } from "../ssh/access";
 import { SshError, type SshErrorKind } from "../ssh/ssh-error";
 
 /**
- * Detects an unreachable host quickly by testing whether other cluster hosts can connect to it. This shortens timeouts
- * and raises the alarm early. It never proves that a server is down, because an isolated host may still serve clients.
+ * Detects an unreachable host quickly by testing whether the cluster's other hosts (its peers) can connect to it. This
+ * shortens timeouts and raises the alarm early. A failed test does not prove that a server is down, because an isolated
+ * host may still serve clients.
  */
 export interface PeerReachabilityCheck {
   /** Records the replication connections seen in a poll, which determine the hosts that can test each other. */
@@ -14,31 +15,40 @@ export interface PeerReachabilityCheck {
    * readings.
    */
   run(polled: Promise<unknown>): Promise<void>;
-  /** Returns `suspected` if a host's peers failed to reach it once, and `confirmed` if they failed twice in a row. */
+  /**
+   * Returns `suspected` if the other cluster hosts failed to reach some host once, and `confirmed` if they failed twice
+   * in a row.
+   */
   verdict(): "none" | "suspected" | "confirmed";
 }
 
 export interface PeerReachabilityCheckDeps {
   readonly access: Pick<SshAccess, "node" | "abandon" | "retryNow">;
   /**
-   * Returns true during a recovery. Open SSH connections are then never dropped, because the outcome of a running
-   * command would become unknown.
+   * Returns true while a recovery is running. The peer check must not drop SSH connections during a recovery, because
+   * the outcome of a running command would become unknown.
    */
   readonly isRecovering: () => boolean;
 }
 
-/** Peer checks start only if a poll takes longer than this, which most do not. */
+/**
+ * If a poll takes longer than this, the cluster's hosts start testing whether they can reach the unresponsive ones.
+ * Most polls finish sooner.
+ */
 const slowPollMs = 500;
 const silentHostMs = 1_000;
 /**
- * A TCP connection attempt that is unanswered for this long counts as failed. It allows for one retransmission, and
- * even a busy host's kernel responds sooner.
+ * A TCP connection attempt that is unanswered for this long counts as failed. The limit leaves time for one
+ * retransmission, and the kernel of even a busy host answers well within it.
  */
 const unansweredDialMs = 2_000;
 const limits = { deadlineMs: 10_000, maxBytes: 4_096 };
 const maxTestingPeers = 2;
 const checksToConfirm = 2;
-/** The SSH errors that trigger a peer check. Any other error means that the host responded. */
+/**
+ * The SSH errors that suggest a network failure, after which other cluster hosts test whether they can reach the host.
+ * Any other error means that the host responded.
+ */
 const networkErrorKinds: readonly SshErrorKind[] = [
   "silent",
   "unreachable",
@@ -55,7 +65,10 @@ export function createPeerReachabilityCheck({
   isRecovering,
 }: PeerReachabilityCheckDeps): PeerReachabilityCheck {
   const linksByHost = new Map<string, readonly ReplicationConnection[]>();
-  /** The number of consecutive failed checks, for each host that has not reconnected since it failed one. */
+  /**
+   * Maps each host that its peers failed to reach to the number of consecutive failed checks. A host is tracked until
+   * Evenkeel reconnects to it.
+   */
   const failures = new Map<string, number>();
   const checking = new Set<string>();
   const isReady = (node: string): boolean => access.node(node).state().state === "ready";
@@ -86,16 +99,16 @@ export function createPeerReachabilityCheck({
       access.abandon(node, new SshError("lost-to-peers", node, { peers: peers.join(", ") }));
     } else if (failures.has(node)) {
       failures.set(node, 0);
-      // The host may be back, so reconnect immediately. If it was the old leader, Evenkeel must detect it before
-      // clients use it.
+      // The host failed an earlier check but may be back, so reconnect immediately. It may be a former leader, which
+      // Evenkeel must detect before clients start using it again.
       access.retryNow([node]);
     }
   }
 
   return {
     note: (links) => {
-      // Discard the recorded connections only for reachable hosts. Those of an unreachable host are kept, because its
-      // peers no longer report them.
+      // Clear the recorded replication connections of reachable hosts before adding the new ones. An unreachable host
+      // keeps its old connections, because its peers no longer report them and they are needed to test that host.
       for (const node of linksByHost.keys()) if (isReady(node)) linksByHost.delete(node);
       for (const { to } of links)
         linksByHost.set(
@@ -128,8 +141,9 @@ function isNetworkError(error: Error): boolean {
 }
 
 /**
- * Tests whether a peer host can open a TCP connection to the target, using SSH port forwarding. A timeout counts only
- * if the peer itself responds before and after it, which rules out a slow link from this computer.
+ * Tests whether a peer host can open a TCP connection to the target, using SSH port forwarding. A timeout counts as a
+ * failure only if the peer answers Evenkeel both before and after the attempt. That rules out a slow link between this
+ * computer and the peer.
  */
 async function dialFromPeer(peer: NodeAccess, target: ReplicationConnection["target"]): Promise<PeerDialResult> {
   const dial: { result: PeerDialResult | null } = { result: null };

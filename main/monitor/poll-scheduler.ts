@@ -24,8 +24,8 @@ export function createPollScheduler(deps: {
   const runLimited = deps.runLimited ?? ((turn) => turn());
   let timer: NodeJS.Timeout | null = null;
   /**
-   * A token for the poll that is waiting in the concurrency limiter. Another poll clears it, which cancels the waiting
-   * one.
+   * Identifies the poll that is waiting for a slot in the concurrency limiter. If another poll starts first, it resets
+   * this token to null, and the waiting poll is skipped.
    */
   let queuedToken: object | null = null;
   let running: Promise<void> | null = null;
@@ -114,8 +114,9 @@ const maxCpuFraction = 0.085;
 export type ValuesByPollPriority = Readonly<Record<"close" | "calm", number>>;
 
 /**
- * Computes the poll intervals for urgent and other clusters. They equal the configured interval unless polling would
- * exceed its CPU limit. In that case, urgent clusters get half of the limit, or more if they make up most of the fleet.
+ * Computes the poll intervals for urgent (`close`) clusters and all other (`calm`) clusters. Both equal the configured
+ * interval unless polling would exceed its CPU budget. In that case, urgent clusters get half of the budget, or more if
+ * they contain most of the monitored servers.
  */
 export function computePollIntervalsMs(
   configuredMs: number,

@@ -10,8 +10,8 @@ import {
 import { getServiceAddress } from "./wire/service-login";
 
 /**
- * How often certificates are checked. A renewed certificate is detected within this time, long before any certificate
- * expires.
+ * How often TLS certificates are read. Ten minutes is enough to notice a renewed certificate, and is short compared
+ * with any certificate's lifetime.
  */
 const everyMs = 600_000;
 
@@ -26,7 +26,7 @@ export function buildCertificateProbes(probes: Probes): Readonly<Record<string, 
   );
 }
 
-/** Builds one certificate call for each service that the given probes reach over TLS. */
+/** Builds one request for the TLS certificate of each service that the given probes reach over TLS. */
 export function buildTlsCertificateRequests(probes: Probes): readonly TlsCertificateRequest[] {
   const calls = Object.values(probes).flatMap(({ ask }) => (usesTls(ask) ? [ask] : []));
   return [

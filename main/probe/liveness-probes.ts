@@ -1,9 +1,9 @@
 import type { Probe, Probes, ServiceCall } from "./probe";
 
 /**
- * Builds lightweight probes that only check whether a member responds, such as `PING` or `select 1`. Each reuses the
- * name, connection and timeout of a regular probe. The member's first service is checked, plus its PostgreSQL server if
- * any, because Patroni and PostgreSQL can hang independently.
+ * Builds lightweight probes that only check whether a server responds, such as `PING` or `select 1`. Each reuses the
+ * name, connection and timeout of a regular probe. Only the first service in `probes` and any PostgreSQL server are
+ * checked; PostgreSQL gets its own check because it can hang independently of Patroni.
  */
 export function buildLivenessProbes(probes: Probes): Probes {
   const routine = Object.entries(probes).flatMap(([name, probe]) => {

@@ -29,8 +29,9 @@ export type ServiceCall =
   | HadoopCall;
 
 /**
- * A request for the TLS certificate of a service. `of` is any call to that service and supplies its address. The
- * response is the certificate as JSON, whether or not it is trusted.
+ * A request for the TLS certificate of a service. The `of` field holds any call to that service and is used only for
+ * the address and connection settings. The response is the certificate as JSON, whether or not the certificate is
+ * trusted.
  */
 export interface TlsCertificateRequest {
   readonly kind: "certificate";
@@ -135,8 +136,8 @@ export interface KafkaCall {
   /** The fields of the Kafka response to keep. The rest is discarded, because responses can be large. */
   readonly wanted?: KafkaFieldSelection;
   /**
-   * If set, the client first lists the selected topics, groups, partitions or transactions, then builds the request
-   * body for all of them. `body` is ignored.
+   * If set, the request covers every topic, group, partition or transaction that this selector matches. The client
+   * lists those items first and builds the request from them, ignoring `body`.
    */
   readonly ofEvery?: KafkaItemSelector;
 }
@@ -157,8 +158,8 @@ export type KafkaItemSelector =
    */
   | { readonly partitionHeldBackOn: number }
   /**
-   * For `DescribeTopicPartitions`: every partition without a leader. For `ListOffsets`: the end offsets of this
-   * broker's replicas of those partitions.
+   * Selects the partitions that have no leader. `DescribeTopicPartitions` returns their details, and `ListOffsets`
+   * returns the end offsets of this broker's replicas of them.
    */
   | { readonly partition: "offline" }
   /** For `DescribeTransactions`: every unfinished transaction that this broker coordinates. */
@@ -253,8 +254,8 @@ export interface Probe<T> {
   readonly deadlineMs?: number;
   readonly maxBytes?: number;
   /**
-   * The minimum interval between runs of the probe. Polls in between reuse its last result, or for at most a minute if
-   * that result had no value. If 0 or omitted, the probe runs on every poll.
+   * The minimum interval between runs of the probe; polls in between reuse the last result. A result without a value is
+   * reused for at most a minute. If 0 or omitted, the probe runs on every poll.
    */
   readonly everyMs?: number;
   /**

@@ -229,8 +229,8 @@ async function sendProbeQuery(deps: ProbeRunnerDeps, access: NodeAccess, probe: 
 }
 
 /**
- * Sends a probe's request, and retries it if the shared connection was closed because of another probe's response.
- * Retrying is safe because probes are read-only.
+ * Sends a probe's request. Probes share connections, so a bad response to another probe can close the connection and
+ * interrupt this request. The request is then retried, which is safe because probes are read-only.
  */
 async function callWithRetry(
   wire: ServiceClient,

@@ -6,10 +6,10 @@ import type { Engine } from "../engine/api/engine";
 import type { SettingFields } from "../engine/api/member";
 import type { Probes } from "../probe/probe";
 
-/** The result of one poll of a whole cluster, with no readings reused from earlier polls. */
+/** The result of one poll of a whole cluster, with no data reused from earlier polls. */
 export interface Observation<S> {
   readonly snapshot: S;
-  /** The local wall-clock time of the oldest reading in the snapshot. */
+  /** The local wall-clock time at which the oldest data in this snapshot was collected. */
   readonly takenAt: number;
 }
 
@@ -23,8 +23,8 @@ export interface ClusterObserver {
 /** The outcome of sending a change to a node. */
 export type StepOutcome =
   /**
-   * The node reported that the operation finished. `problem` is the error that it reported, if any. Success must still
-   * be verified with fresh readings.
+   * The host reported that the operation finished. `problem` is the error that the host reported, if any. Success must
+   * still be verified by polling the cluster.
    */
   | { readonly kind: "answered"; readonly output: string; readonly problem: Message | null }
   /** The operation is known not to have run on the node. */
@@ -43,13 +43,13 @@ export interface StepPerformer {
   /** Returns the account that a step's command or API call runs as. */
   account(node: string, effect: RecoveryStepCommand): string;
   /**
-   * Checks on the host, without changing anything, that these commands are permitted and that each server stop and
-   * start can work. Returns the problems found.
+   * Checks on the host, without changing anything, that these commands are permitted and that any commands that stop or
+   * start a server can work. Returns the problems found.
    */
   verify(node: string, effects: readonly RecoveryStepCommand[]): Promise<readonly Message[]>;
   /**
-   * Returns the startup output of a server that a step started `elapsedMs` ago, if that server has already exited.
-   * Otherwise returns null.
+   * Checks whether a server that was started `elapsedMs` ago has already exited. If so, returns the server's startup
+   * output; otherwise returns null.
    */
   readStartFailure(
     step: Pick<StepSendParams, "node" | "reachedAs">,
@@ -74,9 +74,8 @@ export interface StepPerformer {
     latestAt: number,
   ): Promise<StepOutcome>;
   /**
-   * Asks the node for the outcome of the command sent under `id`, waiting up to `withinMs`. Sends nothing that changes
-   * the cluster. Do not use this for API calls, because the node does not record them and would report that they never
-   * ran.
+   * Asks the host for the outcome of the command sent under `id`, waiting up to `withinMs` and changing nothing in the
+   * cluster. Use this only for shell commands. Hosts keep no record of API calls and would report that they never ran.
    */
   recall(
     id: string,
@@ -102,7 +101,7 @@ export interface LeaseHolder {
 export interface LeaseManager {
   /**
    * Acquires the lease on the cluster's hosts, or reports who holds it. `needed` lists the hosts that will receive
-   * commands. If `isOver` returns true for the current holder's run ID, that lease is stale and is taken over.
+   * commands. `isOver` tells whether a run has ended; a lease left by an ended run is taken over.
    */
   take(
     cluster: Cluster,
@@ -111,12 +110,13 @@ export interface LeaseManager {
     isOver: (runId: string) => boolean,
   ): Promise<Lease | { readonly refused: Message }>;
   /**
-   * Resumes the lease `id` after a restart of the app. Returns null if a majority of the hosts, or any host in
-   * `needed`, no longer holds it, because another instance may have made changes since.
+   * Continues using the lease `id` after the app restarts. Returns null if the lease is gone from a majority of the
+   * hosts or from any host in `needed`, because another Evenkeel instance may have made changes since.
    */
   resume(cluster: Cluster, needed: readonly string[], holder: LeaseHolder, id: string): Promise<Lease | null>;
   /**
-   * Describes the current lease holder on any host of the cluster, or returns null if none is found. Acquires nothing.
+   * Returns a message that says who holds a lease on any of the cluster's hosts, or null if nobody does. Does not
+   * acquire the lease.
    */
   rival(cluster: Cluster, holder: LeaseHolder, isOver: (runId: string) => boolean): Promise<Message | null>;
 }
@@ -126,9 +126,9 @@ export interface Lease {
   /** Describes which hosts the lease covers and which it does not. */
   readonly reach: Message;
   /**
-   * Confirms that the run holds the lease on every host that has been reachable since `pollStartedAt`. Returns null if
-   * it does, "again" if a host connected or disconnected and the poll must be repeated, or else the reason that the run
-   * must stop. `forceRenew` renews the lease on every host first.
+   * Confirms that the run holds the lease on every host that has been reachable since `pollStartedAt`. Returns null on
+   * success, "again" if the poll must be repeated because a host connected or disconnected, or else the reason that the
+   * run must stop. `forceRenew` renews the lease on every host first.
    */
   confirm(pollStartedAt: number, forceRenew?: boolean): Promise<Message | "again" | null>;
   /** Discards the lease state for a host that the run has rebooted, so that the lease is acquired there again. */

@@ -34,13 +34,16 @@ export interface RecoveryRunner {
     command?: string,
     options?: RecoveryOptionValues,
   ): Promise<PlanResponse>;
-  /** Plans from a given snapshot of the cluster's engine, for the preflight check. The plan is not saved, so it cannot be approved. */
+  /**
+   * Builds a trial plan from the given cluster snapshot, so that the preflight check can tell whether the recovery
+   * would be possible. The plan is not saved, so it cannot be approved.
+   */
   rehearse(cluster: Cluster, action: string, target: string, snapshot: unknown): Promise<PlanResponse>;
-  /** Plans the rest of a rolling operation, for the members that a run did not reach. */
+  /** Plans the rest of an interrupted rolling operation, covering the servers that the run `runId` did not get to. */
   planRest(runId: string): Promise<PlanResponse>;
   /**
-   * Plans the fencing of a member that was unreachable during the failover `runId`. The failover's approval also covers
-   * this plan.
+   * Plans the fencing of a server that the failover `runId` could not fence because its host was unreachable. The
+   * operator's approval of the failover also covers this plan.
    */
   planDeferredFence(runId: string, member: string): Promise<PlanResponse>;
   /** Plans the undo of a run's changes. */
@@ -51,8 +54,8 @@ export interface RecoveryRunner {
    */
   approve(planId: string, fingerprint: string, typed: string, reason: string): Promise<RunRecord>;
   /**
-   * Approves and starts a plan for an automatic recovery. Refuses a plan that has run too often recently or that may
-   * lose data, because those need an operator. The exception is a failover that first powers off the unreachable host
+   * Approves and starts a plan without an operator. Refuses if the same action has run too often recently, or if the
+   * plan may lose data. The risk of data loss is accepted only for a failover that first powers off the host named in
    * `mayPowerOff`.
    */
   approveByItself(plan: Plan, reason: string, mayStillBegin: () => boolean, mayPowerOff?: string): Promise<RunRecord>;
@@ -61,15 +64,21 @@ export interface RecoveryRunner {
   /** Resolves with the run once it has finished and released its lease. */
   ended(runId: string): Promise<RunRecord>;
   /**
-   * Waits a few seconds at most for finished runs to release their leases. Otherwise other Evenkeel instances would be
-   * blocked for a minute.
+   * Waits up to a few seconds for finished runs to release their leases (cluster locks). A lease left behind would
+   * block other Evenkeel instances for a minute.
    */
   waitForLeaseRelease(): Promise<void>;
   /** Requests that no further steps are sent. The step in progress is still verified as usual. */
   stop(runId: string): RunRecord;
-  /** Tries to determine the outcome of an in-doubt run by polling the cluster and querying its hosts. */
+  /**
+   * Tries to determine the outcome of a run that ended with an unknown result, by polling the cluster and querying its
+   * hosts.
+   */
   resolve(runId: string): Promise<RunRecord>;
-  /** Called when one of the cluster's hosts reconnects. Tries to resolve the cluster's in-doubt run, if it has one. */
+  /**
+   * Called when one of the cluster's hosts reconnects. If a run on that cluster ended with an unknown outcome, tries to
+   * determine the outcome now.
+   */
   hostIsBack(clusterId: string): Promise<void>;
   acknowledge(runId: string, note: string): RunRecord;
   /** Returns the latest record of each run of a cluster, oldest first. */
@@ -82,7 +91,10 @@ export interface RecoveryRunner {
   isUnderWay(clusterId: string): boolean;
   /** Returns the reason that this process cannot start, resolve or acknowledge runs, or null if it can. */
   barred(): Message | null;
-  /** Returns the digest of the journal's last line, which covers the whole journal. */
+  /**
+   * Returns the hash of the journal's last line. Each line's hash includes the previous one, so this value covers the
+   * whole journal.
+   */
   journalHead(): string;
   /** Returns the reason that some runs cannot be read from the journal, or null if all can. */
   journalProblem(): Message | null;
@@ -128,8 +140,8 @@ export function createRecoveryRunner(deps: RecoveryRunnerDeps): RecoveryRunner {
         draftRecoveryPlan(deps, getCurrentCluster(cluster), planRequest, listRawRuns(clusterId), restsOn),
       ),
     ]);
-    // If another Evenkeel instance is running a recovery on this cluster, report that instead of the plan, because it
-    // probably explains the cluster's state.
+    // If another Evenkeel instance is running a recovery on this cluster, refuse the plan and name that recovery,
+    // because it is the likely cause of the cluster's current state.
     return rival === null ? answer : { state: "refused", objections: [rival] };
   }
 
@@ -195,8 +207,8 @@ export function createRecoveryRunner(deps: RecoveryRunnerDeps): RecoveryRunner {
   }
 
   /**
-   * Returns the cluster's current configuration. If its logins changed after a plan was reviewed, replanning gives a
-   * different plan, which is refused.
+   * Returns the cluster's current configuration, for rebuilding a plan at approval. If the SSH logins have changed
+   * since the review, the rebuilt plan differs and the approval is refused.
    */
   function getCurrentCluster({ clusterId, name }: Cluster): Cluster {
     const now = deps.clusterOf(clusterId);

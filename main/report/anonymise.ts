@@ -14,7 +14,10 @@ const standardAccounts = new Set([
   "etcd",
   "default",
 ]);
-/** Fields that hold Evenkeel's own identifiers. They are never anonymised, even if a value matches a host name. */
+/**
+ * Fields whose values are defined by Evenkeel, such as message codes and states. They are never anonymised, even if a
+ * value happens to equal a host name.
+ */
 const identifierFields = new Set([
   "code",
   "kind",

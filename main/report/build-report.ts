@@ -17,7 +17,7 @@ export interface ReportInput {
   /** The event history of the report period. */
   readonly past: EventHistory;
   readonly changes: Report["changes"];
-  /** The notification mutes that were active in the report period. */
+  /** The intervals in the report period during which notifications were muted. */
   readonly mutes: readonly Mute[];
   readonly runs: readonly RunRecord[];
   readonly journalHead: string;
@@ -63,8 +63,8 @@ export function buildReport(input: ReportInput): Report {
 }
 
 /**
- * Removes the evidence IDs from historical findings. The report includes only current evidence, so those IDs would
- * point to the wrong readings.
+ * Removes the evidence IDs from past findings. These IDs refer to raw poll results, and the report includes only the
+ * current results, so old IDs would point to the wrong data.
  */
 function removePastEvidence(past: EventHistory): EventHistory {
   const episodes = past.episodes.map((one) =>

@@ -90,8 +90,8 @@ export function drawTopology(page: ReportHtmlContext): string {
 }
 
 /**
- * Draws a bar chart of one balance metric per server, with the mean and the allowed range. If there are too many
- * servers, only those farthest from the mean are shown.
+ * Draws a bar chart of how one metric is spread across the servers, with the mean and the allowed range. If there are
+ * too many servers, only those farthest from the mean are shown.
  */
 export function drawBalanceChart(page: ReportHtmlContext, balance: Balance): string {
   const { language } = page.report;

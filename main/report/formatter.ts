@@ -17,7 +17,7 @@ export interface ReportFormatter {
   readonly said: (one: Message) => string;
   readonly translate: (code: MessageCode, facts?: Readonly<Record<string, MessageParam>>) => string;
   readonly finding: (finding: Finding) => string;
-  /** Returns a finding's remedy, or an empty string if it has none. */
+  /** Returns the advice on how to fix a detected problem, or an empty string if there is none. */
   readonly remedy: (finding: Finding) => string;
   readonly act: (run: Pick<RunRecord, "action" | "target">) => string;
   readonly at: (atMs: number) => string;

@@ -236,8 +236,8 @@ function renderDetailTable(page: ReportHtmlContext, table: DetailTableData): str
 }
 
 /**
- * Renders a bar chart for each balance metric. The summary report shows only two charts, and prefers metrics that are
- * out of balance.
+ * Renders a bar chart for each metric that should be spread evenly across the servers. The summary report shows only
+ * two charts, and prefers uneven metrics.
  */
 function renderBalances(page: ReportHtmlContext, isSummary: boolean): string {
   const all = page.report.assessment.balances;

@@ -13,7 +13,8 @@ const maxRisks = 4;
 const maxDecisions = 5;
 
 /**
- * Lists the impact of losing one more server, most severe first. Missing or stale data is reported as an unknown risk.
+ * Describes what would happen if one more server failed, most severe case first. If the data is missing or stale, the
+ * risk is reported as unknown.
  */
 export function listServerLossRisks(
   formatter: ReportFormatter,
@@ -55,8 +56,8 @@ export function listPendingDecisions(
       toDo: translate(run.state === "in-doubt" ? "report/decide-doubt" : "report/decide-running"),
     }));
   const found = listRootCauseFindings(findings).map((one): PendingDecision => {
-    // Suggest no action while a recovery is open or the data is stale. For example, starting the old primary during a
-    // failover would be harmful.
+    // Suggest no action while a recovery is unfinished or the data is stale. For example, starting the old primary
+    // during a failover would be harmful.
     if (isStale || open.length > 0) return { what: finding(one), toDo: "" };
     const possible = listSuggestedActions(one, findings, recoveries).find(
       ({ objections, target }) => objections.length === 0 && target !== null,
@@ -67,7 +68,7 @@ export function listPendingDecisions(
         : translate("report/decide-act", { act: act({ action: possible.action, target: possible.target }) });
     return { what: finding(one), toDo };
   });
-  // Also suggest rebalancing if the cluster is out of balance but no finding reports it.
+  // Also suggest rebalancing if the servers are unevenly loaded and this is not already reported as a problem.
   const { headline, action } = evaluateBalance(assessment);
   const uneven =
     isStale || open.length > 0 || action === null || "level" in headline

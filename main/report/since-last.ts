@@ -32,8 +32,8 @@ export function addReportBaseline(saved: readonly ReportBaseline[], now: ReportB
 }
 
 /**
- * Extracts the members, roles, text metrics and failure tolerances from an assessment, so that the next report can list
- * what changed.
+ * Extracts the values that the next report compares to list what changed: the servers, their roles, their text-valued
+ * metrics, and how many failures the cluster can tolerate.
  */
 export function toReportBaseline({ clusterId, members, tolerances }: Assessment, untilMs: number): ReportBaseline {
   return {

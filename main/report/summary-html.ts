@@ -16,8 +16,8 @@ export function renderSummaryPage(page: ReportHtmlContext, front: ReportSummary)
   const { assessment, levelNow } = page.report;
   const renderVerdict = (of: HealthLevel, said: string): string =>
     `<p class="verdict ${of}"><span>${levelSymbols[of]}</span> ${said}</p>`;
-  // Show the number of unknown checks next to the health level, because the level covers only the checks that could be
-  // evaluated.
+  // Show how many checks could not be evaluated next to the health level, because the level does not take those checks
+  // into account.
   const unknownsMessage = createMessage("assess/unknowns", { count: assessment.unknowns });
   const unknowns = assessment.unknowns === 0 ? "" : ` ${renderVerdict("unknown", page.said(unknownsMessage))}`;
   return `<header><p class="kind">${page.buildMessage("report/title")}</p><h1>${escapeHtml(assessment.name)}</h1>
@@ -30,7 +30,10 @@ ${(["balance", "consistency"] as const).map((aspect) => `<p class="aspect ${fron
 <p class="small">${escapeHtml(front.made)}</p>${front.caveats.map((one) => `<p class="missing">${escapeHtml(one)}</p>`).join("")}</header>`;
 }
 
-/** Renders the first sections after the summary: other findings in the period, and changes since the last report. */
+/**
+ * Renders the two sections that follow the summary: problems in the period that were not incidents, and changes since
+ * the last report.
+ */
 export function renderSummaryAppendix(page: ReportHtmlContext, front: ReportSummary): string {
   return renderEventTable(page, "report/others", front.others) + renderChanges(front);
 }

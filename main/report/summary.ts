@@ -36,7 +36,7 @@ export interface ReportSummary {
    * hosts responded."
    */
   readonly made: string;
-  /** Warnings that the current state may be stale or incomplete. */
+  /** Warnings that the cluster state shown in the report may be stale or incomplete. */
   readonly caveats: readonly string[];
 }
 
@@ -64,7 +64,8 @@ export function buildReportSummary(report: Report, catalogue: Catalogue): Report
   const formatter = createReportFormatter(report, catalogue);
   const { translate } = formatter;
   const found = period.others.map((one) => buildFindingRow(formatter, one));
-  // Unconfirmed findings are listed with the incidents, because they may have been outages.
+  // The incident table also lists suspected problems that could not be confirmed (level `unknown`), because they may
+  // have been outages.
   const incidentRows = [
     ...period.incidents.map((one) => buildIncidentRow(formatter, period, one)),
     ...(period.planned ?? []).map((one) => buildPlannedRow(formatter, period, one)),
@@ -140,7 +141,7 @@ function describeAvailability(formatter: ReportFormatter, period: PeriodSummary)
   ];
 }
 
-/** Describes the periods that were unmonitored, unknown or muted. */
+/** Describes the times when the cluster was not monitored, its health was unknown, or its notifications were muted. */
 function describeCoverageGaps(
   { translate, said, length }: ReportFormatter,
   { period, mutes, pastProblem }: Report,
@@ -255,8 +256,8 @@ function listOperations(
 }
 
 /**
- * Returns an outage's start time and duration. The duration counts only the time at the critical health level, unless
- * the outage began before the report period; then it is the full length.
+ * Returns an outage's start time and duration. Normally the duration counts only the time when the cluster's health was
+ * critical. For an outage that began before the report period, it is the whole time from start to end.
  */
 function measureOutage(
   formatter: ReportFormatter,

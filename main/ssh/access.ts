@@ -19,8 +19,8 @@ export interface Command {
 
 export interface CommandLimits {
   /**
-   * The timeout from the call to the last byte of output. If the connection is unresponsive for that long, it is closed
-   * as well.
+   * The timeout, measured from the call to the last byte of output. If the SSH connection itself is unresponsive for
+   * that long, the connection is closed too.
    */
   readonly deadlineMs: number;
   /** The maximum bytes to retain from each of stdout and stderr. Further output is counted and discarded. */
@@ -84,8 +84,8 @@ export type DurableCommandState =
       readonly kind: "done";
       readonly ending: CommandEnding & { kind: "exited" | "killed" | "start-failed" };
       /**
-       * What ended the command: its own exit, its timeout, or a cancellation. The last two are reported only once all
-       * its processes have exited.
+       * What ended the command: its own exit, its timeout, or a cancellation. `deadline` and `cancel` are reported only
+       * after all the command's processes have exited.
        */
       readonly by: "itself" | "deadline" | "cancel";
       /** The interleaved stdout and stderr, up to the size limit. */
@@ -101,9 +101,9 @@ export type DurableCommandState =
   | { readonly kind: "unseen" };
 
 /**
- * A request for a host's lease, which lets one run at a time change the host, across all accounts and clusters. `take`
- * acquires a free lease, `keep` renews it and `end` releases it. A lease expires if it is not renewed for `livesMs`, by
- * the host's clock.
+ * A request about a host's lease, an expiring lock that lets only one recovery run change the host, across all accounts
+ * and clusters. `take` acquires a free lease, `keep` renews it and `end` releases it. A lease expires if it is not
+ * renewed for `livesMs`, by the host's clock.
  */
 export interface LeaseRequest {
   readonly act: "take" | "keep" | "end";
@@ -114,7 +114,8 @@ export interface LeaseRequest {
   readonly id: string;
   readonly livesMs: number;
   /**
-   * The encoded holder details, shown to other operators who are refused. A single ASCII token of at most 900 bytes.
+   * Encoded details of who holds the lease, shown to other operators when their own request is refused. A single ASCII
+   * token of at most 900 bytes.
    */
   readonly who: string;
 }
@@ -149,26 +150,29 @@ export type LeaseState =
 export type DialTarget =
   /** A TCP address, which is resolved on the node. Services often listen on a network interface and not on loopback. */
   | { readonly kind: "tcp"; readonly host: string; readonly port: number }
-  /** A Unix socket. Without a relay, the server sees the SSH login account as the peer. */
+  /**
+   * A Unix socket on the host. By default the server sees the SSH login account as the peer; `relay` connects as
+   * another account or inside a container.
+   */
   | { readonly kind: "socket"; readonly path: string; readonly relay?: SocketRelay };
 
 /**
- * Opens a Unix socket inside a container, or as an account other than the SSH login, which peer authentication can
- * require.
+ * Settings for opening a Unix socket through a helper process on the host. This is needed if the socket is inside a
+ * container, or if peer authentication requires an account other than the SSH login.
  */
 export interface SocketRelay {
   readonly runAs: string;
   /**
-   * A shell script, using only builtins, that prints the server's root directory: `/`, or `/proc/PID/root` for a
-   * container. If the server is down, it prints nothing and no relay is started.
+   * A shell script, using only builtins, that prints the database server's root directory: `/`, or `/proc/PID/root` for
+   * a container. If the server is down, the script prints nothing and the socket is not opened.
    */
   readonly locate: string;
 }
 
 export interface ShellReadOptions extends CommandLimits {
   /**
-   * Runs the script in a persistent shell of this account, started once through sudo. A root login always runs it as
-   * root.
+   * The account to run the script as, in a persistent shell that is started once through sudo. If the SSH login is
+   * root, the script runs as root regardless.
    */
   readonly runAs?: string;
 }
@@ -192,7 +196,10 @@ export type SshConnectionState =
 
 export interface SshClientInfo {
   readonly how: Message;
-  /** True if a connection through this SSH client is open. False if this is only the client that was tried last. */
+  /**
+   * True if this SSH client currently has an open connection to the host. False if it is merely the client used for the
+   * last attempt.
+   */
   readonly isOpen: boolean;
 }
 
@@ -211,8 +218,8 @@ export interface NodeAccess {
   /** Returns the login of the open connection, or null if there is none. */
   login(): ResolvedLogin | null;
   /**
-   * Returns a handle to the same host that only works over the given SSH route. If a config change makes a reconnect
-   * use another route, calls reject with `way-changed` instead of reaching a different host.
+   * Returns a handle to the same host that is pinned to the given SSH route (chain of logins). If a config change makes
+   * a reconnect use another route, calls reject with `way-changed`, so that they cannot reach a different host.
    */
   by(way: string): NodeAccess;
   /** Connects if necessary. Rejects with SshError on failure. */
@@ -226,10 +233,10 @@ export interface NodeAccess {
   /** Runs a read-only command in a new process. Resolves even if no exit status was received. */
   run(command: Command, limits: CommandLimits): Promise<CommandOutput>;
   /**
-   * Runs a command that changes the node, at most once per `id`. Repeated calls only return the command's state. The
-   * command survives a lost connection, and the node kills it at its timeout. Rejects with SshError only if nothing was
-   * sent. If `lease` is given, the node refuses the command unless it still holds that lease, and renews the lease
-   * while the command runs.
+   * Runs a command that changes the host, at most once per `id`; repeated calls only return the command's state. The
+   * command survives a lost connection and is killed at its timeout, and the call rejects with SshError only if nothing
+   * was sent. If `lease` is given, the host runs the command only if that lease is still valid, and renews the lease
+   * meanwhile.
    */
   runDurably(
     id: string,
@@ -237,18 +244,21 @@ export interface NodeAccess {
     limits: CommandLimits,
     lease?: Pick<LeaseRequest, "id" | "livesMs">,
   ): Promise<DurableCommandState>;
-  /** Returns the state of a durable command without changing anything. */
+  /** Returns the state of a command that was sent with `runDurably`, without changing anything. */
   reattach(id: string): Promise<DurableCommandState>;
-  /** Ensures that a durable command that has not started yet never starts, then returns its state. */
+  /**
+   * Prevents a command sent with `runDurably` from ever starting, unless it has already started. Returns the command's
+   * state.
+   */
   withdraw(id: string): Promise<DurableCommandState>;
   /**
-   * Stops a durable command with SIGTERM, then SIGKILL after five seconds, and returns its state. Only `done` proves
-   * that it stopped.
+   * Stops a command sent with `runDurably`, using SIGTERM and then SIGKILL after five seconds. Returns the command's
+   * state; only the state `done` proves that the command has stopped.
    */
   cancel(id: string): Promise<DurableCommandState>;
   /**
-   * Ensures that the host has a writable directory for recording durable commands. Rejects with SshError if it does
-   * not, or if it is unreachable.
+   * Ensures that the host has a writable directory for the files that track `runDurably` commands. Rejects with
+   * SshError if there is none or the host is unreachable.
    */
   ensureRecordSpace(): Promise<void>;
   /** Acquires, renews or releases the node's lease. Rejects with SshError if no response is received. */
@@ -279,8 +289,8 @@ export interface SshAccess {
    */
   retryNow(nodes: readonly string[]): void;
   /**
-   * Closes the connection to a node that is known to be off the network, without waiting for keepalives to time out.
-   * Until the node answers or `retryNow` is called, requests fail at once with `error` while reconnecting continues.
+   * Closes the connection to a host that is known to be off the network, without waiting for keepalives to time out.
+   * Requests then fail at once with `error`, until a background reconnect succeeds or `retryNow` is called.
    */
   abandon(node: string, error: SshError): void;
   /** Registers a listener for connection state changes. Returns a function that removes it. */

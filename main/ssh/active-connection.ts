@@ -10,13 +10,19 @@ export interface ActiveConnection {
   readonly connection: SshConnection;
   readonly sessions: SshSessionManager;
   readonly accounts: RunAsShellManager;
-  /** The open forwarded streams. They may be carrying calls that change the cluster. */
+  /**
+   * The open port-forwarding streams. They are tracked so that the connection is not replaced in the middle of a
+   * database call.
+   */
   readonly streams: Set<Duplex>;
   /** Called when the last forwarded stream on this connection has closed. */
   whenQuiet: (() => void) | null;
 }
 
-/** Returns the open connection, or establishes one. Rejects if the connection must not be used. */
+/**
+ * Returns the open SSH connection, or establishes a new one. Rejects if no usable connection is available, for example
+ * because the SSH route has changed.
+ */
 export type ConnectionOpener = () => Promise<ActiveConnection>;
 
 export interface SessionInfo {
@@ -48,8 +54,8 @@ export function openTrackedStream(
       });
       return stream;
     },
-    // Destroy a stream that opens after the timeout. It has no error listener, so a lost connection would
-    // crash the process.
+    // If the stream opens after the timeout, destroy it. Nobody listens for its errors, so a lost connection would
+    // otherwise crash the process.
     (late) => void late.destroy(),
   );
 }

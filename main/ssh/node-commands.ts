@@ -67,8 +67,8 @@ export function createRemoteCommandRunner(deps: NodeCommandDeps, requireSessionI
   }
 
   /**
-   * Calls `work` with a function that supplies the sudo password, prompting the user if needed. `wasRight` then checks
-   * the result to record whether sudo accepted the password.
+   * Calls `work`, passing it a function that supplies the sudo password and prompts the user if needed. Afterwards,
+   * `wasRight` tells from the result whether sudo accepted the password, and that answer is recorded.
    */
   async function runWithSudoPassword<T>(
     work: (password: (attempt: number) => Promise<string | null>) => Promise<T>,
@@ -83,8 +83,8 @@ export function createRemoteCommandRunner(deps: NodeCommandDeps, requireSessionI
   }
 
   /**
-   * Runs a read-only command, which is safe to retry. It is first sent without a password, then again with sudo
-   * authentication if sudo requires it.
+   * Runs a read-only command. A command that needs sudo is first tried without a password, and again with one if sudo
+   * asks for it. Retrying is safe because the command changes nothing.
    */
   async function run(getConnection: ConnectionOpener, command: Command, limits: CommandLimits): Promise<CommandOutput> {
     await runWithDeadline(deps.node, limits.deadlineMs, getConnection);

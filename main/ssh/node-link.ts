@@ -47,8 +47,8 @@ export interface ManagedSshConnection extends NodeAccess {
 const firstBackoffMs = 1_000;
 const maxBackoffMs = 60_000;
 /**
- * The initial delay before retrying a failed attempt to kill a hung remote shell. Retries back off because each one
- * runs a command on the host.
+ * The initial delay before trying again to kill a hung remote shell. The delay grows after each failure, because every
+ * attempt runs a command on the host.
  */
 const firstKillBackoffMs = 10_000;
 const maxKillBackoffMs = 600_000;
@@ -56,7 +56,8 @@ const revalidateTimeoutMs = 5_000;
 const identityLimits: CommandLimits = { deadlineMs: 10_000, maxBytes: 4_096 };
 
 /**
- * Prints the shell's UID. /proc/self refers to the shell itself, because a builtin reads it. The line looks like this:
+ * A script that prints the remote shell's UID from /proc/self/status. Only builtins are used, so /proc/self is the
+ * shell itself. The line that it parses looks like this:
  * ```
  * Uid:	1000	1000	1000	1000
  * ```
@@ -120,8 +121,8 @@ export function createManagedSshConnection(deps: ManagedSshConnectionDeps): Mana
       const onExhausted = (error: SshError): void => {
         const renew = (): void => {
           handleConnectionLoss(opened, error);
-          // Reset the estimate of the server's session limit for the next connection, because hung shells made the
-          // limit appear lower than it is.
+          // Forget the estimate of how many sessions sshd allows per connection. Hung shells were occupying sessions,
+          // so the estimate is too low for the next connection.
           places = undefined;
           connection.close();
         };
@@ -190,8 +191,8 @@ export function createManagedSshConnection(deps: ManagedSshConnectionDeps): Mana
   }
 
   /**
-   * Connects if necessary and returns the manager of the shells that run as other accounts. The timeout covers only
-   * connecting, so that it cannot expire while sudo waits for a password.
+   * Connects if necessary and returns the manager of the remote shells that run as other accounts through sudo. The
+   * timeout covers only connecting, so it cannot expire later while the user types a sudo password.
    */
   async function openAccounts(getConnection: ConnectionOpener, deadlineMs: number): Promise<RunAsShellManager> {
     const { accounts } = await runWithDeadline(deps.node, deadlineMs, async () => {
@@ -238,7 +239,8 @@ export function createManagedSshConnection(deps: ManagedSshConnectionDeps): Mana
   const anyRouteAccess = createNodeAccess(open);
   return {
     ...anyRouteAccess,
-    // Fast path: an ordinary read on an open connection needs no extra promise or timer.
+    // Fast path: if the connection is open and the script runs as the login account, send it directly, without an extra
+    // promise or timer.
     read: (script, limits) =>
       current === null || limits.runAs !== undefined
         ? anyRouteAccess.read(script, limits)
@@ -255,7 +257,8 @@ export function createManagedSshConnection(deps: ManagedSshConnectionDeps): Mana
         identity = { ...identity, roundTripMs: tookMs };
         if (current === suspected) setState({ state: "ready", since: deps.clock.nowMs(), ...identity });
       } catch {
-        // Close a connection that fails the check for any reason. The next request reconnects without backoff.
+        // The connection failed its liveness check, so close it whatever the error was. The next request reconnects
+        // without backoff.
         suspected.connection.close();
         failures = 0;
         retryAtMs = 0;
@@ -263,8 +266,8 @@ export function createManagedSshConnection(deps: ManagedSshConnectionDeps): Mana
     },
     abandon: (error) => {
       const last = current;
-      // Keep the connection if it has just been established and is still being set up, because that shows that the host
-      // is reachable again.
+      // Ignore the request to drop the connection if the connection has just been established and is still being set
+      // up. A new connection shows that the host is reachable again.
       if (last !== null && opening !== null) return;
       lostError = error;
       if (last !== null) handleConnectionLoss(last, error);

@@ -54,8 +54,8 @@ const maxDropPauseMs = 3_000;
  */
 const maxConcurrentLogins = 32;
 /**
- * A login releases its slot after this long, so that an unresponsive data center cannot block the logins to all other
- * hosts.
+ * A slow login stops counting towards the limit on concurrent logins after this long, so that an unresponsive data
+ * center cannot block the logins to all other hosts.
  */
 const maxLoginSlotMs = 400;
 
@@ -110,8 +110,8 @@ export function createSshAccess(deps: SshAccessDeps): SshAccess {
   }
 
   /**
-   * Chooses the SSH client. If the system ssh is needed only for one authentication method and is unavailable, the
-   * built-in client tries the other methods.
+   * Chooses between the built-in and the system SSH client. If only one authentication method needs the system client
+   * and that client is unavailable, the built-in client is chosen to try the other methods.
    */
   async function chooseTransport(login: Login, resolved: ResolvedLogin): Promise<SshClientChoice> {
     const choice = selectSshClient(login, resolved);
@@ -150,8 +150,8 @@ export function createSshAccess(deps: SshAccessDeps): SshAccess {
   }
 
   function makeLink(node: string, login: Login): ManagedSshConnection {
-    // Limits how many initial shells start at once. Each SSH server gets its own limiter, so that a hung shell on one
-    // host does not delay the others.
+    // Limits how many new connections start their first remote shell at the same time. Each SSH server gets its own
+    // limiter, so that a hung shell on one server does not delay the others.
     let firstShells = createLoginLimiter();
     let choice: SshClientChoice | null = null;
     /**
@@ -173,8 +173,8 @@ export function createSshAccess(deps: SshAccessDeps): SshAccess {
         if (!(error instanceof SshError)) throw error;
         if (error.kind === "login-refused") learned = null;
         const shown = deps.systemSsh === undefined ? null : inferSystemSshRequirement(error);
-        // Retry with the system ssh client if the error calls for it. This is safe, because no password has been
-        // requested and no host key accepted yet.
+        // If the login failed because it needs a feature of the system ssh client, retry with that client; otherwise
+        // throw. Retrying is safe, because no password has been requested and no host key accepted yet.
         if (shown === null || !canFallBackToSystemSsh(chosen))
           throw explainUnsupportedAuthMethod(error, chosen, resolved.host);
         const connection = await attempt(resolved, shown, unwanted);
@@ -236,8 +236,8 @@ export function createSshAccess(deps: SshAccessDeps): SshAccess {
 }
 
 /**
- * Returns true if a failed login with the built-in client may be retried with the system ssh client. That is not
- * allowed if the user chose the built-in client or the system client is already known to be unavailable.
+ * Returns true if a failed login with the built-in client may be retried with the system ssh client. Returns false if
+ * the user explicitly chose the built-in client, or if the system client is known to be unavailable.
  */
 function canFallBackToSystemSsh(choice: SshClientChoice): boolean {
   return choice.kind === "built-in" && !choice.isByHand && choice.insteadOf === null;

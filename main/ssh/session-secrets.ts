@@ -2,12 +2,12 @@ import { createHash } from "node:crypto";
 import type { SecretResultCallback } from "./prompter";
 import type { PrivateKey } from "./keys/private-key";
 
-/** An account whose password logins have been suspended, for display to the user. */
+/** An account for which Evenkeel has stopped trying passwords, to avoid a lockout. Shown to the user. */
 export interface SuspendedPasswordLogin {
   readonly user: string;
   /**
-   * The number of wrong passwords that were entered before logins were suspended. It can be below the limit of two,
-   * because dismissing a prompt also suspends them.
+   * The number of wrong passwords entered before password logins were suspended. Two wrong passwords suspend logins,
+   * but so does dismissing a prompt, so the number can be lower.
    */
   readonly refusals: number;
 }
@@ -38,14 +38,17 @@ export interface SessionSecrets {
   /** Returns the unlocked key for a key file's content. `open` runs only once, however many hosts need the key. */
   openKey(text: string, open: () => Promise<PrivateKey>): Promise<PrivateKey>;
   /**
-   * Waits until no other login is prompting for this file's passphrase. The caller must call the returned function when
-   * it has finished.
+   * Waits until no other login is prompting for this key file's passphrase. Call the returned function when finished,
+   * so that the next login can proceed.
    */
   passphraseTurn(identityFile: string): Promise<() => void>;
   /** Returns the cached passphrase of a key file. It is used for the system ssh client, which decrypts keys itself. */
   getCachedPassphrase(identityFile: string): string | null;
   keepPassphrase(identityFile: string, passphrase: string): void;
-  /** Waits until no other login is trying a password for this account. The caller must call `done`. */
+  /**
+   * Waits until no other login is trying a password for this account, so that a wrong password is not sent to many
+   * hosts at once. Call `done` afterwards, so that the next login can proceed.
+   */
   turn(user: string, host: string): Promise<{ read(): PasswordAttemptState; done(): void }>;
   given(user: string, host: string, password: KnownPassword, forAllHosts: boolean): void;
   accepted(user: string, tried: KnownPassword): void;
@@ -62,7 +65,10 @@ export interface SessionSecrets {
 }
 
 const maxRejections = 2;
-/** A password that was accepted within this time may be tried on other hosts in parallel. */
+/**
+ * For this long after a server has accepted a password, the password may be tried on other hosts in parallel. Otherwise
+ * it is tried on one host at a time, to avoid an account lockout.
+ */
 const recentSuccessMs = 60_000;
 
 interface Account {
@@ -96,8 +102,8 @@ export function createSessionSecrets(nowMs: () => number = () => performance.now
   }
 
   /**
-   * Discards a rejected password, both the host's own and the shared one. Does nothing if it has already been replaced
-   * by a newer password.
+   * Removes a rejected password from the cache, whether it was saved for this host or for all hosts. A newer password
+   * that has already replaced it is kept.
    */
   function discardPassword(account: Account, host: string, tried: KnownPassword): void {
     const own = account.ofHost.get(host);

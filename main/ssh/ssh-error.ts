@@ -1,6 +1,9 @@
 import { createMessage, type MessageParam, type Message } from "../../contract/i18n/message";
 
-/** Each error kind has a message `ssh/<kind>` that gives the problem, the host and the remedy. */
+/**
+ * The kinds of SSH error. Each kind has a user-facing message with the code `ssh/<kind>`, which says what went wrong,
+ * on which host, and how to fix it.
+ */
 export const sshErrorKinds = [
   "unresolvable",
   "unreachable",
@@ -82,7 +85,10 @@ export class SshError extends Error {
   }
 }
 
-/** Returns an error's text for use as the `problem` parameter of a message. The text may itself be a message code. */
+/**
+ * Returns the text of an error, to be inserted into a user-facing message as its `problem` parameter. The text may be a
+ * message code (a translation key) instead of plain words.
+ */
 export function getErrorText(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }

@@ -59,8 +59,8 @@ export type SshClientChoice =
   | { readonly kind: "system"; readonly isByHand: boolean; readonly need: SystemSshRequirement | null };
 
 /**
- * The parameters of an SSH error or status message. The `problem` and `why` values are themselves message codes, which
- * are formatted with the other parameters.
+ * The parameters of an SSH error or status message. The values named `problem` and `why` are codes of nested messages,
+ * whose placeholders are filled from these same parameters.
  */
 export type SshMessageParams = Readonly<Record<string, MessageParam>>;
 
@@ -121,17 +121,17 @@ export function selectSshClient(login: Login, { host, needsSystemSsh: need }: Re
 }
 
 /**
- * Returns true if the built-in client can be tried even though a feature requires the system ssh client. That is
- * allowed if the feature is just one authentication method, but not if it affects the route, host key check or key
- * exchange.
+ * Returns true if the built-in SSH client is still worth trying for a login that uses a feature it lacks. This holds if
+ * the feature is only one of several ways to authenticate. It does not hold if the feature affects the route, the host
+ * key check or the key exchange.
  */
 export function isSystemSshOptional(need: SystemSshRequirement): boolean {
   return need.kind === "setting" ? need.hasOtherAuthMethods : need.kind !== "certificates";
 }
 
 /**
- * Picks the most important reason that a login requires the system ssh client: the first one that rules out the
- * built-in client, or else the first of any kind.
+ * Picks which reason to report when a login needs the system ssh client for several reasons. Prefers the first reason
+ * that makes the built-in client unusable, and otherwise returns the first reason.
  */
 export function pickSystemSshRequirement(needs: readonly (SystemSshRequirement | null)[]): SystemSshRequirement | null {
   const given = needs.filter((need) => need !== null);
@@ -139,8 +139,9 @@ export function pickSystemSshRequirement(needs: readonly (SystemSshRequirement |
 }
 
 /**
- * If a login was refused and the config specifies an authentication method that the built-in client lacks, returns an
- * error that names that method and the hop.
+ * Replaces the built-in client's "login refused" error with a more specific one if the SSH config asks for an
+ * authentication method that this client lacks. The new error names the method and the host that refused. Any other
+ * error is returned unchanged.
  */
 export function explainUnsupportedAuthMethod(error: SshError, choice: SshClientChoice, target: string): SshError {
   if (choice.kind === "system" || error.kind !== "login-refused") return error;

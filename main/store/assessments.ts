@@ -5,7 +5,10 @@ import { assessmentSchema, type Assessment } from "../../contract/model/assessme
 import { createMessage, type Message } from "../../contract/i18n/message";
 import { openSqlite, throwIfNewerFormat, getDatabaseUsedBytes } from "./sqlite-file";
 
-/** Stores past assessments of every cluster, so that the UI can show a cluster as it was at an earlier time. */
+/**
+ * Stores past assessments (the evaluated result of each poll) of every cluster, so that the UI can show a cluster as it
+ * was at an earlier time.
+ */
 export interface AssessmentHistoryStore {
   /**
    * Saves an assessment in the background. If the cluster's state changed, pass the time of the change as
@@ -13,7 +16,8 @@ export interface AssessmentHistoryStore {
    */
   note(assessment: Assessment, changedAtMs: number | null): void;
   /**
-   * Returns the last assessment saved at or before `atMs`, or null. `problem` explains why assessments may be missing.
+   * Reads the last assessment saved at or before `atMs`; the assessment is null if there is none. The result's
+   * `problem` field describes any storage error that may have caused gaps in the history.
    */
   read(
     clusterId: string,
@@ -31,8 +35,9 @@ export interface AssessmentHistoryDeps {
 
 const saveIntervalMs = 10 * 60_000;
 /**
- * The number of assessments kept per cluster: eight days of periodic ones, and about a year of those that record a
- * change. The limit is a count and not an age, so a clock jump deletes nothing.
+ * The maximum number of assessments kept per cluster. `regular` covers eight days of periodic saves, and `change`
+ * covers about a year of saves made when the cluster's state changed. Limiting by count instead of age means that a
+ * clock jump deletes nothing.
  */
 const maxRowsByKind = { regular: 1_152, change: 3_000 };
 const pruneThreshold = 0.9;
@@ -75,8 +80,8 @@ export function createAssessmentHistoryStore(deps: AssessmentHistoryDeps): Asses
   const saveAssessment = async (assessment: Assessment, changedAtMs: number | null): Promise<void> => {
     const { clusterId, takenAt } = assessment;
     const kind = changedAtMs === null ? "regular" : "change";
-    // Compress the assessment without its evidence and recoveries. The event history already stores the evidence for
-    // findings.
+    // Compress the assessment for storage, leaving out the raw probe responses (`evidence`) and the offered recovery
+    // actions. The event history already stores the responses behind each finding.
     const told = await pack(JSON.stringify({ ...assessment, evidence: [], recoveries: [] }));
     const database = await getDatabase();
     throwIfNewerFormat(database);
@@ -113,7 +118,8 @@ export function createAssessmentHistoryStore(deps: AssessmentHistoryDeps): Asses
           .prepare("SELECT told FROM known WHERE cluster = ? AND taken <= ? ORDER BY taken DESC LIMIT 1")
           .get(clusterId, atMs) as { told: Uint8Array } | undefined;
         if (row === undefined) return { assessment: null, problem };
-        // Validate the row, because another version may have stored a different shape.
+        // Validate the stored assessment against the schema, because another version of Evenkeel may have saved it with
+        // different fields.
         const read = assessmentSchema.safeParse(JSON.parse((await unpack(row.told)).toString()));
         return { assessment: read.success ? read.data : null, problem };
       } catch (error) {

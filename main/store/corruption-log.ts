@@ -26,10 +26,11 @@ export interface CorruptFileReport {
 export interface CorruptFileTracker {
   note(found: CorruptFileReport): void;
   /**
-   * Records a file written by a newer version. The notice cannot be acknowledged and lasts until this process exits.
+   * Adds a user-facing notice that a newer version of Evenkeel wrote one of the data files. The user cannot dismiss
+   * this notice; it stays until this process exits.
    */
   noteNewer(newer: NewerFormatError): void;
-  /** Returns the unacknowledged notices, oldest first. */
+  /** Returns the notices about unusable data files that the user has not acknowledged yet, oldest first. */
   unseen(): readonly CorruptFile[];
   acknowledge(damageId: string): void;
 }
@@ -37,8 +38,8 @@ export interface CorruptFileTracker {
 const quarantineFolderName = "damaged";
 
 /**
- * Creates the corruption log. Each notice is an empty marker file named after the moved file, so that it can be saved
- * even on a nearly full disk:
+ * Creates the tracker of corrupt data files. Each notice is saved as an empty marker file, so that saving works even on
+ * a nearly full disk. For example, a corrupt file that was moved aside, and its marker:
  * ```
  * damaged/inventory.json.1790000000000
  * damaged/inventory.json.1790000000000.copy-before

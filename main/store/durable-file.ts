@@ -154,8 +154,8 @@ interface Parsed<T> {
 }
 
 /**
- * Returns the path of an empty marker file that exists while the backup is in use, so that the fallback is reported
- * only once.
+ * Returns the path of an empty marker file that exists while a document is being read from its `.bak` copy. The marker
+ * ensures that the user is told about this only once.
  */
 function getBackupMarkerPath(path: string): string {
   return `${path}.bak.in-use`;

@@ -31,8 +31,9 @@ const maxEvidencePerPoll = 36;
 const maxDatabaseFraction = 1 / 3;
 
 /**
- * Selects the raw probe responses to save as evidence for new findings. The most severe finding's responses come first,
- * then one from each other finding in turn, up to the limit. Secrets are redacted and long text is truncated.
+ * Selects the raw probe responses to save as evidence for new findings, up to a limit per poll. All responses of the
+ * most severe finding are taken first; the other findings then take turns adding one each. Secrets are redacted and
+ * long text is truncated.
  */
 export function selectEvidenceToSave(
   changed: readonly EventIntervalRow[],
@@ -49,8 +50,8 @@ export function selectEvidenceToSave(
     .flatMap(({ clusterId, fromMs, id, level }) => {
       const original = lookupEvidence(id);
       if (original === null) return [];
-      // Redact secrets before the final truncation, in twice as much text as is saved. A secret that is cut off at the
-      // limit might otherwise not be recognized.
+      // Cut the response to twice the size limit and redact secrets before cutting it to its final size. Cutting to the
+      // final size first could split a secret, which would then not be recognized.
       const clean = redactAll({ ...original, raw: truncateToBytes(original.raw, 2 * maxBytes.raw) });
       const detail = {
         ...clean,
@@ -87,8 +88,8 @@ export function saveEvidence(database: DatabaseSyncInstance, rows: readonly Evid
 }
 
 /**
- * Returns the saved evidence of a finding that was active at `atMs`. Evidence of earlier findings is ignored, because
- * the same probe returned different responses then.
+ * Returns the raw probe response that was saved for a finding active at `atMs`, or null. Responses saved for findings
+ * that had already ended are ignored, because they describe an earlier state of the cluster.
  */
 export function readHistoricalEvidence(
   database: DatabaseSyncInstance,

@@ -63,8 +63,8 @@ const dayMs = 86_400_000;
 const retentionDays = 396;
 const changeFlushDelayMs = 1_000;
 /**
- * How long to wait before saving the time of the latest poll if no event occurred. After a crash, the recorded
- * monitoring period may end this much too early.
+ * How long to wait before saving the time of the latest poll when there are no events to write. After a crash, the
+ * history may therefore show monitoring as having stopped this much earlier than it did.
  */
 const idleFlushDelayMs = 30_000;
 const maxPendingEpisodes = 20_000;
@@ -182,7 +182,7 @@ export function createEventHistoryStore(deps: EventHistoryDeps): EventHistorySto
         const lines = readEpisodes(database, clusterId, { fromMs, untilMs }, "lines");
         for (const row of [...found, ...lines]) rows.set(`${row.fromMs} ${row.key}`, row);
       });
-      // Include the rows that could not be written yet.
+      // Add the cluster's monitoring periods that are still in memory, waiting to be written to the database.
       for (const one of waiting.watches.values()) if (one.clusterId === clusterId) known.set(one.fromMs, one);
       for (const row of waiting.episodes.values())
         if (row.clusterId === clusterId) rows.set(`${row.fromMs} ${row.key}`, row);
@@ -333,15 +333,15 @@ function readEpisodes(
     told: string;
   }[];
   return rows.flatMap(({ began, key, watch, ended, told }) => {
-    // Skip rows that a newer version wrote in an unrecognized shape.
+    // Skip rows that do not match the event schema, such as those written by a newer version of Evenkeel.
     const read = historyEventSchema.safeParse(JSON.parse(told));
     return read.success ? [{ clusterId, watchMs: watch, key, fromMs: began, overMs: ended, told: read.data }] : [];
   });
 }
 
 /**
- * Returns the start of the ongoing monitoring period, or null if the cluster is not being monitored. If the clock was
- * set back, the ongoing period may not have the latest timestamps.
+ * Returns the start of the ongoing monitoring period (a run of polls without a gap), or null if the cluster is not
+ * being monitored. Stored periods with future timestamps are skipped, because the clock may have been set back.
  */
 function findOngoingPeriodStart(
   known: readonly Omit<MonitoringPeriod, "open">[],

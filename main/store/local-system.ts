@@ -1,5 +1,5 @@
-// Reads the machine ID, boot ID, uptime and process start times on each operating system. They are used to detect stale
-// lock files.
+// This module reads the local machine ID, boot ID, uptime and process start times on each operating system. These
+// values are used to detect stale lock files.
 import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { uptime } from "node:os";

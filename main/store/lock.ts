@@ -144,8 +144,9 @@ function isBusy(text: string, system: LocalSystemInfo): boolean {
 }
 
 /**
- * Returns true if the lock file is empty, zero-filled or truncated. Such a file can only come from an older version
- * after a power failure, so its holder is no longer running.
+ * Returns true if the lock file is not valid JSON, for example because it is empty, zero-filled or truncated. Only an
+ * older version of Evenkeel can leave such a file, and only after a power failure, so the lock's holder is no longer
+ * running.
  */
 function isCorruptLock(text: string): boolean {
   try {
@@ -180,9 +181,9 @@ function isHolderAlive(holder: LockHolder, system: LocalSystemInfo): boolean {
 }
 
 /**
- * Returns true if the lock holder's PID certainly belongs to a different process, because the system has rebooted or
- * the process started later than the holder. Reboots are detected from uptime and not from the boot time, which shifts
- * when the clock is set.
+ * Returns true if the PID in the lock certainly no longer belongs to the process that took the lock. Either the system
+ * has rebooted, or the process that now has the PID started later. Reboots are detected from uptime, because the
+ * reported boot time shifts when the clock is set.
  */
 function isPidReused({ pid, startedAtMs, uptimeSeconds }: LockHolder, system: LocalSystemInfo): boolean {
   if (startedAtMs === null || uptimeSeconds === null) return false;
@@ -197,9 +198,9 @@ function isPidReused({ pid, startedAtMs, uptimeSeconds }: LockHolder, system: Lo
 }
 
 /**
- * Returns true if the lock was taken on another machine that shares this directory. With the same host name, only a
- * different machine ID shows that. With a different host name, this machine may merely have been renamed, so the
- * machine ID is compared. On Linux the boot ID is compared too, because cloned images share a machine ID.
+ * Returns true if the lock was taken on another machine that shares this directory. A matching host name counts as this
+ * machine unless the machine IDs differ. A different host name may be just a rename, so it counts as this machine if
+ * the machine ID matches and, except on macOS, the boot ID does too (cloned images share a machine ID).
  */
 function isOnOtherMachine({ host, machine, boot }: LockHolder, system: LocalSystemInfo): boolean {
   const here = system.readMachineId();

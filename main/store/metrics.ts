@@ -17,7 +17,10 @@ import { runInTransaction, openSqlite } from "./sqlite-file";
 export interface MetricHistoryStore {
   /** Buffers an assessment's metrics in memory until the next `flush`, so that polling never waits for the disk. */
   note(assessment: Assessment): void;
-  /** Writes the buffered samples. Never rejects: a failure is reported as the `problem` of the next read. */
+  /**
+   * Writes the buffered samples. Never rejects: a write error is returned in the `problem` field of the next `read`
+   * result.
+   */
   flush(): Promise<void>;
   /** Reads series from `fromMs` until now. `paceMs` is the expected poll interval, which is used to detect gaps. */
   read(clusterId: string, series: readonly string[], fromMs: number, paceMs: number): Promise<MetricHistory>;
@@ -47,8 +50,8 @@ const maxRetentionMs = Math.max(...rings.map(({ stepMs, slots }) => stepMs * slo
 /** The maximum number of expired series deleted per flush, because the deletion blocks the core process. */
 const expiryBatchSize = 8;
 /**
- * When the database is nearly full, one series is pruned for every this many new samples. That frees more space than
- * the samples need.
+ * When the database is nearly full, the old rows of one series are deleted for each batch of this many new samples.
+ * This rate frees more space than the new samples take up.
  */
 const pointsPerPrunedSeries = 8;
 /** The number of series whose hourly data is read before yielding to the event loop. */
@@ -228,8 +231,8 @@ function floorToStep(atMs: number, stepMs: number): number {
 }
 
 /**
- * Slack for choosing a ring buffer. A request for the last hour spans slightly more than an hour by the time it
- * arrives, but should still use the one-hour buffer.
+ * The tolerance used when choosing which ring buffer (resolution) answers a history request. A request for the last
+ * hour spans slightly more than an hour by the time it arrives, but should still use the one-hour buffer.
  */
 const requestLatencyMs = 30_000;
 
@@ -294,9 +297,9 @@ function findExpiredSeries(database: DatabaseSyncInstance, nowMs: number): Expir
 }
 
 /**
- * Writes buffered samples, existing series first, so that new series cannot use up the last free space. Each cluster is
- * written in one transaction; if that fails, each series is tried separately. Savepoints would not work, because a full
- * database aborts the whole transaction. Throws the last error after all attempts.
+ * Writes buffered samples in one transaction per cluster, existing series first, so that new series cannot use up the
+ * last free space. If a transaction fails, each series is retried in its own transaction; savepoints would not work,
+ * because a full database aborts the whole transaction. Throws the last error after all attempts.
  */
 function writeAll(store: OpenDatabase, batch: readonly BufferedSample[]): void {
   const problems: unknown[] = [];
@@ -351,7 +354,10 @@ function writeSamples(store: OpenDatabase, points: readonly BufferedSample[]): v
   });
 }
 
-/** Deletes a batch of expired series, whose members or metrics no longer exist, to free space. */
+/**
+ * Frees space by deleting a batch of expired series. A series expires when it gets no samples for a full retention
+ * period, as happens when its server or metric no longer exists.
+ */
 function deleteExpiredSeries({ database, expiredSeries }: OpenDatabase): void {
   const ids = [...expiredSeries.ids].slice(0, expiryBatchSize);
   if (ids.length === 0) return;

@@ -41,7 +41,7 @@ const clockToleranceMs = 2_000;
 
 interface ObservedState {
   readonly told: HistoryEvent;
-  /** When the state was first seen, which may be earlier than this poll. */
+  /** When this health level, finding or role was first seen, which may be earlier than the current poll. */
   readonly sinceMs: number;
 }
 
@@ -62,8 +62,8 @@ export function updateMonitoringPeriod(
   const fromMs = ongoingPeriod?.fromMs ?? takenAt;
   const shown = listObservedStates(assessment);
   /**
-   * Returns the start time of a new event: the time at which its state was first seen, if that lies between the
-   * previous poll and this one, and otherwise the time of this poll.
+   * Returns the start time for a new event. This is when the state was first seen, if that was between the previous
+   * poll and the current poll. Otherwise it is the time of the current poll.
    */
   const getStartTime = ({ sinceMs }: ObservedState): number =>
     ongoingPeriod !== null && sinceMs > ongoingPeriod.seenMs && sinceMs < takenAt ? sinceMs : takenAt;
@@ -77,8 +77,9 @@ export function updateMonitoringPeriod(
   }
   const levelFromMs = changed.find(({ told }) => told.kind === "level")?.fromMs ?? takenAt;
   for (const [key, row] of ongoingPeriod?.open ?? [])
-    // End the events that are no longer observed. A finding ends at this poll. A health level or role ends when the new
-    // health level began, so that a failed primary is not recorded as primary while its failure was being confirmed.
+    // End the events that are no longer observed. A finding ends at this poll, but a health level or role ends when the
+    // new health level began. Otherwise a failed primary would be recorded as primary for the time it took to confirm
+    // its failure.
     if (!shown.has(key)) changed.push({ ...row, overMs: row.told.kind === "finding" ? takenAt : levelFromMs });
   // Round up, because a large fleet's poll interval can be fractional and the database column is an integer.
   const gapMs = Math.ceil(Math.max(minGapMs, staleAfterMs));
@@ -127,8 +128,8 @@ export function convertLogLinesToEventRows(clusterId: string, lines: readonly Lo
           clusterId,
           watchMs: 0,
           key: `log ${member} ${explanation.code}`,
-          // Lines that report the loss of the leader are keyed by second, so that two failovers within a minute get
-          // separate rows.
+          // Round the line's time down to the minute, so that repeated lines share one row. Lines that report a lost
+          // leader are rounded to the second instead, so that two failovers within a minute get separate rows.
           fromMs: atMs - (atMs % (explanation.noticesLoss ? 1_000 : minuteMs)),
           overMs: atMs,
           told,

@@ -18,8 +18,8 @@ const databaseNamePattern = /^(?:history|past|known)\.sqlite$/;
 
 /**
  * Returns an error for the first file in the data directory that a newer version of Evenkeel wrote, or null. It
- * modifies nothing. A process with an open database must set `skipDatabases`, because on POSIX closing any descriptor
- * of a file releases SQLite's locks on it.
+ * modifies nothing. Set `skipDatabases` if this process has a database open: the check opens and closes each file,
+ * which on POSIX would release SQLite's locks on it.
  */
 export function findNewerFormatFile(directory: string, { skipDatabases = false } = {}): NewerFormatError | null {
   for (const name of (tryRead(() => readdirSync(directory)) ?? []).sort()) {
@@ -40,7 +40,10 @@ export function findNewerFormatError(directory: string, name: string): NewerForm
   return format !== null && format > supported ? new NewerFormatError(path, format, supported) : null;
 }
 
-/** Returns null if the file is missing or unreadable. The store that opens the file reports that error. */
+/**
+ * Calls `read` and returns its result, or null if the file is missing or unreadable. The error is reported later, by
+ * the store that opens the file for normal use.
+ */
 function tryRead<T>(read: () => T): T | null {
   try {
     return read();
@@ -51,8 +54,8 @@ function tryRead<T>(read: () => T): T | null {
 }
 
 /**
- * Returns the format version of a JSON text if it may be newer than `supported`, and otherwise 0. A regular expression
- * is tried first, so that large files are not parsed needlessly.
+ * Returns the format version of a JSON text. To avoid parsing large files needlessly, returns 0 if a regular expression
+ * finds no `"format"` number above `supported`.
  */
 function readJsonFormat(text: string, supported: number): number {
   const numbers = [...text.matchAll(/"format"\s*:\s*(\d+)/g)];
@@ -66,8 +69,8 @@ function readJsonFormat(text: string, supported: number): number {
 }
 
 /**
- * How many bytes at the end of a log are checked for a newer format version. The end is enough, because an older
- * Evenkeel never appends to a newer log. This is far longer than any line.
+ * How many bytes at the end of a log are checked for a newer format version; far more than the longest line. Lines in a
+ * newer format are always at the end, because an older Evenkeel never appends after them.
  */
 const logTailBytes = 2 ** 21;
 
@@ -92,9 +95,9 @@ const walHeaderBytes = 32;
 const frameHeaderBytes = 24;
 
 /**
- * Reads `PRAGMA user_version` directly from the file (https://sqlite.org/fileformat2.html), because opening the
- * database, even read-only, creates or changes its -wal and -shm files. After a crash, the newest copy of page 1 is in
- * the write-ahead log.
+ * Reads a SQLite database's `user_version` from the raw file header (https://sqlite.org/fileformat2.html), because
+ * opening the database, even read-only, creates or changes its -wal and -shm files. The write-ahead log is read too,
+ * because after a crash it holds the newest copy of the header.
  */
 export function readDatabaseFormatVersion(path: string): number {
   const inFile = tryRead(() => withFile(path, (handle) => readUserVersion(handle, 0))) ?? 0;
@@ -114,7 +117,8 @@ function readWalUserVersion(handle: number): number {
   let version = 0;
   for (let offset = walHeaderBytes; ; offset += frameHeaderBytes + header.readUInt32BE(8)) {
     const frame = readAt(handle, offset, frameHeaderBytes);
-    // Frames with a different salt are left over from before the last checkpoint.
+    // Stop at the end of the write-ahead log, or at a frame whose salt differs from the log header's. Such a frame is
+    // left over from before SQLite's last checkpoint.
     if (frame.length < frameHeaderBytes || !frame.subarray(8, 16).equals(salt)) return version;
     if (frame.readUInt32BE(0) === 1) version = readUserVersion(handle, offset + frameHeaderBytes);
   }

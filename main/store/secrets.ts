@@ -41,7 +41,7 @@ export const unavailableKeyStorage: KeyStorage = {
 
 /** The secrets that the user chose to save. Their names are stored in plain text and their values are encrypted. */
 export interface SecretVault {
-  /** Lists the saved secrets. Never rejects: an unusable file is reported as `problem`. */
+  /** Lists the saved secrets. Never rejects: if the secrets file is unusable, the result's `problem` field says why. */
   read(): Promise<SavedSecrets>;
   /** Returns a secret, or null if it is not saved or cannot currently be decrypted. */
   find(name: SecretName): Promise<Buffer | null>;
@@ -220,7 +220,8 @@ export function createSecretVault(deps: {
         getDocument().update((now) => ({
           ...now,
           key: sealed,
-          // If the key was replaced in the meantime, drop the existing entries, because this key cannot decrypt them.
+          // Keep the other entries only if the file still has the encryption key that is being saved. Entries encrypted
+          // with a different key could no longer be decrypted.
           entries: [...now.entries.filter((one) => now.key === sealed && !isSameName(one.name, name)), entry],
         })),
       );
@@ -234,7 +235,8 @@ export function createSecretVault(deps: {
       return wrapWriteErrors(async () => {
         readContents();
         await getDocument().update(change);
-        // Write a second time, so that the secret is also removed from the `.bak` file.
+        // Write a second time. Each write keeps the previous content as `.bak`, so after the first write the backup
+        // still contains the deleted secret.
         await getDocument().update(change);
         moved = null;
       });

@@ -40,7 +40,7 @@ export function splitAtGaps<T extends { readonly atMs: number }>(
 const minChartSpanMs = 300_000;
 
 /**
- * Returns the time range to chart: the requested span, shortened to the available history so that a newly added
+ * Returns the time range to chart. The requested span is shortened to the available history, so that a newly added
  * cluster's data fills the chart.
  */
 export function getChartTimeSpan(history: MetricHistory, level: string, spanMs: number): TimeSpan {

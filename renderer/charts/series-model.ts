@@ -21,8 +21,8 @@ export interface ChartSpec {
 }
 
 /**
- * Returns the servers or other objects that a metric has lines for, sorted by current value, highest first. Those with
- * a missing value come first, because they may have failed.
+ * Returns the names of a metric's chart lines (usually server names), highest current value first. Lines whose value
+ * could not be read go before all others, because their server may have failed.
  */
 export function sortChartLinesByValue({ lines }: ChartMetric): readonly string[] {
   const rank = ({ figure }: ChartMetric["lines"][number]): number =>
@@ -59,7 +59,7 @@ export function findSeriesPoints(history: MetricHistory | null, series: string):
 
 export interface ChartRow {
   readonly atMs: number;
-  /** One value per line. Null means no reading and leaves a gap in the line. */
+  /** One value for each line of the chart. Null means that no value was recorded, and leaves a gap in that line. */
   readonly values: readonly (number | null)[];
 }
 
@@ -111,7 +111,7 @@ const minBaselineDays = 3;
 /**
  * Returns a function that gives a metric's normal range at a given time: its minimum and maximum in the same hour of
  * the previous seven days. With five or more days of data, the highest and lowest day are ignored as outliers. With
- * fewer than three, the function returns null.
+ * fewer than three days, the range is null.
  */
 export function createBaselineLookup(
   week: readonly HistoryPoint[],
@@ -133,8 +133,8 @@ export function createBaselineLookup(
 }
 
 /**
- * Lists the charts' stored samples within the time window as CSV rows, one per line and time step. Steps without a
- * reading are omitted.
+ * Converts the charts' samples within the time window to CSV rows, one row for each series and timestamp. Timestamps
+ * without a value are omitted.
  */
 export function listCsvRows(
   charts: readonly ChartSpec[],

@@ -181,7 +181,7 @@ export const TimeChart = memo(function TimeChart(props: TimeChartProps): ReactEl
               dataKey={({ values }: ChartRow) => values[at]}
               stroke={`var(--series-${colour})`}
               strokeWidth={1.5}
-              // Round caps make a single reading between two gaps visible.
+              // Use round line caps, so that a single data point between two gaps is drawn as a dot.
               strokeLinecap="round"
               dot={false}
               activeDot={{ r: 3 }}

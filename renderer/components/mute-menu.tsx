@@ -13,8 +13,8 @@ const hourMs = 3_600_000;
 const muteDurationsHours = [1, 8, 24 * 7] as const;
 
 /**
- * A menu for muting a cluster's notifications. Every mute has an end time, and a fixed-length mute also requires a
- * reason.
+ * A menu for muting a cluster's notifications, either until the next morning or for a number of hours. Muting for a
+ * number of hours requires a reason.
  */
 export function MuteMenu({ clusterId }: { readonly clusterId: string }): ReactElement {
   const { t, language } = useTranslator();

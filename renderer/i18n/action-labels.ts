@@ -7,8 +7,8 @@ export interface ActionLabels {
   /** Describes the action's effect and cost. Returns an empty string if the engine has no description. */
   readonly effect: (act: RecoveryChoice) => string;
   /**
-   * Returns the display name of a recovery target. Targets that mean the whole cluster, such as "all masters", are
-   * shown as the translated word "All".
+   * Returns the display name of a recovery target. A target that stands for the whole cluster, such as "all masters",
+   * is displayed as "All" in the user's language.
    */
   readonly targetName: (target: string) => string;
 }

@@ -93,8 +93,8 @@ function SearchResults({ text }: { readonly text: string }): ReactElement {
 }
 
 /**
- * Returns the clusters, most severe first. A cluster with stale data is not shown as healthy and has no suggested
- * action.
+ * Returns all clusters, least healthy first. A cluster with stale data is never reported as healthy, and its suggested
+ * recovery action is removed.
  */
 function useCurrentFleet(): readonly ClusterSummary[] {
   const nowMs = useNow();

@@ -10,8 +10,8 @@ export function serializeClusterStates(fleet: Iterable<ClusterSummary>): string 
 }
 
 /**
- * Fills clusters that have not been polled yet with their state from the previous session. These rows are marked stale,
- * so they are never shown as healthy and offer no actions. Saved data in an incompatible format is ignored.
+ * Gives each cluster that has not been polled yet the state saved by the previous session. These states are marked
+ * stale, so they are never shown as healthy and offer no actions. Saved data in an incompatible format is ignored.
  */
 export function applySavedClusterStates(
   fleet: readonly ClusterSummary[],

@@ -3,7 +3,7 @@ import type { RecoveryOptionValues } from "../../contract/model/recovery";
 export const clusterTabs = ["overview", "balance", "consistency", "metrics", "servers", "logs", "recovery"] as const;
 export type ClusterTab = (typeof clusterTabs)[number];
 
-/** Maps each aspect of a cluster's status to the tab that shows it. */
+/** Maps each of a cluster's three status categories (health, balance and consistency) to the tab that shows it. */
 export const tabByAspect = { health: "overview", balance: "balance", consistency: "consistency" } as const;
 
 /** A recovery action and target to plan as soon as the Recoveries tab opens. */

@@ -23,7 +23,7 @@ interface AppState {
   readonly assessments: Readonly<Record<string, Assessment>>;
   readonly runs: Readonly<Record<string, RunRecord>>;
   readonly journal: RequestOutput<"recovery:journal">;
-  /** Current and recently ended host maintenance. */
+  /** The hosts' maintenance periods that are in progress or ended recently. */
   readonly maintenance: readonly Maintenance[];
   /** Pending automatic recoveries, by cluster ID. */
   readonly upcoming: Readonly<Record<string, ScheduledRecovery>>;
@@ -80,7 +80,7 @@ export function showClusterAtTime(clusterId: string, atMs: number): void {
   (isViewingHistory ? navigateWithoutHistory : navigate)({ kind: "cluster", clusterId, page: "overview", atMs });
 }
 
-/** Adds or replaces a run in the store. */
+/** Adds the record of a recovery run to the store, or replaces its earlier version. */
 export function storeRun(run: RunRecord): void {
   useStore.setState(({ runs }) => ({ runs: { ...runs, [run.runId]: run } }));
 }
@@ -224,8 +224,9 @@ export function startSavingClusterStates(): void {
 }
 
 /**
- * Acknowledges the previous recovery run and opens the plan for the next recovery, which cannot start before that
- * acknowledgement. A run that failed or has an unknown outcome is not acknowledged; the operator must do that.
+ * Marks a finished recovery run as reviewed (acknowledged), then opens the plan for the `wanted` recovery. No new
+ * recovery can start until the previous run is acknowledged. A run that failed or has an unknown outcome is left for
+ * the operator to acknowledge.
  */
 export async function acknowledgeRunAndOpenPlan(run: RunRecord, wanted: RecoveryChoice, note: string): Promise<void> {
   if (run.needsAcknowledgement && ["done", "undone", "stopped"].includes(run.state)) {

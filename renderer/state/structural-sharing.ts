@@ -19,8 +19,9 @@ export function reuseUnchangedRows(before: Fleet | null, summaries: readonly Clu
 }
 
 /**
- * Returns true if two cluster summaries are equivalent. An equal `takenAt` implies equal polled data, so only the
- * fields that can change between polls are also compared.
+ * Returns true if two cluster summaries are equivalent. Summaries with the same poll time (`takenAt`) have the same
+ * polled data, so that data is not compared. Only fields that can change without a poll, such as the name, need
+ * checking.
  */
 function isSame(one: ClusterSummary, other: ClusterSummary): boolean {
   return (
@@ -41,7 +42,7 @@ function isSame(one: ClusterSummary, other: ClusterSummary): boolean {
  * memoised components do not re-render. Supports plain data only.
  */
 export function reuseUnchangedParts<T>(before: unknown, now: T): T {
-  // Use Object.is, because a value from a host may be NaN.
+  // Compare with Object.is instead of ===, because a metric value may be NaN, and NaN must count as equal to itself.
   if (
     Object.is(before, now) ||
     typeof before !== "object" ||

@@ -1,4 +1,5 @@
-// Chat bots for Slack, DingTalk, WeCom and Feishu. The last three report errors in the body of an HTTP 200 response.
+// Sends alerts to Slack, DingTalk, WeCom and Feishu chat bots. All but Slack report errors in the body of an HTTP 200
+// response.
 import { createHmac } from "node:crypto";
 import { z } from "zod";
 import { createMessage } from "../../../contract/i18n/message";
@@ -29,8 +30,8 @@ function defineChatBot(robot: ChatBot): AlertService {
 }
 
 /**
- * Replaces the characters of mention tags (`<@id>`, `<at>`) with their full-width forms, because these services have no
- * way to escape them.
+ * Replaces the special characters of mention tags (`<@id>`, `<at>`) with their full-width forms, so that alert text
+ * cannot mention chat users. The chat services offer no way to escape these tags.
  */
 function escapeMentions(text: string): string {
   return text.replaceAll("<", "＜").replaceAll(">", "＞").replaceAll("@", "＠");
@@ -103,8 +104,8 @@ export const wecomService = defineChatBot({
 });
 
 /**
- * Sends alerts to a Feishu bot. Feishu signs requests with an HMAC of empty data, whose key is the timestamp in seconds
- * plus the secret.
+ * Sends alerts to a Feishu bot. Feishu's request signature is unusual: the HMAC key is built from the timestamp (in
+ * seconds) and the secret, and the signed data is empty.
  */
 export const feishuService = defineChatBot({
   minIntervalMs: 1_000,

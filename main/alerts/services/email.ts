@@ -42,7 +42,8 @@ async function sendMail({ channel, secrets, events: all, wording }: OutgoingAler
     subject: truncateBytes(formatAlertHeadline(worst, wording), 200) + more,
     text: `${paragraphs.join("\n\n")}\n`,
   });
-  // If only some recipients were rejected, the message is not sent again, because the others already have it.
+  // Delivery fully succeeded if no recipient was rejected. If only some were rejected, the mail is still not resent,
+  // because the other recipients would get a duplicate.
   if (rejected.length === 0) return successfulDelivery;
   return { outcome: "delivered", warning: createMessage("alerts/recipients-rejected", { count: rejected.length }) };
 }

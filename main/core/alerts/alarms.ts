@@ -39,8 +39,8 @@ const newIncidentAfterMs = 60_000;
 interface AlarmState {
   readonly trouble: AlarmSeverity;
   /**
-   * `codes` lists the critical or possibly critical findings from the last poll that showed the problem. `reached` is
-   * the number of hosts that were reachable in that poll.
+   * A snapshot of the last poll that showed the problem: `codes` lists its critical or possibly critical findings, and
+   * `reached` counts the hosts that were reachable.
    */
   readonly codes: readonly string[];
   readonly reached: number;
@@ -102,7 +102,8 @@ function computeNextAlarmState(
     (one) => one === possibleOutage || (one.mayBeCritical && last.codes.includes(one.code)),
   );
   if (isUnconfirmed) return { next: { ...last, improvedPollCount: 0 }, kind: null };
-  // A problem does not count as resolved just because the host that reported it became unreachable.
+  // Count this poll as an improvement only if the cluster's health is known and no fewer hosts are reachable than
+  // before. Otherwise the problem may seem gone only because the host that reported it is unreachable.
   const isBetter = level !== "unknown" && reached >= last.reached;
   const improvedPollCount = isBetter ? last.improvedPollCount + 1 : 0;
   if (improvedPollCount >= pollsToClearAlarm) return { next: null, kind: `${last.trouble}-over` };

@@ -1,5 +1,4 @@
-// The stores and services that alerting needs to load its channels, read their secrets and report their status to the
-// UI.
+// Sets up alerting in the core: loads the alert channels, reads their secrets and reports their status to the UI.
 import { randomUUID } from "node:crypto";
 import { hostname } from "node:os";
 import { join } from "node:path";
@@ -149,7 +148,8 @@ export function startAlerting(deps: AlertingDeps): Alerting {
       const cluster = inventory.read().find(({ clusterId }) => clusterId === assessment.clusterId);
       if (cluster === undefined) return;
       const now = new Date(clock.nowMs());
-      // The setting that turns off desktop notifications does not apply to alert channels.
+      // Check only for quiet hours. `notifies` is forced to true, because turning off desktop notifications must not
+      // silence the alert channels.
       const isQuiet = isQuietNow({ ...preferences.read(), notifies: true }, now.getHours() * 60 + now.getMinutes());
       const isMuted = findActiveMute(deps.mutes.read(), cluster.clusterId, now.getTime()) !== null;
       dispatcher.notePoll({ cluster, assessment, isQuiet, isMuted });
@@ -169,7 +169,10 @@ export function startAlerting(deps: AlertingDeps): Alerting {
 
 let lastFault = "";
 
-/** Logs an error unless it repeats the previous one, because the dispatcher would hit the same error every second. */
+/**
+ * Logs an error unless it is the same as the previous one. Alert dispatch runs every second, so a persistent error
+ * would otherwise flood the log.
+ */
 function reportFault(error: unknown): void {
   const fault = `alerts: ${redact(String(error))}`;
   if (fault !== lastFault) console.error(fault);

@@ -152,8 +152,9 @@ function isStillPending({ runner }: FenceWatcherDeps, cluster: Cluster, { member
 }
 
 /**
- * Returns true if the audit log shows that this server was already found fenced or replicating after the failover. Such
- * a server is not fenced again, even if it later becomes the primary.
+ * Returns true if the audit log shows that, after the failover, this server was already found to be fenced or running
+ * as a replica. That failover then never triggers fencing of the server again, even if the server later becomes the
+ * primary.
  */
 function wasFenceResolved(deps: FenceWatcherDeps, { member, failover }: PendingFence): boolean {
   try {
@@ -164,8 +165,8 @@ function wasFenceResolved(deps: FenceWatcherDeps, { member, failover }: PendingF
           target === member && reason?.code === fenceResolvedCode && reason.facts["runId"] === failover.runId,
       );
   } catch (error) {
-    // If the audit log is unreadable, assume that fencing is still pending. This is safe, because a server is fenced
-    // only if fresh readings show that it is stale.
+    // If the audit log is unreadable, log the error and assume that the server still needs fencing. This is safe,
+    // because fencing first polls the cluster and proceeds only if the server is an outdated primary.
     console.error(deps.translate(deps.spoken(error)));
     return false;
   }

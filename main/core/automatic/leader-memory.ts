@@ -16,7 +16,7 @@ type Entry = z.infer<typeof entrySchema>;
 
 /**
  * Stores each cluster's last known leader and whether a replica was ready for failover. The data is saved to disk,
- * because a failed leader cannot be queried for it after Evenkeel restarts.
+ * because if Evenkeel restarts while the leader is down, the leader can no longer supply it.
  */
 export interface LastLeaderStore {
   note(assessment: Assessment): void;
@@ -84,8 +84,8 @@ function describeEntry({ leader, readiness }: Entry): string {
 }
 
 /**
- * Wraps an engine so that each snapshot knows which member was the last known leader. That member's readings get a
- * `ledTimeline` field with the timeline it led.
+ * Wraps a database engine adapter so that cluster snapshots identify the last known leader. That server's poll results
+ * get an extra `ledTimeline` field: the replication timeline on which it was the leader.
  */
 export function wrapEngineWithLastLeader(engine: AnyEngine, findLeader: () => LastLeader | null): AnyEngine {
   return {

@@ -31,8 +31,8 @@ export async function planAndStartRecovery(
   if (deliberateStop !== null) return refuse(deliberateStop);
   const answer = await runner.plan(cluster, planRequest.action, planRequest.target);
   if (answer.state === "refused") return refuse(answer.objections[0] ?? createMessage("recovery/nothing-to-do"));
-  // Postpone a failover that would power off the primary's host if the plan is no longer a forced one (risk R3). The
-  // host may be reachable again, in which case the checks for an ordinary failover apply.
+  // A failover that powers off the primary's host is meant only for a forced failover (risk R3). If the new plan has a
+  // lower risk, the host may be reachable again, so postpone and let the checks for an ordinary failover apply.
   if (planRequest.powersOff !== undefined && answer.plan.risk !== "R3")
     return refuse(createMessage("recovery/held.in-doubt"));
   const manualOnlyReason = runner.whyNotByItself(answer.plan, planRequest.powersOff);
@@ -42,8 +42,8 @@ export async function planAndStartRecovery(
   }
   if (tracked.noticeAfter === "plan") return tracker.startCountdown(cluster, tracked);
   /**
-   * Returns true if the recovery is still enabled, has not been cancelled, and no host is in maintenance. This is
-   * checked again until the first command is sent.
+   * Returns true if the recovery is still enabled, has not been cancelled, and no host is in maintenance. Called
+   * repeatedly until the first command is sent, because any of these can change in the meantime.
    */
   const canStillStart = (): boolean => {
     const savedCluster = deps.clusterOf(clusterId);

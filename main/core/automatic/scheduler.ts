@@ -46,7 +46,8 @@ export function createAutoRecoveryScheduler(deps: AutoRecoveryDeps): AutoRecover
       try {
         await evaluateAutoRecovery(deps, tracker, cluster, assessment, deps.findReadiness(cluster.clusterId));
       } catch (error) {
-        // Only an audit log write can throw here. No recovery starts unless it can be logged.
+        // The error can only come from a failed write to the audit log. Notify the user, because no automatic recovery
+        // starts unless it can be logged.
         tracker.reportLogFailure(cluster, error);
       }
     },

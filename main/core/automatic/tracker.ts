@@ -14,8 +14,8 @@ export interface TrackedRecovery {
   startsAt: number;
   heldBy: Message | null;
   /**
-   * The stage that must succeed before the countdown starts: "look" for the safety checks after a poll, or "plan" for
-   * planning. Null while the countdown is running.
+   * What a postponed or new recovery is waiting for before its countdown starts: "look" means passing the safety checks
+   * after a poll, and "plan" means successful planning. Null while the countdown is running.
    */
   noticeAfter: "look" | "plan" | null;
   refusals: number;
@@ -40,8 +40,8 @@ export interface RecoveryTracker {
   /** The automatic recoveries that are still running, keyed by run ID. */
   readonly activeRuns: Map<string, AutoRecoveryRequest>;
   /**
-   * Recoveries that failed or need an operator, keyed by cluster ID. They are skipped until the problem clears, so that
-   * the next applicable recovery can start.
+   * Automatic recoveries that failed or need an operator, keyed by cluster ID. They are not tried again until their
+   * problem clears, which lets another applicable recovery start instead.
    */
   readonly skippedByCluster: Map<string, readonly AutoRecoveryRequest[]>;
   /** Writes a decision to the audit log before it takes effect. Throws if the write fails. */
@@ -104,8 +104,8 @@ export function createRecoveryTracker(deps: AutoRecoveryDeps): RecoveryTracker {
   }
 
   /**
-   * Returns true if the user recently cancelled this action on any target, so that cancelling the start of one server
-   * does not lead to a prompt for the next.
+   * Returns true if the user recently cancelled this automatic action on any server of the cluster. The target is
+   * ignored, so that cancelling the start of one server does not trigger a countdown for the next server.
    */
   function wasCancelled({ clusterId }: Cluster, { action }: AutoRecoveryRequest): boolean {
     const last = deps.log.records().findLast((one) => one.clusterId === clusterId && one.action === action);
@@ -147,7 +147,7 @@ export function createRecoveryTracker(deps: AutoRecoveryDeps): RecoveryTracker {
     at: NonNullable<TrackedRecovery["noticeAfter"]>,
     reason: Message,
   ): void {
-    // A cancellation by the user takes precedence over any later reason to postpone.
+    // Do not postpone a recovery that has already ended, for example because the user cancelled it.
     if (tracked.end !== null) return;
     // If the user was warned that the recovery was about to start, notify them that it has been postponed.
     if (tracked.noticeAfter === null && tracked.planRequest.mode === "on")

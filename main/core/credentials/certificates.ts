@@ -62,8 +62,8 @@ export interface CertificateStore extends PinnedCertificateStore {
 export function createCertificateStore(deps: CertificateStoreDeps): CertificateStore {
   const { clock, document, log, operator } = deps;
   /**
-   * Certificates that could not be saved stay in memory until the app exits, so that a full disk does not stop
-   * monitoring.
+   * Pinned certificates that are not on disk. If saving fails, they stay here until the app exits, so that a full disk
+   * does not stop monitoring.
    */
   const unsaved = new Map<string, KnownCertificate>();
   const getServiceKey = ({ node, service, target }: ServiceEndpoint): string => JSON.stringify([node, service, target]);

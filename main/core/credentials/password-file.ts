@@ -1,5 +1,4 @@
-// One entry of the password file, which supplies passwords to an unattended process such as `evenkeel watch` under
-// systemd.
+// Reads the password file, which supplies passwords to an unattended process such as `evenkeel watch` under systemd.
 import { join } from "node:path";
 import type { Cluster } from "../../../contract/model/inventory";
 import { createMessage, type Message } from "../../../contract/i18n/message";
@@ -47,8 +46,8 @@ export async function readPasswordFile(environment: Environment): Promise<Passwo
     const file = await readRegularFile(path, 1 << 20);
     if (file.kind !== "read")
       return { problem: createMessage("alerts/password-file-unreadable", { path, code: file.kind }) };
-    // Reject a password file that the group or other users can access. Skip this check on Windows, which has no mode
-    // bits, and for systemd credentials, whose ACL appears in the group bits.
+    // Reject a password file that the group or other users can access. Windows is exempt because it has no mode bits.
+    // Systemd credentials are exempt because their ACL shows up as group permissions.
     const isExposed = named !== undefined && process.platform !== "win32" && (file.about.mode & 0o077) !== 0;
     if (isExposed) return { problem: createMessage("alerts/password-file-exposed", { path }) };
     return parsePasswordFile(path, file.bytes.toString("utf8"));

@@ -34,7 +34,10 @@ interface ServiceAccount {
   secrets: readonly CachedPassword[];
   refusals: number;
   isDeclined: boolean;
-  /** Resolves when the current attempt with an unverified password has finished. */
+  /**
+   * Resolves when the login attempt that is testing a new password has finished. Other servers wait for it, so that a
+   * wrong password causes only one failed login.
+   */
   last: Promise<void>;
 }
 
@@ -61,8 +64,8 @@ export function createPasswordCache(
   }
 
   /**
-   * Finds the password to try on a server. A password that the server accepted during discovery is still used after the
-   * cluster is saved.
+   * Finds the cached password to try on a server, preferring one that this server has accepted before. All cached
+   * accounts are searched, so that a password entered during discovery still works after the cluster is saved.
    */
   function findPassword(account: ServiceAccount, serverKey: string): CachedPassword | null {
     const own = [account, ...accounts.values()]
@@ -109,8 +112,8 @@ export function createPasswordCache(
       secret.judged?.(true);
       return;
     }
-    // If other servers accept this password and this server never has, mark it as wrong for this server only and keep
-    // it for the others.
+    // This server rejected a password that other servers accept. If it has never accepted that password, mark the
+    // password as wrong for this server only and keep it for the others.
     if (secret.rightAt.size > 0 && !secret.rightAt.has(serverKey)) return void secret.wrongAt.add(serverKey);
     if (secret.rightAt.size === 0) account.refusals += 1;
     for (const one of accounts.values()) one.secrets = one.secrets.filter((other) => other !== secret);

@@ -10,8 +10,8 @@ export interface PromptQueue extends Prompter {
    */
   answer(questionId: string, answer: PromptResponse): boolean;
   /**
-   * Stops prompts for this host from expiring until the returned function is called. Used when the operator started the
-   * operation and is present to respond.
+   * Stops this host's prompts from expiring until the returned function is called. Operations that the operator started
+   * use this, because someone is present to respond.
    */
   hold(node: string): () => void;
   /** Declines every pending prompt. */

@@ -19,13 +19,17 @@ export function createSavedSecretPrompter(
   vault: SecretVault,
   onSaveFailed: (why: Message) => void,
   /**
-   * Returns the ID of the saved cluster that a service belongs to. Servers in the same cluster share their passwords.
+   * Returns the ID of the saved cluster that has a server on host `node` at address `target`, or null. The ID is used
+   * to try passwords saved for the cluster's other servers.
    */
   clusterIdAt: (node: string, target: string) => string | null = () => null,
 ): SavedSecretPrompter {
   /** Secrets that the user chose to save and that have not been verified yet. */
   const unverified = new Set<Buffer>();
-  /** The end of the queue of vault writes. Saves and deletions run one at a time, so they take effect in order. */
+  /**
+   * The promise of the most recently queued write to the secret vault. Each save or deletion is chained to this
+   * promise, so writes take effect in order.
+   */
   let last: Promise<void> = Promise.resolve();
   const enqueue = (work: () => Promise<void>): void => void (last = last.then(work));
 

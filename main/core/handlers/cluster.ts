@@ -140,8 +140,8 @@ export function createClusterHandlers(deps: ClusterHandlerDeps): Pick<Handlers, 
 }
 
 /**
- * Finds the saved cluster that has a member on the given host and port. The port is the number at the end of `target`.
- * It is compared with all member settings, because each engine has its own name for the port setting.
+ * Finds the saved cluster that has a server on host `node` and on the port at the end of `target`. The port is compared
+ * with every setting of the server, because each engine names its port setting differently.
  */
 export function findClusterByAddress(
   clusters: readonly Cluster[],

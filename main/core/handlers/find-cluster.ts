@@ -142,16 +142,16 @@ export async function runDiscovery(
     [...saved, ...added.filter(({ node }) => !saved.some((one) => one.node === node))],
   ).finally(() => releases.forEach((release) => release()));
   const withMembers = new Set(found.clusters.flatMap(({ nodes }) => nodes.map(({ node }) => node)));
-  // Close the connections to unsaved hosts on which no cluster member was found. The first host stays connected,
-  // because it is inspected further if discovery finds no cluster.
+  // Disconnect from hosts that are not saved and run no cluster server. Keep the first host connected, because its
+  // programs and ports are listed next if discovery found no cluster.
   const unused = found.tried
     .slice(1)
     .filter(({ node }) => !withMembers.has(node) && findSavedLogin(node) === undefined);
   for (const { node } of unused) if (deps.walks.get(node) === discoveryId) await deps.access.forget(node);
   const listRights = (hasMembers: boolean): readonly Message[] =>
     [...rightsProblems].flatMap(([node, problems]) => (withMembers.has(node) === hasMembers ? problems : []));
-  // Report missing privileges as a problem for hosts where no member was found, because they may be the cause. For the
-  // other hosts, report them as a note.
+  // If no server was found on a host, missing privileges may be the reason, so list them under `problems`. If a server
+  // was found anyway, list them under `notes`, which are only informational.
   const problems = [...listRights(false), ...found.problems];
   const notes = [...listRights(true), ...deps.certificates.since(startedAt).map(describeNewCertificate)];
   return { ...found, problems, notes, survey: [], added: added.map(({ node }) => node) };

@@ -50,7 +50,10 @@ export interface HandlerDeps {
   readonly vault: SecretVault;
   readonly hostKeys: HostKeyService;
   readonly certificates: CertificateStore;
-  /** Maps each host to the ID of the discovery that last reached it. */
+  /**
+   * Maps each host to the ID of the last discovery run that connected to it, so that one run does not close a
+   * connection that a later run is using.
+   */
   readonly walks: Map<string, string>;
   /** The audit log of user changes to saved clusters. */
   readonly log: AuditLog<ClusterChange>;

@@ -37,8 +37,8 @@ export async function readHistoricalAssessment(
   if (assessment === null) return { assessment, problem: problem ?? was.problem };
   const { takenAt, staleAfterMs } = assessment;
   return {
-    // Cap `takenAt` at the requested time. A critical state is dated from the first poll that showed it, but its stored
-    // assessment comes from the later poll that confirmed it.
+    // Never return a `takenAt` later than the requested time. It could be later because a critical state is dated from
+    // the first poll that showed it, while the stored assessment comes from the poll that confirmed it.
     assessment: {
       ...assessment,
       takenAt: Math.min(takenAt, atMs),

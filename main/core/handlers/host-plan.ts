@@ -73,8 +73,8 @@ export function listRestoreActions(
 ): readonly HostAction[] {
   const changed = listMemberRoleChanges(maintenance, assessments) ?? [];
   const down = changed.filter(({ now }) => now === null || isStoppedRole(now));
-  // Plan only one start per cluster, because the plan for a second start would assume that the first server is still
-  // down.
+  // Start at most one stopped server per cluster. All actions are planned up front, so the plan for a second server
+  // would wrongly assume that the first is still down.
   const next =
     down.length > 0
       ? [...new Map(down.filter(({ act }) => act !== null).map((one) => [one.clusterId, one])).values()]
@@ -83,8 +83,8 @@ export function listRestoreActions(
 }
 
 /**
- * Plans each action needed to drain or restore a host, and combines the plans into one. An action that needs stronger
- * confirmation than typing the cluster name is reported as a blocker, because it cannot be approved in a batch.
+ * Plans each action needed to drain or restore a host, and combines the plans for a single approval. An action that
+ * needs more confirmation than typing the cluster name must be approved separately, so it blocks the combined plan.
  */
 export async function planHostActions(
   { runner, clock, newId }: HostPlanDeps,
@@ -124,8 +124,8 @@ export async function runHostPlan(
     const isStopRequested = run.acts.some(({ kind }) => kind === "stop-asked");
     if (run.state !== "done" || isStopRequested)
       return createMessage("recovery/host-plan-ended", { name, action: plan.action });
-    // Acknowledge the finished run to skip the one-hour cooldown, which would block the next approved run and the
-    // restore after maintenance.
+    // Acknowledge the finished recovery to lift the one-hour cooldown between recoveries. The cooldown would block the
+    // next approved action, and restoring the host after maintenance.
     deps.runner.acknowledge(run.runId, reason);
   }
   return null;

@@ -19,9 +19,9 @@ export function listMemberSettings(fields: SettingFields, { members }: Cluster):
 }
 
 /**
- * Applies a settings change to the named members, and returns the updated cluster with a list of the changes. Each
- * member retains the values that discovery originally found. Throws RequestError for an unknown member or setting, or
- * an invalid value.
+ * Applies a settings change to the named servers, and returns the updated cluster and the list of changes. The values
+ * that discovery found are kept alongside the user's overrides. Throws RequestError for an unknown server, an unknown
+ * setting or an invalid value.
  */
 export function applySettingsChange(
   fields: SettingFields,

@@ -16,7 +16,7 @@ export interface PreflightTestCase<S> {
 export interface RecoveryTestCases<S> {
   readonly action: string;
   readonly trials: readonly PreflightTestCase<S>[];
-  /** Problems that block this recovery before any target can be planned, such as having no eligible target. */
+  /** Reasons why this recovery cannot be planned at all, such as having no eligible target server. */
   readonly blockers: readonly Message[];
   readonly notes: readonly Message[];
 }
@@ -41,8 +41,8 @@ export function choosePreflightTestCases<F extends SettingFields, P extends Prob
   const names = members.map(({ memberConfig }) => memberConfig.member);
   const outages = [...declared, ...listStartOutages(engine.recoveries, simulator, names.slice(0, maxTrials), declared)];
   const roleBlockers: readonly string[] = engine.preflight?.roleBlockers ?? [];
-  // Check the server versions only if a member reported one. An unknown version is checked later, during planning,
-  // because its effect depends on the target.
+  // Check for unsupported versions only if some server reported its version. An unknown version is handled later,
+  // during planning, because whether it blocks a recovery depends on the target server.
   const { versions } = engine;
   const versionBlockers = versions?.reported(now).length ? listVersionBlockers(versions, now) : [];
   return engine.recoveries.map((recovery): RecoveryTestCases<S> => {
@@ -88,8 +88,8 @@ export function choosePreflightTestCases<F extends SettingFields, P extends Prob
 }
 
 /**
- * Simulates a crash of each member in turn, to test the recovery actions that start a stopped server. Actions that the
- * engine's own outage scenarios already cover are skipped.
+ * Simulates a crash of each server in turn, to test the recovery actions that start a stopped server. Skips actions
+ * that the engine already tests in its `declared` outage scenarios.
  */
 function listStartOutages<S>(
   recoveries: readonly RecoveryAction<S>[],
@@ -128,8 +128,8 @@ function createSimulator<F extends SettingFields, P extends Probes, S>(
           problem: "Connection refused",
         });
         return mapReadings(member, (name, reading) => {
-          // Mark the process as not running only if its status could be read. If the host hides its processes, a real
-          // crash would not be visible either.
+          // Simulate "not running" only if the real process check succeeded. On a host that hides its processes, the
+          // check would not detect a real crash either.
           if (name === "liveness" && reading.kind === "value")
             return { ...reading, value: Object.assign({}, reading.value, liveness, { kind: "not-running" }) };
           const kind = probes[name]?.ask.kind;

@@ -77,8 +77,8 @@ export function createClusterDataHandlers(
 }
 
 /**
- * Returns a host's clock offset from its displayed metric, so that log times are corrected by the same value that the
- * user sees.
+ * Returns a host's clock offset, or null if it is unknown. The value comes from the metric shown in the UI, so that log
+ * timestamps are corrected by the same offset that the user sees.
  */
 function getClockOffsetMs(assessment: Assessment | null, node: string): number | null {
   const figures = assessment?.nodes.find((one) => one.node === node)?.figures ?? [];

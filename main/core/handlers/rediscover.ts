@@ -39,8 +39,8 @@ export function createRediscoveryHandlers(
     });
     previews.set(clusterId, { discoveryId: given.discoveryId, clusters });
     const merged = mergeDiscovery(saved, clusters);
-    // Filters out "nothing found on this host" problems for saved hosts, because their members are already listed as
-    // not found.
+    // Matches a "nothing found on this host" message about a saved host. Such messages are dropped, because the result
+    // already lists that host's servers as not found.
     const isStoppedMember = ({ code, facts }: Message): boolean =>
       code === "discover/none-there" && saved.nodes.some(({ node }) => node === facts["node"]);
     const reached = added.filter((node) => found.tried.some((one) => one.node === node && one.isReached));
@@ -115,8 +115,8 @@ function inferServiceAccess(engine: AnyEngine, { members }: Cluster): ServiceAcc
         .map(({ settings }) => settings[name])
         .find((value) => value !== undefined && value !== "" && value !== engine.settings[name]?.default) ?? "",
     );
-  // Take the database user only from members that are reached over TCP. Passing the user of a Unix socket connection
-  // would make discovery switch to TCP.
+  // Take the database user only from servers that are polled over TCP. Giving discovery a user name makes it connect
+  // over TCP, which would be wrong for a server polled over a Unix socket.
   const overTcp = members.filter(({ settings }) => !settings.socketDirectory);
   // Reuse the client certificate only if all members share it. Discovery finds per-server certificates on its own.
   const isShared = new Set(members.map(({ settings }) => settings.certFile)).size === 1;

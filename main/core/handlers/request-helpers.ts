@@ -22,8 +22,8 @@ export function createRequestHelpers(deps: HandlerDeps): RequestHelpers {
     return cluster;
   };
   /**
-   * Builds the error for a request that is blocked by an unfinished recovery. If this process should run recoveries but
-   * cannot use the journal, the error reports the journal problem instead, because it must be fixed first.
+   * Builds the error for a request that an unfinished recovery blocks. If this process is meant to run recoveries but
+   * cannot use the recovery journal, the error reports that failure instead, because the user must fix it first.
    */
   const createOpenRunError = (open: Cluster, code: MessageCode): RequestError => {
     const barred = deps.core.mayRecover ? deps.runner.barred() : null;

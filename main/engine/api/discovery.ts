@@ -63,20 +63,20 @@ export interface HostDiscoveryResult {
     readonly clusterKeys: readonly string[];
     readonly clusterName: string;
     /**
-     * A name suffix that distinguishes members of one cluster on the same host, such as `namenode`. The default is the
-     * port, if a suffix is needed.
+     * A suffix for the member's name, such as `namenode`, that tells apart several servers of one cluster on the same
+     * host. If it is absent and a suffix is needed, the port is used.
      */
     readonly part?: string;
     /**
-     * The cluster name and peer addresses (`places`) from an unresponsive member's configuration. They are used to
-     * group the member into a cluster if no running cluster lists it.
+     * Set for a server that did not respond: the cluster name and peer addresses (`places`) from its configuration.
+     * Discovery uses these to choose the server's cluster if no running cluster lists the server.
      */
     readonly configured?: { readonly name: string; readonly places: readonly string[] };
     readonly member: Omit<Member, "member">;
   }[];
   /**
-   * The other hosts that members on this host report as peers. Each has alternative names, of which the first one found
-   * in ssh_config is preferred.
+   * The other hosts that this host's servers list as peers. A peer may have several names; discovery prefers the first
+   * name that appears in ssh_config.
    */
   readonly peers: readonly { readonly names: readonly string[] }[];
   readonly problems: readonly Message[];

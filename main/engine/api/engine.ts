@@ -41,8 +41,8 @@ export interface Engine<F extends SettingFields, P extends Probes, S> {
    */
   drawing?(snapshot: S): TopologyLayout;
   /**
-   * Lists the active replication connections between hosts. Define this if members are slow to report a lost leader;
-   * the monitor then tests from their hosts whether the leader's host is reachable.
+   * Lists the active replication connections between hosts. Implement this for an engine whose servers are slow to
+   * notice a lost leader. The monitor then tests from the followers' hosts whether the leader's host is reachable.
    */
   peerLinks?(snapshot: S): readonly ReplicationConnection[];
   readonly health: readonly HealthRule<S>[];

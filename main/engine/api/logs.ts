@@ -36,9 +36,9 @@ export interface LogPattern {
   readonly level: HealthLevel;
   readonly pattern: RegExp;
   /**
-   * Set if this log line means that the member has just detected the loss of the leader or reacted to an expired leader
-   * lock. Do not set it on lines that repeat during an outage. Use a RegExp if only some matching lines concern the
-   * leader.
+   * Set if this log line shows that the server has just noticed the loss of the leader or an expired leader lock. Do
+   * not set it for lines that repeat throughout an outage. A RegExp limits the flag to the lines that also match that
+   * RegExp.
    */
   readonly noticesLoss?: true | RegExp;
 }

@@ -34,8 +34,8 @@ export interface MemberReadings<F extends SettingFields, P extends Probes> {
    */
   readonly previous?: Readings<P>;
   /**
-   * The timeline that this member was on when Evenkeel last saw it as the leader, possibly before a restart. Absent if
-   * it was not last seen as the leader.
+   * The PostgreSQL timeline that this server was on when Evenkeel last saw it as the leader, possibly before a restart.
+   * Absent if the server was not the leader when last seen.
    */
   readonly ledTimeline?: number;
   /** The certificates of the services that are queried over TLS. */

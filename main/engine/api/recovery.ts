@@ -13,10 +13,15 @@ import type { Command } from "../../ssh/access";
 /** `kill` terminates a hung server so that it can be restarted; `fence` prevents a replaced server from running. */
 export type ServiceControlAction = "start" | "stop" | "kill" | "fence";
 
-/** Marks a command as stopping or starting a member, so that the planner verifies it. Created by `createControlEffect`. */
+/**
+ * Describes a recovery command that stops or starts a server, so that the planner can verify the command. Created by
+ * `createControlEffect`.
+ */
 export interface ServiceControlMetadata {
   readonly act: ServiceControlAction;
-  /** The member's serialized `control` setting. */
+  /**
+   * How the server is started and stopped, in the text form of its `control` setting, such as `systemd:etcd.service`.
+   */
   readonly control: string;
   readonly account: string;
   /** The process ID; 0 if it is unknown. */
@@ -69,8 +74,8 @@ export function createConditionEvaluator<S>(
 }
 
 /**
- * A command or call for a node, with its preconditions and postconditions, all as plain data. A rollback without
- * postconditions is always sent.
+ * A shell command or service call to run on a host, with the conditions to check before and after it, all as plain
+ * data. An operation that is a rollback and has no postconditions is always sent.
  */
 export interface Operation {
   readonly title: Message;
@@ -91,8 +96,8 @@ export interface Step extends Operation {
   readonly changes: boolean;
   readonly undo: StepRollback;
   /**
-   * Marks a step that would leave the cluster in an unsafe state on its own. If it or a later step fails, up to the
-   * next irreversible one, the steps already sent are rolled back immediately without further approval.
+   * Set if stopping after this step would leave the cluster unsafe. If this step or a later one fails, the steps
+   * already sent are rolled back at once without further approval. This applies only until the next irreversible step.
    */
   readonly takesBack?: true;
   /**
@@ -112,8 +117,8 @@ export interface Step extends Operation {
 /** The conditions that govern the immediate rollback of a step. */
 export interface RollbackConditions {
   /**
-   * Alternative preconditions for a rollback that runs immediately after a failure, when some readings may be
-   * unavailable. They also apply to a later rollback if the operator accepts the risk of missing readings.
+   * Replaces the rollback's normal preconditions when it runs right after a failure, because some servers may not be
+   * readable then. Also used for a later rollback if the operator accepts the risk of missing data about those servers.
    */
   readonly atOnce?: readonly Condition[];
   /**
@@ -128,8 +133,8 @@ export type StepRollback =
   /** The step needs no rollback. */
   | { readonly kind: "needless"; readonly reason: Message }
   /**
-   * The step cannot be rolled back, which also prevents rolling back earlier steps. A response that contains
-   * `unlessSaid` proves that the step changed nothing.
+   * The step cannot be rolled back, so earlier steps cannot be rolled back either. The exception is a response that
+   * contains the text `unlessSaid`, which proves that the step changed nothing.
    */
   | { readonly kind: "none"; readonly reason: Message; readonly unlessSaid?: string };
 
@@ -139,15 +144,21 @@ export interface RecoveryAction<S> {
   readonly risk: RecoveryRiskLevel;
   readonly answers: readonly FindingCode[];
   /**
-   * Lists the possible targets, each with its blockers. If the list is empty, `objections` gives the reason. Has no
-   * side effects.
+   * Lists the targets that this recovery could act on, each with the reasons that block it. If there are no targets,
+   * the `objections` method explains why. Has no side effects.
    */
   targets(snapshot: S): readonly {
     readonly target: string;
     readonly objections: readonly Message[];
-    /** The current leader that this recovery would move the leader role away from, so that it can be stopped. */
+    /**
+     * The name of the current leader, if this recovery would move leadership away from that server so that it can be
+     * stopped.
+     */
     readonly relieves?: string | undefined;
-    /** The transfer rate limit per server, for recoveries whose target is a choice of bandwidth. */
+    /**
+     * The data transfer rate limit per server. Set for recoveries in which the operator chooses a bandwidth limit as
+     * the target.
+     */
     readonly bytesPerSecond?: number;
   }[];
   /** The values that the operator can choose. The planner validates them before it passes them on. */
@@ -156,8 +167,8 @@ export interface RecoveryAction<S> {
   /** Builds the steps; the same snapshot must always give the same steps. Called only if there are no blockers. */
   plan(snapshot: S, target: string, options?: RecoveryOptionValues): PlannedSteps;
   /**
-   * Plans how to fence an old leader that was unreachable during a failover. An empty plan without blockers means that
-   * no fencing is needed. The plan runs unattended, so it must not delete data.
+   * Plans how to fence (keep from running) an old leader that could not be reached during a failover. A plan with no
+   * steps and no blockers means that no fencing is needed. The plan runs unattended, so it must not delete data.
    */
   planDeferredFence?(snapshot: S, member: string): PlannedSteps;
   /** Lists the unreachable hosts that the plan would power off. Returns null if no fencing command is set. */
@@ -165,8 +176,8 @@ export interface RecoveryAction<S> {
   /** How long to wait for fresh readings to show that the goal was reached. */
   readonly verifyWithinMs: number;
   /**
-   * The findings that can trigger this recovery automatically if its kind is enabled. Absent if it can only be started
-   * manually.
+   * Allows this recovery to start automatically: a finding listed in `answers` triggers it if the user has enabled
+   * automatic recovery of this `kind`. Absent if the recovery can only be started manually.
    */
   readonly byItself?: { readonly kind: AutoRecoveryKind; readonly answers: readonly FindingCode[] };
 }
@@ -174,18 +185,27 @@ export interface RecoveryAction<S> {
 export interface PlannedSteps {
   readonly steps: readonly Step[];
   readonly warnings: readonly Message[];
-  /** Conditions in the snapshot that the plan depends on. A rollback must restore them. */
+  /**
+   * Conditions that describe the cluster's state at planning time and that the plan relies on. A rollback must make
+   * them true again.
+   */
   readonly assumptions: readonly Condition[];
   /** Conditions that must hold when the plan has finished. */
   readonly goal: readonly Condition[];
   /** Blockers that only became apparent while the plan was being built. */
   readonly objections?: readonly Message[];
-  /** The unreachable servers that may return as a second leader. */
+  /**
+   * The unreachable servers that must be fenced (kept from running) later, when they can be reached again, because each
+   * could return as a second leader.
+   */
   readonly deferredFences?: readonly DeferredFence[];
-  /** The old leader's host, set if its unknown state is the plan's only risk of data loss. */
+  /**
+   * The host of the old leader. Set only if the plan's sole risk of data loss is that this leader's state is unknown.
+   */
   readonly attestedNode?: string;
   /**
-   * The host that the plan powers off first. Set only if that host is `attestedNode` and no other host is powered off.
+   * The host that the plan powers off first. Set only if it is the old leader's host (`attestedNode`) and the plan
+   * powers off no other host.
    */
   readonly powersOff?: string;
   /** Set if this target makes the recovery riskier than usual. */

@@ -23,15 +23,15 @@ interface ConfirmedRule<S> extends BaseRule<S, DetectedProblem> {
 }
 
 /**
- * A health rule that may report an unconfirmed finding if readings are missing. The finding's `.doubt` messages are
- * then shown, with a remedy that changes nothing.
+ * A health rule that can report a suspected problem when some of the data needed to confirm it could not be read. The
+ * UI then shows the `<code>.doubt` messages, whose advice does not change the cluster.
  */
 interface PossiblyUnconfirmedRule<S> extends BaseRule<S, PossiblyUnconfirmedProblem> {
   readonly code: UnconfirmedFindingCode;
   readonly level: ConfirmedLevel;
 }
 
-/** A rule that only reports what could not be read. */
+/** A health rule whose findings only say that some data could not be read. Their level is always "unknown". */
 interface MissingReadingRule<S> extends BaseRule<S, UnconfirmedProblem> {
   readonly code: FindingCode;
   readonly level: "unknown";
@@ -58,10 +58,11 @@ export interface DetectedProblem {
   readonly cannotTell?: never;
 }
 
-/** A detection that may lack the readings needed to confirm it. */
+/** A problem that a health rule detected but may be unable to confirm, because some data could not be read. */
 export interface PossiblyUnconfirmedProblem extends Omit<DetectedProblem, "cannotTell"> {
   /**
-   * Describes the missing readings. If set, the finding has the level unknown and suggests no changes to the cluster.
+   * Says which data could not be read. If set, the finding's level is "unknown" and its advice suggests no changes to
+   * the cluster.
    */
   readonly cannotTell?: Message;
 }

@@ -131,8 +131,8 @@ async function discoverProcess(
       return {
         members: [
           {
-            // Identify the cluster by host IDs, and also by addresses so that nodes that are not responding can be
-            // matched.
+            // Nodes that share one of these keys are grouped into one cluster. The keys include addresses as well as
+            // host IDs, because an unresponsive node can be matched only by address.
             clusterKeys: [own, ...others].flatMap(({ hostId, address }) => [hostId, address]),
             clusterName: own.clusterName,
             member: { node: access.node, settings: { ...memberConfig.settings, address: own.address } },

@@ -35,9 +35,9 @@ export function getOldestHintAgeMs(snapshot: CassandraSnapshot, node: CassandraN
 }
 
 /**
- * Returns a lower bound for the node's downtime: the age of its oldest hint or the time since its last disk write,
- * whichever is greater. Hints alone are not enough, because none exist if nothing was written during the hint window.
- * The disk is read only during a recovery, and a failed start resets its write time.
+ * Returns a lower bound for a node's downtime: the age of the oldest hint stored for it or the time since its last disk
+ * write, whichever is greater. Hints alone are not enough, because there are none if no writes occurred during the hint
+ * window. The last write time is read only during a recovery, and a failed start resets that time.
  */
 function estimateMinDowntimeMs(snapshot: CassandraSnapshot, node: CassandraNode): number {
   const { storage } = node.readings;

@@ -87,8 +87,9 @@ export const cassandraHealthRules: readonly Rule[] = [
             listQuorumLevels(keyspace.replication).flatMap((level): readonly PossiblyUnconfirmedProblem[] => {
               const seen = keyspace.replicas.length === 0 ? 0 : computeUnavailableRingShare(snapshot, keyspace, level);
               const unknown = listUnknownDataCentres(snapshot, keyspace);
-              // Skip keyspaces that name a nonexistent data centre. Starting a node would not help them, and the
-              // DataCentreUnknown finding reports them.
+              // Skip this consistency level if all rows are available, or if the level counts replicas in a data centre
+              // that does not exist. Starting a node would not fix the latter, and the DataCentreUnknown finding
+              // reports it.
               if (seen === 0 || (level.dataCentre === null ? unknown.length > 0 : unknown.includes(level.dataCentre)))
                 return [];
               const proven = computeConfirmedUnavailableShare(snapshot, keyspace, level);

@@ -10,9 +10,9 @@ import type { ServiceControl } from "../shared/service-control";
 const excludedProperties = /^-Dcassandra(?:-|\.(?:logdir|replace_address)=)/;
 
 /**
- * Determines how to restart the node. A node started by bin/cassandra is restarted with that script. The exception is a
- * node started with JVM_OPTS exported: its exact command line is reused, because the operator's options cannot be
- * separated from the script's.
+ * Determines how to restart a node. A node started by bin/cassandra is normally restarted with that script. If JVM_OPTS
+ * was exported, the exact command line is reused instead, because the operator's JVM options cannot be told apart from
+ * those that the script added.
  */
 export function findCassandraServiceControl(process: HostProcess, script: string): ServiceControl {
   const isByScript = findSystemProperty(process, "logback.configurationFile") === "logback.xml";

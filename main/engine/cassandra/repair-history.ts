@@ -61,8 +61,8 @@ export function findLastCompleteRepairTime(repairs: readonly RepairRecord[]): nu
     (one, other) => (one < other ? -1 : 1),
   );
   const indexByBound = new Map(bounds.map((bound, place) => [bound, place]));
-  // The sorted token bounds divide the ring into segments. `next[i]` leads to the first unrepaired segment at or after
-  // segment i.
+  // The sorted range boundaries divide the ring into segments. Following `next` from index i leads to the first segment
+  // at or after i that no repair has covered yet, as in a union-find structure.
   const next = bounds.map((_, place) => place);
   next.push(bounds.length);
   const findNextUncovered = (place: number): number => {

@@ -33,7 +33,8 @@ export function getLastRepairTime(snapshot: CassandraSnapshot, table: CassandraT
       .map(({ told }) => told.dataCentre)
       .filter((name) => replication?.kind !== "by-data-centre" || (replication.copies.get(name) ?? 0) > 0),
   );
-  // A repair limited to one data centre is complete if all replicas are in that data centre.
+  // If all replicas are in one data centre, a repair limited to that data centre is complete, so look for one first.
+  // Otherwise use the last repair across all data centres.
   const old = (others.length === 0 ? history.get(`${key} ${dataCentre ?? ""}`) : null) ?? history.get(key) ?? null;
   return old === null || recent === null ? (old ?? recent) : Math.max(old, recent);
 }

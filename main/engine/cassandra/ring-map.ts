@@ -42,7 +42,8 @@ type Ranges = SlotMap["owners"][number]["ranges"];
 
 function layOutByToken({ nodes, ranges }: Ring): readonly Ranges[] {
   const owned: Ranges[] = nodes.map(() => []);
-  // The drawing starts at the highest token, where the first range begins.
+  // The first slot of the next range to draw. Slot 0 corresponds to the highest token, because the ring's first range
+  // starts there and wraps around.
   let from = 0;
   for (const { owner, share } of ranges) {
     const to = from + share * ringSlotCount;

@@ -48,7 +48,10 @@ export interface RingMember {
   /** The serving nodes that see this member as down. */
   readonly missedBy: readonly CassandraNode[];
   readonly seenAliveBy: readonly CassandraNode[];
-  /** Whether the member is up or down, according to its own host or else to the majority of serving nodes. */
+  /**
+   * Whether this ring member is up or down. Evidence from its own host decides if there is any; otherwise the majority
+   * view of the serving nodes is used.
+   */
   readonly state: PeerStatus;
 }
 

@@ -82,9 +82,9 @@ export function findComparableHashes(snapshot: EtcdSnapshot): readonly MemberHas
 const revisionTolerance = 100;
 
 /**
- * Detects members whose revisions differ by more than their applied indexes do, which indicates corruption (etcd 3.5.0
- * to 3.5.2 after a crash). Comparing hashes cannot detect this, because it requires equal revisions. Returns null if
- * all members are consistent.
+ * Detects corruption as seen in etcd 3.5.0 to 3.5.2 after a crash: two members' revisions are further apart than their
+ * applied Raft indexes. Key hashes cannot reveal this, because they are comparable only at equal revisions. Returns
+ * null if all members are consistent.
  */
 export function findRevisionMismatch(snapshot: EtcdSnapshot): { readonly odd: readonly string[] } | null {
   const reported = listRespondingMembers(snapshot);
@@ -162,7 +162,8 @@ function buildRaftTable(snapshot: EtcdSnapshot): DetailTableData {
       [
         "etcd/column.behind",
         "count",
-        // The leader was read at a slightly different time, so clamp the lag at zero.
+        // The number of Raft entries by which a member trails the leader. Clamped at zero, because the two indexes were
+        // read at slightly different times.
         ({ index }) =>
           leader === null
             ? createMessage("etcd/knows-no-leader")

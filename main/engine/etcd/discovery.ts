@@ -37,8 +37,8 @@ const wantedKeys = {
 const wantedVariables = wantedKeys.values.map((name) => name.toUpperCase().replaceAll("-", "_")).join("|");
 
 /**
- * Prints a process's settings other than its arguments: its environment (or its unit's, if that is unreadable) and the
- * configuration file named on its command line.
+ * Shell script that prints an etcd process's environment variables and the settings in its configuration file. If the
+ * process's environment is unreadable, the variables come from its systemd unit.
  */
 const readConfigScript = `
 pid=$1 unit=$2 file=$3
@@ -177,8 +177,8 @@ async function discoverMember(
     };
   } catch (error) {
     problems.push(ask.describeReason(error));
-    // The member did not respond, perhaps because certificates are missing or it is hung. Identify its cluster from the
-    // `initial-cluster` setting instead.
+    // The member did not respond, perhaps because certificates are missing or it is hung. Identify its cluster by the
+    // `initial-cluster` setting, or skip the member if that setting is empty.
     if (cluster === "") return { members: [], peers: [], problems };
     const clusterKey = [...cluster.split(",")].sort().join(",");
     const peers = cluster.split(",").map((entry) => ({ names: listPeerNames(...parseInitialPeer(entry)) }));
@@ -186,7 +186,10 @@ async function discoverMember(
   }
 }
 
-/** The name and peer URL in the cluster's member list take precedence over the startup settings. */
+/**
+ * Returns a member's name and peer URL from etcd's member list. These take precedence over the values that the process
+ * was started with.
+ */
 function getListedSettings({ name, peerUrls }: EtcdMemberListEntry): {
   readonly name: string;
   readonly peerUrl: string;
@@ -195,8 +198,8 @@ function getListedSettings({ name, peerUrls }: EtcdMemberListEntry): {
 }
 
 /**
- * If the user supplied no certificate and the member requires one, uses the member's server certificate. That works
- * because etcd's own gateway also uses it as a client certificate.
+ * Chooses the TLS client certificate for connecting to a member. If the member requires one and the user supplied none,
+ * the member's own server certificate is used, as etcd's JSON gateway also does.
  */
 function chooseClientCertificate(
   ask: DiscoveryContext,

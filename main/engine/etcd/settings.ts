@@ -62,7 +62,8 @@ export function getEtcdLogin({ settings }: EtcdMemberConfig): HttpLogin {
     service: "etcd",
     target: { kind: "tcp", host, port },
     tls: getTlsOptions(settings),
-    // `user` is undefined for members that were saved before this setting existed.
+    // Log in only if an etcd user is set. `user` can be empty, or undefined for members saved before this setting
+    // existed.
     ...(user && { account: { user, by: "etcd-token" } }),
   };
 }

@@ -128,8 +128,8 @@ function assessStoreBalance(
 ): Balance {
   const moves = planHdfsBlockMoves(stores, balanceThresholdPercent);
   const maxSkew = 1 + balanceThresholdPercent / 100 / getUtilization(sumStorageUsage("", stores));
-  // The tolerance is the highest allowed ratio of one DataNode's or volume's utilization to the mean. It is null if
-  // there is too little data for any distribution to exceed the threshold.
+  // `tolerance` is the highest allowed ratio of one DataNode's or volume's utilization to the mean. It is null if so
+  // little data is stored that even putting all of it in one place would not exceed that ratio.
   const tolerance = moves.length > 0 || maxSkew < stores.length ? maxSkew : null;
   const shared = computeBalance(
     measure,

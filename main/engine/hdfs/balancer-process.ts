@@ -9,8 +9,9 @@ import {
 } from "../shared/process-liveness";
 
 /**
- * Marker arguments passed to the shell that runs the HDFS balancer, so that its process can be found later. The process
- * search joins arguments without spaces, so it does not match a command line that merely quotes these two words.
+ * Marker arguments passed to the shell that runs the HDFS balancer, so that Evenkeel can find that shell in the process
+ * list later. The search looks for the arguments joined without spaces, so a command that only mentions the text
+ * "hdfs-balancer rounds" does not match.
  */
 const processMarker = ["hdfs-balancer", "rounds"];
 
@@ -36,7 +37,8 @@ export const balancerLoopScript = [
   'grep -Eq " 0 +[0-9.,]+ [KMGTP]B .*hdfs://" "$log" || exit $code',
   `[ $((left -= 1)) -gt 0 ] || { echo "Not started again after ${mostRounds} rounds." >>"$log"; exit $code; }`,
   "done",
-  // Joins the script into one line, because the process search reads only the first line of a command line.
+  // The script must be a single line, because Evenkeel reads only the first line of a process's command line when it
+  // looks for the running balancer.
 ].join("; ");
 
 /**
@@ -58,8 +60,8 @@ const wrapperProcess = { name: "sh", words: [processMarker.join("")], control: "
 const javaProcess = { name: "java", words: ["org.apache.hadoop.hdfs.server.balancer.Balancer"], control: "" };
 
 /**
- * A shell fragment that prints the balancer's `-threshold` value. `$line` holds the process's arguments without
- * separators. No other argument is sent back from the host.
+ * A shell fragment that prints the balancer's `-threshold` value and none of its other arguments. It expects `$line` to
+ * hold the process's arguments, joined without separators.
  */
 const thresholdScript =
   'case $line in *-threshold[0-9]*) line=${line##*-threshold}; echo "threshold ${line%%[!0-9.]*}";; esac';

@@ -69,8 +69,8 @@ function countBlocks(snapshot: HdfsSnapshot): PartitionOrBlockStateCounts {
         ? createMissingMetric(createMessage("hdfs/no-one-active"), null)
         : extractMetric(answer, "count", pick),
   });
-  // Treats a block count of zero as unknown while the NameNode is still waiting for block reports, because it counts no
-  // blocks as missing during startup safe mode.
+  // Wraps a block counter so that zero is shown as unknown until the DataNodes have reported their blocks. During
+  // startup safe mode, the NameNode counts no blocks as missing.
   const afterReports =
     (name: "missing" | "corrupt" | "lowRedundancy") =>
     ({ blocks }: NameNodeStatus): number | Message =>
@@ -87,8 +87,8 @@ function countBlocks(snapshot: HdfsSnapshot): PartitionOrBlockStateCounts {
 }
 
 /**
- * Checks that the active NameNode holds the election lock. Each failover controller's host reads the lock from the
- * first ZooKeeper server that responds.
+ * Compares the NameNode that reports itself as active with the holder of the ZooKeeper election lock. The lock is read
+ * from each failover controller's host, using the first ZooKeeper server that responds.
  */
 function compareLockViews(snapshot: HdfsSnapshot): Consistency["witnesses"] {
   const describeHolder = (id: unknown): string | Message =>

@@ -105,7 +105,7 @@ export function parseHdfsLayout(
     nameNodes: nameNodes.filter(({ rpc }) => rpc.host !== ""),
     journalNodes: (journals?.split(";") ?? []).map((one) => parseAddress(one, 8485)),
     journal,
-    // A SecondaryNameNode refuses to start in an HA cluster, so any leftover address for it is ignored.
+    // The SecondaryNameNode's address is ignored in an HA cluster, because that daemon refuses to start there.
     secondary: parseAddress(
       (ids.length > 0
         ? null
@@ -135,8 +135,8 @@ export const hdfsDiscovery: EngineDiscovery = {
 };
 
 /**
- * Discovers the cluster membership of one HDFS daemon for every configured nameservice. With federation, each
- * nameservice is treated as a separate cluster, and DataNodes belong to all of them.
+ * Discovers which nameservices an HDFS daemon belongs to. Evenkeel treats each nameservice of a federation as a
+ * separate cluster, so a DataNode belongs to all of those clusters.
  */
 async function discoverNameservices(
   access: NodeAccess,
@@ -266,7 +266,8 @@ function readFailoverSettings(
   nameservice: string,
 ): Pick<HdfsMemberConfig["settings"], "zooKeeperPort" | "zooKeepers" | "electionPath" | "fencingKeys"> {
   const reported = (name: string): string | null => setting(`${name}.${nameservice}`) ?? setting(name);
-  // The quorum may end in a chroot, as in `z1:2181,z2:2181/hadoop`. All znode paths are relative to it.
+  // The ZooKeeper server list may end in a chroot path, such as `/hadoop` in `z1:2181,z2:2181/hadoop`. All znode paths
+  // are relative to that path.
   const [, quorum = "", root = ""] = /^([^/]*)(.*?)\/?$/.exec(reported("ha.zookeeper.quorum") ?? "") ?? [];
   const servers = splitCommaList(quorum).map((one) => parseAddress(one, hdfsSettings.zooKeeperPort.default));
   return {

@@ -28,8 +28,8 @@ export function assessHdfsFailureImpact(
   const candidates = snapshot.nameNodes.filter(
     (one) => canTakeOverAutomatically(snapshot, one) && !failedMembers.has(one.member),
   );
-  // Checks whether anything would prevent each standby from taking over if the active NameNode's entire host were lost.
-  // That is the case being assessed if `failedMembers` includes the active NameNode.
+  // If the active NameNode is among the members assumed to have failed, treat its whole host as lost. For each standby,
+  // find what would then prevent it from taking over.
   const blockers = candidates.map((heir) =>
     failedMembers.has(active.member) ? findTakeoverBlocker(snapshot, heir, active) : null,
   );
@@ -61,8 +61,8 @@ export function assessHdfsFailureImpact(
 }
 
 /**
- * Returns the reason why a standby that could take over after a process crash cannot do so if the active NameNode's
- * entire host is down.
+ * Returns the reason why the standby `heir` could not take over if the active NameNode's whole host went down, or null.
+ * A standby that can handle a crash of the NameNode process may still be unable to handle the loss of the host.
  */
 function findTakeoverBlocker(snapshot: HdfsSnapshot, heir: NameNode, active: NameNode): Message | null {
   const facts = { heir: heir.member };
@@ -88,8 +88,8 @@ function assessDataNodeLoss(
   const stores = new Map(
     listDataNodeStorageUsage(snapshot).flatMap((one) => (offline.has(one.member) ? [] : [[one.member, one]])),
   );
-  // Returns the space that a DataNode contributes to re-replication: its free bytes, or minus its used bytes if it is
-  // assumed to have failed too.
+  // Returns how much space a DataNode offers for re-replication, which is its free bytes. A DataNode that is assumed to
+  // have failed returns its used bytes as a negative number, because that data needs room elsewhere.
   const getSpareBytes = (one: ReturnType<typeof listDataNodeStorageUsage>[number]): number =>
     failedMembers.has(one.member) ? -one.usedBytes : one.remainingBytes;
   const spareBytes = [...stores.values()].reduce((sum, one) => sum + getSpareBytes(one), 0);

@@ -60,8 +60,8 @@ function parseFencing(
     readSetting("dfs.ha.fencing.methods") !== "" && readSetting("dfs.ha.automatic-failover.enabled") !== "";
   const mayLackKeys = keys.length === 0 && readSetting("dfs.ha.fencing.methods").includes("sshfence");
   const automatic = readSetting("dfs.ha.automatic-failover.enabled");
-  // True if a Hadoop configuration file could not be read. A fencing setting that appears to be missing may then be in
-  // that file.
+  // True if one of Hadoop's configuration files could not be read. A fencing setting that was not found may be in the
+  // unread file.
   const isPartial = lines.includes("core closed") || unread.length > 0;
   if (
     (isPartial && (!isConfigured || mayLackKeys)) ||
@@ -97,8 +97,8 @@ const isSsh = (method: string): boolean => /^sshfence\b/.test(method);
 const isNoOpMethod = (method: string): boolean => /^shell\((?:(?:\/usr)?\/bin\/)?(?:true|:|exit 0)\)$/.test(method);
 
 /**
- * Returns the reason why `sshfence` cannot log in to the other NameNode's host, or null. Its Java SSH client requires
- * every key file to exist and does not support ed25519 host keys (Hadoop 3.4).
+ * Returns the reason why `sshfence` cannot log in to the other NameNode's host, or null. In Hadoop 3.4, `sshfence` uses
+ * a Java SSH client that fails if any configured key file is missing and does not support ed25519 host keys.
  */
 export function findSshFenceProblem(
   { lacksKey }: FencingConfig,
@@ -117,7 +117,10 @@ export function canFenceWithoutSsh({ methods }: FencingConfig): boolean {
   return methods.length === 0 || !methods.every(isSsh);
 }
 
-/** Returns the first usable fencing method if it is a no-op such as `shell(/bin/true)`, otherwise null. */
+/**
+ * Detects fencing that only pretends to stop the other NameNode. Returns the first usable fencing method if that method
+ * is a no-op such as `shell(/bin/true)`, otherwise null.
+ */
 export function findNoOpFencingMethod(own: FencingConfig, other: Reading<FencingConfig>): string | null {
   const first = own.methods.find((method) => !isSsh(method) || findSshFenceProblem(own, other) === null);
   return first !== undefined && isNoOpMethod(first) ? first : null;

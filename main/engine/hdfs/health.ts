@@ -173,7 +173,7 @@ const rules: readonly HdfsHealthRule[] = [
   createFileSystemHealthRule("hdfs/CheckpointOld", "watch", ({ checkpointAt }, takenAt) =>
     takenAt - checkpointAt > checkpointWatchMs ? { facts: { ageMs: takenAt - checkpointAt } } : null,
   ),
-  // A DataNode that is stopped or hung has its own finding, so it is not also reported as dead or unresponsive.
+  // Skips a DataNode whose process is known to be stopped or hung, because another health rule already reports that.
   createDataNodeHealthRule("hdfs/DataNodeDead", "degraded", ({ isDead, state, silentMs }, isDown) =>
     isDead && !isDown && !isSafeToShutDown(state) ? { silentMs } : null,
   ),
@@ -248,8 +248,8 @@ const rules: readonly HdfsHealthRule[] = [
   createIncompleteStatusRule(
     "hdfs",
     ({ nameNodes }) => nameNodes,
-    // Unreadable fencing or failover readiness data is reported only for an HA NameNode (one that has an ID), because
-    // only HA checks use that data.
+    // Report a failure to read the fencing setup or failover readiness only in an HA cluster, because nothing else uses
+    // that data. A NameNode without HA has an empty ID.
     ({ memberConfig, fencing, readiness }) => (memberConfig.settings.nameNodeId === "" ? [] : [fencing, readiness]),
   ),
   ...hdfsAvailabilityRules,

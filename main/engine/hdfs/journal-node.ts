@@ -5,7 +5,10 @@ import { readOptionalField } from "../../probe/parse/optional";
 import { ValueUnavailableError } from "../../probe/probe";
 import { parseJmxBeans } from "../shared/hadoop/beans";
 
-/** The storage info that ties a journal to one file system, so that it rejects transactions from any other. */
+/**
+ * The IDs and format version that tie a journal to one HDFS file system. A JournalNode uses them to reject transactions
+ * from any other file system.
+ */
 export interface JournalStorageInfo {
   readonly clusterId: string;
   readonly createdAt: number;
@@ -19,7 +22,7 @@ export interface JournalNodeStatus {
   readonly clusterId: string;
   /**
    * The journal's cluster ID, namespace ID, creation time and layout version. Null if the JournalNode hosts several
-   * journals, because it does not report which values belong to which.
+   * journals, because it reports these values without naming the journal they belong to.
    */
   readonly mark: JournalStorageInfo | null;
   /** The JournalNode's Hadoop version; null before Hadoop 3.3. */

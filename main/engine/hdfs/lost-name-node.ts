@@ -18,8 +18,8 @@ export interface UnreachableNameNode {
 const lostAfterMs = 2 * dataNodeHeartbeatWarningMs;
 
 /**
- * Finds the NameNode that neither Evenkeel nor the DataNodes can reach. Returns null if any NameNode is known to be
- * active, or unless a majority of DataNodes confirm the loss of contact.
+ * Finds the NameNode that neither Evenkeel nor the DataNodes can reach. A majority of DataNodes must confirm the loss
+ * of contact, and no NameNode may be known to be active. Returns null otherwise.
  */
 export function findUnreachableNameNode(snapshot: HdfsSnapshot): UnreachableNameNode | null {
   const { nameNodes, dataNodes } = snapshot;
@@ -28,7 +28,8 @@ export function findUnreachableNameNode(snapshot: HdfsSnapshot): UnreachableName
   if (nameNode?.memberState.kind !== "unseen" || nameNode.reachability.state === "reachable") return null;
   if (others.length > 0 || listActiveNameNodes(snapshot).length > 0) return null;
   const silentMs = Math.min(...dataNodes.map((one) => getLastContactMs(one, nameNode)));
-  // Ignores DataNodes that reach no NameNode at all, because they may be partitioned themselves.
+  // Only DataNodes that still reach some NameNode can confirm the loss of contact. A DataNode that reaches none may
+  // itself be cut off from the network.
   const witnesses = dataNodes.filter(
     (one) =>
       Number.isFinite(getLastContactMs(one, nameNode)) &&

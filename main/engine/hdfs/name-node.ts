@@ -17,7 +17,10 @@ export interface NameNodeStatus extends HadoopLoadMetrics {
   readonly version: string | null;
   /** The NameNode's safe mode message; empty if safe mode is off. */
   readonly safeMode: string;
-  /** True if an upgrade has not been finalized. Blocks deleted since the upgrade started stay on disk until it is. */
+  /**
+   * True if an HDFS upgrade has not been finalized. Until finalization, blocks deleted since the start of the upgrade
+   * stay on disk.
+   */
   readonly isUpgradeOpen: boolean;
   readonly startedAt: number | null;
   readonly checkpointAt: number;
@@ -115,8 +118,8 @@ export interface NameNodeDataNodeEntry {
 const responseLabel = "the NameNode's status";
 
 /**
- * A JournalNode that lags by this much counts as out of sync. The NameNode's own flag is not enough: after a network
- * partition it changes only when an RPC times out, a minute or two later.
+ * A JournalNode that lags by this much counts as out of sync. The NameNode's own out-of-sync flag is too slow: after a
+ * network partition, it is set only when an RPC times out, a minute or two later.
  */
 const maxJournalLagMs = 10_000;
 

@@ -24,7 +24,8 @@ interface OfflineDataNodes {
 const offlineCache = new WeakMap<HdfsSnapshot, OfflineDataNodes>();
 
 export function getOfflineDataNodes(snapshot: HdfsSnapshot): OfflineDataNodes {
-  // The result is cached because the restart check of every DataNode needs it.
+  // The offline DataNodes are cached per snapshot, because they are looked up once for every DataNode when checking
+  // whether it can be restarted.
   const offline = offlineCache.get(snapshot) ?? findOfflineDataNodes(snapshot);
   offlineCache.set(snapshot, offline);
   return offline;

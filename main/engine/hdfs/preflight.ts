@@ -4,8 +4,8 @@ import { findActiveNameNode, isNameNodeAddress, type HdfsSnapshot } from "./snap
 import { isAutoFailoverEnabled } from "./takeover";
 
 /**
- * How long the active NameNode has been unreachable in the simulated outage. It exceeds the time that failover
- * controllers are allowed for fencing.
+ * How long the active NameNode has been unreachable in the simulated outage. The value is longer than the time that
+ * Evenkeel waits for automatic fencing before it allows a manual takeover.
  */
 const silentMs = 600_000;
 

@@ -165,8 +165,9 @@ export function createHdfsProbes(memberConfig: HdfsMemberConfig): HdfsProbes {
       return {
         ...shared,
         nameNode: createJmxProbe(parseNameNodeStatus),
-        // These RPCs are skipped with Kerberos, because only a program on a cluster host can present a ticket. They are
-        // also skipped for a non-HA NameNode (one without an ID), which rejects them.
+        // The probes below call the NameNode's HA RPCs. They are skipped with Kerberos, because only a program running
+        // on a cluster host can present a ticket. They are also skipped for a non-HA NameNode (empty ID), which rejects
+        // these RPCs.
         ...(!memberConfig.settings.kerberos &&
           memberConfig.settings.nameNodeId !== "" && {
             readiness: createHaServiceProbe(memberConfig, "getServiceStatus", parseReadiness),

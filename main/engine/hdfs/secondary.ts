@@ -3,8 +3,8 @@ import { ValueUnavailableError } from "../../probe/probe";
 import { parseJmxBeans } from "../shared/hadoop/beans";
 
 /**
- * The status of the SecondaryNameNode, which writes checkpoints in a cluster without a standby. Checkpoint age is
- * checked on the NameNode.
+ * The status of the SecondaryNameNode, which writes checkpoints in a cluster without a standby. The age of the last
+ * checkpoint is taken from the NameNode instead.
  */
 export interface SecondaryNameNodeStatus {
   readonly version: string | null;

@@ -234,8 +234,8 @@ export function listFailedJournalNodes({ journalNodes }: HdfsSnapshot): readonly
 }
 
 /**
- * Returns how many JournalNodes the active NameNode reports writing to; null if unknown. Zero counts as unknown,
- * because the NameNode cannot run without any.
+ * Returns how many JournalNodes the active NameNode reports writing to, or null if unknown. A reported zero is treated
+ * as unknown, because an active NameNode cannot run without JournalNodes.
  */
 export function countWritableJournalNodes(snapshot: HdfsSnapshot): number | null {
   const written = getActiveNameNodeStatus(snapshot)?.writtenJournals ?? 0;
@@ -255,9 +255,9 @@ export function getJournalQuorumSize(snapshot: HdfsSnapshot): number | null {
 const maxTransactionSkew = 10_000;
 
 /**
- * Lists the JournalNodes that have the latest transactions: they respond, report no lag, and have an epoch at least as
- * new as the most commonly reported one. A newer epoch is accepted because metrics can be ten seconds old, so just
- * after a failover most may still show the previous epoch.
+ * Lists the JournalNodes that have the latest transactions. Each must respond, report no lag, and have at least the
+ * writer epoch that most JournalNodes report. A higher epoch is accepted because metrics can be ten seconds old, so
+ * just after a failover most JournalNodes may still show the previous epoch.
  */
 export function listInSyncJournalNodes({ journalNodes }: HdfsSnapshot): readonly JournalNode[] {
   const reports = journalNodes.flatMap(({ answer }) => (answer.kind === "value" ? [answer.value] : []));
@@ -322,8 +322,8 @@ export function listFailoverReadinessBlockers(snapshot: HdfsSnapshot, nameNode: 
 export const dataNodeHeartbeatWarningMs = 10_000;
 
 /**
- * Evidence of a network partition between two NameNode hosts: a DataNode on the host of NameNode `by` has had no recent
- * response from NameNode `of`.
+ * Evidence of a network partition between two NameNode hosts. The field `of` is the NameNode that has stopped
+ * responding, and `by` is the NameNode on whose host a DataNode noticed this.
  */
 export interface NameNodeContactLoss {
   readonly by: string;

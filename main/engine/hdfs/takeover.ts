@@ -16,8 +16,8 @@ const electedAfterMs = 30_000;
 export function lacksZooKeeperSession({ nameNodes }: HdfsSnapshot, controller: FailoverController): boolean {
   const { node, memberState, zooKeepers, zooKeepersBefore, servers } = controller;
   if (memberState.kind !== "running") return false;
-  // An unreachable ZooKeeper server counts as lost only if the host also has no ZooKeeper connection at all, because a
-  // slow network can make a server appear unreachable.
+  // True if the controller's host has no open connection to any ZooKeeper server. Only then is an unreachable server
+  // treated as lost, because a slow network can also make a server appear unreachable.
   const hasNone = zooKeepers?.kind === "value" && zooKeepers.value.length === 0;
   const isLost = ({ state }: ZooKeeperElectionStatus): boolean => state === "out" || (state === "unreached" && hasNone);
   if ((servers.length > 0 && servers.every(isLost)) || listZooKeepersWithoutQuorum([controller]).length > 0)
@@ -34,8 +34,8 @@ export function lacksZooKeeperSession({ nameNodes }: HdfsSnapshot, controller: F
 }
 
 /**
- * Lists the ZooKeeper servers that are confirmed out of service, but only if ZooKeeper has lost quorum. Returns an
- * empty list if it may still have quorum.
+ * If ZooKeeper has lost quorum, lists the servers that are confirmed out of service. Returns an empty list if ZooKeeper
+ * may still have quorum.
  */
 export function listZooKeepersWithoutQuorum(
   controllers: readonly FailoverController[],
@@ -51,8 +51,8 @@ export function listZooKeepersWithoutQuorum(
 }
 
 /**
- * Lists the other NameNodes that this NameNode's host cannot fence. If one of them crashes while active, this NameNode
- * never takes over.
+ * Lists the other NameNodes that cannot be fenced from the host of `nameNode`. If one of those crashes while active,
+ * `nameNode` never takes over.
  */
 export function listUnfenceableNameNodes(
   snapshot: HdfsSnapshot,

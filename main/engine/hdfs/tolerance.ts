@@ -63,8 +63,9 @@ function assessJournalTolerance(snapshot: HdfsSnapshot): FaultTolerance {
   const written = countWritableJournalNodes(snapshot);
   const has = Math.min(listInSyncJournalNodes(snapshot).length, written ?? Infinity);
   const answering = snapshot.journalNodes.filter(({ answer }) => answer.kind === "value").length;
-  // Assumes that a failover is in progress if enough JournalNodes respond and receive writes for a quorum. Their
-  // metrics can then disagree briefly, so the fault tolerance is reported as unknown instead of lost.
+  // True if a quorum of JournalNodes responds and receives writes. If too few of them nevertheless look in sync, a
+  // failover has probably made their metrics disagree briefly. The fault tolerance is then reported as unknown instead
+  // of lost.
   const isFailingOver = answering >= needs && written !== null && written >= needs;
   const isUncertain = has < needs && (isFailingOver || listMembersInUnknownState(snapshot.journalNodes).length > 0);
   const evidence = snapshot.journalNodes.map(({ answer }) => answer.evidence.id);
@@ -76,7 +77,8 @@ function assessDataNodeTolerance(snapshot: HdfsSnapshot): FaultTolerance {
   const evidence = snapshot.nameNodes.map(({ answer }) => answer.evidence.id);
   const has =
     view === null || view.blocks.missing + view.blocks.unreported > 0 ? 0 : estimateMinReplicas(snapshot, view);
-  // The tolerance is unknown if the NameNode reports no missing blocks although all replicas of a block may be offline.
+  // The fault tolerance is unknown if Evenkeel estimates that a block has no live replica while the NameNode reports no
+  // missing blocks.
   const isUncertain =
     view === null || (has < 1 && view.blocks.missing === 0 && listServingDataNodes(snapshot).length > 0);
   return buildTolerance("hdfs/tolerance.replicas", 1, isUncertain ? null : has, evidence, {
@@ -95,8 +97,8 @@ export function estimateMinReplicas(snapshot: HdfsSnapshot, view: NameNodeStatus
   // `lastReplica`.
   const fewest = lowRedundancy > 0 ? Math.min(2, replication) : replication;
   const coded = view.erasureCoding.map(({ parity }) => parity + 1);
-  // Assumes a single replica if any block is on its last replica, unreported or awaiting replication. The NameNode does
-  // not report replica counts for the last two.
+  // Assume the worst case of one replica if any block is down to its last replica, has not been reported yet, or is
+  // awaiting replication. The NameNode gives no replica count for unreported or pending blocks.
   const counted = lastReplica + unreported + pending > 0 ? 1 : Math.min(fewest, ...coded);
   return Math.max(
     0,

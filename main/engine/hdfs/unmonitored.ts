@@ -13,14 +13,14 @@ export function listUnmonitoredNameNodes({ nameNodes, dataNodes }: HdfsSnapshot,
   const others = new Set(
     dataNodes.flatMap(({ answer }) => (answer.kind === "value" ? answer.value.nameNodeAddresses : [])),
   );
-  // Reports no unmonitored NameNodes if Evenkeel monitors at least as many as the DataNodes know of. Addresses that
-  // differ are assumed to be aliases.
+  // If Evenkeel monitors at least as many NameNodes as the DataNodes know of, assume that all are monitored. An address
+  // that matches none of them is then taken to be an alias.
   if (others.size <= nameNodes.length) return [];
   return [...others].filter(
     (address) =>
       !nameNodes.some(({ memberConfig }) => isNameNodeAddress(memberConfig, address)) &&
-      // A NameNode with no reported state is treated as possibly active. Before Hadoop 3.3.5, DataNodes do not report
-      // NameNode states.
+      // If `isActive` is set, keep only the NameNodes that may be active. That includes a NameNode whose state no
+      // DataNode reports, as is always the case before Hadoop 3.3.5.
       (!isActive ||
         !heartbeats.some((one) => one.address === address) ||
         heartbeats.some(

@@ -55,8 +55,8 @@ export function listRunningKafkaReassignments(snapshot: KafkaSnapshot): readonly
   const moving = snapshot.layout?.from.moving;
   if (moving?.kind !== "value" || moving.value.size === 0) return [];
   const { copiedBytes, bytes } = computeReplicaCopyProgress(snapshot, [...moving.value.keys()]);
-  // Report the remaining bytes only if the partition sizes were read from every leader involved. Otherwise the
-  // reassignment would wrongly appear finished.
+  // True if partition sizes were read from the leader of every partition being reassigned. The remaining bytes are
+  // shown only then, because missing sizes would make the reassignment look finished.
   const isMeasured = snapshot.partitions.every(
     (one) =>
       !moving.value.has(formatPartitionName(one)) ||
@@ -77,8 +77,8 @@ function assessLoadBalance(measure: string, unit: keyof typeof minLoadForImbalan
 }
 
 /**
- * Shows how replica or leader counts are spread over racks or disks, without ever reporting an imbalance. Uneven counts
- * are normal there, because racks and brokers differ in size.
+ * Shows how replica or leader counts are spread over racks or disks. The result is never flagged as an imbalance,
+ * because racks and brokers differ in size and uneven counts are normal.
  */
 const assessCountBalance = (measure: string, shares: Shares): Balance =>
   computeBalance(measure, "count", shares, ({ amount }) => amount);

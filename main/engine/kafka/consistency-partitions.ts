@@ -11,14 +11,14 @@ import { getServerName, type KafkaSnapshot } from "./snapshot";
 type PartitionHealthState = (typeof partitionStates)[number];
 
 /**
- * The maximum number of partitions whose details go into the partition map, which is sent on every poll. A larger
- * cluster gets details only for unhealthy partitions.
+ * The partition map (the UI's overview of all partitions) includes details for at most this many partitions, because it
+ * is sent on every poll. In a larger cluster, only unhealthy partitions get details.
  */
 const maxDetails = 1_000;
 
 /**
- * Determines a partition's state. Stopped brokers are not counted, although Kafka lists them as leader and in sync for
- * a few more seconds.
+ * Determines a partition's state. Replicas on stopped brokers are ignored, because Kafka keeps listing a stopped broker
+ * as leader or in sync for a few seconds.
  */
 function classifyPartition(
   { leader, inSync, lacking, least }: PartitionWithIsrStatus,

@@ -145,8 +145,8 @@ const explainMissingLag = ({ committed }: ConsumerGroup): Message =>
   createMessage(committed?.size === 0 ? "kafka/nothing-committed" : "kafka/offsets-untold");
 
 /**
- * Creates a table cell getter for a consumer group metric, such as its read rate. The getter returns an explanation
- * instead of a number if any offset is unknown or only one poll has completed.
+ * Returns a function that computes one cell of the consumer group table, such as a group's read rate. That function
+ * returns an explanatory message instead of a number if an offset is unknown or only one poll has completed.
  */
 function createProgressGetter(
   pick: (group: ConsumerGroup, progress: ConsumerGroupProgress) => number | Message,
@@ -239,8 +239,8 @@ function buildDirectoryTable(snapshot: KafkaSnapshot): DetailTableData {
 }
 
 /**
- * Counts the replicas in a broker's failed directory. Returns null if several directories failed, because Kafka does
- * not report which replica was in which.
+ * Counts the replicas in a broker's failed log directory. Returns null if several directories failed, because Kafka
+ * does not report which directory held each lost replica.
  */
 function countLostReplicas(snapshot: KafkaSnapshot, server: KafkaServer): number | null {
   return listFailedLogDirectories(server).length === 1 ? (listLostReplicas(snapshot, server)?.length ?? null) : null;

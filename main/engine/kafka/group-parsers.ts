@@ -144,8 +144,8 @@ export function parseServerSideAssignments(text: string): ConsumerGroupAssignmen
 }
 
 /**
- * Counts the messages written to a broker between two polls, by comparing the end offsets of the partitions that it led
- * in both. Returns null if it leads partitions but led none of them in the previous poll.
+ * Counts the messages written to a broker between two polls, using the end offsets of the partitions that it led in
+ * both polls. Returns null if the broker leads partitions now but led none of those in the previous poll.
  */
 export function countWrittenMessages(before: PartitionOffsets, now: PartitionOffsets): number | null {
   let count = now.size === 0 ? 0 : null;

@@ -13,8 +13,8 @@ export interface ConsumerGroup {
   /** The committed offset of every partition that the group has ever committed to. */
   readonly committed: PartitionOffsets | null;
   /**
-   * The group's total lag in messages, over every topic that it has committed to. Null if an end offset or committed
-   * offset is unknown, or the group has never committed.
+   * The group's total lag in messages, over every topic for which it has committed offsets. Null if an end offset or
+   * committed offset is unknown, or if the group has never committed.
    */
   readonly waiting: number | null;
   /**
@@ -41,7 +41,7 @@ export interface ConsumerPartitionProgress {
   /** The committed offset. */
   readonly at: number;
   /**
-   * The number of messages committed since the previous reading. Negative if the offsets were reset to an earlier
+   * How far the committed offset has advanced since the previous poll. Negative if the offsets were reset to an earlier
    * position.
    */
   readonly read: number;
@@ -118,8 +118,9 @@ function computeProgressInterval(
 ): ProgressInterval | null {
   const offsets = getValue(now.committed)?.get(name);
   const offsetsBefore = getValue(before.committed)?.get(name);
-  // If the group is empty or had no assigned partitions in two consecutive polls, measure its progress on all
-  // partitions that it ever committed to. A single poll without assignments is normal during a rebalance.
+  // True if no consumer is reading for this group: it is empty, or had no assigned partitions in two consecutive polls.
+  // Progress is then measured on every partition with a committed offset. One poll without assignments is not enough,
+  // because that is normal during a rebalance.
   const isUnread =
     state === emptyGroupState ||
     [now, before].every((serverReadings) => getAssignedPartitions(name, serverReadings)?.length === 0);
@@ -148,7 +149,7 @@ const sumBy = (reads: readonly ConsumerPartitionProgress[], pick: (one: Consumer
 export interface ConsumerGroupProgress
   extends Pick<ConsumerPartitionProgress, "read" | "waiting" | "waitingBefore">, Pick<ProgressInterval, "seconds"> {}
 
-/** Returns the group's progress between the last two readings, or null if it is not known yet. */
+/** Returns the group's progress between the last two polls, or null if it is not known yet. */
 export function computeConsumerGroupProgress({ since }: ConsumerGroup): ConsumerGroupProgress | null {
   if (since === null) return null;
   const { partitions, seconds } = since;
@@ -173,10 +174,10 @@ export function estimateConsumerLagMs(group: ConsumerGroup): number | null {
   return written <= 0 ? null : (waiting / written) * seconds * 1000;
 }
 
-/** Lists the assigned partitions that had lag in both readings and no new commits. */
+/** Lists the group's assigned partitions that had lag in each of the last two polls, with no commit in between. */
 export function listStalledPartitions({ since, isEmpty }: ConsumerGroup): readonly ConsumerPartitionProgress[] {
   if (isEmpty) return [];
-  // Ignore a lag of 1, because the last record may be a transaction marker, which is never consumed.
+  // A lag of 1 does not count as stalled, because the last record may be a transaction marker, which is never consumed.
   return (since?.partitions ?? []).filter(
     ({ read, waiting, waitingBefore }) => read === 0 && waiting > 1 && waitingBefore > 1,
   );
@@ -186,8 +187,9 @@ export function listStalledPartitions({ since, isEmpty }: ConsumerGroup): readon
 const consoleConsumerPattern = /^console-consumer-\d+$/;
 
 /**
- * Returns true if a consumer group has no members, has committed nothing since the last poll, and its lag is growing.
- * An empty group that still commits is in use by consumers with manually assigned partitions.
+ * Returns true if a consumer group has no members, has committed nothing since the last poll, and has growing lag.
+ * Having no members is not enough, because consumers that assign their partitions manually commit offsets without
+ * joining the group.
  */
 export function isGroupAbandoned(group: ConsumerGroup): boolean {
   const progress = computeConsumerGroupProgress(group);

@@ -26,8 +26,8 @@ type Rule = HealthRule<KafkaSnapshot>;
 
 const cluster: FindingSubject = { kind: "cluster" };
 /**
- * A finding is reported if more than this fraction of partitions is not led by the preferred leader. It matches the
- * default of `leader.imbalance.per.broker.percentage`.
+ * Evenkeel warns if more than this fraction of partitions is not led by the preferred leader. The value matches the
+ * default of Kafka's `leader.imbalance.per.broker.percentage`.
  */
 const maxNonPreferredShare = 0.1;
 const diskDegradedShare = 0.95;
@@ -40,8 +40,8 @@ const defineServerRule = createMemberRuleFactory<
 >(({ servers }) => servers, "served");
 
 /**
- * Defines a health rule over the partitions in the cluster metadata. The finding names the first few affected
- * partitions.
+ * Defines a health rule that checks the partitions in the cluster metadata. The resulting alert names the first few
+ * affected partitions.
  */
 function definePartitionRule(
   code: FindingCode,
@@ -135,14 +135,14 @@ export const kafkaHealthRules: readonly Rule[] = [
     ({ partitions }) => partitions.filter(({ lacking }) => lacking.length > 0),
     ["kafka/PartitionsAtMinimum"],
   ),
-  // Reports partitions that have fallen to exactly `min.insync.replicas` in-sync replicas. Partitions with all replicas
-  // in sync are skipped, because they are configured that way.
+  // Reports partitions whose in-sync replica count has fallen to exactly `min.insync.replicas`. A partition with all
+  // replicas in sync is skipped, because being at the minimum is then a configuration choice and not a failure.
   definePartitionRule("kafka/PartitionsAtMinimum", "degraded", ({ partitions }) =>
     partitions.filter((one) => one.lacking.length > 0 && !isOffline(one) && one.inSync.length === one.least),
   ),
   defineServerRule("kafka/HasLastCopies", "degraded", ({ nodeId, memberState }, { offline }) => {
-    // Skip a serving broker. Its replicas can be offline only because a log directory failed, and LogDirectoryFailed
-    // reports that.
+    // This rule does not apply to a broker that is in service. Its replicas can be offline only if a log directory has
+    // failed, which the LogDirectoryFailed rule already reports.
     if (memberState.kind === "broker" || memberState.kind === "combined") return null;
     const own = offline.filter(({ eligible }) => eligible.includes(nodeId));
     return own.length === 0 ? null : { facts: summarizePartitions(own) };
@@ -185,11 +185,12 @@ export const kafkaHealthRules: readonly Rule[] = [
           layout,
           directories,
           configs,
-          // Do not report missing reassignment data in ZooKeeper mode, where only the controller provides it.
+          // `moving` is the result of the reassignment query. Its failure is not reported in ZooKeeper mode, because
+          // only the controller answers that query there.
           ...(memberConfig.settings.usesZooKeeper ? [] : [moving]),
           ...groupReadings,
-          // Report the open transactions query only if the broker rejected it. If it got no response, neither did the
-          // end offsets query, which is already reported.
+          // Report a failed query for open transactions only if the broker rejected it. A broker that does not respond
+          // at all also fails the end offsets query, and that failure is already reported.
           ...(openWrites.kind === "not-there" ? [openWrites] : []),
         ],
       })),

@@ -19,7 +19,8 @@ export function parseEligibleLeaders(text: string): EligibleLeaders {
         topic.objects("partitions").map((partition) => {
           const name = formatPartitionName({ topic: topic.text("name"), index: partition.count("partitionIndex") });
           const ids = [...partition.numbers("isrNodes"), ...partition.numbers("eligibleLeaderReplicas")];
-          // Use the last known leader only if no replica is eligible, because it may have lost unflushed data.
+          // Fall back to the last known leader (`lastKnownElr`) only if no replica is eligible, because that broker may
+          // have lost unflushed data.
           return [name, ids.length > 0 ? ids : partition.numbers("lastKnownElr")] as const;
         }),
       ),

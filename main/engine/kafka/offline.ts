@@ -42,8 +42,8 @@ export function listLeaderlessPartitions(
     const copies = partition.replicas
       .filter((id) => inService.has(id) && !hasLostReplica(byId.get(id), partition))
       .map((id) => ({ id, end: collectValues([byId.get(id)?.ownEnds])[0]?.get(name) ?? null }));
-    // If no broker reported the eligible leaders, use the ISR. Before Kafka 4.0, the last in-sync replica stays in the
-    // ISR after it goes down.
+    // `eligible` falls back to the in-sync replicas if no broker reported the eligible leaders. Before Kafka 4.0, the
+    // last in-sync replica stays in that list after it goes down.
     return {
       ...partition,
       eligible: eligibleReports.find((one) => one.has(name))?.get(name) ?? partition.inSync,

@@ -3,8 +3,8 @@ import { ValueUnavailableError, ParseError, type Probe } from "../../probe/probe
 import { getLogDirectoryPaths, type KafkaMemberConfig } from "./settings";
 
 /**
- * The state of a log directory on the host's file system. A broker does not report this for a directory that it has
- * taken offline.
+ * The state of a log directory, read from the host's file system because a broker reports no details of a directory
+ * that it has taken offline.
  */
 export interface LogDirectoryDiskState {
   readonly path: string;

@@ -45,8 +45,8 @@ export const metadataResponseFields = {
 };
 
 /**
- * Caches recently parsed `Metadata` responses, newest first. It holds several, because brokers return different
- * responses while partitions are changing.
+ * Caches recently parsed `Metadata` responses, newest first. One entry would not be enough, because brokers return
+ * different responses while partitions are changing.
  */
 let layoutCache: readonly { readonly text: string; readonly layout: KafkaClusterMetadata }[] = [];
 const maxCachedLayouts = 4;
@@ -127,7 +127,7 @@ export function isSamePartition(one: Partition, other: Partition | undefined): b
   );
 }
 
-/** Reuses the objects of unchanged partitions from the previous layout, to save memory. */
+/** Replaces each unchanged partition with the equal object from the previously parsed metadata, to save memory. */
 function reuseUnchangedPartitions(partitions: readonly Partition[]): readonly Partition[] {
   const before = layoutCache[0]?.layout.partitions ?? [];
   return partitions.map((one, at) => {
@@ -208,8 +208,8 @@ export function parseReassignments(text: string): Reassignments {
 }
 
 /**
- * A replication throttle setting on a topic, on one broker, or on all brokers (in which case the resource name is
- * empty).
+ * A replication throttle setting on a topic, on one broker, or on all brokers. The resource name is empty for a setting
+ * on all brokers.
  */
 export interface ReplicationThrottleSetting {
   readonly resourceType: number;

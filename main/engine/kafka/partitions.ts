@@ -16,13 +16,16 @@ export interface BrokerPartitionCounts {
   /** The number of partitions that would lose their leader or reject `acks=all` writes without this broker. */
   readonly dependent: number;
   /**
-   * The number of partitions that already have a replica on every active broker, so this broker's replica cannot be
-   * moved.
+   * The number of this broker's partitions that already have a replica on every active broker, so there is no broker to
+   * move them to.
    */
   readonly everywhere: number;
   /** The number of partitions in which this broker holds the only out-of-sync replica. */
   readonly lackingAlone: number;
-  /** The number of partitions that have no leader and therefore cannot be copied. */
+  /**
+   * The number of this broker's partitions that have no leader. They cannot be moved, because new replicas are copied
+   * from the leader.
+   */
   readonly leaderless: number;
 }
 

@@ -112,7 +112,10 @@ export class ReplicaPlacementModel {
     this.room.set(destination, (this.room.get(destination) ?? 0) - placed.bytes);
   }
 
-  /** Moves each replica that shares a rack with an earlier replica to an unused rack, if a broker there has space. */
+  /**
+   * Spreads a partition's replicas over racks. If two replicas share a rack, the later one in the replica list moves to
+   * a rack that the partition does not use yet, provided that a broker there has space.
+   */
   spreadOverRacks(placed: PartitionPlacement): void {
     const { racks } = this;
     if (racks === null || this.rackCount(placed.replicas) >= Math.min(placed.replicas.length, this.mostRacks)) return;
@@ -173,8 +176,9 @@ export class ReplicaPlacementModel {
   }
 
   /**
-   * Finds a sequence of leadership transfers that moves one leadership from the source broker to the destination
-   * broker. If they share no partition, the sequence passes through other brokers, whose leader counts stay the same.
+   * Finds a chain of leadership transfers that leaves the source broker leading one partition fewer and the destination
+   * broker one more. If the two share no partition, the chain passes through other brokers, each of which gains one
+   * leadership and loses one.
    */
   private wayOfLead(
     source: number,
@@ -197,8 +201,8 @@ export class ReplicaPlacementModel {
   }
 
   /**
-   * Balances a per-broker count (replicas or leaders) by repeatedly moving one from the broker with the most to the
-   * broker with the fewest. Stops when the brokers are balanced or nothing can move.
+   * Balances the replica or leader counts by repeatedly moving one replica or leadership from the broker with the most
+   * to the broker with the fewest. Stops when the brokers are balanced or nothing can move.
    */
   private even(countOf: (id: number) => number, give: (source: number, destination: number) => boolean): void {
     const ids = this.places.map(({ id }) => id);

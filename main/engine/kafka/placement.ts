@@ -7,8 +7,8 @@ import type { BrokerCapacity, PartitionPlacement } from "./placement-model";
 export const maxDiskUsageShare = 0.85;
 
 /**
- * Lists the active brokers with their available space. Returns a blocker if the space of any broker is unknown, because
- * a full disk takes its replicas offline.
+ * Lists the active brokers with their available space. Returns an error message instead if any broker's space is
+ * unknown, because filling a disk would take its replicas offline.
  */
 export function listBrokerCapacities(snapshot: KafkaSnapshot): readonly BrokerCapacity[] | Message {
   const { layout } = snapshot;
@@ -28,9 +28,9 @@ function getBrokerCapacityBytes({ servers }: KafkaSnapshot, id: number): number 
 }
 
 /**
- * Estimates how many more bytes a broker can store. Assumes that every disk has only as much space as the fullest one,
- * because Kafka ignores free space when it picks a directory. Directories with the same size and usage (within 0.1%)
- * count as one disk.
+ * Estimates how many more bytes a broker can store. Every disk is assumed to have only as much free space as the
+ * fullest one, because Kafka ignores free space when it picks a log directory. Directories that report the same size
+ * and usage (within 0.1%) are assumed to share one disk.
  */
 function computeCapacityBytes(directories: readonly LogDirectory[]): number | null {
   const disks = directories.map(({ disk, hasFailed }) => (hasFailed ? null : disk));
@@ -88,14 +88,17 @@ export function computeReplicaCopyProgress(
   return { copiedBytes, bytes };
 }
 
-/** Serializes partitions and their replica broker IDs for a plan condition, for example `orders-0:2,3 orders-1:3,1`. */
+/**
+ * Formats partitions and their replica broker IDs as a string such as `orders-0:2,3 orders-1:3,1`, for use as a
+ * parameter of a recovery step's precondition or postcondition.
+ */
 export function formatReplicaPlacement(
   partitions: readonly { readonly topic: string; readonly index: number; readonly replicas: readonly number[] }[],
 ): string {
   return partitions.map((one) => `${formatPartitionName(one)}:${one.replicas.join(",")}`).join(" ");
 }
 
-/** Parses a placement string into a map from partition name to replica list. */
+/** Parses a string such as `orders-0:2,3 orders-1:3,1` into a map from partition name to replica broker IDs. */
 function parsePlacement(placement: string): ReadonlyMap<string, string> {
   return new Map(
     placement.split(" ").map((one) => {
@@ -135,8 +138,8 @@ function computeIncomingBytes(snapshot: KafkaSnapshot, placement: string): Reado
 }
 
 /**
- * Returns a blocker if a broker that would receive replicas is inactive or lacks disk space. Other brokers are not
- * checked.
+ * Returns an error message if a broker that would receive replicas is inactive or lacks disk space, otherwise null.
+ * Brokers that receive nothing are not checked.
  */
 export function checkDiskSpaceForPlacement(snapshot: KafkaSnapshot, placement: string): Message | null {
   const { layout } = snapshot;

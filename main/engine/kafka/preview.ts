@@ -75,8 +75,9 @@ function computeRanges(
 }
 
 /**
- * Estimates how much `kafka-reassign-partitions --generate` would copy on average for these brokers. That tool
- * reassigns every partition from a random starting broker, ignoring its current placement.
+ * Estimates how much data a plan from Kafka's own `kafka-reassign-partitions --generate` would copy on average, for
+ * comparison with Evenkeel's plan. Kafka's tool ignores where partitions are now and reassigns all of them, starting
+ * from a random broker.
  */
 export function describeReassignToolCost(
   partitions: readonly PartitionPlacement[],

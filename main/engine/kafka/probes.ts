@@ -156,8 +156,8 @@ const isAmongFirstBrokers = (count: number, { brokers }: KafkaClusterMetadata, n
   brokers.slice(0, count).some(({ id }) => id === nodeId);
 
 /**
- * Returns true if the broker has a failed log directory. Only such brokers get the disk inspection, which starts
- * processes on every poll of a recovery.
+ * Returns true if the broker has a failed log directory. The disks of other brokers are not inspected, because the
+ * inspection starts processes on the host on every poll while a recovery is running.
  */
 const hasFailedDirectory = ({ directories }: Readings<KafkaProbes>): boolean =>
   directories.kind === "value" && directories.value.some(({ hasFailed }) => hasFailed);
@@ -205,8 +205,9 @@ export function createKafkaProbes(memberConfig: KafkaMemberConfig): KafkaProbes 
     ...createControllerProbes(memberConfig),
     quorumByBroker: {
       ...createBrokerProbe(describeQuorumRequest, parseQuorum),
-      // Request the quorum state through at most two brokers, and only if they have just reached a controller. On a
-      // broker without a controller connection, the request would time out.
+      // Ask at most two brokers for the controller quorum's state, because they forward the request to a controller. A
+      // broker is asked only if its reassignment query (`moving`) just succeeded, which shows that it can reach a
+      // controller. Otherwise the request would time out.
       isNeeded: ({ layout, moving }: Readings<KafkaProbes>) =>
         !usesZooKeeper &&
         moving.kind === "value" &&

@@ -4,8 +4,8 @@ import type { QuorumModel } from "../shared/voting";
 import { listControllers, getServerName, normalMetadataLagMs, type KafkaSnapshot } from "./snapshot";
 
 /**
- * Lists the controllers that might be the active controller when none was found. These are controllers that could not
- * be queried, and unmonitored controllers that others name as leader.
+ * Lists the controllers that could be the active one, for use when no active controller was found. The list holds those
+ * that could not be queried, and unmonitored ones that another controller names as leader.
  */
 export function listPossibleActiveControllers(snapshot: KafkaSnapshot): readonly string[] {
   const controllers = listControllers(snapshot);
@@ -58,8 +58,8 @@ export function isMetadataCaughtUp({ quorum }: KafkaSnapshot, nodeId: number): b
 }
 
 /**
- * Lists the evidence IDs of each controller's quorum response, plus the responses forwarded by brokers if no controller
- * described the quorum.
+ * Returns the IDs of the recorded responses that show the quorum's state, so that the UI can cite them as evidence.
+ * These are the controllers' own responses, plus those forwarded by brokers if no controller described the quorum.
  */
 export function listQuorumEvidence(snapshot: KafkaSnapshot): EvidenceId[] {
   const own = listControllers(snapshot).map(({ quorum }) => quorum);

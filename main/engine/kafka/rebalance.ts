@@ -10,7 +10,10 @@ import {
 
 export interface RebalanceResult {
   readonly moves: readonly PartitionMove[];
-  /** The partitions that no other broker can take. Partitions deferred by the per-run move limit are not included. */
+  /**
+   * The partitions that should move but that no other broker can take. Partitions left for a later run because of
+   * `maxPartitionMovesPerRun` are not included.
+   */
   readonly stuck: readonly PartitionPlacement[];
 }
 
@@ -33,8 +36,8 @@ export function isPartitionDistributionUneven(
 
 /**
  * Plans moving all replicas off a broker, for example before maintenance. Each replica goes to the broker with the
- * fewest replicas of its topic, then the fewest overall. The drained broker's leaderships are spread over the other
- * brokers.
+ * fewest replicas of the same topic, with ties broken by total replica count. The drained broker's leaderships are
+ * spread over the other brokers.
  */
 export function planBrokerDrain(
   partitions: readonly PartitionPlacement[],
@@ -76,8 +79,9 @@ export function planPartitionRebalance(
 }
 
 /**
- * Plans moving all leaderships off a broker by putting it last in the replica lists of the partitions that it leads or
- * is preferred to lead. Another in-sync replica goes first, preferably one with few leaderships.
+ * Plans moving all leaderships off a broker. In each partition where the broker is the current or preferred leader, it
+ * moves to the end of the replica list. Another in-sync replica moves to the front, preferably on a broker that leads
+ * few partitions.
  */
 export function planBrokerDemotion(partitions: readonly Partition[], broker: number): readonly PartitionMove[] {
   const led = new Map<number, number>();

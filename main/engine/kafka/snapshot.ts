@@ -70,7 +70,9 @@ export interface KafkaServer {
   readonly openWrites: Reading<readonly PartitionTransaction[]>;
   readonly transactionReadings: readonly Reading<unknown>[];
   readonly ends: Reading<PartitionOffsets>;
-  /** The rate of messages written to the partitions that this broker leads. Null until there are two readings. */
+  /**
+   * The rate of messages written to the partitions that this broker leads. Null until the broker has been polled twice.
+   */
   readonly messagesPerSecond: number | null;
   readonly usage: Reading<ProcessUsage>;
   readonly diskReadBytesPerSecond: number | null;
@@ -88,8 +90,8 @@ export interface KafkaSnapshot {
    */
   readonly quorum: ControllerQuorum | null;
   /**
-   * The active brokers, and the up-to-date broker whose metadata this snapshot uses. Null if no broker is caught up
-   * with the active controller.
+   * `brokers` lists the active brokers, and `from` is the broker whose metadata this snapshot uses. Null if no broker's
+   * metadata is caught up with the active controller.
    */
   readonly layout: { readonly brokers: KafkaClusterMetadata["brokers"]; readonly from: KafkaServer } | null;
   readonly zooKeeperOutage: ReturnType<typeof findZooKeeperOutage>;
@@ -166,8 +168,8 @@ export const normalMetadataLagMs = 2_000;
 const maxComparedBrokers = 3;
 
 /**
- * Chooses which broker's metadata to trust: the majority version among the first few caught-up brokers. If none is
- * caught up, uses the least lagging broker within `maxMetadataLagMs`.
+ * Chooses which broker's metadata to trust. Compares the first few brokers that are caught up and picks the metadata
+ * that most of them report. If no broker is caught up, picks the least lagging one within `maxMetadataLagMs`.
  */
 function selectCurrentLayout(
   members: readonly ServerReadings[],
@@ -219,8 +221,9 @@ function findFrozenLayout(members: readonly ServerReadings[]): ReturnType<typeof
 }
 
 /**
- * Returns true if ZooKeeper confirms that the broker whose metadata is used is the controller. A controller that has
- * lost its ZooKeeper session keeps claiming the role with stale metadata.
+ * Returns true if ZooKeeper confirms that the snapshot's metadata comes from the current controller. A broker's own
+ * claim is not enough: a controller that has lost its ZooKeeper session keeps claiming the role and serves stale
+ * metadata.
  */
 export function isControllerConfirmedByZooKeeper({ layout, zooKeeperOutage }: KafkaSnapshot): boolean {
   const isNamed = ({ controller }: ZooKeeperServerStatus): boolean =>
@@ -292,8 +295,8 @@ function buildServer(
 }
 
 /**
- * Turns a committed offsets result into a failed reading if access to any consumer group was denied, so that the denial
- * is reported. The other groups' offsets are still used.
+ * Marks the committed offsets query as failed if access to any consumer group was denied, so that the user is told
+ * about the denial. The offsets of the other groups are still used elsewhere.
  */
 function exposeDeniedGroups(committed: Reading<CommittedOffsets>): Reading<unknown> {
   if (committed.kind !== "value" || committed.value.denied.length === 0) return committed;
@@ -302,8 +305,9 @@ function exposeDeniedGroups(committed: Reading<CommittedOffsets>): Reading<unkno
 }
 
 /**
- * Returns true if the response to `DescribeQuorum` shows that the server is a working controller. `DescribeCluster`
- * cannot always show this, because on a controller it needs Kafka 3.7, a finalized upgrade and the ALTER permission.
+ * Returns true if the response to `DescribeQuorum` shows that the server is a working controller. `DescribeCluster` is
+ * not enough for this check, because a controller answers it only with Kafka 3.7 or newer, a finalized upgrade and the
+ * ALTER permission.
  */
 function isRespondingAsController(quorum: Reading<ControllerQuorum>): boolean {
   return quorum.kind === "value" || quorum.reason.code === "kafka/not-leading";

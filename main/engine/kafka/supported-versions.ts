@@ -10,8 +10,9 @@ export const kafkaVersions: VersionSupport<KafkaSnapshot> = {
         ? [{ member, product: "Kafka", version: versions.value.release, evidence: versions.evidence.id }]
         : [],
     ),
-  // Returns true if an action may run regardless of the Kafka version: when no server reports one, or when restarting
-  // or killing a server that is down. This is safe because unsupported requests are rejected before they are sent.
+  // Returns true if the Kafka version check is skipped for an action. It is skipped if no server reports a version, or
+  // if the action restarts or kills a server that is down. Skipping is safe, because requests that a server does not
+  // support are rejected before they are sent.
   isVersionIndependent: (action, target, { servers, gone }) =>
     servers.every(({ versions }) => versions.kind !== "value") ||
     (["kafka/restart-server", "kafka/end-hung-server"].includes(action) &&

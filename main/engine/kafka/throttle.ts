@@ -84,8 +84,8 @@ export interface LeftoverThrottle {
 }
 
 /**
- * Returns the throttle that is still active although neither this poll nor the previous one showed a reassignment. A
- * throttle is active only if both a rate and a replica list are set.
+ * Finds a replication throttle left over from a reassignment: it is still active, although neither of the last two
+ * polls showed a reassignment. A throttle is active only if both a rate and a replica list are set.
  */
 export function findLeftoverThrottle(snapshot: KafkaSnapshot): LeftoverThrottle | null {
   const from = snapshot.layout?.from;
@@ -99,8 +99,8 @@ export function findLeftoverThrottle(snapshot: KafkaSnapshot): LeftoverThrottle 
 }
 
 /**
- * Groups the throttles by the broker that must receive the change. A per-broker setting can be changed only on that
- * broker; any broker accepts the rest.
+ * Groups throttle settings by the broker to send the change to. A per-broker setting must be sent to that broker. Topic
+ * and cluster-wide settings can be sent to any broker.
  */
 export function groupThrottlesByBroker(
   { servers }: KafkaSnapshot,

@@ -49,7 +49,8 @@ const transactionStateTopic = "__transaction_state";
 
 /**
  * Lists the open transactions of all partitions and classifies each as open, hanging or undetermined. `inService` holds
- * the active broker IDs (null if unknown), because all of them must be read to confirm a hanging transaction.
+ * the IDs of the active brokers, or null if unknown. A transaction counts as hanging only if all of those brokers were
+ * read, because any of them could be its coordinator.
  */
 export function listOpenTransactions(
   members: readonly ServerReadings[],
@@ -121,9 +122,9 @@ function findOpenTransactionId(observation: ClusterObservation, write: Partition
 }
 
 /**
- * Decides whether a transaction that no coordinator lists as open is hanging. It is hanging only if, in two consecutive
- * polls, the partition shows it open while a coordinator knows its producer but not the transaction. A single poll
- * could catch it just starting or ending.
+ * Decides whether a transaction is hanging, given that its partition shows it as open but no coordinator does. It is
+ * hanging if a coordinator knows the producer but not the transaction, in two consecutive polls. A single poll could
+ * catch a transaction that is just starting or ending.
  */
 function classifyUntrackedTransaction(
   now: ClusterObservation,
@@ -131,8 +132,8 @@ function classifyUntrackedTransaction(
   write: PartitionTransaction,
 ): TransactionState {
   const name = findIdleTransactionId(now, write);
-  // If no coordinator lists the producer, the transaction's state is unknown. Coordinators silently omit transactions
-  // that the Kafka user may not describe.
+  // A producer that no coordinator lists does not prove that the transaction is hanging. Coordinators silently omit
+  // transactions that the Kafka user is not authorized to describe.
   const { producerId } = write;
   if (name === null)
     return { kind: "unsettled", reason: createMessage("kafka/producer-untold", { producerId: String(producerId) }) };
@@ -141,8 +142,9 @@ function classifyUntrackedTransaction(
 }
 
 /**
- * Returns the producer's transactional ID if a coordinator lists it with no open transaction, or with one that does not
- * include this partition.
+ * Looks for evidence that the coordinator is not tracking this partition's transaction. Returns the producer's
+ * transactional ID if a coordinator shows the producer as idle, or as being in a transaction that excludes this
+ * partition.
  */
 function findIdleTransactionId(
   observation: ClusterObservation,

@@ -37,8 +37,8 @@ function parseUsage(text: string): ProcessUsage {
 }
 
 /**
- * Returns how fast a counter grew between two readings, per second. Returns null if a reading is missing or
- * `getIncrease` cannot compare them.
+ * Returns a counter's increase per second between two samples. Returns null if a sample is missing or `getIncrease`
+ * cannot compare the two.
  */
 export function computeRatePerSecond<T>(
   before: Reading<T> | undefined,

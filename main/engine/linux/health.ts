@@ -25,7 +25,7 @@ const conntrackDegradedRatio = 0.95;
 
 const createNodeSubject = (host: HostSnapshot): FindingSubject => ({ kind: "node", node: host.node });
 
-/** Returns the reason for the first failed reading of a host, or null if all readings succeeded. */
+/** Returns the error of the first probe that failed on this host, or null if all probes succeeded. */
 function findReadFailure(host: HostSnapshot): Message | null {
   if (host.pulse.kind !== "value") return host.pulse.reason;
   if (host.facts.kind !== "value") return host.facts.reason;
@@ -68,8 +68,8 @@ function createUsageRule(code: FindingCode, usedRatio: (system: FileSystem) => n
 }
 
 /**
- * Creates a health rule that checks each host's kernel state. `detect` returns the message parameters of each problem
- * found, and each problem becomes one finding.
+ * Creates a health rule that checks each host's kernel state. `detect` returns one set of message parameters for each
+ * problem it finds, and each set becomes one alert.
  */
 function createKernelRule(
   code: FindingCode,

@@ -90,8 +90,8 @@ function buildPressureMetric({ kernel }: HostSnapshot, part: "io" | "memory"): O
 }
 
 /**
- * Returns the highest usage among the data file systems. Boot partitions are excluded, because a full but static
- * `/boot` would hide growing disks from the capacity forecast, which uses this metric.
+ * Returns the highest disk usage ratio among the data file systems, which the capacity forecast uses. Boot partitions
+ * are excluded, because a nearly full `/boot` that never grows would hide the disks that are filling up.
  */
 function getMaxDiskUsage(systems: readonly FileSystem[]): number | Message {
   const dataFileSystems = systems.filter(({ mountedOn }) => !isBootPartition(mountedOn));

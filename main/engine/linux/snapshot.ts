@@ -3,7 +3,7 @@ import type { MemberReadings, SettingFields } from "../api/member";
 import type { Reading } from "../../probe/probe";
 import type { HostClockAndUsage, KernelState, OomKillCount, LinuxProbes, HostMetrics } from "./probes";
 
-/** The readings of one host. A failed reading carries the reason for the failure. */
+/** The probe results of one host. Each result holds either a value or the reason why the probe failed. */
 export interface HostSnapshot {
   readonly node: string;
   readonly reachability: Reachability;
@@ -11,9 +11,12 @@ export interface HostSnapshot {
   readonly facts: Reading<HostClockAndUsage>;
   readonly kills: Reading<OomKillCount>;
   readonly kernel: Reading<KernelState>;
-  /** Utilization of all CPUs since the previous poll. Null until there are two readings from the same boot. */
+  /** Utilization of all CPUs since the previous poll. Null until the host has been polled twice since its last boot. */
   readonly cpuBusyRatio: number | null;
-  /** Number of OOM kills since the previous reading. Null until there are two readings from the same boot. */
+  /**
+   * The number of OOM kills since the counter was last read. Null until it has been read twice since the host's last
+   * boot.
+   */
   readonly oomKillsSinceLast: number | null;
 }
 export interface LinuxHostsSnapshot {
@@ -43,8 +46,8 @@ export function buildHostsSnapshot(members: readonly MemberReadings<SettingField
 }
 
 /**
- * Returns the current and the previous reading, or null if either is missing or the host rebooted in between. A reboot
- * resets the counters, so they cannot be compared.
+ * Returns the current and the previous sample of a host's counters. Returns null if either is missing, or if the host
+ * rebooted in between, because a reboot resets the counters.
  */
 function pairIfSameBoot<T extends { readonly bootId: string }>(
   now: Reading<T>,
@@ -65,8 +68,8 @@ function computeCpuBusyRatio(before: HostMetrics, now: HostMetrics): number | nu
 export const clockToleranceMs = 500;
 
 /**
- * Detects that this computer's clock is wrong. If a majority of the hosts (at least two) agree on a different time,
- * returns how far they are ahead of this computer. Otherwise returns null.
+ * Detects a wrong clock on the computer that runs Evenkeel. If a majority of the hosts (at least two) agree on a
+ * different time, returns how far their clocks are ahead of the local one. Otherwise returns null.
  */
 export function getMajorityClockOffsetMs({ hosts }: LinuxHostsSnapshot): number | null {
   const clocks = hosts.flatMap(({ facts }) => getClockOffsetMs(facts) ?? []);

@@ -6,10 +6,10 @@ import type { DcsMemberEntry } from "./parsers";
 import { getLagBytes, findSoleLeader, getTimeline, type PatroniMember, type PatroniSnapshot } from "./snapshot";
 
 /**
- * Lists the reasons why Patroni would not promote the target member. An empty list means that the member is a valid
- * candidate. Evenkeel cannot rely on Patroni 3.0's own check, for two reasons. That check runs only just before the
- * leader steps down, so the API accepts requests that later fail. It also uses the leader's previous WAL position, so
- * for up to loop_wait it accepts a replica that is far behind.
+ * Lists the reasons why Patroni would not promote the target member; empty if it is a valid candidate. Evenkeel checks
+ * this itself, because Patroni 3.0 checks only just before the leader steps down, after its API has already accepted
+ * the request. Patroni also compares against the leader's previous WAL position, so for up to `loop_wait` seconds it
+ * accepts a replica that is far behind.
  */
 export function listPromotionBlockers(snapshot: PatroniSnapshot, target: PatroniMember): readonly Message[] {
   const { member, memberState, listed } = target;
@@ -31,9 +31,9 @@ export function listPromotionBlockers(snapshot: PatroniSnapshot, target: Patroni
 }
 
 /**
- * Returns an error message if the replica's WAL replay is paused and its PostgreSQL version cannot be promoted in that
- * state. On PostgreSQL 13 and newer, promotion resumes replay. On 14 and newer, Patroni 3.0 also resumes replay
- * automatically.
+ * Returns an error message if the replica's WAL replay is paused and that would prevent its promotion, which is the
+ * case before PostgreSQL 13. From version 13, promotion resumes replay. From version 14, Patroni 3.0 also resumes
+ * replay automatically.
  */
 export function findPausedReplayBlocker({ member, memberState }: PatroniMember): Message | null {
   if (memberState.kind !== "replica") return null;
@@ -87,9 +87,9 @@ export function listSystemIdentifiers({
 }
 
 /**
- * Refuses to rebuild a replica from the leader if the leader's system identifier differs from that of most members.
- * Such a leader was reinitialized, for example after its key was removed from the DCS, so the replicas hold the only
- * copy of the old data.
+ * Refuses to rebuild a replica from the leader if the leader's system identifier differs from that of most members. A
+ * different identifier means that the leader's database was reinitialized, for example after its key was removed from
+ * the DCS. The replicas then hold the only copy of the old data.
  */
 export function listCloneSourceBlockers(snapshot: PatroniSnapshot, leader: string): readonly Message[] {
   const identifiers = listSystemIdentifiers(snapshot);
@@ -143,15 +143,15 @@ export function countConfirmingStandbys(snapshot: PatroniSnapshot): number {
 
 /**
  * Returns true if, in quorum commit mode, even the most advanced responding replica may lack an acknowledged commit.
- * That can happen if the standbys that do not respond are enough to have confirmed a commit on their own.
+ * This is possible when the unresponsive standbys are numerous enough to have formed the commit quorum by themselves.
  */
 export function mayMissQuorumCommits(snapshot: PatroniSnapshot): boolean {
   const listed = listSynchronousStandbys(snapshot);
   if (!listed.some(({ role }) => role === "quorum_standby")) return false;
   const isCompared = (name: string): boolean =>
     snapshot.members.some((one) => one.name === name && one.memberState.kind === "replica");
-  // Count the members that are not running as replicas, minus one for the former leader. Include all monitored members,
-  // because Patroni drops a stopped member from its list.
+  // Count the standbys whose WAL position cannot be compared: all members not running as replicas, minus one for the
+  // former leader. Patroni drops a stopped member from its list, so the members that Evenkeel monitors are added.
   const names = new Set([...listed, ...snapshot.members].map(({ name }) => name));
   return [...names].filter((name) => !isCompared(name)).length - 1 >= countConfirmingStandbys(snapshot);
 }

@@ -47,7 +47,10 @@ export interface PatroniConfiguration {
   /** False if the SSH account cannot read the configuration file. */
   readonly isReadable: boolean;
   readonly scope: string | null;
-  /** The DCS namespace without leading or trailing slashes. Patroni's default if the configuration sets none. */
+  /**
+   * The DCS namespace without leading or trailing slashes. Falls back to Patroni's default if the configuration sets
+   * none.
+   */
   readonly namespace: string | null;
   readonly name: string | null;
   readonly listen: string | null;

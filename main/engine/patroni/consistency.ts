@@ -70,7 +70,9 @@ function buildRoleTable(snapshot: PatroniSnapshot): DetailTableData {
   });
 }
 
-/** Builds a table of the member list in the DCS, which can be up to ttl old. */
+/**
+ * Builds a table of the member list stored in the DCS. The list can be out of date by up to Patroni's `ttl` setting.
+ */
 function buildMemberTable({ view, members }: PatroniSnapshot): DetailTableData {
   const from = members.find(({ cluster }) => cluster.kind === "value")?.cluster.evidence.id ?? "";
   return buildDetailTable({

@@ -10,12 +10,13 @@ export function assessDcsAvailability(snapshot: PatroniSnapshot): {
   const reporters = snapshot.members.filter(
     (one) => one.memberConfig.settings.storeHost !== "" && hasValidDcsCheck(one),
   );
-  // Each host checks a single DCS endpoint. If all hosts check the same one, its failure does not mean that the DCS is
-  // down, because Patroni tries the next endpoint.
+  // True if every host checked the same DCS endpoint and none got a response. That alone does not prove that the DCS is
+  // down, because Patroni may be using another endpoint.
   const isOneAddress =
     new Set(reporters.map(getDcsAddress)).size === 1 && reporters.every(({ store }) => store.kind !== "value");
   const lost = reporters.filter(({ store }) => isDcsDown(store)).length;
-  // Do not report the DCS as down if only one of several members could check it and that check timed out.
+  // True if only one of several members could check the DCS, and its check timed out. A single timeout is too little
+  // evidence to report the DCS as down.
   const isOneTimeout =
     reporters.length === 1 && snapshot.members.length > 1 && reporters.every(({ store }) => isTimeout(store));
   return {
@@ -30,8 +31,8 @@ export function assessDcsAvailability(snapshot: PatroniSnapshot): {
 }
 
 /**
- * Returns whether the DCS health check from this member's host can be trusted. It cannot if the check of the Patroni
- * process also timed out, because the host itself may then be at fault.
+ * Returns whether the DCS health check from this member's host can be trusted. A timeout is not trusted if the check of
+ * the Patroni process also timed out, because the host itself may then be at fault.
  */
 export function hasValidDcsCheck({ store, liveness, reachability }: PatroniMember): boolean {
   return reachability.state === "reachable" && hasDcsResult(store) && !(isTimeout(store) && isTimeout(liveness));
@@ -47,8 +48,8 @@ function getDcsAddress({ node, memberConfig }: PatroniMember): string {
 }
 
 /**
- * Returns whether the DCS health check shows if the DCS is usable from the member's host. A connection failure or
- * timeout also shows this, because Patroni on that host would fail in the same way.
+ * Returns true if the DCS health check gave a conclusive result. Besides a response, a connection failure or timeout is
+ * conclusive too, because Patroni on the same host would fail in the same way.
  */
 function hasDcsResult(store: PatroniMember["store"]): boolean {
   return (
@@ -58,7 +59,7 @@ function hasDcsResult(store: PatroniMember["store"]): boolean {
   );
 }
 
-/** Returns true if the DCS is unavailable to Patroni on that host, because it does not respond or has no quorum. */
+/** Returns true if the health check from a member's host shows that the DCS does not respond or has no quorum. */
 export function isDcsDown(store: PatroniMember["store"]): boolean {
   return hasDcsResult(store) && (store.kind !== "value" || store.value === "no-majority");
 }

@@ -148,10 +148,10 @@ async function readConfiguration(
 }
 
 /**
- * Builds the keys that group discovered members into clusters. Each key is the scope plus a PostgreSQL address, so
- * members that list each other's servers share a key. An unresponsive member uses its configured address, or else the
- * address that Evenkeel connects to. Names alone are not enough, because separate clusters often reuse them. The system
- * identifier is not enough either, because a standby cluster shares it with its source.
+ * Builds the keys by which discovery groups members: those that share a key form one cluster. Each key is Patroni's
+ * scope plus the PostgreSQL address of this member or of a member that it lists. An unresponsive member uses its
+ * configured address, or else the address that Evenkeel connects to. Names would not work as keys, because separate
+ * clusters often reuse them. Nor would the system identifier, because a standby cluster shares it with its source.
  */
 function buildClusterKeys(
   { scope, postgresHost, postgresPort }: PatroniMemberConfig["settings"],
@@ -198,7 +198,8 @@ function findManagedServer(
   return {
     dataDirectory: dataDirectory ?? (found === undefined ? "" : getDataDirectory(found)),
     port: Number((found === undefined ? "" : readOption(found, "port")) || "0"),
-    // Patroni sets cluster_name to the scope by default.
+    // Patroni sets PostgreSQL's `cluster_name` to its scope (the Patroni cluster name) by default, so the scope can be
+    // read from that option.
     scope: found === undefined ? "" : readOption(found, "cluster_name"),
   };
 }
@@ -280,8 +281,8 @@ async function detectLoginMethod(
   const overSocket = ask.given.user === "" && settings.socketDirectory !== "" ? [settings] : [];
   const asPeer = isOwnAccount ? [] : overSocket.map((direct) => ({ ...direct, peerAccount: settings.account }));
   for (const tried of [...overSocket, ...asPeer]) {
-    // Test this way of connecting to PostgreSQL, and try the next one if it fails. If all of them fail, later polls
-    // report the error.
+    // Use the first connection method whose login works. If none works, discovery still continues, and later polls
+    // report the login error.
     if (
       await testLogin(tried).then(
         () => true,

@@ -54,9 +54,9 @@ export function assessPatroniFailureImpact(
 }
 
 /**
- * Describes the risk of two primaries if Patroni hangs on the leader in asynchronous mode, when only a watchdog can
- * stop the old primary. Synchronous mode has no such risk, because the old primary cannot acknowledge commits without
- * its standby.
+ * Describes the risk of two primaries if the leader's Patroni process hangs in asynchronous mode. Only a watchdog can
+ * then stop the old primary. Synchronous mode has no such risk, because the old primary cannot acknowledge commits
+ * without its standby.
  */
 function describeHangRisk({ node, postmaster }: PatroniMember): Message {
   const hasNoWatchdog =

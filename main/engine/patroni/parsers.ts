@@ -26,7 +26,9 @@ export interface MemberStatus {
    */
   readonly replicationState: string | null;
   readonly replication: readonly { readonly name: string; readonly state: string; readonly syncState: string }[];
-  /** True if no member held the leader key when this member last read the DCS. */
+  /**
+   * True if the cluster had no leader when this member last read the DCS (Patroni's configuration store, such as etcd).
+   */
   readonly isUnlocked: boolean;
   readonly isFailsafeActive: boolean;
   readonly isPaused: boolean;
@@ -51,7 +53,8 @@ function parseResponseBody(what: string, text: string): JsonFieldReader {
 }
 
 function readOptionalCount(object: JsonFieldReader, name: string): number | null {
-  // Patroni reports `"timeline": null` for a replica whose local replication connection fails.
+  // The value may be null: Patroni reports `"timeline": null` for a replica if it cannot open a local replication
+  // connection.
   return object.countOrNull(name);
 }
 
@@ -117,8 +120,8 @@ function parseRole(role: string | null): MemberStatus["role"] {
 }
 
 /**
- * A member as listed in the DCS. The data can be up to ttl old, or older if the reporting member has lost its DCS
- * connection.
+ * A member as listed in the DCS (Patroni's configuration store, such as etcd). The entry can be as old as Patroni's
+ * `ttl` setting, or older if it comes from a member that has lost its DCS connection.
  */
 export interface DcsMemberEntry {
   readonly name: string;
@@ -129,7 +132,7 @@ export interface DcsMemberEntry {
   readonly port: number | null;
   readonly apiUrl: string | null;
   readonly timeline: number | null;
-  /** The replication lag that Patroni reports. Null for the leader, and if Patroni reports `unknown`. */
+  /** The replication lag that Patroni reports. Null if the member is the leader or the lag is `unknown`. */
   readonly lagBytes: number | null;
   /** The member's Patroni tags, such as `nofailover`, `nosync`, `clonefrom` or `failover_priority=0`. */
   readonly tags: readonly string[];
@@ -220,7 +223,9 @@ export interface ClusterSettings {
   readonly retryTimeoutMs: number;
   readonly allowedLagBytes: number;
   readonly isSynchronous: boolean;
-  /** The raw value of `synchronous_mode`, saved so that it can be restored. Null if unset. */
+  /**
+   * The value of `synchronous_mode` exactly as Patroni returns it, so that a rollback can restore it. Null if unset.
+   */
   readonly synchronousMode: boolean | number | string | null;
   /** The requested number of synchronous replicas. Patroni uses fewer if not enough are available. */
   readonly synchronousCount: number;

@@ -21,7 +21,7 @@ export const patroniPreflight: PreflightSupport<PatroniSnapshot> = {
     const endBytes = Math.max(
       ...now.members.map(({ status }) => (status.kind === "value" && getWalPosition(status.value)) || 0),
     );
-    // Simulate the state after the leader key has expired. Replicas that were streaming have all of the leader's WAL.
+    // Removes the leader from the member list, to simulate the state after its leader key has expired.
     const dropLeader = (view: PatroniClusterView): PatroniClusterView => ({
       ...view,
       members: view.members.filter(({ name }) => name !== leader.name),

@@ -30,7 +30,10 @@ import {
 } from "./server";
 import { buildRestRequest, buildPostgresLogin, type PatroniMemberConfig } from "./settings";
 
-/** Whether the DCS has quorum, according to the DCS endpoint that this host queries. */
+/**
+ * Whether the DCS (Patroni's configuration store, such as etcd) has quorum, according to the endpoint that this host
+ * queries.
+ */
 export type DcsHealth = "majority" | "no-majority";
 
 /**

@@ -63,7 +63,7 @@ export function parseServerState(text: string): ServerState {
         : {
             connectionCount,
             lockWaitCount: row.number("lock_waits"),
-            // This column is optional, because older recorded test fixtures do not have it.
+            // Older recorded test fixtures have no `idle_in_transaction_ms` column.
             oldestIdleInTransactionMs: row.has("idle_in_transaction_ms")
               ? row.numberOrNull("idle_in_transaction_ms")
               : null,
@@ -93,18 +93,18 @@ export type PostmasterState =
       /** Whether the server streams WAL from another server. Null if the process titles do not show it. */
       readonly isReceiving: boolean | null;
       /**
-       * The WAL file that the archiver last failed on. Null if archiving has succeeded since or the process title does
-       * not show it.
+       * The WAL file that the archiver last failed to archive. Null if archiving has succeeded since then, or if the
+       * archiver's process title shows no failure.
        */
       readonly unarchivedFile: string | null;
-      /** True if the host has no watchdog device. If a device exists, it is unknown whether Patroni uses it. */
+      /** True if the host has no watchdog device. False does not prove that Patroni uses the device. */
       readonly lacksWatchdog: boolean;
     };
 
 /**
- * Builds a shell script that prints the postmaster for a data directory and the titles of its child processes, using
- * only shell builtins. It matches Patroni's arguments `-D <directory> --config-file=…` without separators, because the
- * shell's `read` drops NUL bytes.
+ * Builds a shell script, using only builtins, that prints a data directory's postmaster and the titles of its child
+ * processes. The postmaster is recognized by the arguments that Patroni passes, `-D <directory> --config-file=…`. The
+ * script matches them joined together, because the shell's `read` drops the NUL bytes between arguments.
  */
 export function buildFindPostmasterScript(dataDirectory: string): string {
   return `for p in /proc/[0-9]*; do

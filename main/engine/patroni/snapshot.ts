@@ -15,9 +15,9 @@ import type { PostmasterState, ServerState } from "./server";
 import type { PatroniMemberConfig, patroniSettings } from "./settings";
 
 /**
- * A Patroni member's current state. `leader`: accepts writes and reports itself as the leader. `keyless`: accepts
- * writes without holding the leader key. `serverless`: Patroni is running but PostgreSQL is not. In a
- * `UnresponsiveMemberState`, Patroni is down or unreachable, but PostgreSQL may still be accepting writes.
+ * A Patroni member's current state. A `leader` accepts writes and reports itself as the leader, a `keyless` member
+ * accepts writes without holding the leader key, and a `serverless` member has Patroni running but not PostgreSQL. In
+ * an `UnresponsiveMemberState`, Patroni is down or unreachable, but PostgreSQL may still be accepting writes.
  */
 export type PatroniMemberState =
   | { readonly kind: "leader" | "keyless" | "standby-leader" | "replica" | "serverless"; readonly status: MemberStatus }
@@ -48,7 +48,9 @@ export interface PatroniMember extends ServerSlotUsage {
   readonly takesWrites: boolean | null;
   /** The member's entry in the DCS. Null if the member is not listed or the list could not be read. */
   readonly listed: DcsMemberEntry | null;
-  /** True if the member has not contacted the DCS since the previous poll. */
+  /**
+   * True if the member has not contacted the DCS (Patroni's configuration store, such as etcd) since the previous poll.
+   */
   readonly storeStoodStill: boolean;
   readonly blocks: BufferCacheAccessDelta | null;
   readonly stalledWriteCount: number;
@@ -109,9 +111,8 @@ function findMajoritySettings(all: readonly Readings[]): ClusterSettings | null 
 }
 
 /**
- * Chooses which member's copy of the member list to use. The leader's copy is preferred, because a member that has lost
- * its DCS connection reports a stale list. If two members claim to be the leader, the one that most members report as
- * leader is used.
+ * Chooses which member's GET /cluster response to use. The leader's is preferred, because a member that has lost its
+ * DCS connection returns stale data. If two members claim to be the leader, the leader named by the most members wins.
  */
 function chooseClusterView(all: readonly Readings[]): PatroniClusterView | null {
   const views = all.flatMap(({ memberConfig, readings }) =>
@@ -161,8 +162,8 @@ function computeMemberState(
     const isNamed = cluster.kind !== "value" || getLeaderName(cluster.value) === settings.name;
     return { kind: isNamed ? "leader" : "keyless", status: status.value };
   }
-  // Decide whether Patroni is stopped or hung from its process only. Streaming replicas are ignored, because PostgreSQL
-  // keeps streaming without Patroni.
+  // Use only Patroni's process to decide whether it is stopped or hung. `receivers` (the replicas streaming from this
+  // member) is left empty, because PostgreSQL keeps streaming without Patroni.
   const witnesses = { liveness, activity, activityBefore: previous?.activity, receivers: [] };
   return classifyUnresponsiveMember("patroni", member, status.reason, witnesses);
 }
@@ -204,7 +205,7 @@ export function isPaused(snapshot: PatroniSnapshot): boolean {
   );
 }
 
-/** Lists the members for which it is unknown whether they accept writes. */
+/** Lists the members that may be accepting writes because their write status is unknown. */
 export function listPossiblyWritableMembers({ members }: PatroniSnapshot): readonly PatroniMember[] {
   return members.filter(({ takesWrites: acceptsWrites }) => acceptsWrites === null);
 }
@@ -247,14 +248,14 @@ export function findStandbyLeader(snapshot: PatroniSnapshot): RespondingMember |
 }
 
 /**
- * Returns whether the member streams WAL from an upstream server, or null if no source reports it. `in archive
- * recovery` proves nothing: Patroni reports it for every non-streaming server that has a restore_command, even if the
- * archive is empty.
+ * Returns whether the member streams WAL from an upstream server, or null if that is unknown. Patroni's state `in
+ * archive recovery` does not show that WAL is arriving: it is reported for every non-streaming server with a
+ * restore_command, even if the archive is empty.
  */
 export function isReceivingWal({ status, server, postmaster }: PatroniMember): boolean | null {
   if (status.kind === "value" && status.value.replicationState === "streaming") return true;
-  // A timeline from SQL shows that a WAL receiver is running. A missing timeline is inconclusive, because the database
-  // role may lack permission to see the receiver.
+  // On a standby, the timeline is read from the WAL receiver, so having one proves that the receiver is running. A
+  // missing timeline proves nothing, because the database role may lack permission to see the receiver.
   if (server.kind === "value" && server.value.timeline !== null) return true;
   return postmaster.kind === "value" && postmaster.value.kind === "running" ? postmaster.value.isReceiving : null;
 }
@@ -268,14 +269,14 @@ export function findMember(snapshot: PatroniSnapshot, name: string): PatroniMemb
   return snapshot.members.find(({ member }) => member === name) ?? null;
 }
 
-/** Converts a Patroni member name to the member's name in the inventory. */
+/** Converts the name that Patroni uses for a member to the name that Evenkeel uses for it. */
 export function toInventoryMemberName(snapshot: PatroniSnapshot, name: string): string {
   return snapshot.members.find((member) => member.name === name)?.member ?? name;
 }
 
 /**
- * Returns the member's timeline, from PostgreSQL if possible and otherwise from Patroni. For a replica, Patroni may
- * report the leader's timeline instead.
+ * Returns the member's timeline. PostgreSQL's value is preferred over Patroni's, because Patroni may report the
+ * leader's timeline for a replica.
  */
 export function getTimeline({ server, status, listed }: PatroniMember): number | null {
   if (server.kind === "value" && server.value.timeline !== null) return server.value.timeline;
@@ -312,14 +313,14 @@ export function getLagBytes(snapshot: PatroniSnapshot, member: PatroniMember): n
   return own === null || leaderPosition === null ? null : Math.max(0, leaderPosition - own);
 }
 
-/** Returns whether any member lists this member as streaming from it, which includes cascading replication. */
+/** Returns true if `member` streams from any responding member, whether the leader or another replica. */
 export function isStreaming(snapshot: PatroniSnapshot, member: PatroniMember): boolean {
   return listRespondingMembers(snapshot).some((other) => isStreamingFrom(other, member));
 }
 
 /**
- * Returns true if the replica is receiving WAL and its upstream may be a member that Evenkeel cannot read, because that
- * member is not monitored or its Patroni does not respond.
+ * Returns true if the replica is receiving WAL, possibly from a member that Evenkeel cannot query. A member cannot be
+ * queried if it is not monitored or its Patroni does not respond.
  */
 export function mayHaveUnreachableUpstream(snapshot: PatroniSnapshot, member: PatroniMember): boolean {
   const respondingNames = new Set(listRespondingMembers(snapshot).map(({ name }) => name));

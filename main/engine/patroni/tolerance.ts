@@ -9,8 +9,8 @@ export function computePatroniTolerance(snapshot: PatroniSnapshot): readonly Fau
   const leader = findSoleLeader(snapshot);
   const evidence = snapshot.members.flatMap(({ status, cluster }) => [status.evidence.id, cluster.evidence.id]);
   const candidates = leader === null ? null : listFailoverCandidates(snapshot).length;
-  // There is no automatic failover while Patroni is paused or the DCS is down. In failsafe mode with the DCS down,
-  // losing any member also demotes the leader.
+  // Patroni does not fail over while it is paused or the DCS (such as etcd) is down. During a DCS outage, failsafe mode
+  // also demotes the leader as soon as any member is lost.
   const isFailoverBlocked = snapshot.view?.isPaused === true || assessDcsAvailability(snapshot).isLost;
   const tolerates = isFailoverBlocked ? 0 : candidates;
   const service: FaultTolerance = {
@@ -25,8 +25,8 @@ export function computePatroniTolerance(snapshot: PatroniSnapshot): readonly Fau
     object: createMessage("patroni/tolerance.store", {
       kind: snapshot.members[0]?.memberConfig.settings.storeKind ?? "",
     }),
-    // Leave the counts for the DCS unknown. Its fault tolerance is shown separately if the DCS is monitored as a
-    // cluster of its own.
+    // The size of the DCS (such as etcd) is unknown here, so `has` and `tolerates` are null. Its fault tolerance is
+    // shown only if it is monitored as a separate cluster.
     needs: 1,
     has: null,
     tolerates: null,

@@ -8,8 +8,8 @@ export interface SynchronousRequirement {
 }
 
 /**
- * Returns the synchronous standbys that commits wait for, or null if commits do not wait. They do not wait if
- * `synchronous_standby_names` is empty, or if synchronous_commit is off or local and no session is waiting.
+ * Returns the synchronous standbys that commits wait for, or null if `synchronous_standby_names` is empty. Also returns
+ * null if synchronous_commit is off or local, unless a session is seen waiting anyway.
  */
 export function getSynchronousRequirement({
   synchronousStandbyNames: wanted,

@@ -1,4 +1,7 @@
-/** libpq keywords whose values are secrets. `passfile` and `sslkey` are only paths. */
+/**
+ * A regex for the libpq keywords whose values are secrets. `passfile` and `sslkey` are left out, because their values
+ * are only file paths.
+ */
 export const secretConninfoKeywords = "(ssl)?password|oauth_client_secret|scram_(client|server)_key";
 
 export type ConnectionOptions = ReadonlyMap<string, string>;
@@ -77,7 +80,8 @@ export function buildConninfoHasSecretsSql(setting: string): string {
 
 /**
  * SQL that returns the passwords and other secrets in `primary_conninfo` as `keyword=value` pairs, or null if there are
- * none. Only a recovery step may run it, as a secret input. Never use it in a probe.
+ * none. Use it only as the `secretInput` of a recovery step. Never run it in a monitoring probe, which would put the
+ * secrets in poll results.
  */
 export const conninfoSecretsSql = String.raw`SELECT CASE WHEN c ~ '^postgres(ql)?://' THEN (
  SELECT string_agg(keyword || '=''' || regexp_replace((

@@ -108,7 +108,10 @@ function buildSlotTable({ servers }: PostgresClusterSnapshot): DetailTableData {
   });
 }
 
-/** Returns the time until the disk is full or the slot is invalidated, whichever comes first. */
+/**
+ * Returns the time until the WAL retained by this slot fills the disk or PostgreSQL invalidates the slot. If there is
+ * no estimate, returns the reason.
+ */
 function estimateSlotTimeLeft(
   server: PostgresServerSnapshot,
   slot: ReplicationSlot,

@@ -269,8 +269,8 @@ function listPeers(identity: PostgresRow, replicas: readonly PostgresRow[]): Hos
   const upstreams = configured.length > 1 ? configured.map((host) => [host]) : [[senderHost, ...configured]];
   const standbys = replicas.flatMap((row) => {
     const [name, address] = [row.textOrNull("application_name"), row.textOrNull("client_address")];
-    // Ignore the default application names of PostgreSQL and Debian, because they cannot be used as the standby's
-    // hostname.
+    // Detect a default `application_name`, such as `walreceiver` or Debian's `15/main`. Only a custom name could be the
+    // standby's hostname.
     const isDefault = name === null || /^walreceiver$|^pg_|\//.test(name);
     // A loopback connection does not identify another host.
     return [[isDefault ? null : name, address === null || isLoopback(address) ? null : address]];

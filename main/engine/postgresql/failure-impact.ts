@@ -72,8 +72,8 @@ function assessLossWithoutPrimary(
 }
 
 /**
- * Returns true if losing any one more standby would block commits under synchronous replication. Returns null if that
- * is unknown or true only for some standbys.
+ * Returns true if the loss of any further standby would block commits under synchronous replication. Returns null if
+ * the answer is unknown or depends on which standby is lost.
  */
 function areAllStandbysRequired(snapshot: PostgresClusterSnapshot, failedCount: number): boolean | null {
   const primary = findSolePrimary(snapshot);
@@ -82,8 +82,8 @@ function areAllStandbysRequired(snapshot: PostgresClusterSnapshot, failedCount: 
   if (primary?.replication.kind !== "value") return null;
   const streaming = primary.replication.value.filter(({ state }) => state === "streaming");
   const synchronous = streaming.filter(({ syncState }) => syncState !== "async").length;
-  // Commits continue if more synchronous standbys remain than are required. `failedCount` includes the standby being
-  // assessed, so subtract only the other failed standbys.
+  // Commits survive one more loss if there is a spare synchronous standby. `failedCount` already includes that loss, so
+  // 1 is subtracted to count only the other failed standbys.
   if (synchronous - Math.max(0, failedCount - 1) > awaited.needs) return false;
   return synchronous === streaming.length ? true : null;
 }

@@ -50,7 +50,8 @@ export interface DiscoveredPostgresSocket {
 interface HostScan {
   readonly servers: readonly DiscoveredPostgresServer[];
   /**
-   * The OS accounts that own servers whose files were unreadable. The scan is repeated as each of them through sudo.
+   * The OS accounts of the servers whose files were unreadable. The host is scanned again as each of these accounts,
+   * through sudo.
    */
   readonly neededAccounts: readonly string[];
   /** The listening PostgreSQL Unix sockets. Every account can see them, even if `hidepid` hides the processes. */
@@ -128,8 +129,8 @@ export async function findServers(access: NodeAccess, ask: DiscoveryContext): Pr
   const first = parseScan((await access.run({ argv: ["/bin/sh", "-c", findServersScript] }, limits)).stdout);
   const servers = new Map(first.servers.map((server) => [server.pid, { ...server, fileAccount: "" }]));
   const accounts = new Set(first.neededAccounts);
-  // Also scan as root if the host's process list has a PostgreSQL container that the first scan missed. With hidepid,
-  // an unprivileged account sees neither the container's process nor its socket.
+  // Scan again as root if the host runs a PostgreSQL container that the first scan missed. When /proc is mounted with
+  // `hidepid`, an unprivileged account sees neither the container's process nor its socket.
   if (
     (await ask.processes()).some(
       ({ name, pid, container }) => isPostgresProcessName(name) && container != null && !servers.has(pid),

@@ -54,7 +54,8 @@ export const postgresql = defineEngine(
     logs: postgresqlLogs,
     recoveries: [
       switchoverAction,
-      // Offer starting the primary before offering a failover, because a restart loses no data and a failover may.
+      // List this action before the failover actions, because starting the primary again loses no data and a failover
+      // may.
       startPrimary,
       startStandby,
       failoverAction,

@@ -19,7 +19,10 @@ import {
   type PostgresClusterSnapshot,
 } from "./snapshot";
 
-/** Builds one row per server, with the metrics for the members table. Aliases of a server come last. */
+/**
+ * Builds one row per server, with the metrics for the members table. If a server was added under several addresses, the
+ * duplicate entries come last.
+ */
 export function listPostgresqlMembers(snapshot: PostgresClusterSnapshot): readonly EngineMember[] {
   const servers = snapshot.servers.map((server) => ({
     member: server.member,

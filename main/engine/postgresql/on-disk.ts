@@ -13,7 +13,7 @@ export type PostmasterLiveness =
       readonly kind: "not-running";
       /** The `primary_slot_name` in postgresql.auto.conf, or null if it is not set. */
       readonly slotName: string | null;
-      /** The server's own replication slots, from its pg_replslot directory. */
+      /** The names of the replication slots stored on this server, read from its pg_replslot directory. */
       readonly keptSlots: readonly string[];
     })
   | (DataDirectoryState & {
@@ -27,9 +27,9 @@ export type PostmasterLiveness =
 const startLocks = ["masked", "recovery.conf", "own"] as const;
 
 /**
- * Something that prevents a server from starting. `masked`: its systemd unit is masked. `recovery.conf`: that file
- * exists, and PostgreSQL 12 and newer refuse to start with it. `own`: Evenkeel wrote that file during a failover to
- * fence the server.
+ * Something that prevents a server from starting. `masked` is a masked systemd unit, and `recovery.conf` is a file of
+ * that name, which makes PostgreSQL 12 and newer refuse to start. `own` is a recovery.conf that Evenkeel itself wrote
+ * during a failover to keep the server down.
  */
 export type StartupBlocker = (typeof startLocks)[number];
 
@@ -50,26 +50,27 @@ interface DataDirectoryState {
   /** True if the account cannot read the data directory, so the fields that come from its files are unreliable. */
   readonly isDirectoryClosed: boolean;
   /**
-   * Anything that would prevent the server from starting, such as a masked systemd unit or a recovery.conf file. The
-   * file is not detected if the data directory is unreadable.
+   * What would prevent the server from starting, such as a masked systemd unit or a recovery.conf file. A recovery.conf
+   * is missed if the data directory is unreadable.
    */
   readonly locks: readonly StartupBlocker[];
   /**
-   * Whether Patroni manages the server. Null if the data directory is unreadable and Patroni may be running on the
-   * host.
+   * Whether Patroni manages the server. Null (unknown) if the data directory is unreadable and the process list does
+   * not rule Patroni out.
    */
   readonly isKeptByPatroni: boolean | null;
 }
 
 /**
- * Builds a shell script that checks whether a postmaster is running on the data directory, using only shell builtins.
- * The process named in postmaster.pid counts if it is not a zombie and its working directory is the data directory. If
- * its working directory is unreadable, the name postgres is enough. If the pid file is missing or stale, the script
- * searches all processes, because the file may have been deleted or may hold a container's PID. Leftover `postgres: …`
- * sessions are ignored. If the data directory is unreadable, the script matches the postmaster's -D argument instead,
- * and detects Patroni from the postmaster's other arguments. The shell drops the NUL bytes between arguments, so text
- * after the directory counts as an option only if it has the form `name=`. This keeps /x/main-old from matching
- * /x/main.
+ * Builds a shell script, using only builtins, that checks whether a postmaster is running on the data directory.
+ *
+ * The process named in postmaster.pid counts if it is not a zombie and its working directory is the data directory (or,
+ * if that cannot be read, its name is postgres). If the pid file is missing or stale, all processes are searched,
+ * because the file may have been deleted or may hold a container's PID. Leftover `postgres: …` sessions are ignored.
+ *
+ * If the data directory is unreadable, the postmaster is found by its -D argument, and Patroni is detected from the
+ * other arguments. The shell joins the arguments by dropping the NUL bytes between them. To keep /x/main-old from
+ * matching /x/main, any text after the directory must look like an option with `name=`.
  */
 export function buildLivenessScript(dataDirectory: string, unitFile: string): string {
   return `d=${quoteShellArgs([dataDirectory])} unit=${quoteShellArgs([unitFile])}
@@ -160,8 +161,9 @@ export function parseLiveness(text: string): PostmasterLiveness {
 }
 
 /**
- * Builds a shell script that prints the name of the newest timeline history file in pg_wal. That file reliably shows
- * the latest timeline: it is written first at promotion, fetched first by standbys, and never removed.
+ * Builds a shell script that prints the name of the newest timeline history file in pg_wal. That name reliably shows
+ * the latest timeline, because a promotion writes the file first, standbys fetch it first, and PostgreSQL never removes
+ * it.
  */
 export function buildTimelineHistoryScript(dataDirectory: string): string {
   return `d=${quoteShellArgs([`${dataDirectory}/pg_wal`])} last=none

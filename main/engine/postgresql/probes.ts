@@ -65,8 +65,8 @@ export interface SessionActivity {
 }
 
 /**
- * The server's state, read through SQL. WAL positions are byte offsets from 0/0, and are exact up to 2^53 (8 PiB of
- * WAL).
+ * The server's state, read through SQL. WAL positions (LSNs) are converted to byte offsets, which a JavaScript number
+ * holds exactly up to 2^53 (8 PiB of WAL).
  */
 export interface ServerState extends HealthIndicators {
   readonly isInRecovery: boolean;
@@ -212,7 +212,7 @@ export function parseServerState(text: string): ServerState {
     readBlocks: row.numberOrNull("read_blocks"),
     ...parseHealthIndicators(row),
     synchronousStandbyNames: row.text("synchronous_standby_names"),
-    // This column is optional, because older recorded test fixtures do not have it.
+    // Older recorded test fixtures have no `commits_alone` column.
     commitsAlone: row.has("commits_alone") && row.flag("commits_alone"),
     primaryConnection: row.textOrNull("primary_connection"),
     primaryConnectionHasPassword: row.textOrNull("has_password") === "t",
@@ -255,8 +255,8 @@ function parseWalReceiver(row: PostgresRow): ServerState["receiver"] {
 export interface WalReplayState {
   readonly isPaused: boolean | null;
   /**
-   * The name of the recovery target setting in use, such as `recovery_target_time`, or null. Resuming replay at the
-   * target promotes the standby.
+   * The name of the recovery target setting in use, such as `recovery_target_time`, or null. If replay has paused at
+   * that recovery target, resuming it promotes the standby.
    */
   readonly target: string | null;
   /**
@@ -298,7 +298,7 @@ function parseReplay(text: string): WalReplayState {
   const lagMs = row.numberOrNull("lag_ms");
   return {
     isPaused: row.textOrNull("paused") === null ? null : row.flag("paused"),
-    // This column is optional, because older recorded test fixtures do not have it.
+    // Older recorded test fixtures have no `target` column.
     target: row.has("target") ? row.textOrNull("target") : null,
     delayMs: row.numberOrNull("delay_ms") ?? 0,
     lagMs: lagMs === null ? null : Math.max(0, lagMs),
@@ -313,7 +313,7 @@ export interface ConnectedReplica {
   readonly syncState: string;
   /** True for a logical replication subscriber, which is not a standby. */
   readonly isLogical: boolean;
-  /** The bytes of WAL that the replica has not yet flushed and not yet replayed. */
+  /** The bytes of WAL that the replica has not yet flushed to disk. `replayLagBytes` is the same measure for replay. */
   readonly flushLagBytes: number | null;
   readonly replayLagBytes: number | null;
   /** The replay_lag from pg_stat_replication. Null while the primary is idle. */
@@ -369,7 +369,10 @@ export interface PostgresqlProbes extends SharedPostgresProbes, Readonly<Record<
   readonly activity: Probe<ProcessActivity>;
   readonly keeper: Probe<ServiceManagerState>;
   readonly controlFile: Probe<PgControlData>;
-  /** The latest timeline for which the server has a history file, written by itself or fetched from its upstream. */
+  /**
+   * The latest timeline for which the server has a history file. The server either wrote that file when it was promoted
+   * or fetched it from its upstream.
+   */
   readonly latestTimeline: Probe<number>;
   readonly walTimeline: Probe<number>;
   readonly storedSettings: Probe<ConfigFileReplicationSettings>;

@@ -46,8 +46,8 @@ export function parseLocalOnlyRole(text: string): boolean {
 }
 
 /**
- * Builds a script that checks for pg_rewind and pg_basebackup, using only shell builtins. Pass null for a container,
- * whose programs cannot be checked while it is stopped.
+ * Builds a script that checks whether pg_rewind and pg_basebackup are installed, using only shell builtins. Pass null
+ * for a server in a container, because its programs cannot be checked while the container is stopped.
  */
 export function buildMissingProgramsScript(binDirectory: string | null): string {
   if (binDirectory === null) return "echo container";

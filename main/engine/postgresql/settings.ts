@@ -5,7 +5,9 @@ import { buildContainerSocketTarget, buildSocketTarget } from "../shared/postgre
 import { parseServiceControl } from "../shared/service-control";
 import { getTlsOptions, tlsSettings } from "../shared/tls";
 
-/** The `control` value for a server without a service manager, which is started and stopped with pg_ctl. */
+/**
+ * The value of the `control` setting for a server that has no service manager and is started and stopped with pg_ctl.
+ */
 export const pgCtlControl = "pg_ctl";
 
 /** The settings of one server. Discovery fills them in. */
@@ -17,7 +19,10 @@ export const postgresqlSettings = {
   port: { kind: "number", default: 5432 },
   /** The directory of the Unix socket. Empty to connect over TCP. */
   socketDirectory: { kind: "text", default: "" },
-  /** The port in the socket's file name, if a container publishes the server on a different port. Otherwise 0. */
+  /**
+   * The port number in the Unix socket's file name. It is set only if a container publishes the server on a different
+   * port, and is 0 otherwise.
+   */
   socketPort: { kind: "number", default: 0 },
   /**
    * The data directory. All paths in these settings are as the server sees them, which is inside its container if it
@@ -72,7 +77,10 @@ export function buildPostgresLogin({ settings }: PostgresqlMemberConfig): Postgr
   return { target, user, database, ...(tls !== null && { tls }) };
 }
 
-/** Adds the `systemd:` prefix to a `control` value from earlier versions, which stored only the unit name. */
+/**
+ * Upgrades settings saved by earlier Evenkeel versions. Their `control` setting held only a systemd unit name, so the
+ * `systemd:` prefix is added.
+ */
 export function normalizeMemberConfig(memberConfig: PostgresqlMemberConfig): PostgresqlMemberConfig {
   const { control } = memberConfig.settings;
   if (control === pgCtlControl || parseServiceControl(control) !== null) return memberConfig;

@@ -48,8 +48,8 @@ export interface PostgresServerSnapshot extends ServerSlotUsage, ServerAddresses
   /** The server's current state, or its last known state. Null if it has not responded since Evenkeel started. */
   readonly lastState: ServerState | null;
   /**
-   * The timeline on which Evenkeel last saw this server as the only primary. Null if it never was, or if another server
-   * has been the primary since.
+   * The timeline on which Evenkeel last saw this server as the only primary. Null if the server was never seen in that
+   * role, or if another server has been the primary since.
    */
   readonly ledTimeline: number | null;
   /** The server's state in the previous poll, or null if there was none. */
@@ -58,7 +58,8 @@ export interface PostgresServerSnapshot extends ServerSlotUsage, ServerAddresses
   /** The members that have received WAL or a keepalive from this server since the previous poll. */
   readonly receivers: readonly string[];
   /**
-   * The rate of WAL written (primary) or received (standby) since the previous poll. Null until there are two readings.
+   * The rate at which a primary wrote WAL, or a standby received it, since the previous poll. Null until the server has
+   * been polled twice.
    */
   readonly walBytesPerSecond: number | null;
   readonly blocks: BufferCacheAccessDelta | null;
@@ -67,14 +68,15 @@ export interface PostgresServerSnapshot extends ServerSlotUsage, ServerAddresses
   /** True if WAL that had been received by the previous poll has still not been replayed. */
   readonly replayStoodStill: boolean;
   /**
-   * The number of commits that were blocked in both this poll and the previous one. Null until there are two readings.
+   * The number of commits that were blocked in both this poll and the previous one. Null until the server has been
+   * polled twice.
    */
   readonly hungCommits: number | null;
 }
 
 /** The addresses at which a server can be reached. */
 interface ServerAddresses {
-  /** The server's inventory entries, one for each address under which it was added. */
+  /** The server's saved configurations, one for each address under which it was added to Evenkeel. */
   readonly sites: readonly PostgresqlMemberConfig[];
   readonly addresses: Reading<readonly string[]>;
 }
@@ -83,8 +85,8 @@ export interface PostgresClusterSnapshot {
   /** The distinct servers. A server that was added under several addresses appears once. */
   readonly servers: readonly PostgresServerSnapshot[];
   /**
-   * Inventory entries that are duplicates: the same server added under another address. `of` is the name of the
-   * server's first entry.
+   * Duplicate entries, which arise when the same server is added to Evenkeel under a second address. `of` is the name
+   * of the original entry.
    */
   readonly aliases: readonly { readonly member: string; readonly node: string; readonly of: string }[];
 }
@@ -142,8 +144,8 @@ function getPostmasterPid({ readings: { liveness } }: Readings): number | null {
 }
 
 /**
- * Returns the upstream member that sent this standby WAL or a keepalive since the previous poll, or an empty list if
- * there is none.
+ * Returns a list with the name of the standby's upstream if that server has sent WAL or a keepalive since the previous
+ * poll. Otherwise returns an empty list.
  */
 function findActiveSender(
   { memberConfig, readings, previous }: Readings,
@@ -233,14 +235,15 @@ function computeWalRate(before: Reading<ServerState>, now: Reading<ServerState>)
   return from === null || to === null || seconds <= 0 || to < from ? null : (to - from) / seconds;
 }
 
-/** Explains why a standby shows no WAL receiver: it has none, or the role lacks the privilege to see it. */
+/**
+ * Explains why no WAL receiver is visible on a standby: either none is running, or Evenkeel's database role lacks the
+ * privilege to see it.
+ */
 export function explainMissingWalReceiver({ activity }: ServerState): Message {
   return createMessage(activity === null ? "postgresql/sessions-not-seen" : "postgresql/no-receiver");
 }
 
-export function listPrimaries({
-  servers,
-}: PostgresClusterSnapshot): readonly (PostgresServerSnapshot & {
+export function listPrimaries({ servers }: PostgresClusterSnapshot): readonly (PostgresServerSnapshot & {
   memberState: PostgresqlMemberState & { kind: "primary" };
 })[] {
   return servers.filter(
@@ -249,9 +252,7 @@ export function listPrimaries({
   );
 }
 
-export function listStandbys({
-  servers,
-}: PostgresClusterSnapshot): readonly (PostgresServerSnapshot & {
+export function listStandbys({ servers }: PostgresClusterSnapshot): readonly (PostgresServerSnapshot & {
   memberState: PostgresqlMemberState & { kind: "standby" };
 })[] {
   return servers.filter(
@@ -261,8 +262,8 @@ export function listStandbys({
 }
 
 /**
- * Returns true for a primary that has reached its connection limit. It cannot be queried, so its role comes from its
- * files.
+ * Returns true for a primary that has reached its connection limit. Such a server cannot be queried, so its data
+ * directory is used to tell that it is a primary.
  */
 export function isPrimaryAtConnectionLimit({ state, liveness }: PostgresServerSnapshot): boolean {
   return (
@@ -306,8 +307,9 @@ export function hasStandbySignalFile({ liveness }: PostgresServerSnapshot): bool
 }
 
 /**
- * Returns a message if the primary may be a server that Evenkeel does not monitor, and otherwise null. This requires
- * that no monitored server is or was a primary, and that a standby is either down or streaming from an unknown server.
+ * Returns a message if the primary may be a server that Evenkeel does not monitor, and otherwise null. The signs are a
+ * standby that streams from an unknown server, or a standby that is down. They are ignored if a monitored server is a
+ * running or stopped primary.
  */
 export function detectUnmonitoredPrimary(snapshot: PostgresClusterSnapshot): Message | null {
   const { servers } = snapshot;
@@ -413,7 +415,8 @@ export function findUpstreamServer(
 }
 
 /**
- * Lists the WAL receiver's sender, or otherwise each host in `primary_conninfo`. A single port applies to all hosts.
+ * Lists the addresses that a standby may stream from: the one that its WAL receiver reports, or else every host in
+ * `primary_conninfo`. As in libpq, a single port applies to all hosts.
  */
 function listUpstreamAddresses(state: ServerState): readonly Address[] {
   const address = getUpstreamAddress(state);
@@ -425,8 +428,8 @@ function listUpstreamAddresses(state: ServerState): readonly Address[] {
 }
 
 /**
- * Returns the server that currently has the standby's upstream address. It can be the standby itself, or null if the
- * address is unknown.
+ * Returns the server whose host currently holds the address that the standby connects to, or null if no monitored
+ * server does. After a virtual IP has moved, this can be the standby itself.
  */
 export function findServerAtUpstreamAddress(
   state: ServerState,
@@ -463,8 +466,9 @@ export function getConfiguredSlot({ memberState, liveness }: PostgresServerSnaps
 }
 
 /**
- * Returns true if a slot on a standby is left over from when that server was the primary: it is inactive and no other
- * standby is configured to use it. Synchronized failover slots (PostgreSQL 17 and newer) do not count.
+ * Returns true if a slot on a standby is left over from when that server was the primary. A slot counts as left over if
+ * it is inactive and no other standby is configured to use it. Synchronized failover slots (PostgreSQL 17 and newer)
+ * never count.
  */
 export function isLeftoverSlot(
   { servers }: PostgresClusterSnapshot,

@@ -8,7 +8,7 @@ function findApplicationName({ state, storedSettings }: PostgresServerSnapshot):
   return storedSettings.kind === "value" ? storedSettings.value.applicationName : null;
 }
 
-/** The name under which a server appears in `pg_stat_replication`, which is the one `synchronous_standby_names` refers to. */
+/** Returns the server's name in `pg_stat_replication`. `synchronous_standby_names` refers to standbys by this name. */
 export function getStandbyApplicationName(server: PostgresServerSnapshot): string {
   const { state, storedSettings } = server;
   const stored = storedSettings.kind === "value" ? storedSettings.value.clusterName : "";
@@ -16,9 +16,9 @@ export function getStandbyApplicationName(server: PostgresServerSnapshot): strin
 }
 
 /**
- * Chooses the `application_name` for a server that becomes a standby. An existing name is kept. A former primary
- * without one gets a name from the new primary's `synchronous_standby_names`: the only unused entry, or else the name
- * that the new primary had as a standby.
+ * Chooses the `application_name` for a server that becomes a standby, keeping its existing name if it has one. A former
+ * primary without a name takes the only unused entry in the new primary's `synchronous_standby_names`. Failing that, it
+ * takes the name that the new primary had as a standby.
  */
 export function chooseStandbyApplicationName(
   server: PostgresServerSnapshot,

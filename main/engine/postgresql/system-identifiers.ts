@@ -27,8 +27,8 @@ export function findSystemIdMismatches({ servers }: PostgresClusterSnapshot): re
 }
 
 /**
- * Refuses to promote a server, or to copy data from it, unless most servers share its system identifier. If the primary
- * was reinitialized, the standbys hold the only copy of the old data.
+ * Blocks promoting a server, or copying data from it, unless most servers share its system identifier. This protects
+ * against a primary that was reinitialized, because the standbys then hold the only copy of the old data.
  */
 export function checkMajoritySystemId(
   snapshot: PostgresClusterSnapshot,
@@ -58,8 +58,8 @@ export function checkSameSystemId(primary: PostgresServerSnapshot, server: Postg
 const maxAheadBytes = 64 << 20;
 
 /**
- * Lists the standbys that stream from an unmonitored server and have more WAL than the primary has written. That server
- * must be a writable copy of the primary, with the same system identifier and timeline.
+ * Lists the standbys that stream from an unmonitored server and have more WAL than the primary has written. Their
+ * upstream must be a writable clone of the primary, with the same system identifier and timeline.
  */
 export function listStandbysOfClonedPrimary(snapshot: PostgresClusterSnapshot): readonly PostgresServerSnapshot[] {
   const written = findSolePrimary(snapshot)?.memberState.state.writeBytes ?? null;

@@ -51,8 +51,8 @@ export function hasNoPrimary(snapshot: PostgresClusterSnapshot): boolean {
 }
 
 /**
- * Builds the fault tolerance entry for keeping a primary available. `has` counts the primary and the standbys that
- * could be promoted now, and is null if unknown.
+ * Builds the summary of how many server failures the cluster can survive and still have a primary. `has` is the number
+ * of servers that are the primary or could be promoted now, or null if unknown.
  */
 function buildServiceTolerance(
   has: number | null,

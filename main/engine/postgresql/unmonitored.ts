@@ -13,8 +13,9 @@ export const unmonitoredStandbyRule = createUnmonitoredMemberRule<PostgresCluste
 );
 
 /**
- * Lists the standbys that are connected to `source` but are not monitored. Each monitored server is matched to at most
- * one connection, preferably by both address and name. The connections that remain are returned.
+ * Lists the standbys that are connected to `source` but that Evenkeel does not monitor. Each monitored server is
+ * matched to at most one replication connection, preferably by both address and name, and the unmatched connections are
+ * returned.
  */
 function listUnmonitoredStandbys(
   source: PostgresServerSnapshot,

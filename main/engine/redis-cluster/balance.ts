@@ -8,7 +8,9 @@ import { getNodeName, findNodeById, type ClusterNode, type ClusterSnapshot } fro
 import { countSlots, type ClusterNodesEntry } from "./topology";
 import type { RedisInfo } from "../../probe/parse/redis-info";
 
-/** The same threshold as redis-cli uses: a master may own 2% more slots than an even share. */
+/**
+ * A master counts as balanced if it owns at most 2% more slots than an even share. redis-cli uses the same threshold.
+ */
 const slotTolerance = 1.02;
 const loadTolerance = 1.3;
 const clientCountTolerance = 1.5;
@@ -61,7 +63,10 @@ interface Master {
   readonly node: ClusterNode | null;
 }
 
-/** Lists the masters that have not failed, including those without slots, because they can receive slots. */
+/**
+ * Lists the masters that take part in a rebalance: all that have not failed. Masters without slots are included,
+ * because they can receive some.
+ */
 function listBalanceMasters(snapshot: ClusterSnapshot): readonly Master[] {
   return (snapshot.leading?.known ?? [])
     .filter(({ role, failure, flags }) => role === "master" && failure !== "agreed" && !flags.includes("handshake"))
@@ -153,8 +158,8 @@ export function planSlotMoves(snapshot: ClusterSnapshot, balanceBy: SlotBalanceC
 }
 
 /**
- * Rounds a slot count down to three significant bits, so that small changes in data size between polls do not change
- * the rebalance plan.
+ * Rounds a slot count down to three significant bits (for example, 1000 becomes 896). This keeps the rebalance plan
+ * stable when data sizes change slightly between polls.
  */
 export function roundDownSlotCount(amount: number): number {
   const step = 2 ** Math.max(0, Math.floor(Math.log2(amount)) - 2);
@@ -200,5 +205,5 @@ function buildRebalancePlan(snapshot: ClusterSnapshot, balanceBy: SlotBalanceCri
   };
 }
 
-/** The target of a rebalance action, which applies to all masters and not to one member. */
+/** The name shown as the target of a rebalance, which applies to all masters instead of a single server. */
 export const rebalanceTargetName = "all masters";

@@ -135,7 +135,10 @@ function buildOpenSlotTable(snapshot: ClusterSnapshot): DetailTableData {
   });
 }
 
-/** Lists which nodes each node reports as failing, which shows the shape of a network partition. */
+/**
+ * Builds a table of which nodes each node reports as failing. During a network partition, it shows which nodes are cut
+ * off from each other.
+ */
 function buildFailureReportTable(snapshot: ClusterSnapshot): DetailTableData {
   return buildDetailTable({
     name: "redis-cluster/table.accusations",

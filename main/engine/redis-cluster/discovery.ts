@@ -52,8 +52,8 @@ async function inspectClusterServer(
       problems,
     };
   } catch (error) {
-    // Report the error only for a process in cluster mode. Sentinel discovery reports the errors of other Redis
-    // servers.
+    // Report the error only if the process runs in cluster mode (`isMarked`). Errors from other Redis servers are
+    // already reported by Sentinel discovery.
     return isMarked ? { ...emptyDiscovery, problems: [ask.describeReason(error)] } : emptyDiscovery;
   }
 }

@@ -31,6 +31,7 @@ export interface ClusterState {
 }
 
 /**
+ * Parses CLUSTER INFO output such as:
  * ```
  * cluster_state:ok
  * cluster_slots_assigned:16384
@@ -56,11 +57,14 @@ function parseClusterState(text: string): ClusterState {
 /** The `cluster-*` configuration values that are needed to plan recoveries and to calculate fault tolerance. */
 export interface ClusterSettings {
   /**
-   * A node that does not respond for this long is flagged as suspect. Masters refuse to vote for a second failover of
-   * the same shard within twice this time.
+   * `cluster-node-timeout`: a node that does not respond for this long is flagged as suspect. After a failover, masters
+   * refuse to vote for another failover of that shard for twice this time.
    */
   readonly nodeTimeoutMs: number;
-  /** A replica whose data is older than this many node timeouts does not fail over automatically. 0 means no limit. */
+  /**
+   * `cluster-replica-validity-factor`: a replica does not fail over automatically if its data is older than this factor
+   * times the node timeout. 0 means no limit.
+   */
   readonly validityFactor: number;
 }
 

@@ -28,7 +28,10 @@ export interface ClusterNode extends RedisServer {
   readonly settings: Reading<ClusterSettings>;
   readonly replicas: Reading<readonly ClientListEntry[]>;
   readonly requiresLogin: Reading<boolean>;
-  /** The node ID that the server reports, or else the one saved by discovery. */
+  /**
+   * The cluster node ID that the server reports. If the server does not respond, this is the ID saved when it was
+   * discovered.
+   */
   readonly id: string;
   /** The node's own (`myself`) entry in CLUSTER NODES. Null if the node does not respond. */
   readonly own: ClusterNodesEntry | null;
@@ -37,15 +40,15 @@ export interface ClusterNode extends RedisServer {
 export interface ClusterSnapshot {
   readonly nodes: readonly ClusterNode[];
   /**
-   * The reference node and its CLUSTER NODES and CLUSTER INFO output, which Evenkeel uses as the cluster layout.
-   * `chooseReferenceView` selects it. Null if no node responds.
+   * The node whose view Evenkeel uses as the cluster layout, with its CLUSTER NODES and CLUSTER INFO output.
+   * `chooseReferenceView` selects the node. Null if no node responds.
    */
   readonly leading: {
     readonly node: ClusterNode;
     readonly known: readonly ClusterNodesEntry[];
     readonly state: ClusterState;
   } | null;
-  /** The slot-owning masters and their replicas, as listed by the reference node (`leading`). */
+  /** The slot-owning masters and their replicas, according to the CLUSTER NODES output in `leading`. */
   readonly shards: readonly Shard[];
 }
 
@@ -76,8 +79,8 @@ function buildClusterNode(reported: Readings, all: readonly Readings[]): Cluster
 }
 
 /**
- * Lists the members that have been in contact with this node since the previous poll: peers that received a pong from
- * it, and replicas that received its data.
+ * Lists the servers that have heard from node `id` since the previous poll: peers that received a pong from it, and
+ * replicas that received its data.
  */
 function listPeersInContact(id: string, sinceMs: number | null, all: readonly Readings[]): readonly string[] {
   const heardAt = (nodes: Reading<readonly ClusterNodesEntry[]> | undefined): number | null =>
@@ -98,9 +101,9 @@ function listPeersInContact(id: string, sinceMs: number | null, all: readonly Re
 type ClusterView = NonNullable<ClusterSnapshot["leading"]>;
 
 /**
- * Chooses the node whose CLUSTER NODES output is used as the cluster layout. In order of priority, it prefers a node
- * that most peers do not flag as failed, whose slot layout a majority of members share, that reports `cluster_state:ok`
- * (so it is probably in the serving partition), and that has the highest epoch.
+ * Chooses the node whose CLUSTER NODES output is used as the cluster layout. The criteria, in order: most peers do not
+ * flag the node as failed; a majority of nodes share its slot layout; it reports `cluster_state:ok`, so it is probably
+ * in the serving partition; it has the highest epoch.
  */
 function chooseReferenceView(nodes: readonly ClusterNode[]): ClusterSnapshot["leading"] {
   const views = nodes.flatMap((node): readonly ClusterView[] =>
@@ -131,8 +134,8 @@ function formatSlotOwners(known: readonly ClusterNodesEntry[]): string {
 }
 
 /**
- * Returns true if most of the node's peers flag it as failed. Its own view may then date from before it hung or was
- * partitioned.
+ * Returns true if most of the node's peers flag it as failed. Such a node's CLUSTER NODES output may be stale, dating
+ * from before a hang or partition.
  */
 function isFailedByMajority({ id }: ClusterNode, views: readonly ClusterView[]): boolean {
   const reports = views.flatMap(({ known }) => known.filter((one) => one.id === id && !one.isMyself));
@@ -147,7 +150,7 @@ function buildShards(known: readonly ClusterNodesEntry[]): readonly Shard[] {
     .sort((one, other) => (one.master.ranges[0]?.from ?? 0) - (other.master.ranges[0]?.from ?? 0));
 }
 
-/** Returns the member with this cluster node ID, or null if it is not in the inventory. */
+/** Returns the monitored server with this cluster node ID, or null if there is none. */
 export function findNodeById({ nodes }: ClusterSnapshot, id: string): ClusterNode | null {
   return nodes.find((node) => node.id === id) ?? null;
 }
@@ -163,7 +166,7 @@ export function isOutsideCluster({ leading }: ClusterSnapshot, { nodes }: Cluste
   return leading.known.length > 1 && !leading.known.some(({ id }) => own.has(id));
 }
 
-/** Returns the member name, or the node's address if it is not in the inventory. */
+/** Returns Evenkeel's name for a cluster node, or the node's address if Evenkeel does not monitor it. */
 export function getNodeName(
   snapshot: ClusterSnapshot,
   { id, host, port }: Pick<ClusterNodesEntry, "id" | "host" | "port">,
@@ -237,13 +240,16 @@ export type ReplicaDataFreshness =
    */
   | { readonly kind: "never-linked"; readonly keyCount: number };
 
-/** The default of `repl-ping-replica-period`, which Redis adds to the maximum data age. */
+/**
+ * The default of `repl-ping-replica-period`. Redis adds this period when it computes how old a replica's data may be
+ * for an automatic failover.
+ */
 const pingPeriodMs = 10_000;
 
 /**
- * Determines whether a replica's data is recent enough for failover, as Redis does in clusterHandleSlaveFailover. FORCE
- * and TAKEOVER skip that check. The data is too old if the link has been down for longer than the validity factor
- * allows, plus one node timeout. Returns null if the node is not a responding replica.
+ * Determines whether a replica's data is recent enough for failover, or returns null if the node is not a responding
+ * replica. As in Redis's clusterHandleSlaveFailover, the link may have been down for at most (validity factor + 1) node
+ * timeouts plus the ping period. CLUSTER FAILOVER FORCE and TAKEOVER skip this check.
  */
 export function assessReplicaDataFreshness(snapshot: ClusterSnapshot, node: ClusterNode): ReplicaDataFreshness | null {
   const info = getServerInfo(node);

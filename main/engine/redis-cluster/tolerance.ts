@@ -10,8 +10,8 @@ import {
 } from "./snapshot";
 
 /**
- * Computes how many more failures the cluster can tolerate, separately for voting masters, for data copies in the least
- * replicated shard, and for hosts. A host failure takes down all members on that host.
+ * Computes how many more failures the cluster can tolerate. There are separate results for losing voting masters,
+ * copies of the least replicated shard, and whole hosts with all their Redis servers.
  */
 export function assessRedisClusterTolerance(snapshot: ClusterSnapshot): readonly FaultTolerance[] {
   const { leading, shards } = snapshot;
@@ -96,7 +96,8 @@ function findCriticalHost(snapshot: ClusterSnapshot, majority: number, voting: r
   return (
     hosts.find((host) => {
       const left = voting.filter(({ master }) => getNodeHost(snapshot, master.id) !== host).length;
-      // If a master runs on this host, replacing it requires a majority vote of the masters.
+      // True if a voting master runs on this host. Replacing that master would need votes from a majority of all
+      // masters.
       const holdsMaster = left < voting.length;
       const losesShard = snapshot.shards.some(({ master, replicas }) => {
         const elsewhere = replicas.filter(

@@ -64,8 +64,8 @@ async function inspectServer(
     return {
       members: [
         {
-          // Servers that share a key are grouped into one cluster. The replica addresses that a master lists are not
-          // used as keys, because behind NAT they may belong to another server.
+          // Discovered servers that have any of these keys in common are grouped into one cluster. The replica
+          // addresses that a master lists are not used as keys, because behind NAT they may belong to another server.
           clusterKeys: [replication.replicationId, ...[...own, ...masters].map(toKey)],
           clusterName: info.product.toLowerCase(),
           member: {

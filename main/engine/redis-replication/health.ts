@@ -55,8 +55,9 @@ export function listUnmonitoredMasters(snapshot: ReplicationSnapshot): readonly 
 }
 
 /**
- * Lists the replicas that are connected to `source` but are not monitored. Behind NAT, monitored replicas also appear
- * under unknown addresses, so the list is empty unless there are more unknown addresses than such replicas.
+ * Lists the addresses of replicas that are connected to `source` but not monitored. Behind NAT, a monitored replica can
+ * also appear under an unknown address. The list is therefore empty unless the unknown addresses outnumber the
+ * connected, monitored replicas that matched no address.
  */
 export function listUnmonitoredReplicas(snapshot: ReplicationSnapshot, source: ReplicationServer): readonly string[] {
   const listed = getReplicationInfo(source)?.replicas ?? [];
@@ -110,8 +111,8 @@ const noCandidateRule: Rule = {
   find: (snapshot) => {
     const master = findSoleMaster(snapshot);
     const replicas = listReplicas(snapshot);
-    // Report only the case in which every replica has `replica-priority` 0. Other rules report replicas that are down
-    // or disconnected.
+    // Check whether `replica-priority` 0 excludes every replica from promotion. That is the only case reported here;
+    // other rules report replicas that are down or disconnected.
     const areAllExcluded =
       replicas.length === snapshot.servers.length - 1 && replicas.every((one) => getReplicaState(one)?.priority === 0);
     if (master === null || replicas.length === 0 || !areAllExcluded || listSwitchoverCandidates(snapshot).length > 0)

@@ -13,7 +13,8 @@ export const replicationPreflight: PreflightSupport<ReplicationSnapshot> = {
   outages: (simulator) => {
     const { now } = simulator;
     const master = findSoleMaster(now);
-    // Simulate the failure and restart of each server, except a master with replicas, which is recovered by a failover.
+    // For each server, simulate that it fails and is started again. A master with replicas is skipped, because its
+    // failure is handled by a failover instead.
     const starts = now.servers
       .filter((server) => server !== master || now.servers.length === 1)
       .map(({ member }) => ({

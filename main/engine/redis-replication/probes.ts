@@ -27,14 +27,14 @@ export interface ReplicationProbes extends CommonRedisProbes, Readonly<Record<st
   readonly saving: Probe<RdbSaveSettings>;
   readonly sentinelCount: Probe<number>;
   /**
-   * Sends PING to the address that replicas use to reach this server. It fails if `bind` or protected mode would refuse
-   * their connections.
+   * Sends PING to the address that replicas use to reach this server. The PING fails if `bind` or protected mode would
+   * refuse connections from replicas.
    */
   readonly announcedPing: Probe<string>;
   readonly isWritableAsReplica: Probe<boolean>;
   /** The configuration file, read as the server's OS user. Absent if the server has no configuration file. */
   readonly config?: Probe<RedisConfigFile>;
-  /** The configuration file, read as root if the server's OS user cannot modify it. */
+  /** The configuration file as read by root. This probe runs only if the server's OS user cannot modify the file. */
   readonly rootConfig?: Probe<RedisConfigFile>;
 }
 

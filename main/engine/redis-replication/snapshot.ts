@@ -65,7 +65,10 @@ export function buildRedisReplicationSnapshot(members: readonly ServerReadings[]
   };
 }
 
-/** Lists the replicas that received data from this server since the previous poll, which proves that it is not hung. */
+/**
+ * Lists the replicas that have received data from `member` since the previous poll. A server that still sends data is
+ * not hung.
+ */
 function listReceivers(member: ServerReadings, members: readonly ServerReadings[]): readonly string[] {
   return members
     .filter(({ memberConfig, readings: { info } }) => {
@@ -154,8 +157,8 @@ export function findReplicationSource(
   if (state === null || isFenced(replica)) return null;
   const matched = findMemberByAddress(snapshot.servers, replica.memberConfig, getMasterAddress(state));
   if (matched !== null || !state.isLinkUp) return matched;
-  // No member has the master's address, which may be a proxy or a new host name. Identify the master by its replication
-  // ID instead.
+  // The replica's master address matches no monitored server, for example because it is a proxy or a new host name.
+  // Identify the master by its replication ID instead.
   return (
     listMasters(snapshot).find((master) => getReplicationInfo(master)?.replicationId === state.replicationId) ?? null
   );
@@ -191,8 +194,8 @@ export function isReplicatingFrom(
 }
 
 /**
- * Returns the replica's entry in its master's INFO output. Returns null if there is none, or if several match because
- * of NAT.
+ * Returns the entry for `replica` in the INFO output of its master, `source`. Returns null if there is no entry, or if
+ * several match, as happens when NAT gives replicas the same address.
  */
 export function findReplicaInfoEntry(
   snapshot: ReplicationSnapshot,

@@ -109,8 +109,8 @@ async function inspectDataServer(
       managed === null ? { view: local, sentinelHosts: [] } : await findRemoteView(ask, own, managed);
     const announced = view?.data.find(({ runId }) => runId === info.runId)?.address ?? `${ask.address}:${found.port}`;
     const member = { ...settings, kind: "data", masterName: view?.name ?? "", announced };
-    // If no sentinel could be queried, use the run ID as the cluster key. It groups this server with its sentinels when
-    // their hosts are discovered.
+    // Fallback for when no sentinel could be queried: identify the deployment by the data server's run ID. Its
+    // sentinels report the same ID, so they are grouped with this server once their hosts are discovered.
     const data = [{ runId: managed?.info.runId ?? "", address: announced }];
     const replicaHosts = info.replication?.replicas.map(({ host }) => host) ?? [];
     return mergeDiscoveryResults([
@@ -118,16 +118,16 @@ async function inspectDataServer(
       { members: [], peers: listPeers([...sentinelHosts, ...replicaHosts], ask.addresses), problems },
     ]);
   } catch (error) {
-    // Report the error unless the process title shows a Redis Cluster node, whose errors the Redis Cluster engine
-    // reports.
+    // Ignore the error if the process title shows a Redis Cluster node, because Redis Cluster discovery reports the
+    // errors of those servers.
     const isOfCluster = server.process.argv.join(" ").includes("[cluster]");
     return isOfCluster ? emptyDiscovery : { ...emptyDiscovery, problems: [ask.describeReason(error)] };
   }
 }
 
 /**
- * Finds the monitored master group that lists this server's address. The run ID is not enough, because it changes at
- * restart and the sentinels may not know the new one yet.
+ * Finds the sentinel report that lists this data server's address as a master or replica. Matching by run ID is not
+ * enough, because that ID changes at restart and the sentinels may not know the new one yet.
  */
 function findViewByAddress(
   views: readonly SentinelView[],
@@ -207,10 +207,10 @@ function buildDiscoveredMember(
 }
 
 /**
- * Builds the keys by which discovery groups members into one deployment: the run ID and address of each monitored data
- * server. Both are needed, because a sentinel may not know a new run ID yet, and sentinels may use different addresses
- * for one server. The master name alone is not a key, because names are often reused. Peer sentinels are not keys
- * either, because a sentinel that moved to another deployment is still listed by its old peers.
+ * Builds the keys that discovery uses to group servers into one deployment: each data server's run ID and address. Both
+ * are needed, because a sentinel may not know a new run ID yet, and sentinels may use different addresses for one
+ * server. Master names and peer sentinels are not keys, because names are often reused and a sentinel that moved to
+ * another deployment is still listed by its old peers.
  */
 function buildClusterKeys({ name, data }: SentinelView, node: string): readonly string[] {
   const keys = data.flatMap(({ runId, address }) => [

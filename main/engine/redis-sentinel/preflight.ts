@@ -10,7 +10,8 @@ export const redisSentinelPreflight: PreflightSupport<SentinelSnapshot> = {
     const master = now.told === null ? null : findDataServerByAddress(now, now.told.address);
     if (master === null) return [];
     const killed = simulator.kill([master.member]);
-    // Simulate a lost quorum, because with a quorum the sentinels fail over without Evenkeel.
+    // Make each sentinel in the simulated outage report that it has no quorum. With a quorum, the sentinels would fail
+    // over by themselves, and there would be no recovery to test.
     const loseQuorum = (sentinel: Sentinel): Sentinel => ({
       ...sentinel,
       master: mapReadingValue(sentinel.master, (seen) => ({ ...seen, flags: ["s_down", "master", "disconnected"] })),

@@ -21,7 +21,10 @@ import {
   type SentinelPeerEntry,
 } from "./parsers";
 
-/** Data servers and sentinels have different probes. A probe that does not apply to a member is absent. */
+/**
+ * The probes of a Sentinel deployment's members. Data servers and sentinels need different probes, so each member has
+ * only those for its type.
+ */
 export interface RedisSentinelProbes extends CommonRedisProbes, Readonly<Record<string, Probe<unknown>>> {
   readonly slowCalls?: Probe<readonly SlowLogEntry[]>;
   readonly replicasNeeded?: Probe<number>;

@@ -144,9 +144,8 @@ function mapAddressesToMembers(
 }
 
 /**
- * Chooses one master from those that the sentinels advertise, which may differ. In order of priority, it prefers a
- * server that does not report itself as a replica, the highest configuration epoch, and the address that most sentinels
- * report.
+ * Chooses the master to use when sentinels advertise different ones. It first prefers a server that does not report
+ * itself as a replica, then the highest configuration epoch, and then the address that most sentinels report.
  */
 function chooseAdvertisedMaster(
   data: readonly RedisDataServer[],
@@ -256,7 +255,8 @@ export function isPromotableReplica(snapshot: SentinelSnapshot, server: RedisDat
 }
 
 /**
- * Returns true if the replica's source is serving. If the source address matches no member, any serving master counts.
+ * Returns true if the master that the replica `server` follows is responding. If the master's address matches no
+ * monitored server, returns true if any server responds as a master.
  */
 function isMasterServing(snapshot: SentinelSnapshot, server: RedisDataServer): boolean {
   const source = findDataServerByAddress(snapshot, getReplicationSource(server) ?? "");
@@ -264,9 +264,9 @@ function isMasterServing(snapshot: SentinelSnapshot, server: RedisDataServer): b
 }
 
 /**
- * Returns true if the sentinel would find a replica to promote now. Sentinel polls a replica's INFO every ten seconds,
- * or every second if its link is down, but ignores INFO older than five seconds. It may therefore refuse immediately
- * after a hung master is killed.
+ * Returns true if the sentinel would find a replica to promote now. The result may be false just after a hung master is
+ * killed, because Sentinel ignores a replica's INFO once it is five seconds old. Sentinel refreshes that INFO only
+ * every ten seconds, or every second once the replica's link is down.
  */
 export function hasPromotableReplica({ data }: SentinelSnapshot, sentinel: Sentinel): boolean {
   return data.some((one) => passesSentinelSelection(sentinel, one));
@@ -321,8 +321,8 @@ export function hasFailoverQuorum({ quorum }: Sentinel): boolean {
 }
 
 /**
- * Returns true if no reachable sentinel has enough votes and some sentinels could not be read. Those may have a quorum
- * on their side of a partition.
+ * Returns true if no reachable sentinel has enough votes and some sentinels are in an unknown state. Those sentinels
+ * may have a quorum on the other side of a network partition.
  */
 export function isQuorumUnknown(snapshot: SentinelSnapshot): boolean {
   return !listActiveSentinels(snapshot).some(hasFailoverQuorum) && snapshot.sentinels.some(isServerStateUnknown);

@@ -11,8 +11,8 @@ import {
 } from "./snapshot";
 
 /**
- * Computes how many more sentinel, data server and host failures the deployment can tolerate. Dead sentinels that are
- * still listed raise the required majority, as they do in Sentinel.
+ * Computes how many more sentinel, data server and host failures the deployment can tolerate. Dead sentinels that their
+ * peers still list count towards the total, because Sentinel includes them when it computes the majority.
  */
 export function assessSentinelTolerance(snapshot: SentinelSnapshot): readonly FaultTolerance[] {
   const evidence = snapshot.members.map(({ info }) => info.evidence.id);

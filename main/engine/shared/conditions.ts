@@ -12,16 +12,16 @@ export interface ProcessConditionParams extends MemberConditionParams {
 }
 
 /**
- * Returns null if the condition holds, or otherwise a message that describes the actual state. `never` lets each check
- * declare its own parameter type.
+ * A function that checks a recovery condition. It returns null if the condition holds, or otherwise a message that
+ * describes the actual state. `facts` is typed `never` so that a check with any parameter type is assignable.
  */
 type TypedCheck<S> = (now: S, facts: never) => Message | null;
 type TypedChecks<S> = Readonly<Record<string, TypedCheck<S>>>;
 type CheckParams<C> = C extends (now: never, ...facts: infer F) => Message | null ? F : never;
 
 /**
- * The arguments of a condition builder: a member name if that is the only parameter, otherwise the parameter object, if
- * any.
+ * The argument list of a function that creates a condition. It is a member name if the condition's only parameter is
+ * `member`, empty if there are no parameters, and otherwise the parameter object.
  */
 type ConditionArgs<F> = F extends readonly [infer One]
   ? MemberConditionParams extends One

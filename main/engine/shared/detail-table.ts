@@ -17,7 +17,7 @@ type Column<T> = readonly [name: string, unit: MetricUnit, cell: (of: T) => Cell
 
 interface Row<T> {
   readonly subject: string;
-  /** The ID of the reading that the row comes from. */
+  /** The ID of the probe result that the row's values come from. It is attached to the cells as evidence. */
   readonly from: EvidenceId;
   readonly of: T;
 }

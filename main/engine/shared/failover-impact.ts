@@ -8,7 +8,7 @@ export interface FailoverGroup {
   readonly copies: readonly string[];
   /** The replicas that could take over now, best first. */
   readonly heirs: readonly string[];
-  /** True if an unreadable replica might also be a candidate, so the absence of candidates cannot be confirmed. */
+  /** True if some replica's state could not be read, so that `heirs` may be missing a replica that could take over. */
   readonly mayMiss: boolean;
   /** Returns a candidate's replication lag, or null if it is unknown. Omitted if a failover cannot lose data. */
   readonly getCandidateLagBytes?: (heir: string) => number | null;
@@ -17,8 +17,8 @@ export interface FailoverGroup {
 }
 
 /**
- * Predicts the impact of losing the leader or any of its replicas. If failover is not automatic, pass `leaderImpact` to
- * describe what happens when the leader fails while a candidate is available.
+ * Predicts the impact of losing the leader or any of its replicas. By default, a replica is assumed to take over
+ * automatically. If failover is not automatic, pass `leaderImpact` to describe the loss of the leader instead.
  */
 export function assessFailoverImpact(
   engine: ServerEngineId,
@@ -49,8 +49,8 @@ export function assessFailoverImpact(
 }
 
 /**
- * Describes the potential data loss, using the candidate with the largest lag. Zero lag now does not guarantee that
- * later writes are safe.
+ * Describes how much data a failover could lose, based on the largest lag among the replicas that could take over. Even
+ * with zero lag now, later writes could be lost.
  */
 export function describePotentialLoss(engine: ServerEngineId, lagsBytes: readonly (number | null)[]): Message {
   const knownLags = lagsBytes.filter((one) => one !== null);

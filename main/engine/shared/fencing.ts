@@ -21,8 +21,8 @@ export interface FencingPlan {
   readonly warnings: readonly Message[];
   readonly goal: readonly Condition[];
   /**
-   * Set to the data loss risk level if the member could restart despite the fencing. The operator must then accept that
-   * risk.
+   * Set to `R3`, the risk level for possible data loss, if the replaced member could still restart in its old role. The
+   * operator must then accept that risk.
    */
   readonly risk?: RecoveryRiskLevel & "R3";
   /**
@@ -34,11 +34,14 @@ export interface FencingPlan {
 
 export interface FencingOptions {
   /**
-   * A step that makes the server itself refuse to start in its old role. It also protects against service managers,
-   * reboots and manual starts.
+   * A step that makes the server itself refuse to start in its old role. This works regardless of whether a service
+   * manager, a reboot or a person starts the server.
    */
   readonly lock?: Step;
-  /** A step that gracefully stops a member that is not confirmed to be hung. It runs after `lock`. */
+  /**
+   * A step that gracefully stops a member that may still be running but is not confirmed to be hung. It runs after the
+   * `lock` step, which keeps the member from starting again.
+   */
   readonly end?: Step;
   /**
    * Set if the other members automatically demote this member when it comes back, so that it does not have to stay
@@ -51,14 +54,14 @@ const stopDeadlineMs = 100_000;
 const killDeadlineMs = 30_000;
 const startGraceMs = 5_000;
 /**
- * How long to watch for a restart if it is unknown what might restart the process. One minute covers cron, the slowest
- * common method.
+ * How long to watch a stopped process for an automatic restart if its restart delay is unknown. One minute is enough
+ * for cron, the slowest common way to restart a process.
  */
 const unknownRestartDelayMs = 60_000;
 
 /**
- * Plans how to fence a stopped or hung member before another one replaces it. This applies to all engines and service
- * managers.
+ * Plans how to fence a stopped or hung member, that is, keep it from coming back in its old role after another member
+ * replaces it. The same logic serves all engines and service managers.
  */
 export function planMemberFencing(
   engine: ServerEngineId,
@@ -69,11 +72,11 @@ export function planMemberFencing(
   const control = parseServiceControl(target.memberConfig.settings.control);
   const keeper = target.keeper?.kind === "value" ? target.keeper.value : null;
   const isPlain = control === null || control.kind === "plain" || control.kind === "script";
-  // Use the service manager unless permission is known to be denied. A failed attempt is harmless, because it happens
-  // before any promotion.
+  // Stop the server through its service manager unless the login user is known to lack permission. If the permission is
+  // unknown, trying is harmless, because a failure ends the recovery before any promotion.
   const canUseServiceManager = canFence(control) && keeper?.mayStop !== "no";
-  // Fencing can be verified if the service manager's state is readable or a lock step is used. Otherwise the process
-  // must be watched for a restart.
+  // Evenkeel can confirm that the member will stay down if it can read the service manager's state (`keeper`), or if a
+  // `lock` step makes the server refuse to start. Otherwise it must watch the process for a restart.
   const isFenceVerifiable = keeper !== null || lock !== undefined;
   const delayMs =
     keeper === null || keeper.restartsAfterMs === "unknown" ? unknownRestartDelayMs : keeper.restartsAfterMs;

@@ -27,7 +27,10 @@ export type UnresponsiveMemberState =
 export interface LivenessEvidence {
   readonly liveness: Reading<Liveness>;
   readonly activity: Reading<ProcessActivityStats>;
-  /** The activity reading from the previous poll. */
+  /**
+   * The process's CPU time and client count from the previous poll. They are compared with the current values to tell
+   * whether it is hung.
+   */
   readonly activityBefore: Reading<ProcessActivityStats> | undefined;
   /** The members that have received data from this member since the previous poll. */
   readonly receivers: readonly string[];
@@ -46,8 +49,8 @@ export function classifyUnresponsiveMember(
 ): UnresponsiveMemberState {
   const { liveness, activity, activityBefore, receivers } = livenessEvidence;
   if (liveness.kind !== "value") return { kind: "unseen", reason };
-  // No matching process was found. If the port still responds, the member is not stopped; its saved process settings
-  // are outdated, for example after an upgrade.
+  // The host found no process for this member. If its port still responds, the server is running anyway, and the saved
+  // settings used to find its process are outdated, for example after an upgrade.
   if (liveness.value.kind === "not-running")
     return isErrorFromOpenPort(reason) ? { kind: "refusing", reason } : { kind: "stopped" };
   if (!isTimeoutMessage(reason) && !liveness.value.isStopped) return { kind: "refusing", reason };
@@ -62,8 +65,8 @@ export function classifyUnresponsiveMember(
   const seen = compareActivity(activityBefore, activity);
   switch (seen.kind) {
     case "still":
-      // An SSH timeout does not prove that the server is hung, because the query may never have reached it and an idle
-      // server also uses no CPU time.
+      // Do not classify the server as hung after an SSH timeout, unless a signal has suspended it. The query may never
+      // have reached the server, and an idle server uses no CPU time either.
       return reason.code === "ssh/deadline" && !liveness.value.isStopped
         ? toUnresponsive(createMessage(`${engine}/silent.once`, { member, pid }))
         : { kind: "hung", pid, reason };
@@ -86,7 +89,10 @@ export interface MemberWithProcess {
   readonly memberConfig: { readonly settings: { readonly control: string; readonly account: string } };
   readonly memberState: UnresponsiveMemberState | { readonly kind: string };
   readonly liveness: Reading<Liveness>;
-  /** The service manager's state; read only by engines that replace one member with another. */
+  /**
+   * The state of the member's service manager, such as systemd. Only engines that perform failovers read it, to check
+   * that a replaced member stays stopped.
+   */
   readonly keeper?: Reading<ServiceManagerState>;
 }
 
@@ -120,7 +126,7 @@ export function createProcessChecks<S>(
       findMember(now, member)?.memberState.kind === "stopped"
         ? null
         : createMessage(`${engine}/not-proven-stopped`, { member }),
-    /** The member is stopped, and its service manager is not about to start it. */
+    /** Passes if the member is stopped and its service manager is not about to start it. */
     keptDown: (now: S, { member }: MemberConditionParams) => {
       const found = findMember(now, member);
       if (found?.memberState.kind !== "stopped") return createMessage(`${engine}/not-proven-stopped`, { member });
@@ -143,8 +149,8 @@ export function createProcessChecks<S>(
 }
 
 /**
- * Returns one condition per member stating its current role, so that a plan is refused if a role changes before it
- * runs.
+ * Returns one precondition per member that requires it to keep its current role. A plan with these conditions is
+ * refused if any role changes between planning and running.
  */
 export function listCurrentRoleConditions(
   engine: ServerEngineId,
@@ -209,7 +215,7 @@ export function createProcessSteps(
       effect: getStartEffect(target),
       deadlineMs: startMs,
       preconditions: [],
-      // The member may still be shutting down, so wait for it.
+      // Before the rollback starts the member again, wait until it has finished shutting down.
       awaited: [conditions.stopped(target.member)],
       postconditions: [conditions.runs(target.member)],
     },
@@ -285,8 +291,8 @@ export function createProcessSteps(
 }
 
 /**
- * Returns how the member is stopped and started. The systemd default is never executed, because planning is blocked for
- * a member whose method is unknown.
+ * Returns how the member is stopped and started. If that is unknown, returns the systemd unit `<engine>.service` as a
+ * placeholder. The placeholder is never used on a host, because recoveries are blocked for such a member.
  */
 function getControlOrDefault(engine: ServerEngineId, { settings }: MemberWithProcess["memberConfig"]): ServiceControl {
   return parseServiceControl(settings.control) ?? { kind: "systemd", unit: `${engine}.service` };

@@ -8,8 +8,8 @@ import { findMajorityValue } from "./majority";
 type RuleLevel = NonNullable<DetectedProblem["level"]>;
 
 /**
- * A rule's result for one member: extra message parameters, an optional level override, and the name of the reading
- * that is the evidence.
+ * What a health rule found on one member. `facts` holds extra message parameters, `level` overrides the rule's
+ * severity, and `of` names the probe result to attach as evidence.
  */
 interface MemberDetection<ReadingName extends string> {
   readonly facts?: Readonly<Record<string, MessageParam>>;
@@ -18,8 +18,8 @@ interface MemberDetection<ReadingName extends string> {
 }
 
 /**
- * Returns a factory for health rules that check each member separately. The reading named by `defaultReading` is
- * attached as evidence unless a rule specifies another.
+ * Returns a factory for health rules that check each member separately. `defaultReading` names the probe result that is
+ * attached to findings as evidence, unless a rule names another.
  */
 export function createMemberRuleFactory<
   ReadingName extends string,
@@ -109,7 +109,10 @@ export function createMinorityValueRule<S>(
   };
 }
 
-/** Creates a rule that reports a member's failed readings as unknown, so that the member is not shown as healthy. */
+/**
+ * Creates a health rule that reports an unknown state for a member whose probes failed, so that the member is not shown
+ * as healthy.
+ */
 export function createFailedReadingRule<S>(
   code: FindingCode,
   read: (snapshot: S) => readonly { readonly member: string; readonly readings: readonly Reading<unknown>[] }[],

@@ -4,14 +4,17 @@ import type { Reading } from "../../probe/probe";
 
 export type DisplayValue = string | number | boolean;
 
-/** Marks a value that does not apply although the reading succeeded, such as the replication lag of a primary. */
+/**
+ * Marks a metric that does not apply to a member even though its probe succeeded, such as replication lag on a primary.
+ */
 export interface NotApplicable {
   readonly none: Message;
 }
 
 /**
- * Extracts a metric from a reading. A failed reading gives a missing metric with the same reason. `pick` can return a
- * message to explain a missing value, or the result of `markNotApplicable` if the value does not apply.
+ * Extracts a metric from a probe result by calling `pick`. If the probe failed, the metric is marked as missing, with
+ * the failure as the reason. Instead of a value, `pick` can return a message that explains why there is none, or the
+ * result of `markNotApplicable`.
  */
 export function extractMetric<T>(
   reading: Reading<T>,

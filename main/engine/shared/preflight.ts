@@ -1,11 +1,14 @@
 import type { MessageCode, Message } from "../../../contract/i18n/message";
 
-/** Builds simulated snapshots from the cluster's real readings. Nothing is sent to a host. */
+/**
+ * Simulates outages by altering a copy of the cluster's real probe results, so that recoveries can be planned as a
+ * test. Nothing is sent to a host.
+ */
 export interface OutageSimulator<S> {
   readonly now: S;
   /**
-   * Returns a snapshot in which these members' processes have exited while their hosts stay reachable. `liveness` adds
-   * any engine-specific fields to their liveness readings.
+   * Returns a snapshot in which these members' processes have exited while their hosts stay reachable. `liveness` holds
+   * engine-specific fields to add to each simulated "process not running" result.
    */
   kill(members: readonly string[], liveness?: object): S;
   /** Simulates these members' hosts being unreachable. */
@@ -16,7 +19,10 @@ export interface SimulatedOutage<S> {
   /** The description of the simulated outage. */
   readonly scenario: Message;
   readonly snapshot: S;
-  /** The recoveries that must work during this outage, on `targets` or, by default, on every target that they offer. */
+  /**
+   * The recovery actions that must be possible during this simulated outage. Each is tested on its `targets`, or on all
+   * targets that it offers if `targets` is omitted.
+   */
   readonly recoveries: readonly { readonly action: string; readonly targets?: readonly string[] }[];
 }
 
@@ -25,21 +31,27 @@ export interface SimulatedOutage<S> {
  * automatically start a stopped member are always tested.
  */
 export interface PreflightSupport<S> {
-  /** Recoveries that must be possible on a healthy cluster, so any blocker indicates a setup problem. */
+  /**
+   * The IDs of the recovery actions that must be possible on a healthy cluster. If one of them is blocked, the
+   * preflight check reports a setup problem.
+   */
   readonly routine: readonly string[];
   /**
-   * The codes of blocking reasons that the preflight check ignores, because they only mean that the leader role must be
-   * moved first.
+   * The codes of messages that block an action only because its target is currently the leader. The preflight check
+   * ignores them, because they do not indicate a setup problem.
    */
   readonly roleBlockers?: readonly MessageCode[];
   /**
-   * Returns the simulated outages for the engine's other recoveries, including what the surviving members would report.
-   * `T` allows wrappers to extend the snapshot.
+   * Returns the outages to simulate in order to test recoveries that are possible only after a failure. Each includes
+   * what the surviving members would report. `T` is generic because engine wrappers add fields to the snapshot.
    */
   outages?<T extends S>(simulator: OutageSimulator<T>): readonly SimulatedOutage<T>[];
 }
 
-/** Returns a copy of a reading with `change` applied to its value. A failed reading is returned unchanged. */
+/**
+ * Returns a copy of a probe result with `change` applied to its value. A failed result has no value and is returned
+ * unchanged.
+ */
 export function mapReadingValue<R extends { readonly kind: string }>(
   reading: R,
   change: (value: Extract<R, { value: unknown }>["value"]) => Extract<R, { value: unknown }>["value"],

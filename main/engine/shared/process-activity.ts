@@ -61,8 +61,8 @@ export function createActivityProbe(wanted: ProcessMatcher, port: number): Probe
 }
 
 /**
- * Builds a script that runs `script` to find a PID, taken from its output line `<word> <pid> …`, and then prints that
- * process's CPU time and client count.
+ * Builds a shell script that prints the CPU time and client count of the process that `script` finds. `script` must
+ * print that process's PID in a line of the form `<word> <pid> …`.
  */
 export function buildPidLookupActivityScript(word: string, script: string, port: number): string {
   return `found=; while read -r word number _; do [ "$word" = ${word} ] && found=$number; done <<END
@@ -78,7 +78,10 @@ const maxPollGapMs = 120_000;
 export type ProcessActivityComparison =
   | { readonly kind: "still" }
   | { readonly kind: "working"; readonly clientCount: number }
-  /** There is only one usable reading, or the host has no statistics. */
+  /**
+   * It cannot be determined whether the process is hung, because there is only one usable CPU time sample or the host
+   * provides no statistics.
+   */
   | { readonly kind: "unproven" };
 
 export function compareActivity(

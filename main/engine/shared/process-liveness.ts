@@ -22,7 +22,10 @@ export interface ProcessMatcher {
   readonly name: string;
   /** Strings that must all appear in the command line. */
   readonly words: readonly string[];
-  /** The member's `control` setting, which distinguishes processes that have the same name. */
+  /**
+   * The member's `control` setting, which says how it is run, for example as a systemd unit or container. It is used to
+   * tell apart processes that have the same name.
+   */
   readonly control: string;
 }
 
@@ -105,8 +108,9 @@ function parseInitStartTicks(lines: readonly string[]): number | null {
 }
 
 /**
- * Computes a process's age from the uptime and its start time. In a container, uptime may count from the container's
- * start, so the start time of PID 1 is used as an offset.
+ * Computes a process's age from the uptime and the process's start time. In a container, uptime may count from the
+ * container's start while start times count from the host's boot. The start time of PID 1 (`first`) is then used to
+ * correct the difference.
  */
 function computeAgeMs(uptimeTicks: number, started: number, first: number | null): number | null {
   if (uptimeTicks >= started) return (uptimeTicks - started) * 10;

@@ -6,9 +6,9 @@ import { runElevated } from "./control/host-access";
 const limits = { deadlineMs: 15_000, maxBytes: 4 << 20 };
 
 /**
- * Runs a script that reads a server's files, first as the login user and, if the output is incomplete, through sudo as
- * the server's account (or root for a container). If sudo was needed but refused, `problems` contains the missing
- * sudoers line. Throws SshError.
+ * Runs a script that reads a server's files as the login user. If the output is incomplete, runs it again through sudo
+ * as the server's account (root for a container). If sudo refuses, the returned `problems` names the missing sudoers
+ * line. Throws SshError.
  */
 export async function readAsOwner(
   access: NodeAccess,

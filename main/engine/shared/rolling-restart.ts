@@ -2,7 +2,10 @@ import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { Condition, PlannedSteps, RecoveryAction, Step } from "../api/recovery";
 import { emptyPlannedSteps } from "./member-process";
 
-/** A rolling recovery has a single target: the whole cluster. */
+/**
+ * The target name for a rolling operation, such as a rolling restart. The operation covers the whole cluster, so it has
+ * no single member as its target.
+ */
 const allMembersTarget = "all";
 
 /**
@@ -20,15 +23,16 @@ interface RollingRecoveryOptions<S> {
   /** Returns each member's part of the rolling operation, in order, with the leader last. */
   readonly turns: (snapshot: S) => readonly RollingMemberPlan[];
   /**
-   * The health condition to check before and after each member is processed. By default, the goals of all members'
-   * plans are checked, which works only if roles do not change.
+   * The cluster health condition to check before and after each member is processed. If it is omitted, the final
+   * conditions (`goal`) of every member's plan are checked instead. That default works only if no member changes its
+   * role during the operation.
    */
   readonly between?: { readonly holds: () => Condition; readonly check: (snapshot: S) => Message | null };
 }
 
 /**
- * Marks steps as belonging to one member. A run can be stopped only between members and can later resume with the
- * remaining ones.
+ * Tags the steps of a rolling operation with the member that they act on. The tags let the operation be stopped between
+ * members and resumed later with the remaining members.
  */
 export function assignStepsToMember(member: string, steps: readonly Step[]): readonly Step[] {
   return steps.map((step) => ({ ...step, turnOf: member }));
@@ -50,8 +54,8 @@ export function buildRollingMemberPlans<S>(
 }
 
 /**
- * Builds the leader's part of a rolling operation: the first leadership transfer in `handovers` that is not blocked,
- * followed by the restart.
+ * Plans the leader's part of a rolling restart: transfer leadership to another member, then restart. `handovers` lists
+ * the possible transfers, and the first one that is not blocked is used.
  */
 export function buildRollingLeaderPlan(
   member: string,
@@ -71,8 +75,8 @@ export function buildRollingLeaderPlan(
 }
 
 /**
- * Creates a recovery that processes the members one at a time. The cluster must be healthy before each member, so the
- * run stops if one does not recover.
+ * Creates a recovery action that processes the members one at a time. The cluster must be healthy before each member is
+ * processed, so the run stops if a member fails to come back.
  */
 export function createRollingRecovery<S>({ action, turns, between }: RollingRecoveryOptions<S>): RecoveryAction<S> {
   return {
@@ -110,8 +114,8 @@ function addHealthGates(steps: readonly Step[], healthy: readonly Condition[]): 
 }
 
 /**
- * Groups servers by rack, ordering the racks by the position of their last server. A server without a rack forms its
- * own group.
+ * Groups servers by rack, keeping the input order as far as possible: each rack takes the position of its last server.
+ * A server without a rack forms its own group.
  */
 export function groupMembersByRack<M>(
   members: readonly M[],
@@ -127,7 +131,7 @@ export function groupMembersByRack<M>(
   return [...racks.values()];
 }
 
-/** Formats the member names as the parameter of a condition. */
+/** Joins the names of a rack's members with commas, for use as the `members` parameter of a recovery condition. */
 export function toMemberListParams(rack: readonly { readonly member: string }[]): { readonly members: string } {
   return { members: rack.map(({ member }) => member).join(", ") };
 }

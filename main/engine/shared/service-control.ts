@@ -15,8 +15,8 @@ export type {
 } from "../../../contract/model/control";
 
 /**
- * Serializes a control method for the member's settings, such as `systemd:redis-server.service`,
- * `plain:["/usr/bin/etcd"] {…}` or `container:{…}`.
+ * Serializes how a server is stopped and started, for storage in its `control` setting. Examples:
+ * `systemd:redis-server.service`, `plain:["/usr/bin/etcd"] {…}` and `container:{…}`.
  */
 export function serializeControl(control: ServiceControl): string {
   const { kind, ...fields } = control;
@@ -30,7 +30,8 @@ export function serializeControl(control: ServiceControl): string {
     case "runit":
       return `runit:${control.directory}`;
     case "plain": {
-      // The schema drops `kind` and `argv` and puts `workingDirectory` first, where the parser looks for it.
+      // Extract the launch settings: parsing with this schema drops `kind` and `argv`. It also makes `workingDirectory`
+      // the first key, where `parseServiceControl` looks for it in the serialized text.
       const launch = processLaunchContextSchema.parse(control);
       const isBare = Object.keys(launch).length === 1;
       return `plain:${JSON.stringify(control.argv)} ${isBare ? launch.workingDirectory : JSON.stringify(launch)}`;
@@ -77,7 +78,10 @@ export function getUnderlyingProcessControl(control: ServiceControl | null): Dir
     : control;
 }
 
-/** The settings for the operator's own commands, added to every engine that has a `control` setting. */
+/**
+ * The settings in which the operator can enter custom stop and start commands. They are added to every engine that has
+ * a `control` setting.
+ */
 export const operatorCommandSettings = {
   stopCommand: { kind: "text", default: "" },
   startCommand: { kind: "text", default: "" },

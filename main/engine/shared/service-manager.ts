@@ -23,7 +23,10 @@ export interface ServiceManagerState {
   readonly mayStop: "yes" | "asks" | "no";
 }
 
-/** Prints whether the login user may run the remaining arguments as the account `$1`. */
+/**
+ * Defines the shell function `may ACCOUNT COMMAND...`, which checks whether the login user may run the command as that
+ * account. It prints `may=yes`, `may=no`, or `may=asks` if sudo needs a password.
+ */
 const sudoCheckFunction = `may() { as=$1; shift; case $(id -un) in root|"$as") as=;; esac; [ "$as" ] || { echo may=yes; return; }
  said=$(sudo -n -l -u "$as" -- "$@" 2>&1) && { echo may=yes; return; }
  case $said in *password*) echo may=asks ;; *) echo may=no ;; esac; }`;
@@ -31,8 +34,8 @@ const sudoCheckFunction = `may() { as=$1; shift; case $(id -un) in root|"$as") a
 const unitProperties = ["Restart", "RestartUSec", "ActiveState", "SubState", "UnitFileState"];
 
 /**
- * Creates the probe that reads a service's restart policy and whether the login user may stop it. It runs only for
- * recoveries, because it starts processes on the host.
+ * Creates the probe that reads a service's restart policy and whether the login user may stop the service. The probe
+ * spawns processes on the host, so it runs only for recoveries and not in regular polls.
  */
 export function createServiceManagerProbe(control: string): Probe<ServiceManagerState> {
   const known = parseServiceControl(control) ?? { kind: "plain", argv: ["unknown"], workingDirectory: "/" };

@@ -43,7 +43,10 @@ export function createFenceEffect(
   return createControlEffect(buildFenceCommand(control, account, hungPid), "fence", control, account, hungPid ?? 0);
 }
 
-/** Kills a process that no longer responds. Its service manager is stopped first, or it would restart the process. */
+/**
+ * Creates the command that kills an unresponsive process. The service manager is told to stop the service first,
+ * because it would otherwise restart the process.
+ */
 export function createKillEffect(control: ServiceControl | null, account: string, pid: number): RecoveryStepCommand {
   return control === null
     ? { kind: "run", command: { argv: buildKillArgv(pid), runAs: account } }
@@ -59,8 +62,8 @@ export function canFence(control: ServiceControl | null): control is ServiceCont
     case "runit":
       return true;
     case "container":
-      // A container can be fenced if its runtime is known, unless it is deleted when it stops and no systemd unit runs
-      // it.
+      // Evenkeel can keep a container stopped only if it knows the container runtime. A container that is deleted when
+      // it stops (`--rm`) must also have a systemd unit, which can recreate it later.
       return (
         control.container.runtime !== "other" &&
         (control.container.unit !== undefined || !control.container.isRemovedOnStop)
@@ -163,8 +166,9 @@ function buildKillCommand(control: ServiceControl, account: string, pid: number)
 }
 
 /**
- * Chooses the account that runs the operator's stop and start commands. A manually started server defaults to its own
- * account, because starting it as root would create files that it cannot write.
+ * Chooses the OS account that runs the operator's stop and start commands: the configured `runAs` account, or else
+ * root. For a server without a service manager, the default is the server's own account, because starting it as root
+ * would create files that this account cannot write.
  */
 export function chooseOperatorCommandAccount({ runAs, found }: OperatorCommands, account: string): string {
   if (runAs !== "") return runAs;

@@ -4,12 +4,18 @@ import { createMessage } from "../../../contract/i18n/message";
 import { createKnownMetric, createMissingMetric, createNotApplicableMetric, getMetricNumber } from "./metric-values";
 
 interface BalanceGoal {
-  /** The largest allowed ratio of the largest share to the mean; null if there is no limit. */
+  /**
+   * How uneven the distribution may be: the maximum ratio of the most loaded member's amount to the mean of all
+   * members. Null if there is no limit.
+   */
   readonly tolerance: number | null;
   readonly plan?: BalancePlan | null;
 }
 
-/** Evaluates how evenly a resource is distributed among members. Without a tolerance, the result is informational. */
+/**
+ * Evaluates how evenly a resource is distributed among members. If `tolerance` is null, the distribution is only
+ * displayed and never flagged as unbalanced.
+ */
 export function computeBalance<M extends { readonly member: string }>(
   measure: string,
   unit: MetricUnit,

@@ -7,7 +7,10 @@ export const tlsSettings = {
   tls: { kind: "flag", default: false },
   /** The name that the server's certificate must match; empty to skip that check. */
   serverName: { kind: "text", default: "" },
-  /** File paths on this computer, or on the member's host if prefixed with `host:`. Empty if unused. */
+  /**
+   * The path of the CA certificate file; empty if unused. This and the other TLS file paths refer to this computer, or
+   * to the member's host if prefixed with `host:`.
+   */
   caFile: { kind: "text", default: "" },
   certFile: { kind: "text", default: "" },
   keyFile: { kind: "text", default: "" },

@@ -1,18 +1,18 @@
 import type { EvidenceId } from "../../../contract/model/metric";
 import type { HealthRule } from "../api/rules";
 
-/** A member that the engine reports and that is not in the inventory. */
+/** A server that the cluster reports as one of its members but that is not in Evenkeel's inventory. */
 export interface UnmonitoredMember {
-  /** The engine's name for the member, unique in the cluster, or its address if it has no name. */
+  /** The cluster software's own unique name for the member, or the member's address if it has no name. */
   readonly name: string;
-  /** The member's address as the engine reports it: a host or `host:port`. */
+  /** The member's address as the cluster reports it: a host or `host:port`. */
   readonly address: string;
   readonly evidence: readonly EvidenceId[];
 }
 
 /**
- * Creates the rule that detects members that the engine reports but Evenkeel does not monitor. Every engine has one
- * such rule.
+ * Creates the health rule that detects servers that belong to the cluster but are not monitored by Evenkeel. Every
+ * engine has one such rule.
  */
 export function createUnmonitoredMemberRule<S>(find: (snapshot: S) => readonly UnmonitoredMember[]): HealthRule<S> {
   return markAsUnmonitoredMemberRule<S>({

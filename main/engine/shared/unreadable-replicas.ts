@@ -3,8 +3,8 @@ import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { ServerEngineId } from "./messages";
 
 /**
- * Returns a data loss warning for a failover if some replicas are unreachable. They may have acknowledged writes that
- * the candidate lacks, as with a synchronous standby that crashed together with its primary.
+ * Returns a data loss warning for a failover if some replicas are unreachable. Those replicas may hold acknowledged
+ * writes that the replica being promoted lacks, for example if a synchronous standby crashed together with its primary.
  */
 export function assessUnreadableReplicas(
   engine: ServerEngineId,

@@ -27,8 +27,8 @@ export interface VersionSupport<S> {
   /** The supported version ranges by product name, such as `Redis` and `Valkey`. */
   readonly products: Readonly<Record<string, ProductVersions>>;
   /**
-   * Lists the version that each member reports. Members without a known version are omitted, so the check can still use
-   * the others while one is down.
+   * Lists the version that each member reports. Members with an unknown version are omitted, so that one member being
+   * down does not prevent the version check.
    */
   reported(snapshot: S): readonly ReportedVersion[];
   /** Returns true if the recovery works the same on every version, such as starting a stopped server. */
@@ -84,8 +84,8 @@ export function listVersionBlockers<S>(support: VersionSupport<S>, snapshot: S):
 }
 
 /**
- * Creates the health rule that reports versions that Evenkeel cannot monitor. A version that only lacks recovery
- * support raises no finding.
+ * Creates the health rule that reports server versions that Evenkeel cannot monitor. A version that can be monitored is
+ * not reported, even if Evenkeel cannot run recoveries on it.
  */
 export function createVersionRule<S>(support: VersionSupport<S>) {
   return {
@@ -107,9 +107,9 @@ interface GatedRecovery<S> {
 }
 
 /**
- * Wraps a recovery so that it is blocked on unsupported or unknown versions, either as a whole or for the affected
- * targets. An unknown version is reported only if nothing else blocks the recovery, because it usually just means that
- * servers are down.
+ * Wraps a recovery action so that it is blocked if the server versions are unsupported or unknown. Targets for which
+ * the action works on any version stay available. An unknown version is given as the reason only if there is no other,
+ * because it usually just means that servers are down.
  */
 export function addVersionChecksToRecovery<S, R extends GatedRecovery<S>>(support: VersionSupport<S>, recovery: R): R {
   const isDependent = (snapshot: S, { target }: { readonly target: string }): boolean =>

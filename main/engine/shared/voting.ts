@@ -19,7 +19,10 @@ export interface QuorumModel<S> {
   inSync(now: S): readonly Voter[];
   /** Returns all members that report being the leader. */
   leaders(now: S): readonly Voter[];
-  /** Returns true if an unreadable member might also be in sync. */
+  /**
+   * Returns true if a member whose state could not be read might also be in sync, so that the `inSync` list may be
+   * incomplete.
+   */
   mayMiss(now: S): boolean;
 }
 
@@ -31,7 +34,10 @@ function countToleratedFailures<S>({ quorum, inSync, mayMiss }: QuorumModel<S>, 
   return has < needs && mayMiss(now) ? null : has - needs;
 }
 
-/** Creates the leader and quorum conditions that all such clusters share. */
+/**
+ * Creates the recovery conditions about the leader and the quorum that all majority-vote clusters (etcd, Kafka and
+ * ZooKeeper) share.
+ */
 export function createQuorumChecks<S>(engine: QuorumEngineId, { voters, quorum, inSync, leaders }: QuorumModel<S>) {
   const findOnlyLeader = (now: S): string | null => {
     const [first, ...others] = leaders(now);
@@ -48,7 +54,7 @@ export function createQuorumChecks<S>(engine: QuorumEngineId, { voters, quorum, 
       const leader = findOnlyLeader(now);
       return leader !== null && leader !== member ? null : createMessage(`${engine}/no-other-leader`, { member });
     },
-    /** The in-sync voters still form a quorum without this member. */
+    /** Passes if the in-sync voters still form a quorum without this member. */
     majorityWithout: (now: S, { member }: MemberConditionParams): Message | null => {
       const needs = quorum(now);
       const others = inSync(now).filter((one) => one.member !== member).length;

@@ -27,7 +27,8 @@ export function createZooKeeperProbe(address: { readonly host: string; readonly 
 export function getZooKeeperServingState(reading: Reading<unknown>): ZooKeeperState {
   if (reading.kind === "value") return reading.value === true ? "serving" : "out";
   const { code, facts } = reading.reason;
-  // Check the error text, because sshd also refuses the connection if port forwarding is disabled.
+  // SSH reports a refused connection both if the ZooKeeper port is closed and if sshd has port forwarding disabled.
+  // Check the error text to tell the two apart.
   const refusal = code === "ssh/dial-refused" ? String(facts["problem"]) : "";
   if (/Connection refused/.test(refusal)) return "out";
   return code === "ssh/deadline" || /No route to host|unreachable|timed out/.test(refusal) ? "unreached" : "unknown";

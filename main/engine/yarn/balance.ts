@@ -10,8 +10,8 @@ import {
 } from "./snapshot";
 
 /**
- * Reports the memory utilization of each running NodeManager. It is never flagged as unbalanced, because YARN does not
- * move containers and places new ones where memory is free.
+ * Reports the memory utilization of each running NodeManager. Uneven utilization is never flagged, because YARN does
+ * not move containers and already places new ones where memory is free.
  */
 export function assessYarnBalance(snapshot: YarnSnapshot): readonly Balance[] {
   const id = findActiveResourceManager(snapshot)?.answer.evidence.id ?? null;

@@ -19,8 +19,9 @@ const mebibyte = 1 << 20;
 export function assessYarnConsistency(snapshot: YarnSnapshot): Consistency {
   return {
     witnesses: [
-      // Compares which ResourceManager each daemon considers active. For a NodeManager, that is the one it is connected
-      // to. Standby ResourceManagers are left out, because they report only their own state.
+      // Compare which ResourceManager each daemon considers active. An active ResourceManager names itself, and a
+      // NodeManager names the ResourceManager that it is connected to. Standby ResourceManagers are left out, because
+      // they report only their own state.
       compareMemberValues(
         "yarn/claim.active",
         [

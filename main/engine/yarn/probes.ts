@@ -31,8 +31,9 @@ export interface YarnProbes extends Readonly<Record<string, Probe<unknown>>> {
   readonly gone?: Probe<readonly NodeManagerReport[]>;
   readonly waiting?: Probe<readonly PendingApplication[]>;
   /**
-   * The pending applications, read only every 15 minutes. Comparing this older list with the current one shows how long
-   * an application has been pending again after having run.
+   * The list of pending applications, refreshed only every 15 minutes to serve as an older baseline. For an application
+   * that ran and then became pending again, the submission time overstates the wait, so the wait is measured against
+   * earlier lists.
    */
   readonly waitingEarlier?: Probe<readonly PendingApplication[]>;
   readonly running?: Probe<readonly RunningApplication[]>;

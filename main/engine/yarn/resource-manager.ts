@@ -10,7 +10,10 @@ import { readHadoopLoadMetrics, parseJmxBeans, type JmxBeans, type HadoopLoadMet
  * ResourceManager.
  */
 export interface ResourceManagerStatus extends HadoopLoadMetrics {
-  /** `active`, `standby` or `initializing`; null before Hadoop 3.3, where only `YarnClusterInfo` has the state. */
+  /**
+   * The ResourceManager's HA state: `active`, `standby` or `initializing`. Null before Hadoop 3.3, where the state is
+   * available only from the REST API (`YarnClusterInfo`).
+   */
   readonly state: string | null;
   /** NodeManagers that have sent a heartbeat recently. */
   readonly nodeManagers: readonly NodeManagerReport[];
@@ -22,8 +25,8 @@ export interface ResourceManagerStatus extends HadoopLoadMetrics {
 /** A NodeManager as reported by a ResourceManager. */
 export interface NodeManagerReport {
   /**
-   * The NodeManager's web address, such as `y1:8042`, which stays the same across restarts. For an inactive NodeManager
-   * only the RPC address is reported, so that is used.
+   * The NodeManager's web address, such as `y1:8042`, which serves as its name because it stays the same across
+   * restarts. For an inactive NodeManager the RPC address is used, because YARN reports no web address.
    */
   readonly name: string;
   readonly host: string;
@@ -45,8 +48,8 @@ export interface SchedulerQueue {
   /** Memory that the queue's applications have requested but not yet been allocated. */
   readonly wantedMb: number;
   /**
-   * The queue's guaranteed memory (`mostMb` is its maximum); null if the scheduler, such as the Fair Scheduler, does
-   * not report it.
+   * The queue's guaranteed share of memory, as opposed to its maximum (`mostMb`). Null if the scheduler does not report
+   * it, as with the Fair Scheduler.
    */
   readonly shareMb: number | null;
   readonly mostMb: number | null;
@@ -156,7 +159,8 @@ export function parseClusterInfo(text: string): YarnClusterInfo {
 }
 
 /**
- * Parses the NodeManagers that no longer send heartbeats, which JMX omits. Their web addresses are no longer reported.
+ * Parses the REST API's list of NodeManagers that no longer send heartbeats, which JMX omits. Their web address
+ * (`nodeHTTPAddress`) is empty.
  * ```
  * {"nodes":{"node":[{"rack":"/default-rack","state":"LOST","id":"y3:8041","nodeHostName":"y3","nodeHTTPAddress":"", …
  * ```
@@ -177,8 +181,8 @@ export function parseInactiveNodeManagers(text: string): readonly NodeManagerRep
 
 export interface RunningApplication extends Pick<PendingApplication, "id" | "name" | "user" | "queue"> {
   /**
-   * The application's run time. It is null, like `usedMb`, if YARN reports 0 or -1, as it does for an application that
-   * the user is not permitted to view.
+   * The application's run time. Null if YARN reports 0 or -1, as it does for an application that the user is not
+   * permitted to view. The same rule applies to `usedMb`.
    */
   readonly elapsedMs: number | null;
   readonly usedMb: number | null;
@@ -186,7 +190,10 @@ export interface RunningApplication extends Pick<PendingApplication, "id" | "nam
 
 const readPositive = (value: number): number | null => (value > 0 ? value : null);
 
-/** Parses the list of running applications, which has the same format as that of the pending ones. */
+/**
+ * Parses the REST API's list of running applications. The response has the same format as the sample at
+ * `parsePendingApplications`.
+ */
 export function parseRunningApplications(text: string): readonly RunningApplication[] {
   const applications =
     parseYarnRestResponse("the running applications", text).objectOrNull("apps")?.objects("app") ?? [];
@@ -241,8 +248,9 @@ export function parsePendingApplications(text: string): readonly PendingApplicat
 }
 
 /**
- * Returns true if a pending application may have run before, based on `launchTime` (Hadoop 2.10, 3.1 and later) or else
- * `memorySeconds`. If neither is reported, an application older than five minutes is assumed to have run.
+ * Returns true if a pending application may have run before, which shows as a nonzero `launchTime` (Hadoop 2.10, 3.1
+ * and later) or, on older versions, a nonzero `memorySeconds`. If neither field is reported, an application older than
+ * five minutes is assumed to have run.
  */
 function mayHaveRun(application: JsonFieldReader): boolean {
   const used = readOptionalField(() =>

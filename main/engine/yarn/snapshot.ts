@@ -66,7 +66,7 @@ export function buildYarnSnapshot(members: readonly Readings[]): YarnSnapshot {
     resourceManagers: of("resourcemanager"),
     nodeManagers,
     byMember: new Map(daemons.map((one) => [one.member, one])),
-    // If a host has several NodeManagers, its host name maps to the first one.
+    // The list is reversed so that, if a host has several NodeManagers, its host name maps to the first one.
     byListedName: new Map(
       nodeManagers.toReversed().flatMap((one) => {
         const { name } = one.memberConfig.settings;
@@ -114,7 +114,7 @@ function buildDaemon(read: Readings): readonly YarnDaemon[] {
     keeper,
     keepsRestarting: isCrashLooping(previous?.liveness, liveness),
   };
-  // Identifies the daemon as a ResourceManager if it has results for the ResourceManager probes.
+  // Only a ResourceManager has readings for all of these probes, so their presence identifies the kind of daemon.
   if (resourceManager && info && gone && waiting && running && addresses && zooKeepers)
     return [
       {
@@ -147,8 +147,9 @@ function readState(
 }
 
 /**
- * Corrects the wait time of pending applications that may have run before. Their wait is measured from the earliest
- * poll that listed them as pending, instead of from their submission.
+ * Corrects the wait time of pending YARN applications. An application may have run before it became pending again, so
+ * its submission time would overstate the wait. The wait is measured from the earliest poll that listed the application
+ * as pending.
  */
 function measureWaits(
   now: ResourceManager["waiting"],
@@ -256,7 +257,8 @@ function collectNodeManagers(snapshot: YarnSnapshot): readonly NodeManagerReport
 
 /**
  * Lists the NodeManagers that are in the exclude file but unknown to the ResourceManager, and marks them as
- * decommissioned. After a failover, the new ResourceManager no longer lists such nodes.
+ * decommissioned. This is needed because a ResourceManager that took over in a failover no longer lists decommissioned
+ * NodeManagers.
  */
 function inferDecommissionedNodes(
   { nodeManagers }: YarnSnapshot,
@@ -278,7 +280,9 @@ function inferDecommissionedNodes(
     }));
 }
 
-/** Returns the inventory member for a NodeManager listed by the ResourceManager, or null. */
+/**
+ * Returns the monitored NodeManager that matches an entry in the ResourceManager's node list, or null if there is none.
+ */
 export function findNodeManagerMember(
   { byListedName }: YarnSnapshot,
   { name, host }: NodeManagerReport,
@@ -295,8 +299,8 @@ export function findNodeManagerReport(snapshot: YarnSnapshot, member: string): N
 export function listUnmonitoredResourceManagers({ daemons, resourceManagers }: YarnSnapshot): readonly string[] {
   const configured = new Set(daemons.flatMap(({ memberConfig }) => memberConfig.settings.resourceManagers.split(",")));
   const known = new Set(["", ...resourceManagers.map(({ memberConfig }) => memberConfig.settings.name)]);
-  // Reports no unmonitored ResourceManagers if Evenkeel monitors at least as many as are configured. Addresses that
-  // differ are assumed to be aliases.
+  // If Evenkeel monitors at least as many ResourceManagers as are configured, assume that none is missing. A configured
+  // address that matches no monitored one is then taken to be an alias.
   return configured.size <= resourceManagers.length ? [] : [...configured].filter((name) => !known.has(name));
 }
 

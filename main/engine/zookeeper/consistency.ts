@@ -63,8 +63,8 @@ function resolveWildcards({ servers }: EnsembleSnapshot, file: ServerList): Serv
 }
 
 /**
- * Formats a server list using only the details that all running servers report, so that a list that omits observers
- * does not appear different.
+ * Formats the server list `own` for comparison with the lists of the running servers. Details that some of those lists
+ * omit, such as observers, are left out so that they do not count as a difference.
  */
 function formatComparableList({ servers }: EnsembleSnapshot, own: ServerList): string {
   const all = servers.flatMap(({ list }) => (list.kind === "value" ? [list.value] : []));
@@ -72,8 +72,8 @@ function formatComparableList({ servers }: EnsembleSnapshot, own: ServerList): s
 }
 
 /**
- * Returns the name of the server that this server considers the leader. For a follower, this is known only if its
- * AdminServer can be read.
+ * Returns the name of the ensemble's leader as reported by `server`. A follower reports its leader only through the
+ * AdminServer (ZooKeeper's HTTP interface).
  */
 function getReportedLeader(snapshot: EnsembleSnapshot, server: ZookeeperServer): ObservedMetric {
   const { leader, memberState, srvr } = server;

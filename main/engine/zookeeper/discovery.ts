@@ -120,7 +120,8 @@ async function discoverServer(
   try {
     parseSrvrCommandOutput(await discoveryContext.call(buildFourLetterCommand(memberConfig, "srvr")));
   } catch (error) {
-    // A server that is not serving is still added to the cluster, and the error is shown with it.
+    // The `srvr` request failed, for example because the server has no quorum. Record the error for the user, but still
+    // add the server to the discovered cluster.
     problems.push(discoveryContext.describeReason(error));
   }
   const servers =
@@ -172,7 +173,8 @@ async function queryServerList(
   try {
     return parseConfCommandOutput(await discoveryContext.call(buildFourLetterCommand(memberConfig, "conf"))).servers;
   } catch (error) {
-    // The error can be ignored, because the earlier `srvr` request already reported why the server does not respond.
+    // Ignore the failure of `conf`. Discovery has already sent `srvr` to this server, and reports that error if the
+    // server does not respond.
     void error;
     return [];
   }

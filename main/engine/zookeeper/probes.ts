@@ -12,8 +12,8 @@ import { buildAdminServerLogin, buildFourLetterCommand, type ZookeeperMemberConf
 const notServingResponse = "This ZooKeeper instance is not currently serving requests";
 
 /**
- * Returns the response to a four-letter command unchanged. Throws `ValueUnavailableError` if the server is not serving
- * or the command is not whitelisted, and `ParseError` if the response is empty.
+ * Checks a server's response to a four-letter command and returns the response text. Throws `ValueUnavailableError` if
+ * the server is not serving or the command is not whitelisted, and `ParseError` if the response is empty.
  */
 function checkResponse(what: string, text: string): string {
   if (text.startsWith(notServingResponse)) throw new ValueUnavailableError(createMessage("zookeeper/not-serving"));
@@ -92,7 +92,7 @@ function parseAdminBody(what: string, text: string): JsonFieldReader {
 export interface SrvrCommandOutput {
   readonly version: string;
   readonly mode: string;
-  /** The leader epoch of the server's last zxid (its upper 32 bits). `counter` holds the lower 32 bits. */
+  /** The leader epoch, which is the upper 32 bits of the server's last transaction ID (zxid). */
   readonly epoch: number;
   readonly counter: number;
   readonly nodeCount: number;
@@ -154,8 +154,8 @@ function parseRuok(text: string): true {
 }
 
 /**
- * Parses the server list that a running server uses from the output of `conf`. Before 3.5 the output has only the
- * server's own ports and no list.
+ * Parses the output of the `conf` command into the server list that the running server uses. Before ZooKeeper 3.5, the
+ * output has only the server's own ports and no list.
  */
 export function parseConfCommandOutput(text: string): ServerList {
   const list = checkResponse("the server list", text);
@@ -204,7 +204,7 @@ function parseLeader(text: string): number {
 
 export interface LastDataSnapshotInfo {
   readonly at: number;
-  /** The leader epoch of the last zxid in the snapshot (its upper 32 bits). `counter` holds the lower 32 bits. */
+  /** The leader epoch, which is the upper 32 bits of the last transaction ID (zxid) in the data snapshot. */
   readonly epoch: number;
   readonly counter: number;
 }

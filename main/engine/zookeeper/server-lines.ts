@@ -32,8 +32,8 @@ export function parseConfigVersion(digits: string): number | null {
 }
 
 /**
- * Returns true if the server list `own` has an older dynamic configuration version than `running`. A server that starts
- * with an older list adopts the newer one from its peers before voting (ZooKeeper 3.5).
+ * Returns true if the server list `own` has an older dynamic configuration version than the list `running`. A server
+ * that starts with an older list adopts the newer one from its peers before voting (ZooKeeper 3.5).
  */
 export function isServerListOutdated(own: ServerList, running: ServerList): boolean {
   return own.version !== null && running.version !== null && own.version < running.version;

@@ -4,7 +4,10 @@ import { toProcessFilePath, runElevated } from "../shared/control/host-access";
 import { createStartScriptControl } from "../shared/control/launch";
 import type { ServiceControl } from "../shared/service-control";
 
-/** Prints the path of zkServer.sh if the PID file matches the process. Only `zkServer.sh start` writes that file. */
+/**
+ * A shell script that prints the path of zkServer.sh if that script started the server. The evidence is a PID file with
+ * the server's PID, because only `zkServer.sh start` writes that file.
+ */
 const findZkServerScript = `pid=; read -r pid <"$2"; [ "$pid" = "$1" ] || exit 0; shift 2
 for home; do [ -x "$home/bin/zkServer.sh" ] && cd "$home/bin" && echo "$PWD/zkServer.sh" && break; done; exit 0`;
 
@@ -62,8 +65,9 @@ export async function detectZookeeperServiceControl(
     stop: [script, "stop", configArgument],
     files: [configFile],
     match: [configArgument],
-    // Sets ZOOCFGDIR if the configuration directory is on the class path, so that zkServer.sh finds java.env and the
-    // log settings again. The script's `--config DIR` option is not visible in the process environment.
+    // Sets ZOOCFGDIR so that zkServer.sh finds java.env and the log settings on restart. The original `--config DIR`
+    // option is not visible in the process environment, so the directory is inferred from its presence on the class
+    // path.
     environment: (found) =>
       readClassPath(process).includes(configDirectory) ? { ...found, ZOOCFGDIR: configDirectory } : found,
   });

@@ -10,8 +10,8 @@ export const zookeeperVersions: VersionSupport<EnsembleSnapshot> = {
         ? [{ member, product: "ZooKeeper", version: reading.value.version, evidence: reading.evidence.id }]
         : [];
     }),
-  // A server that is not serving can be restarted without a version check. No server reports its version without a
-  // quorum, and stopping and starting the process works on any version.
+  // Skips the check for a supported ZooKeeper version when restarting a server that is not serving. A server without a
+  // quorum does not report its version, and stopping and starting the process works on any version.
   isVersionIndependent: (action, target, snapshot) =>
     action === "zookeeper/restart-server" &&
     ["stopped", "hung", "waiting"].includes(findServer(snapshot, target)?.memberState.kind ?? ""),

@@ -186,7 +186,8 @@ function parseMemorySection(fields: Fields): RedisMemoryInfo {
 }
 
 function parsePersistenceSection(fields: Fields): RedisPersistenceInfo {
-  // A status field that an older server does not report is treated as ok.
+  // Returns true if a status field is "ok". A missing field also counts as ok, because older Redis servers do not
+  // report all of them.
   const isStatusOk = (name: string): boolean => (fields.maybe(name) ?? "ok") === "ok";
   return {
     isLoading: fields.number("loading") === 1 || fields.maybeNumber("async_loading") === 1,
@@ -229,15 +230,15 @@ function parseReplicationSection(fields: Fields): RedisReplicationInfo {
 }
 
 /**
- * How far the reported link downtime may exceed the server's uptime and still be accepted. The margin allows for a
- * clock that was set back after startup.
+ * A replication link cannot be down for longer than the server has been running, unless the clock was set back after
+ * startup. This is the margin by which a reported downtime may exceed the uptime and still be believed.
  */
 const clockSetBackSeconds = 86_400;
 
 /**
- * Returns how long the link to the master has been down, or null if it was never up. Redis reports -1 in that case.
- * Servers before redis#8785 (2021) report the current Unix time instead, so a downtime longer than the uptime also
- * means that the link was never up.
+ * Returns how long the link to the master has been down, or null if the link was never up. Redis reports "never up" as
+ * -1. Servers before redis#8785 (2021) report it as the current Unix time, which is recognized by being longer than the
+ * uptime.
  */
 function parseLinkDownSeconds(fields: Fields): number | null {
   const reportedSeconds = toNullIfNegative(fields.maybeNumber("master_link_down_since_seconds"));

@@ -1,8 +1,8 @@
 import type { ServicePasswordProvider } from "./service-login";
 
 /**
- * Starts the timeout of a service call and returns a function that gives the remaining milliseconds. If the call waits
- * for a password, the timeout restarts after that wait.
+ * Starts the timeout of a service call and returns a function that gives the remaining milliseconds. If the call has to
+ * wait for a password, the timeout restarts when the password arrives.
  */
 export function startDeadlineCountdown(
   deadlineMs: number,

@@ -1,6 +1,6 @@
 /**
- * Encodes and decodes frames of Cassandra's native protocol version 4, which all servers from 2.2 to 5 support. Only
- * reads are implemented. Queries use `SELECT JSON`, so the server formats each row as text and no CQL types need
+ * The frame opcodes of Cassandra's native protocol version 4, which all servers from 2.2 to 5 support. This module
+ * implements only reads. Queries use `SELECT JSON`, so the server formats each row as text and no CQL types need
  * decoding.
  */
 export const cqlOpcodes = {
@@ -47,8 +47,8 @@ export function createCqlFrameReader(maxBytes: number, take: (frame: CqlFrame) =
   return (chunk) => {
     chunks.push(chunk);
     unreadBytes += chunk.length;
-    // Fail at once if the first byte is not that of a CQL response. Another service on this port may never send the
-    // nine bytes of a full header.
+    // Fail at once if the first byte lacks the high bit that marks a CQL response. If another service owns this port,
+    // it may never send the nine bytes of a full header.
     if (((chunks[0] ?? chunk)[0] ?? 128) < 128) throw new Error(JSON.stringify(chunk.toString("latin1", 0, 60)));
     while (unreadBytes >= neededBytes) {
       const all = chunks.length === 1 ? (chunks[0] ?? chunk) : Buffer.concat(chunks);

@@ -9,8 +9,9 @@ import { getServiceAddress, formatDialTarget } from "./service-login";
 const idleToleranceMs = 2_000;
 
 /**
- * Calls `onDisconnect` when a service closes a persistent connection, so that a crash can trigger an immediate poll.
- * Disconnects that recur after the same idle time are ignored, because they come from the service's idle timeout.
+ * Calls `onDisconnect` when a service closes a persistent connection, so that a crash can trigger an immediate poll. A
+ * disconnect is ignored if the connection was idle for as long as at the previous disconnect, because that pattern
+ * indicates the service's idle timeout.
  */
 export function watchDisconnects(
   onDisconnect: (node: string) => void,
@@ -24,8 +25,8 @@ export function watchDisconnects(
     service.calledAt = monotonicMs();
     const handleEnd = (): void => {
       const idleMs = monotonicMs() - service.calledAt;
-      // If PostgreSQL or Redis closes the session right after a call, always report it, because that cannot be an idle
-      // timeout.
+      // True if PostgreSQL or Redis closed the session right after a call. Such a disconnect is too soon to be an idle
+      // timeout, so it is always reported.
       const isSessionCut = (call.kind === "postgres" || call.kind === "redis") && idleMs <= idleToleranceMs;
       const isIdleTimeout = !isSessionCut && Math.abs(idleMs - service.lastIdleMs) <= idleToleranceMs;
       service.lastIdleMs = idleMs;

@@ -11,7 +11,7 @@ type Account = NonNullable<HttpLogin["account"]>;
 
 /**
  * Wraps an HTTP client to add basic authentication or an etcd token to requests that specify an account. A write
- * request carries fresh credentials on its first attempt, so it is never sent twice.
+ * request must never be sent twice, so it always uses fresh credentials and never a cached token that may have expired.
  */
 export function withHttpAuthentication(wire: HttpClient, passwords: ServicePasswordProvider): HttpClient {
   /**
@@ -73,7 +73,8 @@ export function withHttpAuthentication(wire: HttpClient, passwords: ServicePassw
         await wire.call(access, call, ...limits),
       );
       if (status === 200) return { isRight: true, answer: parseJsonObject("etcd's token", said).text("token"), said };
-      // etcd's gateway rejects a request that has both a client certificate with a CommonName and a user account.
+      // An error that mentions CommonName means that the client certificate was refused. etcd's gateway does not accept
+      // a certificate with a CommonName together with a user login.
       if (said.includes("CommonName"))
         throw new WireError("client-certificate-refused", {
           ...buildErrorContext(access, login),
@@ -81,8 +82,9 @@ export function withHttpAuthentication(wire: HttpClient, passwords: ServicePassw
         });
       const isAuthDisabled = said.includes("authentication is not enabled");
       const problem = said.trim().slice(0, 200) || String(status);
-      // Report any other etcd error as a failed request, not as a wrong password. An etcd member without a leader
-      // cannot verify passwords, and a correct password must not be discarded.
+      // Only a 401 status or "authentication failed" means a wrong password; other errors are reported as a failed
+      // request. For example, an etcd server without a leader cannot verify passwords, and a correct password must not
+      // be discarded because of that.
       if (!isAuthDisabled && status !== 401 && !said.includes("authentication failed"))
         throw new WireError("statement-failed", { ...buildErrorContext(access, login), problem });
       return { isRight: isAuthDisabled, answer: null, said: problem };

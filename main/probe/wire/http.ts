@@ -70,7 +70,8 @@ class DialAgent extends Agent {
   ): Duplex | null | undefined {
     this.dial().then(
       (stream) => done?.(null, stream),
-      // The type definitions require a stream together with the error, but Node does not use it.
+      // Node's type definitions require the callback's stream argument even for an error. Node ignores the stream in
+      // that case, so the cast is safe.
       (error: unknown) => done?.(error as Error, undefined as unknown as Duplex),
     );
     return undefined;

@@ -1,6 +1,7 @@
 /**
- * Decodes Java-serialized objects into plain data (Object Serialization Specification, chapter 6), without loading
- * classes or running code. The format has no length prefix, so the reader throws `IncompleteInputError` if it needs more bytes.
+ * A value decoded from Java's serialization format (Object Serialization Specification, chapter 6). This module decodes
+ * into plain data, without loading classes or running code. The format has no length prefix, so the reader throws
+ * `IncompleteInputError` if it needs more bytes.
  */
 export type DeserializedJavaValue = null | string | number | Buffer | DeserializedJavaValue[] | JavaObject;
 
@@ -104,7 +105,8 @@ export class JavaSerializationReader {
 
   private newClass(): JavaClass {
     const made = this.kept(new JavaClass(this.text()));
-    // Read the eight-byte serialVersionUID, followed by the flags byte.
+    // Read the eight-byte serialVersionUID and the flags byte. The lowest flag bit means that the class has a
+    // writeObject method, which writes extra data after the fields.
     made.writesMore = (this.bytes(9).readUInt8(8) & 1) === 1;
     for (let left = this.bytes(2).readUInt16BE(); left > 0; left -= 1) {
       const type = this.bytes(1).toString("latin1");

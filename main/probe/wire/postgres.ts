@@ -73,8 +73,8 @@ export function createPostgresClient(passwords: ServicePasswordProvider): Postgr
             ? openSession(access, login, deadlineMs, passwords)
             : getOrOpenSession(key, access, login, deadlineMs);
         const session = await opened;
-        // Run the statement after the session's previous one. It gets the full timeout, because connecting has a
-        // separate timeout and may have waited for a password prompt.
+        // Queue the statement behind the session's previous statement. The time spent connecting is not deducted from
+        // the statement's timeout, because connecting has its own timeout and may include a password prompt.
         const answer = session.last.then(() => {
           beforeSend();
           return runStatement(session, access.node, statement, deadlineMs, maxBytes);
@@ -100,8 +100,8 @@ export function createPostgresClient(passwords: ServicePasswordProvider): Postgr
 class PasswordRequiredError extends Error {}
 
 /**
- * Opens a PostgreSQL session, first without a password. If the server requires one, obtains it and reconnects, because
- * the first connection would time out while the operator types.
+ * Opens a PostgreSQL session, first without a password. If the server requires a password, asks for it and then opens a
+ * new connection, because the first connection would time out while the user types.
  */
 async function openSession(
   access: NodeAccess,

@@ -75,8 +75,8 @@ export function createRedisClient(passwords: ServicePasswordProvider): RedisClie
       const leftMs = remainingMs();
       beforeSend();
       const sent = withDeadline(session.send(command, maxBytes), leftMs, about, session.silence);
-      // Any reply, including an error reply, is a definite outcome. If no readable reply arrives, the outcome is
-      // unknown.
+      // If no readable reply arrives, throw `OutcomeUnknownError`, because Redis may or may not have run the command.
+      // An error reply from Redis is a definite outcome and is not affected.
       const reply = await sent
         .catch((error: unknown) => {
           throw error instanceof WireError ? new OutcomeUnknownError(error) : error;
@@ -133,8 +133,9 @@ async function openSession(
 }
 
 /**
- * Returns true if the configured ACL user exists on a Redis server that also allows anonymous access. If it does not
- * exist, the login is skipped. That is common on sentinels, and always the case before Redis 6.
+ * Returns true if the configured ACL user exists. Called only for a Redis server that allows anonymous access, where
+ * the login is skipped if the user is missing. The user is often missing on sentinels, and ACL users do not exist
+ * before Redis 6.
  */
 async function hasUser(session: Session, access: NodeAccess, login: RedisLogin, deadlineMs: number): Promise<boolean> {
   if (login.user === "") return false;
@@ -180,7 +181,8 @@ function createSession(stream: Duplex, about: ErrorContext, deadlineMs: number, 
     stream.destroy();
     const [answered, ...others] = waiting.splice(0);
     answered?.lost(error);
-    // An unreadable reply belongs to the first pending command. The other commands are reported as interrupted.
+    // A garbled or oversized reply is the fault of the oldest pending command only. The other pending commands fail
+    // with an `interrupted` error instead.
     const affectsOnlyFirst = error.kind === "garbled" || error.kind === "too-large";
     for (const pending of others) pending.lost(affectsOnlyFirst ? new WireError("interrupted", { ...about }) : error);
   };

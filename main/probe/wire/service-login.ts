@@ -19,8 +19,8 @@ export interface ServicePasswordAttempt {
    */
   readonly secret: string | null;
   /**
-   * Reports whether the service accepted the password, or null if that is unknown. Must always be called, because other
-   * logins wait for it.
+   * Reports whether the service accepted the password; pass null if that is unknown. Must be called after every
+   * attempt, because other logins wait for the result.
    */
   readonly settle: (isRight: boolean | null) => void;
 }

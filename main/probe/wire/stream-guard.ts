@@ -14,8 +14,8 @@ export interface StreamSizeLimiter {
 
 /**
  * Protects the host's shared SSH connection from failures in one forwarded stream. If a listener throws or a response
- * is too large, only this stream is destroyed, with a WireError. Apply it to the stream that the protocol decoder
- * reads. The size limit is set through the returned guard.
+ * is too large, only this stream is destroyed, with a WireError. Pass the stream that the protocol decoder reads, and
+ * set the size limit through the returned object.
  */
 export function isolateStreamErrors(stream: Duplex, about: ServiceErrorContext): StreamSizeLimiter {
   const emit = stream.emit.bind(stream);

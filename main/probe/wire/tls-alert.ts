@@ -8,8 +8,8 @@ export interface TlsHandshakeFailure {
   /** The TLS library's error text, shown if Evenkeel has no specific message for the alert. */
   readonly problem: string;
   /**
-   * True if the server had already chosen a TLS version and cipher. A handshake failure after that point is about the
-   * client certificate.
+   * True if the server had already chosen a TLS version and cipher when it aborted. A handshake failure after that
+   * point means that the client certificate was missing or rejected.
    */
   readonly isAgreed: boolean;
   readonly hasShownCertificate: boolean;

@@ -98,9 +98,9 @@ function getTlsEndpoint(call: ServiceCall): TlsEndpoint | null {
 }
 
 /**
- * Throws if the server's TLS certificate is not trusted. If a CA file is configured, the certificate must validate
- * against it. Otherwise the first certificate seen is pinned, and a different one is rejected until the operator
- * accepts it. Pinning is enough because the connection is tunnelled to a host with a verified SSH key.
+ * Throws if the server's TLS certificate is not trusted. With a CA file, the certificate must validate against that CA;
+ * without one, the first certificate seen is pinned and any other is rejected until the user accepts it. Pinning is
+ * enough because the connection is tunnelled to a host with a verified SSH key.
  */
 function verifyCertificate(
   node: string,

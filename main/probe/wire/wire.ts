@@ -145,8 +145,8 @@ function mayRequireTls(call: ServiceCall): boolean {
 }
 
 /**
- * Awaits a call made without TLS. If it fails in a way that suggests a TLS-only service, tries a TLS handshake. If that
- * succeeds, throws a "TLS required" error in place of the service's obscure one.
+ * Awaits a call made without TLS. If the failure suggests that the service accepts only TLS, tries a TLS handshake. A
+ * successful handshake replaces the original, obscure error with a "TLS required" error.
  */
 async function diagnoseTlsRequirement(
   access: NodeAccess,
@@ -165,15 +165,16 @@ async function diagnoseTlsRequirement(
   } catch (error) {
     const isUnknown = error instanceof OutcomeUnknownError;
     const problem = isUnknown ? error.problem : error;
-    // Test for TLS only if the failure happened while connecting, or the call is HTTP. The other protocols exchange a
-    // plaintext handshake first, so a later failure cannot be caused by missing TLS.
+    // The "TLS required" error to throw in place of the original error, or null. Except for HTTP, TLS is tested only if
+    // the call failed while connecting. The other protocols begin with a plaintext handshake, so a later failure cannot
+    // be caused by missing TLS.
     const instead =
       suggestsTlsRequired(call, problem) && (call.kind === "http" || !isUnknown) ? await testForTls() : null;
     if (instead === null) throw error;
     throw isUnknown ? new OutcomeUnknownError(instead) : instead;
   }
-  // Two more signs of a TLS-only service: an empty response to a four-letter word, and the plaintext error that Go's
-  // HTTPS servers return.
+  // True if the response suggests that the service accepts only TLS. The signs are an empty response to a ZooKeeper
+  // four-letter command, or the 400 error that Go's HTTPS servers return for plain HTTP.
   const isNoAnswer =
     answer === "" || (call.kind === "http" && /^HTTP\S+ 400 [^]*HTTP request to an HTTPS server/.test(answer));
   const instead = isNoAnswer ? await testForTls() : null;
@@ -185,8 +186,9 @@ async function diagnoseTlsRequirement(
 const lateResponseMs = 1_000;
 
 /**
- * Awaits a four-letter word's response, and tests for TLS on a separate connection if it is late. Four bytes are
- * shorter than a TLS record header, so a TLS-only service waits for more data and appears to hang.
+ * Awaits the response to a ZooKeeper four-letter command. If the response is late, tests on a separate connection
+ * whether the port requires TLS. Four bytes are shorter than a TLS record header, so a TLS-only service waits for more
+ * data and appears to hang.
  */
 function testTlsIfLate(sent: Promise<string>, testForTls: () => Promise<WireError | null>): Promise<string> {
   return new Promise((resolve, reject) => {
@@ -200,15 +202,16 @@ function testTlsIfLate(sent: Promise<string>, testForTls: () => Promise<WireErro
 }
 
 /**
- * Matches `no pg_hba.conf entry for host "10.0.0.9", user "ops", database "postgres", no encryption` (`SSL off` before
- * version 14). Other login failures are unrelated to TLS, even if the server supports it.
+ * Matches PostgreSQL's refusal of an unencrypted connection, such as `no pg_hba.conf entry for host "10.0.0.9", user
+ * "ops", database "postgres", no encryption` (`SSL off` before version 14). Other login failures are unrelated to TLS,
+ * even if the server supports TLS.
  */
 const unencryptedRefusalPattern = /no encryption|SSL off|没有加密|SSL ?关闭/;
 
 function suggestsTlsRequired({ kind }: ServiceCall, problem: unknown): boolean {
   if (!(problem instanceof WireError)) return false;
-  // For PostgreSQL, only a pg_hba.conf rejection that mentions encryption indicates that TLS is required. A lost
-  // connection has another cause.
+  // For PostgreSQL, only a pg_hba.conf rejection that mentions encryption shows that TLS is required. Unlike other
+  // services, PostgreSQL does not signal this by dropping the connection.
   if (kind === "postgres")
     return problem.kind === "login-refused" && unencryptedRefusalPattern.test(String(problem.facts["problem"]));
   return problem.kind === "connection-lost" || problem.kind === "garbled";

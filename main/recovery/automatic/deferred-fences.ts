@@ -10,8 +10,8 @@ export interface PendingFence extends DeferredFence {
 }
 
 /**
- * Lists the servers that still have to be fenced after earlier failovers, based on the journal. A server is dropped
- * from the list when another recovery completes on it, because an operator has then decided its role.
+ * Lists the old leaders that a failover could not reach and that still have to be fenced, according to the journal. A
+ * server leaves the list when another recovery completes on it, because an operator has then decided its role.
  */
 export function listPendingFences(runs: readonly RunRecord[]): readonly PendingFence[] {
   const byMember = new Map<string, PendingFence>();

@@ -9,27 +9,35 @@ export interface FailoverReadiness {
   readonly seenAt: number;
   /** The name of the member that was the leader at that poll. */
   readonly member: string;
-  /** The leader's role, used to detect in later polls whether a leader is still running. */
+  /**
+   * The name of the leader role in this database engine, such as primary. Later polls look for a server with this role
+   * to tell whether a leader is still running.
+   */
   readonly role: string | null;
   /**
-   * True if a later poll found a running leader but no safe failover. One such poll is tolerated, because it may have
-   * run just as the leader failed; a second one discards this record.
+   * True if a later poll found the leader running but could not confirm that a failover would lose little data. The
+   * first such poll only sets this flag, because it may have run just as the leader failed. A second one discards the
+   * record.
    */
   readonly isDoubted: boolean;
 }
 
 /**
- * The maximum replica lag at which automatic failover is allowed: one WAL segment. This is more than Patroni's 1 MiB,
- * because Evenkeel does not query the leader and the replica at the same instant.
+ * The maximum replica lag at which automatic failover is allowed: one PostgreSQL WAL segment (16 MiB). Patroni allows
+ * only 1 MiB, but Evenkeel queries the leader and the replica at different instants, which can inflate the measured
+ * lag.
  */
 const maxLossBytes = 16 * 2 ** 20;
 /**
- * Automatic failover requires that a poll showed low replica lag at most this long before the leader failed. The limit
- * is generous because polls can be minutes apart in a large fleet.
+ * The maximum time between the last poll that showed low replica lag and the leader's failure. After a longer gap,
+ * automatic failover is refused. The limit is generous because polls can be minutes apart in a large fleet.
  */
 const maxReadinessAgeMs = 10 * 60_000;
 
-/** Updates, from a new assessment, the record of when a failover was last known to lose little data. */
+/**
+ * Updates the record of the last poll at which a failover would have lost little or no data, using the latest poll's
+ * assessment.
+ */
 export function updateFailoverReadiness(
   before: FailoverReadiness | null,
   { ifGone, members, takenAt }: Assessment,
@@ -45,16 +53,16 @@ export function updateFailoverReadiness(
 }
 
 /**
- * Returns the reason that a failover needs an operator's decision, or null if it was recently
- * predicted to lose little data.
+ * Returns null if a recent poll showed that a failover would lose little data. Otherwise returns the reason that an
+ * operator must decide on the failover.
  */
 export function checkFailoverReadiness(
   ready: FailoverReadiness | null,
   failedAt: number,
   { members }: Assessment,
 ): Message | null {
-  // Check that the recorded leader is the member that failed. If it is running as a replica, the leader changed while
-  // Evenkeel was not running and the record no longer applies.
+  // Check that the server recorded as leader is the server that failed. If that server is now running as a replica,
+  // leadership changed while Evenkeel was not running, so the recorded replica lag no longer applies.
   const role = members.find(({ member }) => member === ready?.member)?.role;
   const isFailedLeader =
     role !== undefined && (role.state !== "known" || /\/role\.(stopped|hung)$/.test(String(role.value)));

@@ -24,8 +24,8 @@ export function updateLastLeader(before: LastLeader | null, { members }: Assessm
     return previous === undefined || /\/role\.(standby|replica)$/.test(previousRole ?? "") ? null : before;
   const figure = leader.figures.find(({ name }) => name.endsWith("/figure.timeline"))?.figure;
   const timeline = figure?.state === "known" && typeof figure.value === "number" ? figure.value : null;
-  // Keep the recorded leader if it is unreachable and the visible primary is on an older timeline. That primary is one
-  // that was replaced and has come back.
+  // If the recorded leader is unreachable and the visible primary is on an older timeline, keep the recorded leader.
+  // The visible primary is a former leader that came back after being replaced.
   const isReplaced =
     previous !== undefined && previousRole === null && timeline !== null && timeline < (before?.timeline ?? 0);
   return isReplaced ? before : { member: leader.member, timeline };

@@ -13,7 +13,7 @@ import { createMessage, type Message } from "../../../contract/i18n/message";
 import { findNewRunBlocker } from "../plan/guards";
 import { checkFailoverReadiness, type FailoverReadiness } from "./failover-readiness";
 
-/** A recovery to start automatically, with the finding that it resolves. */
+/** A recovery to start automatically, together with the finding (detected problem) that the recovery should fix. */
 export type AutoRecoveryRequest = Pick<ScheduledRecovery, "action" | "target" | "mode"> & {
   readonly kind: AutoRecoveryKind;
   readonly finding: Finding;
@@ -31,9 +31,10 @@ const maxRunsPerDay = 3;
 const correlatedFailureMs = 10 * 60_000;
 
 /**
- * Chooses the automatic recovery to run on a cluster, or returns null if none applies. Enabled recoveries take priority
- * over dry runs, then those that lose no data. Only confirmed findings trigger a recovery, except for a failover that
- * first powers off an unreachable leader's host. `isSkipped` excludes recoveries that have failed or need an operator.
+ * Chooses the automatic recovery to run on a cluster, or returns null; `isSkipped` excludes recoveries that have failed
+ * or need an operator. Enabled recoveries come before dry runs, and within each group, recoveries that lose no data
+ * come first. A recovery needs a confirmed problem, except for a failover that first powers off an unreachable leader's
+ * host.
  */
 export function chooseAutoRecovery(
   { findings, recoveries }: Assessment,
@@ -74,8 +75,8 @@ function choosePowerOff(
 }
 
 /**
- * Chooses the recovery's target. A finding about a member can target only that member. A finding about the whole
- * cluster uses the engine's first eligible target.
+ * Chooses the server to run a recovery on, or returns null. If the detected problem concerns one server, only that
+ * server can be chosen. If the problem concerns the whole cluster, the first eligible target is chosen.
  */
 function chooseTarget({ targets, objections, risk }: RecoveryOffer, { subject }: Finding): string | null {
   if (objections.length > 0 || risk === "R3") return null;
@@ -111,8 +112,9 @@ export function findAutoRecoveryBlocker(
   const members = [...lostMembers, ...listStoppedMembers(assessment)];
   if (members.length > 1) return createMessage("recovery/held.several-down", { members: members.join(", ") });
 
-  // Determine the failure time used to judge whether the last replica lag measurement is recent enough. An unreachable
-  // leader may still be accepting writes, so for a power-off this time keeps advancing.
+  // The time of the leader's failure, used to judge whether the last replica lag measurement is recent enough. In a
+  // power-off failover the leader is only unreachable and may still accept writes, so the failure time moves forward
+  // with the clock.
   const failedAt =
     kind === "power-off"
       ? Math.max(finding.firstSeenAt, nowMs - autoRecoveryDelayBoundsSeconds.most * 1000)
@@ -142,8 +144,8 @@ export function findAutoRecoveryBlocker(
 }
 
 /**
- * Returns true if the finding that triggered a recovery has cleared, and no unreachable host or unknown role could be
- * hiding it.
+ * Returns true if the problem that triggered a recovery is no longer reported. Every host must also be reachable and
+ * every server's role known, because missing data could hide the problem.
  */
 export function isProblemCleared(
   { findings, setAside, members, nodes }: Assessment,
@@ -155,7 +157,10 @@ export function isProblemCleared(
   return isFullyObserved && [...findings, ...setAside].every(({ code }) => code !== finding.code);
 }
 
-/** Lists the members that have no running process, which every engine reports as the role `role.stopped`. */
+/**
+ * Lists the cluster's servers whose process is not running. Every database engine reports such a server with the role
+ * `role.stopped`.
+ */
 export function listStoppedMembers({ members }: Assessment): readonly string[] {
   return members
     .filter(({ role }) => role.state === "known" && String(role.value).endsWith("/role.stopped"))
@@ -163,7 +168,8 @@ export function listStoppedMembers({ members }: Assessment): readonly string[] {
 }
 
 /**
- * Returns true if another cluster is still critical and failed at about the same time as the given finding appeared.
+ * Returns true if another cluster is still in a critical state, and its failure began at about the same time as the
+ * given problem.
  */
 function isCorrelatedFailure(row: ClusterSummary, { firstSeenAt }: Finding, nowMs: number): boolean {
   const since = row.worstFinding?.firstSeenAt ?? -Infinity;

@@ -26,8 +26,9 @@ export type StepObservation =
   | { readonly kind: "elsewhere"; readonly way: RouteChange };
 
 /**
- * The cluster state observed just before a recovery step is sent. `lost` explains why the cluster lease could not be
- * confirmed, or is null if it is still held.
+ * The result of the checks made just before a recovery step is sent. `before` is the observed cluster state. `lost` is
+ * null if the run still holds its lease (the lock on the cluster), or else the reason that the lease could not be
+ * confirmed.
  */
 export interface PreStepCheck {
   readonly before: StepObservation;
@@ -96,8 +97,8 @@ export async function observeAndConfirmLease(
 }
 
 /**
- * Returns true if a recovery step cannot start yet but may become ready by waiting. A rollback step also waits for
- * unmet preconditions, because a host may become reachable again.
+ * Returns true if a recovery step cannot start yet but is worth waiting for. A normal step waits only for its `awaited`
+ * conditions. A rollback step also waits for its preconditions, because an unreachable host may come back.
  */
 function mayBecomeReady(step: PlanStep, observation: ClusterObservation, isRollbackStep: boolean): boolean {
   const isLacking = observation.missing(step.preconditions) !== null;
@@ -109,8 +110,9 @@ function mayBecomeReady(step: PlanStep, observation: ClusterObservation, isRollb
 }
 
 /**
- * Polls the cluster once to check recovery steps. Returns `unread` if the poll fails. Returns `elsewhere` if a step's
- * SSH route has changed since the plan was approved, because the readings may then come from a different host.
+ * Polls the cluster once, so that the conditions of recovery steps can be checked. Returns `unread` if the poll fails.
+ * Returns `elsewhere` if a step's SSH route has changed since approval, because the data may then come from a different
+ * host.
  */
 export async function observeClusterForSteps(
   deps: StepCheckDeps,

@@ -25,7 +25,10 @@ import { waitForStepWithProgress, sendStep } from "./send-step";
 import { verifyRun } from "./verify-run";
 import { createStartFailureCheck } from "./watch-start";
 
-/** Executes a run's steps in order, sending each exactly once and verifying it with fresh readings. Never throws. */
+/**
+ * Executes the steps of a recovery run in order. Each step is sent exactly once, and its effect is verified by polling
+ * the cluster. Never throws.
+ */
 export async function executeRun(deps: ExecutionDeps, live: LiveRun, work: RunExecutionContext): Promise<void> {
   const trustedAt = deps.trust.count();
   try {
@@ -74,8 +77,8 @@ async function executeStep(
   const unsafe = before.look.missing([...step.preconditions, ...step.awaited]) ?? ended;
   if (work.isUndo && missing === null && step.postconditions.length > 0) {
     const taken = live.run().steps[undoes ?? -1];
-    // If a server was told to stop but is still running, it may stop later. In that case, mark the run as failed
-    // instead of rolled back.
+    // During a rollback, check whether a server that was told to stop is still running. Such a server may yet stop, so
+    // the run is marked as failed instead of rolled back.
     const running = before.look.missing(step.awaited);
     if (work.wayBack !== null && taken?.state === "broken" && running !== null)
       return endRunAtStep(deps, live, work, index, "skipped", taken.reason ?? running, "failed");
@@ -88,10 +91,12 @@ async function executeStep(
     const ending = live.run().steps.some(wasStepSent) ? "stopped" : "refused";
     return endRunAtStep(deps, live, work, index, "skipped", createMessage("recovery/stopped"), ending);
   }
-  // After a stop request, skip the user's custom command and restart the server without running it.
+  // If the operator asked to stop the run, skip the user's custom command. The rollback then restarts the server that
+  // was stopped for that command.
   if (live.isStopAsked() && isCustomCommand(step))
     return failStep(deps, live, work, index, "skipped", createMessage("recovery/stopped"));
-  // Halt the run if the cluster lease was lost. The target host also checks its own lease when it receives the command.
+  // End the run if it has lost its lease (the lock on the cluster), because another Evenkeel instance may now be making
+  // changes. The target host checks the lease again when it receives a command.
   if (lost !== null) return endRunAtStep(deps, live, work, index, "skipped", lost);
   updateStep(live, index, { state: "sent", startedAt: deps.clock.nowMs(), wasSo: missing === null });
   const performed = await waitForStepWithProgress(
@@ -139,8 +144,8 @@ function shouldStopAt(live: LiveRun, index: number): boolean {
 }
 
 /**
- * Returns true if rolling back is pointless after a host refused a command: either that command was itself a rollback
- * step, or the rollback would begin with the same command.
+ * Called after a host has refused a command. Returns true if a rollback is pointless, because the refused command is
+ * itself part of the rollback or is the first command that the rollback would send.
  */
 function wouldRollbackBeRefused(run: RunRecord, { wayBack }: RunExecutionContext, index: number): boolean {
   const [first] = listRollbackSteps({ ...run, ...patchStep(run, index, { state: "skipped" }) }, index);
@@ -193,8 +198,8 @@ async function retryRollback(
 }
 
 /**
- * Rolls back a run that was interrupted between two steps when Evenkeel exited, and whose lease is still held. Never
- * throws.
+ * Rolls back a recovery run that was between two steps when Evenkeel exited. The run must still hold its lease (the
+ * lock on the cluster). Never throws.
  */
 export async function rollBackInterruptedRun(
   deps: ExecutionDeps,
@@ -271,8 +276,8 @@ function checkRollbackUnsafe(live: LiveRun, observation: ClusterObservation): bo
 const maxEffectWaitMs = 15 * 60_000;
 
 /**
- * Polls until fresh readings show the effect of a step that was sent. If the node reported an error, the step fails
- * without waiting for the timeout.
+ * Polls the cluster until the effect of a sent step is visible. If the host reported an error, the step fails without
+ * waiting for the timeout.
  */
 async function verifyStep(
   deps: ExecutionDeps,
@@ -325,8 +330,8 @@ async function verifyStep(
     return failStep(deps, live, work, index, "broken", problem ?? missing, output);
   if (problem !== null || effectWaitMs === step.deadlineMs)
     return endRunAtStep(deps, live, work, index, "unknown", problem ?? missing, null, output);
-  // The command succeeded but its effect never appeared. Mark the run as in doubt, and record the unmet condition on
-  // the step.
+  // The command succeeded but its effect never appeared. Mark the run as in doubt (outcome unknown), and record on the
+  // step which condition was not met.
   const inDoubtStep = {
     state: "unknown",
     endedAt: deps.clock.nowMs(),

@@ -2,12 +2,13 @@ import { createMessage, type Message } from "../../../contract/i18n/message";
 import type { Clock } from "../../clock";
 
 /**
- * Tracks whether readings are still valid. A suspend, a process stall or a clock jump invalidates all earlier readings.
+ * Tracks whether the data polled from clusters can still be trusted. All earlier data becomes stale when this computer
+ * sleeps, this process stalls or the clock jumps.
  */
 export interface ReadingFreshness {
   /**
-   * Returns the reason that a cluster's readings are stale, or null if it has been fully polled since the last suspend,
-   * stall or clock jump.
+   * Returns the reason that a cluster's polled data is stale. Returns null if the cluster has been fully polled since
+   * this computer's last suspend, stall or clock jump.
    */
   doubt(clusterId: string): Message | null;
   /**
@@ -16,8 +17,8 @@ export interface ReadingFreshness {
    */
   count(): number;
   /**
-   * Returns true if a suspend, or a stall or clock jump of over 30 seconds, has occurred since `count()` returned the
-   * given value.
+   * Returns true if this computer was interrupted after `count()` returned the given value. Any suspend counts, but a
+   * stall or clock jump counts only if it exceeds 30 seconds.
    */
   wasSuspendedSince(count: number): boolean;
 }
@@ -25,7 +26,7 @@ export interface ReadingFreshness {
 export interface FreshnessTracker extends ReadingFreshness {
   /** Must be called every `heartbeatIntervalMs`. Detects stalls and clock jumps that the operating system does not report. */
   beat(): void;
-  /** Called when the operating system reports a suspend. `resumed` is called when it wakes up. */
+  /** Called when the operating system reports that this computer is going to sleep. */
   suspended(): void;
   resumed(): void;
   /** Records that a full poll of a cluster has completed, with its start time on the monotonic clock. */
@@ -93,7 +94,7 @@ export function createFreshnessTracker(deps: {
     },
     roundRead: (clusterId, begunAt) => void readAt.set(clusterId, begunAt),
     doubt: (clusterId) => {
-      // Run a heartbeat first, so that a stall is detected before the caller relies on earlier readings.
+      // Check for a stall or clock jump now, because the next periodic check would come too late for this caller.
       beat();
       const last = disruptions.at(-1);
       if (last === undefined) return null;

@@ -13,8 +13,8 @@ export interface InDoubtResolverDeps extends ExecutionDeps {
 }
 
 /**
- * Determines the outcome of recovery runs that are in doubt. It runs at an operator's request, after the app restarts,
- * and when a host reconnects.
+ * Determines the outcome of in-doubt recovery runs, which sent a command without confirming its result. This is tried
+ * at an operator's request, after the app restarts, and when a host reconnects.
  */
 export interface InDoubtResolver {
   readonly resolve: (runId: string, acts: readonly OperatorEvent[]) => Promise<RunRecord>;
@@ -22,7 +22,10 @@ export interface InDoubtResolver {
   readonly hostIsBack: (clusterId: string) => Promise<void>;
 }
 
-/** The delays before each attempt to resolve a run, because a host becomes reachable before its services are up. */
+/**
+ * The delay before each attempt to determine a run's outcome after a host reconnects. Several attempts are needed,
+ * because a host becomes reachable before its services are up.
+ */
 const resolveRetryDelaysMs = [0, 5_000, 15_000, 60_000];
 
 export function createInDoubtResolver(
@@ -37,14 +40,14 @@ export function createInDoubtResolver(
     if (barred !== null) throw new RecoveryError("refused", barred);
     const change = await resolveInDoubtRun(deps, getRunCluster(deps, run), run);
     const now = getRunById(runId);
-    // A concurrent call has already resolved the run.
+    // If the run is no longer in doubt, a concurrent call has already determined its outcome.
     if (now.state !== "in-doubt") return presented(now);
     return write({ ...now, ...change, acts: [...now.acts, ...acts] });
   }
 
   /**
-   * Retries resolving an in-doubt run until the hosts report the outcome of its in-flight commands, or until those
-   * commands time out. A command that never reached its host is cancelled there.
+   * Keeps trying to determine a run's unknown outcome, until the hosts report how its pending commands ended or those
+   * commands time out. If a host never received a command, the command is cancelled so that it cannot run later.
    */
   async function told(runId: string): Promise<RunRecord> {
     const inFlightSteps = getRunById(runId).steps.filter(isStepInFlight);

@@ -35,7 +35,7 @@ export interface RunExecutionContext {
   readonly isUndo: boolean;
   readonly goal: readonly Condition[];
   readonly verifyWithinMs: number;
-  /** How long the recovery's goal conditions must stay true before the run counts as successful. */
+  /** How long the cluster must stay in the recovery's intended end state before the run counts as successful. */
   readonly watchMs: number;
   /**
    * The state of the automatic rollback after a failed step. Null during normal execution and during an undo that the

@@ -16,13 +16,13 @@ export interface ObservationDeps {
   readonly trust: ReadingFreshness;
 }
 
-/** A fresh observation of a cluster, against which conditions can be checked. */
+/** The result of a fresh poll of a cluster, used to check the conditions of recovery steps. */
 export interface ClusterObservation {
   /** Returns a message that describes the first unmet condition, or null if all conditions are met. */
   missing(conditions: readonly Condition[]): Message | null;
 }
 
-/** Readings older than this are not used for recovery decisions. A poll takes a few seconds at most. */
+/** Polled data older than this is not used for recovery decisions. A poll takes a few seconds at most. */
 const maxReadingAgeMs = 30_000;
 const maxPollAttempts = 3;
 

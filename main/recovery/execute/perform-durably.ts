@@ -46,7 +46,7 @@ export async function runDurableCommand(
     const state = await deps.access.runDurably(id, command, { deadlineMs, maxBytes: maxOutputBytes }, lease);
     return await waitForOutcome(deps, id, state, until);
   } catch (error) {
-    // `runDurably` rejects only if nothing was sent.
+    // `runDurably` rejects only if nothing was sent to the host, so the command is known not to have run.
     return { kind: "not-sent", reason: describeProbeError(error, deps.access.node) };
   }
 }
@@ -90,12 +90,12 @@ async function waitForOutcome(
       await pause(pollDelayMs);
       pollDelayMs = Math.min(maxPollDelayMs, 2 * pollDelayMs);
     }
-    // Skip the backoff only once. Most connections recover immediately, and repeated fast retries would trigger
-    // fail2ban or sshd's rate limits.
+    // Reconnect without the usual backoff delay, but only the first time. Most connections recover immediately, and
+    // repeated fast retries would trigger fail2ban or sshd's rate limits.
     if (!hasSkippedBackoff) deps.retryNow();
     hasSkippedBackoff = true;
-    // If the host has no record of the command or never started it, withdraw its ID so that a delayed copy cannot run
-    // later. Otherwise, fetch the command's current state.
+    // If the host has no record of the command or never started it, cancel the command's ID on the host, so that a
+    // delayed request cannot run it later. Otherwise, ask for the command's current state.
     try {
       state = await (state.kind === "none" || isStuck ? deps.access.withdraw(id) : deps.access.reattach(id));
     } catch (error) {

@@ -53,8 +53,8 @@ function encodeLeaseHolder(holder: LeaseHolder): string {
 }
 
 /**
- * Decodes the lease holder. Any account on the host can write a lease record, so this is for display only. If the
- * record names no operator, the writer's UID is shown.
+ * Decodes the details of who holds a lease. Any account on the host can write these details, so use them for display
+ * only. If no operator is named, the UID of the account that wrote the lease is shown.
  */
 function decodeLeaseHolder({ who, account }: Pick<LeaseState & { kind: "other" }, "who" | "account">): LeaseHolder {
   const values = Buffer.from(who, "base64url").toString("utf8").split("\n");

@@ -73,7 +73,8 @@ export function createStepPerformer(deps: {
       ]),
     readStartFailure: ({ node, reachedAs }, effect, elapsedMs) =>
       readStartFailure(deps.access.node(node).by(reachedAs), effect, elapsedMs).catch((error: unknown) => {
-        // An unreachable host does not prove that the start failed, so the step keeps waiting for its postconditions.
+        // An SSH error does not prove that the server failed to start. Report no failure, so that the step keeps
+        // waiting for the server to come up.
         if (error instanceof SshError) return null;
         throw error;
       }),
@@ -113,7 +114,8 @@ export function createStepPerformer(deps: {
 
   async function fetchSecret({ node, call }: SecretStdinQuery): Promise<string> {
     const answer = await deps.wire.call(deps.access.node(node), call, secretTimeoutMs);
-    // Do not throw ParseError here, because it would include the response, which contains the secret.
+    // Parse the response directly. The usual parsers throw a ParseError that quotes the response, which would leak the
+    // secret.
     const [row] = JSON.parse(answer) as readonly { readonly secret?: string | null }[];
     if (typeof row?.secret !== "string")
       throw new ValueUnavailableError(createMessage("probe/secret-missing", { node }));
@@ -125,8 +127,8 @@ export function createStepPerformer(deps: {
   }
 
   /**
-   * Renews the lease on a host before an API call, because the database service does not check leases itself. Returns a
-   * function to call right before sending, which throws if the lease has expired since.
+   * Renews the run's lease (its lock on the host) before a database API call, because the database does not check
+   * leases. Returns a function to call just before sending, which throws if the lease has expired in the meantime.
    */
   async function renewLeaseForCall(access: NodeAccess, leaseId: string): Promise<() => void> {
     const requestedAt = { wallMs: deps.clock.nowMs(), monotonicMs: deps.clock.monotonicMs() };
@@ -178,7 +180,7 @@ function prependInput(command: Command, text: string): Command {
   return text === "" ? command : { ...command, stdin: `${text}${command.stdin ?? ""}` };
 }
 
-/** Returns the error reported in a service's response, or null. An error response is still a known outcome. */
+/** Returns the error reported in a service's response, or null if there is none. */
 function findResponseError(effect: StepServiceCall, node: string, output: string): Message | null {
   switch (effect.kind) {
     // The PostgreSQL and Hadoop clients throw on errors, so their responses never contain one.

@@ -10,8 +10,8 @@ import type { StepOutcome } from "../ports";
 import { getAbandonedRunState, isOpenRunState, isUndoing, skipUnsentSteps, wasStepSent } from "../journal/run-state";
 
 /**
- * Returns updated records for the runs that were open when the app exited. A run with a sent but unverified step
- * becomes in doubt; a run that was between steps is stopped.
+ * Returns updated records for the recovery runs that were unfinished when the app exited. A run with a sent but
+ * unverified step is marked `in-doubt` (outcome unknown). A run that was between steps is marked `stopped`.
  */
 export function closeInterruptedRuns(runs: readonly RunRecord[], nowMs: number): readonly RunRecord[] {
   return runs
@@ -34,9 +34,9 @@ export function closeInterruptedRuns(runs: readonly RunRecord[], nowMs: number):
 const outcomeQueryTimeoutMs = 20_000;
 
 /**
- * Tries to determine the outcome of an in-doubt run from the host's command record and two consecutive polls. The run
- * succeeds if all its steps completed and its goal is met. Otherwise the uncertain step is resolved if its effect is
- * visible, or if the host shows that it failed or never ran. Failing that, the run stays in doubt.
+ * Tries to determine a run's unknown outcome from the host's record of the command and two consecutive polls. The run
+ * succeeds if all steps completed and the goal is met; otherwise the uncertain step is settled if its effect is visible
+ * or the host shows that it failed or never ran. Without such evidence, the run stays `in-doubt`.
  */
 export async function resolveInDoubtRun(
   deps: ExecutionDeps,
@@ -77,8 +77,8 @@ function resolveFromEvidence(
 }
 
 /**
- * Returns true if all steps of the run have completed. The goal alone does not prove that, because it may already have
- * been true before the run, as with a restart.
+ * Returns true if all steps of the run have completed. Checking the run's goal is not enough: the goal of a restart,
+ * for example, is already met before the run begins.
  */
 function areAllStepsComplete(run: RunRecord): boolean {
   return isUndoing(run)
@@ -113,7 +113,10 @@ async function fetchStepReport(
   return { reportedStep: { ...step, output, reason }, told };
 }
 
-/** Resolves a run from the nodes' command records, when no poll shows the goal or the step's effect. */
+/**
+ * Determines a run's outcome from the records that the hosts keep of its commands. Used when polling shows neither the
+ * run's goal nor the uncertain step's effect.
+ */
 function resolveFromNodeRecords(run: RunRecord, steps: readonly StepReport[], missing: Message): Partial<RunRecord> {
   const broken = steps.find(
     // Treat a step as failed if its command reported an error. A stop command that succeeded while the server is still
@@ -141,8 +144,8 @@ function resolveFromNodeRecords(run: RunRecord, steps: readonly StepReport[], mi
 }
 
 /**
- * Marks the in-doubt steps as succeeded, because their effect is visible. A step that its node proves never ran is
- * marked as skipped instead, so that it is not rolled back.
+ * Marks the steps whose outcome was unknown as succeeded, now that their effect is visible. If the host proves that a
+ * step never ran, that step is marked as skipped instead, so that it is not rolled back.
  */
 function markStepsSucceeded(steps: readonly StepReport[]): RunStep[] {
   return steps.map((step) =>
@@ -158,7 +161,7 @@ function isProvenUnsent({ told }: StepReport): boolean {
 
 interface RunEvaluation {
   readonly isGoalSeen: boolean;
-  /** True if the effect of the in-doubt step is visible. */
+  /** True if polling shows the effect of the step whose outcome was unknown. */
   readonly isEffectSeen: boolean;
   readonly missing: Message;
 }

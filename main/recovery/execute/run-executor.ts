@@ -41,8 +41,8 @@ export function createRunExecutor(
   }
 
   /**
-   * Returns true if a run belongs to this installation's journal but is no longer executing, which means that any lease
-   * it left behind is stale.
+   * Returns true if a run is in this installation's journal but is no longer executing. Any lease that such a run left
+   * on a host is stale.
    */
   function isRunInactive(runId: string): boolean {
     return !leasedRuns.has(runId) && allRuns().some((run) => run.runId === runId);
@@ -53,8 +53,8 @@ export function createRunExecutor(
    */
   async function acquireLease({ plan, cluster }: PlanDraft, runId: string, by: RunApproval): Promise<Lease> {
     const needed = plan.steps.map(({ node }) => node);
-    // Treat a lease as stale if it was left by this same run (which is being undone) or by another local run that is no
-    // longer executing.
+    // A lease is stale if its holder is a run of this installation that is no longer executing. That includes this
+    // run's own earlier lease, when the run is now being undone.
     const isStaleHolder = (other: string): boolean => other === runId || isRunInactive(other);
     const taken = await deps.leases.take(cluster, needed, buildLeaseHolder(cluster, runId, plan.action), isStaleHolder);
     if (!("refused" in taken)) return taken;
@@ -143,7 +143,8 @@ export function createRunExecutor(
       if (control === undefined || run.state === "verifying")
         throw new RecoveryError("refused", createMessage("recovery/nothing-to-stop"));
       if (control.stopAsked) return presented(run);
-      // Set the flag before writing, so that an unwritable journal cannot prevent the operator from stopping the run.
+      // Set the stop flag before writing to the journal, so that a failed write cannot prevent the operator from
+      // stopping the run.
       control.stopAsked = true;
       return write({ ...run, acts: [...run.acts, createOperatorEvent(deps, "stop-asked", "")] });
     },

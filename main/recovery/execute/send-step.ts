@@ -30,8 +30,8 @@ const longCommandMs = 10 * 60_000;
 /** The interval between progress polls during a long-running command. */
 const progressIntervalMs = 10_000;
 /**
- * Once a reboot has taken this long, the operator's stop request ends the wait for the host. Otherwise the run would
- * keep blocking all other recoveries on the cluster.
+ * After a reboot has taken this long, an operator's stop request ends the wait for the host. Without this limit, a host
+ * that does not come back would keep blocking all other recoveries on the cluster.
  */
 const typicalRebootMs = 5 * 60_000;
 

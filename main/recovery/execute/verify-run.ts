@@ -5,8 +5,8 @@ import { endRun, type ExecutionDeps, type LiveRun, type RunExecutionContext } fr
 import { wasStepSent } from "../journal/run-state";
 
 /**
- * Verifies a run's goal. It must be met in two consecutive polls, and in every poll during the watch period if the plan
- * has one.
+ * Verifies that the cluster has reached the recovery's intended end state, in two consecutive polls. If the plan sets a
+ * watch period, the state must also hold in every poll during that period.
  */
 export async function verifyRun(deps: ExecutionDeps, live: LiveRun, work: RunExecutionContext): Promise<void> {
   const until = deps.clock.monotonicMs() + work.verifyWithinMs + work.watchMs;

@@ -14,10 +14,9 @@ interface FailedStart {
 }
 
 /**
- * Creates a function that detects whether a newly started server has already exited, so that the start step can fail
- * without waiting for its timeout. Unless the start command itself failed, two consecutive checks must agree, because a
- * start script may return before the server process exists. `commandOutput` is null if the command was not seen to
- * finish.
+ * Creates a check for whether a newly started server has already exited, so that the start step can fail before its
+ * timeout. The exit must be seen twice in a row, because a start script may return before the server process exists;
+ * once is enough if the start command failed. `commandOutput` is null if the start command was not seen to finish.
  */
 export function createStartFailureCheck(
   { performer, clock }: ExecutionDeps,

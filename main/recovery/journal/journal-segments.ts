@@ -135,7 +135,10 @@ export type JournalVerification =
   | {
       readonly kind: "whole";
       readonly lineCount: number;
-      /** The digest of the last line, which covers the whole journal. */
+      /**
+       * The hash of the journal's last line. Each line's hash includes the previous one, so this value covers the whole
+       * journal.
+       */
       readonly head: string;
       /** True if the digest that the caller supplied matches a line of the journal. */
       readonly containsGivenDigest: boolean;

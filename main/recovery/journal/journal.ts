@@ -29,9 +29,15 @@ export interface Journal {
    * be sent.
    */
   write(run: RunRecord): void;
-  /** Returns the latest record of each recent run, oldest first. Unresolved runs are always included. */
+  /**
+   * Returns the latest record of each recent run, oldest first. Runs that are unfinished or have an unacknowledged
+   * unknown outcome are included however old they are.
+   */
   runs(): readonly RunRecord[];
-  /** Returns the digest of the last line, which covers the whole journal. */
+  /**
+   * Returns the hash of the journal's last line. Each line's hash includes the previous one, so this value covers the
+   * whole journal.
+   */
   head(): string;
   /** Returns the reason that `runs` and `head` are incomplete, or null if the whole journal could be read. */
   problem(): Message | null;
@@ -42,8 +48,9 @@ export interface Journal {
 const defaultSegmentBytes = 2 ** 24;
 
 /**
- * Opens or creates a journal for writing. A last line torn by a crash was never acknowledged, so it is truncated.
- * Corruption anywhere else throws a RecoveryError of kind `journal`, because the lines after it cannot be trusted.
+ * Opens or creates a journal for writing. A last line left incomplete by a crash is removed, which is safe because that
+ * write never returned. Corruption anywhere else throws a RecoveryError of kind `journal`, because later lines cannot
+ * be trusted.
  */
 export function openJournal(path: string, clock: Clock, segmentBytes = defaultSegmentBytes): Journal {
   const before = readPreviousSegment(path);
@@ -85,8 +92,8 @@ export function openJournal(path: string, clock: Clock, segmentBytes = defaultSe
         [newHead, newLength] = [digest, newLength + line.length];
       }
       fsyncSync(newHandle);
-      // Rename the active journal file to its segment name. It no longer exists if an earlier rotation failed after
-      // this rename.
+      // Archive the active journal file under its numbered name. The file may be missing if an earlier rotation renamed
+      // it and then failed.
       if (existsSync(path)) renameWithRetry(path, getNextSegmentPath(path));
       renameWithRetry(next, path);
       syncDirectory(dirname(path));
@@ -133,7 +140,10 @@ export function openJournal(path: string, clock: Clock, segmentBytes = defaultSe
 }
 
 interface PreviousSegment extends Pick<JournalSegment, "runs" | "stored"> {
-  /** The digest that the first line of the active file must chain to, or null if it is unknown. */
+  /**
+   * The hash of the previous journal file's last line, from which the active file's hash chain must continue. Null if
+   * it is unknown.
+   */
   readonly head: string | null;
   readonly problem: Message | null;
 }
@@ -218,8 +228,8 @@ function createWriteError(path: string, error: unknown): RecoveryError {
 }
 
 /**
- * Opens a journal read-only and returns the runs before the first corrupt line. Used if the journal is not writable, or
- * if another process is writing it, because a second writer would fork the hash chain.
+ * Opens a journal read-only, providing the runs before the first corrupt line. Used if the journal is not writable, or
+ * if another process is writing to it (two writers would break the hash chain).
  */
 export function readJournal(path: string): Journal {
   let seen = "";

@@ -51,8 +51,8 @@ function openWritableOrReadOnly(
 type JournalLock = LockResult | { readonly kind: "failed"; readonly problem: string };
 
 /**
- * Tries to take the journal lock. An I/O error is returned as `failed`, because the journal could not be written to
- * that disk either.
+ * Tries to take the journal's lock. An I/O error is returned as `failed`: if the lock cannot be written to the disk,
+ * neither can the journal.
  */
 function tryLockJournal(path: string): JournalLock {
   try {

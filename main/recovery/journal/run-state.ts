@@ -1,8 +1,8 @@
 import type { RunRecord, RunState, RunStep } from "../../../contract/model/recovery";
 
 /**
- * The state transitions allowed for a recovery run. A run leaves `in-doubt` only when its outcome has been determined.
- * A finished run can be undone but never executed again.
+ * The state transitions allowed for a recovery run. A run leaves `in-doubt` (outcome unknown) only when its outcome has
+ * been determined. A finished run can be undone but never executed again.
  */
 const allowedTransitions: Readonly<Record<RunState, readonly RunState[]>> = {
   planned: ["approved", "refused"],
@@ -29,7 +29,10 @@ export function isOpenRunState(state: RunState): boolean {
   );
 }
 
-/** Returns true if a run blocks new runs. An acknowledged in-doubt run stays in doubt but no longer blocks them. */
+/**
+ * Returns true if a run blocks new runs because it has no final outcome. A run with an unknown outcome (`in-doubt`)
+ * stops blocking once an operator acknowledges it.
+ */
 export function isRunUnresolved(run: RunRecord): boolean {
   return isOpenRunState(run.state) && !(run.state === "in-doubt" && run.acknowledgement !== null);
 }
@@ -54,8 +57,8 @@ export function isUndoing(run: RunRecord): boolean {
 }
 
 /**
- * Returns the final state of a run that is no longer being executed. A step that was sent but not verified leaves the
- * run in doubt.
+ * Returns the state to give a run whose execution was cut short. The state is `in-doubt` (outcome unknown) if a step
+ * was sent but not verified.
  */
 export function getAbandonedRunState(run: RunRecord): RunState {
   if (run.steps.some(({ state }) => state === "sent" || state === "unknown")) return "in-doubt";

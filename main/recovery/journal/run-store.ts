@@ -16,8 +16,8 @@ export interface RunStoreDeps {
    */
   readonly barred: Message | null;
   /**
-   * True if no other process can be executing a run, so any open run in the journal was left by a process that has
-   * exited.
+   * True if no other process can be executing a recovery. Any unfinished run in the journal was then left by a process
+   * that has exited.
    */
   readonly isAlone: boolean;
 }
@@ -35,7 +35,7 @@ export interface RunStore {
    */
   readonly presented: (run: RunRecord) => RunRecord;
   readonly listClusterRuns: (clusterId: string) => readonly RunRecord[];
-  /** Writes a run to the journal, then emits it. */
+  /** Writes a run to the journal, then notifies listeners. */
   readonly write: (run: RunRecord) => RunRecord;
   /** Returns the run with this ID. Throws RecoveryError if it does not exist. */
   readonly getRunById: (runId: string) => RunRecord;

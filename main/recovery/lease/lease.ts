@@ -12,8 +12,8 @@ export type LeaseResponse =
       readonly ageMs: number;
       readonly holder: LeaseHolder;
       /**
-       * Set if a killed process of the lease holder's run has not exited yet. `ageMs` is the time since that process
-       * started.
+       * Set if a process started by the lease holder was killed but has not exited, for example because of a hung disk.
+       * `ageMs` is the time since that process started.
        */
       readonly stuck: { readonly pid: number; readonly name: string; readonly ageMs: number } | null;
     }
@@ -45,8 +45,8 @@ export const leaseTtlMs = 60_000;
 /** The interval between lease renewals. It allows three attempts before the lease expires. */
 const renewEveryMs = 15_000;
 /**
- * A competing lease younger than this is treated as a race between two Evenkeel instances that are both acquiring it.
- * An older one belongs to a recovery in progress.
+ * If another instance's lease is younger than this, both Evenkeel instances are assumed to be acquiring the lease at
+ * the same time. An older lease belongs to a recovery in progress.
  */
 const raceWindowMs = 3_000;
 const raceRetryMs = 200;
@@ -55,7 +55,7 @@ const raceRetryMs = 200;
  * its leases within this time.
  */
 const releaseWaitMs = 1_500;
-/** How long to wait for a slow host once enough hosts have responded. */
+/** While acquiring a lease, how long to wait for slow hosts before proceeding with a quorum. */
 const graceMs = 1_000;
 
 interface LeaseTimestamp {
@@ -64,9 +64,9 @@ interface LeaseTimestamp {
 }
 
 /**
- * Manages the lease that gives a run exclusive access to its cluster. The lease is stored on every reachable host, so
- * two Evenkeel instances conflict if they can reach any host in common. If two race, the lower lease ID wins and the
- * other releases what it acquired.
+ * Manages the lease, an expiring lock that gives one recovery run exclusive access to a cluster. The lease is stored on
+ * every reachable host, so two Evenkeel instances conflict if they can reach any host in common. In a race, the lower
+ * lease ID wins and the loser releases what it acquired.
  */
 export function createLeaseManager(deps: LeaseDeps): LeaseManager {
   return {
@@ -81,8 +81,8 @@ export function createLeaseManager(deps: LeaseDeps): LeaseManager {
       const acquisition = { ...createAcquisition(deps, cluster, needed, holder), id };
       const until = deps.clock.monotonicMs() + leaseTtlMs;
       for (;;) {
-        // Renew the lease on each host where it is not confirmed yet, including hosts that are still connecting. An
-        // expired lease cannot be renewed.
+        // Try to renew the lease on each host that has not confirmed it yet, including hosts that are still connecting.
+        // A successful renewal proves that the lease never expired there.
         const asked = acquisition.nodes.filter((node) => !acquisition.held.has(node));
         await Promise.all(asked.map((node) => sendLeaseRequest(deps, acquisition, node, "keep")));
         const isOver = [...acquisition.answers].some(
@@ -164,7 +164,8 @@ async function sendLeaseRequest(
   if (answer.kind === "held") {
     acquisition.held.set(node, asked);
     acquisition.granted.add(node);
-    // A host that did not respond may still hold the lease. Any other response means that it does not.
+    // If the host did not respond (`unseen`), it may still hold the lease. Any other answer except `held` means that
+    // the host does not hold it.
   } else if (answer.kind !== "unseen") acquisition.held.delete(node);
 }
 
@@ -217,8 +218,8 @@ function hasLeaseQuorum({ nodes, needed, held }: LeaseAcquisition): boolean {
 }
 
 /**
- * Checks that the lease is held on every host that will receive a command, and on a majority of the hosts that
- * responded. Returns the reason if not.
+ * Returns null if the lease is held on every host that will receive a command and on a majority of the hosts that
+ * responded. Otherwise returns a message that says what is missing.
  */
 function checkLeaseCoverage({ answers, needed, held }: LeaseAcquisition, asked: readonly string[]): Message | null {
   const reasons = asked.flatMap((node) => {
@@ -244,8 +245,8 @@ function describeLeaseHolder({ clock }: LeaseDeps, node: string, { holder, ageMs
 
 function startRenewing(deps: LeaseDeps, acquisition: LeaseAcquisition): Lease {
   const renew = (): void => {
-    // Acquire the lease on a host that has become reachable. Do not reacquire it on a host where it expired, because
-    // another instance may have made changes there.
+    // Acquire the lease on hosts that have become reachable since the run began. Skip hosts where this run's lease has
+    // expired, because another Evenkeel instance may have made changes there.
     for (const node of acquisition.nodes)
       if (acquisition.held.has(node)) void sendLeaseRequest(deps, acquisition, node, "keep");
       else if (!acquisition.granted.has(node)) void sendLeaseRequest(deps, acquisition, node, "take");
@@ -263,8 +264,8 @@ function startRenewing(deps: LeaseDeps, acquisition: LeaseAcquisition): Lease {
         (node) => !acquisition.granted.has(node) && !isLeaseExempt(deps, acquisition, node, pollStartedAt),
       );
       await Promise.all(unleasedNodes.map((node) => sendLeaseRequest(deps, acquisition, node, "take")));
-      // Look for a competing lease. Ignore a very recent one on a host that this run never held, because its owner will
-      // see this run's leases and back off.
+      // Look for a lease held by another run. Ignore a very recent lease on a host that this run never leased: the
+      // other run is still acquiring it, and will back off on seeing this run's leases.
       const [node, other] =
         findOldestRival(acquisition, (at, { ageMs }) => acquisition.granted.has(at) || ageMs >= raceWindowMs) ?? [];
       if (node !== undefined && other !== undefined) return describeLeaseHolder(deps, node, other);

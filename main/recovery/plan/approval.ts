@@ -13,8 +13,8 @@ export interface PlanConfirmation {
 export interface PendingPlan {
   readonly draft: PlanDraft;
   /**
-   * Rebuilds the recovery plan from fresh readings. `restsOn` lists the assumptions of the reviewed plan, which must
-   * still be true.
+   * Polls the cluster again and rebuilds the recovery plan. `restsOn` lists the assumptions of the plan that the
+   * operator reviewed, which must still be true.
    */
   readonly again: (restsOn: readonly Condition[]) => Promise<PlanDraftResult>;
 }
@@ -33,8 +33,8 @@ export function assertPlanConfirmed(
 }
 
 /**
- * Throws RecoveryError if any host in the plan cannot write its command records, because that host would refuse to run
- * commands. Checking before the first step avoids stopping halfway.
+ * Throws RecoveryError if a host in the plan cannot write the files that track each recovery command, because that host
+ * would refuse the commands. Checking before the first step avoids stopping halfway.
  */
 export async function assertCommandsRecordable(performer: StepPerformer, { plan }: PlanDraft): Promise<void> {
   const recordedSteps = new Map(plan.steps.filter(({ isRemembered }) => isRemembered).map((step) => [step.node, step]));
@@ -44,8 +44,8 @@ export async function assertCommandsRecordable(performer: StepPerformer, { plan 
 }
 
 /**
- * Rebuilds the plan from fresh readings. Throws RecoveryError, describing the difference, if it no longer matches the
- * reviewed plan.
+ * Polls the cluster again and rebuilds the plan. If the result differs from the plan that the operator reviewed, throws
+ * a RecoveryError that describes the difference.
  */
 export async function revalidatePlan(pending: PendingPlan): Promise<PlanDraft> {
   const { plan } = pending.draft;

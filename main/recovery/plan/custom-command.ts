@@ -38,8 +38,8 @@ export function supportsCustomCommand(steps: readonly Step[]): boolean {
 }
 
 /**
- * Returns true if a step stops a server and the next step starts it with the same command that would roll back the
- * stop.
+ * Returns true if the first step stops a server and the next step starts it again. The start is recognised by having
+ * the same command as the stop step's rollback.
  */
 function isStopStartPair({ takesBack, undo, node }: Step, next: Step | undefined): boolean {
   return takesBack === true && undo.kind === "by" && next?.node === node && isDeepStrictEqual(undo.effect, next.effect);
@@ -60,7 +60,7 @@ function allowAlreadyStarted(start: Step, stop: Step): Step {
 function buildCustomSteps(stop: Step, command: string): readonly Step[] {
   const found = trailingRebootPattern.exec(command);
   const before = command.slice(0, found?.index).trim();
-  // A reboot after `#` is commented out and must not run.
+  // Run the command as a single step if it does not end in a reboot, or if the reboot is commented out with `#`.
   if (found === null || /#[^\n]*$/.test(command)) return [buildCommandStep(stop, command)];
   const reboot: Step = {
     ...buildCommandStep(stop, found[0].replace(/^[\s&;]+/, "")),
@@ -71,7 +71,10 @@ function buildCustomSteps(stop: Step, command: string): readonly Step[] {
   return [...(before === "" ? [] : [buildCommandStep(stop, before)]), reboot];
 }
 
-/** Lists the reasons that the reboot in a custom command is not allowed for these steps. */
+/**
+ * Lists the reasons to refuse a custom command that reboots its host. The list is empty if the reboot is allowed or
+ * there is none.
+ */
 export function listRebootBlockers(
   steps: readonly Step[],
   command: string,
@@ -79,8 +82,8 @@ export function listRebootBlockers(
 ): readonly Message[] {
   const nodes = [...new Set(steps.filter(({ reboots }) => reboots).map(({ node }) => node))];
   const rest = nodes.length > 0 ? command.replace(trailingRebootPattern, "") : command;
-  // Allow a reboot only at the very end of the command, because Evenkeel waits for the host only there. Also reject an
-  // `exit` that may return 0 before it, because the separate reboot step would still run.
+  // A reboot must come last in the command, because Evenkeel runs it as a separate step and then waits for the host. An
+  // earlier `exit` that may return 0 is also rejected, because it would not prevent that reboot step.
   if (anyRebootPattern.test(rest) || (nodes.length > 0 && /\bexit\b(?! [1-9])/.test(rest)))
     return [createMessage("recovery/reboot-not-last")];
   return nodes.flatMap((node) => {

@@ -5,13 +5,16 @@ import type { ClusterObservation } from "../execute/observe";
 import { isCustomCommand } from "./custom-command";
 import { isRunUnresolved, wasStepSent } from "../journal/run-state";
 
-/** After a run changes a cluster, no other run may start for this long, unless an operator acknowledges the run. */
+/**
+ * After a recovery run changes a cluster, no other run may start there for this long. An operator can end the wait
+ * early by acknowledging the first run.
+ */
 const cooldownMs = 3_600_000;
 const dayMs = 24 * 3_600_000;
 
 /**
- * Returns the reason that no new run may start on a cluster (an unresolved run or the cooldown), or null if one may
- * start.
+ * Returns the reason that no new recovery may start on a cluster, or null if one may start. The reason is an earlier
+ * run that has no final outcome, or the cooldown period after a recent run.
  */
 export function findNewRunBlocker(runs: readonly RunRecord[], nowMs: number): Message | null {
   if (runs.some(isRunUnresolved)) return createMessage("recovery/another-run");
@@ -20,8 +23,9 @@ export function findNewRunBlocker(runs: readonly RunRecord[], nowMs: number): Me
 }
 
 /**
- * Returns the reason that the fencing deferred by a failover cannot start, or null. Only an unrelated unresolved run
- * blocks it. The cooldown, the failover itself and earlier fencing attempts do not.
+ * A failover postpones fencing the old leader if its host is unreachable. Returns the reason that this postponed
+ * fencing cannot start now, or null. Only an unrelated run without a final outcome blocks it; the cooldown, the
+ * failover itself and earlier fencing attempts do not.
  */
 export function findDeferredFenceBlocker(runs: readonly RunRecord[], failoverRunId: string): Message | null {
   const others = runs.filter(({ runId, fencesFor }) => runId !== failoverRunId && fencesFor !== failoverRunId);
@@ -29,8 +33,8 @@ export function findDeferredFenceBlocker(runs: readonly RunRecord[], failoverRun
 }
 
 /**
- * Returns the time a member was fenced by one of the given actions. Returns null if it was never fenced or a later
- * recovery has completed on it.
+ * Returns the time at which a server was fenced by one of the actions in `fences`. Returns null if the server was never
+ * fenced, or if a later recovery has completed on it.
  */
 export function findFenceTime(runs: readonly RunRecord[], fences: readonly string[], member: string): number | null {
   const last = runs.findLast(
@@ -54,8 +58,8 @@ export function listRecentRuns(
 }
 
 /**
- * Returns true if a step was sent and cannot be undone, which also makes all earlier steps irreversible. The exception
- * is a step whose output proves that it did nothing.
+ * Returns true if a step was sent and cannot be undone, unless its output proves that it did nothing. The steps before
+ * an irreversible step cannot be undone either.
  */
 function isIrreversible(one: RunStep): boolean {
   const { undo } = one.step;
@@ -63,9 +67,7 @@ function isIrreversible(one: RunStep): boolean {
   return undo.unlessSaid === null || one.output?.includes(undo.unlessSaid) !== true;
 }
 
-/**
- * Returns true if a step is irreversible and its effect was observed, so it cannot later turn out to have been unsent.
- */
+/** Returns true if a step is irreversible and polling has confirmed that it took effect. */
 function isConfirmedIrreversible(one: RunStep): boolean {
   return isIrreversible(one) && one.state === "kept";
 }
@@ -94,16 +96,16 @@ export function listStepsToUndo(
       const { undo } = one.step;
       if (index <= past || one.undoes !== null || !wasStepSent(one) || undo.kind !== "by" || undone.has(index))
         return [];
-      // Do not undo a step whose result was already in place before it ran. The exception is an undo without
-      // postconditions, which always runs because the earlier state is unknown.
+      // Skip the undo if the step's result was already in place before the step ran (`wasSo`). An undo without
+      // postconditions is never skipped, because the earlier state could not be observed.
       return one.wasSo && undo.postconditions.length > 0 ? [] : [{ index, undo }];
     })
     .reverse();
 }
 
 /**
- * Returns the preconditions of an undo step, preferring its `atOnce` conditions if it has any. Used for an automatic
- * rollback and for an undo that the operator has confirmed as safe.
+ * Returns the preconditions of an undo step, using the reduced `atOnce` set if the step defines one. Used for an
+ * automatic rollback and for an undo that the operator has confirmed as safe.
  */
 export function getRollbackPreconditions({ atOnce, preconditions }: UndoableStep["undo"]): Condition[] {
   return atOnce ?? preconditions;
@@ -149,17 +151,17 @@ export function getStateAfterRollback(run: RunRecord): "undone" | "failed" {
 }
 
 /**
- * Returns the commands that an operator can run manually to restore a cluster that a run left halfway. Returns null if
- * none are needed or the irreversible step succeeded. `isUnsent` means that the irreversible step was never sent, so
- * this run cannot have promoted another server.
+ * Returns the commands that an operator can run by hand to roll back a run that ended halfway. Returns null if none are
+ * needed, or if the run's irreversible step (such as a promotion) succeeded. In the result, `isUnsent` means that this
+ * step was never sent, so the run cannot have promoted another server.
  */
 export function getManualRollbackCommands(run: RunRecord): RunRecord["byHand"] {
   const hasEnded = run.state === "failed" || run.state === "stopped" || run.state === "in-doubt";
   const final = run.steps.find(({ step, state }) => step.takesBack && step.undo.kind === "none" && state !== "kept");
   if (!hasEnded || run.acknowledgement !== null || final === undefined || mustServerStayDown(run)) return null;
   const commands = listStepsToUndo(run, isConfirmedIrreversible)
-    // Leave out undo commands that have no postconditions, because the changes they reverse expire on their own. Also
-    // leave out a command that is the same as the failed step.
+    // Leave out undo commands without postconditions, because the changes that they reverse expire on their own. Also
+    // leave out an undo command that would only repeat the step that failed.
     .filter(({ undo }) => undo.postconditions.length > 0 && undo.shown !== final.step.shown)
     .map(({ undo: { node, runsAs, shown } }) => ({ node, runsAs, shown }));
   return commands.length === 0 ? null : { isUnsent: !wasStepSent(final), commands };
@@ -173,8 +175,8 @@ export function findInterruptedStep(run: RunRecord): number | null {
   const at = run.steps.findIndex(({ step, state }) => step.takesBack && (state === "skipped" || state === "broken"));
   const approvedAt = run.acts.findLastIndex(({ kind }) => kind === "approved" || kind === "undo-approved");
   const isStopRequested = run.acts.slice(approvedAt + 1).some(({ kind }) => kind === "stop-asked");
-  // A run that failed because a server was slow to stop is rolled back. A server that failed to start is left to an
-  // operator.
+  // Roll back a run that was stopped partway, or that failed because a server was slow to stop. If a server failed to
+  // start, leave the run to an operator.
   const isMidway =
     run.state === "stopped" || (run.state === "failed" && run.steps.findLast(wasStepSent)?.step.takesBack);
   const isLeft = isMidway === true && run.acknowledgement === null && !isStopRequested;
@@ -182,8 +184,8 @@ export function findInterruptedStep(run: RunRecord): number | null {
 }
 
 /**
- * Returns the reason, based on the journal alone, that a run cannot be undone. Returns null if the decision depends on
- * fresh readings.
+ * Returns the reason that a run cannot be undone, judging by the journal alone. Null means that the journal shows no
+ * obstacle; the live cluster must still be checked.
  */
 export function findUndoBlocker(run: RunRecord, runs: readonly RunRecord[], nowMs: number): Message | null {
   if (run.state === "undone") return createMessage("recovery/undone-already");
@@ -194,8 +196,8 @@ export function findUndoBlocker(run: RunRecord, runs: readonly RunRecord[], nowM
   if (final?.kind === "none") return final.reason;
   if (mustServerStayDown(run)) return createMessage("recovery/way-back-ended");
   if (listStepsToUndo(run).length === 0) return createMessage("recovery/undo-nothing");
-  // Refuse to undo a run that ended over a day ago. A server that has been down that long may need data that the others
-  // have discarded, which only the regular start action checks.
+  // Refuse to undo a run that ended over a day ago. A server that has been down that long may need data that the other
+  // servers have discarded. The regular start action checks for this, but an undo does not.
   if (nowMs - (run.endedAt ?? run.approvedAt) > dayMs) return createMessage("recovery/undo-too-late");
   const later = runs.find((other) => other.approvedAt > run.approvedAt && other.steps.some(wasStepSent));
   return later === undefined ? null : createMessage("recovery/undo-later-run", { action: later.action });

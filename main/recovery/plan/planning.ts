@@ -64,7 +64,10 @@ export interface PlanningDeps extends ObservationDeps {
   readonly newId: () => string;
   /** Lists the servers on a host across all clusters, each labelled with its cluster name. */
   readonly serversOn: (node: string) => readonly string[];
-  /** Returns the SSH route to a node, and whether it was taken from an open connection. */
+  /**
+   * Returns the chain of SSH logins used to reach a host (`way`). `isOpen` is true if the chain comes from an open
+   * connection instead of the config.
+   */
   readonly reachedAs: (cluster: Cluster, node: string) => Promise<{ readonly way: string; readonly isOpen: boolean }>;
 }
 
@@ -75,11 +78,14 @@ export interface RecoveryPlanRequest {
   /** The user's custom command to run while each server is stopped, or an empty string. */
   readonly command: string;
   readonly options?: RecoveryOptionValues;
-  /** Members to skip, because an earlier run has already processed them. */
+  /** The servers to skip when resuming a rolling operation, because the earlier run already handled them. */
   readonly leftOut: readonly string[];
   /** Warnings about the earlier run that this plan continues. */
   readonly told?: readonly Message[];
-  /** Set to plan a deferred fence: the ID of the failover run that announced it. */
+  /**
+   * The ID of a failover run that could not fence the unreachable old leader. Set only when planning that postponed
+   * fencing.
+   */
   readonly fencesFor?: string;
 }
 
@@ -134,8 +140,8 @@ export function draftRecoveryPlan(
       ...(deferredFences.length > 0 && { deferredFences: [...deferredFences] }),
       ...(plannedSteps.powersOff !== undefined && { powersOff: plannedSteps.powersOff }),
       ...(fencesFor !== undefined && { fencesFor }),
-      // Offer an editable custom command only if the plan restarts a server and is not resuming a rolling operation,
-      // which must keep its original command.
+      // The custom command that the user may edit, or null if editing is not offered. A plan that restarts no server
+      // cannot run a command, and a resumed rolling operation must keep its original command.
       command: supportsCustomCommand(left) && leftOut.length === 0 ? command : null,
       ...(steps.some(({ turnOf }) => turnOf !== undefined) && { rolling: { leftOut: [...leftOut], command } }),
       ...(recovery.options !== undefined && { options }),
@@ -148,8 +154,8 @@ export function draftRecoveryPlan(
 }
 
 /**
- * Adds a data loss warning and raises the risk level if the plan starts a member that was fenced. Starting it discards
- * any writes that only that member has. The fencing is looked up in the journal.
+ * Adds a data loss warning and raises the risk level if the plan starts a server that the journal shows was fenced.
+ * Starting that server discards any writes that exist only there.
  */
 function addFenceWarning<S>(
   plannedSteps: PlannedSteps,
@@ -170,8 +176,8 @@ function addFenceWarning<S>(
 }
 
 /**
- * Builds the request that resumes a rolling operation, or returns the reason that it cannot be resumed. Other
- * recoveries may have run in between, to fix the problem that stopped it.
+ * Builds the request that resumes an interrupted rolling operation, or returns the reason that it cannot be resumed.
+ * Other recoveries may have run since the interruption, for example to fix its cause.
  */
 export function buildResumeRequest(run: RunRecord, runs: readonly RunRecord[]): RecoveryPlanRequest | Message {
   const { action, target, rolling } = run;
@@ -188,7 +194,7 @@ export function buildResumeRequest(run: RunRecord, runs: readonly RunRecord[]): 
   return { action, target, command: rolling.command, leftOut: turns.done, told };
 }
 
-/** Plans the undo of a run from the run's record and fresh readings. */
+/** Plans how to undo a recovery run, using the run's journal record and a fresh poll of the cluster. */
 export async function draftUndoPlan(
   deps: PlanningDeps,
   cluster: Cluster,
@@ -289,8 +295,8 @@ async function verifySteps({ performer }: PlanningDeps, steps: readonly Step[]):
 }
 
 /**
- * Computes, for each step, whether its failure triggers a rollback. This is true from a step marked `takesBack` up to
- * and including the next irreversible step.
+ * Computes, for each step, whether its failure triggers a rollback. The flag turns on at a step marked `takesBack`
+ * (roll back on failure) and stays on up to and including the next irreversible step.
  */
 function computeRollbackFlags(steps: readonly Step[]): readonly boolean[] {
   let isOpen = false;

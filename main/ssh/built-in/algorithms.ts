@@ -26,7 +26,8 @@ function isSupported(work: () => unknown): boolean {
     work();
     return true;
   } catch {
-    // An unsupported algorithm throws, and the error differs between crypto libraries.
+    // Any error means that the algorithm is unsupported. The error's type is not checked, because it differs between
+    // crypto libraries.
     return false;
   }
 }

@@ -37,15 +37,17 @@ export interface ConnectionDeps {
   readonly prompter: Prompter;
   readonly hostKeys: HostKeyCheck;
   readonly secrets: SessionSecrets;
-  /** Returns the limiter that caps concurrent logins to a hop's sshd. */
+  /** Returns the limiter that caps concurrent logins to one SSH server, either a jump host or the target. */
   readonly getLoginLimiter: (hop: ResolvedLogin) => Limiter;
-  /** The number of hosts that Evenkeel stays connected to, which scales the keepalive interval. Defaults to 1. */
+  /**
+   * The number of hosts that Evenkeel stays connected to. More hosts mean a longer keepalive interval. Defaults to 1.
+   */
   readonly hostCount?: number;
   /** Cancels the connection attempt when aborted. */
   readonly unwanted?: AbortSignal;
   /**
-   * If true, do not prompt for a password while there is an untried security key or Kerberos ticket. The login fails
-   * instead, so that it can be retried with the system ssh client.
+   * True if a failed login can be retried with the system ssh client. If there is a security key or Kerberos ticket
+   * that only that client can use, this login then fails instead of prompting for a password.
    */
   readonly isLeaving?: boolean;
   /** Returns true if this computer has a Kerberos ticket. If omitted, no ticket is assumed. */
@@ -65,8 +67,8 @@ export async function connectWithSsh2(login: ResolvedLogin, deps: ConnectionDeps
   const certifiedUntil: number[] = [];
   const loss = createConnectionLossNotifier();
   const close = (): void => {
-    // Close the innermost client first, because closing an outer client does not notify the clients tunnelled through
-    // it.
+    // Close the target's client first and then the jump hosts' clients. Closing a jump host's client does not notify
+    // the clients tunnelled through it.
     for (const client of [...clients].reverse()) client.destroy();
   };
   loss.listen(close);
@@ -81,7 +83,8 @@ export async function connectWithSsh2(login: ResolvedLogin, deps: ConnectionDeps
         let isGreeted = false;
         client.once("handshake", () => (isGreeted = true));
         client.on("error", (error: Error & { level?: string }) => {
-          // Ignore a signing error. ssh2 treats the key as rejected and tries the next one.
+          // An error of level `agent` means that signing failed. It does not end the connection, because ssh2 treats
+          // the key as rejected and tries the next one.
           if (error.level !== "agent") loss.lose(toConnectionError(hop, error, isGreeted));
         });
         client.on("close", () => loss.lose(new SshError("link-lost", hop.host, { problem: "ssh/connection-closed" })));
@@ -119,8 +122,8 @@ function closeWhenUnresponsive(
 }
 
 /**
- * Rewrites a jump host's error to name the target host if switching SSH clients might fix it, because the client is
- * chosen per target. The jump host's name is kept in the `hop` parameter.
+ * If a jump host's error might be fixed by switching SSH clients, rewrites the error to name the target host, because
+ * the client is chosen per target. The jump host's name is kept in the `hop` parameter.
  */
 function attributeToTarget(error: SshError, target: string): SshError {
   if (inferSystemSshRequirement(error) === null && error.kind !== "no-common-algorithm") return error;
@@ -144,7 +147,10 @@ async function dialThrough(previousHop: Client, hop: ResolvedLogin, loss: Connec
   }
 }
 
-/** Logs in to one hop. Returns the expiry time of the certificate that was accepted, or null. */
+/**
+ * Logs in to one SSH server, either a jump host or the target. Returns the expiry time of the user certificate that the
+ * server accepted, or null.
+ */
 async function logIn(
   client: Client,
   hop: ResolvedLogin,
@@ -224,8 +230,8 @@ async function logIn(
       authHandler: createAuthHandler(attempts),
       debug: handshake.note,
     });
-    // Disable Nagle's algorithm, which would delay small writes by 40 ms. A tunnelled hop has no socket of its own to
-    // configure.
+    // Disable Nagle's algorithm, which would delay small writes by 40 ms. Skip this for a connection tunnelled through
+    // a jump host, which has no TCP socket of its own.
     client.once("connect", () => void (stream === null && client.setNoDelay(true)));
   });
 }

@@ -3,8 +3,9 @@ import type { Clock } from "../../clock";
 
 const intervalBoundsMs = { least: 5_000, most: 30_000 };
 /**
- * The target time between keepalives across all connections combined. Without this scaling, keepalives for 2,000 hosts
- * would cost more than polling them.
+ * The target time between keepalives across all connections combined. Each connection's interval is this value times
+ * the number of hosts, within bounds. With a fixed interval, keepalives for 2,000 hosts would cost more than polling
+ * them.
  */
 const keepaliveSpacingMs = 15;
 /** The minimum time that a keepalive must go unanswered before the connection is closed. */
@@ -17,8 +18,8 @@ const maxUnansweredMs = 60_000;
  */
 const phiThreshold = 8;
 /**
- * The minimum standard deviation of packet gaps that the failure detector assumes. It allows for TCP retransmissions,
- * which can take seconds even on a stable connection.
+ * The lower bound on the standard deviation of the time between packets, as used by the failure detector. It allows for
+ * TCP retransmissions, which can take seconds even on a stable connection.
  */
 const minDeviationMs = 2_400;
 const gapSampleCount = 20;
@@ -46,9 +47,9 @@ function computePhi(gapsMs: readonly number[], idleMs: number): number {
 }
 
 /**
- * Starts a failure detector that calls `giveUp` when a connection has been idle much longer than usual: 20 seconds for
- * a steady connection with 5-second keepalives. Idle time is counted in timer ticks, so suspending this computer does
- * not trigger it.
+ * Starts a failure detector that calls `giveUp` when a connection has been silent much longer than usual (20 seconds
+ * for a steady connection with 5-second keepalives). Silence is counted in timer ticks, so time that this computer
+ * spends asleep does not count.
  */
 export function startFailureDetector(
   intervalMs: number,
@@ -63,7 +64,8 @@ export function startFailureDetector(
     if (idleMs >= intervalMs + minUnansweredMs && computePhi(gapsMs, idleMs) > phiThreshold) giveUp();
   }, intervalMs).unref();
   const heard = (): void => {
-    // Packets arrive in bursts, so record at most one gap per keepalive interval.
+    // Sample the time between packets at most once per keepalive interval. Packets arrive in bursts, whose tiny gaps
+    // would distort the statistics.
     if (clock.monotonicMs() - notedAt >= intervalMs) {
       gapsMs = [...gapsMs.slice(1), Math.max(intervalMs, idleMs)];
       notedAt = clock.monotonicMs();

@@ -28,8 +28,8 @@ export function createKeyAttempts(login: ResolvedLogin, deps: LoginDeps, errors:
   }
 
   /**
-   * Returns an error for a security key or Kerberos ticket that OpenSSH would try before prompting but the built-in
-   * client cannot use. Returns null if there is none.
+   * Checks for a security key or Kerberos ticket, which OpenSSH would try before asking for a password. The built-in
+   * client cannot use either, so this returns an error if one applies, or else null.
    */
   async function findSystemOnlyMethod(left: readonly string[] | null): Promise<SshError | null> {
     if (deviceKey !== null && left?.includes("publickey") === true) return deviceKey;
@@ -68,8 +68,8 @@ export function createKeyAttempts(login: ResolvedLogin, deps: LoginDeps, errors:
   }
 
   /**
-   * Prepares an identity to be offered. A key that cannot be unlocked is skipped, and reported only if no other method
-   * succeeds.
+   * Prepares a key to be offered to the server. Returns null if the key cannot be unlocked; that error is reported only
+   * if no other authentication method succeeds.
    */
   async function prepareIdentity(identity: SshIdentity): Promise<SshIdentity | null> {
     const sign: SshIdentity["sign"] = async (data, hash) => {

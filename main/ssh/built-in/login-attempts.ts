@@ -24,8 +24,8 @@ export interface LoginAttempts {
    */
   certifiedUntil(): number | null;
   /**
-   * Called when the connection closes during login. If the server closed it (`isEndedByServer`), a password that was
-   * just sent counts as wrong.
+   * Called when the connection closes during login. If the server closed it (`isEndedByServer`) right after a password
+   * was sent, that password is treated as wrong.
    */
   over(isEndedByServer: boolean): void;
 }

@@ -14,8 +14,8 @@ export interface LoginDeps {
   /** Closes the connection immediately, without responding to the server. */
   readonly giveUp: (error: SshError) => void;
   /**
-   * True if Evenkeel may fall back to the system ssh client. The user is then not prompted for a password while there
-   * is an untried key or ticket that only that client can use.
+   * True if a failed login can be retried with the system ssh client. In that case, the password prompt is skipped if
+   * there is a security key or Kerberos ticket that only the system client can use.
    */
   readonly isLeaving: boolean;
   /** Returns true if this computer has a Kerberos ticket. */

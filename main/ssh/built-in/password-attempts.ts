@@ -9,7 +9,7 @@ import {
   runWithTimeoutPaused,
 } from "./login-context";
 
-/** The login is abandoned after this many wrong responses to prompts other than the password prompt. */
+/** The login is abandoned after this many wrong answers to non-password prompts, such as a one-time code. */
 const maxPromptFailures = 2;
 /** The maximum rounds of prompts in one attempt. Real servers use three at most. */
 const maxPromptRounds = 12;
@@ -52,8 +52,8 @@ export function createPasswordAttempts(login: ResolvedLogin, deps: LoginDeps, er
   }
 
   /**
-   * Returns the next password to try, from the cache or a prompt, or null if no more attempts are allowed. The
-   * account's password lock is held until the server responds.
+   * Returns the next password to try, from the cache or a prompt, or null if no more attempts are allowed. Other logins
+   * to the same account wait until the server responds, so that a wrong password is not sent to many hosts.
    */
   async function getNextPassword(): Promise<Buffer | null> {
     const mine = turn ?? (await runWithTimeoutPaused(deps, () => secrets.turn(login.user, host)));

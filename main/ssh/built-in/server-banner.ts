@@ -1,6 +1,9 @@
 import { escapeInvisibleChars } from "../../../contract/logic/escape-invisible";
 
-/** The maximum length of the pre-login banner. It fits any legal notice but limits a flood of text. */
+/**
+ * The maximum length of the server's pre-login banner. This is enough for any legal notice, but stops a server from
+ * flooding the client with text.
+ */
 const maxBannerLength = 16_384;
 
 /**

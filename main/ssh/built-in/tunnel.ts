@@ -2,8 +2,9 @@ import { Duplex } from "node:stream";
 import type { SshError } from "../ssh-error";
 
 /**
- * Wraps an SSH channel so that client libraries can use it as a socket. A destroyed ssh2 channel waits for the peer and
- * then for its reader, so it never closes on a dead connection. This wrapper closes immediately.
+ * Wraps an SSH channel so that database client libraries can use it as a socket. This wrapper closes immediately when
+ * destroyed. A bare ssh2 channel first waits for the server and for its data to be read, so it never closes on a dead
+ * connection.
  */
 export class TunnelSocket extends Duplex {
   /** The callback of the write in progress. It is stored so that it can be failed if the SSH channel closes first. */

@@ -13,7 +13,7 @@ export interface ConfigLine {
  * a comment.
  */
 export function parseConfigLine(raw: string): ConfigLine | null {
-  // Trim trailing whitespace, but never the line's first character.
+  // Trim trailing whitespace. As in OpenSSH, the line's first character is kept even if it is whitespace.
   const line = raw.slice(0, 1) + raw.slice(1).replace(/[ \t\r\n\f]+$/, "");
   const first = splitFirstToken(line);
   const found = first?.word === "" ? splitFirstToken(first.rest) : first;

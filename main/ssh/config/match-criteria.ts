@@ -42,7 +42,10 @@ export interface SshMatchContext {
   readonly hostName: string;
   readonly user: string;
   readonly localUser: string;
-  /** True during the final pass over the config, when `final` and `canonical` match. */
+  /**
+   * True during the second pass over ssh_config, which `Match final` triggers. The criteria `final` and `canonical`
+   * match only in that pass.
+   */
   readonly isFinal: boolean;
 }
 
@@ -65,8 +68,8 @@ export function evaluateMatchCriteria(
 }
 
 /**
- * Evaluates one criterion. Returns null if only ssh itself can evaluate it: `exec`, which runs an arbitrary program, or
- * a criterion from a newer version.
+ * Evaluates one `Match` criterion. Returns null if only ssh itself can evaluate it: `exec`, which runs an arbitrary
+ * program, or a criterion added in a newer OpenSSH version.
  */
 function evaluateCriterion(name: string, patterns: readonly string[], candidate: SshMatchContext): boolean | null {
   switch (name) {

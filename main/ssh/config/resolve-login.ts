@@ -39,8 +39,8 @@ export function listSshConfigHosts(config: SshConfig): readonly KnownHost[] {
 }
 
 /**
- * Resolves a host for display. A bad config line or jump host is reported as a problem of the affected host only,
- * instead of being thrown.
+ * Resolves a host's SSH settings for display. An invalid config line or jump host does not throw; the error is included
+ * in the result, so that other hosts are unaffected.
  */
 export function resolveKnownHost(config: SshConfig, alias: string, login: Login): KnownHost {
   try {
@@ -83,8 +83,8 @@ interface JumpContext {
   /** The target and jump hosts that are currently being resolved, used to detect ProxyJump loops. */
   readonly below: readonly string[];
   /**
-   * True for every jump host after the first. It is reached through the previous hop, so its own proxy settings are
-   * ignored.
+   * True for every jump host after the first. Such a host is reached through the previous jump host, so its own
+   * ProxyJump and ProxyCommand are ignored.
    */
   readonly isCarried: boolean;
 }
@@ -96,8 +96,8 @@ function resolveHop(config: SshConfig, login: Login, context: JumpContext): Reso
   const user = login.user ?? one("user") ?? desktop.user;
   const hostName = resolveHostName(found, login);
   const port = login.port ?? parseSshPort(one("port") ?? "") ?? 22;
-  // Find out whether ProxyJump or ProxyCommand was set first. As in OpenSSH, an earlier ProxyCommand disables ProxyJump
-  // even if it is `none`, but an earlier `ProxyJump none` does not disable ProxyCommand.
+  // Find out whether ProxyJump or ProxyCommand was set first, because OpenSSH uses the first of the two. `ProxyCommand
+  // none` still disables a later ProxyJump, but `ProxyJump none` does not disable a later ProxyCommand.
   const firstProxy = [...found.keys()].find((keyword) => keyword === "proxyjump" || keyword === "proxycommand");
   const jump = login.jump ?? (firstProxy === "proxyjump" ? one("proxyjump") : null);
   const isDirect = context.isCarried || jump === null || jump.toLowerCase() === "none";
@@ -269,7 +269,8 @@ function collectSettings(config: SshConfig, login: Login): CollectedSettings {
     for (const { condition, at, entries } of selectConfigBlocksForHost(blocks, name)) {
       const hostName = found.get("hostname")?.[0]?.words[0]?.replaceAll("%h", login.host) ?? login.host;
       const user = login.user ?? found.get("user")?.[0]?.words[0] ?? config.desktop.user;
-      // A block's condition is evaluated once, at its start. Settings inside the block do not affect it.
+      // The values against which this block's `Host` or `Match` condition is tested. They are taken once, at the start
+      // of the block, so settings inside the block do not affect the condition.
       const candidate = { original: login.host, hostName, user, localUser: config.desktop.user, isFinal };
       const matchResult = evaluateBlockCondition(condition, candidate);
       if (typeof matchResult === "string")
@@ -297,7 +298,8 @@ function collectSettings(config: SshConfig, login: Login): CollectedSettings {
   };
   applyBlocks(config.blocks, false);
   if (hasMatchFinalBlock(config.blocks)) {
-    // The host name is fixed after the first pass, even if no HostName was set (see ssh.c in OpenSSH 9.2).
+    // Freeze the host name before the second pass, so that a `Match final` block cannot change it. OpenSSH does this
+    // even if no HostName was set (see ssh.c in 9.2).
     const at = found.get("hostname")?.[0]?.at ?? { file: "", line: 0 };
     found.set("hostname", [{ words: [resolveHostName(found, login)], at }]);
     applyBlocks(config.blocks, true);
@@ -331,7 +333,8 @@ function evaluateBlockCondition(
     case "always":
       return true;
     case "host":
-      // In the final pass, `Host` patterns are matched against the resolved host name.
+      // In the second pass over the config, which `Match final` triggers, `Host` patterns are matched against the
+      // resolved host name instead of the alias.
       return matchesPatternList(condition.patterns, candidate.isFinal ? candidate.hostName : candidate.original);
     case "match":
       return evaluateMatchCriteria(condition.criteria, candidate);

@@ -4,12 +4,12 @@ export type SystemSshKeyword =
   | "CanonicalizeHostname"
   /** A `Match` criterion that only ssh itself can evaluate. */
   | `Match ${string}`
-  /** The key is on a smart card. */
+  /** Uses a key on a smart card, which the built-in client cannot access. */
   | "PKCS11Provider"
   | "KnownHostsCommand"
-  /** Only post-quantum key exchange algorithms are allowed. */
+  /** Requires the system client if it lists only post-quantum key exchange algorithms. */
   | "KexAlgorithms"
-  /** Kerberos is the preferred authentication method. */
+  /** Requires the system client if it makes Kerberos the preferred authentication method. */
   | "PreferredAuthentications";
 
 /** The reason that a login requires the system ssh client. */
@@ -56,7 +56,10 @@ export interface ResolvedLogin {
   readonly revokedHostKeysFiles: readonly string[];
   /** The name used to look up the host key. If null, `hostName` is used, with the port unless it is 22. */
   readonly hostKeyAlias: string | null;
-  /** `no` in the config is treated as `ask`, because host key checking cannot be disabled. */
+  /**
+   * The StrictHostKeyChecking setting. The value `no` is treated as `ask`, because Evenkeel never skips host key
+   * checking.
+   */
   readonly strictHostKeyChecking: "yes" | "ask" | "accept-new";
   readonly hashKnownHosts: boolean;
   /** True if OpenSSH would try Kerberos authentication (`GSSAPIAuthentication yes`). */
@@ -64,6 +67,9 @@ export interface ResolvedLogin {
   readonly connectTimeoutMs: number;
   /** The jump hosts, starting with the one nearest to this computer. */
   readonly jumps: readonly ResolvedLogin[];
-  /** The feature of this host or a jump host that ssh2 does not support, or null if the built-in client can be used. */
+  /**
+   * The reason that this host or one of its jump hosts needs the system ssh client, or null if the built-in ssh2 client
+   * can be used.
+   */
   readonly needsSystemSsh: SystemSshRequirement | null;
 }

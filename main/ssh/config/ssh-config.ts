@@ -97,8 +97,8 @@ export async function readSshConfig(path: string | null, desktop: LocalEnvironme
 }
 
 /**
- * Thrown when Include directives nest too deeply. It aborts all the including files too, because a file that includes
- * itself twice would otherwise be read 65,536 times.
+ * Thrown when Include directives nest too deeply. The error also aborts every enclosing Include, because a file that
+ * includes itself twice would otherwise be read 65,536 times.
  */
 class IncludeDepthError extends Error {
   constructor(readonly at: SshConfigLocation) {
@@ -148,7 +148,8 @@ async function parseBlocks(text: string, file: string, from: ReadContext): Promi
     else if (keyword === "host") begin({ kind: "host", patterns: words ?? [] }, at);
     else if (keyword === "match") {
       const criteria = parseMatchCriteria(rest);
-      // An invalid `Match` could apply to any host, so the error applies to all of them.
+      // If a `Match` line cannot be parsed, there is no way to tell which hosts it was meant for, so report the error
+      // for every host.
       if ("problem" in criteria)
         begin({ kind: "always" }, at, [createInvalidEntry(at, criteria.problem, criteria.facts)]);
       else begin({ kind: "match", criteria }, at);
@@ -172,7 +173,10 @@ const keywordAliases: Readonly<Partial<Record<string, string>>> = {
   smartcarddevice: "pkcs11provider",
 };
 
-/** Returns a setting's arguments. A command is the whole rest of the line, including quotes and `#`. */
+/**
+ * Returns a setting's arguments. For a setting that takes a command, such as ProxyCommand, the argument is the whole
+ * rest of the line, including quotes and `#`.
+ */
 function getSettingArguments({ keyword, rest, words }: ConfigLine): readonly string[] {
   return /command$|^proxyjump$/.test(keyword) ? [rest.replace(/^[ \t=]+/, "")] : (words ?? []);
 }

@@ -2,8 +2,8 @@ import type { Prompter } from "../prompter";
 import type { ResolvedLogin } from "../config/resolved-login";
 
 /**
- * The result of checking a server's host key against known_hosts and, if needed, the user. Only `match` allows the
- * connection.
+ * The result of checking a server's host key against known_hosts and, for an unknown key, asking the user. Only `match`
+ * allows the connection.
  */
 export type HostKeyVerdict =
   | { readonly kind: "match" }
@@ -26,8 +26,8 @@ export type HostKeyVerdict =
 
 export interface HostKeyCheck {
   /**
-   * Returns the host key algorithms to offer. Those of known keys come first, so that a known host does not appear to
-   * be new. Throws SshError.
+   * Returns the host key algorithms to offer, starting with the key types that known_hosts has for this host. Otherwise
+   * the server might present another key type and not be recognised. Throws SshError.
    */
   offerOrder(login: ResolvedLogin): Promise<readonly string[]>;
   /**

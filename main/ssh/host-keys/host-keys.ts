@@ -92,9 +92,9 @@ interface HostLines {
 }
 
 /**
- * Checks a host key against the host's known_hosts lines. A revoked key is always rejected. As in OpenSSH, lines
- * without a port are used if the host has none with its port. A key that differs from all known keys counts as changed
- * even if it has another type, because an attacker could present a new type.
+ * Checks a host key against the host's known_hosts lines; a revoked key is always rejected. As in OpenSSH, if no line
+ * names the host with its port, lines without a port are used. A key that matches none of the host's known keys counts
+ * as changed even if its type is new, because an attacker can choose the type.
  */
 function evaluateHostKey({ own, portless }: HostLines, key: Buffer): HostKeyVerdict {
   const presented = key.toString("base64");

@@ -185,8 +185,8 @@ export function addKnownHost(file: string, name: string, keyType: string, key: s
     try {
       const line = `${hashed ? hashHostName(name, randomBytes(saltBytes)) : name} ${keyType} ${key}\n`;
       const bytes = Buffer.from(before === "" || before.endsWith("\n") ? line : `\n${line}`);
-      // Use a single write so that it cannot interleave with another program's. On a full disk, only the byte count
-      // reveals a partial write.
+      // Append the line in a single write, so that it cannot interleave with another program's write. Check the byte
+      // count, because a partial write on a full disk raises no error.
       const { bytesWritten } = await handle.write(bytes);
       if (bytesWritten < bytes.length) throw new Error("ssh/disk-took-part");
       await handle.sync();

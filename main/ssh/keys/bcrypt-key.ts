@@ -3,8 +3,8 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import { hash as bcryptBlock, HASHSIZE as blockBytes } from "bcrypt-pbkdf";
 
 /**
- * Derives a key from a passphrase with OpenSSH's bcrypt_pbkdf. Yields to the event loop between blocks, because each
- * takes about 10 ms and a key needs up to hundreds.
+ * Derives a key from a passphrase with OpenSSH's bcrypt_pbkdf. Yields to the event loop between bcrypt hashes, because
+ * each takes about 10 ms and one key can need hundreds.
  */
 export async function deriveBcryptKey(
   passphrase: Buffer,

@@ -1,6 +1,6 @@
 declare module "bcrypt-pbkdf" {
-  /** Bytes of one block. */
+  /** The size of one bcrypt hash, in bytes. */
   export const HASHSIZE: number;
-  /** One block: 64 bytes of secret and 64 of salt into 32 bytes. */
+  /** Computes one bcrypt hash from a 64-byte secret and a 64-byte salt, and writes the 32-byte result to `out`. */
   export function hash(secret: Uint8Array, salt: Uint8Array, out: Uint8Array): void;
 }

@@ -97,7 +97,7 @@ function orderIdentities(
     const signer = findInAgent(publicKey) ?? (file === undefined ? null : createFileIdentity(file));
     return signer === null ? [] : [{ ...signer, certificate, publicKey }];
   };
-  // As in OpenSSH, certificates named in the config replace those next to the key files.
+  // As in OpenSSH, if ssh_config sets `CertificateFile`, the `-cert.pub` files next to the keys are ignored.
   const certified =
     certificates.length === 0
       ? files.flatMap((file) => withCertificate(file.certificate, file))

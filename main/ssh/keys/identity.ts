@@ -5,13 +5,16 @@ import { getBaseKeyType, type UserCertificate } from "./user-certificate";
 type Hash = "sha256" | "sha512";
 
 /**
- * A key or certificate to offer to a server. The passphrase prompt or agent request happens only if the server accepts
- * the public key.
+ * A key or certificate to offer to an SSH server. The user is asked for the passphrase, or the agent for a signature,
+ * only after the server accepts the public key.
  */
 export interface SshIdentity {
-  /** The source of the identity: a file path, or the agent's comment. */
+  /** Where the key came from: a file path, or the key's comment in the SSH agent. */
   readonly from: string;
-  /** The plain public key in SSH wire format. Empty if it can only be obtained through `reveal`. */
+  /**
+   * The public key, without any certificate, in SSH wire format. Empty if the private key must first be decrypted by
+   * calling `reveal`.
+   */
   readonly publicKey: Buffer;
   /**
    * Unlocks an encrypted private key and returns its public key. Set only if the public key cannot be read without the
@@ -51,8 +54,8 @@ export class IdentityAgent extends ssh2.BaseAgent<ParsedKey> {
 }
 
 /**
- * Chooses the RSA hash, defaulting to SHA-512. ssh2 passes no hash for a certificate, because its algorithm name
- * already includes one.
+ * Chooses the hash for an RSA signature, defaulting to SHA-512. The default applies to certificates: ssh2 requests no
+ * hash for them, because the certificate's algorithm name already specifies the hash.
  */
 function chooseRsaHash(requestedHash: string | undefined): Hash {
   return requestedHash === "sha256" ? "sha256" : "sha512";

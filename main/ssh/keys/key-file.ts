@@ -52,7 +52,8 @@ function readPem(text: string, passphrase: Buffer | null): KeyParseResult {
       ? { kind: "unsupported", facts: { what: "ssh/key.of-type", keyType: object.asymmetricKeyType ?? "?" } }
       : { kind: "key", key };
   } catch (error) {
-    // A wrong passphrase causes a padding, ASN.1 or length error at random, so treat any error as a wrong passphrase.
+    // Depending on the garbage that it decrypts to, a wrong passphrase causes a padding, ASN.1 or length error. So for
+    // an encrypted key, treat any error as a wrong passphrase.
     if (isEncrypted) return { kind: "wrong-passphrase" };
     throw error;
   }

@@ -19,7 +19,8 @@ export async function unlockPrivateKey(
   try {
     return await deps.secrets.openKey(text, () => promptAndUnlock(node, identityFile, text, deps.prompter));
   } catch (error) {
-    // The unlock may have been started for another host, so rethrow the error with this host's name.
+    // Hosts that use the same key share one unlock attempt, so the error may name another host. Rethrow it with this
+    // host's name.
     if (error instanceof SshError) throw new SshError(error.kind, node, error.facts, error);
     throw error;
   }

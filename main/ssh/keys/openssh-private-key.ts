@@ -20,8 +20,8 @@ interface Cipher {
 }
 
 /**
- * The supported ciphers. `chacha20-poly1305` uses two keys and no IV; the payload is decrypted with the first key,
- * starting at block 1.
+ * The ciphers supported for encrypted OpenSSH private keys. For `chacha20-poly1305`, the 64 key bytes are two ChaCha20
+ * keys and there is no IV. The data is decrypted with the first key, with the block counter starting at 1.
  */
 const ciphers: Readonly<Record<string, Cipher>> = {
   "aes128-ctr": { name: "aes-128-ctr", keyBytes: 16, ivBytes: 16 },
@@ -71,7 +71,10 @@ export async function readOpensshKey(bytes: Buffer, passphrase: Buffer | null): 
   return reading;
 }
 
-/** Decrypts the private section. Returns null if an authenticated cipher rejects the key. */
+/**
+ * Decrypts the private section of a key file. Returns null if the cipher's authentication tag does not match, which
+ * usually means a wrong passphrase.
+ */
 function decrypt(cipher: Cipher, derivedKey: Buffer, encrypted: Buffer, tag: Buffer): Buffer | null {
   const key = derivedKey.subarray(0, cipher.name === "chacha20" ? 32 : cipher.keyBytes);
   const iv =
@@ -87,7 +90,7 @@ function decrypt(cipher: Cipher, derivedKey: Buffer, encrypted: Buffer, tag: Buf
     decipher.final();
     return plain;
   } catch {
-    // `final` can only fail here if the authentication tag does not match.
+    // `decipher.final()` throws here only if the authentication tag does not match.
     return null;
   }
 }

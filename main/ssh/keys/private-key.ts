@@ -85,7 +85,7 @@ export interface RsaKeyComponents {
   readonly d: Buffer;
   readonly p: Buffer;
   readonly q: Buffer;
-  /** The inverse of q modulo p. */
+  /** The RSA CRT coefficient: the inverse of the prime q modulo the prime p. */
   readonly qi: Buffer;
 }
 

@@ -43,15 +43,15 @@ function isWellFormedKey(key: Buffer): boolean {
     const reader = new SshWireReader(key);
     return hasValidFields(reader.text(), reader) && reader.isAtEnd;
   } catch (error) {
-    // Buffer throws either of these errors if the data is truncated.
+    // Reading past the end of a Buffer throws RangeError or TypeError, which means that the key data is truncated.
     if (error instanceof RangeError || error instanceof TypeError) return false;
     throw error;
   }
 }
 
 /**
- * Validates the fields of an SSH public key that follow its type name. A certificate is only checked for being
- * non-empty, because it never matches a plain key.
+ * Validates the fields that follow the type name in an SSH public key. A certificate only has to be non-empty: it can
+ * never equal a plain key, so its contents do not matter here.
  */
 function hasValidFields(type: string, reader: SshWireReader): boolean {
   if (isCertificateType(type)) return reader.string().length > 0 && reader.rest().length > 0;

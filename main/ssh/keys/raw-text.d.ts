@@ -1,4 +1,4 @@
-/** A file taken into the bundle as text. */
+/** Importing a file with the `?raw` suffix bundles its contents as a string. */
 declare module "*?raw" {
   const text: string;
   export default text;

@@ -4,9 +4,9 @@ import { getKeyType } from "./public-key";
 import type { ResolvedLogin } from "../config/resolved-login";
 
 /**
- * Marks a login as requiring the system ssh client if the host or a jump host needs a FIDO security key. A security key
- * counts as needed if it is the first key in the config or the only key available. Other cases are detected during
- * login.
+ * Marks a login as requiring the system ssh client if the host or a jump host needs a FIDO security key. That is the
+ * case if the first key named in ssh_config is a security key, or if no other kind of key is available. Any other need
+ * for a security key is detected during login.
  */
 export async function detectSecurityKeyNeed(login: ResolvedLogin): Promise<ResolvedLogin> {
   if (login.needsSystemSsh !== null) return login;
@@ -17,7 +17,10 @@ export async function detectSecurityKeyNeed(login: ResolvedLogin): Promise<Resol
   return login;
 }
 
-/** Returns the file path or agent name of the security key that a hop needs, or null if it needs none. */
+/**
+ * Returns the security key needed to log in to a host or jump host, as a file path or the key's name in the SSH agent.
+ * Returns null if none is needed.
+ */
 async function findRequiredSecurityKey(hop: ResolvedLogin): Promise<string | null> {
   const found: { readonly file: string; readonly isDevice: boolean }[] = [];
   for (const file of hop.identityFiles) {
@@ -27,7 +30,8 @@ async function findRequiredSecurityKey(hop: ResolvedLogin): Promise<string | nul
   const [first] = found;
   if (hop.areIdentitiesNamed && first !== undefined) return first.isDevice ? first.file : null;
   if (found.some(({ isDevice }) => !isDevice)) return null;
-  // With IdentitiesOnly, agent keys are used only if an identity file refers to them.
+  // List the SSH agent's keys, unless IdentitiesOnly is set. That option allows only the keys in the identity files,
+  // which have already been checked.
   const agentKeys =
     hop.identitiesOnly || hop.identityAgent === null ? [] : await listAgentKeys(hop.identityAgent).catch(() => []);
   const [device, other] = [true, false].map((isDevice) =>

@@ -15,9 +15,9 @@ export function buildRunAsShellCommand(runAs: string): Command {
 }
 
 /**
- * Builds a script that starts a shell as another account on this SSH channel, and prints `nonce` when it is ready for
- * input. The outer shell stays alive, because without a terminal sudo ties its cached credentials to the parent
- * process.
+ * Builds a script that starts a shell as another account on this SSH channel and prints `nonce` when that shell is
+ * ready. The login account's shell stays alive as the parent process, because without a terminal sudo ties its cached
+ * credentials to the parent.
  */
 export function buildRunAsShellScript(
   runAs: string,

@@ -41,7 +41,10 @@ export interface RunAsShellDeps {
 const startTimeoutMs = 20_000;
 /** After sudo refuses, wait this long before retrying, because sudo logs every refusal and may mail it to root. */
 const refusalRetryMs = 300_000;
-/** The sessions reserved for commands. A recovery needs one for its lease and one for its step. */
+/**
+ * The number of SSH sessions per connection that are kept free for commands. A recovery needs one to renew its lock on
+ * the host and one to run its current step.
+ */
 const reservedSessions = 2;
 
 export function createRunAsShellManager(deps: RunAsShellDeps): RunAsShellManager {

@@ -8,7 +8,7 @@ import { quoteShellArgs } from "../quote";
 import { SshError } from "../ssh-error";
 import { buildSudoListArgs, createSudoError } from "./sudo";
 
-/** The SHA-256 of the durable command script, as published in the documentation. */
+/** The SHA-256 of the script that runs recovery commands on hosts. The same hash is published in the documentation. */
 export const durableScriptSha256 = createHash("sha256").update(durableScript).digest("hex");
 
 /**
@@ -34,8 +34,8 @@ export interface DurableCommandRequest {
 }
 
 /**
- * Builds the script that starts a durable command. It is a single brace group, so nothing runs if a lost connection
- * truncates it.
+ * Builds the script that starts a durable command, which runs at most once and survives a lost connection. The script
+ * is a single `{ ... }` group, so the shell runs nothing if only part of it arrives.
  */
 export function buildDurableStartScript(request: DurableCommandRequest): string {
   const values = [
@@ -59,7 +59,10 @@ export function buildDurableStartScript(request: DurableCommandRequest): string 
   );
 }
 
-/** Builds the script that reports on, withdraws or cancels the durable command with this ID. */
+/**
+ * Builds the script that acts on a previously sent command: it reports the command's state, prevents the command from
+ * starting, or stops it.
+ */
 export function buildDurableQueryScript(
   act: "report" | "withdraw" | "cancel",
   id: string,

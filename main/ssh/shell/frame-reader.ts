@@ -61,7 +61,8 @@ export class FrameReader {
   private pending: Buffer = Buffer.alloc(0);
   private started = false;
   /**
-   * The exit status after the end marker, or an empty string if the marker has none. Null until the end marker is seen.
+   * The exit status printed after the end marker. An empty string if the marker has no status, and null until the
+   * marker has been seen.
    */
   status: string | null = null;
   readonly bytes: CappedBuffer;

@@ -4,8 +4,8 @@ import { buildShellIdentityScript } from "./shell-process";
 import { sudoAuthShellFunction } from "./sudo";
 
 /**
- * The only command that is ever sent to a login shell. It has no variable data and means the same in bash, dash, zsh,
- * fish and tcsh. Everything else is sent to /bin/sh on stdin.
+ * The only command that is ever sent to the account's login shell. It contains no variable data and works the same in
+ * bash, dash, zsh, fish and tcsh. All other commands go to the resulting /bin/sh on stdin.
  */
 export const shellLauncherCommand = "exec /bin/sh -s";
 
@@ -31,8 +31,9 @@ export function buildCommandLine(
 }
 
 /**
- * Builds the setup script for a new persistent shell. The script prints the shell's process identity after `mark`, and
- * defines `ek`, a helper that wraps a function's output in start and end markers without forking.
+ * Builds the setup script for a new persistent shell. The script prints `mark`, followed by details that identify the
+ * shell's process. It also defines the shell function `ek`, which prints start and end markers around another
+ * function's output without forking.
  */
 export function buildShellSetupScript(mark: string): string {
   return (

@@ -6,7 +6,8 @@ import { wrapScriptInMarkers } from "./launch";
 import { stuckProcessShellFunction } from "./lease-script";
 
 /**
- * Builds the script for a lease request. It is a single brace group, so nothing runs if a lost connection truncates it.
+ * Builds the script that acquires, renews or releases a host's lease. The script is a single `{ ... }` group, so the
+ * shell runs nothing if only part of it arrives.
  */
 export function buildLeaseScript({ act, id, livesMs, who }: LeaseRequest, nonce: string): string {
   const args = quoteShellArgs([act, id, String(Math.ceil(livesMs / 1000)), who]);
@@ -45,8 +46,8 @@ export function parseLeaseState(node: string, { ending, stdout, tookMs }: Comman
 }
 
 /**
- * Creates the error for a command refused because of its lease: the lease has expired, belongs to another run, or
- * cannot be stored on the host.
+ * Creates the error for a command that a host refused because the recovery run does not hold the host's lease (lock).
+ * The lease has expired, belongs to another run, or cannot be stored there.
  */
 export function createLeaseRefusalError(node: string, why: string | undefined): SshError {
   return why === "other" || why === "ended" ? new SshError("lease-lost", node) : createLeaseStorageError(node, why);

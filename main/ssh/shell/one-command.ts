@@ -17,8 +17,8 @@ const graceAfterEndMarkMs = 300;
  */
 const floodBytes = 64 << 20;
 /**
- * How long to wait after a channel closes unexpectedly, to see whether the whole SSH connection was lost. That event
- * arrives slightly later.
+ * How long to wait after a channel closes unexpectedly, to see whether the whole SSH connection was lost. The
+ * connection's close event arrives slightly after the channel's.
  */
 const lossDetectionDelayMs = 50;
 

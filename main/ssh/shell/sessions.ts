@@ -21,8 +21,8 @@ export interface SshSessionManager {
   /** Starts the persistent shell, with its own timeout. Rejects with SshError. */
   begin(): Promise<unknown>;
   /**
-   * Runs a script in the persistent shell, starting a new shell if the last one was abandoned. A script that was not
-   * yet sent is retried there under the same deadline.
+   * Runs a script in the persistent shell, starting a new shell if the previous one hung and was given up. A script
+   * that was still queued for the old shell is sent to the new one, with its original deadline.
    */
   read(script: string, limits: CommandLimits): Promise<CommandOutput>;
   /** The estimated number of sessions that the server allows. */
@@ -48,7 +48,7 @@ export function createSshSessionManager(
     readonly node: string;
     readonly clock: Clock;
     readonly newNonce: () => string;
-    /** Abandoned shells that may still be running on the node. */
+    /** Shells that Evenkeel gave up on because they hung. Their processes may still be running on the host. */
     readonly abandoned: Set<ShellProcess>;
     /** The retry backoff for killing hung shells. It is kept per host, so it carries over to the next connection. */
     readonly endings: Backoff;
@@ -65,8 +65,8 @@ export function createSshSessionManager(
   let startingWorker: Promise<ShellWorker> | null = null;
 
   /**
-   * If the server allows only one session, closes the idle persistent shell to free it. The shell is restarted when
-   * next needed.
+   * If sshd allows only one session per connection, closes the idle persistent shell so that a command can use that
+   * session. The shell is restarted when next needed.
    */
   function closeIdleWorker(): void {
     if (worker?.isIdle !== true || limiter.limit > 1) return;
@@ -80,7 +80,7 @@ export function createSshSessionManager(
   /** The channels that are open and in use. */
   const used = new Set<ShellChannel>();
 
-  /** Returns true if abandoned shells occupy all the sessions that the server allows. */
+  /** Returns true if hung shells occupy all the sessions that sshd allows on this connection. */
   function isExhausted(): boolean {
     return stuck.size > 0 && used.size === 0 && limiter.limit <= stuck.size;
   }
@@ -91,8 +91,8 @@ export function createSshSessionManager(
   }
 
   /**
-   * Opens a session, retrying if refused, because the server counts a closed session until its shell has exited.
-   * Retrying is safe, because nothing has been sent.
+   * Opens an SSH session and retries if sshd refuses. A refusal may be temporary, because a closed session counts
+   * towards sshd's limit until its shell has exited. Retrying is safe, because nothing has been sent.
    */
   async function open(signal: AbortSignal): Promise<ShellChannel> {
     for (let refusals = 1; ; refusals += 1) {
@@ -165,7 +165,7 @@ export function createSshSessionManager(
     }
   }
 
-  /** Kills the shells that were abandoned during a read, on this connection or an earlier one. Never rejects. */
+  /** Kills the remote shells that hung while running a script, on this connection or an earlier one. Never rejects. */
   async function killAbandonedShells(): Promise<void> {
     isKilling = true;
     const link = { isLost: false };
@@ -179,7 +179,7 @@ export function createSshSessionManager(
         const script = wrapScriptInMarkers(buildKillScript(shell), nonce);
         const scriptDeps = { clock, nonce, startedAtMs, onLost: connection.onLost };
         const { ending } = await runFramedScript(channel, script, killScriptLimits, scriptDeps);
-        // A shell that could not be killed stays on the list for the next attempt, and does not delay the others.
+        // If the kill failed, leave the shell on the list for the next attempt and go on to the other shells.
         if (ending.kind !== "exited" || ending.code !== 0) {
           deps.endings.failed();
           continue;

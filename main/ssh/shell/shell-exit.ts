@@ -9,7 +9,10 @@ const expiredPasswordPattern = /password has expired|Password change required/i;
 const noLoginPattern = /account is currently not available/i;
 const maxOutputLength = 500;
 
-/** Determines from its output why a login shell exited before it could run anything. */
+/**
+ * Creates the error for a login shell that exited before it could run anything. The cause, such as an expired password,
+ * is determined from what the shell printed.
+ */
 export function createShellExitError(node: string, printed: string): SshError {
   const problem = escapeInvisibleChars(printed.trim()).slice(0, maxOutputLength) || "ssh/shell-said-nothing";
   if (expiredPasswordPattern.test(printed)) return new SshError("password-expired", node);

@@ -7,8 +7,9 @@ export interface ShellProcess {
 }
 
 /**
- * Builds a script of builtins that prints the shell's process identity. It prints nothing if /proc is missing or
- * belongs to another PID namespace.
+ * Builds a script that prints the node's boot ID and the shell's /proc/self/stat line, which together identify the
+ * shell process. It uses only shell builtins. It prints nothing if /proc is missing or belongs to another PID
+ * namespace.
  */
 export function buildShellIdentityScript(mark: string): string {
   const read =
@@ -37,7 +38,8 @@ export function buildKillScript({ bootId, pid, startTicks }: ShellProcess): stri
   return (
     "ek_boot= ek_self=\n" +
     `{ read -r ek_boot </proc/sys/kernel/random/boot_id && read -r ek_self </proc/${pid}/stat; } 2>/dev/null\n` +
-    // After the process name in parentheses, the state is the first field and the start time is the twentieth.
+    // Split the part of the /proc/PID/stat line that follows the process name in parentheses. The first field is then
+    // the process state, and the twentieth is the start time.
     "set -f; set -- ${ek_self##*) }\n" +
     `if [ "$ek_boot \${20-}" = "${bootId} ${startTicks}" ]; then kill -KILL ${pid} && echo ended; else echo gone; fi\n`
   );

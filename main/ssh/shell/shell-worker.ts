@@ -17,12 +17,12 @@ const maxStartupOutputBytes = 1 << 20;
 export class RequestNotSentError extends Error {}
 
 /**
- * How many characters of the output before the first response are retained. The shell's identity line is shorter than
- * this.
+ * How many characters are kept from the end of the output that a shell prints before its first response. This is enough
+ * to hold the whole line in which the shell reports its boot ID and PID.
  */
 const startupOutputTailLength = 1_000;
 
-/** A node's persistent shell. It runs requests one at a time, and none of them starts a process. */
+/** A shell that stays open on a remote host and runs scripts one at a time, without starting a new process for each. */
 export interface ShellWorker {
   /**
    * Runs a script in the persistent shell. The deadline includes time spent in the queue. Rejects with SshError or
@@ -103,7 +103,8 @@ export function createShellWorker(
   function recordStartupOutput(text: string): void {
     noise += text;
     shell ??= parseShellIdentity(noise, mark);
-    // Remove the identity line, so that it does not appear in an error message.
+    // Remove the line in which the shell reported its boot ID and PID, because the remaining startup output may be
+    // shown in an error message.
     if (shell !== null) noise = noise.replace(new RegExp(`\\n${mark}=.*\\n`), "");
     noise = noise.slice(-startupOutputTailLength);
   }

@@ -1,8 +1,8 @@
 import { quoteShellArgs } from "../quote";
 
-// A Perl program that relays bytes between its standard streams and a Unix socket; the Python one below does the same.
-// Its arguments are ROOT PATH MARK, and it prints MARK once connected. For a container, it first calls chroot so that
-// symlinks such as /var/run resolve inside it, then switches to the socket's owner for peer authentication.
+// A Perl program that relays bytes between its stdin/stdout and a Unix socket. Its arguments are ROOT PATH MARK: it
+// connects to the socket at PATH and then prints MARK. If ROOT is a container's root, it first calls chroot so that
+// symlinks such as /var/run resolve inside the container, and becomes the socket's owner to pass peer authentication.
 
 const perlRelay = String.raw`use Socket; my ($root, $path, $mark) = @ARGV;
 if ($root ne "/") { chroot($root) && chdir("/") or die "$!\n"; my @file = stat($path) or die "$!\n"; ($<, $>) = @file[4, 4]; }

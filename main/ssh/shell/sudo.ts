@@ -4,10 +4,10 @@ import { quoteShellArgs } from "../quote";
 import { SshError, type SshErrorKind } from "../ssh-error";
 
 /**
- * A shell function that authenticates with sudo for one command. `ek_ticket <nonce> <arguments for sudo -l>` succeeds
- * if this shell may now run that command with `sudo -n`. If a password is needed, sudo prints an unpredictable prompt
- * to descriptor 4 and reads from descriptor 3. There is no prompt with NOPASSWD or cached credentials. Without a
- * terminal, sudo caches credentials per parent shell, so the command must run in the same shell.
+ * Defines the shell function `ek_ticket <nonce> <arguments for sudo -l>`, which authenticates with sudo and succeeds if
+ * the given command may now run with `sudo -n`. Unless NOPASSWD or cached credentials apply, sudo prints a prompt
+ * containing the unpredictable nonce to descriptor 4 and reads the password from descriptor 3. The command must run in
+ * the same shell, because without a terminal sudo caches credentials per parent shell.
  */
 export const sudoAuthShellFunction = `ek_ticket() {
   nonce=$1
@@ -113,7 +113,10 @@ export function wasSudoPasswordAccepted({ ending, stderr }: CommandOutput): bool
   return sudoErrorPatterns.some(([pattern]) => pattern.test(stderr)) ? null : true;
 }
 
-/** Returns whether sudo accepted the password for a durable command, or null if its state does not show this. */
+/**
+ * Returns whether sudo accepted the password for a durable command (one that keeps running on the host if the SSH
+ * connection drops). Returns null if the command's state does not tell.
+ */
 export function wasDurableSudoAccepted(state: DurableCommandState): boolean | null {
   switch (state.kind) {
     case "alive":

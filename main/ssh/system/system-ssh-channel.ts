@@ -186,7 +186,8 @@ class ProxiedChannel extends Duplex implements ShellChannel {
         return "open";
       case sshMessageTypes.request:
         body.string();
-        // Channel requests, including the exit status, are ignored. A request that expects a reply is refused.
+        // Ignore requests that the server sends on the channel, such as the exit status. If the request's "want reply"
+        // byte is set, answer with a failure.
         if (body.byte() !== 0) this.send(sshMessageTypes.failure);
         return "open";
       case sshMessageTypes.close:

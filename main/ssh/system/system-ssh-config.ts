@@ -30,8 +30,8 @@ const forcedSettings = [
 const safeHostPattern = /^[A-Za-z0-9_.:%+[\]][A-Za-z0-9_.:%+[\]-]*$/;
 
 /**
- * Builds an ssh config that sets the forced settings and then includes the user's config. Host key checking cannot be
- * disabled on any hop: it is set here for jump hosts and on the command line for the target. Throws SshError if a name
+ * Builds an ssh config file that lists Evenkeel's mandatory options first and then includes the user's config. The file
+ * enforces host key checking for jump hosts; for the target, the command line enforces it. Throws SshError if a name
  * contains special characters.
  */
 export function buildControlMasterConfig(
@@ -65,8 +65,8 @@ function validateHostName(name: string): string {
 }
 
 /**
- * Rejects a user name that contains shell metacharacters, as ssh does since 9.6, because `%r` expands to it in commands
- * from the user's config.
+ * Rejects a user name that contains shell metacharacters, as OpenSSH does since 9.6. Commands in the user's SSH config
+ * can contain `%r`, which ssh replaces with the user name.
  */
 function validateUserName(user: string): string {
   const isPlain = !user.startsWith("-") && !/['"`;&<>|(){}$\s\\\p{Cc}]/u.test(user);
@@ -94,7 +94,10 @@ function validateIncludePath(file: string): string {
   throw new SshError("config-unreadable", "", { where: file, problem: "ssh/config.file-hostile" });
 }
 
-/** Builds the ssh arguments for the host and the login's own settings, which override the config. */
+/**
+ * Builds the ssh command-line arguments for a login: the host and any settings saved with the login. These override the
+ * SSH config.
+ */
 export function buildLoginArgs(login: Login): readonly string[] {
   return [
     ...(login.user === undefined ? [] : ["-l", validateUserName(login.user)]),

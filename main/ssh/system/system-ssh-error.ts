@@ -77,7 +77,8 @@ export const sshErrorPatterns: readonly ErrorPattern[] = [
   [/^Unable to negotiate with .*?: (.+)$/m, ([, problem = ""]) => ({ kind: "nothing-agreed", facts: { problem } })],
   [/Connection timed out during banner exchange/, () => ({ kind: "silent", facts: { stage: "ssh/stage.login" } })],
   [/^Timeout, server .* not responding/m, () => ({ kind: "silent", facts: { stage: "ssh/stage.keepalive" } })],
-  // When sshd is over its connection limit, it closes the connection without a message.
+  // The next pattern matches a connection that the server closed or reset before key exchange. sshd does this, without
+  // giving a reason, when it is over its connection limit.
   [
     /^kex_exchange_identification: (Connection closed .+|read: Connection reset .+)$/m,
     ([, problem = ""]) => ({ kind: "dropped", facts: { problem } }),

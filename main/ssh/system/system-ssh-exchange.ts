@@ -47,8 +47,8 @@ export function createLoginPromptHandler(
 ): LoginPromptHandler {
   const counts = new Map<string, number>();
   /**
-   * The callback that marks the most recent passphrase as correct if the login succeeds. Null if the passphrase was
-   * already verified against the key file.
+   * Resolves to a callback that is called after a successful login to mark the most recent passphrase as correct.
+   * Resolves to null if Evenkeel already verified the passphrase against the key file.
    */
   let lastPassphrase: Promise<SecretResultCallback | null> = Promise.resolve(null);
   const { secrets } = deps;
@@ -99,8 +99,8 @@ export function createLoginPromptHandler(
   }
 
   /**
-   * Returns the cached passphrase of a key file, or null. Only one login at a time prompts for it; the others wait and
-   * reuse the correct one.
+   * Returns the cached passphrase of a key file, or null if the user must be asked. If another login is already asking
+   * for this passphrase, waits for it to finish so that the user is asked only once.
    */
   async function findCachedPassphrase(file: string, earlier: number): Promise<string | null> {
     if (earlier > 0) return null;

@@ -16,8 +16,9 @@ export interface LoginPasswordSource {
    */
   next(prompt: PasswordPrompt): Promise<string>;
   /**
-   * Records whether the last password was accepted, and lets other logins for this account try theirs. If ssh's output
-   * shows a successful login, `verdict` is ignored.
+   * Records whether the last password was accepted, and unblocks other logins that are waiting to try a password for
+   * the same account. If ssh's output shows a successful login, the password counts as accepted regardless of
+   * `verdict`.
    */
   settle(verdict: "accepted" | "refused" | "unknown"): void;
   /**
@@ -31,7 +32,10 @@ interface PasswordAttempt {
   readonly user: string;
   readonly host: string;
   readonly hostName: string;
-  /** The number of passwords that ssh had reported as accepted before this attempt. */
+  /**
+   * How many successful password logins to this host ssh had reported before this attempt. If the count rises, this
+   * attempt's password was accepted.
+   */
   readonly takenBefore: number;
   readonly done: () => void;
   /** The password that was passed to ssh, or null if none has been yet. */

@@ -23,8 +23,8 @@ const maxOutputBytes = 64 * 1024;
 const killGraceMs = 2_000;
 
 /**
- * Starts the OpenSSH client with an argument list and no shell. No other code in the core starts it. It runs in its own
- * process group, so that it cannot prompt on a terminal and can be killed with all its children.
+ * Starts the OpenSSH client directly, without a shell. This is the only place where the core process starts ssh. The
+ * client gets its own process group, so that it cannot prompt on a terminal and can be killed with all its children.
  */
 export function startSsh(argv: readonly string[], environment: NodeJS.ProcessEnv): SshProcess {
   const child = spawn("ssh", argv, {
@@ -46,8 +46,8 @@ export function startSsh(argv: readonly string[], environment: NodeJS.ProcessEnv
     // Listen for `exit` instead of `close`, because a background process started by the user's config may hold the
     // pipes open forever.
     child.once("exit", (code) => {
-      // Kill any remaining jump host client or ProxyCommand. The process group ID cannot be reused while one of them is
-      // alive.
+      // Kill ssh's process group to stop any leftover jump host client or ProxyCommand. Although ssh has exited, its
+      // group ID cannot be reused while any process in the group is alive.
       if (child.pid !== undefined) signalGroup(child.pid, "SIGKILL");
       setImmediate(() => resolve(code));
     });
@@ -95,8 +95,8 @@ export async function runSsh(
 }
 
 /**
- * The watchdog script. Its stdin closes when the core process exits for any reason. It then kills the process groups
- * listed in these files and removes the directory:
+ * A shell script that cleans up ssh processes after Evenkeel's core process exits for any reason, which it detects when
+ * its stdin closes. It kills the process groups listed in the following files and then removes the directory:
  * ```
  * <directory>/<connection>/pid
  * ```

@@ -89,8 +89,9 @@ function findNodeByAddress(address: string, login: ResolvedLogin): string {
 }
 
 /**
- * Finds the hop that a password prompt refers to, or returns null. The prompt has no port, is in lower case, and is
- * truncated by some versions (`%.30s@%.128s`). If several hops match, the first that has not authenticated is chosen.
+ * Finds the host (jump host or target) that a password prompt refers to, or returns null. The prompt gives the name in
+ * lower case and without a port, and some ssh versions truncate it (`%.30s@%.128s`). If several hosts match, the first
+ * that has not authenticated is chosen.
  */
 function findPromptHop(
   userAtHost: string,
@@ -112,8 +113,8 @@ function findPromptHop(
 }
 
 /**
- * Returns false if the config has settings that only ssh can evaluate, because ssh may then use a different host name
- * or user than Evenkeel resolved.
+ * Returns true if the host and user names that Evenkeel resolved are the ones that ssh will use. They may differ if the
+ * SSH config has settings that only ssh can evaluate.
  */
 function areNamesKnown({ needsSystemSsh: need }: ResolvedLogin): boolean {
   return need?.kind !== "setting" || !(need.keyword === "CanonicalizeHostname" || need.keyword.startsWith("Match "));

@@ -36,7 +36,10 @@ export const sshMessageTypes = {
  */
 const maxPacketBytes = 512 * 1024;
 
-/** Splits a byte stream into the length-prefixed packets of either protocol. */
+/**
+ * Splits the byte stream from an ssh control socket into length-prefixed packets. Works for both OpenSSH's multiplexing
+ * protocol and proxy mode.
+ */
 export class PacketSplitter {
   private pending: Buffer[] = [];
   private pendingBytes = 0;

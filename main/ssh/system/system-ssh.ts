@@ -233,7 +233,8 @@ async function openMaster(
     },
   );
   if (master.pid !== null) writeFileSync(getPidPath(directory), `${master.pid}\n`);
-  // A failure to remove the directory is ignored, because its parent is removed later.
+  // Remove the connection's directory when the ssh master process exits. A failure is ignored, because the parent
+  // directory is removed later anyway.
   trackMaster(
     master.ended.then(() => rm(directory, { recursive: true, force: true, maxRetries: 3 })).catch(() => undefined),
   );
@@ -308,7 +309,8 @@ async function connectProxy(
 ): Promise<ProxiedChannels> {
   const socket = connectSocket(controlPath);
   return openMuxProxy(socket, (problem) => {
-    // Wait briefly, because an exiting master prints a more specific reason just after its socket closes.
+    // Delay reporting the lost connection. An exiting ssh master prints a more specific reason just after its socket
+    // closes, and that reason should be reported instead.
     setTimeout(() => loss.lose(new SshError("link-lost", resolved.host, { problem })), exitMessageWaitMs);
   });
 }

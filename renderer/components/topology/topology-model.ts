@@ -4,7 +4,10 @@ import type { TopologyGroup } from "../../../contract/model/topology";
 
 export interface MemberPosition {
   readonly member: string;
-  /** The number of replication hops from the source. A source has depth 0. */
+  /**
+   * The number of replication links between this server and the top of its replication chain. A primary has depth 0,
+   * and its direct replicas have depth 1.
+   */
   readonly depth: number;
   /** The member's index among the members at the same depth. */
   readonly at: number;
@@ -47,7 +50,7 @@ export function takeMostSevere<T>(
   return all.filter((one) => selected.has(one));
 }
 
-/** Returns the largest number of text lines below the name in any member box of the group. */
+/** Returns how many lines of text the fullest server box in a replication group shows below the server's name. */
 export function countMemberBoxTextLines({ members, links }: TopologyGroup): number {
   const lines = members.map(
     ({ member, figures, isSuccessor }) =>

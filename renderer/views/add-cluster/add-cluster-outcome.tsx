@@ -35,7 +35,10 @@ interface OutcomeProps {
   readonly retry: (answers: AddressToHostMap) => void;
 }
 
-/** Shows the hosts that a discovery tried and its errors, and asks for the SSH host of each unresolved address. */
+/**
+ * Shows the hosts that cluster discovery tried and the errors that occurred. For each server address that could not be
+ * matched to an SSH host, asks the user which host to use.
+ */
 export function DiscoveryOutcome({ found, hosts, retry }: OutcomeProps): ReactElement {
   const { t, said } = useTranslator();
   const [answers, setAnswers] = useState<AddressToHostMap>({});

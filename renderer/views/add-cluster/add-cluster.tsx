@@ -20,8 +20,8 @@ export function AddClusterDialog({
   readonly close: () => void;
 }): ReactElement {
   const { t } = useTranslator();
-  // Delay opening the dialog by one render. Mantine records which element to refocus only when a modal changes from
-  // closed to open, and this lazily loaded one could otherwise mount already open.
+  // Delay opening the dialog by one render, because it is lazily loaded and could otherwise mount already open. Mantine
+  // remembers which element to refocus afterwards only when a modal changes from closed to open.
   const isShown = useDeferredValue(isOpen, false);
   return (
     <Modal

@@ -71,8 +71,8 @@ function DiscoveryDialog({ clusterId }: { readonly clusterId: string }): ReactEl
 }
 
 /**
- * The codes of the findings that report an unmonitored member. They are fetched once and cached, because a page may
- * show hundreds of findings.
+ * The codes of the finding types that report a cluster server which Evenkeel is not monitoring. The list is fetched
+ * once and cached, because a page may show hundreds of findings.
  */
 let unmonitoredCodes: Promise<readonly string[]> | null = null;
 
@@ -82,7 +82,10 @@ async function readUnmonitoredCodes(): Promise<readonly string[]> {
   return about?.engines.flatMap(({ unmonitoredFindings = [] }) => unmonitoredFindings) ?? [];
 }
 
-/** Shows the rediscovery buttons and their dialog if the finding is about an unmonitored member. */
+/**
+ * For a finding about a cluster server that Evenkeel is not monitoring, shows the buttons and dialog for discovering
+ * the cluster's servers again.
+ */
 export function UnmonitoredMemberActions(props: {
   readonly clusterId: string;
   readonly code: string;

@@ -5,7 +5,8 @@ import { useStore } from "../../state/store";
 const PreflightNotice = lazy(async () => ({ default: (await import("../cluster/preflight")).PreflightNotice }));
 
 /**
- * The IDs of newly added clusters whose recovery preflight check result is still shown, until the user dismisses it.
+ * The IDs of newly added clusters that have a notice saying whether recoveries would work on them. An ID is removed
+ * when the user dismisses its notice.
  */
 const useAddedClusters = create<{ readonly clusterIds: readonly string[] }>(() => ({ clusterIds: [] }));
 

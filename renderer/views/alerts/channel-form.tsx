@@ -50,7 +50,8 @@ export function AlertChannelForm({ channel, isNew, onClose }: ChannelFormProps):
   const needs = channelSecretRequirements[draft.kind];
   const isNameValid = channelNameSchema.safeParse(draft.name).success;
   const save = async (): Promise<void> => {
-    // Clear the hidden fields that were filled in for a different channel type.
+    // Before saving, clear the fields that the selected channel type does not use. They are hidden, but may still hold
+    // values entered for another type.
     const saved = {
       ...draft,
       key: needs.key === "unused" ? "" : draft.key,

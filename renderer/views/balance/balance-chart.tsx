@@ -111,7 +111,7 @@ export const BalanceChart = memo(function BalanceChart(props: BalanceChartProps)
               value: t("ui/chart.limit", { limit: format(limits.high) }),
               position: "right",
               ...axisTextStyle,
-              // Move the label up if the limit is close enough to overlap the mean's label.
+              // Move the limit line's label up if it would overlap the label of the mean line.
               dy: (limits.high - limits.mean) / top < 0.06 ? -12 : 0,
             }}
           />

@@ -105,8 +105,8 @@ export function computeTransferProgress({ leftBytes, totalBytes, first }: DataMo
 }
 
 /**
- * Returns true for a Kafka or Redis Cluster rebalance, which moves data in the run's own steps. HDFS is excluded
- * because its balancer keeps running after the run that starts it has ended.
+ * Returns true if a recovery run is a Kafka or Redis Cluster rebalance, where the run's own steps move the data. HDFS
+ * is excluded, because its run only starts the balancer, which then continues in the background.
  */
 export function isRebalanceRun({ action }: Pick<RunRecord, "action">): boolean {
   return /^kafka\/(?:spread-partitions|empty-broker|relieve-broker)$|^redis-cluster\/rebalance-/.test(action);
@@ -119,8 +119,9 @@ export function sumBytesToMove({ moves }: BalancePlan): number | null {
 }
 
 /**
- * Each balance metric has its own estimate for a rebalancing action. Returns the estimate for this action that moves
- * the most bytes, because the others are partial. For example, the estimate for Kafka leaders omits follower replicas.
+ * Finds the most complete estimate of how much data a rebalancing action moves. Each balance metric makes its own
+ * estimate and some are partial; for example, the Kafka leader metric omits follower replicas. The estimate with the
+ * most bytes is returned.
  */
 export function findLargestRebalancePlan(plan: BalancePlan, balances: readonly Balance[]): BalancePlan {
   return balances

@@ -22,8 +22,8 @@ export function DataTransferProgress({ assessment }: { readonly assessment: Asse
   const runs = Object.values(useStore((state) => state.runs))
     .filter((one) => one.clusterId === clusterId)
     .sort((one, other) => other.approvedAt - one.approvedAt);
-  // Find the latest run, ignoring runs that remove a Kafka throttle. Such a run is the first stage of resuming a paused
-  // rebalance, which must stay visible.
+  // Find the latest recovery run, skipping runs that only remove a Kafka throttle. Removing the throttle is the first
+  // step in resuming a paused rebalance, and the rebalance must stay on screen meanwhile.
   const last = runs.find(({ action }) => action !== removeThrottleAction);
   const isShown =
     isNow && last !== undefined && isRebalanceRun(last) && ["approved", "running", "stopped"].includes(last.state);
@@ -45,8 +45,8 @@ export function DataTransferProgress({ assessment }: { readonly assessment: Asse
 const removeThrottleAction = "kafka/remove-throttle";
 
 /**
- * Returns the action that resumes a paused rebalance: the same action again if it is available, or else removing the
- * leftover Kafka throttle that blocks it. Returns null if neither is available.
+ * Returns the action to run next in order to resume a paused rebalance. This is the original rebalance action if it is
+ * available, or else the removal of a leftover Kafka throttle that blocks it. Returns null if neither is available.
  */
 function findResumeStep({ action, target }: RunRecord, { recoveries }: Assessment): RecoveryChoice | null {
   const isOpen = (wanted: RecoveryChoice): boolean =>

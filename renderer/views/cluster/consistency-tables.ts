@@ -24,7 +24,10 @@ export function findMostCommonValue({
   return [...counts.values()].sort((one, other) => other.count - one.count)[0]?.figure ?? null;
 }
 
-/** Separates tables with rows from empty tables, which are shown as a single line. */
+/**
+ * Splits the consistency tables into those that have rows and those that are empty. The UI shows a line of text in
+ * place of an empty table.
+ */
 export function partitionEmptyTables(tables: Assessment["consistency"]["tables"]): {
   readonly full: readonly DetailTableData[];
   readonly empty: readonly DetailTableData[];

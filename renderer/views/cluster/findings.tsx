@@ -65,8 +65,8 @@ function WorstFinding({ finding, assessment }: FindingProps): ReactElement {
   const { said, has, t } = useTranslator();
   const isNow = useViewedTime().atMs === undefined && !assessment.isOld;
   const shown = selectTopSuggestedActions(finding, assessment.findings, assessment.recoveries);
-  // Collect the members that are down, to name them under the finding's headline. The headline often names only the
-  // affected servers and not the failed ones.
+  // List the servers that are down, to show their names under the finding's headline. Skip this if the finding is about
+  // a single server. Other headlines often name only the affected servers and not the failed ones.
   const all = finding.subject.kind === "member" ? [] : listDownMembers(assessment.findings);
   const down = Object.values(finding.facts).includes(all.join(", ")) ? [] : all;
   const best = shown.find(({ objections }) => objections.length === 0);
@@ -100,8 +100,8 @@ function FindingAge({ sinceMs }: { readonly sinceMs: number }): ReactElement {
 }
 
 /**
- * Lists the other findings that a finding caused, in the order in which they were detected. Findings of the same type
- * are shown once, with a count.
+ * Lists the findings that are consequences of a root-cause finding, in the order in which they were detected. Findings
+ * of the same type are shown once, with a count.
  */
 function ConsequenceChain({ links }: { readonly links: readonly Finding[] }): ReactElement | null {
   const { said, has, t } = useTranslator();
@@ -129,8 +129,8 @@ function ConsequenceChain({ links }: { readonly links: readonly Finding[] }): Re
 }
 
 /**
- * Shows a finding's impact and evidence in a collapsed section. The remedy is shown outside it if Evenkeel has no
- * recovery to offer.
+ * Shows a finding's impact and evidence in a collapsed section. If Evenkeel has no recovery action to offer, the advice
+ * on fixing the problem appears above that section, where it is always visible.
  */
 function FindingDetails({
   finding,
@@ -215,7 +215,10 @@ function ActionRow({ act, isBest, clusterId }: ActionRowProps): ReactElement {
   );
 }
 
-/** Shows a recovery's expected cost: the candidate's replication lag and the duration of the previous run. */
+/**
+ * Shows what a recovery is expected to cost: the replication lag of the replica to be promoted, and how long this
+ * recovery took last time.
+ */
 function RecoveryCost({
   clusterId,
   act,

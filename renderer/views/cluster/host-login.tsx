@@ -67,7 +67,8 @@ function LoginForm({
     port: typeof port === "number" ? port : null,
     transport,
   };
-  // Send only the changed fields, so that applying to all hosts does not overwrite their other settings.
+  // Send only the login fields that the user changed. If the change is applied to all hosts, each host then keeps its
+  // own values for the other fields.
   const change: LoginChange = {
     ...(entered.user !== (kept.user ?? null) && { user: entered.user }),
     ...(entered.port !== (kept.port ?? null) && { port: entered.port }),

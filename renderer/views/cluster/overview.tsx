@@ -35,7 +35,7 @@ export function ClusterHealthTab({ assessment, atMs }: OverviewProps): ReactElem
     <>
       {atMs === null && assessment.level !== "ok" && <LikelyCauseAlerts clusterId={assessment.clusterId} />}
       <HealthSummary assessment={assessment} />
-      {/* The timeline always ends at the present, even in a historical view. */}
+      {/* Reset the viewed time for the timeline, because it must end at the present even when the rest of the page shows a past time. */}
       <ViewedTimeContext.Provider value={null}>
         <Timeline clusterId={assessment.clusterId} load={load} atMs={atMs} />
       </ViewedTimeContext.Provider>

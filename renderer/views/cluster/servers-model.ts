@@ -3,13 +3,16 @@ import type { ObservedMetric } from "../../../contract/model/metric";
 import type { HealthLevel, NamedMetric } from "../../../contract/model/health";
 import type { Message } from "../../../contract/i18n/message";
 
-/** A member with its own metrics and those of its host. */
+/**
+ * A row of the server table: one database or service instance, with its own metrics and those of the host that it runs
+ * on.
+ */
 export interface ServerRow {
   readonly member: string;
   readonly level: HealthLevel;
   readonly role: ObservedMetric;
   readonly figures: ReadonlyMap<string, ObservedMetric>;
-  /** The reason why none of the member's metrics could be read, or null if any could. */
+  /** The reason why none of this server's metrics could be read. Null if at least one was read. */
   readonly silent: Message | null;
 }
 

@@ -10,7 +10,10 @@ import { VirtualRows } from "../../components/virtual-rows";
 import { navigate } from "../../state/store";
 import { ServerTable } from "./servers";
 
-/** The Servers tab: the members, and their hosts with SSH connection details. */
+/**
+ * The Servers tab. It lists the cluster's database or service instances, and the hosts that they run on with their SSH
+ * connection details.
+ */
 export function ServersPage({ assessment }: { readonly assessment: Assessment }): ReactElement {
   const { t } = useTranslator();
   return (

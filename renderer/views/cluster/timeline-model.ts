@@ -19,8 +19,8 @@ export interface WorkloadMetric {
 /** Workload metrics in order of preference: a request rate, then a count of connections or containers, then CPU. */
 const workloadPatterns = [/\.(?:commandRate|requests|commits|messages)$/, /\.(?:connections|containers)$/, /\.cpu$/];
 /**
- * The maximum number of series summed for the workload chart. A history request is limited to 200 series, and the
- * health level uses one.
+ * The maximum number of series summed for the workload chart. One history request can fetch 200 series, and one of
+ * those is needed for the cluster's health level.
  */
 const maxLoadSeries = 199;
 

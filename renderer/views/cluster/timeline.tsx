@@ -115,7 +115,7 @@ export const Timeline = memo(function Timeline({ clusterId, load, atMs }: Timeli
   );
 });
 
-/** Merges the event history with the recovery runs from the journal. */
+/** Returns the timeline's events: the cluster's recorded health history merged with its recovery runs. */
 function useClusterEvents(clusterId: string, past: EventHistory | null): readonly TimelineEvent[] {
   const runs = useStore((state) => state.runs);
   if (past === null) return [];

@@ -22,7 +22,8 @@ export function ConsistencyPage({ assessment }: { readonly assessment: Assessmen
   const { t } = useTranslator();
   const { witnesses, tables, maps, states = [], partitions } = assessment.consistency;
   const { full, empty } = partitionEmptyTables(tables);
-  // Tables about data integrity come first. The partition table is omitted if the partition map shows the same data.
+  // Pick out the tables about data integrity (lost files, replicas and repairs), which are shown before the other
+  // tables.
   const integrityTables = full.filter(({ name }) => /\.(?:lostFiles|replicas|repairs)$/.test(name));
   const others = full
     .filter(

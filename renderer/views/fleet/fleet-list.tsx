@@ -188,7 +188,10 @@ function AspectCell(props: {
   );
 }
 
-/** Shows a cluster's worst finding or, for a healthy cluster, the members that have no failover candidate. */
+/**
+ * Shows a cluster's most severe finding. If there are no findings, names any servers that have no replica to fail over
+ * to.
+ */
 function ClusterStatusCell({
   cluster,
   isOld,

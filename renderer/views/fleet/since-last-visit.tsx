@@ -24,8 +24,9 @@ export function ProblemsSinceLastVisit({ fleet }: { readonly fleet: readonly Clu
     days,
   );
   if (lastVisitMs === null) return null;
-  // Hide periods of unknown health that last under 10 seconds and lead into another problem. They occur while a
-  // critical finding waits for a second poll to confirm it.
+  // List the unhealthy periods since the user's last visit. Omit a period of "unknown" health that lasted under 10
+  // seconds and was followed by another unhealthy level. Such a period is just the wait for a second poll to confirm a
+  // critical finding.
   const problems = listProblemsSince(fleet, { ...days, ...exact }, lastVisitMs).filter(
     ({ span, end }) => span.level !== "unknown" || end !== "changed" || span.untilMs - span.fromMs >= 10_000,
   );

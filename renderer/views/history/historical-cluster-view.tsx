@@ -84,7 +84,7 @@ function HistoricalTab({
   }
 }
 
-/** Lists the runs started by the given time, each with its state at that time. */
+/** Lists the cluster's recovery runs that had started by `atMs`, each in the state that it had then. */
 function HistoricalRuns({ clusterId, atMs }: { readonly clusterId: string; readonly atMs: number }): ReactElement {
   const { t } = useTranslator();
   const { title } = useActionLabels();

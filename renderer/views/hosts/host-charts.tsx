@@ -6,8 +6,8 @@ import { useStore } from "../../state/store";
 const chartedMetricIds = ["node/linux/figure.cpu", "node/linux/figure.memoryUsed"];
 
 /**
- * Charts a host's CPU and memory usage over the last hour. The data comes from the first cluster on the host, because
- * all its clusters store the same host metrics.
+ * Charts a host's CPU and memory usage over the last hour. Every cluster on the host stores the same host metrics, so
+ * the first cluster's data is used.
  */
 export function HostCharts({ node }: { readonly node: string }): ReactElement | null {
   const assessment = useStore(({ assessments, fleet }) => {

@@ -15,8 +15,8 @@ export interface HostRow extends Pick<HostSummary, "cpu" | "memory" | "disk" | "
 }
 
 /**
- * Builds one table row per host across all clusters. Metrics from a cluster with stale data are ignored, and its
- * otherwise healthy hosts get the health level "unknown".
+ * Builds one table row per host across all clusters. If a cluster's data is stale, its metrics are ignored, and its
+ * hosts are shown as "unknown" instead of healthy.
  */
 export function buildHostRows(fleet: readonly ClusterSummary[], staleIds: ReadonlySet<string>): readonly HostRow[] {
   const rows = new Map<string, HostRow>();

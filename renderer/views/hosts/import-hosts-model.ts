@@ -5,7 +5,10 @@ export interface ImportChangeCounts {
   readonly added: number;
   readonly changed: number;
   readonly removed: number;
-  /** The number of unchanged hosts, including those that are no longer in the imported file but will not be removed. */
+  /**
+   * The number of hosts that the import leaves unchanged. This includes saved hosts that are missing from the imported
+   * file but are kept.
+   */
   readonly unchanged: number;
   readonly total: number;
 }

@@ -58,7 +58,8 @@ function ImportForm(): ReactElement {
   const [refusal, setRefusal] = useState<Message | null>(null);
   const [work, setWork] = useState<"reading" | "accepting" | null>(null);
   const chooser = useRef<HTMLButtonElement>(null);
-  // A button loses the focus while it is loading, so restore the focus for keyboard users.
+  // When loading ends, move the focus back to the button that chooses a file. The button loses focus while it is
+  // loading, which would leave keyboard users without a position.
   useDidUpdate(() => {
     if (work === null) chooser.current?.focus({ preventScroll: true });
   }, [work]);
@@ -68,8 +69,8 @@ function ImportForm(): ReactElement {
    * with that column mapping instead.
    */
   async function choose(columns?: readonly ImportColumnMapping[]): Promise<void> {
-    // Show the loading state only when a file is being chosen. When a column mapping changes, it would take the focus
-    // away from that column's drop-down.
+    // Show the loading state when a file is being chosen, but not when only the column mapping changes. The loading
+    // state would take the focus away from the drop-down that the user is editing.
     if (columns === undefined) setWork("reading");
     setRefusal(null);
     const selectedFormat = format === "" ? null : (format as ImportFormat);
@@ -240,7 +241,7 @@ function HostTable({
   rows,
 }: {
   readonly code: string;
-  /** The message code of the middle column's header. */
+  /** The translation key for the header of the preview table's middle column. */
   readonly about: string;
   readonly colour: string;
   readonly rows: readonly { readonly host: ImportedHost; readonly about: ReactNode }[];

@@ -8,8 +8,8 @@ export interface LogFilter {
 }
 
 /**
- * Returns true if a log line is a Java stack frame that should be hidden, which applies only while no filter is set. A
- * daemon that has lost a peer can log forty such lines per second.
+ * Returns true if a log line is a Java stack frame and no filter is set. These lines are hidden because a daemon that
+ * has lost a peer can log forty of them per second.
  */
 export function isHiddenStackFrame({ text, explanation }: LogLine, filter: LogFilter): boolean {
   if (filter.member !== null || filter.text !== "" || filter.onlyExplained || explanation !== null) return false;

@@ -151,7 +151,8 @@ function LogLineList({ lines: all, atMs }: LogLineListProps): ReactElement {
   const first = useRef(targetIndex);
   useEffect(() => {
     if (first.current !== null && first.current > 0) rows.scrollToIndex(first.current, { align: "center" });
-    // Scroll automatically only once; after that, the user controls the position.
+    // Clear the initial scroll target, so that the list scrolls to it only once. After that, the user controls the
+    // position.
     first.current = null;
   }, [rows]);
   return (

@@ -46,7 +46,7 @@ export interface MetricSummary {
   /** Null if no server has a value. */
   readonly value: number | null;
   readonly isTotal: boolean;
-  /** The name of the server or other subject with the highest value. */
+  /** The name of the server (or other measured object, such as a topic) that has the highest value. */
   readonly subject: string;
   readonly unreadCount: number;
 }

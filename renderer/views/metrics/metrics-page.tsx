@@ -48,7 +48,7 @@ export function MetricsPage({ assessment, metric }: MetricsPageProps): ReactElem
   return (
     <div className="metrics-page">
       <MetricList metrics={metrics} ids={ids} toggle={toggle} />
-      {/* The time axis always ends at the present, even if the other tabs show a past time. */}
+      {/* Reset the viewed time for the charts, because their time axis must end at the present even when other tabs show a past time. */}
       <ViewedTimeContext.Provider value={null}>
         <MetricCharts clusterId={assessment.clusterId} {...{ specs, members, servers, setServers }} />
       </ViewedTimeContext.Provider>

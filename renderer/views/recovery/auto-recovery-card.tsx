@@ -66,8 +66,8 @@ export function AutoRecoveryCard({ assessment }: { readonly assessment: Assessme
     [clusterId, upcoming],
   );
   const kinds = autoRecoveryKinds.filter((kind) =>
-    // Show the power-off setting if a fencing command is configured or the setting is already enabled. The user can
-    // then still turn it off after removing the command.
+    // Offer the automatic power-off setting if a command for powering off a failed host is configured. Also offer it if
+    // it is already enabled, so that the user can still turn it off after removing the command.
     kind === "power-off"
       ? automation?.allowed[kind] !== undefined || recoveries.some(({ canPowerOff }) => canPowerOff !== undefined)
       : recoveries.some(({ byItself }) => byItself?.kind === kind),

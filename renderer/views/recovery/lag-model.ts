@@ -8,9 +8,9 @@ export interface ReplicationLag {
 }
 
 /**
- * Returns a member's replication lag metrics: the lag in bytes, then the lag in time. Returns an empty list if there is
- * no byte lag. Redis's time value is excluded, because it measures the time since the last contact with the master and
- * grows while there are no writes.
+ * Returns a replica's lag metrics: the lag in bytes, then the lag in time. Returns an empty list if there is no metric
+ * for the lag in bytes. Redis's time metric is excluded, because it measures the time since the last contact with the
+ * master and grows while there are no writes.
  */
 export function selectLagMetrics(figures: readonly NamedMetric[]): readonly NamedMetric[] {
   const bytes = figures.find(
@@ -37,14 +37,15 @@ export function findLastKnownLag(
   const last = bytes?.points.findLast(({ atMs }) => atMs <= untilMs);
   if (last === undefined) return null;
   const step = time?.points.find(({ atMs }) => atMs === last.atMs);
-  // Use the highest lag in the sampling interval, because the mean would understate a growing lag. If the time lag was
-  // 0 s at any point in the interval, pass 0 s, because the peak byte lag may have occurred then.
+  // Use the highest lag in the sampling interval, because the mean would understate a growing lag. Exception: if the
+  // time lag was ever 0 s in the interval, pass 0 s, because the byte lag may have peaked at that moment. `createLag`
+  // reports 0 s with outstanding bytes as an unknown time lag.
   return { ...createLag(last.high, step?.low === 0 ? 0 : step?.high), atMs: last.atMs };
 }
 
 /**
- * Combines a replica's byte lag and time lag. If the time lag is 0 s but bytes are outstanding, the time is treated as
- * unknown: a standby reports 0 s once it has replayed everything that it received.
+ * Combines a replica's byte lag and time lag. A time lag of 0 s is treated as unknown if the byte lag is above zero. A
+ * standby reports 0 s once it has replayed all the data it received, even if more has yet to arrive.
  */
 function createLag(bytes: number, ms: number | undefined): ReplicationLag {
   return { bytes, ms: ms === undefined || (ms === 0 && bytes > 0) ? null : ms };

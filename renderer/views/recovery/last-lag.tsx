@@ -12,8 +12,8 @@ import { selectLagMetrics, findLastKnownLag, getCurrentLag, type ReplicationLag 
 const lookbackMs = 86_400_000;
 
 /**
- * Describes the failover candidate's last known lag, which indicates the possible data loss. Returns null for other
- * recoveries or if no lag was recorded.
+ * Describes the last known replication lag of the replica that a failover promotes, which indicates how much data may
+ * be lost. Returns null if the recovery is not a failover or no lag was recorded.
  */
 export function useFailoverTargetLagText(
   assessment: Assessment,

@@ -46,7 +46,8 @@ function hasShortCommand(step: PlanStep | undefined): boolean {
 }
 
 /**
- * Returns the steps to roll back if step `at` fails, in reverse order, going back as far as the last irreversible step.
+ * Returns the steps to roll back if step `at` fails, starting with that step and going backwards. The list stops before
+ * the most recent earlier step that cannot be undone.
  */
 function listRollbackSteps(steps: readonly PlanStep[], at: number): readonly PlanStep[] {
   const past = steps.slice(0, at).findLastIndex(({ undo }) => undo.kind === "none");
@@ -93,7 +94,9 @@ function PlanStepItem({ number, step, back, isOpen, turn }: StepProps): ReactEle
   );
 }
 
-/** Shows the rollback commands that run if a step has no effect. They are approved together with the step. */
+/**
+ * Shows the rollback commands that run if a step fails to take effect. Approving the plan also approves these commands.
+ */
 function RollbackCommands({
   steps,
   isFinal,

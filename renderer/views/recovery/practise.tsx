@@ -4,8 +4,8 @@ import type { Assessment } from "../../../contract/model/assessment";
 import { useTranslator } from "../../i18n/translator";
 
 /**
- * Shows the command for practising a recovery on a disposable cluster. The installed app cannot start one because it
- * bundles no servers.
+ * Shows the command for practising a recovery on a disposable test cluster. The installed app cannot start such a
+ * cluster itself, because it does not include the server software.
  */
 export function RecoveryDrillCard({ recoveries, nodes }: Pick<Assessment, "recoveries" | "nodes">): ReactElement {
   const { t } = useTranslator();

@@ -56,8 +56,8 @@ export function CompletedRunSummary({ run, assessment }: ReceiptProps): ReactEle
   const timeline = useRunTimeline(run, assessment);
   const lag = useFailoverTargetLagText(assessment, run, run.approvedAt);
   const took = formatValueWithUnit(Math.max(0, (run.endedAt ?? run.approvedAt) - run.approvedAt), "duration", language);
-  // Choose the summary's headline: "Rolled back" if the run was undone, or otherwise the plan's first goal, which is
-  // its most important.
+  // An undone run gets the headline "Rolled back". Any other run uses the plan's first goal as its headline, because
+  // that is the most important goal.
   const isUndone = run.state === "undone";
   const [outcome = t("ui/run.done"), ...alsoSeen] = isUndone
     ? [t("ui/rolled-back", { act: title(run) })]
@@ -239,8 +239,8 @@ function NextSteps({
   const { t, said, has } = useTranslator();
   const { title } = useActionLabels();
   const { findings, recoveries } = assessment;
-  // List the remaining findings only if the cluster has been polled since the run's last step. Older findings still
-  // include the problem that the run fixed.
+  // List the remaining findings only if the cluster has been polled since the recovery's last step. Findings from an
+  // earlier poll would still include the problem that the recovery fixed.
   const left = isReadSince ? listRootCauseFindings(findings) : [];
   const planNext = (wanted: RecoveryChoice): Promise<void> =>
     acknowledgeRunAndOpenPlan(run, wanted, t("ui/acknowledged-by-next", { act: title(wanted) }));

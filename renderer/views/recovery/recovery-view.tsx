@@ -73,7 +73,8 @@ export function RecoveryView({ assessment, wanted }: RecoveryViewProps): ReactEl
         />
       </>
     );
-  // Show a run that is in progress or unacknowledged above the available actions.
+  // Separate the newest recovery run from the older ones. If it is unresolved or the operator has not acknowledged it,
+  // it is shown above the available actions.
   const [newest, ...older] = own;
   const isFirst = newest !== undefined && (isRunUnresolved(newest) || newest.needsAcknowledgement);
   const past = isFirst ? older : own;

@@ -69,8 +69,8 @@ export function RunControls({ run, planAfter }: RunControlsProps): ReactElement 
 }
 
 /**
- * A button that continues a rolling operation on the remaining servers. It first acknowledges the interrupted run,
- * because no new run can start until then.
+ * A button that continues an interrupted rolling operation on the remaining servers. It first marks the interrupted run
+ * as reviewed (acknowledged), because no new run can start until then.
  */
 function ContinueButton({ run, planAfter }: RunControlsProps): ReactElement | null {
   const { t } = useTranslator();

@@ -8,8 +8,8 @@ import { useTranslator } from "../../i18n/translator";
 import { unwrapOrShowError } from "../../state/store";
 
 /**
- * The Settings section for replacing a known host key (confirmed by typing the host name) and resuming suspended
- * password logins.
+ * The Settings section for replacing a known SSH host key, which the user confirms by typing the host name. It also
+ * lets the user resume password logins that were suspended after wrong passwords.
  */
 export function HostKeysSettings(): ReactElement {
   const { t } = useTranslator();

@@ -60,8 +60,8 @@ export const {
       : createMessage("cassandra/not-heard-yet", { member, by: unawareNodes.map((one) => one.member).join(", ") });
   },
   /**
-   * Passes if, without this node, all rows stay available at quorum and keep a live replica. Ignores keyspaces that
-   * cannot tolerate the loss of any node.
+   * Passes if every row would still have a live replica and be available at quorum with this node down. A keyspace is
+   * not checked at a consistency level for which even a healthy ring could not lose a node.
    */
   rowsWithout: (now, { member }: MemberConditionParams) =>
     checkLevelsWithout(
@@ -116,8 +116,8 @@ export const {
 });
 
 /**
- * Fails if gossip cannot be read from a serving node. A node that responds to CQL may still be partitioned or have
- * gossip disabled, so it cannot be counted as a live replica without gossip.
+ * Returns a blocker if the gossip state of any serving node could not be read. Responding to CQL does not prove that a
+ * node is a live replica, because it may be partitioned or have gossip disabled.
  */
 export function checkGossipReadable({ nodes }: CassandraSnapshot): Message | null {
   const nodesWithoutGossip = nodes

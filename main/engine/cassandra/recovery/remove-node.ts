@@ -40,7 +40,8 @@ export const removeNode: RecoveryAction<CassandraSnapshot> = {
     const [place, by] = [findRingMemberByName(snapshot, target), findNodetoolNode(snapshot)];
     if (place === null || by === undefined) return emptyPlannedSteps;
     const { node } = place;
-    // If the node's host does not confirm that the process is stopped, the plan relies on the operator's confirmation.
+    // True if the node's host shows that the Cassandra process is stopped. Otherwise the operator must confirm that the
+    // node is down.
     const isSeen = node?.memberState.kind === "stopped";
     const lock = isSeen ? buildBlockStartupStep(node) : undefined;
     const down = isSeen ? planMemberFencing("cassandra", node, lock && { lock }) : null;

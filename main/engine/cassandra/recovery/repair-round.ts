@@ -27,8 +27,8 @@ const maxRoundMs = 3 * 24 * 3_600_000;
 const minRoundMs = 3_600_000;
 
 /**
- * Splits the ring into the subranges to repair, omitting those with only one replica. The count is rounded up to a
- * power of two, so that the boundaries do not change when the data grows slightly.
+ * Splits the ring into the token subranges to repair, omitting those with only one replica. The number of subranges is
+ * rounded up to a power of two, so that their boundaries stay the same when the data grows slightly.
  */
 export function listSubrangesToRepair(
   { ring, places, keyspaces }: CassandraSnapshot,
@@ -61,16 +61,17 @@ export function listRemainingSubranges(
     const left = open.filter((one) => !ranges.some((range) => isTokenSpanWithin(one, range)));
     return left.length === 0 ? all : left;
   }, all);
-  // Repair everything again if the first subrange has no repair record. In that case the remaining records come from a
-  // finished repair whose oldest records have expired.
+  // Find the subrange that a keyspace repair handles first. If it has no repair record, repair everything again: the
+  // other records are then left over from a finished repair whose oldest records have expired.
   const [first] = snapshot.nodes.flatMap(({ member }) => all.find(({ by }) => by.member === member) ?? []);
   return first !== undefined && rest.includes(first) ? all : rest;
 }
 
 /**
- * Lists the recent full repairs that need not be repeated when a keyspace repair resumes, oldest first. A repair must
- * be newer than every node's start and every table's creation, and must have covered the current number of replicas.
- * Repairs that are soon due again are left out.
+ * Lists the recent full repairs that a resumed keyspace repair can skip, oldest first. A repair counts only if it is
+ * newer than every node's start and every table's creation, and covered the current number of replicas. Repairs older
+ * than half of `gc_grace_seconds` (limited to between one hour and three days) do not count, because they are soon due
+ * again.
  */
 function listCurrentRoundRepairs(snapshot: CassandraSnapshot, keyspace: string): readonly CassandraRepair[] {
   const tables = snapshot.tables.filter((table) => table.keyspace === keyspace);

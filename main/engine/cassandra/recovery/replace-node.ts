@@ -98,9 +98,10 @@ function buildReplaceOption({ address }: CassandraNode): string {
 }
 
 /**
- * Shell script that starts the systemd unit once with the replace option in JAVA_TOOL_OPTIONS. It then waits for the
- * client port, which opens after streaming finishes. It fails if the process exits (an init-script unit would stay
- * `active`) or if systemd restarts it (the option would be lost).
+ * Shell script that starts the systemd unit with the replace option in JAVA_TOOL_OPTIONS, then waits for the client
+ * port, which opens once streaming finishes. The script fails if the process exits, which it checks because a unit that
+ * wraps an init script would stay `active`. It also fails if systemd restarts the process, because the option applies
+ * to the first start only.
  */
 const startScript = `unit=$1 drop=/run/systemd/system/$1.d
 mkdir -p "$drop" && printf '[Service]\\nEnvironment="JAVA_TOOL_OPTIONS=%s"\\n' "$2" >"$drop/95-evenkeel-replace.conf" || exit 1

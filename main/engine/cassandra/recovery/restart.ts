@@ -109,8 +109,9 @@ function listStaleDataBlockers(snapshot: CassandraSnapshot, node: CassandraNode)
   if (storage.kind === "value" && storage.value.isBarred) return [createMessage("cassandra/is-barred", { member })];
   const tooLong = findDowntimeBeyondGcGrace(snapshot, node);
   if (tooLong === null) return [];
-  // Do not block the start after an outage of the whole ring. Every node has then been down too long and none can be
-  // replaced, so the operator must decide.
+  // A node that was down too long should be replaced, but that requires all other nodes to be up. After an outage of
+  // the whole ring, every node was down too long and none can be replaced, so the start is left to the operator's
+  // decision.
   const mayBeReplaced = checks.othersUp(snapshot, { member }) === null;
   return mayBeReplaced || hasNodeWithMinUptime(snapshot, tooLong.graceMs)
     ? [createMessage("cassandra/away-too-long", { ...tooLong })]

@@ -91,8 +91,8 @@ export const ringMembershipChecks = {
     return lists ? describeStreamingProgress(now, createMessage("cassandra/still-in-ring", { member })) : null;
   },
   /**
-   * Passes when the node is serving with all its previous tokens. The host ID is not checked, because a node replaced
-   * at the same address keeps it (4.1).
+   * Passes when the replacement node is serving and owns all the tokens of the old node. The host ID is not checked,
+   * because in Cassandra 4.1 a replacement at the same address keeps the old ID.
    */
   tokensTaken: (now: CassandraSnapshot, { member, firstToken, tokenCount }: TokenOwnershipParams): Message | null => {
     const holder = now.places.find(({ node }) => node?.member === member);

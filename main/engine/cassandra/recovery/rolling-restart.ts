@@ -69,8 +69,8 @@ export const rollingRestartByRack: RecoveryAction<CassandraSnapshot> = {
     const steps = racks.flatMap((rack) =>
       rack.flatMap((node, at) => {
         const earlier = rack.slice(0, at).map(({ member }) => conditions.runs(member));
-        // Wait until the rack is serving after its last node has started. Do the same after the first node of the whole
-        // restart, so that a startup problem is caught early.
+        // After starting a rack's last node, wait until the whole rack is serving. Also wait after the very first node
+        // of the rolling restart, to catch startup problems early. For other nodes, a running process is enough.
         const recoveredConditions =
           node === rack.at(-1) || node === racks[0]?.[0]
             ? [...rack.map(({ member }) => conditions.serves(member)), conditions.allUp()]

@@ -96,8 +96,8 @@ export const {
       ? null
       : createMessage("etcd/not-added", { peerUrl }),
   /**
-   * Passes if the member is connected to every voter except the one being replaced, and has neither restarted nor lost
-   * a peer connection since planning.
+   * Passes if `member` is connected to every voter except `without`, the member being replaced. Its PID and disconnect
+   * counts must also be unchanged since planning, which proves that it neither restarted nor lost a connection.
    */
   linksKept: (now, { member, without, pid, breaks }: StableLinksParams) => {
     const links = getPeerConnectionState(now, member, without);
@@ -125,8 +125,8 @@ export const {
       : null;
   },
   /**
-   * Passes if `member` has no connection to the member `id` that is about to be removed. A connection would prove that
-   * it is still alive.
+   * Passes if `member` has no connection to the member `id`, which is about to be removed. A connection would prove
+   * that `id` is still alive.
    */
   notLinked: (now, { member, id }: MemberConditionParams & { readonly id: string }) => {
     const metrics = findEtcdMember(now, member)?.metrics;
@@ -179,9 +179,9 @@ function checkDataDirectory(
 }
 
 /**
- * Returns a member's PID and peer disconnect counts, or a message if a peer connection is down. Equal results in two
- * polls prove that the connections stayed up. This matters because etcd 3.4 adds a voter only after five seconds of
- * stable connections.
+ * Returns a member's PID and peer disconnect counts, or a message if a peer connection is down. If two polls give the
+ * same result, the connections stayed up in between. etcd 3.4 adds a voter only after connections have been up for five
+ * seconds.
  */
 export function getPeerConnectionState(
   now: EtcdSnapshot,

@@ -1,8 +1,8 @@
 import { each } from "./rules";
 
 /**
- * The fraction of the heap in use at which a NameNode's heap counts as nearly full. A warning also requires significant
- * time in garbage collection, because a full heap may just be due for collection.
+ * A NameNode's heap counts as nearly full at this fraction. Evenkeel warns only if the NameNode also spends significant
+ * time in garbage collection, because a full heap may just be waiting for the next collection.
  */
 const fullRatio = 0.9;
 const pausedWatchRatio = 0.1;

@@ -47,8 +47,8 @@ export const hdfsAvailabilityRules: readonly HdfsHealthRule[] = [
     },
   },
   {
-    // Reports blocks that may be unreadable because too many DataNodes are offline. The NameNode does not report them
-    // as missing yet, because it counts a stopped DataNode's replicas for ten more minutes.
+    // Reports blocks that may be unreadable because too many DataNodes are offline. The NameNode does not list these
+    // blocks as missing yet, because it keeps counting a DataNode's replicas for ten minutes after the DataNode stops.
     code: "hdfs/BlocksUnavailable",
     level: "critical",
     find: (snapshot) => {
@@ -97,9 +97,9 @@ export const hdfsAvailabilityRules: readonly HdfsHealthRule[] = [
   createUnmonitoredMemberRule((snapshot: HdfsSnapshot) => {
     const listed = (getActiveNameNodeStatus(snapshot)?.dataNodes ?? []).filter(({ isDead }) => !isDead);
     const unmatched = listed.filter((one) => findDataNodeMemberName(snapshot, one) === null);
-    // Lists configured DataNodes that do not respond and whose names the NameNode does not list. They may be the
-    // NameNode's unmatched DataNodes under other names, so those are reported as unmonitored only if they outnumber
-    // these.
+    // Finds monitored DataNodes that do not respond and that the NameNode does not list under their configured names.
+    // Each could be one of the `unmatched` DataNodes under another name, so `unmatched` is reported as unmonitored only
+    // if it is the longer list.
     const unread = snapshot.dataNodes.filter(
       ({ answer, memberConfig }) =>
         answer.kind !== "value" && !listed.some(({ name }) => name === memberConfig.settings.name),

@@ -36,7 +36,7 @@ export const failoverReadinessRules: readonly HdfsHealthRule[] = [
   {
     code: "hdfs/ZooKeeperQuorumLost",
     level: "degraded",
-    // Lost ZooKeeper quorum is treated as the cause of these findings, because a failover controller exits if it cannot
+    // Marks these two alerts as consequences of the lost ZooKeeper quorum. A failover controller exits if it cannot
     // re-establish its ZooKeeper session.
     explains: ["hdfs/NoZooKeeper", "hdfs/FailoverControllerStopped"],
     find: ({ controllers }) => {
@@ -84,7 +84,8 @@ export const failoverReadinessRules: readonly HdfsHealthRule[] = [
     code: "hdfs/FencingNeedsHost",
     level: "watch",
     find: (snapshot) => {
-      // Skips NameNodes that cannot fence at all, because other rules report those.
+      // Finds the NameNodes whose only fencing method is `sshfence`. A NameNode whose `sshfence` is already broken is
+      // skipped, because other rules report it.
       const sshOnly = snapshot.nameNodes.filter(
         (one) => reliesOnSshFence(one) && listUnfenceableNameNodes(snapshot, one).length === 0,
       );

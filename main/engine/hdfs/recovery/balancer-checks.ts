@@ -8,7 +8,7 @@ import {
 } from "../utilization";
 import { findDaemon, findNameNode, type HdfsSnapshot } from "../snapshot";
 
-/** The conditions that recoveries check for the balancer and the disk balancer. */
+/** The preconditions and postconditions of the recovery actions for the HDFS balancer and the disk balancer. */
 export const balancerConditionChecks = {
   /** Passes if every monitored, in-service DataNode reports the new bandwidth limit. */
   bandwidth: (now: HdfsSnapshot, { bytesPerSecond }: { readonly bytesPerSecond: number }): Message | null => {
@@ -30,8 +30,9 @@ export const balancerConditionChecks = {
       ? null
       : createMessage("hdfs/no-balancer"),
   /**
-   * Passes if the HDFS balancer is running, or if the cluster is already balanced to within `points` percent, because a
-   * short balancer run can finish between polls. Recovery runs saved by older versions have no `points`.
+   * Passes if the HDFS balancer is running. A short run can finish between polls, so it also passes if the cluster is
+   * already balanced to within `points` percentage points. `points` is missing in recovery runs saved by older Evenkeel
+   * versions.
    */
   balancing: (now: HdfsSnapshot, { points }: { readonly points: number }): Message | null =>
     listRunningBalancers(now).length > 0 || estimateBytesToMove(now, points) === 0

@@ -17,10 +17,10 @@ import { conditions } from "./conditions";
 import { hdfsDaemonStepBuilders } from "./restart";
 
 /**
- * A script that runs `hdfs namenode -bootstrapStandby` and starts the NameNode if that succeeds. Arguments: `$1` the
- * account, `$2` the configuration directory, `$3` the `hdfs` command, the name directories, `--`, and the start
- * command. The shared edits check is skipped, because it fails with "Invalid log manifest" if a JournalNode restarted
- * since the last checkpoint and left an unfinished segment. Skipping it is safe: the NameNode reads only finalized
+ * A script that runs `hdfs namenode -bootstrapStandby` and, on success, starts the NameNode. Its arguments are the
+ * account (`$1`), the configuration directory (`$2`), the `hdfs` command (`$3`), the name directories, `--`, and the
+ * start command. It skips Hadoop's shared edits check, which fails with "Invalid log manifest" if a JournalNode restart
+ * has left an unfinished segment since the last checkpoint. This is safe, because the NameNode reads only finalized
  * segments and refuses to start if one is missing.
  */
 const bootstrapScript = `account=$1 configuration=$2 tool=$3 now=$(date +%Y%m%d-%H%M%S); shift 3

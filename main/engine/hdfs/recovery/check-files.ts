@@ -15,8 +15,8 @@ const mostLines = 100;
 const maxFsckFiles = 5_000_000;
 
 /**
- * Prints the first lines and the summary of fsck. fsck exits with 1 both for a missing block and for an error, so its
- * last line is used to detect that it completed.
+ * A script that runs fsck and prints the first lines of its output and the summary. Completion is detected from the
+ * last output line, because exit code 1 can mean either a missing block or an error.
  */
 const fsckScript = `timeout ${mostMs / 1_000} "$0" "$@" 2>&1 | awk '
 /^\\.*$/ { next }

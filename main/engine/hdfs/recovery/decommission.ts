@@ -122,8 +122,9 @@ export function listRefreshNodesBlockers(snapshot: HdfsSnapshot): readonly Messa
 }
 
 /**
- * Refuses decommissioning if an erasure coding policy needs exactly as many DataNodes as are in service, because each
- * block of a group needs its own DataNode. A policy that needs more is ignored, because it cannot be in full use.
+ * Refuses decommissioning if it would leave too few DataNodes for an erasure coding policy, which needs a separate
+ * DataNode for each data and parity block. A policy that already needs more DataNodes than are in service is ignored,
+ * because it cannot be in full use.
  */
 function checkErasureCoding(snapshot: HdfsSnapshot, servingCount: number): readonly Message[] {
   const widths = (getActiveNameNodeStatus(snapshot)?.erasureCoding ?? []).map(({ data, parity }) => data + parity);
@@ -166,7 +167,8 @@ function planExcludeChange(snapshot: HdfsSnapshot, target: string, change: Exclu
   });
   const steps = [
     ...lists.map((one) => buildExcludeEditStep("hdfs", conditions, change.edit, one)),
-    // All exclude files are edited before any NameNode reloads its own, so a failover in between is harmless.
+    // The NameNodes reload their exclude files only after all the files have been edited, so a failover between these
+    // steps is harmless.
     ...lists.map((one) => buildRefreshStep(one, change)),
   ];
   return {
@@ -179,8 +181,8 @@ function planExcludeChange(snapshot: HdfsSnapshot, target: string, change: Exclu
       name,
     ),
     assumptions: listCurrentRoleConditions("hdfs", nameNodes),
-    // Lists the last step's postconditions first, because the first goal is shown as the headline of the recovery
-    // result.
+    // The goal combines the postconditions of all steps, last step first, because its first entry becomes the headline
+    // of the recovery result.
     goal: steps.toReversed().flatMap(({ postconditions }) => postconditions),
   };
 }

@@ -32,8 +32,9 @@ plan=$(printf '%s\\n' "$said" | grep -o '/system/diskbalancer/.*[.]plan[.]json' 
 [ "$plan" ] && exec "$0" diskbalancer -execute "$plan"`;
 
 /**
- * The threshold passed to `hdfs diskbalancer -plan`. It is half of Evenkeel's own, because that command counts space
- * used by non-HDFS files as free and so sees smaller differences.
+ * The threshold passed to `hdfs diskbalancer -plan`, which is half the threshold at which Evenkeel reports an
+ * imbalance. Hadoop's planner counts space used by non-HDFS files as free, so it sees smaller differences between
+ * volumes than Evenkeel does.
  */
 const planThresholdPercent = balanceThresholdPercent / 2;
 

@@ -17,7 +17,7 @@ const nameserviceLocalActions = [
 
 /**
  * Wraps a recovery action so that, in a federated cluster, it refuses to change a running DataNode or JournalNode.
- * Those daemons also serve other nameservices, whose health is not checked here.
+ * Those daemons also serve other nameservices, whose health the action does not check.
  */
 export function blockUnsafeFederatedRecovery(recovery: RecoveryAction<HdfsSnapshot>): RecoveryAction<HdfsSnapshot> {
   if (nameserviceLocalActions.includes(recovery.action)) return recovery;

@@ -19,15 +19,16 @@ import { checks, conditions } from "./conditions";
 const deadlineMs = 60_000;
 
 /**
- * Builds a step that starts a new edit log segment, like `hdfs dfsadmin -rollEdits`. A JournalNode can rejoin only at
- * the start of a segment.
+ * Builds a step that brings the JournalNode `taker` back in sync by starting a new edit log segment, like `hdfs
+ * dfsadmin -rollEdits`. A JournalNode can rejoin only at the start of a segment.
  */
 export function buildJournalResyncStep(active: NameNode, taker: string): Step {
   const { member } = active;
   return {
     ...buildRollEditsStep(active),
     title: createMessage("hdfs/step.rollEdits", { member, taker }),
-    // Without a JournalNode quorum, rolling the edit log would shut the NameNode down.
+    // `journalsWithout` requires the other JournalNodes to form a quorum. Without a quorum, rolling the edit log would
+    // shut the NameNode down.
     preconditions: [conditions.active(member), conditions.safeModeOff(member), conditions.journalsWithout(taker)],
     postconditions: [conditions.takesWrites(taker)],
   };
@@ -106,8 +107,8 @@ export const reformatJournalNode: RecoveryAction<HdfsSnapshot> = {
     snapshot.journalNodes.some(isJournalUnformatted) ? [] : [createMessage("hdfs/no-journal-empty")],
   targets: (snapshot) =>
     snapshot.journalNodes.filter(isJournalUnformatted).map(({ member, memberConfig }) => {
-      // A JournalNode cannot be reformatted if Kerberos is enabled. Only the `hdfs` command can authenticate then, and
-      // it cannot format a single JournalNode.
+      // Reformatting is refused with Kerberos. Evenkeel's direct RPC cannot authenticate, and the `hdfs` command has no
+      // way to format a single JournalNode.
       if (memberConfig.settings.kerberos) return { target: member, objections: [createMessage("hdfs/needs-ticket")] };
       const reason =
         findRollEditsBlocker(snapshot, member) ??
@@ -171,7 +172,7 @@ function buildFormatEffect(
     request: {
       1: { 1: getJournalId(memberConfig) },
       2: { 1: mark.version, 2: 0, 3: mark.blockPoolId, 4: storage, 5: mark.version },
-      // The force flag is off, so a JournalNode that has data rejects the request.
+      // Field 4 is the force flag. It is off, so a JournalNode that has data rejects the request.
       4: 0,
     },
   };

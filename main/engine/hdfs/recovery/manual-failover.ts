@@ -86,8 +86,8 @@ export const forceNameNodeActive: RecoveryAction<HdfsSnapshot> = {
       changes: true,
       undo: { kind: "by", ...forceOperation(buildTransitionToStandby(nameNode), "transitionToStandby") },
     };
-    // Plans steps that prevent the failover controllers from restarting. A controller may appear stopped while it is
-    // really in a restart loop because ZooKeeper is down.
+    // Plans steps that keep the failover controllers from starting again. While ZooKeeper is down, a controller that
+    // looks stopped may really be crashing and restarting in a loop.
     const fencePlans = snapshot.daemons
       .filter(({ kind }) => kind === "zkfc")
       .map((one) => planMemberFencing("hdfs", one));

@@ -15,8 +15,8 @@ import {
 const rejectionWatchMs = 10_000;
 
 /**
- * Makes every NameNode reload include and exclude files that were edited outside Evenkeel. The plan shows the effect
- * beforehand.
+ * Makes every NameNode reload its include and exclude files, for use after someone has edited them outside Evenkeel.
+ * The operator sees the effect in the plan before approving it.
  */
 export const refreshNodes: RecoveryAction<HdfsSnapshot> = {
   action: "hdfs/refresh-nodes",

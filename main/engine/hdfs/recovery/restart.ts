@@ -75,9 +75,9 @@ export const restartDaemon: RecoveryAction<HdfsSnapshot> = {
       ...(daemon.kind === "datanode" && active !== null ? [conditions.heard(target)] : []),
       ...(isRunning && daemon === active ? [conditions.safeModeOff(target)] : []),
     ];
-    // After restarting a JournalNode, rolls the edit log so that it receives writes immediately instead of up to two
-    // minutes later. With Kerberos this is skipped if the JournalNode was down, so that starting it does not require a
-    // ticket.
+    // After a JournalNode restart, roll the edit log so that the JournalNode receives writes at once instead of up to
+    // two minutes later. With Kerberos, rolling needs a ticket, so it is skipped when merely starting a JournalNode
+    // that was down.
     const segment =
       daemon.kind === "journalnode" &&
       active !== null &&
@@ -168,7 +168,8 @@ function findStopBlocker(snapshot: HdfsSnapshot, daemon: HdfsDaemon): Message | 
     case "secondarynamenode":
       return null;
     case "zkfc":
-      // Refuses to stop the active NameNode's failover controller, because that NameNode would lose the active role.
+      // A failover controller may be stopped only if it is known not to belong to the active NameNode, which would
+      // otherwise lose the active role.
       if (active === null) return createMessage("hdfs/no-one-active");
       return findFailoverController(snapshot, active) === daemon
         ? createMessage("hdfs/controls-active", { member, active: active.member })
@@ -193,8 +194,8 @@ function getStartPriority({ kind, memberState }: HdfsDaemon): number {
 }
 
 /**
- * Refuses to start another failover controller until the active NameNode's controller is running. The first controller
- * to start activates its own NameNode, even if a different one was forced active.
+ * Refuses to start a standby's failover controller before the active NameNode's controller is running. The first
+ * controller to start makes its own NameNode active, even if an operator has forced a different NameNode active.
  */
 function listStartOrderBlockers(snapshot: HdfsSnapshot, daemon: HdfsDaemon): readonly Message[] {
   const active = daemon.kind === "zkfc" ? findActiveNameNode(snapshot) : null;
@@ -205,8 +206,8 @@ function listStartOrderBlockers(snapshot: HdfsSnapshot, daemon: HdfsDaemon): rea
 }
 
 /**
- * Lists the warnings for starting a failover controller while another NameNode is unreadable or hung. That NameNode may
- * have been forced active, which would result in two active NameNodes.
+ * Lists the warnings for starting a failover controller while another NameNode is unreadable or hung. If an operator
+ * has forced that NameNode active, the controller could make a second NameNode active.
  */
 function listUnreadablePeerWarnings(snapshot: HdfsSnapshot, daemon: HdfsDaemon): readonly Message[] {
   if (daemon.kind !== "zkfc" || findActiveNameNode(snapshot) !== null) return [];

@@ -114,7 +114,8 @@ function buildStandbyTurn(snapshot: HdfsSnapshot, nameNode: NameNode): RollingMe
     plan: () => ({
       ...emptyPlannedSteps,
       steps: (isObserver ? both.toReversed() : both).flatMap((one) =>
-        // An observer restarts as a standby unless configured otherwise, so its failover controller is restarted first.
+        // For an observer NameNode, the failover controller is restarted first. Both restarts require the NameNode to
+        // still be an observer, and by default it comes back from its own restart as a standby.
         hdfsDaemonStepBuilders.restart(one, [role], [conditions.runs(one.member)]),
       ),
       warnings: listNameNodeRestartWarnings(snapshot, nameNode),

@@ -11,9 +11,9 @@ const deadlineMs = 30_000;
 const safeModeActions = { leave: 1, enter: 2 } as const;
 
 /**
- * The recovery action that runs the equivalent of `hdfs dfsadmin -safemode leave`. It covers every NameNode that will
- * not leave safe mode automatically, including standbys, which cannot take over in safe mode. It skips a NameNode that
- * is waiting for block reports, because leaving safe mode early can lose blocks.
+ * Takes NameNodes out of safe mode, like `hdfs dfsadmin -safemode leave`. The action covers every NameNode that would
+ * not leave safe mode by itself, including standbys, because a standby in safe mode cannot take over. A NameNode that
+ * is waiting for block reports is skipped, because leaving early can lose blocks.
  */
 export const leaveSafeMode: RecoveryAction<HdfsSnapshot> = {
   action: "hdfs/leave-safe-mode",
@@ -107,9 +107,9 @@ function listLeaveBlockers(snapshot: HdfsSnapshot, nameNode: NameNode): readonly
 }
 
 /**
- * Returns an error if a NameNode entered safe mode for lack of disk space and may still be short of it, because it
- * would re-enter safe mode within seconds. Returns null if an HA health check result is available, which is checked
- * separately.
+ * Returns an error if a NameNode entered safe mode for lack of disk space and the disk may still be too full, because
+ * safe mode would come back within seconds. The check is skipped (null) if the NameNode's HA health check gave a
+ * result, because that result is evaluated separately.
  */
 function checkFreeSpace(nameNode: NameNode): Message | null {
   const { member, health, freeBytes, memberConfig } = nameNode;

@@ -22,15 +22,15 @@ import { checks, conditions } from "./conditions";
 import { hdfsDaemonStepBuilders } from "./restart";
 
 /**
- * The time allowed for automatic fencing before a manual takeover is permitted. After a power failure, a failover
- * controller spends a minute on timeouts before it tries its last fencing method.
+ * How long Evenkeel waits for automatic fencing before it allows a manual takeover. If the active NameNode's host loses
+ * power, the standby's failover controller spends a minute on timeouts before it tries its last fencing method.
  */
 const fencedWithinMs = 120_000;
 
 /**
- * The recovery action that promotes a standby NameNode without fencing when the active NameNode's host is down and
- * automatic failover has not happened. The operator must confirm that the host is off, because Evenkeel cannot prove
- * it. If the old NameNode is still running, the JournalNodes reject its writes.
+ * Promotes a standby NameNode without fencing, for when the active NameNode's host is down and automatic failover has
+ * not happened. The operator must confirm that the host is powered off, because Evenkeel cannot verify that. If the old
+ * NameNode is still running after all, the JournalNodes reject its writes.
  */
 export const promoteStandbyWithoutFencing: RecoveryAction<HdfsSnapshot> = {
   action: "hdfs/take-over",

@@ -46,7 +46,8 @@ export const availabilityHealthRules: readonly Rule[] = [
     code: "kafka/AdvertisesLoopback",
     level: "degraded",
     find: ({ servers, layout }) => {
-      // A single-host cluster may be meant for local clients only, so the finding is less severe there.
+      // A broker that advertises a loopback address is less serious in a single-host cluster, which may be meant for
+      // local clients only.
       const isSingleHost = new Set(servers.map(({ node }) => node)).size === 1;
       return servers.flatMap(({ member, nodeId, misadvertised }): readonly DetectedProblem[] => {
         const subject = { kind: "member", member } as const;

@@ -77,7 +77,10 @@ export const {
     const count = getPartitionCounts(now, server.nodeId).dependent;
     return count === 0 ? null : createMessage("kafka/partitions-depend", { member, count });
   },
-  /** Passes if all brokers outside this rack are in sync and are enough for every partition to accept writes. */
+  /**
+   * Passes if the brokers of one rack (`members`) can be stopped together. All replicas outside that rack must be in
+   * sync, and there must be enough of them for every partition to keep accepting writes.
+   */
   rackSpared: (now, { members }: { readonly members: string }): Message | null => {
     if (now.layout === null) return createMessage("kafka/partitions-untold");
     const own = new Set(members.split(", ").map((member) => findServer(now, member)?.nodeId));

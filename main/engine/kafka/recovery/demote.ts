@@ -41,7 +41,8 @@ export const demoteBroker: RecoveryAction<KafkaSnapshot> = {
     if (all.length === 0) return { ...emptyPlannedSteps, objections: stays };
     const moves = all.filter(({ replicas, to }) => replicas[0] !== to[0]);
     const places = snapshot.layout.brokers.map(({ id, rack }) => ({ id, rack, roomBytes: 0 }));
-    // If the broker is not the preferred leader of any affected partition, a preferred leader election is enough.
+    // `moves` is empty if the broker only leads partitions whose preferred leader is another broker. A preferred leader
+    // election is then enough, and no replica list has to change.
     const plan =
       moves.length === 0
         ? { ...emptyPlannedSteps, steps: [buildPreferredElectionStep(adminBroker, null)] }

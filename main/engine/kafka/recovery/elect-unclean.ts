@@ -21,7 +21,8 @@ const allTopicsTarget = "*";
 export const electUncleanLeaders: RecoveryAction<KafkaSnapshot> = {
   action: "kafka/elect-unclean",
   risk: "R3",
-  // This action is never suggested for a finding, because the operator must choose which topic may lose messages.
+  // `answers` lists the alerts for which Evenkeel suggests this action. It is empty, because only the operator can
+  // decide which topic may lose messages.
   answers: [],
   verifyWithinMs: 30_000,
 
@@ -96,8 +97,8 @@ function listBlockers(snapshot: KafkaSnapshot, elected: readonly OfflinePartitio
 }
 
 /**
- * Builds warnings about how many messages an unclean election loses. The count is a lower bound, because writes after
- * the old leader's last known offset are unknown. No election is reported as lossless.
+ * Builds warnings about how many messages an unclean election would lose. The count is a lower bound, because the old
+ * leader may have accepted writes after its last known offset. A count of zero is therefore shown as an unknown loss.
  */
 function listDataLossWarnings(elected: readonly OfflinePartition[]): readonly Message[] {
   const countLostMessages = ({ knownEnd, copies: [candidate] }: OfflinePartition): number =>

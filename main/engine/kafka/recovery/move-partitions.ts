@@ -112,7 +112,7 @@ export const rebalancePartitions: RecoveryAction<KafkaSnapshot> = {
   plan: (snapshot, _target, options) => buildPlan(snapshot, planPartitionRebalance, options),
 };
 
-/** Lists the blockers that prevent any partition reassignment. */
+/** Lists the reasons why no partition can be reassigned right now. */
 function listReassignmentBlockers(snapshot: KafkaSnapshot): readonly Message[] {
   if (snapshot.layout === null) return [createMessage("kafka/partitions-untold")];
   const places = listBrokerCapacities(snapshot);

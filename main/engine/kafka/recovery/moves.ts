@@ -38,7 +38,8 @@ const toPlacementParams = (
 
 /**
  * Builds a plan that copies replicas in throttled batches, then removes the throttle and elects the preferred leaders.
- * The whole plan can be rolled back. `complete` is the in-sync condition that must hold before each batch.
+ * The whole plan can be rolled back. `complete` is the check that replicas are in sync, which must pass before each
+ * batch starts.
  */
 export function buildReassignmentPlan(
   by: KafkaServer,
@@ -92,9 +93,9 @@ function buildReassignCall(by: KafkaServer, partitions: readonly Assignment[]): 
 }
 
 /**
- * Builds the step that submits a batch of partition moves. Its rollback cancels the moves and then reassigns the
- * original replicas. Both are needed: cancelling may change the preferred leader, and reassigning without cancelling
- * never finishes on Kafka 4.4.
+ * Builds the step that submits a batch of partition moves. Its rollback first cancels the moves and then reassigns the
+ * original replicas. Cancelling alone may change the preferred leader, and reassigning alone never finishes on Kafka
+ * 4.4.
  */
 function buildMoveStep(
   by: KafkaServer,
@@ -149,7 +150,8 @@ function buildCopySteps(by: KafkaServer, batch: readonly PartitionMove[], comple
         conditions.led(toPlacementParams(batch)),
         conditions.room(toPlacementParams(toTargetPlacements(batch))),
       ],
-      // Wait for the replicas to be in sync instead of failing, so that a briefly lagging replica does not end the run.
+      // The step waits for the replicas to be in sync instead of failing at once, so that a briefly lagging replica
+      // does not abort the reassignment.
       awaited: [complete],
     },
     {
@@ -166,8 +168,9 @@ function buildCopySteps(by: KafkaServer, batch: readonly PartitionMove[], comple
 }
 
 /**
- * Builds the steps that set the replication throttle before a reassignment and remove it afterwards. A rollback sets
- * the throttle again, and removes it and elects the original leaders at the end.
+ * Builds the two steps that set the replication throttle before a reassignment and remove it afterwards. A rollback
+ * undoes them in reverse order: it starts by setting the throttle again, and ends by removing it and electing the
+ * original leaders.
  */
 function buildThrottleSteps(
   by: KafkaServer,

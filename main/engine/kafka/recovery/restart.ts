@@ -31,8 +31,8 @@ export const restartServer: RecoveryAction<KafkaSnapshot> = {
   plan: (snapshot, target) => {
     const server = findServer(snapshot, target);
     if (server === null) return emptyPlannedSteps;
-    // If there is no active controller, the restart succeeds as soon as the server is running. It cannot enter service
-    // until the quorum is back.
+    // Without an active controller, a server cannot enter service. In that case the restart counts as successful as
+    // soon as the process is running.
     const recoveredCondition =
       snapshot.quorum === null && !isControllerConfirmedByZooKeeper(snapshot)
         ? conditions.runs(target)

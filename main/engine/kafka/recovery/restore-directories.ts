@@ -81,7 +81,10 @@ function listBlockers(snapshot: KafkaSnapshot, server: KafkaServer): readonly Me
   return [...listControlBlockers("kafka", server), ...risks.filter((one) => one !== null)];
 }
 
-/** Returns a blocker if the log directory would prevent the broker from starting, or if its disk is not mounted. */
+/**
+ * Returns an error message if the log directory would prevent the broker from starting or its disk is not mounted,
+ * otherwise null.
+ */
 function checkDirectoryUsable(
   { member, nodeId }: KafkaServer,
   clusterId: string,

@@ -54,8 +54,8 @@ export const rollingRestart: RecoveryAction<KafkaSnapshot> = {
 };
 
 /**
- * A rolling restart in which the brokers of each rack catch up concurrently. Controllers are still restarted one at a
- * time to keep their majority.
+ * A rolling restart that handles one rack at a time and lets that rack's brokers catch up concurrently. Controllers are
+ * still restarted one at a time to keep their majority.
  */
 export const rollingRestartByRack: RecoveryAction<KafkaSnapshot> = {
   ...rollingRestart,
@@ -66,8 +66,8 @@ export const rollingRestartByRack: RecoveryAction<KafkaSnapshot> = {
       : [createMessage("kafka/no-shared-rack")],
   plan: (snapshot) => {
     const racks = groupServersByRack(snapshot);
-    // Check that all partitions stay writable without each rack. This scans all partitions per rack, so it runs only at
-    // planning time.
+    // For each rack, check that all partitions would stay writable while that rack is down. The check scans every
+    // partition once per rack, so it runs only when the plan is built.
     const objections = racks.flatMap((rack) =>
       rack.length > 1 ? (checks.rackSpared(snapshot, toMemberListParams(rack)) ?? []) : [],
     );
@@ -110,8 +110,8 @@ function buildBatchSteps(batch: readonly KafkaServer[], batchAt: number): readon
             ...batch.slice(0, at).map((one) => conditions.runs(one.member)),
           ]
         : [conditions.noneLacking(), conditions.majorityWithout(member), conditions.writesWithout(member)];
-    // Wait for full recovery after the last server of each batch. Do the same after the first server of the whole
-    // restart, so that a startup problem is caught early.
+    // Usually the restart moves on as soon as a server's process is running. It waits for full recovery (`allBack`)
+    // after the last server of each batch, and after the very first server so that a startup problem is caught early.
     const postconditions = server === batch.at(-1) || batchAt + at === 0 ? allBack : [conditions.runs(member)];
     return assignStepsToMember(member, [
       rollingRestartSteps.stop(server, isSafe),

@@ -12,8 +12,8 @@ const zooKeeperModeActions = [
 ].map((name) => `kafka/${name}`);
 
 /**
- * Returns a blocker if the partition metadata of a ZooKeeper-mode cluster may be stale. Returns null for KRaft
- * clusters.
+ * Returns an error message if the partition metadata of a ZooKeeper-mode cluster may be stale. Always returns null for
+ * a KRaft cluster.
  */
 export function checkZooKeeperController(now: KafkaSnapshot): Message | null {
   if (!usesZooKeeper(now) || isControllerConfirmedByZooKeeper(now)) return null;
@@ -24,8 +24,8 @@ export function addZooKeeperModeBlockers(recovery: RecoveryAction<KafkaSnapshot>
   const findBlocker = (now: KafkaSnapshot): Message | null => {
     if (!usesZooKeeper(now)) return null;
     if (!zooKeeperModeActions.includes(recovery.action)) return createMessage("kafka/zookeeper-mode");
-    // Allow the restart action without a confirmed controller if ZooKeeper is serving, so that brokers can be started
-    // when all are down. Stopping a running broker has its own check.
+    // While ZooKeeper is serving, a broker may be restarted even if no controller is confirmed. Otherwise no broker
+    // could be started when all are down. Whether a running broker is safe to stop is checked separately.
     const isZooKeeperUp = now.servers.some(({ zooKeepers }) => zooKeepers.some(({ state }) => state === "serving"));
     return recovery.action === "kafka/restart-server" && isZooKeeperUp ? null : checkZooKeeperController(now);
   };

@@ -14,8 +14,8 @@ import { isDcsDown, hasValidDcsCheck, assessDcsAvailability } from "../dcs";
 const flappingChangesPerDay = 3;
 const dayMs = 24 * 60 * 60_000;
 /**
- * The allowed clock skew between a member's host and this computer. It is added to ttl when deciding whether the
- * member's last contact with the DCS is too old.
+ * The allowed clock skew between a member's host and the computer that runs Evenkeel. It is added to Patroni's `ttl`
+ * setting when deciding whether the member's last contact with the DCS is too old.
  */
 const clockToleranceMs = 60_000;
 

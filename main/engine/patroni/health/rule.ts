@@ -47,7 +47,10 @@ export function createClusterRule(
   return { code, level, explains, find: toClusterDetector<DetectedProblem>(detect) };
 }
 
-/** Creates a cluster-wide health rule whose finding may be unconfirmed. */
+/**
+ * Creates a cluster-wide health rule that can mark its result as unconfirmed, for a problem that is suspected but not
+ * proven.
+ */
 export function createTentativeClusterRule(
   code: UnconfirmedFindingCode,
   level: Level,

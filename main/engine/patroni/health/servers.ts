@@ -7,9 +7,9 @@ import type { PatroniSnapshot } from "../snapshot";
 import type { PatroniHealthRule } from "./rule";
 
 /**
- * The generic PostgreSQL health rules for replication slots and workload. All of them need an SQL login, except the
- * rule for archiver failures, which can also use the process title. A slot is not reported only for being inactive,
- * because Patroni keeps a slot even for members that stream from another replica.
+ * Generic PostgreSQL health rules for replication slots and workload. They need an SQL login, except that archiver
+ * failures can also be read from the archiver's process title. An inactive slot is not in itself a problem, because
+ * Patroni keeps a slot for every member, even one that streams from another replica.
  */
 export const postgresServerHealthRules: readonly PatroniHealthRule[] = [
   ...createSlotHealthRules("patroni", toPostgresqlServers),

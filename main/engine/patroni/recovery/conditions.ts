@@ -64,8 +64,8 @@ export const {
   },
   follows: (now, { member }: MemberConditionParams) => checkFollowsLeader(now, member),
   /**
-   * Passes if there is one leader, all other members stream from it, and Patroni is not paused. A paused Patroni would
-   * leave PostgreSQL running when it stops.
+   * Passes if there is one leader, all other members stream from it, and Patroni is not paused. The pause matters
+   * because stopping a paused Patroni does not stop PostgreSQL.
    */
   allFollow: (now): Message | null => {
     const leader = findSoleLeader(now)?.member;
@@ -176,8 +176,8 @@ function checkFollowsLeader(now: PatroniSnapshot, member: string): Message | nul
 }
 
 /**
- * Checks the pause flag both in the DCS and in each member's own status, because a member applies the change only in
- * its next HA loop.
+ * Passes if Patroni's pause flag equals `expected`, both in the DCS and in each member's own status. Members are
+ * checked too, because each applies a change only in its next HA loop.
  */
 function checkPauseState(now: PatroniSnapshot, expected: boolean): Message | null {
   const pauseFlags = now.members.flatMap(({ cluster, status }) =>
@@ -201,9 +201,9 @@ export function checkOtherLeaderWritable(now: PatroniSnapshot, member: string): 
 }
 
 /**
- * Passes if another primary has replaced this member through a Patroni failover: most other members agree on the
- * leader, its timeline is newer, and Patroni is not paused. This rules out a leader in a different DCS, a new empty
- * cluster and a manual promotion. In a two-member cluster, the other member's report is enough.
+ * Passes if a Patroni failover has replaced this member: most other members agree on a new leader, that leader has a
+ * newer timeline, and Patroni is not paused. These checks keep a leader from a different DCS, a new empty cluster or a
+ * manual promotion from being mistaken for a failover. In a two-member cluster, the other member's report is enough.
  */
 function checkWasReplaced(now: PatroniSnapshot, member: string): Message | null {
   const reportingCount = now.members.filter(({ cluster }) => cluster.kind === "value").length;
@@ -247,8 +247,8 @@ function getWalProgress(member: PatroniMember): { readonly timeline: number; rea
 }
 
 /**
- * Lists the conditions that every Patroni recovery plan expects to still be true when it starts: each member has the
- * same role, and the leader has the same timeline.
+ * Lists the conditions that the topology has not changed since a recovery was planned: each member still has its role,
+ * and the leader is still on its timeline. Every Patroni recovery requires them when it starts.
  */
 export function listTopologyConditions(snapshot: PatroniSnapshot): readonly Condition[] {
   const leader = findSoleLeader(snapshot);
@@ -298,8 +298,8 @@ export function listOnlySyncStandbyWarnings(snapshot: PatroniSnapshot, target: P
 }
 
 /**
- * Warns about lagging replicas that can delay a switchover. A clean shutdown waits until every replica has received all
- * WAL or has been unresponsive for wal_sender_timeout (PostgreSQL 15).
+ * Warns about lagging replicas, because they can delay the leader's shutdown during a switchover. PostgreSQL 15 waits
+ * for each replica until it has received all WAL or has been silent for wal_sender_timeout.
  */
 export function listSlowShutdownWarnings(snapshot: PatroniSnapshot, target: string): readonly Message[] {
   const allowedBytes = snapshot.settings?.allowedLagBytes ?? 0;
@@ -312,7 +312,10 @@ export function listSlowShutdownWarnings(snapshot: PatroniSnapshot, target: stri
     : [createMessage("patroni/warning.stop-waits", { members: behind.map(({ member }) => member).join(", ") })];
 }
 
-/** Warns that, while Patroni is paused, no other member is promoted if the target fails to become leader. */
+/**
+ * Returns a warning if Patroni is paused. If the target then fails to become leader, Patroni does not promote another
+ * member instead.
+ */
 export function listPatroniPausedWarnings(snapshot: PatroniSnapshot, target: string): readonly Message[] {
   return isPaused(snapshot) ? [createMessage("patroni/warning.paused-meanwhile", { member: target })] : [];
 }

@@ -44,8 +44,8 @@ export const fenceOldLeader: RecoveryAction<PatroniSnapshot> = {
     const risks = listFencingRisks(snapshot, target, leader);
     return {
       ...(risks.length > 0 && { risk: "R3" }),
-      // Kill PostgreSQL first, because a service manager that stops Patroni may resume every frozen process in the
-      // unit.
+      // Kill PostgreSQL before Patroni. When a service manager stops Patroni, it may resume all frozen processes of the
+      // service, including PostgreSQL.
       steps: [kill, ...buildKillPatroniSteps(target)],
       warnings: [createMessage("patroni/warning.fenced", { member, leader }), ...risks],
       assumptions: [...kill.preconditions, conditions.takesWrites(leader)],
@@ -63,8 +63,8 @@ function listTargetBlockers(snapshot: PatroniSnapshot, target: PatroniMember): r
 }
 
 /**
- * Lists the warnings to accept before fencing the old primary: too few members confirm the new leader, or the old
- * primary's timeline is unknown. The second warning is skipped for a frozen server, which cannot report a timeline and
+ * Lists the risks of fencing the old primary. It warns if too few members confirm the new leader, and if the old
+ * primary's timeline is unknown. A frozen server gets no timeline warning, because it cannot report a timeline and
  * serves no clients.
  */
 function listFencingRisks({ members }: PatroniSnapshot, target: PatroniMember, leader: string): readonly Message[] {
@@ -99,8 +99,8 @@ function buildKillServerStep({ member, node, memberConfig, memberState }: Patron
 }
 
 /**
- * Builds the step that kills a hung Patroni. If it resumed, it could overwrite the leader key that another member holds
- * (seen with 3.0.2 and etcd3).
+ * Builds the step that kills a hung Patroni. If that process woke up, it could overwrite the new leader's key in the
+ * DCS (seen with Patroni 3.0.2 and etcd3).
  */
 function buildKillPatroniSteps(target: PatroniMember): readonly Step[] {
   const pid = getHungPid(target);

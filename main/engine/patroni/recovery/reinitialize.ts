@@ -56,7 +56,8 @@ export const reinitializeReplica: RecoveryAction<PatroniSnapshot> = {
 
 function listTargetBlockers(target: RespondingMember): readonly Message[] {
   const { member, takesWrites, listed, store } = target;
-  // A member that cannot reach the DCS would delete its data and then be unable to find the leader to copy from.
+  // Check whether the member is cut off from the DCS (such as etcd). If so, reinitializing would delete its data and
+  // then fail to find the leader to copy from.
   const isCutOff = store.kind === "failed" || (store.kind === "value" && store.value === "no-majority");
   return [
     ...listRestApiBlockers(target),

@@ -54,8 +54,8 @@ export const patroniRollingRestart = createRollingRecovery<PatroniSnapshot>({
 });
 
 /**
- * Lists the replicas in restart order, with the synchronous replica first. By the time the other replica has restarted,
- * the first is synchronous again and can take over from the leader.
+ * Lists the replicas in restart order. The synchronous replica goes first, so that it has time to become synchronous
+ * again before it must take over from the leader.
  */
 function listReplicasToRestart(snapshot: PatroniSnapshot): readonly PatroniMember[] {
   return snapshot.members

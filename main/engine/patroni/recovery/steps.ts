@@ -33,8 +33,8 @@ export function buildIrreversibleUndo(code: MessageCode, member: string): Step["
 }
 
 /**
- * Builds the switchover step. The request goes to the leader, and Patroni rejects it unless the named leader is the
- * current one.
+ * Builds the step that asks the leader's Patroni to switch over to `candidate`. The request names the expected leader,
+ * so Patroni rejects it if the leader has changed.
  */
 export function buildSwitchoverStep(leader: RespondingMember, candidate: PatroniMember): Step {
   const timeline = getTimeline(leader) ?? 0;
@@ -93,8 +93,8 @@ export function buildPauseStep(apiMember: PatroniMember, paused: boolean): Step 
  * restores `quorum` (Patroni 4 and newer) instead of `true`.
  */
 export function buildSynchronousModeStep(apiMember: PatroniMember, synchronous: boolean, before: ConfigValue): Step {
-  // Check only that the setting is on, not that a synchronous replica exists. Otherwise synchronous mode could not be
-  // turned off when no replica is available.
+  // Treat synchronous mode as on whenever the setting is on, even without a synchronous replica. Requiring such a
+  // replica would make it impossible to turn the mode off when all replicas are down.
   const on = { title: createMessage("patroni/step.synchronousOn"), shown: conditions.synchronousModeOn() };
   const off = { title: createMessage("patroni/step.synchronousOff"), shown: conditions.asynchronous() };
   return buildConfigToggleStep(apiMember, "synchronous_mode", { wanted: synchronous, before }, { on, off });

@@ -22,9 +22,9 @@ import {
 import { buildSwitchoverStep } from "./steps";
 
 /**
- * Moves the leader role to the chosen replica in a healthy cluster, and can be rolled back. The leader shuts down only
- * after its replicas have received all WAL. Data is lost only if the connection to the new leader breaks during the
- * switchover, because Patroni 3.0 promotes it anyway.
+ * Moves the leader role to the chosen replica in a healthy cluster, and can be rolled back. The old leader shuts down
+ * only after its replicas have received all WAL. Data can be lost only if the chosen replica loses its connection
+ * during the switchover, because Patroni 3.0 still promotes that replica.
  */
 export const switchoverAction: RecoveryAction<PatroniSnapshot> = {
   action: "patroni/switchover",

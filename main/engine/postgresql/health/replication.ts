@@ -197,9 +197,9 @@ function getReplayLagBytes({ memberState }: PostgresServerSnapshot): number {
 }
 
 /**
- * Returns how far WAL replay is behind, in milliseconds, after subtracting recovery_min_apply_delay. Returns 0 if all
- * WAL received by the previous poll has been replayed, because an idle server's last transaction is old even without
- * lag.
+ * Returns the replay lag in milliseconds, minus recovery_min_apply_delay. Returns 0 if the standby has replayed all WAL
+ * that it had at the previous poll. That case is needed because lag is the age of the last replayed transaction, which
+ * also grows on an idle cluster.
  */
 function getExcessReplayLagMs({ replay, replayStoodStill }: PostgresServerSnapshot): number {
   return replay.kind !== "value" || !replayStoodStill ? 0 : (replay.value.lagMs ?? 0) - replay.value.delayMs;

@@ -147,8 +147,8 @@ export const serverStateHealthRules: readonly HealthRule<PostgresClusterSnapshot
   {
     code: "postgresql/ServerPartlyRead",
     level: "unknown",
-    // Reports each probe that failed on a responding server, so that the server is not shown as healthy. For example, a
-    // slot that could not be read may be filling the disk.
+    // Reports the data that could not be read from a responding server, so that the server is not wrongly shown as
+    // healthy. For example, a replication slot that could not be read may be filling the disk.
     find: createPerServerDetector((server) =>
       server.state.kind !== "value"
         ? []
@@ -175,8 +175,8 @@ function isDown({ memberState }: PostgresServerSnapshot): boolean {
 }
 
 /**
- * Builds the message parameters that name the servers whose state is unknown. If a standby still streams from such a
- * server, the message says that the server is running.
+ * Builds the message parameters that name the servers whose state is unknown. A server that a standby still streams
+ * from is described as running.
  */
 function describeUnknownServers(unknown: readonly PostgresServerSnapshot[]): {
   readonly members: string;

@@ -62,8 +62,8 @@ export const {
       : createMessage("postgresql/not-proven-stopped", { member });
   },
   /**
-   * Passes if no other server is or may be a primary, ignoring hosts that have been unreachable for 15 seconds or more.
-   * Without that exception, a lost host would prevent the primary from ever being restarted.
+   * Passes if no other server could be a primary. Hosts that have been unreachable for at least 15 seconds are ignored;
+   * otherwise one lost host would block every restart of the primary.
    */
   noOtherPrimaryInReach: (now, { member }: MemberConditionParams) => checkNoOtherReachablePrimary(now, member),
   /** Passes if a server other than this member responds as a primary. A server whose role is unknown does not count. */
@@ -72,8 +72,8 @@ export const {
       ? null
       : createMessage("postgresql/no-other-primary-seen", { member }),
   /**
-   * Passes if a standby is streaming on a timeline later than the given one. That proves that another server was
-   * promoted, even if its host is unreachable.
+   * Passes if a standby is streaming on a timeline later than `timeline`. A new timeline proves that some server was
+   * promoted, even if Evenkeel cannot reach that server.
    */
   laterTimeline: (now, { timeline }: TimelineParams) =>
     findStandbyOnLaterTimeline(now, timeline) === null
@@ -81,8 +81,8 @@ export const {
       : null,
   noLaterTimeline: (now, { timeline }: TimelineParams) => checkNoLaterTimeline(now, timeline),
   /**
-   * Passes if no other server is or may be a primary, ignoring unreachable servers that the operator has confirmed are
-   * powered off.
+   * Passes if no other server could be a primary. The servers in `attested` are ignored while they are unreachable,
+   * because the operator has confirmed that they are powered off.
    */
   noOtherPrimaryAttested: (now, { member, attested }: MemberConditionParams & { readonly attested: string }) =>
     checkNoOtherPrimary(now, member, attested.split(", ")),
@@ -91,7 +91,10 @@ export const {
     const kind = findServer(now, member)?.memberState.kind;
     return kind === "unseen" || kind === "stopped" ? null : createMessage("postgresql/came-back", { member });
   },
-  /** Passes if the server still has this PID and does not respond to Evenkeel. It may still be serving clients. */
+  /**
+   * Passes if the server is still unresponsive and its postmaster PID is still `pid`. A server that does not respond to
+   * Evenkeel may still be serving other clients.
+   */
   silentAs: (now, { member, pid }: ProcessConditionParams) => {
     const memberState = findServer(now, member)?.memberState;
     return (memberState?.kind === "silent" || memberState?.kind === "hung") && memberState.pid === pid
@@ -122,7 +125,10 @@ export const {
   },
   streams: (now, { member, primary }: MemberConditionParams & { readonly primary: string }) =>
     checkStreamsFrom(now, member, primary),
-  /** The primary has the synchronous standbys that its commits wait for. */
+  /**
+   * Passes if the member is a primary with enough synchronous standbys for its commits to complete, or does not use
+   * synchronous replication.
+   */
   commitsComplete: (now, { member }: MemberConditionParams) => {
     const server = findServer(now, member);
     if (server?.memberState.kind !== "primary") return createMessage("postgresql/is-not-primary", { member });
@@ -186,8 +192,8 @@ export const {
     return isReplayPaused(server) ? createMessage("postgresql/replay-is-paused", { member }) : null;
   },
   /**
-   * Passes if the standby has received all but `allowedBytes` of the primary's WAL, or is not streaming. Replay lag is
-   * ignored, because a primary's shutdown waits only until its standbys have received the WAL.
+   * Passes if the standby's receive lag is at most `allowedBytes`, or if the standby is not streaming. Replay lag is
+   * ignored, because a primary's shutdown waits only until its streaming standbys have received the WAL.
    */
   receivesClosely: (now, { member, allowedBytes }: MemberConditionParams & { readonly allowedBytes: number }) =>
     checkReceiveLag(now, member, allowedBytes),
@@ -219,8 +225,9 @@ export const {
 });
 
 /**
- * Lists the conditions that every PostgreSQL recovery plan expects to still be true when it starts: each server's role,
- * which standbys are streaming, and the primary's timeline and system identifier.
+ * Lists the conditions that the topology has not changed since a recovery was planned. They cover each server's role,
+ * which standbys are streaming, and the primary's timeline and system identifier. Every PostgreSQL recovery requires
+ * them when it starts.
  */
 export function listTopologyConditions(snapshot: PostgresClusterSnapshot): readonly Condition[] {
   const primary = findSolePrimary(snapshot);
@@ -327,8 +334,8 @@ export function findServer(snapshot: PostgresClusterSnapshot, member: string): P
 }
 
 /**
- * Returns a blocker if any other server is or may be a primary. A server that the operator has attested is powered off
- * is ignored as long as it stays unreachable.
+ * Returns a blocker if any other server could be a primary. An unreachable server is ignored if the operator has
+ * confirmed that it is powered off.
  */
 function checkNoOtherPrimary(
   now: PostgresClusterSnapshot,
@@ -472,8 +479,8 @@ export function checkMostAdvancedStandby(
   for (const other of listStandbys(snapshot)) {
     // Skip a standby with a different system identifier, because its WAL positions are not comparable.
     if (checkSameSystemId(target, other).length > 0) continue;
-    // A paused or delayed standby does not block the promotion. If it has more WAL than the target, the failover plan
-    // warns about data loss instead.
+    // Skip a paused or delayed standby, unless the target is paused or delayed too. If the skipped standby has more WAL
+    // than the target, the failover plan warns about data loss instead of blocking.
     if (isPausedOrDelayed(other) && !isPausedOrDelayed(target)) continue;
     const later = compareTimelines(other, target);
     if (later > 0)
@@ -491,7 +498,10 @@ export function checkMostAdvancedStandby(
   return null;
 }
 
-/** Returns a blocker if paused replay would prevent promotion. Since PostgreSQL 13, promotion ends the pause. */
+/**
+ * Returns a blocker if WAL replay is paused on a version before PostgreSQL 13, where a pause holds up promotion. Newer
+ * versions resume replay when promoted.
+ */
 export function findPausedReplayBlocker(server: PostgresServerSnapshot): Message | null {
   const { state, member } = server;
   return isReplayPaused(server) && state.kind === "value" && !doesPromotionResumeReplay(state.value.versionNumber)

@@ -76,7 +76,10 @@ export const dropSlotAction: RecoveryAction<PostgresClusterSnapshot> = {
 };
 
 interface LeftoverSlot {
-  /** The slot name with the member name appended, because standbys often have slots with the same name. */
+  /**
+   * Identifies the slot within the cluster. It combines the slot name and the server's name, because several standbys
+   * often have slots with the same name.
+   */
   readonly target: string;
   readonly server: PostgresServerSnapshot;
   readonly slot: string;
@@ -93,8 +96,8 @@ function listLeftoverSlots(snapshot: PostgresClusterSnapshot): readonly Leftover
 }
 
 /**
- * Plans dropping a leftover slot on a standby. The risk is lower than on the primary, because no cluster member streams
- * through the slot.
+ * Plans dropping a slot that a standby still has from when it was the primary. This is less risky than dropping a slot
+ * on the primary, because no server streams through it.
  */
 function planLeftoverSlotDrop(snapshot: PostgresClusterSnapshot, { server, slot }: LeftoverSlot): PlannedSteps {
   const { member } = server;

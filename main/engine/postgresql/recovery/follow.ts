@@ -25,7 +25,7 @@ const joinTimeoutMs = 60_000;
 
 /**
  * Lists the conditions that confirm that a standby replicates from the primary. A delayed or paused standby only has to
- * be running, because it does not stream until it has replayed the WAL that it already has.
+ * be running, because streaming starts only after all local WAL has been replayed.
  */
 export function listStandbyJoinedConditions(
   standby: PostgresServerSnapshot,
@@ -95,7 +95,7 @@ function buildRepointEffect(standby: PostgresServerSnapshot, upstream: UpstreamC
   const script = `${appendSettingsScript} && "$bin/pg_ctl" reload -D "$data"`;
   if (upstream.secretsFrom !== null)
     return buildWriteStandbySettingsEffect(standby, upstream, { script, state: "running" });
-  // ALTER SYSTEM cannot be sent in the same query string as another statement.
+  // Use two separate calls, because ALTER SYSTEM cannot share a query string with another statement.
   return {
     kind: "calls",
     calls: [
@@ -132,8 +132,8 @@ export function buildConfigureStandbyStep(
 }
 
 /**
- * Builds the text that is written to standby.signal as proof that the standby settings were saved. It always differs
- * from the file's current content, so that a failed step cannot look successful.
+ * Builds a marker that a step writes into standby.signal as proof that it saved the standby settings. The marker always
+ * differs from the file's current content, so that a failed step cannot look successful.
  */
 export function buildStandbySignalMarker(
   { liveness }: PostgresServerSnapshot,
@@ -145,7 +145,7 @@ export function buildStandbySignalMarker(
   return liveness.kind === "value" && liveness.value.standbyMark === mark ? `${mark}/again` : mark;
 }
 
-/** Builds the standby.signal marker for a server that was rewound or rebuilt. */
+/** Builds the marker that is written into standby.signal as proof that a rewind or rebuild completed. */
 export function buildResyncSignalMarker(
   how: string,
   server: PostgresServerSnapshot,

@@ -3,8 +3,8 @@ import { createMessage, type Message } from "../../../../contract/i18n/message";
 import type { PostgresClusterSnapshot } from "../snapshot";
 
 /**
- * Warns if another HA manager, such as repmgr or Pacemaker, is running, and marks the plan as one that may lose data.
- * That manager may promote a different server, and Evenkeel cannot detect whether it is paused.
+ * If another HA manager, such as repmgr or Pacemaker, is running, adds a warning and marks the plan as "may lose data".
+ * That manager could promote a different server, and Evenkeel cannot tell whether the manager is paused.
  */
 export function assessHaManagerRisk({ servers }: PostgresClusterSnapshot): {
   readonly warnings: readonly Message[];

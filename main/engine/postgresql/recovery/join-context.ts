@@ -66,7 +66,7 @@ export function listStandbyJoinBlockers(snapshot: PostgresClusterSnapshot): read
 }
 
 /**
- * Blocks an action if the data directory is unreadable, because its files are the only way to verify that a step
+ * Blocks an action if the data directory is unreadable, because Evenkeel must read files there to verify that each step
  * succeeded.
  */
 export function listFileAccessBlockers({ liveness, node }: PostgresServerSnapshot): readonly Message[] {
@@ -76,9 +76,9 @@ export function listFileAccessBlockers({ liveness, node }: PostgresServerSnapsho
 }
 
 /**
- * Lists the reasons why the server could not be started, such as a masked systemd unit. They are checked before a plan
- * stops the server or changes its files. Evenkeel's own fencing file on a stopped server does not count, because the
- * plan removes it.
+ * Lists the reasons why the server could not be started, such as a masked systemd unit, so that a plan is refused
+ * before it stops or changes the server. The recovery.conf that Evenkeel wrote to keep a stopped server down does not
+ * count, because the plan removes it.
  */
 export function listStartBlockers({
   liveness,
@@ -114,8 +114,8 @@ export function listInvalidatedSlotBlockers(
 }
 
 /**
- * Warns if the primary has an invalidated slot named for this server that the server does not use, because it uses no
- * slot or streams from another standby.
+ * Warns if the primary has an invalidated slot that is named after this server but not used by it. This happens if the
+ * server uses no slot or streams from another standby.
  */
 export function listInvalidatedSlotWarnings(
   snapshot: PostgresClusterSnapshot,
@@ -139,8 +139,8 @@ function findLostSlot(
 }
 
 /**
- * Returns whether the server may use a slot on this primary. A stopped server's files show the slot name but not which
- * server holds the slot.
+ * Returns true if `server` may be using a replication slot on `primary`. A stopped server is assumed to, because its
+ * files give the slot's name but not the server that holds the slot.
  */
 function mayUseSlotOnPrimary(
   primary: PostgresServerSnapshot,
@@ -154,9 +154,9 @@ function mayUseSlotOnPrimary(
 }
 
 /**
- * Chooses the server whose `primary_conninfo` is copied to configure a new standby. Tries the target itself, then the
- * other standbys, then the primary. The target qualifies only if its password can be read from its files, because it is
- * stopped when the password is needed.
+ * Chooses the server whose `primary_conninfo` is copied to configure `target` as a standby: the target itself, else
+ * another standby, else the primary. The target qualifies only if the password can be read from its files, because the
+ * target is stopped when the password is needed.
  */
 export function findServerToCopyConninfo(
   snapshot: PostgresClusterSnapshot,

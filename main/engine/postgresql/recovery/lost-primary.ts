@@ -37,9 +37,9 @@ export function wouldStartAsPrimary(server: PostgresServerSnapshot): boolean {
 }
 
 /**
- * Finds the server that was the primary before the outage, or returns null if that is unknown. This is the former
- * primary with the latest timeline. If the timelines are inconclusive, the standbys' configured upstream is used; it is
- * less reliable, because a standby may have missed a failover.
+ * Finds the server that was the primary before the outage, or returns null if that is unknown. It picks the former
+ * primary with the latest timeline. If timelines do not decide, it picks the standbys' configured upstream, which is
+ * less reliable because a standby may have missed a failover.
  */
 export function findFailedPrimary(snapshot: PostgresClusterSnapshot): PostgresServerSnapshot | null {
   const downUpstreams = listDownUpstreams(snapshot);
@@ -48,8 +48,8 @@ export function findFailedPrimary(snapshot: PostgresClusterSnapshot): PostgresSe
   );
   const newest = Math.max(...snapshot.servers.map((server) => findTimeline(server) ?? 0));
   const latest = down.filter((server) => wouldStartAsPrimary(server) && findTimeline(server) === newest);
-  // Before PostgreSQL 12, a standby that is not streaming does not show its upstream address. Distinguish that case
-  // from standbys that point at an unknown address, which may be an unmonitored primary.
+  // Before PostgreSQL 12, a standby that is not streaming does not show its upstream address. A hidden address must not
+  // be confused with an unrecognized one, which could belong to an unmonitored primary.
   const isAddressHidden = listStandbys(snapshot).every(
     (one) => isOlderThan(one, 12) && one.memberState.state.receiver === null,
   );
@@ -57,8 +57,8 @@ export function findFailedPrimary(snapshot: PostgresClusterSnapshot): PostgresSe
     return findPrimaryAfterVipMove(snapshot);
   const isFollowedUnread = downUpstreams.some((server) => findTimeline(server) === null);
   const hasStandbyOnNewest = listStandbys(snapshot).some((standby) => findTimeline(standby) === newest);
-  // If the standbys' only upstream has an unknown timeline and a standby is on the newest timeline, treat that upstream
-  // as the failed primary.
+  // The standbys point at a single down server, whose timeline could not be read. It is taken to be the failed primary,
+  // because a standby on the newest timeline has not missed a failover.
   if (isFollowedUnread && hasStandbyOnNewest && downUpstreams.length === 1) return downUpstreams[0] ?? null;
   if (latest.length === 1) return latest[0] ?? null;
   const isOutdated = (server: PostgresServerSnapshot): boolean => (findTimeline(server) ?? newest) < newest;
@@ -66,13 +66,13 @@ export function findFailedPrimary(snapshot: PostgresClusterSnapshot): PostgresSe
     (server) => !isOutdated(server) && (latest.length === 0 || latest.includes(server)),
   );
   if (current.length > 0 || latest.length > 0) return current.length === 1 ? (current[0] ?? null) : null;
-  // No server with a known timeline created the newest one. If exactly one down server has an unknown timeline, it must
-  // be the failed primary.
+  // None of the servers with a known timeline can be the failed primary. So if exactly one down server has an unknown
+  // timeline, choose that server.
   const unread = down.filter((server) => findTimeline(server) === null);
   return unread.length === 1 ? (unread[0] ?? null) : null;
 }
 
-/** Lists the servers that standbys are configured to stream from but that are not serving. */
+/** Lists the down servers that standbys are configured to stream from. */
 function listDownUpstreams(snapshot: PostgresClusterSnapshot): readonly PostgresServerSnapshot[] {
   const named = listStandbys(snapshot).map((server) => findUpstreamServer(server.memberState.state, snapshot.servers));
   return [...new Set(named)]
@@ -81,8 +81,8 @@ function listDownUpstreams(snapshot: PostgresClusterSnapshot): readonly Postgres
 }
 
 /**
- * Finds the failed primary after its virtual IP has moved to a standby's host, which makes the standbys appear to point
- * at a standby. If no standby is streaming, returns the only down server that was not a standby.
+ * Finds the failed primary when its virtual IP has moved to a standby's host, so that the standbys' upstream address no
+ * longer identifies it. If no standby is streaming, returns the only down server that was not a standby.
  */
 function findPrimaryAfterVipMove(snapshot: PostgresClusterSnapshot): PostgresServerSnapshot | null {
   const { servers } = snapshot;
@@ -115,16 +115,16 @@ export function findStreamingStandby(snapshot: PostgresClusterSnapshot): Standby
 }
 
 /**
- * How long a standby can go without a message from a running primary. A busy primary sends WAL continuously. An idle
- * one may send nothing for half of wal_receiver_timeout.
+ * The longest expected gap between messages from a busy primary, which sends WAL continuously. `idleSilenceMs` is the
+ * limit for an idle primary, which may send nothing for half of wal_receiver_timeout.
  */
 const busySilenceMs = 10_000;
 const idleSilenceMs = 35_000;
 
 /**
  * Finds a standby that recently received a message from the unreachable primary, which shows that the primary is still
- * running. The `streaming` status is not enough, because it persists for a minute after a power failure. A message
- * counts for 10 seconds, or for 35 if it arrived after the host became unreachable.
+ * running. "Recently" means within 10 seconds, or within 35 if the message arrived after the host became unreachable.
+ * The `streaming` status alone is not enough, because it persists for a minute after a power failure.
  */
 export function findRecentlyStreamingStandby(
   snapshot: PostgresClusterSnapshot,

@@ -68,8 +68,8 @@ export function buildStopEffect({ memberConfig, liveness }: PostgresServerSnapsh
   const service = parseServiceControl(control);
   if (pid > 0 && (service?.kind === "supervisor" || service?.kind === "runit"))
     return addSigint(createStopEffect(service, account, pid), pid);
-  // Use pg_ctl for a process without a service manager. It would otherwise get SIGTERM, which makes PostgreSQL wait for
-  // every client to disconnect.
+  // Use the service's own commands only if a service manager runs the server. A `plain` process is controlled with
+  // pg_ctl instead, because stopping it with SIGTERM would make PostgreSQL wait for every client to disconnect.
   if (service !== null && service.kind !== "plain")
     return addFastShutdown(memberConfig, createStopEffect(service, account, pid));
   const command = buildPgCtlCommand(memberConfig, "stop", "-m", "fast", "-w", "-t", "60");
@@ -77,9 +77,10 @@ export function buildStopEffect({ memberConfig, liveness }: PostgresServerSnapsh
 }
 
 /**
- * Adds `pg_ctl stop -m fast` to a container's stop command. Without it, an image with no STOPSIGNAL gets SIGTERM, and
- * PostgreSQL waits for its clients until it is killed. pg_ctl runs after the container stop has begun, so that a
- * restart policy does not restart the container. Its failure is ignored, because the server may have exited already.
+ * Adds `pg_ctl stop -m fast` to a container's stop command, because an image with no STOPSIGNAL gets SIGTERM and
+ * PostgreSQL then waits for its clients until it is killed. pg_ctl runs after the container stop has begun, so that a
+ * restart policy does not restart the container. A pg_ctl failure is ignored, because the server may have exited
+ * already.
  */
 function addFastShutdown(memberConfig: PostgresqlMemberConfig, stop: RecoveryStepCommand): RecoveryStepCommand {
   const fast = buildPgCtlCommand(memberConfig, "stop", "-m", "fast", "-W");
@@ -89,8 +90,8 @@ function addFastShutdown(memberConfig: PostgresqlMemberConfig, stop: RecoverySte
 }
 
 /**
- * Extends a supervisor or runit stop command to send SIGINT after two seconds, which requests a fast shutdown. Their
- * own SIGTERM would make PostgreSQL wait for all clients to disconnect.
+ * Extends a supervisor or runit stop command to send SIGINT (fast shutdown) after two seconds. These service managers
+ * send SIGTERM, which would make PostgreSQL wait for all clients to disconnect.
  */
 function addSigint(stop: RecoveryStepCommand, pid: number): RecoveryStepCommand {
   if (stop.kind !== "run") return stop;

@@ -16,8 +16,8 @@ import { isOlderThan } from "../versions";
 export const maxCheckpointRecordBytes = 1 << 20;
 
 /**
- * Returns a message describing evidence that another server was promoted after this primary stopped, or null if there
- * is none. It also detects a promoted server that has since gone down, using timeline history files if they were read.
+ * Returns a message with evidence that another server was promoted after this primary stopped, or null if there is
+ * none. If the timeline history files were read, the check also finds a promoted server that has since gone down.
  */
 export function findPrimaryReplacementEvidence(
   snapshot: PostgresClusterSnapshot,
@@ -74,8 +74,9 @@ function checkStandbyUpstream(
   const { state } = memberState;
   const facts = { member, primary: stoppedPrimary.member };
   if (state.activity === null) return createMessage("postgresql/sessions-not-seen");
-  // Before PostgreSQL 12, a standby that is not streaming does not show its upstream, so check only its data. A
-  // promotion would still be detected from the timeline history files.
+  // Before PostgreSQL 12, a standby that is not streaming does not show its upstream, so skip the upstream check and
+  // only compare the standby with the primary's control file. A promotion is still detected from the timeline history
+  // files.
   if (isOlderThan(standby, 12) && state.receiver === null)
     return stoppedPrimary.controlFile.kind === "value"
       ? checkStandbyData(standby, stoppedPrimary, stoppedPrimary.controlFile.value)
@@ -85,7 +86,8 @@ function checkStandbyUpstream(
   if (upstream === stoppedPrimary && state.receiver?.status === "streaming")
     return createMessage("postgresql/standby-still-receives", facts);
   const hasNoUpstream = state.receiver === null && (isLogShippingStandby(state) || state.primaryConnection === "");
-  // An upstream on an older timeline is an earlier primary. It only means that this standby missed a previous failover.
+  // An upstream on an older timeline is an earlier primary, not a replacement. A standby that points at such a server
+  // has merely missed a previous failover.
   const isPredecessor = upstream !== null && compareTimelines(upstream, stoppedPrimary) < 0;
   if (upstream !== stoppedPrimary && upstream?.memberState.kind !== "standby" && !hasNoUpstream && !isPredecessor)
     return createMessage("postgresql/may-follow-another", { ...facts, upstream: formatUpstreamName(state, servers) });
@@ -106,8 +108,8 @@ function checkStandbyData(
   const { member, memberState } = standby;
   if (memberState.state.systemIdentifier !== systemIdentifier)
     return createMessage("postgresql/other-cluster", { member, primary: stoppedPrimary.member });
-  // Report a standby with WAL far beyond the primary's last checkpoint, but only after a clean shutdown. After a crash,
-  // pg_control does not show where the WAL ends.
+  // A standby with WAL far beyond the primary's last checkpoint must have received it from another primary. This holds
+  // only after a clean shutdown, because after a crash pg_control does not show where the WAL ends.
   return isShutDown &&
     compareTimelines(standby, stoppedPrimary) >= 0 &&
     (getReceivedWalPosition(standby) ?? 0) - checkpointBytes > maxCheckpointRecordBytes

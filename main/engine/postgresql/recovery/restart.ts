@@ -14,7 +14,7 @@ import { getPrimaryRestartConditions, buildPreStopCheckpointStep, buildStartStep
 import { assessHaManagerRisk, listUncheckedHaManagerWarnings } from "./ha-manager-warnings";
 import { emptyPlannedSteps } from "../../shared/member-process";
 
-/** Restarts a responding server in the same role. */
+/** Restarts a responding server. A primary stays a primary, and a standby stays a standby. */
 export const restartServerAction: RecoveryAction<PostgresClusterSnapshot> = {
   action: "postgresql/restart-server",
   risk: "R2",
@@ -84,7 +84,10 @@ export const restartServerAction: RecoveryAction<PostgresClusterSnapshot> = {
   },
 };
 
-/** Blocks stopping a primary that could not be started again because another server's role is unknown. */
+/**
+ * Blocks a restart unless the cluster has exactly one primary. Restarting the primary is also blocked while another
+ * server's role is unknown, because Evenkeel would then refuse to start the primary again.
+ */
 function listRoleBlockers(
   snapshot: PostgresClusterSnapshot,
   { memberState, member }: PostgresServerSnapshot,

@@ -29,9 +29,9 @@ const finishAsStandbyScript = `: >"$data/standby.signal" &&
 ${appendSettingsScript} && printf '%s\\n' "$mark" >"$data/standby.signal"`;
 
 /**
- * Builds the shell script that runs pg_rewind. It first removes Evenkeel's recovery.conf fencing file, which would
- * prevent crash recovery in single-user mode, and restores that file on failure. It does not create standby.signal on
- * failure, because that would prevent single-user mode on the next attempt.
+ * Builds the shell script that runs pg_rewind. Both recovery.conf and standby.signal prevent the crash recovery in
+ * single-user mode that a rewind needs. The script therefore first removes the recovery.conf that Evenkeel wrote to
+ * keep the server down; on failure it restores that file and does not create standby.signal.
  */
 const buildRewindScript = (prepare: string): string => `source=$1 mark=$2; shift 2; lock=; ${saveOptionsScript}
 [ ! -e "$data/recovery.conf" ] || { read -r lock <"$data/recovery.conf"; rm "$data/recovery.conf"; } || exit 1
@@ -40,9 +40,9 @@ ${prepare}"$bin/pg_rewind" --target-pgdata="$data" --source-server="$source" "$@
 ${finishAsStandbyScript}`;
 
 /**
- * Builds a command that runs crash recovery while retaining WAL. Since version 13 pg_rewind would run the recovery
- * itself, but its checkpoint would recycle WAL that the rewind needs. In a container the stale pid file is removed
- * first, because it names PID 1, which always exists.
+ * Builds a command that runs crash recovery without recycling WAL. Since version 13 pg_rewind can run crash recovery
+ * itself, but the checkpoint at the end would recycle WAL that the rewind needs. In a container the stale pid file is
+ * removed first, because it names PID 1, which always looks like a running server.
  */
 function buildCrashRecovery(target: PostgresServerSnapshot): string {
   const { memberState, controlFile, memberConfig } = target;
@@ -113,8 +113,8 @@ interface ResyncCommand {
 }
 
 /**
- * Builds the step that runs pg_rewind or pg_basebackup. The step counts as finished once its marker appears in
- * standby.signal. Replication is verified later, when the server starts.
+ * Builds the step that runs pg_rewind or pg_basebackup. The step's script writes a marker into standby.signal when it
+ * finishes, which is how success is verified. Replication is verified later, when the server starts.
  */
 function buildResyncStep(
   title: MessageCode,
@@ -146,9 +146,9 @@ function findApplyDelay({ replay, storedSettings }: PostgresServerSnapshot): str
 }
 
 /**
- * Chooses the database login for pg_rewind. It prefers the replication user if that role may read the primary's files,
- * because its credentials are known to work. Otherwise it uses Evenkeel's database user, whose password must be in the
- * passfile of the server's OS account.
+ * Chooses the database login for pg_rewind. The replication user is preferred if it may read the primary's files,
+ * because its credentials are known to work. The fallback is Evenkeel's database user, whose password must then be in
+ * the passfile of the server's OS account.
  */
 export function chooseRewindLogin({ primary, upstream }: StandbyJoinContext): {
   readonly connection: string;

@@ -14,7 +14,9 @@ export function checkProgramInstalled(
     : [];
 }
 
-/** Lists the problems that would certainly make pg_rewind fail. They do not affect a rebuild. */
+/**
+ * Lists the reasons why pg_rewind would certainly fail. A rebuild with pg_basebackup is still possible in these cases.
+ */
 export function listRewindBlockers(joinContext: StandbyJoinContext): readonly Message[] {
   const { primary, target } = joinContext;
   const isLockedOut = primary.isLocalOnlyUser.kind === "value" && primary.isLocalOnlyUser.value;
@@ -31,8 +33,9 @@ export function listRewindLoginWarnings(joinContext: StandbyJoinContext): readon
 }
 
 /**
- * Returns true if the server has neither data checksums nor wal_log_hints, one of which pg_rewind needs. If the server
- * was never queried and its files do not enable wal_log_hints, the primary's setting is assumed.
+ * Returns true if the server has neither data checksums nor wal_log_hints; pg_rewind needs at least one. For a server
+ * that was never queried, its configuration files are checked for wal_log_hints. If they do not enable it, the server
+ * is assumed to match the primary.
  */
 function lacksHintLogging({ primary, target: { lastState, storedSettings } }: StandbyJoinContext): boolean {
   if (storedSettings.kind === "value" && storedSettings.value.logsHints) return false;

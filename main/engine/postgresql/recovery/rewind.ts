@@ -31,8 +31,8 @@ import {
 import { emptyPlannedSteps } from "../../shared/member-process";
 
 /**
- * pg_rewind has `--config-file` since PostgreSQL 15. Older versions cannot find a configuration file outside the data
- * directory, which is Debian's layout.
+ * The first version (PostgreSQL 15) in which pg_rewind has `--config-file`. Older versions cannot find a configuration
+ * file outside the data directory, which is where Debian keeps it.
  */
 const configFileMinVersion = 150_000;
 

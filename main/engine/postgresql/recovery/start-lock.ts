@@ -32,9 +32,9 @@ export function buildStartLockCommands(
 const lockText = `${fencingFileHeader} this server is kept down while another takes over. Check which server is the primary before you remove this file.`;
 
 /**
- * A shell script that prevents a server from starting by creating recovery.conf, unless that file already exists. It
- * fails if an unexpected postmaster is running, and checks this both before and after writing. The file is synced to
- * disk so that it survives a power failure. An empty file, as written on a full disk, also prevents startup.
+ * A shell script that prevents a server from starting by creating recovery.conf, unless the file already exists. The
+ * script fails if an unexpected postmaster is running before or after the write. The file is synced to survive a power
+ * failure, and blocks startup even if a full disk leaves it empty.
  */
 const lockScript = `cd "$1" || exit 1; set -C; text=$2 known=$3 made=
 runs() { pid=; read -r pid 2>/dev/null <postmaster.pid; pid=\${pid#-}
@@ -95,8 +95,8 @@ function buildLockStep(
 }
 
 /**
- * Builds the step that prevents a down or unresponsive primary from starting again. It can be rolled back as long as no
- * other server has been promoted.
+ * Builds the step that prevents a down or unresponsive primary from starting again. The step can be rolled back as long
+ * as no other server has been promoted.
  */
 export function buildLockFailedPrimaryStep(lost: PostgresServerSnapshot): Step {
   const { member, memberState } = lost;
@@ -122,8 +122,8 @@ export function buildLockStoppedPrimaryStep(primary: PostgresServerSnapshot): St
 }
 
 /**
- * Builds the step that prevents a running second primary from starting again once it is stopped. This step does not
- * stop it.
+ * Builds the step that blocks any future start of a second primary that is still running. The step does not stop the
+ * server.
  */
 export function buildLockRunningPrimaryStep(
   primary: PostgresServerSnapshot,

@@ -25,8 +25,8 @@ import { buildStartStep } from "./steps";
 import { planSyncReplicationCheck } from "./synchronous";
 
 /**
- * How long to wait for a restarted primary to finish crash recovery. The limit exists because no failover can run
- * during the wait. The server continues recovering after the timeout.
+ * How long to wait for a restarted primary to finish crash recovery. The wait is limited because it prevents the
+ * operator from running a failover. The server continues recovering after the timeout.
  */
 const crashRecoveryTimeoutMs = 180_000;
 
@@ -90,7 +90,7 @@ export const startPrimary: RecoveryAction<PostgresClusterSnapshot> = {
 
 /**
  * Finds the server that was last the primary, or returns a message explaining why that is unknown. If no standby is
- * running, it is the only server without standby.signal.
+ * running, it picks the only server that has no standby.signal file.
  */
 function findLastPrimary(snapshot: PostgresClusterSnapshot): PostgresServerSnapshot | Message {
   if (listStandbys(snapshot).length > 0)
@@ -127,8 +127,8 @@ function listTargetBlockers(snapshot: PostgresClusterSnapshot, last: PostgresSer
         ]
       : []),
     ...listStartBlockers(last),
-    // Also block the start if the service manager reports the unit as masked. This catches `systemctl mask --runtime`,
-    // which the file check does not detect.
+    // Also block the start if systemd reports the unit as masked. `locks` covers only masks in /etc/systemd/system, so
+    // it misses `systemctl mask --runtime`.
     ...(keeper.kind === "value" && keeper.value.isMasked && !locks.includes("masked")
       ? [createMessage("postgresql/kept-down", { member, node, back: masked.back })]
       : []),
@@ -137,8 +137,8 @@ function listTargetBlockers(snapshot: PostgresClusterSnapshot, last: PostgresSer
 }
 
 /**
- * Lists the standbys that were streaming until the primary stopped, identified by having WAL past its last checkpoint.
- * Only these are expected to reconnect, because the others may have been broken for a long time.
+ * Lists the standbys that were streaming until the primary stopped, that is, those with WAL past the primary's last
+ * checkpoint. Only these are expected to reconnect, because the others may have been broken for a long time.
  */
 function listRecentStandbys(
   snapshot: PostgresClusterSnapshot,

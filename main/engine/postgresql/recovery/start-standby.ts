@@ -7,8 +7,8 @@ import { conditions, listTopologyConditions, findServer } from "./conditions";
 import { buildStartStep } from "./steps";
 
 /**
- * Starts a stopped standby without changing its settings. It cannot become a second primary, whichever server is the
- * primary now.
+ * Starts a stopped standby without changing its settings. This is safe even after a failover, because a server
+ * configured as a standby cannot start as a second primary.
  */
 export const startStandby: RecoveryAction<PostgresClusterSnapshot> = {
   action: "postgresql/start-standby",

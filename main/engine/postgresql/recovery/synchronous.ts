@@ -21,16 +21,19 @@ export function findSyncStandbyShortage(
     : createMessage("postgresql/commits-would-hang", { member, ...awaited, has, names: names.join(", ") });
 }
 
-/** The `synchronous_standby_names` that a server's commits wait for, from its last known state or else its files. */
+/**
+ * Returns the server's `synchronous_standby_names`, or an empty string if its commits do not wait for a standby. If the
+ * server has never been queried, the value comes from its configuration files.
+ */
 function findSyncStandbyNames({ storedSettings, lastState }: PostgresServerSnapshot): string {
   if (lastState !== null) return getSynchronousRequirement(lastState)?.wanted ?? "";
   return storedSettings.kind === "value" ? storedSettings.value.synchronousStandbyNames : "";
 }
 
 /**
- * Plans the synchronous replication check for starting a primary. If enough of the named standbys match
- * `synchronous_standby_names`, the plan verifies that commits complete. Otherwise it only warns, because the missing
- * standbys may need the primary in order to recover.
+ * Plans how to verify synchronous replication after a primary is started. If enough of the standbys in `names` match
+ * `synchronous_standby_names`, the plan verifies that commits complete. Otherwise it warns but still allows the start,
+ * because the missing standbys may need the primary in order to recover.
  */
 export function planSyncReplicationCheck(
   primary: PostgresServerSnapshot,
@@ -45,7 +48,10 @@ export function planSyncReplicationCheck(
     : { warnings: [createMessage("postgresql/warning.commits-will-wait", { member, wanted })], goal: [] };
 }
 
-/** For a recovery that keeps the primary: requires its commits to complete afterwards, or warns if they hang already. */
+/**
+ * Plans the synchronous replication check for a recovery that does not change the primary. If commits complete now,
+ * they must still complete afterwards. If they are already blocked, the plan only warns.
+ */
 export function planCommitsOnPrimary(
   snapshot: PostgresClusterSnapshot,
   primary: PostgresServerSnapshot,

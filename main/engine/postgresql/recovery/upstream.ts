@@ -14,7 +14,10 @@ import { buildPostgresAccountCommand } from "../tools";
 export interface UpstreamConnection {
   /** `primary_conninfo` without its secrets. */
   readonly connection: string;
-  /** The server whose `primary_conninfo` holds the secrets; null if there are none. */
+  /**
+   * The server from whose `primary_conninfo` the password and other secrets are copied. Null if the connection needs no
+   * secrets.
+   */
   readonly secretsFrom: PostgresServerSnapshot | null;
 }
 
@@ -55,7 +58,7 @@ export function buildUpstreamConnection(
 
 /**
  * Returns true if the password in the server's `primary_conninfo` can be read from its own files while it is stopped.
- * This works for the keyword form, but not for the URI form.
+ * That requires a `keyword=value` connection string; a `postgresql://` URI is not supported.
  */
 export function canReadConninfoPasswordFromDisk(server: PostgresServerSnapshot): boolean {
   return !isConnectionUri(getPrimaryConninfo(server) ?? "");
@@ -78,8 +81,8 @@ const noSecretsScript = "use_secret() { :; }; settings() { cat; }";
 /**
  * Builds the command that runs a shell script to write a standby's settings. The script can use `$bin`, `$data`,
  * `settings` (prints the lines for postgresql.auto.conf) and `use_secret` (exports PGPASSWORD). The replication
- * password is read on the host if the server has its own. Otherwise another member's password is passed on standard
- * input.
+ * password comes from the server's own configuration if possible; otherwise it is fetched from the `secretsFrom` server
+ * and passed on standard input.
  */
 export function buildWriteStandbySettingsEffect(
   server: PostgresServerSnapshot,

@@ -54,8 +54,8 @@ function hasRejoined(node: ClusterNode): boolean {
 }
 
 /**
- * Reports a master that has returned after hanging or being partitioned for longer than the node timeout. The other
- * nodes clear its fail flag two node timeouts after it returns.
+ * Reports a master that is reachable again but still flagged as failed, after a hang or partition longer than
+ * `cluster-node-timeout`. The other nodes clear the flag twice that timeout after the master returns.
  */
 export const masterRecoveringRule: RedisClusterRule = {
   code: "redis-cluster/MasterBack",
@@ -78,9 +78,9 @@ export const masterRecoveringRule: RedisClusterRule = {
 };
 
 /**
- * Reports a shard whose master responds to Evenkeel but does not serve its slots and has not been replaced: either the
- * cluster has flagged it as failed or it reports `cluster_state:fail`. If no node is serving, ClusterDown is reported
- * instead.
+ * Reports a shard whose master responds to Evenkeel but does not serve its slots, and has not been replaced. Such a
+ * master is flagged as failed by the cluster or reports `cluster_state:fail`. If no node at all is serving, the
+ * ClusterDown rule reports the outage instead.
  */
 export const shardNotServedRule: RedisClusterRule = {
   code: "redis-cluster/ShardNotServed",
@@ -108,9 +108,9 @@ export const shardNotServedRule: RedisClusterRule = {
 export function isShardMasterDown(snapshot: ClusterSnapshot, { master }: Shard): boolean {
   const node = findNodeById(snapshot, master.id);
   if (!hasUnreassignedSlots(snapshot, master)) return false;
-  // A master that looks down from its host counts as down only if its peers confirm it, because Evenkeel may have
-  // polled the wrong address or the node may be slow. Peers confirm by flagging the node or by losing their links to
-  // it; a killed node loses its links before it is flagged.
+  // Even if the host shows the master as stopped or hung, require confirmation from the other cluster nodes, because
+  // Evenkeel may have polled the wrong address or the master may just be slow. They confirm by flagging the master or
+  // by losing their links to it. Lost links count because a killed node loses them before it is flagged.
   if (node !== null && isServerDown(node))
     return master.failure !== "none" || (node.memberState.kind === "stopped" && !isLinkedToAnyPeer(snapshot, master));
   return master.failure === "agreed" && (node === null || isServerStateUnknown(node));

@@ -51,7 +51,10 @@ export const clusterDownRule: RedisClusterRule = {
   },
 };
 
-/** Reports that every node is down. No shard is known in that case, so no other rule detects the outage. */
+/**
+ * Reports that every node is down. The other rules miss this outage, because they need the shard layout and no node is
+ * left to report it.
+ */
 export const allNodesDownRule: RedisClusterRule = {
   code: "redis-cluster/AllNodesDown",
   level: "critical",
@@ -129,8 +132,8 @@ export const slotConflictRule: RedisClusterRule = {
 };
 
 /**
- * Reports a node whose slot map differs from that of the reference node (`snapshot.leading`). Slots claimed by two
- * masters are reported by `slotConflictRule`.
+ * Reports a node that disagrees about slot ownership with `snapshot.leading`, the node whose view Evenkeel uses as the
+ * cluster layout. Slots claimed by two masters are reported by `slotConflictRule`.
  */
 export const slotMapMismatchRule: RedisClusterRule = {
   code: "redis-cluster/ViewsDiffer",
@@ -168,8 +171,8 @@ export function formatSlotLayout(snapshot: ClusterSnapshot, known: readonly Clus
 }
 
 /**
- * Lists the nodes in the given failure state, each with the nodes that report it. A fail flag reported by fewer than
- * half of the responding peers counts only as a suspicion.
+ * Lists the nodes that are flagged with the given `failure` state, each with the nodes that flag it. A `fail` flag is
+ * downgraded to `suspected` if fewer than half of the responding peers report it.
  */
 function listFlaggedNodes(
   snapshot: ClusterSnapshot,

@@ -18,9 +18,9 @@ import { buildSlotAssignmentCommand } from "./slots";
 const commandTimeoutMs = 15_000;
 
 /**
- * Reassigns the slots of shards that have lost their master and all replicas to the remaining masters, abandoning the
- * data. It avoids redis-cli's `fix --cluster-fix-with-unreachable-masters`, which reassigns the slots of every master
- * that it cannot reach, even a healthy one.
+ * Gives up the data of shards that have lost their master and all replicas, and reassigns their slots to the remaining
+ * masters. redis-cli's `fix --cluster-fix-with-unreachable-masters` is not used, because it would also take the slots
+ * of a healthy master that redis-cli cannot reach.
  */
 export const abandonLostSlotsAction: RecoveryAction<ClusterSnapshot> = {
   action: "redis-cluster/give-up-lost-slots",
@@ -91,8 +91,8 @@ interface SlotAssignment {
 }
 
 /**
- * Assigns each slot that was being migrated from a lost master to its migration target. The other slots are divided
- * evenly among the serving masters.
+ * Chooses a new master for each slot whose master is lost. A slot that was being migrated goes to the migration's
+ * destination, and the rest are divided evenly among the serving masters.
  */
 function distributeLostSlots(
   snapshot: ClusterSnapshot,

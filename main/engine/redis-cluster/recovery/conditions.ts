@@ -54,8 +54,8 @@ export const {
   near: (now, { member, allowedBytes }: MemberConditionParams & { readonly allowedBytes: number }) =>
     checkClusterReplicaLag(now, member, allowedBytes),
   /**
-   * Passes if the member's count of full resyncs served has not risen above `fullCopies`. A new full resync could mean
-   * that a replica had data that the member lacks.
+   * Passes if the member has served at most `fullCopies` full resyncs, the count recorded earlier. An additional full
+   * resync could mean that a replica had data that the member lacks.
    */
   wentOn: (now, { member, fullCopies }: MemberConditionParams & { readonly fullCopies: number }) => {
     const node = findClusterNode(now, member);
@@ -118,8 +118,8 @@ export const {
   mastersServe: (now) => checkAllMastersServing(now),
   joined: (now, { member }: MemberConditionParams) => checkNodeJoined(now, member),
   /**
-   * Passes if the node is stopped and no member sees it as healthy. Members that have already run CLUSTER FORGET do not
-   * list the node and are ignored.
+   * Passes if the node with this ID is stopped and no other node sees it as healthy. Nodes that have already removed it
+   * with CLUSTER FORGET are ignored.
    */
   dead: (now, { id, name }: KnownNodeParams) => {
     const aliveForPeers = now.nodes.some(
@@ -138,7 +138,10 @@ export const {
     knowsNode(now, member, id) === false ? null : createMessage("redis-cluster/still-knows", { member, name }),
 });
 
-/** Returns whether the member's CLUSTER NODES output lists the node, or null if that output could not be read. */
+/**
+ * Returns whether the CLUSTER NODES output of the server named `member` contains `wantedId`, or null if that output
+ * could not be read.
+ */
 function knowsNode(now: ClusterSnapshot, member: string, wantedId: string): boolean | null {
   const reading = findClusterNode(now, member)?.nodes;
   return reading?.kind === "value" ? reading.value.some(({ id }) => id === wantedId) : null;
@@ -168,8 +171,8 @@ export function checkClusterReplicaLag(now: ClusterSnapshot, member: string, all
   const bytes = node === null ? null : getMetricNumber(getClusterReplicaLagMetric(now, node));
   if (bytes === null) return createMessage("redis-cluster/lag-unknown", { member });
   if (bytes > allowedBytes) return createMessage("redis-cluster/too-far-behind", { member, bytes, allowedBytes });
-  // Reject a replica that has stopped acknowledging replication. During a failover the master would pause its clients
-  // for ten seconds waiting for that replica.
+  // Look up the replica's address to check that it still acknowledges replication. If it does not, a failover would
+  // make the master pause its clients for ten seconds while it waits for the replica.
   const own = node?.own;
   const master = findNodeById(now, own?.masterId ?? "");
   const unresponsive = (master === null ? [] : listReplicasWithStaleAck(master)).find(
@@ -181,9 +184,9 @@ export function checkClusterReplicaLag(now: ClusterSnapshot, member: string, all
 }
 
 /**
- * Checks that the shard has not failed over within the last two node timeouts. During that time masters refuse to vote,
- * although CLUSTER FAILOVER still returns OK. Redis does not report when the last failover happened, so the age of the
- * replica's connection is used instead: every failover makes the replicas reconnect.
+ * Checks that the shard's last failover was more than twice `cluster-node-timeout` ago. Until then masters refuse to
+ * vote, although CLUSTER FAILOVER still returns OK. Redis does not report the time of a failover, so the age of the
+ * replica's connection is used: every failover makes the replicas reconnect.
  */
 export function checkFailoverCooldown(now: ClusterSnapshot, member: string): Message | null {
   const node = findClusterNode(now, member);
@@ -191,7 +194,8 @@ export function checkFailoverCooldown(now: ClusterSnapshot, member: string): Mes
   if (node?.own == null || master?.replicas.kind !== "value")
     return createMessage("redis-cluster/link-age-unknown", { member });
   const { host } = node.own;
-  // If the host runs several replicas, use the newest connection, which errs on the side of waiting.
+  // Connections are matched by host, so several replicas may match. The newest connection is used, because waiting too
+  // long is safer than failing over too early.
   const ages = master.replicas.value
     .filter(({ address }) => address.startsWith(`${host}:`))
     .map(({ ageSeconds }) => ageSeconds);
@@ -201,7 +205,10 @@ export function checkFailoverCooldown(now: ClusterSnapshot, member: string): Mes
   return ageMs >= neededMs ? null : createMessage("redis-cluster/linked-lately", { member, ageMs, neededMs });
 }
 
-/** Returns null if a majority of the slot-owning masters respond and are serving. */
+/**
+ * Checks that a majority of the slot-owning masters respond and are serving, as a failover vote requires. Returns null
+ * if so, and otherwise the reason.
+ */
 export function checkMasterMajority(now: ClusterSnapshot): Message | null {
   const all = now.shards.length;
   const needs = Math.floor(all / 2) + 1;
@@ -258,8 +265,8 @@ export function listSurvivingReplicas(now: ClusterSnapshot): readonly string[] {
 }
 
 /**
- * Fails if any of these slots is or could be served: a node claims it, its owner is not down, or a replica still has a
- * failed owner's data.
+ * Checks that none of these slots is still served or recoverable. Fails if a node claims one of the slots, if a slot's
+ * owner is not down, or if a replica still has a failed owner's data.
  */
 function checkSlotsUnserved(now: ClusterSnapshot, ranges: readonly SlotRange[]): Message | null {
   if (now.leading === null) return createMessage("redis-cluster/nobody-tells");
@@ -349,8 +356,8 @@ function containsAllSlots(owned: readonly SlotRange[], wanted: readonly SlotRang
 }
 
 /**
- * Checks that the node's host confirms that it is stopped. A node that Evenkeel does not monitor always passes, because
- * its host cannot be checked.
+ * Passes if the node's host shows that the Redis process is stopped. A node that Evenkeel does not monitor always
+ * passes, because its host cannot be checked.
  */
 export function checkNodeStopped(now: ClusterSnapshot, id: string, name: string): Message | null {
   const node = findNodeById(now, id);
@@ -382,8 +389,8 @@ export function checkMemoryHeadroom(now: ClusterSnapshot, member: string, bytes:
 }
 
 /**
- * Returns the conditions that a shard's master and replicas keep their current roles. Every recovery plan for the shard
- * relies on them.
+ * Returns the conditions that a shard's master and replicas still have the roles they had at planning time. Every
+ * recovery plan for the shard requires them.
  */
 export function buildShardRoleConditions(now: ClusterSnapshot, masterId: string): readonly Condition[] {
   const master = findNodeById(now, masterId);

@@ -32,7 +32,10 @@ import {
   checkFailoverCooldown,
 } from "./conditions";
 
-/** The maximum lag of the replica to promote. The master waits at most five seconds for it to catch up. */
+/**
+ * The maximum lag that a replica may have when a manual failover starts. The lag must be small, because the master
+ * waits at most five seconds for the replica to catch up.
+ */
 const maxFailoverLagBytes = 1 << 20;
 /**
  * How long to wait for CLUSTER FAILOVER to take effect. Redis aborts an unfinished manual failover after five seconds
@@ -41,8 +44,9 @@ const maxFailoverLagBytes = 1 << 20;
 const failoverTimeoutMs = 20_000;
 
 /**
- * Promotes a replica in a healthy shard without data loss: the master pauses writes until the replica has caught up, or
- * the failover is aborted. The action verifies this by checking that the old master reconnects with a partial resync.
+ * Promotes a replica in a healthy shard without data loss. The master pauses writes until the replica has caught up,
+ * and Redis aborts the failover if that takes too long. To confirm that nothing was lost, the action checks that the
+ * old master reconnects with a partial resync.
  */
 export const clusterFailoverAction: RecoveryAction<ClusterSnapshot> = {
   action: "redis-cluster/failover",
@@ -163,8 +167,8 @@ export const forcedFailoverAction: RecoveryAction<ClusterSnapshot> = {
 
 /**
  * Promotes a replica with CLUSTER FAILOVER TAKEOVER, which needs no vote, when too few masters are left to form a
- * majority. Each unresponsive master must be confirmed down by its host or declared powered off by the operator,
- * because it must not return as a master.
+ * majority. The unresponsive masters must not come back as masters. Each must therefore be shown as down by its host,
+ * or be confirmed as powered off by the operator.
  */
 export const clusterTakeoverAction: RecoveryAction<ClusterSnapshot> = {
   ...createEmergencyFailover("redis-cluster/takeover", "TAKEOVER"),
@@ -228,8 +232,8 @@ function createEmergencyFailover(
       if (replica === null || shard === undefined || copy === null) return emptyPlannedSteps;
       const master = findNodeById(snapshot, shard.master.id);
       const isProven = master !== null && isServerDown(master);
-      // Fence the old master if it is confirmed down. If it restarts anyway, the other nodes demote it to a replica
-      // before it accepts writes.
+      // If the old master is confirmed down (`isProven`), plan the steps that keep it stopped. Should it restart
+      // anyway, the other nodes demote it to a replica before it accepts writes.
       const down = isProven ? planMemberFencing("redis-cluster", master, { isDemotedByOthers: true }) : null;
       const taken = [
         conditions.master(target),
@@ -261,8 +265,9 @@ function createEmergencyFailover(
         assumptions: buildShardRoleConditions(snapshot, shard.master.id),
         goal: [...taken, ...(isProven ? [conditions.replaced(master.member)] : []), ...(down?.goal ?? [])],
         ...(down !== null && { watchMs: down.watchMs }),
-        // Mark the plan as "may lose data" if the replica's data is stale, another replica could not be read, or
-        // fencing is unreliable. The old master discards its unreplicated writes when it returns.
+        // Set the risk to R3 ("may lose data") if the replica's data is stale, another replica could not be read, or
+        // the old master cannot reliably be kept down. When the old master returns, it discards its unreplicated
+        // writes.
         ...((copy.kind !== "current" || (down?.risk ?? leftOut.risk) === "R3") && { risk: "R3" }),
       };
     },
@@ -281,8 +286,8 @@ function listReplicaDataWarnings(copy: ReplicaDataFreshness, member: string, mas
 }
 
 /**
- * Lists the unresponsive replicas. Those that went down long before their master are excluded, because they have less
- * data than any remaining replica.
+ * Lists the shard's unresponsive replicas, which may have newer data than the replica to be promoted. Replicas that
+ * went down long before their master are left out, because they have less data than any remaining replica.
  */
 function listUnresponsiveReplicas(snapshot: ClusterSnapshot, { master, replicas }: Shard): readonly string[] {
   return replicas

@@ -9,12 +9,12 @@ import { conditions, checkNodeStopped } from "./conditions";
 
 const commandTimeoutMs = 10_000;
 /**
- * The largest cluster in which Evenkeel removes a node. Every member must run CLUSTER FORGET within one minute, or
- * gossip adds the node back.
+ * The maximum cluster size for which Evenkeel offers to remove a node. All remaining nodes must run CLUSTER FORGET
+ * within one minute, or gossip adds the removed node back.
  */
 const maxMembers = 30;
 
-/** Removes a dead node from the node table of every member. */
+/** Removes a dead node from the cluster by running CLUSTER FORGET on every other node. */
 export const forgetNodeAction: RecoveryAction<ClusterSnapshot> = {
   action: "redis-cluster/forget-node",
   risk: "R2",

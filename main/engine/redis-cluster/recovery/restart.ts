@@ -43,8 +43,8 @@ export const restartNodeAction: RecoveryAction<ClusterSnapshot> = {
     const before = listCurrentRoleConditions("redis-cluster", [node]);
     const joined = [conditions.joined(target)];
     return {
-      // Check that the node owns no slots, because it may have been promoted since planning, for example during a
-      // rolling restart.
+      // The restart first checks that the node owns no slots. It may have been promoted to master since the plan was
+      // made, for example during a rolling restart.
       steps: clusterNodeProcessSteps.restart(
         node,
         [...before, conditions.ownsCount({ member: target, count: 0 })],
@@ -115,8 +115,8 @@ function listDataLossWarnings(snapshot: ClusterSnapshot, node: ClusterNode): rea
 }
 
 /**
- * Returns true if no other server is known to serve the shard or to be eligible for failover. Also returns true if the
- * cluster layout is unknown.
+ * Returns true if this node may hold the only copy of its shard's data, because no other server is known to serve the
+ * shard or to be able to take over. An unknown cluster layout also gives true.
  */
 function holdsOnlyCopyOfShard(snapshot: ClusterSnapshot, node: ClusterNode): boolean {
   if (snapshot.leading === null) return true;
@@ -163,7 +163,8 @@ function listRestartBlockers(snapshot: ClusterSnapshot, node: ClusterNode): read
     return [createMessage("redis-cluster/not-told", { member: node.member })];
   if (slots === 0) return uncontrolled;
   const canHandOver = shard?.replicas.some((one) => canAutoFailOver(snapshot, one)) ?? true;
-  // A hung master serves no clients. If no replica can take over, restarting it is the only option.
+  // Allow restarting a hung master if no replica can take over. It serves no clients anyway, and a restart is the only
+  // remedy.
   return isServerDown(node) && !canHandOver
     ? uncontrolled
     : [createMessage("redis-cluster/fail-over-first", { member: node.member, slots })];

@@ -199,8 +199,8 @@ export const rebalanceBySlotsAction = createRebalanceAction("slots");
 export const rebalanceByBytesAction = createRebalanceAction("bytes");
 
 /**
- * Moves slots in chunks until the masters are balanced. The cluster is consistent after each chunk, so the run can be
- * stopped there.
+ * Creates the action that moves slots in chunks until the masters are balanced. The cluster is consistent after each
+ * chunk, so the operator can safely stop between chunks.
  */
 function createRebalanceAction(balanceBy: SlotBalanceCriterion): RecoveryAction<ClusterSnapshot> {
   return {

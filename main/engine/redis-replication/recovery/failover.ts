@@ -106,7 +106,7 @@ export const replicationFailoverAction: RecoveryAction<ReplicationSnapshot> = {
 
 /**
  * Returns true if a replica must be pointed at the new master after a failover. A replica of another replica keeps its
- * source, and a fenced server is left alone until the operator rejoins it.
+ * source. A former master that Evenkeel has fenced (made read-only) is left alone until the operator rejoins it.
  */
 function needsRepointing(snapshot: ReplicationSnapshot, replica: ReplicationServer): boolean {
   const source = findReplicationSource(snapshot, replica);
@@ -114,9 +114,9 @@ function needsRepointing(snapshot: ReplicationSnapshot, replica: ReplicationServ
 }
 
 /**
- * Returns true if a server that is down could come back as a master: a replica follows it, it is hung, or its
- * configuration file is unreadable or names no master. Having no replicas does not rule that out, because they may have
- * missed an earlier failover.
+ * Returns true if a server that is down could come back as a master. That is assumed if a replica follows it, if it is
+ * hung, or if its configuration file is unreadable or names no master. A server without replicas can still be a master,
+ * because the replicas may have missed an earlier failover.
  */
 function mayBeMaster(snapshot: ReplicationSnapshot, server: ReplicationServer): boolean {
   const isFollowed = listReplicas(snapshot).some((replica) => findReplicationSource(snapshot, replica) === server);
@@ -124,8 +124,8 @@ function mayBeMaster(snapshot: ReplicationSnapshot, server: ReplicationServer): 
 }
 
 /**
- * Plans how to keep an old master from accepting writes again: it edits the configuration file and stops the service.
- * The edit is needed because a stopped service starts again at the next boot.
+ * Plans the steps that keep an old master from accepting writes again: configure it to start as a replica, and stop its
+ * service. Stopping alone is not enough, because the service starts again at the next boot.
  */
 function planFence(server: ReplicationServer): PlanFragment & { readonly watchMs: number } {
   const saved = planSaveRoleToConfig(server, fencingMasterAddress, [

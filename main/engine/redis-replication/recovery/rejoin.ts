@@ -33,8 +33,8 @@ import { findContainer, buildContainerRuntimeCommand } from "../../shared/contro
 import { getRedisServiceControl } from "../../shared/redis-server/settings";
 
 /**
- * Makes one of several masters read-only. The server keeps its data, so the operator can export writes that exist only
- * there.
+ * Resolves a split brain by making one of the masters read-only. The server keeps its data, so the operator can export
+ * writes that exist only there.
  */
 export const fenceMasterAction: RecoveryAction<ReplicationSnapshot> = {
   action: "redis-replication/fence",
@@ -46,7 +46,8 @@ export const fenceMasterAction: RecoveryAction<ReplicationSnapshot> = {
       checks.noSentinel(snapshot),
       listMasters(snapshot).length < 2 ? createMessage("redis-replication/no-second-master") : null,
     ),
-  // List the master with the fewest replicas first, because a stale master that returns after a failover has none.
+  // Offer the master with the fewest replicas first. It is most likely the stale one, because an old master that
+  // returns after a failover has no replicas.
   targets: (snapshot) =>
     listMasters(snapshot)
       .toSorted((one, other) => countReplicas(one) - countReplicas(other))
@@ -89,9 +90,9 @@ function planMasterFence(snapshot: ReplicationSnapshot, member: string): Planned
 }
 
 /**
- * Plans the fencing of an old master whose host was unreachable during the failover and is back. Refuses if the server
- * has more replicas than every other master, because an operator may have made it the master again and Redis has no
- * epoch to compare.
+ * Plans making an old master read-only when its host comes back after being unreachable during a failover. The plan is
+ * refused if that server has more replicas than every other master. An operator may then have made it the master again,
+ * and Redis has no epoch that would show which master is newer.
  */
 function planDeferredFence(snapshot: ReplicationSnapshot, member: string): PlannedSteps {
   const server = findServer(snapshot, member);
@@ -111,8 +112,8 @@ function planDeferredFence(snapshot: ReplicationSnapshot, member: string): Plann
   if (!isStopped) return planMasterFence(snapshot, member);
   const assumptions = [conditions.master(successor.member)];
   const saved = planSaveRoleToConfig(server, fencingMasterAddress, assumptions);
-  // Block the plan if the stopped server's configuration file cannot be edited. The server can then be fenced only
-  // after it starts.
+  // If the stopped server's configuration file cannot be edited, block the plan by turning the warnings into
+  // objections. Such a server can be made read-only only after it starts.
   return {
     assumptions,
     ...joinPlanFragments(saved, { objections: saved.risk === undefined ? [] : (saved.warnings ?? []) }),
@@ -180,8 +181,8 @@ export const rejoinAsReplicaAction: RecoveryAction<ReplicationSnapshot> = {
 };
 
 /**
- * Warns the operator to restore a fenced container's restart policy. A failover disables the policy, and Evenkeel
- * restores it only if Evenkeel itself starts the container.
+ * Warns the operator to restore the container's restart policy, which a failover disabled to keep the old master down.
+ * Evenkeel restores the policy only when it starts the container itself.
  */
 function describeRestartPolicy(server: ReplicationServer): readonly Message[] {
   const container = findContainer(getRedisServiceControl(server.memberConfig));

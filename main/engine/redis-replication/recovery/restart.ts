@@ -105,8 +105,8 @@ function planSingleRestart(server: ReplicationServer): PlannedSteps {
   const { member, saving } = server;
   const assumptions = listCurrentRoleConditions("redis-replication", [server]);
   const goal = [conditions.acceptsWrites(member)];
-  // The data survives a restart only if AOF is enabled or RDB save points are set, in which case SIGTERM saves a
-  // snapshot. A hung server is killed and saves nothing.
+  // The data survives a restart only with AOF or with RDB save points, which make Redis save a snapshot on SIGTERM. A
+  // hung server is killed, so it saves no snapshot.
   const savesData =
     getServerInfo(server)?.persistence?.usesAppendOnlyFile === true ||
     (saving?.kind === "value" && !saving.value.isOff);
@@ -153,8 +153,8 @@ function planReplicaRestart(
 }
 
 /**
- * Blocks the restart of a replica that has replicas of its own if its role cannot be saved. It could start as an empty
- * master and erase their data.
+ * Blocks restarting an intermediate replica if its `replicaof` setting cannot be saved to the configuration file. The
+ * server could come back as an empty master, and its own replicas would then erase their data.
  */
 function describeCascadeRisk(
   snapshot: ReplicationSnapshot,
@@ -192,13 +192,13 @@ const baseRollingRestart = createRollingRecovery<ReplicationSnapshot>({
   turns: listRestartStages,
 });
 
-/** Restarts the replicas, switches over, and restarts the old master. */
+/** Restarts the replicas, then switches the master role to one of them and restarts the old master. */
 export const replicationRollingRestartAction: RecoveryAction<ReplicationSnapshot> = {
   ...baseRollingRestart,
   plan: (snapshot, target) => {
     const plan = baseRollingRestart.plan(snapshot, target);
-    // Block the rolling restart if the new roles cannot be saved to the configuration files, because the old master
-    // would restart as a second master.
+    // Find the warnings that a new role cannot be saved to a configuration file. They block the rolling restart,
+    // because the old master would restart as a second master.
     const causes = plan.warnings.filter(({ code }) => code.includes("/unsaved."));
     const unsaved = causes.length > 0 ? [createMessage("redis-replication/rolling-unsaved"), ...causes] : [];
     return {

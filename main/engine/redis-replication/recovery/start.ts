@@ -33,8 +33,8 @@ export const redisServerProcessSteps = createProcessSteps(
 );
 
 /**
- * The tolerance when comparing the age of an RDB file with the time since the replicas lost their link. At shutdown,
- * Redis saves the file shortly before it closes the links.
+ * How much older than the replicas' disconnection an RDB file may be and still count as up to date. At shutdown, Redis
+ * saves the file shortly before it disconnects the replicas.
  */
 const shutdownSlackSeconds = 2;
 
@@ -53,7 +53,10 @@ export function findConfiguredMaster(
   return saved === "" ? null : findMemberByAddress(snapshot.servers, server.memberConfig, parseAddress(saved));
 }
 
-/** Starts a stopped server while a master is running. Its role is saved first, so that it never runs as a second master. */
+/**
+ * Plans starting a stopped server as a replica of the running master. The replica role is written to its configuration
+ * file first, so that it never runs as a second master.
+ */
 export function planStartAsReplica(
   snapshot: ReplicationSnapshot,
   server: ReplicationServer,
@@ -98,8 +101,8 @@ export function planStartAsReplica(
 }
 
 /**
- * Starts a stopped server while no master is running. If it starts as a master, its replicas replace their data with
- * the data that it loads.
+ * Plans starting a stopped server while no master is running. If the server starts as a master, whatever it loads from
+ * disk overwrites the data on its replicas.
  */
 export function planStartWithoutMaster(snapshot: ReplicationSnapshot, server: ReplicationServer): Plan {
   const { member } = server;

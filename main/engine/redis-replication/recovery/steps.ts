@@ -146,8 +146,8 @@ export function checkCanReplicateFrom(replica: ReplicationServer, master: Replic
     master.announcedPing.kind !== "value" ||
     (isLoopback(getAnnouncedAddress(master).host) && replica.node !== master.node);
   if (isUnreachable) return createMessage("redis-replication/master-unreachable", facts);
-  // Detect a missing `masterauth`, which is common on a former master. A replica whose link is up evidently has the
-  // password.
+  // Detect a replica that needs a password for the master but has no `masterauth`, which is common on a former master.
+  // The check is skipped if the replica's link is up, because its password then already works.
   const lacksPassword =
     getReplicaState(replica)?.isLinkUp !== true &&
     hasDirective(master, "client-login") === true &&

@@ -35,7 +35,9 @@ import {
 const allowedBytes = 1 << 20;
 /** The master resumes writes if the replica has not caught up within this time. */
 const catchUpTimeoutMs = 5_000;
-/** A `min-replicas-to-write` value that no master can satisfy, used to block writes. */
+/**
+ * A value for `min-replicas-to-write` that is higher than any real replica count, so that setting it blocks all writes.
+ */
 const blockingReplicaCount = 9_999;
 
 /** Exchanges the roles of the master and one replica without losing an acknowledged write. */
@@ -154,8 +156,8 @@ function planFailoverCommand(
     preconditions,
     postconditions: [conditions.soleMaster(candidate.member), conditions.handedOver(master.member)],
     takesBack: true,
-    // Roll back with FAILOVER ABORT. The TIMEOUT option covers only the catch-up, so a master that cannot connect to
-    // the replica would otherwise stay paused.
+    // Roll back with FAILOVER ABORT. The TIMEOUT option of FAILOVER limits only the wait for the replica to catch up,
+    // so a master that cannot connect to the replica would otherwise keep writes paused.
     undo: {
       kind: "by",
       title: createMessage("redis-replication/step.abort", facts),
@@ -239,8 +241,8 @@ function planWriteBlock(
       },
     },
   ];
-  // Mark the plan as "may lose data" on old versions, because Lua scripts ignore `min-replicas-to-write` in Redis 5 and
-  // early releases of 6.0.
+  // Before Redis 6.2, set the risk to R3 ("may lose data"). Writes may not be fully blocked, because Lua scripts ignore
+  // `min-replicas-to-write` in Redis 5 and early releases of 6.0.
   return canPauseWrites(master)
     ? { steps, warnings: [createMessage("redis-replication/warning.writes-rejected", { master: member })] }
     : { steps, warnings: [createMessage("redis-replication/warning.scripts-write", { master: member })], risk: "R3" };

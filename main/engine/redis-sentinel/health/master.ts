@@ -57,7 +57,8 @@ export const noMasterRule: SentinelRule = {
   find: (snapshot) => {
     if (listMasters(snapshot).length > 0) return [];
     const { told } = snapshot;
-    // The master that the sentinels advertise may be missing from the inventory, in which case it was not polled.
+    // True if the sentinels advertise a master that is not in Evenkeel's inventory. Such a master is never polled, so
+    // it is listed as unreachable.
     const isElsewhere =
       told !== null && !snapshot.data.some(({ member }) => member === getServerNameByAddress(snapshot, told.address));
     const unreachable = [
@@ -82,8 +83,8 @@ export function isFailoverInProgress({ master }: Sentinel): boolean {
 }
 
 /**
- * Reports a master that is monitored at a loopback address. Sentinels give that address to clients, and on any other
- * host it points at the client's own machine.
+ * Reports that the sentinels know the master by a loopback address. They give that address to clients, so a client on
+ * any other host would connect to its own machine.
  */
 export const masterOnLoopbackRule: SentinelRule = {
   code: "redis-sentinel/MasterOnLoopback",
@@ -113,9 +114,9 @@ export const advertisedMasterIsReplicaRule: SentinelRule = {
 };
 
 /**
- * Reports a server that accepts writes as a master while the sentinels advertise another one that is down, unreachable
- * or not in the inventory. Its writes are discarded once the sentinels reconfigure it. During a failover this is
- * expected briefly, because the new master is advertised after its promotion.
+ * Reports a server that acts as a master while the sentinels advertise a different master that is down, unreachable or
+ * not in the inventory. Writes to the unadvertised server are lost when the sentinels make it a replica. This state is
+ * normal for a moment during a failover, because a new master is advertised only after its promotion.
  */
 export const unadvertisedMasterRule: SentinelRule = {
   code: "redis-sentinel/MasterUntold",

@@ -38,8 +38,8 @@ export const wrongMasterRule: SentinelRule = {
     const { told } = snapshot;
     const master = told === null ? null : findDataServerByAddress(snapshot, told.address);
     if (told === null || source === told.address || master === server) return null;
-    // Do not report the replica if its source and the advertised master resolve to the same member. If neither address
-    // is monitored, they may also be two names for one server.
+    // Do not report the replica if its source address and the advertised master's address lead to the same monitored
+    // server. Also skip it if neither address is monitored, because the two may be names for one server.
     if (findDataServerByAddress(snapshot, source ?? "") === master) return null;
     if (isChainedReplica(snapshot, server)) return null;
     return {
@@ -82,8 +82,8 @@ export const noPromotableReplicaRule: SentinelRule = {
   level: "degraded",
   find: (snapshot) => {
     if (snapshot.data.some((one) => isPromotableReplica(snapshot, one))) return [];
-    // If a replica is disconnected, an unreachable sentinel also makes this finding unconfirmed, because only a
-    // sentinel knows whether that replica can still be promoted.
+    // Only a sentinel knows whether a disconnected replica can still be promoted. If there is such a replica, the
+    // sentinels must therefore be reachable too before this finding counts as confirmed.
     const requiredSentinels = listReplicas(snapshot).some(hasLostLink) ? snapshot.sentinels : [];
     const unreachable = [...snapshot.data, ...requiredSentinels].filter(isServerStateUnknown);
     return [

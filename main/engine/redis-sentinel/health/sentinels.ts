@@ -103,8 +103,8 @@ export function createMasterDownRule(
       const first = seen[0];
       if (first?.master.kind !== "value") return [];
       const master = findDataServerByAddress(snapshot, first.master.value.address);
-      // Suggest a different remedy if the master still responds to Evenkeel. The sentinels then most likely have an
-      // outdated password for it.
+      // If the master still responds to Evenkeel, the sentinels that consider it down most likely have an outdated
+      // password. The finding then suggests a different remedy.
       const isServing = master !== null && getReplicationInfo(master)?.role === "master";
       const facts = {
         master: getServerNameByAddress(snapshot, first.master.value.address),
@@ -171,9 +171,9 @@ export const noQuorumRule: SentinelRule = {
 };
 
 /**
- * Chooses the remedy for a missing quorum. If there are at least two sentinels, all are reachable and the quorum still
- * exceeds their number, it advises lowering the quorum. Otherwise it advises starting the stopped sentinels. The number
- * of sentinels includes those in the inventory, because a newly started or reset sentinel knows no peers.
+ * Chooses the advice for a missing quorum: usually to start the stopped sentinels. If all of two or more sentinels are
+ * reachable and the quorum exceeds their number, the advice is to lower the quorum. Sentinels are also counted from the
+ * inventory, because a newly started or reset sentinel knows no peers.
  */
 function buildQuorumRemedy(
   snapshot: SentinelSnapshot,

@@ -40,8 +40,9 @@ function listUnknownServers(snapshot: SentinelSnapshot, { master, replicas }: Se
 }
 
 /**
- * Lists the peers of a sentinel that Evenkeel does not monitor. The list is empty unless the sentinel knows more peers
- * than are monitored, because a monitored sentinel may announce a different address.
+ * Lists the sentinels that the given sentinel knows and Evenkeel does not monitor. Returns an empty list unless it
+ * knows more sentinels than Evenkeel monitors, because an unfamiliar address may just be another address of a monitored
+ * sentinel.
  */
 function listUnknownSentinels(snapshot: SentinelSnapshot, { sentinels }: Sentinel): readonly UnmonitoredMember[] {
   const listed = sentinels.kind === "value" ? sentinels.value.filter(isUp) : [];

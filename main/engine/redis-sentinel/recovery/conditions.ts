@@ -265,8 +265,8 @@ function hasNoDownFlag(flags: readonly string[]): boolean {
 }
 
 /**
- * Fails if a sentinel is still connected to this master, which means that Evenkeel is polling the wrong address or the
- * master has returned.
+ * Fails if a sentinel is still connected to the master that Evenkeel considers down. In that case, either the master
+ * has come back or Evenkeel is polling the wrong address.
  */
 export function checkNoSentinelReachesMaster(now: SentinelSnapshot, member: string): Message | null {
   const one = listActiveSentinels(now).find(

@@ -23,10 +23,10 @@ export interface DownAfterTimeoutSteps {
 }
 
 /**
- * Plans the steps that raise `down-after-milliseconds` before a write pause and restore it afterwards, if it is too
- * low. The pause also blocks the sentinels' PUBLISH and PING commands, so they could start a failover of their own. All
- * commands are sent from the host of `coordinator`, so that a lost SSH connection to another host cannot prevent the
- * restore.
+ * Plans the steps that raise a too-low `down-after-milliseconds` before writes are paused on the master, and restore it
+ * afterwards. The pause also blocks the sentinels' PUBLISH and PING commands, so they could take the master for dead
+ * and start a failover. All commands are sent from the host of the sentinel `coordinator`, so that losing SSH to
+ * another host cannot prevent the restore.
  */
 export function planDownAfterTimeoutIncrease(
   snapshot: SentinelSnapshot,

@@ -50,13 +50,16 @@ const holdMs = 25_000;
  * catches up almost immediately.
  */
 const catchUpTimeoutMs = 10_000;
-/** The failover must start within this time, so that the write pause lasts until the promotion is complete. */
+/**
+ * The time limit for starting the failover once writes are paused on the master. After a later start, the pause could
+ * expire before the replica has been promoted.
+ */
 const failoverStartWindowMs = 8_000;
 
 /**
- * Runs a planned failover with SENTINEL FAILOVER. To avoid losing writes, it first pauses writes on the master and then
- * demotes that master right after the promotion. Sentinel alone does not wait for the replica to catch up, and leaves
- * the old master writable for about ten seconds. The pause expires even if Evenkeel exits.
+ * Runs a planned failover with SENTINEL FAILOVER. Sentinel alone could lose writes, because it does not wait for the
+ * replica to catch up and leaves the old master writable for about ten seconds. This action therefore pauses writes on
+ * the master first (the pause expires even if Evenkeel exits) and demotes that master right after the promotion.
  */
 export const sentinelFailoverAction: RecoveryAction<SentinelSnapshot> = {
   action: "redis-sentinel/failover",
@@ -113,8 +116,9 @@ export const sentinelFailoverAction: RecoveryAction<SentinelSnapshot> = {
     const all = conditions.goodReplica({ allowedBytes: 0 });
     const isOnMasterHost = coordinator.node === master.node;
     const step = buildFailoverStep(coordinator);
-    // If the sentinel is on the master's host, writes are paused twice: for the catch-up and again for the failover.
-    // The first pause is then shorter, so that the total stays within `holdMs`.
+    // If the sentinel that runs the failover is on the master's host, writes are paused twice: while the replica
+    // catches up, and again for the failover. The first pause is then shortened, so that the total stays within
+    // `holdMs`.
     const firstHoldMs = isOnMasterHost ? catchUpTimeoutMs : holdMs;
     const downAfter = planDownAfterTimeoutIncrease(snapshot, coordinator, holdMs, isSafe);
     return {
@@ -162,14 +166,14 @@ export const sentinelFailoverAction: RecoveryAction<SentinelSnapshot> = {
         {
           title: createMessage("redis-sentinel/step.demote", { member: target }),
           node: master.node,
-          // Make the old master a replica and end the write pause. It can follow any replica, because all have the same
-          // data and the sentinels then point it at the new master.
+          // Make the old master a replica of `next` and end the write pause. It is harmless if Sentinel promoted a
+          // different replica: all replicas have the same data, and the sentinels then repoint the old master.
           effect: { kind: "calls", calls: [buildReplicaOfCommand(master, next), buildPauseCommand(master, 0)] },
           changes: true,
           deadlineMs: failoverTimeoutMs,
           preconditions: [conditions.anotherMaster(target)],
-          // Check only that the old master is demoted. Its resync is awaited at the end of the recovery, so that a slow
-          // resync does not delay restoring `down-after-milliseconds`.
+          // Check only that the old master is demoted. The recovery waits for its resync at the very end, so that a
+          // slow resync does not delay restoring `down-after-milliseconds`.
           postconditions: [conditions.replaced(target)],
           undo: { kind: "none", reason: createMessage("redis-sentinel/no-undo.promoted") },
         },
@@ -207,9 +211,9 @@ function predictPromotedReplica(snapshot: SentinelSnapshot): RedisDataServer | n
 }
 
 /**
- * Makes one sentinel promote a replica without a vote, if the master is confirmed down and there is no quorum.
- * Unreachable sentinels could promote another replica on their side of a partition, so the operator must confirm that
- * they are powered off.
+ * Forces one sentinel to promote a replica without a vote, for when the master is confirmed down and the sentinels have
+ * no quorum. The operator must confirm that the unreachable sentinels are powered off, because they could otherwise
+ * promote a second replica across a network partition.
  */
 export const emergencyFailoverAction: RecoveryAction<SentinelSnapshot> = {
   action: "redis-sentinel/failover-after-loss",
@@ -241,8 +245,8 @@ export const emergencyFailoverAction: RecoveryAction<SentinelSnapshot> = {
     if (lost === null || lost.member !== target || coordinator === null || snapshot.told === null)
       return emptyPlannedSteps;
     const moved = conditions.movedOn({ member: target, configEpoch: snapshot.told.configEpoch });
-    // Fence the old master, because after a restart it would accept writes for about ten seconds until a sentinel
-    // demotes it.
+    // Fence the old master (keep it from restarting), because after a restart it would accept writes for about ten
+    // seconds until a sentinel demotes it.
     const down = planMemberFencing("redis-sentinel", lost);
     const unresponsive = snapshot.data
       .filter((one) => one !== lost && getServerInfo(one) === null)
@@ -289,8 +293,8 @@ export const emergencyFailoverAction: RecoveryAction<SentinelSnapshot> = {
  */
 function warnOfReplicasAhead(snapshot: SentinelSnapshot): readonly Message[] {
   const candidates = listSentinelPromotionCandidates(snapshot);
-  // Check both Sentinel's first choice and the first replica that is still eligible, because Sentinel skips a replica
-  // whose link has been down for too long.
+  // Sentinel may promote either of two replicas, so check both: the top-ranked one, and the best one that is still
+  // promotable. They differ if the top-ranked replica has been disconnected for too long.
   const choices = new Set([candidates[0], candidates.find((one) => isPromotableReplica(snapshot, one))]);
   return candidates
     .filter((one) => choices.has(one))
@@ -306,7 +310,10 @@ function warnOfReplicasAhead(snapshot: SentinelSnapshot): readonly Message[] {
     );
 }
 
-/** Warns if `min-replicas-to-write` on a candidate is higher than the number of replicas that are left to follow it. */
+/**
+ * Warns if a replica would reject writes after its promotion, because fewer replicas would remain than its
+ * `min-replicas-to-write` requires.
+ */
 function warnOfTooFewReplicas(snapshot: SentinelSnapshot): readonly Message[] {
   const replicas = listReplicas(snapshot);
   const count = replicas.length - 1;

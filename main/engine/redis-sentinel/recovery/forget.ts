@@ -27,9 +27,9 @@ const resetIntervalMs = 30_000;
 const rediscoveryMs = 90_000;
 
 /**
- * Removes dead replicas and sentinels by running SENTINEL RESET on one sentinel at a time. Dead data servers are fenced
- * first, because the sentinels would no longer demote a removed server that returned as a master. A hung server blocks
- * the action, because it may resume.
+ * Makes the sentinels forget dead replicas and sentinels, by running SENTINEL RESET on one sentinel at a time. Dead
+ * data servers are first kept from restarting, because the sentinels would not demote a forgotten server that came back
+ * as a master. A hung server blocks the action, because it may resume.
  */
 export const removeDeadMembersAction: RecoveryAction<SentinelSnapshot> = {
   action: "redis-sentinel/forget-dead",
@@ -52,8 +52,8 @@ export const removeDeadMembersAction: RecoveryAction<SentinelSnapshot> = {
       ...listDeadDataServers(snapshot)
         .filter(({ memberState }) => memberState.kind === "hung")
         .map(({ member }) => createMessage("redis-sentinel/not-proven-stopped", { member })),
-      // Require at least one running replica. Evenkeel spaces the resets by checking how long each sentinel has known
-      // its replicas.
+      // With several sentinels, require at least one running replica. Evenkeel measures the time since a sentinel's
+      // reset by how long it has known its replicas, and needs that time to space out the resets.
       countServingReplicas(snapshot, master) === 0 && listActiveSentinels(snapshot).length > 1
         ? createMessage("redis-sentinel/nobody-copies", { master: master.member })
         : null,
@@ -140,8 +140,8 @@ function countServingReplicas({ data }: SentinelSnapshot, master: RedisDataServe
 }
 
 /**
- * Fails if a member that a sentinel flags as down is actually serving, which indicates a network problem between the
- * two.
+ * Fails if a server that a sentinel flags as down still responds to Evenkeel. That indicates a network problem between
+ * the sentinel and the server, so the server must not be removed as dead.
  */
 function checkNoStaleEntryServing(snapshot: SentinelSnapshot): Message | null {
   const names = new Set(

@@ -16,7 +16,9 @@ import { checkSentinelsAgree, conditions, checkSentinelsIdle } from "./condition
 
 const fullResyncTimeoutMs = 300_000;
 
-/** Reconfigures a replica that follows the wrong server to replicate from the master that the sentinels advertise. */
+/**
+ * Runs REPLICAOF on a replica that follows the wrong server, pointing it at the master that the sentinels advertise.
+ */
 export const repointReplicaAction: RecoveryAction<SentinelSnapshot> = {
   action: "redis-sentinel/repoint-replica",
   risk: "R2",

@@ -45,8 +45,8 @@ export const restartMemberAction: RecoveryAction<SentinelSnapshot> = {
     const one = findSentinelMember(snapshot, target);
     if (one === null) return emptyPlannedSteps;
     const before = listCurrentRoleConditions("redis-sentinel", [one]);
-    // Check that another server is the master, because this one may have been promoted since planning, for example
-    // during a rolling restart.
+    // Before restarting a data server, check that some other server is the master. The target may have been promoted
+    // since the plan was made, for example during a rolling restart.
     const stillReplica = one.kind === "data" ? [conditions.anotherMaster(target)] : [];
     const recovered = buildRecoveredConditions(snapshot, one);
     const replaced = planDemotionAfterStart(snapshot, one);
@@ -113,7 +113,8 @@ function planDemotionAfterStart(
   const warnings = [createMessage("redis-sentinel/warning.writes-dropped", { member: one.member })];
   const master = findSoleMaster(snapshot);
   const { told } = snapshot;
-  // A replica, including a chained one, restarts with its previous source and needs no repointing.
+  // A server that was a replica in the previous poll needs no REPLICAOF step, because it restarts with its previous
+  // source. That also holds if the source is another replica.
   const wasReplica = one.before?.info.replication?.role === "replica";
   if (wasReplica || master === null || told === null || findDataServerByAddress(snapshot, told.address) !== master)
     return { steps: [], warnings, goal: [] };
@@ -129,7 +130,10 @@ function isTopologyUnknown(snapshot: SentinelSnapshot): boolean {
   return snapshot.told === null && snapshot.data.every((one) => getReplicationInfo(one) === null);
 }
 
-/** Lists the servers that would lose their data if this server is their master and starts empty. */
+/**
+ * Lists the running data servers that would lose their data by syncing from `one` if it restarted empty. Returns an
+ * empty list if `one` is known not to be a master or keeps its data across restarts.
+ */
 function listReplicasAtRisk(snapshot: SentinelSnapshot, one: RedisDataServer): readonly RedisDataServer[] {
   const isMaster =
     isTopologyUnknown(snapshot) ||
@@ -143,8 +147,8 @@ function listReplicasAtRisk(snapshot: SentinelSnapshot, one: RedisDataServer): r
 }
 
 /**
- * Returns the conditions for a recovered member: a sentinel monitors the master again, and a replica follows its
- * previous source.
+ * Returns the conditions that must hold after a restart. A sentinel must monitor the master again. A data server must
+ * respond and, if it was a replica, follow its previous source.
  */
 function buildRecoveredConditions(snapshot: SentinelSnapshot, one: Member): readonly Condition[] {
   if (one.kind === "sentinel") return [conditions.watches(one.member)];

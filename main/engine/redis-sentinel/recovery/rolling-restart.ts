@@ -33,14 +33,17 @@ export const sentinelRollingRestartAction = createRollingRecovery<SentinelSnapsh
   },
 });
 
-/** Saves the replica role with CONFIG REWRITE. Otherwise the old master would restart as a master. */
+/**
+ * Builds the step that runs CONFIG REWRITE on a demoted master, saving its new replica role. Otherwise it would restart
+ * as a master.
+ */
 function buildSaveRoleStep({ member, node, memberConfig }: RedisDataServer): Step {
   return {
     title: createMessage("redis-sentinel/step.keepRole", { member }),
     node,
     effect: { kind: "redis", login: getRedisLogin(memberConfig), command: ["CONFIG", "REWRITE"] },
-    // The result of CONFIG REWRITE is not verified, because no probe reads the configuration file. The command's reply
-    // is the only confirmation.
+    // CONFIG REWRITE does change the configuration file, but no probe reads that file. The step therefore declares no
+    // change to verify, and the command's reply is the only confirmation.
     changes: false,
     deadlineMs: 10_000,
     preconditions: [conditions.demoted(member)],

@@ -1,5 +1,5 @@
-// The kind of server that the client address (a virtual IP, proxy or DNS name) currently leads to. `stranger` is a
-// server that is not a known member.
+// Checks which server the client address leads to. The client address is the virtual IP, proxy or DNS name that
+// applications use to reach the leader. The outcome `stranger` means a server that is not a known cluster member.
 import type { EvidenceId } from "../../../../contract/model/metric";
 import { createMessage, type Message } from "../../../../contract/i18n/message";
 import { isTimeoutMessage } from "../../../probe/probe";
@@ -41,8 +41,8 @@ function listAttempts(members: readonly MemberRoutingState[]): readonly RouteAtt
     const attempt = { address, node, evidence: answer.evidence.id };
     if (answer.kind !== "value") {
       const { reason } = answer;
-      // Treat a timeout as an unreachable client address only if the testing host itself responded to another probe in
-      // this poll.
+      // Decide whether the client address is unreachable. A timeout counts only if the host that made the attempt
+      // answered another probe in this poll, because otherwise that host may be the one that is down.
       const isDead =
         deadRouteCodes.includes(reason.code) || (isTimeoutMessage(reason) && hostAddresses?.kind === "value");
       return [{ ...attempt, kind: isDead ? "unreachable" : "unchecked", reason }];
@@ -56,7 +56,10 @@ function listAttempts(members: readonly MemberRoutingState[]): readonly RouteAtt
   });
 }
 
-/** Combines all client address tests with the given outcome into a single cluster-wide finding. */
+/**
+ * Builds one cluster-wide finding from all attempts to connect to the client address (virtual IP, proxy or DNS name)
+ * that ended with the outcome `kind`.
+ */
 function detectOutcome(members: readonly MemberRoutingState[], kind: RouteOutcome["kind"]): readonly DetectedProblem[] {
   const attempts = listAttempts(members);
   const matching = attempts.filter((attempt) => attempt.kind === kind);
@@ -73,7 +76,10 @@ function detectOutcome(members: readonly MemberRoutingState[], kind: RouteOutcom
   return [{ subject: { kind: "cluster" }, facts, evidence, ...(isPartial && { level: "degraded" as const }) }];
 }
 
-/** Returns why no host could check the client address, or null if one could or there is nothing to check. */
+/**
+ * Returns the reason why no host could test the address that clients use to reach the leader. Returns null if at least
+ * one host tested it, or if there is nothing to test.
+ */
 export function findClientAddressCheckError(members: readonly MemberRoutingState[]): Message | null {
   const attempts = listAttempts(members);
   const [first] = attempts;

@@ -9,9 +9,9 @@ import {
 } from "./routing";
 
 /**
- * How a recovery changes the leader. `promotion`: Evenkeel promotes the target. `attested-promotion`: it does so
- * although an unreachable host may still run the old leader. `election`: the engine chooses the leader and informs its
- * clients.
+ * How a recovery changes the leader. `promotion`: Evenkeel promotes the target. `attested-promotion`: Evenkeel promotes
+ * the target although an unreachable host may still be running the old leader. `election`: the cluster software chooses
+ * the leader and informs its clients.
  */
 export type LeaderChange = "promotion" | "attested-promotion" | "election";
 
@@ -59,7 +59,10 @@ export function addClientRoutingSteps(
   };
 }
 
-/** Lists the unreachable hosts that have a fencing command. Returns null if no member has one. */
+/**
+ * Lists the unreachable hosts for which the operator has configured a power-off command (`fenceCommand`). Returns null
+ * if no member has such a command.
+ */
 export function listHostsToPowerOff(members: readonly MemberRoutingState[]): readonly string[] | null {
   const fenceable = members.filter(({ settings }) => Boolean(settings.fenceCommand));
   return fenceable.length === 0
@@ -123,8 +126,8 @@ function planCommands(
     };
     return [step];
   };
-  // Run the operator's commands on the new leader last, so that the other hosts release a virtual IP before it takes
-  // the address.
+  // Put the new leader last in the order in which the operator's commands run. The other hosts then release a virtual
+  // IP before the new leader takes it.
   const reachable = [...members.filter((one) => one.isReachable && one !== candidate), candidate];
   const unreachable = members.filter(({ isReachable }) => !isReachable);
   const fences = (kind === "attested-promotion" ? unreachable : []).flatMap(({ node, settings }) =>

@@ -3,8 +3,8 @@ import type { Reading } from "../../../probe/probe";
 import type { RoutingSettings } from "./settings";
 
 /**
- * The engines that support a client address (a virtual IP, proxy or DNS name), because one server takes all their
- * writes. Clients of other engines find servers through the protocol.
+ * The engines in which one server takes all writes, so that clients reach it through a virtual IP, proxy or DNS name
+ * (the client address). Clients of other engines find their servers through the database protocol.
  */
 export type ClientRoutingEngineId = "postgresql" | "patroni" | "redis-replication" | "redis-sentinel";
 
@@ -31,7 +31,10 @@ export interface MemberRoutingState {
   readonly clientAddress: { readonly text: string; readonly answer: Reading<ServerIdentity> } | null;
   /** The IP addresses of the member's host; null if the member has no client address. */
   readonly hostAddresses: Reading<readonly string[]> | null;
-  /** Programs on the member's host that route clients, such as keepalived. They are listed only for recoveries. */
+  /**
+   * Programs on the member's host that route clients, such as keepalived. Evenkeel looks for them only when it plans or
+   * runs a recovery.
+   */
   readonly routers: Reading<readonly string[]>;
 }
 

@@ -5,7 +5,10 @@ import type { SettingFields, MemberConfig } from "../../api/member";
  * not discovered.
  */
 export const clientAddressSettings = {
-  /** A virtual IP, proxy or DNS name. This member's host connects to it in every poll. */
+  /**
+   * The virtual IP, proxy or DNS name that applications use to reach the leader. In every poll, Evenkeel tests it by
+   * connecting from this member's host.
+   */
   clientHost: { kind: "text", default: "" },
   /** The port at the client address; 0 means the same port as the member's server. */
   clientPort: { kind: "number", default: 0 },
@@ -24,7 +27,9 @@ export const clientDatabaseSettings = {
 
 /** Settings for the operator's shell commands that run before and after a replica is promoted. */
 export const promotionCommandSettings = {
-  /** A command that runs on this member's host before a promotion changes anything. */
+  /**
+   * The operator's shell command to run on this member's host before Evenkeel makes any change to promote a replica.
+   */
   beforePromotionCommand: { kind: "text", default: "" },
   /** A command that runs on this member's host once the new leader accepts writes. */
   afterPromotionCommand: { kind: "text", default: "" },
@@ -32,8 +37,8 @@ export const promotionCommandSettings = {
 
 export const fenceSettings = {
   /**
-   * A command that powers off this member's host if it is unreachable during a failover. It runs on the new leader's
-   * host.
+   * The operator's shell command that powers off this member's host if that host is unreachable during a failover. The
+   * command runs on the new leader's host.
    */
   fenceCommand: { kind: "text", default: "" },
 } as const satisfies SettingFields;

@@ -28,8 +28,8 @@ export interface RoutingAdapter<F extends SettingFields, P extends Probes> {
   locateServer(memberConfig: MemberConfig<F>): { readonly host: string; readonly port: number } | null;
   identifyServer(readings: Readings<P>): MemberRoutingState["server"];
   /**
-   * Creates the client address probe. It must open a new connection each time, because an existing one stays with the
-   * old server after the address moves.
+   * Creates the probe that connects to the client address (a virtual IP, proxy or DNS name). The probe must open a new
+   * connection each time, because an existing connection stays with the old server after the address moves.
    */
   createProbe(
     settings: MemberConfig<F>["settings"] & RoutingSettings,

@@ -4,10 +4,10 @@ import { quoteShellArgs } from "../../../ssh/quote";
 const withheldPlaceholder = "withheld";
 
 /**
- * An awk program that copies a YAML file's structure but masks all keys and values except the wanted ones, so that
- * secrets stay on the host. Comments and tags are dropped, and anchors are renamed. Its first pass finds the anchors
- * that wanted keys refer to. `parent` is the column of the enclosing key or dash, and `mode` is the kind of scalar
- * continued from the previous line.
+ * An awk program that prints a YAML file with all but the wanted keys and values masked, so that secrets stay on the
+ * host. It drops comments and tags, renames anchors, and uses a first pass to find the anchors that wanted keys refer
+ * to. In the program, `parent` is the column of the enclosing key or dash, and `mode` is the kind of scalar continued
+ * from the previous line.
  */
 const filterProgram = String.raw`
 function take(count,  text) { text = substr(rest, 1, count); rest = substr(rest, count + 1); return text }
@@ -83,8 +83,8 @@ export interface YamlKeys {
   /** The YAML keys whose values are read from the host, at any depth. Credentials in a URL are removed. */
   readonly values: readonly string[];
   /**
-   * The YAML keys whose names are kept but whose values are masked: the parents of `values`, and keys that only need to
-   * be detected.
+   * The YAML keys that are reported by name only, with their values masked. List the parents of the keys in `values`
+   * here, and any key for which only its presence matters.
    */
   readonly sections: readonly string[];
 }

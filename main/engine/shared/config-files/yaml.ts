@@ -45,7 +45,8 @@ function parseFile(text: string): unknown {
   try {
     return document.toJS() ?? {};
   } catch (error) {
-    // Conversion throws on an alias without an anchor or on merging a non-map. Treat the file as invalid.
+    // Converting the YAML document to an object throws if an alias has no anchor or a merge key (`<<`) refers to
+    // something other than a map. Treat such a file as invalid.
     if (error instanceof Error) return undefined;
     throw error;
   }

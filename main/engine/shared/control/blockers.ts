@@ -28,8 +28,8 @@ export function findControlBlockers(control: ServiceControl, node: string): read
       const [program, ...words] = getStartArguments(control);
       if (control.isRedacted) return [createMessage("control/arguments-withheld", { node, program })];
       if (control.workingDirectory === "") return [createMessage("control/surroundings-unread", { node, program })];
-      // Detect a Java server whose class path is unknown. Hadoop's scripts pass it in the environment, which earlier
-      // Evenkeel releases did not store.
+      // Detect a Java server that cannot be started because its class path was not saved. Hadoop's scripts pass the
+      // class path in an environment variable, and earlier Evenkeel releases did not save the environment.
       const lacksClassPath =
         control.environment === undefined &&
         /(^|\/)java$/.test(program) &&

@@ -73,8 +73,8 @@ export function buildContainerFenceCommand(container: Container, isHung: boolean
 }
 
 /**
- * Returns true if a fenced container stays stopped after a reboot. A Compose container may not, because `docker compose
- * up` can run at boot.
+ * Returns true if a container that Evenkeel has stopped and disabled (fenced) stays stopped after a reboot. A Compose
+ * container may start again, because `docker compose up` can run at boot.
  */
 export function staysFencedAfterReboot(container: Container): boolean {
   if (container.unit !== undefined) return true;

@@ -11,8 +11,8 @@ export function findContainer(control: ServiceControl | null): Container | null 
 type Runtime = Pick<Container, "runtime" | "runAs" | "ownerUid">;
 
 /**
- * Returns the arguments that invoke the runtime. A rootless runtime finds its state through XDG_RUNTIME_DIR, which sudo
- * does not set.
+ * Returns the start of a command line that invokes the container runtime. For a rootless runtime it sets
+ * XDG_RUNTIME_DIR, which the runtime needs to find its state and which sudo does not set.
  */
 export function getContainerRuntimeArgv({ runtime, ownerUid }: Runtime): Command["argv"] {
   if (ownerUid === undefined) return [runtime];
@@ -29,8 +29,8 @@ export function buildContainerRuntimeCommand(container: Runtime, ...args: readon
 }
 
 /**
- * Maps a path as the server sees it to the path on the host, which also exists while the container is stopped.
- * Returns null if the path is not on a mounted volume.
+ * Converts a path inside the server's container to the corresponding host path, which is usable even while the
+ * container is stopped. Returns null if the container path is not on a mounted volume.
  */
 export function mapPathToHost(control: ServiceControl | null, path: string): string | null {
   const container = findContainer(control);

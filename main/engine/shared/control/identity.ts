@@ -33,7 +33,8 @@ export function listCommandLineMatchStrings(control: ServiceControl | null): rea
   const direct = getUnderlyingProcessControl(control);
   if (direct?.kind !== "plain" && direct?.kind !== "script") return [];
   if (direct.match !== undefined) return direct.match;
-  // Match on the full command line only if Evenkeel starts the server itself or must tell two servers apart, because
-  // another tool may start it with different arguments.
+  // Match on the full command line in only two cases: Evenkeel starts the server with these arguments itself, or a
+  // similar server on the host must be told apart (`hasTwin`). Otherwise another tool may have started the server with
+  // different arguments.
   return direct.kind === "plain" && (direct === control || direct.hasTwin) ? [direct.argv.join("")] : [];
 }

@@ -3,7 +3,10 @@ import { quoteShellArgs } from "../../../ssh/quote";
 import type { ServiceControl } from "../service-control";
 import { listCommandLineMatchStrings } from "./identity";
 
-/** The control method of a process that Evenkeel starts directly, without a service manager. */
+/**
+ * Describes how to stop and start a process that has no service manager: by its command line (`plain`) or with the
+ * vendor's scripts (`script`).
+ */
 export type UnmanagedProcessControl = Extract<ServiceControl, { kind: "plain" | "script" }>;
 
 export function getStartArguments(control: UnmanagedProcessControl): Command["argv"] {
@@ -46,8 +49,8 @@ code=$(cat "$at.rc" 2>/dev/null); [ "\${code:-0}" != 0 ] || exit 0
 sleep 0.2; ${printOutputScript}; exit "$code"`;
 
 /**
- * Returns the base name of the member's state files. An FNV-1a hash is enough to distinguish the servers of one
- * account.
+ * Returns the base name of the files in /dev/shm that hold a server's startup output and exit code. A short FNV-1a hash
+ * is enough, because the name must be unique only among one account's servers.
  */
 function getStateFileName(control: UnmanagedProcessControl): string {
   let hash = 0x811c9dc5;
@@ -66,8 +69,8 @@ function buildScriptCommand(
   const variables = Object.entries(environment).map(([name, value]) => `${name}=${value}`);
   const shell = ["/bin/sh", "-c", script, "sh", getStateFileName(control), ...words] as const;
   if (variables.length === 0) return { argv: shell, runAs: account };
-  // Replace the whole environment (`env -i`) only if the recorded one has PATH. Otherwise it is incomplete, because the
-  // server overwrote it with its process title.
+  // Clear the inherited environment (`env -i`) only if the server's saved environment includes PATH. A saved
+  // environment without PATH is incomplete, because the server overwrote that memory with its process title.
   return { argv: ["env", ...("PATH" in environment ? ["-i"] : []), ...variables, ...shell], runAs: account };
 }
 
@@ -90,8 +93,8 @@ const saveVariablesScript = `${createStateScript}
 (umask 077; tr '\\n\\0' ' \\n' <"/proc/$2/environ" | grep -E "^($3)=" >"$at.new"; mv "$at.new" "$at.env") || exit; PATH=$given`;
 
 /**
- * Builds the command that stops a process with its stop script or SIGTERM. For a hung process, pass the command to run
- * instead as `kill`.
+ * Builds the command that stops a process with its stop script or SIGTERM. For a hung process, pass a kill command in
+ * the `kill` parameter, and it is run instead.
  */
 export function buildTerminateCommand(
   control: UnmanagedProcessControl,
@@ -103,7 +106,8 @@ export function buildTerminateCommand(
   const argv = kill ?? vendor ?? ["kill", "-TERM", String(pid)];
   const withheld = pid === 0 ? [] : (control.withheld ?? []);
   if (vendor === null && withheld.length === 0) return { argv, runAs: account };
-  // `kill` is run as the shell's builtin, because minimal hosts have no such program.
+  // Run the stop command through a shell, so that `kill` resolves to the shell builtin. Minimal hosts have no `kill`
+  // executable.
   const run = `${vendor === null ? "" : 'cd "$4" || exit; '}shift 4; "$@"`;
   const script = withheld.length === 0 ? run : `${saveVariablesScript}\n${run}`;
   const launchContext = vendor === null ? { ...control, environment: {} } : control;
@@ -140,8 +144,8 @@ export function buildLaunchCheckCommand(control: UnmanagedProcessControl, accoun
   const configurations = words.flatMap(
     (word) => /^(?:--?config(?:[-_]file)?=)?([^-=:][^=:]*\.(?:conf|cfg|ya?ml|properties))$/.exec(word)?.[1] ?? [],
   );
-  // For a start script, skip configuration files given without a directory, because the script may look for them
-  // elsewhere.
+  // Choose the configuration files to check for readability. If a script starts the server, skip file names that have
+  // no directory, because the script may look for them outside the working directory.
   const named = configurations.filter((path) => control.kind === "plain" || path.includes("/"));
   const files = [...new Set([...(control.files ?? []), ...named])];
   const options = [control.workingDirectory, control.outputFile ?? "", String(pid), program, stopProgram];

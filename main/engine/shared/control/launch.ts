@@ -8,7 +8,10 @@ type Environment = Readonly<Record<string, string>>;
 interface LaunchOptions {
   /** The directory to start the server in. Set it if the server changes its working directory after startup. */
   readonly workingDirectory?: string;
-  /** Adapts the process's environment, for example to remove what the script itself adds. */
+  /**
+   * Edits the running process's environment before it is saved for restarts, for example to remove variables that the
+   * start script would add again.
+   */
   readonly environment?: (found: Environment) => Environment;
   /** Files that the account must be able to read, such as the configuration. */
   readonly files?: readonly string[];
@@ -27,8 +30,8 @@ export interface ScriptOptions extends LaunchOptions {
 }
 
 /**
- * Returns a control method that starts and stops the process with the vendor's scripts. If a service manager, container
- * or cluster manager already controls the process, that method is returned instead.
+ * Returns a description of how to start and stop the process with the vendor's scripts. If a service manager, container
+ * or cluster manager already controls the process, its existing `ServiceControl` is returned instead.
  */
 export function createStartScriptControl(process: HostProcess, options: ScriptOptions): ServiceControl {
   if (process.service.kind !== "plain") return process.service;
@@ -45,8 +48,9 @@ export function createStartScriptControl(process: HostProcess, options: ScriptOp
 }
 
 /**
- * Returns a control method that starts the process with the given arguments, for servers that overwrite their own
- * arguments with a process title. A process under a service manager keeps its method.
+ * Returns a `ServiceControl` that starts the process with the given arguments. Use it for servers that overwrite their
+ * command line with a process title. If a service manager controls the process, its existing `ServiceControl` is
+ * returned instead.
  */
 export function createCommandLineControl(
   process: HostProcess,

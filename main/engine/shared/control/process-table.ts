@@ -80,13 +80,13 @@ export function findUnrelatedProcesses(
     candidates.find(({ name, isWorker }) => !isWorker && !wrapperPattern.test(name) && !logWriterPattern.test(name));
   if (server === undefined) return [];
   const own = new Set([...listAncestors(group, server.pid), ...listProcessTree(group, server.pid)]);
-  // Count PostgreSQL as part of a Patroni server, although Patroni detaches the postmaster so that it is not a child
-  // process.
+  // If the server is Patroni, count the PostgreSQL processes as its own. They are not in its process tree, because
+  // Patroni detaches the postmaster.
   if (/^(patroni|python)/.test(server.name))
     for (const { pid, name } of group)
       if (/^post(gres|master)$/.test(name)) for (const row of listProcessTree(group, pid)) own.add(row);
-  // Detects a second server that is the parent or child of this one, as left by a script that runs `server-a & exec
-  // server-b`.
+  // Returns true if the process is a separate server with the same name, although it is this server's parent or child.
+  // A script that runs `server-a & exec server-b` makes server-a a child of server-b.
   const isSecondServer = (row: ProcessRow): boolean =>
     row.name === server.name &&
     serverNamePattern.test(row.name) &&

@@ -28,8 +28,8 @@ export function buildUnitScript(unit: SystemdUnit, script: string, ...args: read
 }
 
 /**
- * Returns true for units that run arbitrary programs, such as cron or sshd. Such a unit never counts as a server's own,
- * even if the server is its only process.
+ * Returns true for systemd units that launch arbitrary programs, such as cron or sshd. Evenkeel never treats such a
+ * unit as the server's service, even if the server is its only process.
  */
 export function isGeneralPurposeUnit(unit: string): boolean {
   const names =
@@ -37,7 +37,7 @@ export function isGeneralPurposeUnit(unit: string): boolean {
   return names.test(unit) || findOrchestratorForUnit(unit) !== null;
 }
 
-/** Returns the cluster manager that this unit belongs to, if any. */
+/** Returns the external cluster management software that this systemd unit belongs to, or null if there is none. */
 export function findOrchestratorForUnit(unit: string): ExternalOrchestrator | null {
   if (/^pacemaker(_remote)?\.service$/.test(unit)) return "Pacemaker";
   if (unit.startsWith("cloudera-scm-")) return "Cloudera Manager";

@@ -6,8 +6,8 @@ import { findUnrelatedProcesses, listUnitProcesses, formatProcessList, type Proc
 import { hasPacemakerDropIn, buildUnitScript } from "./systemd";
 
 /**
- * `absent PATH` succeeds only if the path definitely does not exist. It fails if the login user cannot search the
- * parent directory.
+ * Defines the shell function `absent PATH`, which succeeds only if the path definitely does not exist. It fails if the
+ * login user cannot search the parent directory.
  */
 export const pathAbsentShellFunction = `absent() { [ ! -e "$1" ] || return 1; up=$1
  while up=\${up%/*}; [ "$up" ] && [ ! -e "$up" ]; do :; done; [ -x "$up/" ]; }`;
@@ -35,7 +35,7 @@ esac; done; exit 0`;
 
 /**
  * Builds the command that checks whether a systemd unit can be stopped and started. Set `checksFiles` to false if the
- * unit runs a container, because its arguments are paths inside the container.
+ * unit runs a container: the paths in its ExecStart are then inside the container and cannot be checked on the host.
  */
 export function buildUnitCheckCommand(unit: SystemdUnit, checksFiles: boolean): Command {
   const command = buildUnitScript(unit, unitCheckScript, checksFiles ? "files" : "");
@@ -50,7 +50,10 @@ export interface PlannedStopOrStart {
   readonly pid: number;
   /** True if the plan stops, kills or fences the server. */
   readonly stops: boolean;
-  /** True if the plan starts the server, or stops a working server that must be able to start again. */
+  /**
+   * True if the server must be startable: the plan either starts it, or stops it while it is working and may need to
+   * start it again.
+   */
   readonly needsStart: boolean;
 }
 
@@ -70,7 +73,10 @@ export function listMissingPrerequisites(text: string, node: string): readonly M
   });
 }
 
-/** Returns the blockers found in the output of `buildUnitCheckCommand`. `table` is null for a unit that runs a container. */
+/**
+ * Parses the output of `buildUnitCheckCommand` into the reasons why a systemd unit cannot be stopped or started.
+ * `table` is the host's process table, or null if the unit runs a container.
+ */
 export function listSystemdUnitBlockers(
   { unit, user, remainsActive }: SystemdUnit,
   { node, pid, stops, needsStart }: PlannedStopOrStart,
@@ -92,8 +98,8 @@ export function listSystemdUnitBlockers(
   if (table !== null) {
     const group = listUnitProcesses(table, unit, user?.uid);
     const bystanders = findUnrelatedProcesses(group, Number(shown.get("MainPID")), pid);
-    // Block the plan if stopping the unit would kill unrelated processes. This also applies to starting a
-    // `RemainAfterExit` unit, which requires `systemctl restart`.
+    // Block the plan if stopping the unit would kill unrelated processes. Starting a `RemainAfterExit` unit has the
+    // same risk, because it takes `systemctl restart`, which stops the unit first.
     if ((stops || remainsActive) && bystanders.length > 0)
       objections.push(createMessage("control/unit-shared", { ...facts, processes: formatProcessList(bystanders) }));
     if (stops && table.some((row) => row.pid === pid) && !group.some((row) => row.pid === pid))

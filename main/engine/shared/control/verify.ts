@@ -71,8 +71,8 @@ export async function verifyPlanCommandsOnHost(
   });
   const known = members.flatMap(({ control, intent }) => (control === null ? [] : [{ control, intent }]));
   if (known.length < members.length) return [createMessage("control/unknown", { node })];
-  // Skip start-related checks if the plan only stops the server, so that they cannot block the fencing of a failed
-  // primary.
+  // Skip the checks of how to start a server if the plan only stops it. Otherwise a broken start command could block a
+  // failover from stopping the failed primary.
   const staticBlockers = known.flatMap(({ control, intent }) =>
     intent.needsStart || control.kind === "managed" || control.kind === "systemd"
       ? findControlBlockers(control, node)
@@ -91,7 +91,8 @@ export async function verifyPlanCommandsOnHost(
   ];
   const forbidden = await findForbiddenCommands(access, commands);
   if (forbidden.length > 0) {
-    // Also test the commands used for verification, so that all missing sudo rules are reported at once.
+    // Also check sudo permission for the commands that this verification itself runs, so that all missing sudo rules
+    // are reported at once.
     const checks = known.flatMap(({ control, intent }) => listPrivilegedChecks(control, intent));
     return [describeMissingSudoRules(access, [...forbidden, ...(await findForbiddenCommands(access, checks))])];
   }
@@ -235,8 +236,9 @@ async function verifyContainer(
   if (now === null) return [createMessage("control/check-failed", { node, said: output.stdout.slice(0, 200) })];
   if (unit === undefined && now.isRemovedOnStop && needsStart)
     objections.push(createMessage("control/container-removed", facts));
-  // Block the plan if the restart policy has changed since discovery, because starting the container would restore the
-  // old one. The value `no` is allowed, because fencing sets it.
+  // Block the plan if the container's restart policy has changed since discovery, because Evenkeel's start command
+  // would restore the saved policy. The policy `no` is allowed, because Evenkeel sets it itself to keep a container
+  // stopped.
   if (needsStart && now.restartPolicy !== "no" && now.restartPolicy !== restartPolicy)
     objections.push(createMessage("control/container-changed", facts));
   if (stops && needsStart && now.isRemovedOnStop && unit !== undefined && container.mountMarks.length === 0)
@@ -291,8 +293,8 @@ async function verifyLaunch(
 }
 
 /**
- * Checks that the process is not a unit's main process. Signalling that would stop the whole unit or make systemd
- * restart the server during the plan.
+ * Checks that the server is not the main process of a systemd unit. Signalling a main process would stop the whole
+ * unit, or make systemd restart the server while the plan is running.
  */
 async function verifyOutsideUnit(
   access: NodeAccess,
@@ -304,8 +306,8 @@ async function verifyOutsideUnit(
   const manager = findOrchestratorForUnit(unit.unit);
   if (manager !== null) return [createMessage("control/managed", { node, manager })];
   if (isGeneralPurposeUnit(unit.unit)) return [];
-  // Read the unit's main PID. The result is empty if the cgroup belongs to another system's systemd, such as that of a
-  // container's host.
+  // Ask systemd for the unit's main PID. The answer is empty if the unit belongs to a different systemd instance, for
+  // example to the outer host's when this machine is itself a container.
   const mainPid = Number(
     parseKeyValueLines((await runCheckCommand(access, buildShowUnitCommand(unit, ["MainPID"]))).stdout).get("MainPID"),
   );
@@ -346,7 +348,8 @@ async function verifySupervisor(
   { node, needsStart }: PlannedStopOrStart,
 ): Promise<readonly Message[]> {
   if (!needsStart) return [];
-  // The exit code is nonzero for a stopped program, so check the output instead.
+  // `supervisorctl status` exits with a nonzero code even for a program that is merely stopped, so check its output
+  // instead.
   const { stdout, stderr } = await runCheckCommand(access, {
     argv: ["supervisorctl", "status", program],
     runAs: "root",
@@ -355,7 +358,11 @@ async function verifySupervisor(
   return [createMessage("control/check-failed", { node, said: `${stdout}${stderr}`.trim().split("\n").at(-1) ?? "" })];
 }
 
-/** Checks the syntax of the operator's commands and that their account and their first program exist. */
+/**
+ * A shell script that validates the operator's custom stop and start commands without running them. It checks that the
+ * account `$1` exists and that each command is valid shell syntax. If a command starts with an absolute path, that
+ * program must exist and be executable.
+ */
 const commandsScript = `${pathAbsentShellFunction}
 id "$1" >/dev/null 2>&1 || echo "account $1"; shift
 for line; do /bin/sh -n -c "$line" || exit; program=\${line%% *}

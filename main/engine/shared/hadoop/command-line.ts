@@ -29,8 +29,8 @@ export function checkHadoopCliAvailable(
 }
 
 /**
- * Builds a recovery step's operation that runs the `hdfs` or `yarn` command with `args`. If `script` is given, that
- * shell script runs instead, and receives the command as `$0` and `args` as its arguments.
+ * Builds the command with which a recovery step runs `hdfs` or `yarn` with `args`. If `script` is given, that shell
+ * script runs instead, with the path of `hdfs` or `yarn` as `$0` and `args` as its arguments.
  */
 export function buildHadoopCliOperation(
   { settings }: HadoopCliConfig,
@@ -47,8 +47,9 @@ export function buildHadoopCliOperation(
 }
 
 /**
- * Returns the direct RPC call, which avoids starting a JVM. If the cluster uses Kerberos, returns the equivalent `hdfs`
- * or `yarn` command instead, because only that can authenticate.
+ * Returns a recovery operation that calls the daemon directly over RPC, which avoids starting a JVM. If the cluster
+ * uses Kerberos, it returns the equivalent `hdfs` or `yarn` command instead, because Evenkeel's RPC client cannot
+ * authenticate with Kerberos.
  */
 export function buildHadoopRpcOrCliOperation(
   memberConfig: HadoopCliConfig,

@@ -42,7 +42,7 @@ export function getDaemonState(
 ): DaemonState {
   if (state !== null) return { kind: roles.find((role) => role === state) ?? "starting" };
   if (answer.kind === "value") return { kind: "running" };
-  // The daemon responds but has no metrics yet.
+  // A daemon that responds but has no metrics yet is still starting.
   if (answer.kind === "not-there" && answer.reason.code.startsWith(`${engine}/`)) return { kind: "starting" };
   return classifyUnresponsiveMember(engine, member, answer.reason, witnesses);
 }

@@ -199,8 +199,8 @@ export function mapContainerPortsToHost<
   const { host, port, httpPort } = listening;
   const [rpc, web] = [mapServerAddressToHost(process, host, port), mapServerAddressToHost(process, host, httpPort)];
   if (httpPort === 0) return { ...listening, ...rpc };
-  // Uses a container's published ports only if the RPC and web ports are published on the same address, because a
-  // member has only one `host` setting.
+  // Use the container's published ports only if the RPC and web ports are published on the same IP address, because
+  // Evenkeel stores only one `host` per daemon.
   if (rpc.host === web.host) return { ...listening, ...rpc, httpPort: web.port };
   return { ...listening, host: findContainer(process.service)?.address || host };
 }
@@ -214,8 +214,8 @@ exit 0
 `.trim();
 
 /**
- * Returns the names in `hosts` that resolve to this host's own addresses. A Hadoop daemon identifies its own settings
- * in the same way.
+ * Returns the names in `hosts` that resolve to this host's own addresses. Hadoop daemons use the same test to find out
+ * which of the configured hosts they are running on.
  */
 export async function filterLocalHostNames(access: NodeAccess, hosts: readonly string[]): Promise<readonly string[]> {
   const { stdout } = await access.run(

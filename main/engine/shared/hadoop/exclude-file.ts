@@ -41,7 +41,10 @@ export interface ExcludeEntryParams extends MemberConditionParams {
   readonly name: string;
 }
 
-/** The entries of a master's exclude file, split into those for one worker and all the others. */
+/**
+ * The entries of a NameNode's or ResourceManager's exclude file, split into those that name one given worker node and
+ * all the others.
+ */
 export interface ExcludeFileEntries {
   readonly own: readonly string[];
   readonly others: string;
@@ -92,8 +95,8 @@ export function createExcludeFileChecks<S>(
     notExcluded: (now: S, { member, name }: ExcludeEntryParams): Message | null =>
       getEntries(now, { member, name })?.own.length === 0 ? null : createMessage(`${engine}/in-list`, { member, name }),
     /**
-     * Passes if the exclude file's entries for all other nodes are unchanged since planning. Reloading the file would
-     * apply any such change as well.
+     * Passes if the exclude file's entries for all nodes except the target are unchanged since planning. Otherwise
+     * reloading the file would also decommission or recommission other nodes.
      */
     othersKept: (now: S, { member, name, others }: ExcludeEntryParams & { readonly others: string }): Message | null =>
       getEntries(now, { member, name })?.others === others
@@ -109,7 +112,7 @@ interface ExcludeConditions {
   notExcluded(facts: { readonly member: string; readonly name: string }): Condition;
 }
 
-/** Describes adding a worker to, or removing it from, one master's exclude file. */
+/** Describes adding a worker node to, or removing it from, the exclude file of one NameNode or ResourceManager. */
 export interface ExcludeFileEdit {
   readonly master: {
     readonly member: string;
@@ -149,8 +152,8 @@ export function buildExcludeEditStep(
 }
 
 /**
- * An awk program that removes the given names. As in Hadoop, a line may contain several names and a trailing comment.
- * The comment is removed with the last name.
+ * An awk program that removes the host names in the array `named` from an exclude file. A line may contain several
+ * names and a trailing comment. If its last name is removed, the whole line is dropped, including the comment.
  */
 const removeNamesProgram = `{
   found = left = 0
@@ -159,8 +162,8 @@ const removeNamesProgram = `{
 }`;
 
 /**
- * Builds the command that rewrites an exclude file with an awk program. The program finds `names` in the array `named`,
- * and fields are split on the whitespace characters that Hadoop accepts.
+ * Builds the command that rewrites an exclude file with the awk code `program`. That code receives `names` as the keys
+ * of the array `named`. Lines are split into fields on the same whitespace characters as in Hadoop.
  */
 function buildRewriteCommand(file: string, program: string, names: readonly string[]): readonly [string, ...string[]] {
   return buildRewriteFileArgv(

@@ -23,8 +23,8 @@ export interface HadoopScripts {
 export function detectHadoopServiceControl(process: HostProcess, scripts: HadoopScripts): ServiceControl {
   const { configurationDirectory, isHadoop2, tool, daemonScript } = scripts;
   const command = process.argv.find((word) => word.startsWith("-Dproc_"))?.slice("-Dproc_".length) ?? "";
-  // Detects a process started by Hadoop's daemon scripts from its log file name, which then contains the command, such
-  // as `-namenode-`. A foreground process logs to hadoop.log.
+  // Detect whether Hadoop's daemon scripts started this process. They put the daemon's name, such as `-namenode-`, in
+  // the log file name, whereas a process started in the foreground logs to hadoop.log.
   const isDaemon = command !== "" && findSystemProperty(process, "hadoop.log.file")?.includes(`-${command}-`) === true;
   const program = isHadoop2 ? daemonScript : tool;
   if (!isDaemon || program === "" || configurationDirectory === "") return process.service;
@@ -37,9 +37,9 @@ export function detectHadoopServiceControl(process: HostProcess, scripts: Hadoop
 }
 
 /**
- * Returns a daemon's environment without the variables and options that Hadoop's start scripts added. Otherwise a
- * restart would skip hadoop-env.sh or append its options twice, and a Java agent that is loaded twice cannot bind its
- * port.
+ * Returns a daemon's environment without the variables and options that Hadoop's start scripts added. If they were
+ * kept, a restart would skip hadoop-env.sh or append its JVM options a second time. A Java agent would then be loaded
+ * twice and fail to bind its port.
  */
 function restoreEnvironment(
   found: Readonly<Record<string, string>>,

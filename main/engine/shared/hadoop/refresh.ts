@@ -7,7 +7,10 @@ export interface WorkerDecommissionState {
   /** All names that an exclude file may use for this worker. */
   readonly ways: readonly string[];
   readonly isServing: boolean;
-  /** True if the worker returns to service as soon as it is removed from the exclude file. */
+  /**
+   * True if the exclude file is the only thing that keeps this worker node out of service, so that removing its entry
+   * brings it back.
+   */
   readonly isOnlyExcluded: boolean;
 }
 
@@ -36,8 +39,8 @@ export function previewExcludeFileReload(
     .filter((one) => one.isOnlyExcluded && !isNamed(one))
     .map(({ name }) => name)
     .toSorted();
-  // Finds exclude file entries that match no known worker node. Such an entry may be a DNS alias of any worker, so no
-  // worker is then certain to return to service.
+  // Find the exclude file entries that match no known worker node. Such an entry could be a DNS alias of any worker, so
+  // Evenkeel then cannot promise that any worker will return to service.
   const unknownNames = list.filter((name) => !workers.some(({ ways }) => ways.includes(name)));
   return {
     leaving,
@@ -53,8 +56,8 @@ export function previewExcludeFileReload(
 }
 
 /**
- * Returns an error if reloading the exclude file would also decommission or recommission nodes other than `targetName`,
- * because of earlier edits that were never applied.
+ * Returns a blocking reason if reloading the exclude file would also decommission or recommission nodes other than
+ * `targetName`. That happens if someone edited the file earlier without reloading it.
  */
 export function checkUnappliedExcludeEdits(
   engine: HadoopEngine,

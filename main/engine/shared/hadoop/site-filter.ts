@@ -28,8 +28,8 @@ const redactFencingScript = `hx_fence() {
 }`;
 
 /**
- * Builds the shell function that prints a Hadoop property if its name matches `patterns`. Properties that its value
- * refers to with `${...}` are printed in the next pass over the files.
+ * Builds the shell function `hx_print`, which outputs the current Hadoop property if its name matches `patterns`. If
+ * the value refers to other properties with `${...}`, those are output in another pass over the files.
  */
 const buildPrintScript = (patterns: readonly string[]): string => `hx_print() {
   hx_name=\${hx_name#"\${hx_name%%[![:space:]]*}"}; hx_name=\${hx_name%%[[:space:]]*}
@@ -53,16 +53,17 @@ const readAttributeScript = `hx_attr() {
 }`;
 
 /**
- * A shell function that appends XML text to the name, value or final flag of the current property. `$1` is the plain
- * text, and `$2` is its XML form if that differs.
+ * Defines the shell function `hx_text`, which appends text to the name, value or final flag of the Hadoop property
+ * being parsed. `$1` is the plain text. The optional `$2` is the same text in XML form.
  */
 const addTextScript = `hx_text() {
   case $hx_in in name) hx_name=$hx_name$1;; final) hx_final=$hx_final$1;; value) hx_value=$hx_value\${2-$1} hx_plain=$hx_plain$1;; esac
 }`;
 
 /**
- * A shell function that handles one XML tag and follows includes. Its arguments are the file, the include depth and the
- * rest of the current line, which it restores after reading an included file.
+ * Defines the shell function `hx_element`, which handles one XML tag and reads the included file if the tag is an
+ * include. Its arguments are the current file, the include depth and the unparsed rest of the line, so that parsing can
+ * resume after the include.
  */
 const handleTagScript = `hx_element() {
   if [ "$hx_skip" ]; then case $hx_tag in /*include*) hx_skip=;; esac; return 0; fi

@@ -166,9 +166,9 @@ function detectWalFillingDisk(
 }
 
 /**
- * Returns true if the server refuses connections because it has reached max_connections or only reserved slots remain.
- * The error text is checked as well as the code, because per-role and per-database limits use the same code. Only
- * English error text is recognized.
+ * Returns true if the server refused the connection because max_connections is reached or only reserved connection
+ * slots remain. Per-role and per-database limits give the same error code, so the error text is checked too. Only
+ * English text is recognized.
  */
 export function isOutOfConnections(work: Reading<unknown>): boolean {
   if (work.kind === "value" || work.reason.code !== "wire/too-many-clients") return false;
@@ -251,8 +251,8 @@ export function createWorkloadHealthRules<S>(
 }
 
 /**
- * Returns whether the server archives WAL. A standby does so only with archive_mode = always; otherwise its statistics
- * date from when it was the primary.
+ * Returns whether the server archives WAL. A standby archives only with archive_mode = always. On any other standby,
+ * the archiver statistics are left over from when it was the primary.
  */
 function isArchivingEnabled({ mode }: ArchivingStatus, role: PostgresqlServer["role"]): boolean {
   return mode === "always" || (mode === "on" && role === "primary");

@@ -106,8 +106,8 @@ function parseSlots(text: string): readonly ReplicationSlot[] {
 export interface PreparedTransaction {
   readonly gid: string;
   /**
-   * The transaction ID. Together with `preparedAt`, it distinguishes this prepared transaction from a later one with
-   * the same name.
+   * The transaction ID. Together with `preparedAt`, it distinguishes this prepared transaction from a later one that
+   * reuses its name (gid).
    */
   readonly transactionId: string;
   readonly preparedAt: number;
@@ -202,8 +202,8 @@ export function createSharedPostgresProbes(
     slots: sql(slotsSql, parseSlots),
     slotsEachMinute: sql(slotsSql, parseSlots, slotsIntervalMs),
     walDisk: {
-      // If another OS account is needed, run `df` in that account's persistent shell. A separate sudo call would add a
-      // line to the host's log every minute.
+      // If `df` must run as another OS account, use the shell that Evenkeel keeps open for that account. Calling sudo
+      // for each check would add a line to the host's log every minute.
       ask:
         fileAccount === ""
           ? { kind: "run", command: { argv } }

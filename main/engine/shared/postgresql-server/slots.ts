@@ -7,8 +7,8 @@ export interface ServerSlotUsage {
   readonly slots: Reading<readonly ReplicationSlot[]>;
   readonly walDisk: Reading<WalDiskSpace>;
   /**
-   * The growth of each slot's retained WAL in bytes per second, over the last minute or two. Slots without an old
-   * enough reading are omitted.
+   * How fast each replication slot's retained WAL has grown over the last minute or two, in bytes per second, by slot
+   * name. A slot is omitted until it has been observed for long enough.
    */
   readonly slotGrowth: ReadonlyMap<string, number>;
 }
@@ -49,7 +49,10 @@ export function estimateMsUntilSlotInvalidated(
     : (Math.max(0, bytesUntilLost) / bytesPerSecond) * 1000;
 }
 
-/** If a slot retains at least this much WAL, the disk space forecast treats its consumer as disconnected. */
+/**
+ * If a replication slot retains at least this much WAL, its consumer counts as far behind. The disk-full forecast then
+ * includes the slot even though the consumer is connected.
+ */
 const laggingConsumerBytes = 1 << 30;
 
 /**
@@ -62,7 +65,10 @@ function getLaggingSlotGrowth({ slotGrowth: growth }: ServerSlotUsage, slot: Rep
   return slot.walStatus === "lost" || !isLeftBehind || bytesPerSecond <= 0 ? null : bytesPerSecond;
 }
 
-/** A forecast for a growing slot whose retained WAL will fill the disk before any limit applies. */
+/**
+ * A prediction that the WAL retained by a growing replication slot will fill the disk before max_slot_wal_keep_size
+ * invalidates the slot.
+ */
 export interface DiskFullForecast {
   readonly slot: ReplicationSlot;
   readonly bytesPerSecond: number;

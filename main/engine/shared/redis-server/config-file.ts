@@ -12,7 +12,10 @@ export interface RedisConfigFile {
   readonly directives: ReadonlyMap<string, string>;
   /** The files, main or included, that contain a `replicaof` directive. */
   readonly roleFiles: readonly string[];
-  /** The configuration files, main or included, that the OS user who read them is allowed to overwrite. */
+  /**
+   * The configuration files, main or included, that Evenkeel can overwrite using the same OS user with which it read
+   * them.
+   */
   readonly writableFiles: readonly string[];
   /** The RDB and append-only files found in the data directory. Null if that directory cannot be read. */
   readonly dataFiles: {

@@ -109,8 +109,9 @@ export function detectConnectionOptions(
 }
 
 /**
- * Caches the login attempt for each server during one discovery, so that all Redis engines share it. Separate attempts
- * could reach the limit of two authentication failures, after which Evenkeel stops trying.
+ * Caches each server's login attempt for the duration of one discovery, so that the Redis engines (cluster, replication
+ * and Sentinel) share one attempt. With separate attempts, a wrong password could reach Evenkeel's limit of two
+ * authentication failures, after which it stops trying.
  */
 const logins = new WeakMap<DiscoveryContext, Map<string, Promise<RedisServerProcess>>>();
 
@@ -138,9 +139,9 @@ async function logIn(
 }
 
 /**
- * Shell script that finds the server's own TLS certificate and key, which Evenkeel can use as a client certificate. It
- * searches the working directory and the usual package locations for the configuration file with the matching
- * `tls-port`, because Redis overwrites its command line.
+ * Shell script that finds the server's own TLS certificate and key, which Evenkeel can use as a client certificate.
+ * Redis overwrites its command line, so the configuration file's path is unknown. The script therefore searches the
+ * working directory and the usual package locations for a file with the matching `tls-port`.
  */
 const certificateScript = `
 port=$1 here=$2
@@ -237,7 +238,8 @@ export async function readSetting(
       ) ?? null
     );
   } catch (error) {
-    // If the server refuses the query, anything that depends on the setting is reported as unknown.
+    // If the server refuses CONFIG GET, return null instead of failing discovery. Anything that depends on the setting
+    // is then reported as unknown.
     if (error instanceof ValueUnavailableError || ask.describeReason(error).code === "wire/permission-denied")
       return null;
     throw error;
@@ -257,8 +259,8 @@ export async function listLocalAddresses(ask: DiscoveryContext): Promise<readonl
 
 /**
  * Returns whether the server's default user requires a password, or null if unknown. It uses ACL GETUSER, which exposes
- * only password hashes. Redis 5 has no ACLs, so `requirepass` is read instead; that reveals only the password that
- * Evenkeel has already sent.
+ * only password hashes. On Redis 5, which has no ACLs, it reads `requirepass`; this exposes nothing new, because
+ * Evenkeel logged in with that password.
  */
 async function requiresPassword(
   ask: DiscoveryContext,

@@ -161,8 +161,8 @@ export function isFullSyncInProgress({ isLinkUp, isSyncing }: Replica): boolean 
 }
 
 /**
- * Detects a failed RDB save, AOF write or AOF rewrite. The failure is critical if the master rejects writes (MISCONF)
- * as a result. It is minor on a cache without persistence, where only a save for a replica's sync can have failed.
+ * Detects a failed RDB save, AOF write or AOF rewrite. The failure is critical if it makes the master reject writes
+ * (MISCONF). It is minor if persistence is disabled, because such a server saves an RDB file only to sync a replica.
  */
 export function detectPersistenceFailure(engine: string, server: RedisServer): ServerDetection | null {
   const persistence = getServerInfo(server)?.persistence ?? null;
@@ -173,8 +173,9 @@ export function detectPersistenceFailure(engine: string, server: RedisServer): S
     ...(persistence.rewriteWorked ? [] : ["AOF rewrite"]),
   ];
   if (failing.length === 0) return null;
-  // Determine whether the failure blocks writes. It does so only on a master, after a failed AOF write, or after a
-  // failed RDB save with `stop-writes-on-bgsave-error` enabled.
+  // Get the RDB settings, which decide whether a failed save makes a master reject writes
+  // (`stop-writes-on-bgsave-error`). If they could not be read, assume the Redis defaults: saving is on, and a failed
+  // save stops writes.
   const saving = server.saving?.kind === "value" ? server.saving.value : { isOff: false, stopsWrites: true };
   const isRefusing =
     getReplicationInfo(server)?.role !== "replica" &&
@@ -193,8 +194,8 @@ export function detectPersistenceFailure(engine: string, server: RedisServer): S
 
 /**
  * Detects a master that rejects writes (NOREPLICAS) because it has fewer healthy replicas than `min-replicas-to-write`.
- * INFO reports the healthy count only if that setting is active. At least one replica is therefore required, even if
- * the setting is unreadable or was last read as 0.
+ * INFO includes the number of healthy replicas only while that setting is active. If the number is present, the setting
+ * is therefore taken to be at least 1, even if it is unreadable or was last read as 0.
  */
 export function detectTooFewReplicas(server: RedisServer): ServerDetection | null {
   const replication = getReplicationInfo(server);
@@ -250,7 +251,10 @@ function detectRejectedConnections(server: RedisServer): ServerDetection | null 
   return count > 0 ? { facts: { member: server.member, count } } : null;
 }
 
-/** Detects a run ID that changed since the previous poll. The finding recurs if the server is in a restart loop. */
+/**
+ * Detects that the server has restarted since the previous poll, which shows as a changed run ID. A server in a restart
+ * loop is therefore reported repeatedly.
+ */
 function detectRestart(server: RedisServer): ServerDetection | null {
   const now = getServerInfo(server);
   if (now === null || server.before === null || server.before.info.runId === now.runId) return null;

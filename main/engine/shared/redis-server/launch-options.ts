@@ -33,8 +33,8 @@ interface LaunchEvidence {
 type Launch =
   | { readonly options: readonly string[]; readonly workingDirectory: string }
   /**
-   * The start command cannot be rebuilt: these settings are missing from the configuration file and cannot be passed on
-   * the command line.
+   * The result if the server's start command cannot be rebuilt. `missing` names the running settings that are not in
+   * the configuration file and cannot be passed on the command line.
    */
   | { readonly missing: readonly string[] };
 
@@ -65,8 +65,9 @@ export function reconstructRedisStartOptions(evidence: LaunchEvidence): Launch {
 }
 
 function differsFromSaved(name: string, saved: string | undefined, running: string | null): boolean {
-  // Ignore two differences. A `maxmemory` in the file may use units, so it cannot be compared as text. Passing
-  // `--appendonly no` would make the server ignore an AOF that is enabled later.
+  // Do not count a setting as differing from the configuration file if its running value is unknown. Skip `maxmemory`
+  // if the file sets it, because a value with units cannot be compared as text. Skip `appendonly no`, because passing
+  // it at startup would make the server ignore an AOF that is enabled later.
   if (running === null || (name === "maxmemory" && saved !== undefined) || (name === "appendonly" && running === "no"))
     return false;
   const expected = saved === undefined ? (launchSettingDefaults[name] ?? []) : [saved];

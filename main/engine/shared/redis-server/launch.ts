@@ -18,7 +18,7 @@ export interface RunningRedisServer {
 }
 
 interface ServiceControlResult {
-  /** Null if Evenkeel would be unable to restart the server. */
+  /** How to stop and start the server. Null if Evenkeel would be unable to restart it. */
   readonly control: ServiceControl | null;
   readonly problems: readonly Message[];
 }

@@ -25,8 +25,9 @@ function buildProcessSearchScript(memberConfig: RedisServerConfig): string {
   const port = getRedisListenPort(memberConfig);
   const control = getRedisServiceControl(memberConfig);
   const owns = buildUnitOrContainerTest(control, "$d");
-  // Consider only processes in the member's own container, or outside any container for a manually started server.
-  // Containers and the host can all use the same port number.
+  // Containers and the host can all use the same port number, so the port alone does not identify the server. For a
+  // server in a container, consider only that container's processes. For a manually started server, consider only
+  // processes outside containers.
   const filter =
     findContainer(control) !== null
       ? (owns ?? ":")
@@ -50,9 +51,9 @@ done 2>/dev/null`;
 }
 
 /**
- * Returns true if the server's PID file may belong to another server, so that it must be ignored. Manually started
- * servers on one host often share the default PID file or a copied configuration. Returns false if the configured port
- * differs from the discovered one.
+ * Returns true if the server's PID file must be ignored because another server may have overwritten it. Manually
+ * started servers on one host often share a PID file, through the default path or a copied configuration. Returns false
+ * if the port setting has been changed since discovery.
  */
 function maySharePidFile(memberConfig: RedisServerConfig): boolean {
   const { pidFile, port } = memberConfig.settings;

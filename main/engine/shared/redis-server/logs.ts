@@ -3,7 +3,10 @@ import type { LogPattern, LogSource } from "../../api/logs";
 import { listServiceLogSources } from "../control/logs";
 import type { RedisServerConfig } from "./settings";
 
-/** Lists the server's log file first. A server without a log file logs to its service manager. */
+/**
+ * Lists where to read a Redis server's log: first its log file, if it has one, and then the output collected by its
+ * service manager or container runtime.
+ */
 export function listRedisLogSources(memberConfig: RedisServerConfig): readonly LogSource[] {
   const { logFile, control } = memberConfig.settings;
   return [...(logFile === "" ? [] : [{ kind: "file", path: logFile } as const]), ...listServiceLogSources(control)];

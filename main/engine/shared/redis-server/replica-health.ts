@@ -12,7 +12,8 @@ type Detected = Omit<DetectedProblem, "subject" | "evidence">;
 const lagWatchBacklogRatio = 0.1;
 /**
  * A replica is reported as lagging if it has received nothing from its master for this long. The value is twice the
- * master's ping interval (`repl-ping-replica-period`), because a healthy replica sometimes reports 11 seconds.
+ * master's ten-second ping interval (`repl-ping-replica-period`), because even a healthy replica sometimes reports a
+ * gap of 11 seconds.
  */
 const lagWatchSeconds = 20;
 

@@ -113,7 +113,7 @@ function parseRdbSettings(text: string): RdbSaveSettings {
   return { isOff: save === "", stopsWrites: save !== "" && configValues.get("stop-writes-on-bgsave-error") !== "no" };
 }
 
-/** One server's readings from the current and the previous poll. */
+/** One server's probe results from the current and the previous poll. */
 export interface ServerReadings {
   readonly memberConfig: RedisServerConfig;
   readonly reachability: Reachability;

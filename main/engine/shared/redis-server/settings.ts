@@ -14,7 +14,7 @@ export const redisServerSettings = {
   ...tlsSettings,
   /** The OS user that the server process runs as. */
   account: { kind: "text", default: "redis" },
-  /** The service that starts and stops the server, for example `systemd:redis-server.service`. Empty if unknown. */
+  /** How the server is started and stopped, for example `systemd:redis-server.service`. Empty if unknown. */
   control: { kind: "text", default: "" },
   pidFile: { kind: "text", default: "" },
   /**
@@ -62,8 +62,9 @@ export function getRedisListenPort(memberConfig: RedisServerConfig): number {
 }
 
 /**
- * Repairs a start command saved by an earlier Evenkeel release, which used `/` as the working directory of a manually
- * started server. With `dir ./`, the server would start there without its data, so the data directory is used instead.
+ * Repairs the start command that earlier Evenkeel releases saved for a manually started server, by changing its working
+ * directory from `/` to the data directory. With `dir ./` in its configuration, a server started in `/` would not find
+ * its data.
  */
 export function migrateLegacyStartCommand<S extends RedisServerConfig>(memberConfig: S): S {
   const control = getRedisServiceControl(memberConfig);

@@ -7,8 +7,8 @@ import { getServerInfo, getReplicationInfo, type RedisEngine, type RedisServer }
 export const redisServerTimeouts = { stopMs: 120_000, startMs: 120_000 };
 
 /**
- * Returns true if the server might restart without its data. That is assumed unless its last INFO output shows AOF
- * enabled, because INFO does not show whether RDB snapshots are configured.
+ * Returns true if the server might restart without its data. Only a server whose last INFO output shows AOF enabled
+ * counts as safe, because INFO does not show whether RDB snapshots are configured.
  */
 export function mayRestartWithoutData(server: RedisServer): boolean {
   const lastInfo = getServerInfo(server) ?? server.before?.info ?? null;

@@ -11,8 +11,9 @@ export interface RedisEndpointWithInfo {
 const maxHops = 4;
 
 /**
- * Returns the first server that a sentinel is connected to, checking `server` and then its chain of masters. The
- * masters are checked because Sentinel takes up to ten seconds to find a new replica and never finds a chained one.
+ * Returns the first server that a sentinel is connected to, checking `server`, then its master, then that server's
+ * master, and so on. Checking `server` alone is not enough: Sentinel takes up to ten seconds to find a new replica, and
+ * never finds a replica of a replica.
  */
 export async function findSentinelManagedServer(
   ask: DiscoveryContext,

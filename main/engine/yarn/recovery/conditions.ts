@@ -19,8 +19,8 @@ import {
 } from "../snapshot";
 
 /**
- * Returns the entries of a ResourceManager's exclude file for this NodeManager's host and for the others; null if the
- * file could not be read.
+ * Reads a ResourceManager's exclude file entries, split into those for the NodeManager host `name` and those for all
+ * other hosts. Returns null if the file could not be read.
  */
 export function readNodeManagerExcludeEntries(
   now: YarnSnapshot,

@@ -13,9 +13,9 @@ import { hasStateStore } from "./restart";
 const { stop, start } = createProcessSteps("yarn", conditions, { stopMs: 120_000, startMs: 120_000 });
 
 /**
- * The recovery action that fails over by restarting the active ResourceManager. With automatic failover this is the
- * only safe method. `yarn rmadmin -transitionToStandby` is refused, and forcing it leaves no ResourceManager active,
- * because the old one keeps the ZooKeeper lock.
+ * The recovery action that fails over by restarting the active ResourceManager, which is the only safe method if
+ * automatic failover is enabled. YARN then refuses `yarn rmadmin -transitionToStandby`. Forcing that command leaves no
+ * ResourceManager active, because the old one keeps the ZooKeeper lock.
  */
 export const failover: RecoveryAction<YarnSnapshot> = {
   action: "yarn/failover",

@@ -64,8 +64,8 @@ function planRefreshNodes(snapshot: YarnSnapshot): PlannedSteps {
     postconditions,
     undo: { kind: "none", reason: createMessage("yarn/no-undo.lists") },
   };
-  // The NodeManagers that should remain in service. They are checked after the refresh, because the include file is
-  // reloaded too and may reject them.
+  // The NodeManagers that should remain in service. Their state is checked after `refreshNodes`, which also reloads the
+  // include file and rejects any NodeManager that is missing from it.
   const staying = listed.filter(({ host, state }) => state === "RUNNING" && !leaving.includes(host));
   const isOneLeft = returning.length + staying.length > 0;
   return {

@@ -92,8 +92,8 @@ function findStopBlocker(snapshot: YarnSnapshot, daemon: YarnDaemon): Message | 
   if (active === null) return createMessage("yarn/no-one-active");
   if (active !== daemon) return checks.active(snapshot, active);
   if (listFailoverCandidates(snapshot).length > 0) return createMessage("yarn/is-active", { member });
-  // With no standby to take over, the ResourceManager recovers its applications after the restart only if it has a
-  // state store.
+  // With no standby to take over, running applications survive the restart only if the ResourceManager has a state
+  // store. Without a state store, require that no application is running or pending.
   return hasStateStore(active) ? null : checks.noApplications(snapshot, { member });
 }
 

@@ -43,8 +43,9 @@ export const {
       : createMessage("zookeeper/does-not-run", { member }),
   emptied: (now, { member }: MemberConditionParams) => {
     const disk = findServer(now, member)?.disk;
-    // Passes if the data directory is readable and has no epoch file. An unreadable configuration file is tolerated,
-    // because that is normal for a stopped container.
+    // The server's data counts as removed if the data directory is readable and has no `currentEpoch` file. `closed`
+    // lists the unreadable files. Only the configuration file may be among them, which is normal for a stopped
+    // container.
     return disk?.kind === "value" &&
       disk.value.currentEpoch === null &&
       disk.value.closed.every((name) => name === "configuration")
@@ -67,8 +68,8 @@ function isServingWithQuorum(now: EnsembleSnapshot, member: string): boolean {
 
 /**
  * Lists the reasons why starting these ZooKeeper servers could leave the ensemble with two different server lists. A
- * start is safe if the server's configuration matches the running list or is an older dynamic version of it. Otherwise
- * all servers' configuration files must be readable and list the same members.
+ * start is safe if the server's configuration matches the running list, or has an older dynamic version that ZooKeeper
+ * will replace. In any other case, the configuration files of all servers must be readable and must agree.
  */
 export function listServerListConflicts(
   snapshot: EnsembleSnapshot,
@@ -78,8 +79,8 @@ export function listServerListConflicts(
   const duplicates = findDuplicateIdServers(snapshot);
   if (duplicates.some((server) => started.includes(server)))
     return [createMessage("zookeeper/id-twice", { members: duplicates.map(({ member }) => member).join(", ") })];
-  // Refuses if a server that is not being restarted runs with a different server list from the majority. Restarting
-  // that server itself is allowed, because it then loads the list from its configuration file.
+  // `astray` names the servers that run with a different server list from the majority. Refuse unless all of them are
+  // being restarted, which makes them reload the list from their configuration files.
   if (astray.some((name) => !started.some(({ member }) => member === name)))
     return [createMessage("zookeeper/lists-differ")];
   const unread = started.filter(
@@ -99,8 +100,8 @@ export function listServerListConflicts(
     const lists = files.map(({ server, list }) => `${server.member}: ${formatServerList(list)}`).join("; ");
     return [createMessage("zookeeper/files-differ", { lists })];
   }
-  // Unreadable configuration files block the start only if a running server reports its server list. Otherwise starting
-  // is no riskier than a host reboot, so the plan only warns about them.
+  // If no running server reports a server list, unreadable configuration files do not block the start, because starting
+  // is then no riskier than a host reboot. The recovery plan only warns about those files.
   return activeList === null
     ? []
     : listUnreadableConfigs(servers).map((member) => createMessage("zookeeper/file-not-read", { member }));
@@ -157,7 +158,10 @@ export function listOutdatedConfigWarnings(snapshot: EnsembleSnapshot, members: 
     .map(({ member }) => createMessage("zookeeper/warning.configuration-outdated", { member }));
 }
 
-/** Returns true if the server's file has an older version of the server list that differs from the running one. */
+/**
+ * Returns true if the server list in this server's configuration file is older than, and different from, the list that
+ * the ensemble is running with.
+ */
 function hasOutdatedConfig({ servers }: EnsembleSnapshot, server: ZookeeperServer): boolean {
   const [file, running] = [getConfiguredServerList(server), findRunningServerList(servers)];
   if (file === null || running === null) return false;

@@ -13,8 +13,8 @@ export interface ScramClient {
 }
 
 /**
- * The accepted range for the SCRAM iteration count that the server sends. A lower count would help an eavesdropper
- * crack the password, and a higher one would waste CPU time.
+ * The lowest SCRAM iteration count accepted from the server, because a lower count would help an eavesdropper crack the
+ * password. The count also has an upper limit, so that a server cannot waste CPU time.
  */
 const minIterations = 4_096;
 const maxIterations = 1_000_000;
@@ -33,7 +33,8 @@ export function createScramClient(hash: ScramHash, user: string, password: strin
         throw new Error(`an answer to another login: ${serverFirst}`);
       if (!(count >= minIterations && count <= maxIterations)) throw new Error(`${rounds} rounds of hashing`);
       const bytes = createHash(hash).digest().length;
-      // Hash the password without SASLprep normalization. RFC 5802 requires it, but Kafka does not apply it.
+      // Hash the password as is. RFC 5802 requires SASLprep normalization first, but Kafka skips that step, so the
+      // client must too.
       const salted = await promisify(pbkdf2)(password, Buffer.from(salt, "base64"), count, bytes, hash);
       const clientKey = computeHmac(salted, "Client Key");
       const last = `c=biws,r=${joint}`;

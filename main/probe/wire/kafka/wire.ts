@@ -21,8 +21,8 @@ export interface KafkaClient {
 }
 
 /**
- * Requests that a broker forwards to the active controller. If there is no controller, they block all later requests on
- * the same connection, so they use a separate connection.
+ * The requests that a Kafka broker forwards to the active controller. They are sent on a separate connection, because
+ * without a controller they hang and block all later requests on their connection.
  */
 const forwardedRequests: readonly KafkaRequestName[] = [
   "DescribeQuorum",
@@ -83,8 +83,8 @@ export function createKafkaClient(passwords: ServicePasswordProvider): KafkaClie
 }
 
 /**
- * Sends a request, and falls back from `DescribeCluster`, which brokers before 2.8 lack, to `Metadata` with no topics,
- * which returns the same fields.
+ * Sends a Kafka request. Brokers before 2.8 lack `DescribeCluster`, so for them that request is replaced by a
+ * `Metadata` request with no topics, which returns the same fields.
  */
 export async function sendKafkaRequestWithFallback(
   session: KafkaSession,
@@ -168,7 +168,8 @@ async function connectAndLogIn(
     if (lifetimeMs > 0) setTimeout(() => retireSession(session, onClosed), lifetimeMs * sessionRenewalFraction).unref();
     return markOpen(session);
   } catch (error) {
-    // Mark the password as wrong only if the broker checked it. It did not if it offered no usable SASL mechanism.
+    // Mark the password as wrong only if the broker checked it. An error with an `offered` field means that the broker
+    // offered no usable SASL mechanism, so the password was never tried.
     if (error instanceof WireError && error.kind === "login-refused" && !("offered" in error.facts)) isRight = false;
     throw error;
   } finally {

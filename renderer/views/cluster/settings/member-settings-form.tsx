@@ -89,8 +89,8 @@ export function MemberSettingsForm({ clusterId, engine }: Props): ReactElement {
 }
 
 /**
- * Adds an edited setting to the pending changes, or removes it if the value equals the saved one. Only real changes are
- * sent, so "Apply to all members" leaves the members' other settings alone.
+ * Adds an edited setting to the pending changes, or removes it from them if the value equals the saved one. Sending
+ * only changed settings keeps "Apply to all members" from overwriting each server's other settings.
  */
 function applySettingEdit(
   now: SettingsChange,
