@@ -21,6 +21,7 @@ export interface SshProcess {
 
 const maxOutputBytes = 64 * 1024;
 const killGraceMs = 2_000;
+const outputGraceMs = 250;
 
 /**
  * Starts the OpenSSH client directly, without a shell. This is the only place where the core process starts ssh. The
@@ -43,13 +44,17 @@ export function startSsh(argv: readonly string[], environment: NodeJS.ProcessEnv
       stderr += error.message;
       resolve(null);
     });
-    // Listen for `exit` instead of `close`, because a background process started by the user's config may hold the
-    // pipes open forever.
     child.once("exit", (code) => {
       // Kill ssh's process group to stop any leftover jump host client or ProxyCommand. Although ssh has exited, its
       // group ID cannot be reused while any process in the group is alive.
       if (child.pid !== undefined) signalGroup(child.pid, "SIGKILL");
-      setImmediate(() => resolve(code));
+      // Output can still be unread at `exit`, so wait for `close`. The wait is limited, because a background process
+      // started by the user's config may hold the pipes open forever.
+      const timer = setTimeout(() => setImmediate(() => resolve(code)), outputGraceMs);
+      child.once("close", () => {
+        clearTimeout(timer);
+        resolve(code);
+      });
     });
   });
   let isEnding = false;
