@@ -86,7 +86,7 @@ describe.skipIf(siteSkipReason !== null)("discovery", { timeout: 400_000 }, () =
     const evenkeel = openCommandLine(site.writeSshConfig("guest"));
     const empty = await evenkeel("add", first.name);
     expect(empty.code).toBe(3);
-    expect(empty.err).toMatch(/searched for running .*PostgreSQL[^]*account guest sees.*ports: .*22/);
+    expect(empty.err).toMatch(/searched for running .*PostgreSQL[^]*visible to guest.*ports: .*22/);
 
     await installPrimary(site);
     await addStandby(site, second, first.address);
