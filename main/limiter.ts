@@ -53,7 +53,7 @@ export function createLimiter(initialLimit: number): Limiter {
   return {
     acquire,
     run: async (work, maxHoldMs) => {
-      // A task starts synchronously if a slot is free.
+      // If a slot is free, take it without `await`, so that the task starts synchronously. Otherwise wait in the queue.
       const release = activeCount < limit ? takeSlot() : await acquire();
       const timer = maxHoldMs === undefined ? undefined : setTimeout(release, maxHoldMs);
       try {

@@ -10,8 +10,8 @@ import type { Catalogue, MessageParam, Language, Message } from "./message";
 const maxNestingDepth = 1;
 
 /**
- * Optional message parameters that select which variant of a message's advice is shown. The general variant is shown if
- * the parameter is missing, as in messages stored by older versions.
+ * The names of optional message parameters that select a specific version of a message's advice, for example for one
+ * topology. If such a parameter is missing, as in messages stored by older releases, the general advice is shown.
  */
 const optionalSelectors = ["topology", "cause"];
 

@@ -77,8 +77,8 @@ function formatDurationMs(value: number, language: Language): string {
 }
 
 /**
- * Returns null if the time is outside the range of Date, which ends in the year 275760. An unset clock or a garbled
- * response can produce such a value.
+ * Converts a timestamp to a Date, or returns null if it is outside Date's range (which ends in the year 275760). An
+ * unset clock or a garbled response can produce such a timestamp.
  */
 export function toValidDate(atMs: number): Date | null {
   const date = new Date(atMs);

@@ -154,8 +154,8 @@ export const ipcRequests = {
     voidSchema,
   ),
   /**
-   * Returns the raw server response that a metric or finding was derived from, by default from the last poll. If `atMs`
-   * is given, returns the stored response for a finding that was active at that time.
+   * Returns the raw server response from which a metric or finding was derived. The response comes from the last poll
+   * or, if `atMs` is given, from the history of a finding that was active at that time.
    */
   "evidence:read": defineRequest(
     z.object({ clusterId: z.string().max(64), evidenceId: z.string().max(400), atMs: z.number().optional() }).strict(),
@@ -167,8 +167,8 @@ export const ipcRequests = {
         clusterId: z.string().max(64),
         mostLines: z.number().int().min(1).max(5000),
         /**
-         * One read position per server log; only lines after that position are returned. If omitted, the most recent
-         * lines of every server's log are returned.
+         * The position at which to continue reading each server's log. If omitted, the most recent lines of every log
+         * are returned.
          */
         after: z.array(logCursorSchema).max(10_000).optional(),
         /** Also reads the log lines written around this time, in addition to the most recent lines. */
@@ -338,8 +338,8 @@ export const ipcRequests = {
   ),
   "recovery:runs": defineRequest(clusterId, z.array(runRecordSchema)),
   /**
-   * Returns the state of the recovery journal. `barred` is the reason why this computer cannot start recoveries, and
-   * `problem` is the reason why the journal may be incomplete. Both are normally null.
+   * Returns the state of the journal that records recovery runs. In the response, `barred` says why this computer
+   * cannot start recoveries, and `problem` says why the journal may be incomplete. Both are normally null.
    */
   "recovery:journal": defineRequest(
     voidSchema,
@@ -385,7 +385,8 @@ export const ipcRequests = {
     autoRecoveryStatusSchema,
   ),
   /**
-   * Cancels a cluster's scheduled automatic recovery. It is not scheduled again until the problem clears and recurs.
+   * Cancels a cluster's scheduled automatic recovery. That recovery is scheduled again only if the problem clears and
+   * then returns.
    */
   "automatic:stop": defineRequest(clusterId, autoRecoveryStatusSchema),
 
@@ -414,7 +415,7 @@ export const ipcRequests = {
         schemaVersion: z.literal([1, 2]).optional(),
       })
       .strict(),
-    /** Null if the user cancelled the save dialog. */
+    /** The path of the saved report; null if the user cancelled the save dialog. */
     z.object({ path: z.string() }).nullable(),
   ),
   /** Saves diagnostics to attach to a bug report. Returns null if the user cancelled the save dialog. */
@@ -469,8 +470,8 @@ export type RequestOutput<N extends RequestName> = z.output<(typeof ipcRequests)
 export type EventPayload<N extends EventName> = z.output<(typeof ipcEvents)[N]>;
 
 /**
- * Electron IPC preserves only an error's message, so failures are returned as values. `sentence` is the message for the
- * user.
+ * Describes a failed IPC request; `sentence` is the message for the user. Failures are returned instead of thrown,
+ * because Electron IPC keeps only the `message` of a thrown error.
  */
 const requestFailureSchema = z.object({
   ok: z.literal(false),

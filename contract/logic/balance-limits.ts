@@ -30,8 +30,8 @@ export function computeBalanceLimits({ shares, tolerance, limits }: Balance): Ba
 }
 
 /**
- * Returns the servers that hold too much or too little of a balanced quantity, such as disk usage, with the most
- * extreme first. Both lists are empty unless the cluster was rated `skewed` for that quantity.
+ * Returns the servers that hold too much or too little of a quantity, such as disk usage, with the most extreme first.
+ * Both lists are empty unless the quantity was rated as unevenly distributed (`skewed`).
  */
 export function findImbalancedMembers(balance: Balance): { readonly above: string[]; readonly below: string[] } {
   const limits = balance.verdict === "skewed" ? computeBalanceLimits(balance) : null;

@@ -73,8 +73,8 @@ function parseLinkRow(table: DetailTableData, at: number): readonly ReplicationL
   if (row === undefined || from?.state !== "known") return [];
   const link = findCell(table, row, columnPatterns.link);
   const isUp = link?.state === "known" && /(?:^streaming|\.up)$/.test(String(link.value));
-  // The replication link is cut if the standby reports that it is down or has no WAL receiver process. A standby that
-  // could not be queried does not count as cut, because its state is unknown.
+  // Treat replication as cut if the standby reports that its link is down, or if it has no WAL receiver process. If the
+  // standby could not be queried, the link's state is unknown instead.
   const isCut = link?.state === "known" ? !isUp : link?.state === "missing" && /no-receiver$/.test(link.reason.code);
   return [
     {
@@ -100,8 +100,8 @@ function findOnlyLeader({ members }: TopologyInput): string | null {
 }
 
 /**
- * Returns the servers that could be promoted to leader now. If the cluster has a single leader, only the first
- * candidate is returned, because candidates are listed best first.
+ * Returns the servers that could be promoted to leader now. For a cluster with a single leader, returns only the best
+ * candidate.
  */
 function findSuccessors({ recoveries, members }: TopologyInput): ReadonlySet<string> {
   const offers = recoveries.filter(({ action, objections }) => isLeaderChangeAction(action) && objections.length === 0);

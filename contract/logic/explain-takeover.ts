@@ -17,9 +17,9 @@ export interface TakeoverExplanation {
    * log lines appear once.
    */
   readonly steps: readonly TimelineEvent[];
-  /** The first log line in which another member detects that the old leader is lost; null if there is no such line. */
+  /** The first log line in which another server reports losing the old leader; null if there is no such line. */
   readonly noticed: LoggedEvent | null;
-  /** True if a recovery started from this computer was running at the time of the leader change. */
+  /** True if this computer was running a recovery on the cluster when the leader changed. */
   readonly isFromHere: boolean;
 }
 
@@ -32,7 +32,7 @@ const maxPollDelayMs = 60_000;
 /** The longest expected delay between a poll observing a change and the server writing that change to its log. */
 export const maxLogDelayMs = 5_000;
 
-/** Collects the events that explain a takeover, excluding those that belong to an earlier takeover. */
+/** Collects the events that led up to a leader change. Events that belong to an earlier leader change are excluded. */
 export function explainTakeover(
   takeover: LeaderChangeEvent,
   past: Pick<EventHistory, "episodes">,

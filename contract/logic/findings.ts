@@ -20,9 +20,9 @@ export function listRootCauseFindings(findings: readonly Finding[]): readonly Fi
 }
 
 /**
- * Finds an unconfirmed finding that may indicate an outage, such as an unreachable primary. Supporting evidence is
- * required: other hosts also fail to reach that host, or the cluster is confirmed to be degraded. Without such
- * evidence, this computer has probably just lost its own connection.
+ * Finds an unconfirmed finding that suggests a real outage, such as an unreachable primary. The finding counts only if
+ * other hosts also fail to reach the affected host, or if the cluster is confirmed to be degraded. Otherwise this
+ * computer has probably just lost its own connection.
  */
 export function findPossibleOutage(findings: readonly Finding[]): Finding | undefined {
   const isDegraded = findings.some(({ level }) => level === "degraded");
@@ -32,7 +32,8 @@ export function findPossibleOutage(findings: readonly Finding[]): Finding | unde
 /** Returns all findings that are caused by the given finding, directly or indirectly. */
 export function listFindingsCausedBy(finding: Finding, findings: readonly Finding[]): readonly Finding[] {
   const reached = new Set([finding]);
-  // Iterating a Set also visits items added during the iteration, each only once.
+  // This loop also follows indirect consequences, because iterating a Set visits the items added along the way. Each
+  // finding is visited only once.
   for (const above of reached) for (const one of findings) if (isDirectConsequence(one, above)) reached.add(one);
   return findings.filter((one) => one !== finding && reached.has(one));
 }
@@ -53,8 +54,9 @@ export function listCausedFindingsInOrder(finding: Finding, findings: readonly F
 }
 
 /**
- * Returns true if the first finding is directly caused by the second. A cause is recorded only as a finding code, which
- * several unreachable hosts may share, so the `reason` fields are compared to identify the right host.
+ * Returns true if the first finding is directly caused by the second. A finding records only the code of its cause, and
+ * several unreachable hosts can have the same code. The `reason` fields are therefore also compared, to identify the
+ * right host.
  */
 function isDirectConsequence(one: Finding, { code, reason, subject }: Finding): boolean {
   if (one.explainedBy !== code) return false;
@@ -83,8 +85,8 @@ export function isAwaitingConfirmation({ reason }: Pick<Finding, "reason">): boo
 }
 
 /**
- * Returns true if the finding reports the first timeout of a running process. The next poll may show whether the
- * process is hung.
+ * Returns true if the finding says that a running server timed out for the first time. Another poll can show whether
+ * the server is hung.
  */
 function isFirstTimeout({ reason }: Finding): boolean {
   return reason?.code.endsWith("/silent.once") === true;
@@ -102,8 +104,9 @@ export function shouldPollAgain(findings: readonly Finding[], before: readonly F
 }
 
 /**
- * Returns the title, meaning or remedy message of a finding. For an unconfirmed finding, the `.doubt` message is used
- * if it exists. That message is worded as a possibility and suggests no change to the cluster.
+ * Returns the title, explanation or remedy of a finding. For an unconfirmed finding, the message variant with the
+ * `.doubt` suffix is preferred. That variant describes the problem as a possibility and suggests no change to the
+ * cluster.
  */
 export function getFindingMessage(
   finding: Finding,

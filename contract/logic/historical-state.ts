@@ -3,7 +3,7 @@ import type { EventInterval, EventHistory } from "../model/event-history";
 
 /** What Evenkeel knew about a cluster at a point in time. */
 export interface HistoricalState {
-  /** Null if the cluster was not monitored at that time. */
+  /** The cluster's health level; null if the cluster was not being monitored at the requested time. */
   readonly level: HealthLevel | null;
   /** The active findings, each with the parameters that it had when it was first raised. */
   readonly findings: readonly Finding[];
@@ -16,8 +16,8 @@ export function getHistoricalState(
   { episodes, watched }: Pick<EventHistory, "episodes" | "watched">,
   atMs: number,
 ): HistoricalState {
-  // If a recorded event is still ongoing, the cluster is still being monitored, so a time after the last poll also
-  // counts as monitored.
+  // An ongoing event shows that the cluster is still being monitored. In that case `atMs` counts as monitored even if
+  // it is later than the last poll.
   const isOngoing = episodes.some((one) => one.end === "lasts" && wasActiveAt(one, atMs));
   const wasWatched = isOngoing || watched.some(({ fromMs, untilMs }) => fromMs <= atMs && atMs <= untilMs);
   const events = wasWatched ? episodes.filter((one) => wasActiveAt(one, atMs)).map((one) => one.told) : [];
@@ -29,8 +29,8 @@ export function getHistoricalState(
 }
 
 /**
- * Returns true if a recorded event was active at `atMs`. The end time `untilMs` is exclusive if the event was seen to
- * end, inclusive if monitoring stopped first, and ignored if the event is ongoing.
+ * Returns true if a recorded event was active at `atMs`. An event that was seen to end is no longer active at
+ * `untilMs`, but one that was cut off by the end of monitoring still is. For an ongoing event, `untilMs` is ignored.
  */
 function wasActiveAt({ fromMs, untilMs, end }: EventInterval, atMs: number): boolean {
   return fromMs <= atMs && (end === "lasts" || (end === "over" ? atMs < untilMs : atMs <= untilMs));

@@ -15,7 +15,7 @@ export interface HostShutdownImpact {
     readonly level: HealthLevel;
     readonly outcome: Message;
   }[];
-  /** The worst level among `members`. */
+  /** The most severe impact of stopping any of the cluster's servers on this host. */
   readonly level: HealthLevel;
   /** The recoveries to run before stopping the host, to move each leader role to another host. */
   readonly first: readonly { readonly action: string; readonly target: string; readonly risk: RecoveryRiskLevel }[];

@@ -22,14 +22,14 @@ export interface PollFreshness {
 }
 
 /**
- * A reading's timestamp may be this far in the future before Evenkeel concludes that this computer's clock was set
- * back.
+ * A poll's timestamp may be up to this far in the future. Beyond that, Evenkeel concludes that this computer's clock
+ * was set back.
  */
 const clockToleranceMs = 2_000;
 
 /**
- * Returns true if a reading's time is ahead of this computer's clock. The clock was then set back, and the reading's
- * age is unknown.
+ * Returns true if a poll's timestamp is in the future. This means that this computer's clock was set back, so the age
+ * of the polled data is unknown.
  */
 export function isInFuture(takenAt: number, nowMs: number): boolean {
   return takenAt - nowMs > clockToleranceMs;

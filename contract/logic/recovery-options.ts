@@ -22,8 +22,9 @@ export function listOptionProblems(
 }
 
 /**
- * Lists the reasons why a recovery cannot run with the chosen options. The reasons were computed for the default
- * options, so any reason tied to a changed option is omitted here and checked again during planning.
+ * Lists the reasons why a recovery cannot run with the option values that the user chose. The known blockers were
+ * computed for the default values, so those that depend on a changed option are dropped. Planning checks them again
+ * with the chosen values.
  */
 export function listBlockersForOptions(
   { objections, options = [] }: RecoveryOffer,

@@ -56,9 +56,9 @@ function redactWithin(text: string, depth: number): string {
 }
 
 /**
- * Unquotes each string literal and redacts its content separately, because a quote inside a password is escaped
- * differently at each nesting level. A literal without secrets is unchanged. An unterminated literal is treated as
- * truncated.
+ * Redacts secrets inside quoted string literals. Each literal is unquoted first, because a quote in a password is
+ * escaped differently at each nesting level. A literal without secrets is unchanged, and an unterminated literal is
+ * treated as truncated.
  */
 function redactLiterals(text: string, depth: number): string {
   return text

@@ -92,8 +92,8 @@ function chooseTarget(offer: RecoveryOffer, finding: Finding, findings: readonly
     some.find(({ objections }) => objections.length === 0) ?? some[0];
   if (finding.subject.kind === "cluster" || finding.subject.kind === "node") return pick(targets);
   const own = pick(findOwnTargets(offer, finding));
-  // Prefer the target that the finding is about (`own`). Never substitute another target if the recovery may lose data
-  // (risk R3) or could fail over the wrong shard.
+  // If the finding names one of the recovery's targets (`own`), use that target. Otherwise choose no target if the
+  // recovery may lose data (risk R3) or could fail over the wrong shard.
   if (own !== undefined || risk === "R3" || (isLeaderChangeAction(action) && finding.subject.kind === "object"))
     return own;
   const affectedTargets = new Set(
@@ -116,8 +116,8 @@ function findOwnTargets({ action, targets }: RecoveryOffer, { subject, facts }: 
     ({ target }) => target === object,
     // Recoveries target a whole keyspace, so the table `shop.orders` matches the target `shop`.
     ({ target }) => object?.startsWith(`${target}.`) === true,
-    // If the finding is about the leader, match a target that would take over the leader role. `relieves` names the
-    // leader that the target would replace.
+    // If the finding is about the current leader, match a server that would replace it. A target's `relieves` field
+    // names the leader that it would replace.
     ({ relieves }) => isLeaderChangeAction(action) && relieves === member,
     ({ target }) => isLeaderChangeAction(action) && replicas.includes(target),
     ({ target }) => target.split(", ").includes(member),
@@ -126,8 +126,8 @@ function findOwnTargets({ action, targets }: RecoveryOffer, { subject, facts }: 
 }
 
 /**
- * Returns the reasons why a recovery plan can no longer run, based on a poll taken after the plan was made. Approving
- * the plan always checks the cluster again.
+ * Checks a recovery plan against a newer poll, and returns the reasons why the plan can no longer run. Whatever the
+ * result, the cluster is checked again when the plan is approved.
  */
 export function findNewPlanBlockers(
   { action, target, madeAt, undoes, options }: Pick<Plan, "action" | "target" | "madeAt" | "undoes" | "options">,

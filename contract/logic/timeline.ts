@@ -10,7 +10,7 @@ import { isLeaderRole } from "./build-topology";
  * the same span.
  */
 export interface FindingTimeSpan extends TimeInterval {
-  /** The finding at its most severe level. */
+  /** The finding as it was when it was most severe during this time span. */
   readonly finding: Finding;
   readonly end: EventInterval["end"];
   /** How many times the finding was raised during the span. */
@@ -28,8 +28,8 @@ export interface LeaderChangeEvent {
    */
   readonly before: { readonly member: string; readonly gapMs: number } | null;
   /**
-   * Set if the leader changed while the cluster was not being monitored. The change happened between this time, when
-   * monitoring stopped, and `fromMs`.
+   * The time at which monitoring stopped, if the leader changed during a gap in monitoring. The change happened between
+   * this time and `fromMs`.
    */
   readonly unwatchedFromMs?: number;
 }
@@ -78,8 +78,8 @@ function mergeSpans(one: FindingTimeSpan, next: FindingTimeSpan): FindingTimeSpa
 }
 
 /**
- * Builds the chronological timeline of findings, takeovers, recovery runs and logged problems. Findings that another
- * finding explains are omitted.
+ * Builds a chronological timeline of findings, leader changes, recovery runs and problems seen in server logs. Findings
+ * caused by another finding are omitted.
  */
 export function buildEventTimeline(
   past: Pick<EventHistory, "episodes">,
@@ -106,7 +106,10 @@ export function listLoggedEvents({ episodes }: Pick<EventHistory, "episodes">): 
 
 const logRepeatWindowMs = 10 * 60_000;
 
-/** Returns logged problems. A line that keeps repeating, on any member, is reported only at its first occurrence. */
+/**
+ * Returns the server log lines that report a problem. A repeating line is returned only once, at its first occurrence
+ * on any server.
+ */
 function listLoggedProblems(past: Pick<EventHistory, "episodes">): readonly LoggedEvent[] {
   const lastAt = new Map<string, number>();
   return listLoggedEvents(past).filter(({ code, level, fromMs }) => {
@@ -117,8 +120,9 @@ function listLoggedProblems(past: Pick<EventHistory, "episodes">): readonly Logg
 }
 
 /**
- * Picks one finding code from each cycle of findings that cause each other. The timeline shows only root causes, so it
- * would otherwise omit the whole cycle. Only one finding per code is examined, because there may be thousands.
+ * If findings cause each other in a cycle, picks one of their codes as the root cause. The timeline shows only root
+ * causes, so it would otherwise omit the whole cycle. Only one finding per code is examined, because there may be
+ * thousands.
  */
 function findCyclicRootCodes(spans: readonly FindingTimeSpan[]): ReadonlySet<string> {
   const kinds = new Map<string, Finding>();
@@ -130,7 +134,8 @@ function findCyclicRootCodes(spans: readonly FindingTimeSpan[]): ReadonlySet<str
 }
 
 /**
- * When a new leader appears, a server counts as the previous leader only if it lost the role at most this long before.
+ * The longest gap between one server losing the leader role and another gaining it that still counts as a handover
+ * between the two.
  */
 const maxLeaderGapMs = 60 * 60_000;
 /** The tolerance for comparing two members' timestamps, because members are polled at slightly different times. */
@@ -151,8 +156,8 @@ function findPreviousLeader(
 }
 
 /**
- * Finds the recorded role periods after which the same server reappeared with the same role. Such a period ended only
- * because the server could not be queried for a while.
+ * Finds the history records in which a server's role appears to end, although the server's next record has the same
+ * role. The role did not really change; the server just could not be queried for a while.
  */
 function findResumedRoles(episodes: readonly EventInterval[]): ReadonlySet<EventInterval> {
   const last = new Map<string, { readonly episode: EventInterval; readonly role: string }>();
@@ -198,7 +203,10 @@ export function listLeaderChanges({ episodes }: Pick<EventHistory, "episodes">):
   });
 }
 
-/** Returns the level used to prioritize an event when not all events can be shown. */
+/**
+ * Returns the health level of a timeline event. The level decides which events are kept when there are too many to
+ * show.
+ */
 export function getTimelineEventLevel(event: TimelineEvent): HealthLevel {
   if (event.kind === "finding") return event.finding.level;
   if (event.kind === "log") return event.level;

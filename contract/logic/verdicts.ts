@@ -12,7 +12,7 @@ import { markStaleStatusUnknown, type ClusterStatus } from "../model/status";
 /** The summary shown at the top of the Balance or Consistency view. */
 export interface BalanceOrConsistencyVerdict {
   readonly level: HealthLevel;
-  /** The main result: a message, or a finding that `getVerdictHeadline` converts to a message. */
+  /** The verdict's headline: either a message, or a finding that `getVerdictHeadline` turns into a message. */
   readonly headline: Message | Finding;
   readonly details: readonly Message[];
   /**
@@ -58,7 +58,7 @@ const dataFindings = new RegExp(
     "Lagging|(?:Replay|Server|Member|Apply|Standby|Timeline|Controllers)Behind|ReplayPaused|StandbySilent|NotStreaming|NotSynced|Unfed",
     "Replica(?:LinkDown|Astray|Copying)|LastReplicas|LastCopies|Synchronous|SlotLost|Journal(?:NodesSkipped|Empty|QuorumLost)",
     "TopicNotReplicated|NoDataNode|RepairOverdue|HintsOld|TransactionHangs|PreparedTransactionOld|CutOff",
-    // Members that follow different leaders or histories.
+    // Finding codes for servers that disagree about the leader or the data history, as in a split brain.
     "/Two[A-Z]|Split|Disagree|FollowsAnother|Of(?:Ano|O)therCluster|RingOfItsOwn|ServesAlone|MasterNotAsTold",
     "(?:Views|Lists|Epochs|Schemas|Timeline|Identifier|ClusterId)Differ",
   ].join("|"),
@@ -141,8 +141,8 @@ function findImbalance(balance: Balance, { recoveries }: VerdictInput): readonly
 }
 
 function findUnreadShares({ measure, shares, verdict }: Balance): readonly Concern[] {
-  // List the servers whose value is missing. Exception: a rate that is only waiting for its second sample is ignored if
-  // the quantity has no limit (`no-goal`), because that rate cannot change the verdict.
+  // List the servers that reported no value for this quantity. A rate that still needs its second sample is not listed
+  // if the quantity has no limit (`no-goal`), because the rate could not change the verdict.
   const unread = shares.flatMap(({ member, amount }) =>
     amount.state === "missing" && !(verdict === "no-goal" && amount.reason.code.endsWith("needs-two-readings"))
       ? [{ member, reason: amount.reason }]
@@ -165,8 +165,8 @@ function findUnreadShares({ measure, shares, verdict }: Balance): readonly Conce
 
 export function evaluateConsistency(assessment: VerdictInput): BalanceOrConsistencyVerdict {
   const { witnesses, tables, maps, states = [] } = assessment.consistency;
-  // Collect the servers that reported no value for the consistency comparison. For those known to be down, the "server
-  // is down" finding is added below, to explain the missing value and suggest a recovery.
+  // Collect the servers that gave no value for the consistency comparison. If such a server is known to be down, the
+  // code below adds that finding to the verdict, to explain the gap and suggest a recovery.
   const unresponsive = new Set(
     witnesses.flatMap((table) => table.witnesses.flatMap(({ member, agrees }) => (agrees === null ? [member] : []))),
   );
@@ -242,8 +242,8 @@ function describeFinding(finding: Finding, { findings, recoveries }: VerdictInpu
 }
 
 /**
- * Combines the detected problems into one verdict at the most severe level. The worst confirmed problem becomes the
- * headline. If an unconfirmed problem ranks higher, its details are appended.
+ * Combines the detected problems into one verdict, which takes the level of the worst problem. The headline comes from
+ * the worst confirmed problem. If an unconfirmed problem ranks higher, its details are appended.
  */
 function combineConcerns(
   concerns: readonly Concern[],

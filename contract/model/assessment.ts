@@ -27,14 +27,17 @@ export const assessmentSchema = z.object({
   staleAfterMs: z.number(),
   level: healthLevelSchema,
   /**
-   * The number of findings whose level is unknown. The UI shows this count next to the cluster's health level, so that
-   * a confirmed problem does not hide checks that could not be completed.
+   * The number of unconfirmed findings (level `unknown`). The UI shows this count next to the cluster's health level,
+   * so that the user sees incomplete checks even when there is a confirmed problem.
    */
   unknowns: z.number(),
   nodes: z.array(nodeViewSchema),
   members: z.array(memberViewSchema),
   findings: z.array(findingSchema),
-  /** Findings about hosts in maintenance and their servers. They do not affect the level or trigger alerts. */
+  /**
+   * Findings that are suppressed because their host is in maintenance. They do not affect the cluster's health level or
+   * trigger alerts.
+   */
   setAside: z.array(findingSchema).default([]),
   balances: z.array(balanceSchema),
   /** The data transfers in progress, such as a Kafka reassignment; absent if the engine does not report transfers. */
@@ -49,14 +52,18 @@ export const assessmentSchema = z.object({
    */
   ifHostGone: z.array(failureImpactSchema),
   recoveries: z.array(recoveryOfferSchema),
-  /** Extra data for the topology diagram; omitted if the engine's tables already contain everything that is drawn. */
+  /**
+   * Layout hints for the topology diagram. Omitted if the diagram can be drawn from the replication status tables
+   * alone.
+   */
   drawing: topologyLayoutSchema.optional(),
   evidence: z.array(evidenceSchema),
 });
 export type Assessment = z.infer<typeof assessmentSchema>;
 
 /**
- * One row of the fleet page. Values taken from the assessment are absent until the first polling cycle has finished.
+ * The summary of one cluster, shown as a row on the page that lists all clusters. Health data is absent until the first
+ * poll has finished.
  */
 export const clusterSummarySchema = z.object({
   clusterId: z.string(),
@@ -106,11 +113,13 @@ export const clusterSummarySchema = z.object({
   act: z.object({ action: z.string(), target: z.string() }).nullable(),
   /** How many more members can fail before service or data is lost; null if unknown. */
   tolerates: z.number().nullable(),
-  /** The first few leaders for which no failover candidate is available. */
+  /** The names of leaders that no other server could replace in a failover. Only the first few are listed. */
   withoutSuccessor: z.array(z.string()),
   takenAt: z.number().nullable(),
   staleAfterMs: z.number(),
-  /** The recoveries that may start automatically; absent if none was ever allowed. */
+  /**
+   * The recoveries that may start automatically. Absent if automatic recovery has never been enabled for this cluster.
+   */
   automatic: autoRecoveryPolicySchema.optional(),
   openRunId: z.string().nullable(),
   /** The active mute, which expires automatically; null if alerts are enabled. */

@@ -7,7 +7,7 @@ export const autoRecoveryKinds = ["fence", "start", "rejoin", "fail-over", "powe
 export const autoRecoveryKindSchema = z.enum(autoRecoveryKinds);
 export type AutoRecoveryKind = z.infer<typeof autoRecoveryKindSchema>;
 
-/** `dry-run` only logs what would have been done. */
+/** The modes of an automatic recovery. `on` runs the recovery; `dry-run` only logs what would have been done. */
 export const autoRecoveryModes = ["dry-run", "on"] as const;
 export const autoRecoveryModeSchema = z.enum(autoRecoveryModes);
 
@@ -40,7 +40,10 @@ export const scheduledRecoverySchema = z.object({
   mode: autoRecoveryModeSchema,
   /** The start time, by this computer's clock. */
   startsAt: z.number(),
-  /** Why the scheduled recovery may not start, even once its start time has passed; null if nothing blocks it. */
+  /**
+   * The reason why the scheduled recovery is on hold; null if nothing blocks it. A recovery on hold does not start,
+   * even after its start time.
+   */
   heldBy: messageSchema.nullable(),
 });
 export type ScheduledRecovery = z.infer<typeof scheduledRecoverySchema>;

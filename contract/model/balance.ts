@@ -23,7 +23,7 @@ const balancePlanSchema = z.object({
    */
   skewBefore: z.number(),
   skewAfter: z.number(),
-  /** The recovery that carries out the plan, and the target to pass to it. */
+  /** The ID of the recovery action that carries out this rebalancing plan. */
   action: z.string(),
   target: z.string(),
 });
@@ -34,8 +34,8 @@ export const balanceSchema = z.object({
   measure: z.string(),
   unit: metricUnitSchema,
   /**
-   * How an imbalance is treated: `must` raises a finding, `better` only produces advice, and `shown` only displays the
-   * values.
+   * How an uneven distribution is treated: `must` reports it as a problem, `better` only gives advice, and `shown` just
+   * displays the values.
    */
   goal: z.enum(["must", "better", "shown"]),
   /** The maximum allowed ratio of the largest member's amount to the mean; null if there is no limit. */

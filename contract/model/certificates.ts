@@ -35,7 +35,7 @@ export const serviceCertificateSchema = serviceEndpointSchema.extend({
   member: z.string(),
   known: certificateSchema.nullable(),
   presented: certificateSchema.nullable(),
-  /** Why no certificate could be fetched from the service. */
+  /** Why the service's current certificate could not be fetched; null if it was fetched. */
   problem: messageSchema.nullable(),
 });
 export type ServiceCertificate = z.infer<typeof serviceCertificateSchema>;
@@ -44,7 +44,7 @@ export type ServiceCertificate = z.infer<typeof serviceCertificateSchema>;
 export const certificateRecordSchema = serviceEndpointSchema.extend({
   at: z.number(),
   operator: z.string(),
-  /** Null if this is the first certificate seen for the service. */
+  /** The fingerprint of the replaced certificate; null if this is the first certificate seen for the service. */
   oldFingerprint: z.string().nullable(),
   newFingerprint: z.string(),
   reason: z.string(),

@@ -39,12 +39,12 @@ const slotMapSchema = z.object({
   name: z.string(),
   slotCount: z.number(),
   /**
-   * Set if the slots are arbitrary segments of a token ring. Ownership is then shown as a share of the ring instead of
-   * a slot count.
+   * Set for a token ring, which has no real slots and is divided into slots only for drawing. Ownership is then shown
+   * as a share of the ring instead of a slot count.
    */
   isShare: z.literal(true).optional(),
   owners: z.array(z.object({ owner: z.string(), ranges: z.array(z.object({ from: z.number(), to: z.number() })) })),
-  /** Slot ranges in a special state. Both ends of a range are inclusive. */
+  /** Slot ranges that are unowned, claimed by several owners, or being migrated. Both ends of a range are inclusive. */
   marks: z.array(
     z.object({
       from: z.number(),
@@ -75,7 +75,10 @@ export type PartitionOrBlockStateCounts = z.infer<typeof dataStatesSchema>;
 export const partitionStates = ["offline", "below-min-isr", "under-replicated", "in-sync"] as const;
 
 const partitionMapSchema = z.object({
-  /** `states` has one character per partition: its position in `partitionStates`, or `-` if it was not listed. */
+  /**
+   * Each topic with the states of its partitions. The `states` string has one character per partition: an index into
+   * `partitionStates`, or `-` if the partition was not reported.
+   */
   topics: z.array(z.object({ topic: z.string(), states: z.string() })),
   /** Partition details. For a large cluster, only the worst partitions are included. */
   details: z.array(

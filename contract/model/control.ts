@@ -20,8 +20,8 @@ const launchShape = {
   /** The server's environment variables, excluding secrets. Absent in settings stored by earlier releases. */
   environment: z.record(envVariableNameSchema, z.string()).optional(),
   /**
-   * Names of environment variables whose values Evenkeel does not store, such as secrets. When the server is stopped,
-   * their values are saved on its host for the next start.
+   * The names of the server's environment variables whose values Evenkeel does not store, such as secrets. When
+   * Evenkeel stops the server, it saves those values on the server's host for the next start.
    */
   withheld: z.array(envVariableNameSchema).readonly().optional(),
   /**
@@ -56,7 +56,7 @@ export const processLaunchContextSchema = z.object(launchShape);
 export type ProcessLaunchContext = z.infer<typeof processLaunchContextSchema>;
 
 const containerSchema = z.object({
-  /** `other`: the runtime is neither Docker nor Podman, or it could not be queried. */
+  /** The container runtime. `other` means that it is neither Docker nor Podman, or that it could not be queried. */
   runtime: z.enum(["docker", "podman", "other"]),
   id: z.string(),
   name: z.string(),
@@ -119,8 +119,8 @@ const managedControlSchema = z.object({
 export const serviceControlSchema = z.union([
   directControlSchema,
   managedControlSchema,
-  // Stop and start commands entered by the operator. `found` is the automatically detected method, which is still used
-  // to locate the process, its container and its logs.
+  // The process is stopped and started with commands that the operator entered. The `found` field keeps the
+  // automatically detected method, which is still needed to locate the process, its container and its logs.
   z.object({
     kind: z.literal("commands"),
     stop: z.string(),

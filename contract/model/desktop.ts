@@ -3,7 +3,10 @@ import { z } from "zod";
 /** Whether the desktop environment has a system tray, and whether the app starts at login. */
 export const desktopStateSchema = z.object({
   hasTray: z.boolean(),
-  /** `needs-approval`: macOS waits for the user's consent. `unavailable`: the app is not installed. */
+  /**
+   * Whether the app starts at login. `needs-approval` means that macOS is waiting for the user's consent, and
+   * `unavailable` that the app is running without being installed.
+   */
   startAtLogin: z.enum(["on", "off", "needs-approval", "unavailable"]),
 });
 export type DesktopState = z.infer<typeof desktopStateSchema>;

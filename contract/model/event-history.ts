@@ -7,13 +7,14 @@ import { messageSchema } from "../i18n/message";
 export const historyEventSchema = z.discriminatedUnion("kind", [
   z.object({ kind: z.literal("level"), level: healthLevelSchema }),
   /**
-   * A finding as it was first raised. It contains only evidence IDs; the raw server responses are fetched separately.
+   * A finding as it was first raised. The raw server responses behind the finding are not included; they are fetched
+   * separately by ID.
    */
   z.object({ kind: z.literal("finding"), finding: findingSchema }),
   z.object({ kind: z.literal("role"), member: z.string(), role: z.string() }),
   /**
-   * A server log line that matches a known pattern. At most one line per pattern is stored each minute. For lines about
-   * the loss of a leader, the limit is one per second.
+   * A server log line that matches a known pattern. At most one line per pattern is stored each minute, or each second
+   * if the pattern reports the loss of a leader.
    */
   logPatternMatchSchema.extend({
     kind: z.literal("log"),
@@ -57,7 +58,7 @@ export const eventHistorySchema = z.object({
   episodes: z.array(eventIntervalSchema),
   /** If the result was truncated, events before this time are missing. Null if the result is complete. */
   missingBeforeMs: z.number().nullable(),
-  /** Why the event history is not being stored; null if it is. */
+  /** The reason why events cannot be saved to the history; null if saving works. */
   problem: messageSchema.nullable(),
 });
 export type EventHistory = z.infer<typeof eventHistorySchema>;

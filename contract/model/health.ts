@@ -29,13 +29,13 @@ export const findingSchema = z.object({
   level: healthLevelSchema.exclude(["ok"]),
   subject: findingSubjectSchema,
   facts: z.record(z.string(), messageParamSchema),
-  /** Why the finding cannot be confirmed; present if its level is unknown. */
+  /** The reason why the finding cannot be confirmed. Present only if the finding's level is `unknown`. */
   reason: messageSchema.optional(),
   /** Set on an unconfirmed finding that would be critical if confirmed, such as no server accepting writes. */
   mayBeCritical: z.literal(true).optional(),
   /**
-   * Set if the cluster's other hosts also fail to reach the host that this unconfirmed finding is about. That makes a
-   * real outage more likely than a network problem on this computer.
+   * Set on an unconfirmed finding about an unreachable host if the cluster's other hosts cannot reach that host either.
+   * A real outage is then more likely than a network problem on this computer.
    */
   isCorroborated: z.literal(true).optional(),
   evidence: z.array(evidenceIdSchema),
@@ -49,7 +49,7 @@ export type Finding = z.infer<typeof findingSchema>;
 /** The maximum number of raw server responses that are shown and stored as evidence for one finding. */
 export const maxEvidencePerFinding = 6;
 
-/** Whether a node can be reached from this computer. An unreachable node is not necessarily down. */
+/** Whether a host can be reached from this computer. An unreachable host is not necessarily down. */
 export const reachabilitySchema = z.discriminatedUnion("state", [
   z.object({
     state: z.literal("reachable"),
@@ -66,7 +66,7 @@ export const reachabilitySchema = z.discriminatedUnion("state", [
 export type Reachability = z.infer<typeof reachabilitySchema>;
 
 /**
- * A named metric of a member or node. `name` is the message code of its label. Metrics are shown in the order in which
+ * A named metric of a server or host. `name` is the message code of its label. Metrics are shown in the order in which
  * the engine lists them.
  */
 const namedMetricSchema = z.object({

@@ -62,7 +62,10 @@ export type ImportedHostChange = z.infer<typeof hostChangeSchema>;
 
 const removedHostSchema = z.object({
   host: importedHostSchema,
-  /** For a host that the imported file no longer lists: why the host is kept anyway, or null if it will be removed. */
+  /**
+   * Applies to a saved host that is no longer in the imported file. Holds the reason why the host is kept anyway, or
+   * null if the host will be removed.
+   */
   kept: messageSchema.nullable(),
 });
 export type RemovedHost = z.infer<typeof removedHostSchema>;

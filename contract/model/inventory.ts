@@ -62,7 +62,8 @@ export const memberSchema = z.object({
   node: nameSchema,
   settings: z.record(z.string(), settingValueSchema),
   /**
-   * For each setting that the user has overridden, the value that discovery originally found, or null if it found none.
+   * The originally discovered values of the settings that the user has overridden, by setting name. A null value means
+   * that discovery found none.
    */
   found: z.record(z.string(), settingValueSchema.nullable()).optional(),
 });
@@ -107,8 +108,8 @@ export const knownHostSchema = z.object({
   user: z.string().nullable(),
   port: z.number(),
   /**
-   * Why the host's login settings could not be resolved from ssh_config. If set, the host's other fields hold the
-   * values from before ssh_config was applied.
+   * The error that occurred while resolving this host's login from ssh_config. If set, the other fields do not include
+   * any ssh_config settings.
    */
   problem: messageSchema.optional(),
 });
@@ -118,7 +119,7 @@ export const discoveryProgressSchema = z.object({ discoveryId: z.string(), line:
 export type DiscoveryProgress = z.infer<typeof discoveryProgressSchema>;
 
 /**
- * A cluster that was discovered from a seed host and is not yet saved. `problems` lists the hosts that could not be
+ * A cluster that discovery has found but that the user has not saved yet. `problems` lists the hosts that could not be
  * read.
  */
 export const discoveredClusterSchema = z.object({
@@ -149,14 +150,17 @@ export const discoverySchema = z.object({
   /** Every host that discovery tried to log in to. */
   tried: z.array(z.object({ node: z.string(), isReached: z.boolean() })),
   unresolved: z.array(unresolvedAddressSchema),
-  /** If no cluster was found, lists what discovery searched for and what is running on the host. */
+  /**
+   * Messages that help the user when discovery finds no cluster: what it searched for, and what is running on the host
+   * instead.
+   */
   survey: z.array(messageSchema),
 });
 export type Discovery = z.infer<typeof discoverySchema>;
 
 /**
- * The change that rediscovering a saved cluster would make to one of its servers. A server that was not found again is
- * kept unless the operator removes it.
+ * How one server of a saved cluster would change if the result of a new discovery were applied. A server that was not
+ * found again is kept unless the operator removes it.
  */
 const memberChangeSchema = z.object({
   member: z.string(),

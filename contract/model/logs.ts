@@ -34,14 +34,14 @@ export const logCursorSchema = z
   .object({
     member: z.string().max(400),
     /**
-     * Which of the server's possible log sources, such as journald or a file, is being read, as an index into the list
-     * of those sources.
+     * The index of the log source being read, in the server's list of possible sources (such as journald and log
+     * files).
      */
     source: z.number().int().min(0).max(50),
     isRoot: z.boolean(),
     /**
-     * A journald cursor, or a file number and an offset. Null if the host has not responded yet, in which case the log
-     * is read from scratch.
+     * Where to continue reading the log: a journald cursor, or a file number and an offset. Null until the host first
+     * responds; the log is then read from scratch.
      */
     position: z
       .string()
@@ -52,8 +52,8 @@ export const logCursorSchema = z
     zone: hostTimeZoneSchema,
     readAt: z.number(),
     /**
-     * Set after a log read timed out: the start time of the SSH connection on which the read hung. The log is not
-     * requested again until a new connection replaces that one.
+     * If a log read timed out, the time at which its SSH connection was opened; otherwise null. The log is not
+     * requested again until the host has a new connection.
      */
     hungSince: z.number().nullable(),
   })

@@ -22,7 +22,7 @@ export type Maintenance = z.infer<typeof maintenanceSchema>;
 export const hostMaintenancePlanSchema = z.object({
   hostPlanId: z.string(),
   parts: z.array(z.object({ name: z.string(), plan: planSchema })),
-  /** The reasons why the host's maintenance plans cannot run. If there are any, none of the plans can be approved. */
+  /** The reasons why the host's maintenance plans cannot run. No plan can be approved unless this list is empty. */
   objections: z.array(z.object({ name: z.string(), reason: messageSchema })),
 });
 export type HostMaintenancePlan = z.infer<typeof hostMaintenancePlanSchema>;
@@ -32,7 +32,10 @@ export interface MemberRoleChange {
   readonly clusterId: string;
   readonly name: string;
   readonly member: string;
-  /** The previous and current role as message codes. `now` is null if the current role is unknown. */
+  /**
+   * The server's role before maintenance, as a message code. The `now` field holds its current role, or null if that is
+   * unknown.
+   */
   readonly before: string;
   readonly now: string | null;
   readonly act: { readonly action: string; readonly target: string } | null;
@@ -82,8 +85,9 @@ function findRestoreAction({ recoveries }: Assessment, member: string, needsStar
         .filter(({ target, objections }) => target === member && objections.length === 0)
         .map(({ target, relieves }) => ({ act: { action, target }, relieves, byItself })),
     );
-  // For a stopped server, find a start or rejoin action. For a running server, find an action that hands the leader
-  // role back to it; a start action would restart it.
+  // For a stopped server, find an action that starts it or rejoins it to the cluster. For a running server, find an
+  // action that makes it the leader again. A start action is not suitable for a running server, because it would
+  // restart the server.
   const found = needsStart
     ? possible.find(({ byItself }) => byItself?.kind === "start" || byItself?.kind === "rejoin")
     : possible.find(({ relieves }) => relieves !== undefined && relieves !== member);

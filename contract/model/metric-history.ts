@@ -37,7 +37,10 @@ export const healthLevelsBestFirst: readonly HealthLevel[] = ["ok", "watch", "un
 const historyPointSchema = z.object({ atMs: z.number(), low: z.number(), mean: z.number(), high: z.number() });
 export type HistoryPoint = z.infer<typeof historyPointSchema>;
 
-/** The mean of a metric over one 24-hour period, counted back from now. The latest period is 0 days ago. */
+/**
+ * The mean of a metric over one 24-hour period. Periods are counted back from now, so `daysAgo` is 0 for the last 24
+ * hours.
+ */
 export interface DailyMetricMean {
   readonly daysAgo: number;
   readonly mean: number;
@@ -57,13 +60,14 @@ export interface HourlyMetricRange {
 
 export const metricHistorySchema = z.object({
   /**
-   * `stepMs` is the time covered by one chart point. Points more than `gapMs` apart are drawn with a gap between them.
+   * The time span that one chart point covers. The related `gapMs` is the longest distance between two points that is
+   * still drawn as a continuous line.
    */
   stepMs: z.number(),
   gapMs: z.number(),
   untilMs: z.number(),
   series: z.array(z.object({ series: z.string(), points: z.array(historyPointSchema) })),
-  /** Why metrics are not being stored; null if they are. */
+  /** The reason why metrics cannot be saved to the history; null if saving works. */
   problem: messageSchema.nullable(),
 });
 export type MetricHistory = z.infer<typeof metricHistorySchema>;

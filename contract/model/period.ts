@@ -29,7 +29,10 @@ export const incidentSchema = timeIntervalSchema.extend({
       member: z.string(),
       role: z.string(),
       before: z.object({ member: z.string(), gapMs: z.number() }).nullable(),
-      /** Set if the leader change happened during a monitoring gap. The gap lasted from this time until `fromMs`. */
+      /**
+       * The time at which monitoring stopped, if the leader changed during a gap in monitoring. The gap lasted until
+       * `fromMs`.
+       */
       unwatchedFromMs: z.number().optional(),
     }),
   ),
@@ -42,7 +45,8 @@ export const periodSummarySchema = timeIntervalSchema.extend({
   watchedMs: z.number(),
   levelMs: z.record(healthLevelSchema, z.number()),
   /**
-   * The time during which the cluster was rated only degraded, although an unconfirmed finding suggested a full outage.
+   * The total time during which a full outage was suspected but could not be confirmed, so that the cluster was rated
+   * only as degraded.
    */
   fearedMs: z.number(),
   incidents: z.array(incidentSchema),
@@ -56,8 +60,8 @@ export const periodSummarySchema = timeIntervalSchema.extend({
   /** The leader changes and recovery runs that happened outside any incident, such as planned work. */
   between: incidentSchema.pick({ takeovers: true, runs: true }),
   /**
-   * Findings that did not cause an incident, sorted by start time. Unconfirmed findings are included only if they may
-   * have been critical.
+   * The findings of this period that did not cause an incident, sorted by start time. An unconfirmed finding is
+   * included only if it would have been critical once confirmed.
    */
   others: z.array(timeIntervalSchema.extend({ finding: findingSchema, end: endSchema, times: z.number() })),
   /** Intervals in which the cluster was not monitored, ignoring short gaps. */
@@ -159,8 +163,8 @@ export function summarizePeriod(past: EventHistory, runs: readonly RunRecord[]):
 const pollDelayMs = 30_000;
 
 /**
- * When outages are matched to recovery runs, a run is treated as lasting at most this long. An abandoned run, or one
- * with an unknown outcome, may be closed days later and must not be linked to every outage in between.
+ * The longest time after its start for which a recovery run can count as the cause of an outage. A run that was
+ * abandoned or had an unknown outcome may be closed days later, and must not be blamed for every outage in between.
  */
 const maxRunMs = 6 * 3_600_000;
 
@@ -172,9 +176,9 @@ export function wasRecoveryRunningAt(
 }
 
 /**
- * Finds the planned operation, such as a switchover, that caused an outage. The run must have been approved by an
- * operator before the outage and must have succeeded, and the outage must have ended when the run did. A failover of an
- * already unhealthy cluster does not count as planned.
+ * Finds the planned operation, such as a switchover, that caused an outage. A run qualifies if an operator approved it
+ * before the outage, it succeeded, and the outage ended with it. A failover of an already unhealthy cluster does not
+ * count as planned.
  */
 export function findPlannedOutageRun(
   { episodes }: Pick<EventHistory, "episodes">,
@@ -220,8 +224,8 @@ function listPossibleOutages({ episodes }: EventHistory): readonly TimeInterval[
 }
 
 /**
- * Returns the worst health level during a reporting period. If there was no confirmed problem but the cluster was
- * unmonitored or unreadable most of the time, returns `unknown`.
+ * Returns the worst health level during a reporting period. A period without a confirmed problem is rated `unknown` if
+ * the cluster was unmonitored or unreadable for most of it.
  */
 export function getWorstLevelInPeriod(period: PeriodSummary): HealthLevel {
   const { incidents, levelMs, watchedMs } = period;

@@ -1,7 +1,10 @@
 import { z } from "zod";
 import { messageSchema } from "../i18n/message";
 
-/** The result of planning one recovery during the preflight check. The recovery would work if there are no blockers. */
+/**
+ * The result of planning one recovery without running it, as part of the preflight check. A recovery whose plan has no
+ * blockers would work.
+ */
 const preflightCheckSchema = z.object({
   target: z.string(),
   /** The simulated outage; null if the plan was made for the cluster as it is. */
@@ -20,8 +23,8 @@ const preflightRecoverySchema = z.object({
   status: preflightStatusSchema,
   checks: z.array(preflightCheckSchema),
   /**
-   * Reasons that concern the recovery as a whole: what blocks it on every target, or why it or some of its targets were
-   * not checked.
+   * Messages that apply to the whole recovery rather than to one target. They say what blocks the recovery on all
+   * targets, or why the check skipped the recovery or some of its targets.
    */
   reasons: z.array(messageSchema),
 });

@@ -17,8 +17,8 @@ const recoveryOptionSchema = z.object({
   min: z.number(),
   max: z.number(),
   /**
-   * The message code of the blocker that depends on this option. Blockers are first computed with the option's default
-   * value, so this blocker is ignored until planning if the user chooses another value.
+   * The message code of a blocker that depends on this option's value. Blockers are first computed with the default
+   * value. If the user chooses another value, this blocker is ignored until planning checks it again.
    */
   decides: z.string().optional(),
 });
@@ -40,12 +40,13 @@ export const recoveryOfferSchema = z.object({
       target: z.string(),
       objections: z.array(messageSchema),
       /**
-       * The current leader that this target would replace. That leader can be stopped safely once the recovery has run.
+       * The name of the current leader, if running the recovery on this target would replace that leader. The old
+       * leader can then be stopped safely.
        */
       relieves: z.string().optional(),
       /**
-       * The transfer rate limit per server. Set only for recoveries in which the operator picks a bandwidth as the
-       * target.
+       * The transfer rate limit per server. Set only for recoveries whose selectable targets are bandwidth limits
+       * rather than servers.
        */
       bytesPerSecond: z.number().optional(),
     }),
@@ -66,11 +67,11 @@ const operationShape = {
   /** The SSH route to the node: `user@address:port`, or `ops@bastion:22 > user@address:port` with a jump host. */
   reachedAs: z.string(),
   /**
-   * True if the displayed SSH route (`reachedAs`) was taken from a connection that was open during planning, false if
-   * it was taken from the configuration. Null in runs recorded by older versions.
+   * True if the SSH route in `reachedAs` describes a connection that was open during planning; false if the route was
+   * derived from the configuration. Null in runs recorded by older versions.
    */
   isConnected: z.boolean().nullable().default(null),
-  /** The account the command runs as on the node. */
+  /** The account under which the command runs on the host. */
   runsAs: z.string(),
   /** The exact text that is sent: a command's script or the SQL statements. */
   shown: z.string(),
@@ -101,9 +102,8 @@ const undoSchema = z.discriminatedUnion("kind", [
     ...operationShape,
     effect: z.unknown(),
     /**
-     * Preconditions that replace the rollback's normal ones in two cases: the rollback runs immediately after a
-     * failure, or the operator accepts that some servers cannot be queried. Null if there are no such alternative
-     * preconditions.
+     * Alternative preconditions for the rollback; null if there are none. They replace the normal ones if the rollback
+     * runs immediately after a failure, or if the operator accepts that some servers cannot be queried.
      */
     atOnce: z.array(messageSchema).nullable().default(null),
     /** Conditions that permanently rule out a rollback once any of them is observed. */
@@ -115,7 +115,10 @@ const undoSchema = z.discriminatedUnion("kind", [
   z.object({
     kind: z.literal("none"),
     reason: messageSchema,
-    /** If the step's output contains this text, the step changed nothing and therefore does not prevent a rollback. */
+    /**
+     * Text that proves, if it appears in the step's output, that the step changed nothing. Earlier steps can then still
+     * be rolled back.
+     */
     unlessSaid: z.string().nullable().default(null),
   }),
 ]);
@@ -174,8 +177,8 @@ const deferredFenceShape = {
    */
   deferredFences: z.array(deferredFenceSchema).optional(),
   /**
-   * Set if this recovery fences a server that was unreachable during an earlier failover. Holds the run ID of that
-   * failover, whose approval also covers this recovery.
+   * The run ID of the earlier failover that this recovery completes, by fencing (keeping from accepting writes) a
+   * server that was unreachable then. The approval of that failover also covers this recovery.
    */
   fencesFor: z.string().optional(),
 };
@@ -198,8 +201,8 @@ export const planSchema = z.object({
   rolling: rollingStateSchema.optional(),
   ...deferredFenceShape,
   /**
-   * The host that the plan first powers off with the operator's fencing command. Set only if the plan's sole risk of
-   * data loss is that the state of this host is unknown.
+   * The old leader's host, which the plan first powers off with the operator's power-off (fencing) command. Set only if
+   * the unknown state of this host is the plan's only risk of data loss.
    */
   powersOff: z.string().optional(),
   steps: z.array(planStepSchema),
@@ -271,11 +274,11 @@ const runStepSchema = z.object({
    */
   startedAt: z.number().nullable(),
   endedAt: z.number().nullable(),
-  /** The node's output, truncated and with secrets redacted; null until the node has responded. */
+  /** The output of the step's command, truncated and with secrets redacted; null until the host has responded. */
   output: z.string().nullable(),
   /**
-   * Why the step failed, was skipped or has an unknown outcome. While the step is in state `sent`, this is the
-   * condition that it is waiting for.
+   * Why the step failed, was skipped or has an unknown outcome. For a step that was sent and has not finished, this
+   * names the condition that the step is waiting for.
    */
   reason: messageSchema.nullable(),
 });
@@ -321,8 +324,8 @@ export const runRecordSchema = z.object({
    */
   leaseId: z.string().nullable().default(null),
   /**
-   * `origin` describes the cluster before the run, and `goal` describes the expected result. Comparing both with the
-   * current cluster state shows at any later time whether the run took effect.
+   * The conditions that held in the cluster before the run. Comparing the current state with these and with the
+   * expected result (`goal`) shows at any later time whether the run took effect.
    */
   origin: z.array(messageSchema),
   goal: z.array(messageSchema),
@@ -333,8 +336,8 @@ export const runRecordSchema = z.object({
   /** The result of polling the cluster after the last step to verify that the run succeeded. */
   verdict: messageSchema.nullable(),
   /**
-   * Why an immediate rollback is no longer safe, for example because another server has replaced the stopped one. Null
-   * if no such reason has been observed.
+   * The reason why the run can no longer be rolled back safely right away, for example because another server has
+   * replaced the one that the run stopped. Null if no such reason has been observed.
    */
   wayBackEndedBy: messageSchema.nullable().default(null),
   /** Why the run cannot be rolled back now; null if a rollback can be requested. */
@@ -345,7 +348,7 @@ export const runRecordSchema = z.object({
    */
   byHand: z
     .object({
-      /** True if the command to promote the replacement was never sent. */
+      /** True if the run ended before it sent the command to promote a new leader. */
       isUnsent: z.boolean(),
       commands: z.array(z.object({ node: z.string(), runsAs: z.string(), shown: z.string() })),
     })

@@ -26,7 +26,7 @@ const reportSchema = z.object({
    * stale.
    */
   levelNow: healthLevelSchema,
-  /** Health, balance and consistency when the report was made. */
+  /** The cluster's health, balance and consistency levels when the report was generated. */
   status: clusterStatusSchema.optional(),
   isStale: z.boolean(),
   /** The cluster's health over the period that the report covers. */
@@ -54,7 +54,10 @@ const reportSchema = z.object({
   /** Why the journal may be missing runs; null if it is complete. */
   journalProblem: messageSchema.nullable(),
   evidence: z.array(evidenceDetailSchema),
-  /** How many nodes were expected, how many responded, and which did not. */
+  /**
+   * How many of the cluster's hosts the report covers: the number expected, the number that responded, and the names of
+   * those that did not.
+   */
   coverage: z.object({ expected: z.number(), observed: z.number(), notObserved: z.array(z.string()) }),
 });
 export type Report = z.infer<typeof reportSchema>;

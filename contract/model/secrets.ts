@@ -22,8 +22,8 @@ export const secretNameSchema = z.discriminatedUnion("kind", [
 export type SecretName = z.infer<typeof secretNameSchema>;
 
 /**
- * Whether the operating system's key storage is available. `backend` names the storage in use, and `why` gives the
- * reason if there is none.
+ * Whether the operating system's key storage is available. If so, `backend` names the storage; if not, `why` gives the
+ * reason.
  */
 const keyStorageStateSchema = z.discriminatedUnion("kind", [
   z.object({ kind: z.literal("real"), backend: z.string() }),

@@ -18,9 +18,9 @@ export const faultToleranceSchema = z.object({
   limitingDomain: z.string().nullable(),
   evidence: z.array(evidenceIdSchema),
   /**
-   * Set if this entry does not count towards the cluster's overall fault tolerance. Examples are an external service
-   * that is monitored as its own cluster, Kafka's count of racks, and Cassandra's consistency level ALL, which never
-   * tolerates a failure.
+   * Set if this entry is informational and does not count towards the cluster's overall fault tolerance. Examples: an
+   * external service that is monitored as its own cluster, Kafka's rack count, or Cassandra's consistency level ALL
+   * (which never tolerates a failure).
    */
   isAside: z.literal(true).optional(),
 });

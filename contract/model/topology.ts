@@ -18,8 +18,8 @@ export const topologyLayoutSchema = z.object({
   /** The names of the metrics shown under each member's name. */
   figures: z.array(z.string()),
   /**
-   * The groups of servers to draw, each titled with a name or a message code. For servers in no group, the replication
-   * links are derived from the cluster's replication status tables.
+   * The groups of servers to draw, each with a title (a name or a message code) and its replication links. Links
+   * between servers outside these groups are derived from the cluster's replication status tables.
    */
   parts: z.array(z.object({ title: z.string(), members: z.array(z.string()), links: z.array(replicationLinkSchema) })),
 });

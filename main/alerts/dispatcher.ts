@@ -51,8 +51,8 @@ export interface AlertDispatcher {
 
 export function createAlertDispatcher(deps: AlertDispatcherDeps): AlertDispatcher {
   /**
-   * The active alerts and channel queues; null until this process takes on sending alerts. This in-memory copy takes
-   * precedence over the file, so alerts are still sent when the disk is full.
+   * The active alerts and channel queues; null until this process becomes the one that sends alerts. This in-memory
+   * copy takes precedence over the saved file, so that alerts are still sent when the disk is full.
    */
   let state: AlertState | null = null;
   let saving = Promise.resolve();

@@ -29,8 +29,8 @@ export function enqueueAlertEvent(state: AlertState, channel: string, event: Ale
 /** Returns the events for the next message, or an empty list if no message is due yet. */
 export function selectNextAlertBatch(queue: ChannelQueue, service: AlertService, nowMs: number): readonly AlertEvent[] {
   const [first] = queue.events;
-  // Returns true if the wait that ends at `untilMs` is not over yet. An end time more than `maxWaitMs` ahead can only
-  // result from the clock being set back, so that wait counts as over.
+  // Returns true if `untilMs` is still in the future. A time more than `maxWaitMs` ahead is treated as already past,
+  // because it can only result from the clock being set back.
   const isWaiting = (untilMs: number): boolean => nowMs < untilMs && untilMs - nowMs <= maxWaitMs;
   if (first === undefined || isWaiting(queue.notBefore)) return [];
   if (queue.retriedCount > 0) return queue.events.slice(0, queue.retriedCount);

@@ -1,5 +1,5 @@
-// The alerting state stored on disk. Active alerts and queues share one file, so a crash cannot mark an alert as sent
-// without queueing it.
+// The schema of the alerting state on disk. Active alerts and the outgoing queues share one file, so that a crash
+// cannot leave an alert marked as sent but missing from its queue.
 import { z } from "zod";
 import { alertLevelSchema, alertChannelStatusSchema } from "../../contract/model/alerts";
 import { environmentSchema } from "../../contract/model/inventory";
@@ -12,7 +12,10 @@ const alertSchema = z.object({
   engine: z.string(),
   environment: environmentSchema.nullable(),
   code: z.string(),
-  /** The affected member, host or object. Empty if the alert concerns the whole cluster. */
+  /**
+   * The server, host or object (such as a partition) that the alert is about. Empty if the alert concerns the whole
+   * cluster.
+   */
   subject: z.string(),
   level: alertLevelSchema,
   title: z.string(),
@@ -46,8 +49,8 @@ const queueSchema = alertChannelStatusSchema.pick({ lastDeliveredAt: true, failu
   channel: z.string(),
   events: z.array(eventSchema),
   /**
-   * The number of events in the message that is being retried, so that the retry sends the same events. 0 if no retry
-   * is pending.
+   * The number of queued events in the message that last failed to send, so that the retry contains the same events. 0
+   * if no retry is pending.
    */
   retriedCount: z.number(),
   failedAttempts: z.number(),

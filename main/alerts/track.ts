@@ -35,8 +35,8 @@ export function isClusterInChannelScope(
 /** Returns the alert state updated with one poll of a cluster. */
 export function updateAlertsFromPoll(state: AlertState, poll: AlertPollInput): AlertState {
   const { cluster, assessment } = poll;
-  // Ignore this poll if its result is already stale or a critical finding has been seen only once. Such a finding may
-  // be masking others, and the next poll will confirm or dismiss it.
+  // Leave the alerts unchanged if the poll's result is already stale. Do the same if a critical finding has been seen
+  // only once: it may be masking other findings, and the next poll will confirm or dismiss it.
   if (assessment.staleAfterMs <= 0 || assessment.findings.some(isAwaitingConfirmation)) return state;
   const confirmed = listConfirmedAlerts(poll);
   const known = state.active.filter(({ clusterId }) => clusterId === cluster.clusterId);
@@ -50,8 +50,8 @@ export function updateAlertsFromPoll(state: AlertState, poll: AlertPollInput): A
   const lasting = known.flatMap((alert): readonly ActiveAlert[] => {
     if (confirmed.some(({ key }) => key === alert.key)) return [];
     const successor = confirmed.find(({ code, subject }) => code === alert.code && subject === alert.subject);
-    // If the same problem now has an alert at a different severity (`successor`), withdraw the old alert. Keep the old
-    // alert if the new severity is "unknown", because the problem may be as severe as before.
+    // Withdraw this alert if another alert (`successor`) now reports the same problem at a different severity. A
+    // successor with severity "unknown" does not replace it, because the problem may be as severe as before.
     if (successor !== undefined && successor.level !== "unknown") {
       emit(alert.channels, alert, "withdrawn");
       return [];
@@ -111,15 +111,15 @@ function isDue(channel: AlertChannel, { level }: Alert, { cluster, isMuted, isQu
 
 function listConfirmedAlerts({ cluster, assessment, wording }: AlertPollInput): readonly Alert[] {
   const roots = listRootCauseFindings(assessment.findings);
-  // Normally only root-cause findings raise alerts. If a non-critical root cause has critical consequences, those raise
-  // alerts too, so that channels that accept only critical alerts are notified.
+  // Normally only root-cause findings raise alerts. If no root cause is critical, their critical consequences raise
+  // alerts too. Otherwise, channels that accept only critical alerts would receive nothing.
   const hasCriticalRoot = roots.some(({ level }) => level === "critical");
   const critical = hasCriticalRoot ? [] : assessment.findings.filter(({ level }) => level === "critical");
   const alerts = [...critical, ...roots].flatMap((finding): readonly Alert[] => {
     if (!finding.isCorroborated && assessment.takenAt - finding.firstSeenAt < confirmAfterMs[finding.level]) return [];
     const subject = formatAlertSubject(finding.subject);
-    // Treat an unconfirmed finding that may be critical as critical. When a primary's host loses power, for example,
-    // the failure cannot be confirmed, and this finding is the only sign of it.
+    // Alert at the critical level for an unconfirmed finding that may be critical. For example, if a primary's host
+    // loses power, the failure cannot be confirmed and an unconfirmed finding is the only sign of it.
     const level = finding.mayBeCritical === true ? "critical" : finding.level;
     const remedy = getFindingMessage(finding, wording.has, "remedy");
     return [
@@ -142,8 +142,8 @@ function listConfirmedAlerts({ cluster, assessment, wording }: AlertPollInput): 
 }
 
 /**
- * Returns true if the alert's finding has cleared. A finding has not cleared merely because the hosts that reported it
- * became unreachable or entered maintenance.
+ * Returns true if the problem behind an alert is confirmed to be gone. A finding that disappeared only because its
+ * hosts became unreachable or entered maintenance does not count as gone.
  */
 function hasCleared(alert: ActiveAlert, assessment: Assessment): boolean {
   const isSame = ({ code, subject }: Finding): boolean =>

@@ -60,9 +60,9 @@ export interface AnomalyDetections {
 const minPeerCount = 4;
 
 /**
- * Detects unusually high metrics that may precede a failure, on single hosts and on many hosts at once. Each finding
- * reports the worst metric and names the second worst. Hosts in `unhealthyHosts` are skipped, because a more serious
- * problem is already reported for them.
+ * Detects unusually high metrics that may precede a failure, either on one host or on many hosts at once. Each
+ * resulting finding reports the most unusual metric and names the runner-up. Hosts in `unhealthyHosts` are skipped,
+ * because they already have a more serious finding.
  */
 export function detectAnomalies(
   now: PolledMetrics,
@@ -114,8 +114,8 @@ function isAnomalous({ of, value }: Pick<SmoothedMetric, "of" | "value">, range:
 }
 
 /**
- * Finds servers whose metric is far above both that of servers with the same role and their own normal range. If too
- * few servers share the role, the value is compared with the combined normal range of all servers instead.
+ * Finds servers whose metric is far above their own normal range and also far above the other servers with the same
+ * role. If too few servers share the role, the second comparison uses the combined normal range of all servers.
  */
 function findIndividualAnomalies(group: readonly SmoothedMetric[]): readonly MetricAnomaly[] {
   const baselines = group.flatMap(({ own }) => own ?? []);

@@ -43,7 +43,7 @@ export interface AssessmentInput<
   readonly inMaintenance?: MaintenanceByHost;
   /** Metric history. If it is absent, no forecasts are made and no anomalies are detected. */
   readonly past?: AnomalyHistory & { readonly days: DailyMeansBySeries };
-  /** The SSH client used for each node. */
+  /** The SSH client (built-in or system `ssh`) used for each host. */
   readonly transports: ReadonlyMap<string, NodeView["transport"]>;
   readonly evidence: readonly Evidence[];
   readonly previous: Assessment | null;
@@ -58,8 +58,8 @@ export interface AssessmentInput<
   /** If true, a newly critical finding is marked as unconfirmed until the next poll shows it too. */
   readonly confirmsCriticalFindings?: boolean;
   /**
-   * True if, in the last two polls, neither this computer nor the replicas could reach the host that the replicas
-   * replicate from.
+   * True if the replication source's host was unreachable in the last two polls, both from this computer and from the
+   * replicas.
    */
   readonly isUpstreamLost?: boolean;
 }
@@ -157,8 +157,8 @@ function filterMaintenance({ members }: Cluster, all: MaintenanceByHost): Mainte
 }
 
 /**
- * Returns the names of the hosts that have a degraded or critical finding. If such a finding concerns the whole
- * cluster, the set also contains an empty string.
+ * Returns the names of the hosts that have a degraded or critical finding. A finding about the whole cluster is
+ * represented by an empty string in the set.
  */
 function findUnhealthyHosts(
   findings: readonly Finding[],
@@ -202,9 +202,8 @@ function evaluateRules<S>(rules: readonly HealthRule<S>[], snapshot: S): readonl
 }
 
 /**
- * Sets `explainedBy` on each finding to the code of the finding that caused it. Normally only a confirmed finding can
- * be a cause. The exception is an unreachable host, which always explains why the servers on that host cannot be
- * queried.
+ * Sets `explainedBy` on each finding to the code of the finding that caused it. An unconfirmed finding cannot be a
+ * cause, with one exception: "host unreachable" always explains why the servers on that host cannot be queried.
  */
 function linkFindingCauses(rules: readonly HealthRule<unknown>[], findings: readonly Finding[]): readonly Finding[] {
   const certain = new Set(findings.filter((finding) => finding.level !== "unknown").map((finding) => finding.code));
@@ -216,8 +215,8 @@ function linkFindingCauses(rules: readonly HealthRule<unknown>[], findings: read
         : [],
     ),
   );
-  // Given a finding about a server, returns the code of the "host unreachable" finding that caused it. The two are
-  // matched by their SSH error or, because the errors may differ, by host name.
+  // Returns the code of the "host unreachable" finding that caused a finding about a server, if any. It looks for a
+  // host finding with the same SSH error, then for one about the host that the error names.
   const findHostCause = ({ subject, reason }: Finding): FindingCode | undefined => {
     if (subject.kind !== "member" || reason === undefined) return undefined;
     const routeNode = reason.code.startsWith("ssh/") ? reason.facts["node"] : undefined;
@@ -258,7 +257,7 @@ function getSubjectKey(subject: FindingSubject): string {
   return JSON.stringify(subject);
 }
 
-/** Returns the worst level among the findings about these members or nodes. */
+/** Returns the worst level among the findings about the named servers or hosts. */
 function getSubjectLevel(findings: readonly Finding[], names: readonly string[]): HealthLevel {
   const own = findings.filter(({ subject }) => {
     const name = subject.kind === "node" ? subject.node : subject.kind === "cluster" ? null : subject.member;

@@ -9,8 +9,8 @@ const hourMs = 3_600_000;
 /** The minimum number of days of history needed to compute a baseline. */
 const minBaselineDays = 3;
 /**
- * The baseline (a metric's normal range) is computed only from past days with the same weekday as today, once the
- * history contains this many such days.
+ * Once the history has this many days with the same weekday as today, only those days are used to compute a metric's
+ * normal range.
  */
 const minSameWeekdays = 2;
 /** A value must be at least 1.5 times the baseline to count as an anomaly. Smaller rises are normal on a busy day. */

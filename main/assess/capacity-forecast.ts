@@ -51,8 +51,8 @@ export function forecastCapacity(days: readonly DailyMetricMean[], usedRatio: nu
 }
 
 /**
- * Returns true if at least half of the recent growth was freed again, which suggests regular cleanup and not steady
- * growth.
+ * Returns true if at least half of a resource's recent growth was later freed. That pattern suggests regular cleanup
+ * rather than steady growth.
  */
 function isCleanedUp(means: readonly DailyMetricMean[]): boolean {
   const steps = means.slice(1).map(({ mean }, at) => mean - (means[at]?.mean ?? mean));

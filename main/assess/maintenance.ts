@@ -15,9 +15,9 @@ export interface MaintenanceSuppressionResult {
 }
 
 /**
- * Suppresses findings about hosts in maintenance and their servers, and adds one "in maintenance" finding per host. Two
- * kinds are kept because they affect clients regardless of maintenance: critical findings, and confirmed findings about
- * shards, slots or files.
+ * Suppresses findings about hosts in maintenance and their servers, and adds one "in maintenance" finding per host.
+ * Critical findings and confirmed findings about shards, slots or files are not suppressed, because they affect clients
+ * even during maintenance.
  */
 export function suppressMaintenanceFindings(
   findings: readonly Finding[],

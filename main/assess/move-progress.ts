@@ -1,8 +1,8 @@
 import type { DataMove, DataMoveProgress } from "../../contract/model/balance";
 
 /**
- * A data transfer is treated as a new one if its remaining bytes grow by more than this fraction of the initial amount.
- * Its rate is then measured from scratch.
+ * If a data transfer's remaining bytes grow by more than this fraction of the initial amount, it is treated as a new
+ * transfer and its rate is measured from scratch.
  */
 const newBatchShare = 0.1;
 

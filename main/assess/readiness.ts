@@ -3,8 +3,8 @@ import { listIrreplaceableMembers, type FailureImpact } from "../../contract/mod
 import type { HealthRule } from "../engine/api/rules";
 
 /**
- * A cluster may lack a failover candidate for up to this fraction of a day and still count as redundant on that day.
- * This allows for restarts.
+ * The largest fraction of a day for which a cluster may lack a failover candidate and still count as redundant on that
+ * day. The allowance keeps a brief restart from counting as lost redundancy.
  */
 const maxRestartFraction = 0.1;
 const minDayCoverage = 0.5;
@@ -12,8 +12,8 @@ const minDayCoverage = 0.5;
 export interface LostRedundancyInput {
   readonly now: readonly FailureImpact[];
   /**
-   * The previous poll's prediction of what losing each server would cause. A missing failover candidate is reported
-   * only if the previous and the current poll both show it.
+   * The impact of losing each server, as predicted at the previous poll. It is needed because a missing failover
+   * candidate is reported only after two consecutive polls show it.
    */
   readonly before: readonly FailureImpact[];
   /** The fraction of each day during which some member had no failover candidate. */

@@ -3,8 +3,8 @@ import type { NamedMetric, FindingSubject } from "../../contract/model/health";
 import { buildSeriesId } from "../../contract/model/metric-history";
 
 /**
- * The metrics of a cluster's servers (`members`) and hosts (`nodes`). This subset of an assessment lets the metric
- * checks run before the assessment is complete.
+ * The metrics of a cluster's servers (`members`) and hosts (`nodes`). The metric checks take only this part of an
+ * assessment, because they run while the assessment is still being built.
  */
 export interface ClusterMetrics {
   readonly members: readonly {
@@ -80,15 +80,15 @@ interface MetricSample {
   readonly value: number;
 }
 
-/** The recent readings of each watched metric by series, oldest first. */
+/** The recent samples of each server or host metric, oldest first, keyed by time series. */
 export type RecentMetricSamples = ReadonlyMap<string, readonly MetricSample[]>;
 
 export const smoothingSampleCount = 5;
 /** A throughput drop must last for this many one-minute samples: the current minute and the five before it. */
 export const throughputWindowMinutes = 6;
 /**
- * Readings further apart than this indicate a monitoring gap, for example while the computer was asleep. Polls of a
- * large fleet can be minutes apart.
+ * A longer interval between two samples counts as a gap in monitoring, for example while the computer was asleep. The
+ * limit is generous because polls of a large fleet can be minutes apart.
  */
 const maxSampleGapMs = 600_000;
 

@@ -99,8 +99,8 @@ export function getRunExitCode({ state }: RunRecord, goal: "done" | "undone"): n
 
 /**
  * Checks whether --yes, --confirm or --fingerprint approves a recovery plan. Returns the confirmation text on approval,
- * an error message on refusal, or null if none of these options was given. A recovery that has already run many times
- * also requires --confirm with the run count, so that a looping script cannot keep repeating it.
+ * an error message on refusal, or null if none of these options was given. If the recovery has already run many times,
+ * --confirm must also state the run count, which stops a script from repeating it in a loop.
  */
 export function getConfirmationFromOptions(
   plan: Plan,
@@ -162,8 +162,8 @@ function followRuns(context: CommandContext, { clusterId }: Plan, show: (line: s
     let shown = started;
     let isStopRequested = false;
     for (;;) {
-      // Process only updates of this run from the current approval onwards. A rollback reuses the original run's ID, so
-      // older updates are recognized by their shorter list of operator actions (`acts`).
+      // Show only this run's updates since the current approval. A rollback reuses the ID of the original run, so the
+      // ID alone is not enough. Older updates are recognized by their shorter list of operator actions (`acts`).
       for (const run of changes
         .splice(0)
         .filter((one) => one.runId === runId && one.acts.length >= started.acts.length)) {
@@ -196,8 +196,8 @@ function followRuns(context: CommandContext, { clusterId }: Plan, show: (line: s
 }
 
 /**
- * Fails the command if the recovery journal is not writable. If the command is connected to a running Evenkeel
- * instance, that instance's access is checked.
+ * Fails the command if the recovery journal is not writable. If the command is connected to a running Evenkeel process,
+ * the check applies to that process, because it writes the journal.
  */
 export async function requireWritableJournal(context: CommandContext): Promise<void> {
   const { barred } = await sendCoreRequest(context, "recovery:journal", undefined);

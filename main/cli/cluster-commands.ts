@@ -126,8 +126,9 @@ export const autoRecoveryCommand: CoreCommand = {
 };
 
 /**
- * The `preferences` command, which shows or changes read-only mode and automatic recovery. It lets an operator turn off
- * read-only mode on a server without a GUI, for example after a corrupt preferences file turned it on.
+ * The `preferences` command, which shows or changes the settings for read-only mode and automatic recovery. On a server
+ * without a GUI, this is how an operator leaves read-only mode, which Evenkeel enters if the preferences file is
+ * corrupt.
  */
 export const preferencesCommand: CoreCommand = {
   name: "preferences",

@@ -100,8 +100,9 @@ async function openCore(
     failCommand(output, createMessage("cli/no-data-directory", { directory }));
   const access = command.access === "recover" && options["dry-run"] ? "plan" : command.access;
   if (access === "recover" || access === "plan") {
-    // Refuse a data directory that a newer Evenkeel version wrote. Check before connecting to a running instance,
-    // because a newer instance would accept the directory and carry out this older command's writes.
+    // Refuse to use a data directory written by a newer Evenkeel version. Check this before connecting to a running
+    // Evenkeel process: if that process is the newer version, it would accept the directory and apply this older
+    // command's changes.
     const newer = findNewerFormatFile(directory, { skipDatabases: true });
     if (newer !== null) throw newer;
     const running = await connectToRunningCore(directory);
@@ -137,8 +138,8 @@ async function openCore(
 }
 
 /**
- * Waits until the automatic rollback of an interrupted recovery has finished, and prints its progress. The rollback
- * starts as soon as this process locks the journal, and the command must not exit halfway through it.
+ * Waits for the automatic rollback of an interrupted recovery and prints its progress. Such a rollback starts whenever
+ * this process locks the recovery journal, and the command must not exit halfway through it.
  */
 async function waitForRollback({ deps, translate }: CommandOutput, core: ReturnType<typeof createCore>): Promise<void> {
   let lastLine = "";
@@ -150,7 +151,10 @@ async function waitForRollback({ deps, translate }: CommandOutput, core: ReturnT
   await core.resumed.finally(stopListening);
 }
 
-/** Returns true only if the path does not exist. The core reports other errors when it opens the directory. */
+/**
+ * Returns true if the path does not exist. Any other error, such as denied access, returns false and is reported later,
+ * when the data directory is opened.
+ */
 function isMissing(path: string): boolean {
   try {
     statSync(path);

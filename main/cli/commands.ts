@@ -49,7 +49,7 @@ export function findCliCommand(args: readonly string[], isInstalled: boolean): r
   const at = args.findIndex((one) => isOption(one) || !one.startsWith("-"));
   const first = args[at] ?? "";
   const isCommand = isOption(first) || commandNames.includes(first) || (isInstalled && /^[a-z][a-z-]*$/i.test(first));
-  // Remove only Chromium's switches and keep Evenkeel's own options, even before the command name. Dropping `--dry-run`
-  // would turn a preview into a real recovery.
+  // Remove Chromium's switches, but keep Evenkeel's own options even if they come before the command name. Dropping an
+  // option such as `--dry-run` would turn a preview into a real recovery.
   return isCommand ? args.filter((one, index) => index >= at || !chromiumSwitch.test(one)) : null;
 }

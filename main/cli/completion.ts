@@ -104,8 +104,8 @@ function buildFishCompletion(all: readonly CommandDefinition[]): string {
 }
 
 /**
- * Defines the `completion` command, which prints a shell completion script. The command list is passed as a function
- * because it includes this command.
+ * Defines the `completion` command, which prints a shell completion script. `listCommands` is a function because the
+ * command list contains this command and so does not exist yet.
  */
 export function defineCompletionCommand(listCommands: () => readonly CommandDefinition[]): StandaloneCommand {
   return {

@@ -114,8 +114,8 @@ export async function resolveClusterId(context: CommandContext, name: string): P
   const fleet = await sendCoreRequest(context, "fleet:read", undefined);
   const cluster = fleet.find((one) => one.name === name || one.clusterId === name);
   if (cluster !== undefined) return cluster.clusterId;
-  // The cluster name may be unknown only because inventory.json, the list of saved clusters, was corrupt and has not
-  // been recreated. In that case, mention the corruption in the error.
+  // Check whether the list of saved clusters (inventory.json) was found corrupt and has not been recreated. That would
+  // explain the unknown cluster name, so the error should mention it.
   const corruption = (await sendCoreRequest(context, "damage:read", undefined)).find(
     ({ file }) => file === "inventory.json" && !existsSync(join(context.directory, file)),
   );

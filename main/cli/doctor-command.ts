@@ -30,8 +30,8 @@ async function runDoctor(context: CommandContext, name: string): Promise<number>
     clusterId: await resolveClusterId(context, name),
   });
   const counts = countPreflightResults(preflight);
-  // Validate the password file even if this run needed no password, because `evenkeel watch` refuses to start if the
-  // file is unusable.
+  // Validate the password file even if these checks needed no password, because `evenkeel watch` refuses to start if
+  // the file is unusable.
   const passwords = await readPasswordFile(process.env);
   const problems = [...("problem" in passwords ? [passwords.problem] : []), ...preflight.problems];
   const code = counts.blocked + problems.length > 0 ? 1 : counts.wouldWork === 0 ? 3 : 0;

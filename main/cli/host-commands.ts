@@ -55,8 +55,8 @@ export const addCommand: CoreCommand = {
     const service = toServiceAccess(options);
     const found = await sendCoreRequest(context, "discovery:start", { discoveryId, login, service, addressHosts });
     printDiscoveryProblems(context, found);
-    // Fail if discovery found no cluster. Report the first discovery error if there is one, such as a service that
-    // could not be queried, and "nothing found" otherwise.
+    // Fail if discovery found no cluster. Report the first discovery error, such as a service that could not be
+    // queried, or "nothing found" if there was no error.
     if (found.clusters.length === 0)
       return failCommand(context, found.problems[0] ?? createMessage("discover/nothing", { node: host }));
     const added: { clusterId: string; name: string; engine: string; members: string[] }[] = [];

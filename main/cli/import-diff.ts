@@ -39,7 +39,8 @@ export function describeImportFormat(
   { format, encoding, columns, added, unchangedCount }: ImportPreview,
   translate: MessageFormatter,
 ): readonly string[] {
-  // Describe nothing if the file could not be opened, which shows as a preview with no encoding, columns or hosts.
+  // Return no description if the file could not be opened. The preview of such a file has no encoding, columns or
+  // hosts.
   if (encoding === null && columns.length + added.length + unchangedCount === 0) return [];
   const meanings = columns.flatMap(({ heading, meaning, example }, index) =>
     heading === "" && example === "" ? [] : [`${heading || index + 1}=${meaning}`],

@@ -29,8 +29,8 @@ port?.on("message", ({ data }: { data: MessageToCore }) => {
   if (data.kind === "shell-answer") shell?.heard(data.id, data.answer);
 });
 
-// Under Electron, turn SIGINT, SIGTERM and SIGHUP into exit code 3 unless the command handles them. Electron reports
-// only the exit code, so being killed by a signal would otherwise look like success.
+// Under Electron, exit with code 3 on SIGINT, SIGTERM or SIGHUP, unless the command has its own handler. Electron
+// reports only an exit code and not the signal, so a killed command would otherwise appear to have succeeded.
 for (const signal of port === undefined ? [] : ["SIGINT", "SIGTERM", "SIGHUP"])
   process.on(signal, () => {
     if (process.listenerCount(signal) === 1) process.exit(3);

@@ -18,8 +18,8 @@ export async function readRuns(context: CommandContext, clusterId: string): Prom
   const nowMs = Date.now();
   const interruptedRuns = wasInUse || isJournalInUse(context.directory) ? [] : closeInterruptedRuns(stored, nowMs);
   const runs = stored.map((run) => interruptedRuns.find(({ runId }) => runId === run.runId) ?? run);
-  // Recompute whether each run can be rolled back. Otherwise, in a read-only CLI process, every run would show that
-  // process's lack of write access as the obstacle.
+  // Recompute from the run records whether each run can be rolled back. A read-only CLI process would otherwise report
+  // its own lack of write access as the obstacle for every run.
   return runs.map((run) => ({
     ...run,
     undoObstacle: findUndoBlocker(run, runs, nowMs),
@@ -43,9 +43,9 @@ export async function findRun(context: CommandContext, id: string): Promise<RunR
 }
 
 /**
- * Returns the reasons why no recovery can start on this cluster, such as read-only mode or an unresolved earlier run,
- * each with the CLI command to run next. When a rollback is being planned, the run to roll back (`undoes`) does not
- * count as a blocker.
+ * Returns the reasons why no recovery can start on this cluster, such as read-only mode or an unresolved earlier run.
+ * Each reason comes with the CLI command to run next. If `undoes` names a run to roll back, that run does not count as
+ * a blocker.
  */
 export async function findClusterRecoveryBlockers(
   context: CommandContext,

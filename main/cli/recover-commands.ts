@@ -16,8 +16,8 @@ import { stripEnginePrefix } from "./run-text";
 import { suggestCorrections } from "./suggest";
 
 /**
- * The recovery actions that the `failover` and `switchover` commands map to, in order of preference. The names can
- * differ, because Redis, HDFS and YARN call a planned switchover "failover".
+ * The recovery actions behind the `failover` and `switchover` commands, in order of preference. A command can map to an
+ * action with a different name, because Redis, HDFS and YARN call a planned switchover "failover".
  */
 const shortcutActions = {
   failover: ["failover-after-loss", "forced-failover", "make-active", "failover"],
@@ -36,8 +36,8 @@ export function findFailoverOrSwitchover(
 
 /**
  * Picks the target of a recovery when the operator named none, or returns the reasons why no target is available. If
- * there are several, the best is picked only when `canChooseBest` is set and all of them would replace the same leader.
- * Any other ambiguity throws UsageError.
+ * several targets are available, it throws UsageError, unless `canChooseBest` is set and they would all replace the
+ * same leader. In that case it picks the best target.
  */
 export function chooseRecoveryTarget(offer: RecoveryOffer, canChooseBest: boolean): string | readonly Message[] {
   if (offer.objections.length > 0) return offer.objections;
@@ -181,7 +181,7 @@ export const actionsCommand: CoreCommand = {
 };
 
 interface ActionRow extends Pick<RecoveryOffer, "action" | "risk"> {
-  /** Null if the action is blocked for all targets. */
+  /** The target of the recovery action; null if the action is blocked for all targets. */
   readonly target: string | null;
   readonly blockers: readonly Message[];
 }

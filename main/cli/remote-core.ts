@@ -41,8 +41,8 @@ export async function connectToRunningCore(directory: string): Promise<Core | nu
       const socket = connect(control.address);
       await once(socket, "connect");
       const core = createRemoteCore(socket, control.token);
-      // Close the socket if the test request below gets no response in time. A successful connection proves nothing,
-      // because the kernel accepts connections even for a frozen process.
+      // Close the socket if the other process does not answer a test request in time. Connecting is not proof that the
+      // process works, because the kernel also accepts connections for a frozen process.
       const timeout = setTimeout(() => socket.destroy(), responseTimeoutMs);
       const { ok } = await core.handle("preferences:read", undefined);
       clearTimeout(timeout);

@@ -14,7 +14,7 @@ export function allowsColour(environment: NodeJS.ProcessEnv, isTerminal: boolean
 export function trapSignals(interrupted: () => void): () => void {
   // Ignore SIGHUP, so that a dropped SSH session does not abort a recovery between two steps.
   const ignore = (): void => undefined;
-  // Handle SIGTERM only once. It arrives twice if it is sent to the process group, because Electron also forwards it.
+  // Handle SIGTERM only once. A SIGTERM sent to the process group arrives twice: directly, and forwarded by Electron.
   let isTerminated = false;
   const terminate = (): void => {
     if (!isTerminated) interrupted();
@@ -27,8 +27,8 @@ export function trapSignals(interrupted: () => void): () => void {
 
 /**
  * Returns the stream for standard error. Under Electron, the CLI process inherits /dev/null instead of the terminal,
- * because libuv reopens TTY streams as close-on-exec. Electron's main process signals this case by setting
- * EVENKEEL_STDERR, and the terminal is then opened directly.
+ * because libuv reopens TTY streams as close-on-exec. Electron's main process then sets EVENKEEL_STDERR, which tells
+ * this function to open the terminal directly.
  */
 export function openErrorOutput(): NodeJS.WriteStream {
   const handle = process.env.EVENKEEL_STDERR === "terminal" && !isatty(2) ? openTerminal("w") : null;
@@ -36,8 +36,8 @@ export function openErrorOutput(): NodeJS.WriteStream {
 }
 
 /**
- * Opens the input from which prompt answers are read; the prompts are written to `errors`. Electron's utility process
- * has no standard input, so there the terminal is opened directly.
+ * Opens the input for reading answers to prompts; the prompts themselves are written to `errors`. If the process has no
+ * standard input, as under Electron, the terminal is opened directly.
  */
 export function openPromptInput(hasStandardInput: boolean, errors: Writable): PromptInput {
   let opened: NodeJS.ReadStream | null | undefined;
@@ -83,7 +83,7 @@ function openTerminal(mode: "r" | "w"): number | null {
   try {
     return openSync(process.platform === "win32" ? windowsDevice : "/dev/tty", mode);
   } catch (error) {
-    // The process has no controlling terminal, for example under cron.
+    // Return null if the terminal cannot be opened. A process may have no controlling terminal, for example under cron.
     if (error instanceof Error && "syscall" in error) return null;
     throw error;
   }

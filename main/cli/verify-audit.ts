@@ -8,8 +8,8 @@ import { failCommand } from "./context";
 import type { StandaloneCommand } from "./definition";
 
 /**
- * The `verify-audit` command, which verifies a log file's hash chain. A truncated log still has a valid chain, so
- * `--head` also checks that the log contains a digest saved earlier.
+ * The `verify-audit` command, which verifies a log file's hash chain. The chain cannot reveal that the end of the log
+ * was cut off. To detect that, `--head` checks that the log still contains a hash that was saved earlier.
  */
 export const verifyAuditCommand: StandaloneCommand = {
   name: "verify-audit",

@@ -24,8 +24,8 @@ import {
 } from "./run-text";
 
 /**
- * How often `evenkeel watch` checks for newly added clusters while no cluster is saved. Once a cluster exists, regular
- * polling picks up further ones.
+ * How often `evenkeel watch` checks for newly added clusters while it has none to monitor. Once there is a cluster,
+ * regular polling also detects new clusters.
  */
 const inventoryIntervalMs = 2_000;
 

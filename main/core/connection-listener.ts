@@ -33,7 +33,10 @@ export function createConnectionListener({
   };
 }
 
-/** Schedules an early poll of the clusters on a host, regardless of the longer polling interval of a large fleet. */
+/**
+ * Schedules an early poll of the clusters on a host. This bypasses the polling interval, which can be long if there are
+ * many clusters.
+ */
 export function pollHostClustersSoon(fleet: FleetRows, monitor: ConnectionListenerDeps["monitor"], node: string): void {
   for (const clusterId of listClusterIdsOnHost(fleet, node)) monitor.hasten(clusterId, node);
 }

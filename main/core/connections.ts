@@ -116,8 +116,8 @@ export function createConnectionServices(
       platform: process.platform,
     }),
   });
-  // Maps each host name to the ID of the discovery run that found the host. A cluster has no ID until it is saved, so
-  // its servers share cached passwords under this ID instead.
+  // Maps each host name to the ID of the discovery run that found the host. Cached passwords are normally shared by
+  // cluster ID, but an unsaved cluster has no ID, so the discovery ID is used instead.
   const walks = new Map<string, string>();
   const passwords = createPasswordCache(
     savedSecretPrompter,

@@ -100,8 +100,8 @@ export function createFleetManager(deps: FleetDeps): FleetManager {
     return deps.inventory.read().map((cluster) => buildRow(cluster, mutes));
   };
   /**
-   * The saved cluster list that polling currently uses. Null while a change to one of the clusters is postponed until
-   * its recovery ends.
+   * The version of the saved cluster list that polling was last updated to. Null while a change to a cluster is waiting
+   * for that cluster's recovery to end.
    */
   let appliedInventory: readonly Cluster[] | null = null;
   /** The inventory that was last sent to the UI. */
@@ -125,8 +125,8 @@ export function createFleetManager(deps: FleetDeps): FleetManager {
   };
   const publishCluster = (clusterId: string): void => {
     const clusters = deps.inventory.read();
-    // Send the whole fleet only if the inventory changed, so that the cost of one poll does not grow with the number of
-    // clusters.
+    // Send all clusters to the UI only if the list of saved clusters changed. Otherwise the cost of each poll would
+    // grow with the number of clusters.
     if (clusters !== emittedInventory) return publish();
     syncLogins();
     const cluster = clusters.find((one) => one.clusterId === clusterId);

@@ -1,6 +1,6 @@
 /**
- * The number of hosts from which polling is delayed at startup. With fewer hosts, the SSH logins do not noticeably slow
- * down the window.
+ * Polling is delayed at startup only if there are at least this many hosts. With fewer hosts, the SSH logins do not
+ * noticeably slow down the window.
  */
 const minHostsForDelay = 100;
 const paintMs = 500;
@@ -8,8 +8,8 @@ const paintMs = 500;
 const maxDelayMs = 3_000;
 
 /**
- * Delays polling until the window has shown its initial data. Logging in to a large fleet saturates a CPU core and
- * would delay every reply to the window.
+ * Delays polling until the window has shown its initial data. Logging in to many hosts saturates a CPU core and would
+ * slow down every reply to the window.
  */
 export function createStartupDelay(hostCount: number): {
   /** Resolves when polling may start. Undefined if no delay is needed. */

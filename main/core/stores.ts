@@ -73,9 +73,9 @@ export function openDataDirectory(
 }
 
 /**
- * Returns why the data directory blocks recoveries, or null. "newer" (a newer Evenkeel version wrote the data) blocks
- * all recoveries. "fallback" (a file was corrupt and the user has not acknowledged the notice) blocks only automatic
- * ones.
+ * Returns the reason why the state of the data directory blocks recoveries, or null. "newer" means that a newer
+ * Evenkeel version wrote the data, which blocks all recoveries. "fallback" means that the user has not yet acknowledged
+ * a corrupt file, which blocks only automatic recoveries.
  */
 export function findDataDirectoryBlocker(
   directory: string,
@@ -95,14 +95,14 @@ export function findDataDirectoryBlocker(
 export function openStores(at: (file: string) => string, clock: Clock, care: CorruptionHandling): Stores {
   const inventory = openJsonDocument<Cluster[]>(at("inventory.json"), z.array(clusterSchema), [], {
     ...care,
-    // If the inventory is restored from its backup, turn off automatic recovery for every cluster. The user may have
-    // turned it off after the backup was made.
+    // If the list of saved clusters is restored from its backup, turn off automatic recovery for every cluster. The
+    // user may have disabled automatic recovery after the backup was made.
     standIn: (clusters) => clusters.map(({ automatic: _withdrawn, ...cluster }) => cluster),
   });
   const preferences = openJsonDocument(at("preferences.json"), preferencesSchema, defaultPreferences, {
     ...care,
     // If the preferences are restored from their backup, turn on read-only mode and turn off automatic recovery. The
-    // user may have done either after the backup was made.
+    // user may have made these safer choices after the backup was taken.
     standIn: (one) => ({ ...one, readOnly: true, automaticOff: true }),
   });
   const debugLog = createDebugLog({

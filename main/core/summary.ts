@@ -9,7 +9,7 @@ import { listIrreplaceableMembers } from "../../contract/model/tolerance";
 import { getStatusAtLastPoll } from "../../contract/logic/verdicts";
 import { listClusterDependencies, listHostAliases } from "./dependencies";
 
-/** A cluster's card shows its worst finding, followed by at most this many other findings that the worst one caused. */
+/** The maximum number of consequences of a cluster's worst finding that are shown on the cluster's card. */
 const maxConsequences = 3;
 const maxOtherFindings = 20;
 

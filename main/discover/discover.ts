@@ -19,8 +19,8 @@ import {
 export type { DiscoveryDeps };
 
 /**
- * Discovery stops after this many hosts, because a larger number more likely indicates a loop of host names than a real
- * cluster.
+ * Discovery stops after this many hosts. A higher count is more likely caused by hosts reappearing under new names in a
+ * loop than by a real cluster.
  */
 const maxReportedHosts = 200;
 
@@ -29,8 +29,8 @@ interface UnreachableAddress {
   readonly address: string;
   readonly peer: ReportedPeer;
   /**
-   * The host names that a cluster server reported for the unreachable peer, plus the IP addresses that those names
-   * resolve to on the reporting server's host.
+   * The names by which a cluster server referred to the unreachable host. Also includes the IP addresses that those
+   * names resolve to on that server's host.
    */
   readonly names: readonly string[];
   readonly reason: Message;
@@ -39,8 +39,8 @@ interface UnreachableAddress {
 export type DiscoveryOutcome = Omit<Discovery, "notes" | "survey">;
 
 /**
- * Discovers the clusters on the seed host, then connects to every other host that their members report. The hosts in
- * `others` are also searched, using their own logins.
+ * Discovers the clusters on the starting host (`seed`), then connects to every other host that their servers report as
+ * peers. The hosts in `others` are also searched, using their own logins.
  */
 export async function discoverClusters(
   deps: DiscoveryDeps,
@@ -99,8 +99,8 @@ export async function discoverClusters(
 }
 
 /**
- * Returns true if no SSH server responded at the address. For any other failure, the SSH error already explains what to
- * do.
+ * Returns true if the error means that no SSH server responded at the address. Other SSH errors need no special
+ * handling, because their messages already say what to do.
  */
 function isAddressError({ code }: Message): boolean {
   return /^ssh\/(?:unresolvable|unreachable|connection-refused|not-ssh|silent|deadline|dial-refused)$/.test(code);
@@ -122,8 +122,8 @@ async function visitHost(
   const result = await connectToHost(deps, walk, target);
   if (!("code" in result)) return discoverMembersOnHost(deps, walk, result);
   deps.progress(result);
-  // If the operator entered this host or listed it in ssh_config, report the login failure now. For a host known only
-  // from a server's peer list, the code below goes on to look for a known host with that address.
+  // Report the failed login right away if the operator entered this host or listed it in ssh_config. Otherwise the
+  // address came from a server's peer list, and the code below checks whether it belongs to a known host.
   if (peer === undefined || deps.findSshAlias(node) !== null) {
     walk.problems.push(result);
     return [];

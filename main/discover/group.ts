@@ -12,8 +12,8 @@ export function groupMembersIntoClusters(walk: DiscoveryState): DiscoveredCluste
 type DiscoveredMember = HostDiscoveryResult["members"][number] & { readonly engine: string };
 
 /**
- * Groups the discovered servers into clusters. Servers that share a key, such as a cluster ID, are grouped first.
- * Unresponsive servers that no running cluster lists are then grouped by the peer addresses and cluster name in their
+ * Groups the discovered servers into clusters, first by shared keys such as a cluster ID. That leaves the servers that
+ * did not respond and that no running cluster lists. Those are grouped by the peer addresses and cluster name in their
  * configuration.
  */
 function groupDiscoveredMembers(walk: DiscoveryState): readonly (readonly DiscoveredMember[])[] {
@@ -37,9 +37,9 @@ function groupDiscoveredMembers(walk: DiscoveryState): readonly (readonly Discov
 }
 
 /**
- * Returns true if an unresponsive server cannot be grouped by the cluster name in its configuration. That happens if a
- * running cluster has the name but does not list the server, or if several groups with different peer addresses use the
- * name.
+ * Returns true if the cluster name configured on an unresponsive server does not identify its cluster. The name is
+ * ambiguous if a running cluster has that name but does not list the server. It is also ambiguous if several groups
+ * with different peer addresses use it.
  */
 function isNameAmbiguous(
   { engine, clusterName, configured }: DiscoveredMember,
@@ -85,8 +85,8 @@ function buildDiscoveredCluster(
   const nodes = new Map<string, Node>();
   const members: DiscoveredCluster["members"][number][] = [];
   for (const { member, part } of discoveredMembers) {
-    // Skip a server that was found twice because its host has two addresses. Also compare how it is started
-    // (`control`), because two containers on one host can have the same port and data directory.
+    // Check whether this server was already found under another address of the same host. The start method (`control`)
+    // must match too, because two containers on one host can have the same port and data directory.
     const isTwin = members.some(
       (other) =>
         isSameHost(walk, other.node, member.node) &&

@@ -15,8 +15,8 @@ export interface DiscoveryMergeResult {
 const preservedIfEmpty = new Set(["user", "certFile", "keyFile", "caFile", "serverName", "control", "dataDirectory"]);
 
 /**
- * Updates a saved cluster from a new discovery. Members keep their names, because the history and the journal refer to
- * them. Overridden settings and members that were not found are unchanged.
+ * Updates a saved cluster from a new discovery. Servers keep their names, because the history and the recovery journal
+ * refer to them by name. Settings that the user has overridden are kept, as are servers that were not found again.
  */
 export function mergeDiscovery(saved: Cluster, discovered: readonly DiscoveredCluster[]): DiscoveryMergeResult {
   const [best, second] = discovered
@@ -80,8 +80,8 @@ function scoreMatch(before: Member, found: Member): number {
   const isSame = (name: string): boolean =>
     (found.settings[name] ?? "") !== "" &&
     (found.settings[name] === before.settings[name] || found.settings[name] === before.found?.[name]);
-  // Two entries are the same server if they have the same port. If the port changed, require both the same data
-  // directory and the same start method, because several servers may share a directory.
+  // The saved and the discovered server are the same if their ports match. If the port changed, both the data directory
+  // and the start method must match, because several servers may share a directory.
   const isSameServer =
     isSame("port") ||
     (isSame("dataDirectory") && isSame("control")) ||

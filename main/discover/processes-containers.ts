@@ -100,7 +100,10 @@ function isRootLogin(access: NodeAccess): boolean {
   return state.state === "ready" && state.isRoot;
 }
 
-/** Returns the account that owns a rootless container, based on the owner of its monitor process. */
+/**
+ * Returns the account that owns a rootless container, which is the owner of the runtime's process that monitors the
+ * container (such as Podman's conmon).
+ */
 async function findOwner(
   access: NodeAccess,
   monitorPid?: number,
@@ -150,7 +153,10 @@ function listMountMarks({ all }: ListedProcess): readonly string[] {
   return all("mount").flatMap((line) => (line.startsWith("rw ") && !isPerContainer.test(line) ? [line.slice(3)] : []));
 }
 
-/** Maps the server's uid or gid on the host to the one inside a user namespace. */
+/**
+ * Returns the server's user and group IDs as seen inside its container. A user namespace can make them differ from the
+ * IDs on the host.
+ */
 function findInnerUser(process: ListedProcess): string {
   const map = (word: "Uid" | "Gid"): number => {
     const outer = Number(process.one(`${word}:`));
@@ -187,7 +193,8 @@ function describeContainer(
       canUpdatePolicy: false,
       isRemovedOnStop: false,
       composeProject: "",
-      // The container runtime could not be queried, so use the mounts whose source path could be located on the host.
+      // The container runtime could not be queried, so take the mounts from the process listing. It includes only
+      // mounts whose source path could be located on the host.
       mounts: process.all("volume").map((line) => {
         const [mode, source = "", destination = ""] = line.split(" ");
         return { source, destination, isWritable: mode === "rw" };

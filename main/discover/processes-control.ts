@@ -58,7 +58,8 @@ export function describeProcess(
     parentPid,
     name,
     argv,
-    // A container's user often has no account on the host and is listed as "UNKNOWN". Use root in that case.
+    // Use root if the process runs in a container and its user is listed as "UNKNOWN". That happens if the container's
+    // user has no account on the host.
     account: contained !== undefined && account === "UNKNOWN" ? "root" : account,
     program: process.one("program"),
     workingDirectory,
@@ -183,8 +184,8 @@ function findManager(
     own.some((unit) => hasPacemakerDropIn(units.get(getSystemdUnitKey(unit))?.get("DropInPaths") ?? "")) ||
     listAncestors(table, process.pid).some(({ name }) => name.startsWith("pacemaker"));
   if (isResource) return "Pacemaker";
-  // Detect Ambari by its fixed installation directories, because it starts daemons through `su`, which moves them out
-  // of its systemd unit.
+  // Recognize a daemon managed by Ambari by its installation directory. Its systemd unit cannot be used for this,
+  // because Ambari starts daemons through `su`, which moves them out of Ambari's unit.
   const isFromStack = process.argv.some((word) => /\/usr\/(hdp|hdf|odp|bigtop|iop)\//.test(word));
   return isFromStack && process.one("agent") === "ambari" ? "Ambari" : null;
 }

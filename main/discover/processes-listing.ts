@@ -14,10 +14,10 @@ const secretNames = "*PASSWORD|*PASSWD|*PASSPHRASE|*_PASS|*_PW|*SECRET*|*TOKEN|*
 const secretValues = "*[Pp]assword=*|*PASSWORD=*|*[Pp]asswd=*|*[Ss]ecret=*|*[Tt]oken=*";
 
 /**
- * A shell script that prints the details of the processes whose names match its arguments. Other processes are skipped,
- * because each costs several commands. Each process argument is printed on one line. The supervisor program name comes
- * from `supervisorctl`, because the process environment may be unreadable or overwritten by a process title (Redis,
- * PostgreSQL).
+ * A shell script that prints the details of the processes whose names match its arguments, with one line per
+ * command-line argument. Other processes are skipped, because inspecting a process takes several commands. The
+ * supervisord program name is taken from `supervisorctl`, because a process's environment may be unreadable or
+ * overwritten by its process title (Redis, PostgreSQL).
  */
 export const listProcessesScript = `
 ${processTableScript}
@@ -80,7 +80,10 @@ export interface ListedProcess {
   readonly required: readonly string[];
   readonly namespacePid: number;
   readonly isInContainer: boolean;
-  /** Empty if neither the process's cgroup nor its mounts contain a container ID. */
+  /**
+   * The ID of the container in which the process runs. Empty if neither its cgroup nor its mounts contain a container
+   * ID.
+   */
   readonly containerId: string;
   /** Returns the values of all lines in this process's listing that start with the keyword `word`. */
   all(word: string): readonly string[];
@@ -89,7 +92,7 @@ export interface ListedProcess {
 }
 
 export interface ProcessListing {
-  /** /proc is mounted with `hidepid`, so the login sees only its own processes. */
+  /** True if /proc is mounted with `hidepid`, so that the SSH user sees only its own processes. */
   readonly isHidden: boolean;
   readonly table: readonly ProcessRow[];
   readonly hostAddresses: readonly string[];

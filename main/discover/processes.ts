@@ -43,8 +43,9 @@ async function readListing(
   }
   const closed = listing.processes.filter(({ workingDirectory }) => workingDirectory === "");
   if (closed.length === 0) return { listing, problems: [] };
-  // Ask for a sudo password only if an unreadable process has details that systemd cannot supply: it runs in a
-  // container, has no systemd unit, or names its configuration file by a relative path.
+  // Prompt for a sudo password only if systemd cannot supply the details of a process that the SSH user cannot read.
+  // That is the case if the process runs in a container, has no systemd unit, or names its configuration file by a
+  // relative path.
   const mayPrompt = closed.some(
     (process) =>
       process.isInContainer ||

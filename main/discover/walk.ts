@@ -7,7 +7,7 @@ import { readHostIdentity, type HostIdentity } from "./host";
 
 export interface DiscoveryDeps {
   readonly engines: readonly AnyEngine[];
-  /** Opens SSH access to a node. The same node name always returns the same access object. */
+  /** Opens SSH access to a host. The same host name always returns the same access object. */
   readonly reach: (node: Node) => Promise<{ readonly access: NodeAccess; readonly address: string }>;
   /** Returns the ssh_config alias for an alias or HostName; null if ssh_config does not list the host. */
   readonly findSshAlias: (name: string) => string | null;
@@ -43,7 +43,10 @@ export interface ConnectedHost {
   readonly host: HostIdentity;
 }
 
-/** The state of one discovery. The maps are keyed by node name, and two names may refer to the same host. */
+/**
+ * The state of one discovery run. The maps are keyed by host name, so a host that is known under two names can have two
+ * entries.
+ */
 export interface DiscoveryState {
   /** Whether the login succeeded, for every host that was tried. */
   readonly tried: Map<string, boolean>;
@@ -120,8 +123,9 @@ export async function discoverMembersOnHost(
 }
 
 /**
- * Chooses the SSH login for a host that a server listed as a peer. If the host is in ssh_config, that entry is used,
- * but a user name typed for the starting host is tried first. Otherwise the starting host's login (`seed`) is reused.
+ * Chooses the SSH login for a host that a server listed as a peer. A host that is not in ssh_config gets the login of
+ * the starting host (`seed`). A host in ssh_config uses its own entry, but any user name entered for the starting host
+ * is tried first.
  */
 export function chooseDiscoveryTarget(deps: DiscoveryDeps, seed: Login, names: readonly string[]): DiscoveryTarget {
   const assigned = Object.entries(deps.addressHosts ?? {}).find(([address]) => names.includes(address))?.[1];

@@ -1,5 +1,5 @@
-// Returns the path of Evenkeel's .desktop file in the user's autostart directory. Linux desktops start the programs
-// listed there at login.
+// Manages Evenkeel's .desktop file in the user's autostart directory. Linux desktops start the programs listed there at
+// login.
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 

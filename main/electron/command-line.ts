@@ -14,7 +14,10 @@ import { printPdf } from "./print";
  */
 const headlessSwitches = ["--ozone-platform=headless", "--disable-gpu", "--log-level=3"];
 
-/** The terminal sends these signals to the whole process group, so the command receives them without forwarding. */
+/**
+ * The signals that a terminal sends to the whole process group. They reach the CLI command's process directly, so they
+ * need not be forwarded.
+ */
 const terminalSignals = ["SIGINT", "SIGHUP"] as const;
 const ignore = (): void => undefined;
 const parentCheckIntervalMs = 500;
@@ -56,9 +59,9 @@ export function runWithoutWindow(cliPath: string, command: readonly string[], da
 }
 
 /**
- * Restarts Evenkeel with Chromium's headless switches and exits with the new process's exit code. Needed if it was
- * started without the launcher script, for example as an AppImage. The call blocks, because Chromium would look for a
- * display as soon as this script returned.
+ * Restarts Evenkeel with Chromium's headless switches and exits with the new process's exit code. This is needed if
+ * Evenkeel was started without its launcher script, for example as an AppImage. The call blocks, because Chromium would
+ * look for a display as soon as the startup code returned.
  */
 function restartHeadless(command: readonly string[]): never {
   for (const signal of terminalSignals) process.on(signal, ignore);
@@ -73,8 +76,8 @@ function restartHeadless(command: readonly string[]): never {
 }
 
 /**
- * Terminates the CLI command if the parent process that ran `restartHeadless` exits. That parent is blocked in
- * spawnSync and cannot forward signals.
+ * Terminates the CLI command if the Evenkeel process that relaunched it in headless mode exits. That parent process is
+ * blocked in spawnSync, so it cannot forward signals itself.
  */
 function stopWithParent(child: UtilityProcess): void {
   const parent = app.commandLine.getSwitchValue("evenkeel-parent");
@@ -87,9 +90,9 @@ function stopWithParent(child: UtilityProcess): void {
 }
 
 /**
- * Forwards SIGTERM to the CLI process and ignores SIGINT and SIGHUP, because Electron would otherwise exit with code 0
- * and abort a running recovery. Existing listeners are removed first, which makes Node reinstall its signal handler in
- * place of Chromium's.
+ * Forwards SIGTERM to the CLI process and ignores SIGINT and SIGHUP. By default, Electron would exit with code 0 on
+ * these signals and abort a running recovery. Existing listeners are removed first, which makes Node reinstall its
+ * signal handler in place of Chromium's.
  */
 function forwardSignals(child: UtilityProcess): void {
   for (const signal of terminalSignals) process.removeAllListeners(signal).on(signal, ignore);

@@ -47,7 +47,8 @@ function startApp(): void {
   const store = openWindowStore(dataDirectory);
   const window = createWindow(join(buildDirectory, "preload", "index.cjs"), store, origin);
   const desktop = createNativeUiController(window, store);
-  // Starting the app again, or a click on its Dock icon, only brings back the window. Arguments are ignored.
+  // If the user starts the app again or clicks its Dock icon, show the existing window. The arguments of the second
+  // start are ignored.
   app.on("second-instance", desktop.open).on("activate", desktop.open);
   const coreHost = startCoreProcess({
     corePath: join(buildDirectory, "main", "core-process.cjs"),
@@ -68,8 +69,8 @@ function startApp(): void {
   powerMonitor.on("resume", () => coreHost.power("resumed"));
   app.once("will-quit", (event) => {
     event.preventDefault();
-    // Call app.quit() through setImmediate, because Electron ignores it while `will-quit` is being handled. stop() can
-    // resolve that early if no core process is running.
+    // Stop the core process, then quit. app.quit() is deferred with setImmediate, because Electron ignores it inside
+    // the `will-quit` event, and stop() resolves immediately if no core process is running.
     void coreHost.stop().finally(() => setImmediate(() => app.quit()));
   });
 }

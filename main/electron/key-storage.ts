@@ -19,8 +19,8 @@ function getKeyStorageState(): KeyStorageState {
 
 /**
  * Returns the name of the operating system's key storage backend. Electron before version 26 cannot name the Linux
- * backend, so "Secret Service" is assumed. That is safe because those versions report encryption as unavailable if they
- * only have a hard-coded key.
+ * backend, so "Secret Service" is assumed. The guess cannot hide Electron's insecure hard-coded key, because those
+ * versions report encryption as unavailable in that case.
  */
 function getBackendName(): string {
   if (process.platform !== "linux") return backendByPlatform[process.platform] ?? process.platform;

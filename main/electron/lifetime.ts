@@ -1,4 +1,4 @@
-// The dependencies needed to handle closing the window and quitting the app.
+// Handles closing the window and quitting the app.
 import { app, dialog, type BrowserWindow, type MessageBoxOptions } from "electron";
 import type { Translate } from "./labels";
 import type { WindowStore } from "./window-store";
@@ -64,8 +64,8 @@ export function installQuitHandlers(deps: QuitHandlerDeps): () => void {
   }
 
   /**
-   * Handles closing the window if there is no system tray: asks whether to minimise or quit. The window is never
-   * hidden, because automatic recoveries could then run unnoticed.
+   * Asks whether to minimise or quit when the user closes the window on a desktop without a system tray. Hiding the
+   * window is not offered, because automatic recoveries could then run unnoticed.
    */
   async function closeWithoutTray(): Promise<void> {
     if (!deps.hasClusters()) return confirmAndQuit();

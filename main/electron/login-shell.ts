@@ -1,5 +1,5 @@
-// The environment variables to copy from the login shell on macOS. An app started from Finder or the Dock lacks the
-// user's values, and would not find a Homebrew ProxyCommand or a custom SSH agent.
+// Reads environment variables from the user's login shell on macOS. An app started from Finder or the Dock does not
+// inherit them, and would not find a Homebrew ProxyCommand or a custom SSH agent.
 import { spawn } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { basename } from "node:path";

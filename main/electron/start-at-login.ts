@@ -1,5 +1,5 @@
-// The command-line switch that starts the app with its window hidden. The operating system passes it when it starts
-// Evenkeel at login.
+// Reads and changes whether the operating system starts Evenkeel at login. When started that way, the app keeps its
+// window hidden.
 import { app } from "electron";
 import type { DesktopState } from "../../contract/model/desktop";
 import { getAutostartPath, isAutostartEnabled, writeAutostartEntry } from "./autostart-entry";

@@ -22,8 +22,8 @@ export function parseOrigin(address: string): string | null {
 }
 
 /**
- * Validates an IPC request. Returns null if it comes from the app's window and origin and has a known name and a valid
- * argument; otherwise returns a failure.
+ * Validates an IPC request, and returns a failure or null if the request is valid. A valid request comes from the app's
+ * own window and origin, has a known name, and has a valid argument.
  */
 export function validateIpcRequest(
   origin: string,

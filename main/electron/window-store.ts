@@ -16,8 +16,8 @@ export interface WindowStore {
 type StoredWindow = Partial<Record<"format" | "place" | "hasSeenTrayNotice", unknown>>;
 
 /**
- * Opens window.json, which stores the window's size and position. electron-store 11.0.2 throws on an unreadable file
- * and ignores a full disk, so do not use it for important data; use a `Document` instead.
+ * Opens window.json, which stores the window's size and position. It uses electron-store, which (as of 11.0.2) throws
+ * on an unreadable file and ignores a full disk. Important data belongs in Evenkeel's own `Document` store instead.
  */
 export function openWindowStore(directory: string): WindowStore {
   const open = (): Store<StoredWindow> => new Store({ cwd: directory, name: "window", clearInvalidConfig: true });

@@ -75,7 +75,7 @@ function resolveAssetPath(directory: string, address: string): string | null {
   try {
     name = decodeURIComponent(pathname === "/" ? "/index.html" : pathname);
   } catch {
-    // The URL contains invalid percent-encoding.
+    // Reject a URL with invalid percent-encoding.
     return null;
   }
   const path = normalize(join(directory, name));

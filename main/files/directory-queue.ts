@@ -45,8 +45,9 @@ class DirectoryQueue {
         this.#isSilent = true;
         for (const one of [{ giveUp }, ...this.#waiting.splice(0)]) one.giveUp();
       };
-      // Holds the `setImmediate` handle that delays the timeout by one event loop turn. If the event loop was blocked,
-      // the file operation may already have finished, and its result must be handled before the timeout.
+      // Holds a `setImmediate` handle, which is used to declare a timeout one event loop turn after the timer fires. If
+      // the event loop was blocked, the file operation may already have finished. The extra turn lets its result arrive
+      // first.
       const late = { look: null as NodeJS.Immediate | null };
       const timer = setTimeout(() => (late.look = setImmediate(markUnresponsive)), fileTimeoutMs);
       await begin();

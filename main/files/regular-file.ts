@@ -30,7 +30,8 @@ export function readRegularFile(path: string, maxBytes: number): Promise<FileRea
   });
   if (!turn.hasBegun) {
     pendingReads.set(key, read);
-    // Remove the read from `pendingReads` if it timed out before it could start.
+    // If the read timed out while it was still queued, remove it from `pendingReads`, so that later callers do not
+    // share the failed result.
     read.catch(() => void (turn.hasBegun || pendingReads.delete(key)));
   }
   return read;

@@ -55,8 +55,8 @@ export function restoreUnknownKeys(stored: unknown, known: unknown, next: unknow
 }
 
 /**
- * The fields used to match an entry of a stored list with its updated version. An entry with none of these fields is
- * matched by `name`, which is less reliable because clusters can be renamed.
+ * The fields that identify an entry in a stored list, so that it can be matched with its updated version. An entry with
+ * none of these fields is matched by `name`. That is less reliable, because clusters can be renamed.
  */
 const identityKeys = ["clusterId", "member", "node", "service", "target", "fromMs", "code"];
 

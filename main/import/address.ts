@@ -24,7 +24,8 @@ const dnsLabelPattern = /^[\p{L}\p{N}_][\p{L}\p{N}_-]{0,62}$/u;
 export function isHostAddress(text: string): boolean {
   if (isIP(text) !== 0) return true;
   const labels = text.replace(/\.$/, "").split(".");
-  // A host name never ends in a numeric label. Such text is a mistyped IPv4 address, an address range or a total.
+  // True if the text ends in a numeric label or looks like an IPv4 address. A real host name never does, so such text
+  // is a mistyped IPv4 address, an address range or a spreadsheet total.
   const isNumeric = /^[\d-]+$/.test(labels.at(-1) ?? "") || /^(?:\d+\.){3}[^.]*$/.test(text);
   return (
     text.length <= 253 &&

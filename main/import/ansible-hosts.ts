@@ -99,9 +99,9 @@ function resolveLogin(
     const at = variables.get(variable)?.at;
     if (at !== undefined) notTaken.push({ at, code: "import/password", facts: { variable } });
   }
-  // The options parsed from `ansible_ssh_args`. They override variables such as `ansible_user`, which in turn override
-  // `ansible_ssh_common_args` and `ansible_ssh_extra_args`. Ansible passes all of these to ssh in that order, and ssh
-  // uses the first value.
+  // The options from `ansible_ssh_args`, which have the highest precedence. Next come variables such as `ansible_user`,
+  // and then `ansible_ssh_common_args` and `ansible_ssh_extra_args`. Ansible passes them to ssh in this order, and ssh
+  // uses the first value that it sees.
   const before = read[0];
   const keys = [...(before?.identityFiles ?? []), ...(key === null ? [] : [key.text]), ...listExtraKeyFiles(read)];
   const about = [key, host, port, user, ...given.map(({ text }) => text)].find((one) => one !== null);
@@ -235,7 +235,10 @@ function readArgumentsVariable(
   return read;
 }
 
-/** Merges identical problems from the same line into one problem that lists the affected hosts. */
+/**
+ * Collects import errors. Identical errors from the same line of the file are merged into one that lists the affected
+ * hosts.
+ */
 class ProblemCollector {
   readonly #said = new Map<string, HostProblem & { readonly hosts: string[] }>();
 

@@ -166,8 +166,8 @@ export function createInventoryLookup(inventory: AnsibleInventory, folders: Grou
     if (name !== "all") for (const host of hosts) direct.set(host, [...(direct.get(host) ?? []), name]);
 
   /**
-   * Returns all groups of a host. As in Ansible, a host that belongs to a regular group is left out of `ungrouped`,
-   * even if the inventory lists it under `ungrouped`.
+   * Returns all groups of a host, including inherited ones. As in Ansible, a host that belongs to a regular group is
+   * not in the built-in group `ungrouped`, even if the inventory lists it there.
    */
   function listAllGroups(host: string): readonly string[] {
     const named = direct.get(host) ?? [];

@@ -54,8 +54,8 @@ function readGroup(
   keyNode: unknown,
   depth: number,
 ): string | null {
-  // Each visit to a group counts toward the import size limit, because YAML aliases can repeat one group under many
-  // parents.
+  // Get the group's position in the file, for the error if the import size limit is exceeded. Every visit to a group
+  // counts toward that limit, because YAML aliases can repeat one group under many parents.
   const at = yaml.getNodePosition(keyNode);
   inventory.budget.spend(budgetCostPerGroup, at);
   const sections = yaml.entries(body);

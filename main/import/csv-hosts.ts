@@ -47,9 +47,9 @@ export function detectSeparator(text: string): { readonly separator: string; rea
           .trim()
           .split(blankRuns[separator] ?? separator),
       );
-      // Returns true if a line is ordinary text and must not be taken for the header row. With a one-space separator, a
-      // header must consist only of known headings and must not be followed by a one-cell row. With a two-space
-      // separator, only `#` comments are ruled out.
+      // Returns true if a line is ordinary text and must not be taken for the header row. If columns are separated by
+      // one space, a line is text if it has an unrecognized heading or the row below it has only one cell. If they are
+      // separated by two spaces, only a `#` comment is text.
       const isText = (cells: readonly string[], below: readonly string[] | undefined): boolean =>
         separator === " "
           ? countKnownHeadings(cells) < cells.length || below?.length === 1
@@ -62,8 +62,9 @@ export function detectSeparator(text: string): { readonly separator: string; rea
           ? 0
           : countKnownHeadings(cells),
       );
-      // True if splitting at spaces gives every line the same number of cells. Without headings, a space is chosen as
-      // the separator only if this holds and no other separator occurs.
+      // True if splitting at spaces gives every line the same number of cells. For a table without headings, this is
+      // required before a space is chosen as the separator. Any other separator that occurs in the text is still
+      // preferred.
       const isAligned =
         separator === " " && new Set(rows.filter(([first]) => first !== "").map(({ length }) => length)).size === 1;
       const cellCount =

@@ -63,8 +63,8 @@ function isEtcHostsLine(line: string): boolean {
 }
 
 /**
- * Returns true if many lines share the same second word, such as `root` in `192.0.2.11 root`. That word is then a user
- * name, so the file is a table and not /etc/hosts.
+ * Returns true if the lines start with IP addresses and their second words mostly repeat, such as `root` in `192.0.2.11
+ * root`. A repeated word is a user name and not a host name, so the file is a table and not /etc/hosts.
  */
 function repeatsNames(lines: readonly string[]): boolean {
   const names = lines.map((line) => line.split(/\s+/)[1]);

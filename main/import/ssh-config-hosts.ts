@@ -11,8 +11,8 @@ export interface SshConfigHosts {
 }
 
 /**
- * Imports every ssh_config alias that has a usable login. The other aliases are reported, grouped by the problem that
- * excludes them.
+ * Imports every ssh_config host alias that has usable login settings. Aliases that cannot be imported are reported,
+ * grouped by reason.
  */
 export function importSshConfigHosts({ hosts, refused }: SshConfigHosts, path: string): ParsedHosts {
   const usable = hosts.filter((host) => host.problem === undefined);

@@ -4,8 +4,8 @@ import type { ImportColumnMapping, HostImportColumnType } from "../../contract/m
 import { normalizeCell, parseSshAddress } from "./address";
 
 /**
- * The kind of data that a column heading indicates. A `host` column supplies the host's name or its address, whichever
- * has no column of its own.
+ * The kind of data that a column heading indicates. The kind `host` is ambiguous: such a column supplies the host's
+ * name if there is no name column, or its address if there is no address column.
  */
 type ColumnKind = Exclude<HostImportColumnType, "ignore"> | "host";
 
@@ -141,8 +141,8 @@ export function findHeadingRow(
     .map((cells) => countKnownHeadings(cells, choices));
   const maxCount = Math.max(0, ...counts);
   const at = maxCount === 0 ? -1 : counts.indexOf(maxCount);
-  // Detect a false header row: a single heading word below rows that are already hosts. In a plain list, a host named
-  // "server" or "node" would otherwise be taken for the header.
+  // True if the supposed header row has only one recognized heading and a row above it already looks like a host. The
+  // row is then not a header, but a host in a plain list that happens to be named "server" or "node".
   const isBelowHosts =
     maxCount === 1 && rows.slice(0, at).some((cells) => cells.length === 1 && parseSshAddress(cells[0] ?? "") !== null);
   return isBelowHosts ? -1 : at;
@@ -199,8 +199,8 @@ export function assignColumnMeanings(
       ipColumns.filter(isFree).map((index) => ({ kind: "address", rank: 0, index })),
     );
   }
-  // Find a `Host` column that is still unassigned because other columns supply the name and the address. It is reported
-  // as ambiguous, since it could also be the address.
+  // Look for a column headed `Host` in a table that already has a name column and an address column. The `Host` column
+  // could also hold the address, so the two candidates are reported as ambiguous.
   const third = listFreeHosts().find(({ index }) => normalizeHeading(names[index] ?? "") === "host");
   if (third !== undefined && choices.length === 0)
     rivals = [third.index, meanings.indexOf("address")].sort((one, other) => one - other);

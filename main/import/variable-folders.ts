@@ -156,8 +156,8 @@ function createReader(budget: ImportBudget): Reader {
       if (unreadable.length > countBefore) return { found, unsure: new Set(names) };
       for (const name of names) {
         const end = variableFileExtensions.find((one) => present.has(`${name}${one}`));
-        // Skip a group or host that has no variables file. Also skip names with a slash, which Ansible treats as chroot
-        // paths.
+        // Skip a group or host that has no variables file. Also skip a name that contains a slash, because Ansible
+        // treats such a name as the path of a chroot directory.
         if (end === undefined || name.includes("/")) continue;
         const joined = new Map<string, AnsibleValue>();
         const knownCount = unreadable.length;

@@ -23,9 +23,9 @@ export interface LogQuery<T = LogResponse> {
 const maxTailBytes = 1 << 20;
 
 /**
- * Shell snippet that sets `file` to the log's path, which is normally `$1`. If the keyword `$6` is set, `$1` is instead
- * a file that lists log paths, such as PostgreSQL's current_logfiles. The path is then taken from the line that starts
- * with the keyword.
+ * Shell snippet that sets `file` to the log's path, which is normally `$1`. If `$6` is not empty, `$1` is instead a
+ * file that lists log paths, such as PostgreSQL's current_logfiles. The log's path is then taken from the line of that
+ * file that starts with the word `$6`.
  */
 const resolvePathScript = `file=$1
 if [ -n "$6" ]; then

@@ -25,8 +25,8 @@ export async function gatherReadings<F extends SettingFields, P extends Probes>(
   engine: Pick<Engine<F, P, unknown>, "settings" | "probes">,
   members: readonly Member[],
   /**
-   * The previous poll's results, used to compute changes and to avoid repeating infrequent probes. A poll made for a
-   * recovery never reuses these results.
+   * The previous poll's results. They are used to compute changes, and are reused for probes that need not run in every
+   * poll. A poll made for a recovery always runs its probes again.
    */
   previous: GatheredReadings<F, P> | null,
   purpose: ProbePurpose = "cycle",
@@ -68,8 +68,9 @@ export async function gatherReadings<F extends SettingFields, P extends Probes>(
 }
 
 /**
- * Selects, for each probe, the earlier result against which changes are computed. This is normally the previous poll's
- * result. If that result has no value, or was reused from the cache in the current poll, an older result is used.
+ * Selects, for each probe, the earlier result to compare the current one with. This is normally the previous poll's
+ * result. An older result is used if the previous poll got no value, or if the current result is just the previous one
+ * served from the cache.
  */
 function selectPreviousReadings<P extends Probes>(
   readings: Readings<P>,

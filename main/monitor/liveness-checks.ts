@@ -21,9 +21,9 @@ function isAnswered(reading: Reading<unknown>): boolean {
 }
 
 /**
- * Prepares a cluster's liveness checks (lightweight requests sent between polls). The returned function takes a poll's
- * results and selects the checks for the services that responded. The other services need no check, because their
- * cluster is already polled frequently.
+ * Prepares a cluster's liveness checks, which are lightweight requests sent between polls. The returned function takes
+ * a poll's results and returns a check for each service that responded. A service that did not respond needs no check,
+ * because Evenkeel already polls an unhealthy cluster frequently.
  */
 export function prepareLivenessChecks(
   deps: { readonly access: SshAccess; readonly take: ProbeRunner },

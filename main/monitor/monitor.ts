@@ -46,9 +46,9 @@ export interface Monitor extends ClusterObserver {
    */
   refreshSoon(clusterId: string): void;
   /**
-   * Brings the cluster's next poll forward, using the shorter interval for unhealthy clusters. Pass `node` when a
-   * connection to that host was lost. The servers on that host then get a quick liveness check instead, and only a
-   * failed check triggers a poll.
+   * Moves the cluster's next poll forward to the shorter interval used for unhealthy clusters. After a connection to a
+   * host is lost, pass that host's name as `node`. Evenkeel then first sends a quick check to the servers on that host,
+   * and polls early only if the check fails.
    */
   hasten(clusterId: string, node?: string): void;
   /** Schedules one extra poll of the cluster at the time `atMs`, replacing any earlier extra poll. Null cancels it. */
@@ -115,8 +115,8 @@ const confirmPollDelayMs = 1_000;
 const maxConsecutivePolls = 3;
 
 /**
- * Limits how many clusters are polled concurrently, because all are due at startup. A slow poll releases its slot,
- * since it is only waiting for its hosts.
+ * The maximum number of clusters polled at once. A limit is needed because all clusters are due for a poll at startup.
+ * A slow poll stops counting toward the limit, since it is only waiting for its hosts.
  */
 const maxConcurrentPolls = 16;
 const maxPollSlotHoldMs = 5_000;
@@ -135,8 +135,8 @@ export function createMonitor(options: MonitorDeps): Monitor {
     computePollIntervalsMs(deps.pauseMs(), countMembersByUrgency(watched.values()), cost.costMs());
   const pauseAfter = (level: HealthLevel): number => pauses()[isHealthyLevel(level) ? "calm" : "close"];
   /**
-   * Returns the age in milliseconds at which a cluster's health assessment becomes stale. It allows for two missed
-   * polls, or fewer if polls are minutes apart.
+   * Returns the age in milliseconds at which a cluster's health assessment counts as stale. This is normally about
+   * three poll intervals, so that two polls can be missed. The allowance is smaller if polls are minutes apart.
    */
   const staleAfter = (level: HealthLevel): number => {
     const pauseMs = pauseAfter(level);

@@ -99,8 +99,8 @@ export function createPeerReachabilityCheck({
       access.abandon(node, new SshError("lost-to-peers", node, { peers: peers.join(", ") }));
     } else if (failures.has(node)) {
       failures.set(node, 0);
-      // The host failed an earlier check but may be back, so reconnect immediately. It may be a former leader, which
-      // Evenkeel must detect before clients start using it again.
+      // This host was unreachable in an earlier check but may be back, so reconnect immediately. If a former leader is
+      // running there, Evenkeel must detect that server before clients start using it again.
       access.retryNow([node]);
     }
   }

@@ -60,7 +60,8 @@ export function createPollScheduler(deps: {
 
   async function now(): Promise<void> {
     if (stopped) return;
-    // A running poll may have read the cluster before the caller's change, so wait for it and start a new one.
+    // Wait for the poll in progress to finish, and then start a new one. The poll in progress may have read the cluster
+    // before a change that the caller wants to see.
     await running?.catch(deps.failed);
     await run();
   }
@@ -114,9 +115,9 @@ const maxCpuFraction = 0.085;
 export type ValuesByPollPriority = Readonly<Record<"close" | "calm", number>>;
 
 /**
- * Computes the poll intervals for urgent (`close`) clusters and all other (`calm`) clusters. Both equal the configured
- * interval unless polling would exceed its CPU budget. In that case, urgent clusters get half of the budget, or more if
- * they contain most of the monitored servers.
+ * Computes two poll intervals: `close` for clusters that are unhealthy or being viewed, and `calm` for all others. Both
+ * equal the configured interval unless polling would exceed its CPU budget. In that case the `close` clusters get half
+ * of the budget, or more if they contain most of the monitored servers.
  */
 export function computePollIntervalsMs(
   configuredMs: number,

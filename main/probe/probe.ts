@@ -110,7 +110,7 @@ export interface HttpCall {
   readonly method: "GET" | "POST" | "PUT" | "PATCH" | "DELETE";
   readonly path: string;
   readonly body?: string;
-  /** True for a read-only POST, as used by etcd's gRPC gateway. */
+  /** Set for a POST request that changes nothing. etcd's gRPC gateway uses POST even for reads. */
   readonly reads?: true;
 }
 
@@ -136,8 +136,8 @@ export interface KafkaCall {
   /** The fields of the Kafka response to keep. The rest is discarded, because responses can be large. */
   readonly wanted?: KafkaFieldSelection;
   /**
-   * If set, the request covers every topic, group, partition or transaction that this selector matches. The client
-   * lists those items first and builds the request from them, ignoring `body`.
+   * If set, the request asks about every topic, group, partition or transaction that this selector matches. Evenkeel
+   * first lists the matching items and then builds the request from that list, so `body` is ignored.
    */
   readonly ofEvery?: KafkaItemSelector;
 }

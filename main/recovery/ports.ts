@@ -43,8 +43,8 @@ export interface StepPerformer {
   /** Returns the account that a step's command or API call runs as. */
   account(node: string, effect: RecoveryStepCommand): string;
   /**
-   * Checks on the host, without changing anything, that these commands are permitted and that any commands that stop or
-   * start a server can work. Returns the problems found.
+   * Checks on the host, without changing anything, that these commands are permitted. For commands that stop or start a
+   * server, it also checks that they can work. Returns the problems found.
    */
   verify(node: string, effects: readonly RecoveryStepCommand[]): Promise<readonly Message[]>;
   /**
@@ -126,9 +126,9 @@ export interface Lease {
   /** Describes which hosts the lease covers and which it does not. */
   readonly reach: Message;
   /**
-   * Confirms that the run holds the lease on every host that has been reachable since `pollStartedAt`. Returns null on
-   * success, "again" if the poll must be repeated because a host connected or disconnected, or else the reason that the
-   * run must stop. `forceRenew` renews the lease on every host first.
+   * Confirms that the run holds the lease (cluster lock) on every host that has been reachable since `pollStartedAt`;
+   * `forceRenew` renews the lease first. Returns null on success, or the reason that the run must stop. Returns "again"
+   * if a host connected or disconnected, in which case the caller must poll again.
    */
   confirm(pollStartedAt: number, forceRenew?: boolean): Promise<Message | "again" | null>;
   /** Discards the lease state for a host that the run has rebooted, so that the lease is acquired there again. */

@@ -42,8 +42,8 @@ export interface RecoveryRunner {
   /** Plans the rest of an interrupted rolling operation, covering the servers that the run `runId` did not get to. */
   planRest(runId: string): Promise<PlanResponse>;
   /**
-   * Plans the fencing of a server that the failover `runId` could not fence because its host was unreachable. The
-   * operator's approval of the failover also covers this plan.
+   * Plans the fencing (shutting out) of an old leader that was unreachable during the failover `runId`. The operator's
+   * approval of the failover also covers this plan.
    */
   planDeferredFence(runId: string, member: string): Promise<PlanResponse>;
   /** Plans the undo of a run's changes. */
@@ -140,8 +140,8 @@ export function createRecoveryRunner(deps: RecoveryRunnerDeps): RecoveryRunner {
         draftRecoveryPlan(deps, getCurrentCluster(cluster), planRequest, listRawRuns(clusterId), restsOn),
       ),
     ]);
-    // If another Evenkeel instance is running a recovery on this cluster, refuse the plan and name that recovery,
-    // because it is the likely cause of the cluster's current state.
+    // If another Evenkeel instance is running a recovery on this cluster, give that recovery as the reason for refusing
+    // the plan. It is the likely cause of the cluster's current state.
     return rival === null ? answer : { state: "refused", objections: [rival] };
   }
 

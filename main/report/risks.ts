@@ -40,8 +40,8 @@ export function listServerLossRisks(
 }
 
 /**
- * Lists the items in the report's "Decisions needed" section: recoveries that are still running or have an unknown
- * outcome, and current findings with their suggested actions.
+ * Lists the items in the report's "Decisions needed" section. These are recoveries that are still running or have an
+ * unknown outcome, and current problems with their suggested actions.
  */
 export function listPendingDecisions(
   formatter: ReportFormatter,

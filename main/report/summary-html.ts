@@ -31,8 +31,8 @@ ${(["balance", "consistency"] as const).map((aspect) => `<p class="aspect ${fron
 }
 
 /**
- * Renders the two sections that follow the summary: problems in the period that were not incidents, and changes since
- * the last report.
+ * Renders the two sections that follow the summary page: the period's problems that were not part of an incident, and
+ * the changes since the last report.
  */
 export function renderSummaryAppendix(page: ReportHtmlContext, front: ReportSummary): string {
   return renderEventTable(page, "report/others", front.others) + renderChanges(front);

@@ -11,16 +11,16 @@ export interface Command {
   /** The account to run as, through `sudo -n -u` (or `runuser -u` for a root login). Defaults to the login account. */
   readonly runAs?: string;
   /**
-   * If set, `run` does not execute the command and only checks it: the exit code is 0 if sudo would allow it. Prompts
-   * for the sudo password if necessary.
+   * If set, `run` only checks whether sudo would allow the command, without executing it. Exit code 0 means that it is
+   * allowed. The check may prompt for the sudo password.
    */
   readonly checksPermissionOnly?: true;
 }
 
 export interface CommandLimits {
   /**
-   * The timeout, measured from the call to the last byte of output. If the SSH connection itself is unresponsive for
-   * that long, the connection is closed too.
+   * The command's timeout, measured from the call to the last byte of output. If the SSH connection is unresponsive for
+   * that whole time, the connection is closed too.
    */
   readonly deadlineMs: number;
   /** The maximum bytes to retain from each of stdout and stderr. Further output is counted and discarded. */
@@ -151,8 +151,8 @@ export type DialTarget =
   /** A TCP address, which is resolved on the node. Services often listen on a network interface and not on loopback. */
   | { readonly kind: "tcp"; readonly host: string; readonly port: number }
   /**
-   * A Unix socket on the host. By default the server sees the SSH login account as the peer; `relay` connects as
-   * another account or inside a container.
+   * A Unix socket on the host. By default the connection is made as the SSH login account. Set `relay` to connect as
+   * another account or to a socket inside a container.
    */
   | { readonly kind: "socket"; readonly path: string; readonly relay?: SocketRelay };
 
@@ -197,8 +197,8 @@ export type SshConnectionState =
 export interface SshClientInfo {
   readonly how: Message;
   /**
-   * True if this SSH client currently has an open connection to the host. False if it is merely the client used for the
-   * last attempt.
+   * True if the SSH client described here has an open connection to the host. False if the host is disconnected and
+   * this is the client used in the last attempt.
    */
   readonly isOpen: boolean;
 }
@@ -234,9 +234,9 @@ export interface NodeAccess {
   run(command: Command, limits: CommandLimits): Promise<CommandOutput>;
   /**
    * Runs a command that changes the host, at most once per `id`; repeated calls only return the command's state. The
-   * command survives a lost connection and is killed at its timeout, and the call rejects with SshError only if nothing
-   * was sent. If `lease` is given, the host runs the command only if that lease is still valid, and renews the lease
-   * meanwhile.
+   * command survives a lost connection and is killed at its timeout. The call rejects with SshError only if nothing was
+   * sent. If `lease` (a lock on the host) is given, the command starts only if that lease is valid, and the host renews
+   * the lease while the command runs.
    */
   runDurably(
     id: string,

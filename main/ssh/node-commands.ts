@@ -67,8 +67,8 @@ export function createRemoteCommandRunner(deps: NodeCommandDeps, requireSessionI
   }
 
   /**
-   * Calls `work`, passing it a function that supplies the sudo password and prompts the user if needed. Afterwards,
-   * `wasRight` tells from the result whether sudo accepted the password, and that answer is recorded.
+   * Calls `work` with a function that supplies the sudo password, prompting the user if needed. Then calls `wasRight`
+   * on the result to learn whether sudo accepted the password, and records that in the password cache.
    */
   async function runWithSudoPassword<T>(
     work: (password: (attempt: number) => Promise<string | null>) => Promise<T>,

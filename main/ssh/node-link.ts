@@ -266,8 +266,8 @@ export function createManagedSshConnection(deps: ManagedSshConnectionDeps): Mana
     },
     abandon: (error) => {
       const last = current;
-      // Ignore the request to drop the connection if the connection has just been established and is still being set
-      // up. A new connection shows that the host is reachable again.
+      // Keep a connection that has just been established and is still being set up. It proves that the host is
+      // reachable, so the caller's report that the host is off the network is out of date.
       if (last !== null && opening !== null) return;
       lostError = error;
       if (last !== null) handleConnectionLoss(last, error);

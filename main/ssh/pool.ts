@@ -110,8 +110,8 @@ export function createSshAccess(deps: SshAccessDeps): SshAccess {
   }
 
   /**
-   * Chooses between the built-in and the system SSH client. If only one authentication method needs the system client
-   * and that client is unavailable, the built-in client is chosen to try the other methods.
+   * Chooses between the built-in and the system SSH client. Falls back to the built-in client if the system client is
+   * unavailable and was needed only for one authentication method. The other methods may still succeed.
    */
   async function chooseTransport(login: Login, resolved: ResolvedLogin): Promise<SshClientChoice> {
     const choice = selectSshClient(login, resolved);

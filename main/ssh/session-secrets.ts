@@ -6,8 +6,8 @@ import type { PrivateKey } from "./keys/private-key";
 export interface SuspendedPasswordLogin {
   readonly user: string;
   /**
-   * The number of wrong passwords entered before password logins were suspended. Two wrong passwords suspend logins,
-   * but so does dismissing a prompt, so the number can be lower.
+   * The number of wrong passwords entered before password logins were suspended. It is below the limit of two if the
+   * user caused the suspension by dismissing a prompt.
    */
   readonly refusals: number;
 }
@@ -66,8 +66,8 @@ export interface SessionSecrets {
 
 const maxRejections = 2;
 /**
- * For this long after a server has accepted a password, the password may be tried on other hosts in parallel. Otherwise
- * it is tried on one host at a time, to avoid an account lockout.
+ * For this long after a server has accepted a password, that password may be tried on many hosts in parallel. At other
+ * times it is tried on one host at a time, to avoid an account lockout.
  */
 const recentSuccessMs = 60_000;
 

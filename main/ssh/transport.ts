@@ -46,8 +46,8 @@ export interface SshConnection {
 /** Which SSH client (built-in or system) a login uses and why. `isByHand` is true if the user selected it. */
 export type SshClientChoice =
   /**
-   * The user selected the built-in client. `need` is a configured feature that will not be used because only the system
-   * client supports it.
+   * The user selected the built-in client. `need` names a configured SSH feature that is ignored, because only the
+   * system client supports it.
    */
   | { readonly kind: "built-in"; readonly isByHand: true; readonly need: SystemSshRequirement | null }
   | {
@@ -59,8 +59,8 @@ export type SshClientChoice =
   | { readonly kind: "system"; readonly isByHand: boolean; readonly need: SystemSshRequirement | null };
 
 /**
- * The parameters of an SSH error or status message. The values named `problem` and `why` are codes of nested messages,
- * whose placeholders are filled from these same parameters.
+ * The parameters of an SSH error or status message. The `problem` and `why` parameters hold translation keys of nested
+ * messages. The nested messages use the same parameters as the outer message.
  */
 export type SshMessageParams = Readonly<Record<string, MessageParam>>;
 
@@ -121,9 +121,9 @@ export function selectSshClient(login: Login, { host, needsSystemSsh: need }: Re
 }
 
 /**
- * Returns true if the built-in SSH client is still worth trying for a login that uses a feature it lacks. This holds if
- * the feature is only one of several ways to authenticate. It does not hold if the feature affects the route, the host
- * key check or the key exchange.
+ * Returns true if the built-in SSH client is worth trying even though it lacks a feature that the login uses. The
+ * result is true if the feature is only one of several ways to authenticate. It is false if the feature affects the
+ * route, the host key check or the key exchange.
  */
 export function isSystemSshOptional(need: SystemSshRequirement): boolean {
   return need.kind === "setting" ? need.hasOtherAuthMethods : need.kind !== "certificates";

@@ -35,8 +35,8 @@ export interface AssessmentHistoryDeps {
 
 const saveIntervalMs = 10 * 60_000;
 /**
- * The maximum number of assessments kept per cluster. `regular` covers eight days of periodic saves, and `change`
- * covers about a year of saves made when the cluster's state changed. Limiting by count instead of age means that a
+ * The maximum number of saved assessments (poll results) per cluster. The `regular` limit covers eight days of periodic
+ * saves, and the `change` limit covers about a year of state changes. The limits are counts instead of ages, so that a
  * clock jump deletes nothing.
  */
 const maxRowsByKind = { regular: 1_152, change: 3_000 };
@@ -57,7 +57,9 @@ const unpack = promisify<Uint8Array, Buffer>(inflateRaw);
 export function createAssessmentHistoryStore(deps: AssessmentHistoryDeps): AssessmentHistoryStore {
   const lastSavedAt = new Map<string, number>();
   let opening: Promise<DatabaseSyncInstance> | null = null;
-  /** Writes run sequentially, in poll order. */
+  /**
+   * The tail of the write queue. Each write is chained to this promise, so that writes run one at a time in poll order.
+   */
   let work: Promise<void> = Promise.resolve();
 
   let problem: Message | null = null;
@@ -80,8 +82,8 @@ export function createAssessmentHistoryStore(deps: AssessmentHistoryDeps): Asses
   const saveAssessment = async (assessment: Assessment, changedAtMs: number | null): Promise<void> => {
     const { clusterId, takenAt } = assessment;
     const kind = changedAtMs === null ? "regular" : "change";
-    // Compress the assessment for storage, leaving out the raw probe responses (`evidence`) and the offered recovery
-    // actions. The event history already stores the responses behind each finding.
+    // Compress the assessment (poll result) for storage, leaving out the raw probe responses (`evidence`) and the
+    // offered recovery actions. The event history already stores the responses behind each detected problem.
     const told = await pack(JSON.stringify({ ...assessment, evidence: [], recoveries: [] }));
     const database = await getDatabase();
     throwIfNewerFormat(database);

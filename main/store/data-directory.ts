@@ -9,8 +9,8 @@ export interface LocalUserEnvironment {
 }
 
 /**
- * The files that show that a data directory is in use. They are created when a cluster or host is saved, not when the
- * app is merely opened.
+ * If any of these files exists, the data directory is in use. They are created when a cluster or host is saved, not
+ * when the app is merely opened.
  */
 const savedHostFiles = ["inventory.json", "inventory.json.bak", "hosts.json"];
 

@@ -154,8 +154,8 @@ interface Parsed<T> {
 }
 
 /**
- * Returns the path of an empty marker file that exists while a document is being read from its `.bak` copy. The marker
- * ensures that the user is told about this only once.
+ * Returns the path of an empty marker file that exists for as long as a document's `.bak` copy is used in place of the
+ * original. The marker ensures that the user is told about the fallback only once.
  */
 function getBackupMarkerPath(path: string): string {
   return `${path}.bak.in-use`;

@@ -4,7 +4,7 @@ import { compareSeverity } from "../../contract/logic/level";
 import { redactAll } from "../../contract/logic/redact";
 import type { EventIntervalRow } from "./monitoring-period";
 
-/** A raw probe response from the poll in which a finding first appeared. */
+/** A raw probe response, saved from the poll that first detected a problem (finding). */
 export interface EvidenceRow {
   readonly clusterId: string;
   readonly fromMs: number;
@@ -31,9 +31,9 @@ const maxEvidencePerPoll = 36;
 const maxDatabaseFraction = 1 / 3;
 
 /**
- * Selects the raw probe responses to save as evidence for new findings, up to a limit per poll. All responses of the
- * most severe finding are taken first; the other findings then take turns adding one each. Secrets are redacted and
- * long text is truncated.
+ * Selects the raw probe responses to save as evidence for newly detected problems, up to a limit per poll. The most
+ * severe problem's responses are all taken first, and then one from each other problem in turn. Secrets are redacted
+ * and long text is truncated.
  */
 export function selectEvidenceToSave(
   changed: readonly EventIntervalRow[],
@@ -50,8 +50,8 @@ export function selectEvidenceToSave(
     .flatMap(({ clusterId, fromMs, id, level }) => {
       const original = lookupEvidence(id);
       if (original === null) return [];
-      // Cut the response to twice the size limit and redact secrets before cutting it to its final size. Cutting to the
-      // final size first could split a secret, which would then not be recognized.
+      // Truncate the response to twice the size limit, then redact secrets; it is cut to its final size afterwards.
+      // Cutting to the final size first could split a secret, which redaction would then miss.
       const clean = redactAll({ ...original, raw: truncateToBytes(original.raw, 2 * maxBytes.raw) });
       const detail = {
         ...clean,

@@ -63,8 +63,8 @@ const dayMs = 86_400_000;
 const retentionDays = 396;
 const changeFlushDelayMs = 1_000;
 /**
- * How long to wait before saving the time of the latest poll when there are no events to write. After a crash, the
- * history may therefore show monitoring as having stopped this much earlier than it did.
+ * If a poll produces no new events, saving its timestamp is delayed by this long. After a crash, the history may
+ * therefore show monitoring as having stopped up to this much too early.
  */
 const idleFlushDelayMs = 30_000;
 const maxPendingEpisodes = 20_000;
@@ -190,7 +190,7 @@ export function createEventHistoryStore(deps: EventHistoryDeps): EventHistorySto
       const nowMs = deps.nowMs();
       const lasting = findOngoingPeriodStart([...known.values()], current ?? null, nowMs);
       const overlaps = (one: TimeInterval): boolean => one.untilMs >= fromMs && one.fromMs <= untilMs;
-      /** Extends an event that is still ongoing from the latest poll to the current time. */
+      /** Extends an ongoing event to the current time. Its recorded end is only the time of the latest poll. */
       const extendToNow = (one: EventInterval): TimeInterval =>
         one.end === "lasts" ? { ...one, untilMs: nowMs } : one;
       return {

@@ -99,7 +99,10 @@ function tryLink(own: string, path: string): boolean {
   }
 }
 
-/** Removes a stale lock. If another process has replaced it since it was read, that process's lock is restored. */
+/**
+ * Removes a stale lock file. If another process has acquired the lock since the caller read the file, that process's
+ * lock file is put back.
+ */
 function removeStaleLock(path: string, aside: string, stale: string): void {
   try {
     renameWithRetry(path, aside);
@@ -181,8 +184,8 @@ function isHolderAlive(holder: LockHolder, system: LocalSystemInfo): boolean {
 }
 
 /**
- * Returns true if the PID in the lock certainly no longer belongs to the process that took the lock. Either the system
- * has rebooted, or the process that now has the PID started later. Reboots are detected from uptime, because the
+ * Returns true if the lock's PID certainly no longer belongs to the process that took the lock. That is the case after
+ * a reboot, or if the current process with that PID started later. Reboots are detected from uptime, because the
  * reported boot time shifts when the clock is set.
  */
 function isPidReused({ pid, startedAtMs, uptimeSeconds }: LockHolder, system: LocalSystemInfo): boolean {
@@ -198,9 +201,10 @@ function isPidReused({ pid, startedAtMs, uptimeSeconds }: LockHolder, system: Lo
 }
 
 /**
- * Returns true if the lock was taken on another machine that shares this directory. A matching host name counts as this
- * machine unless the machine IDs differ. A different host name may be just a rename, so it counts as this machine if
- * the machine ID matches and, except on macOS, the boot ID does too (cloned images share a machine ID).
+ * Returns true if the lock was taken on another machine that shares this directory. If the host name matches, the
+ * machine is the same unless the machine IDs differ. If the host name differs, this machine may have been renamed, so
+ * the machine IDs are compared. Except on macOS, the boot IDs must then match too, because cloned images share a
+ * machine ID.
  */
 function isOnOtherMachine({ host, machine, boot }: LockHolder, system: LocalSystemInfo): boolean {
   const here = system.readMachineId();

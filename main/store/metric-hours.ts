@@ -3,8 +3,8 @@ import type { HourlyMetricRange } from "../../contract/model/metric-history";
 
 const [minuteMs, hourMs] = [60_000, 3_600_000];
 /**
- * The value of the `ring` column for hourly aggregates in the metrics table. Rings 0 to 2 hold the finer resolutions
- * defined in metrics.ts.
+ * The number of the ring buffer that holds hourly aggregates, as stored in the metrics table's `ring` column. Ring
+ * buffers 0 to 2 are defined in metrics.ts.
  */
 const ring = 3;
 /**
@@ -12,7 +12,7 @@ const ring = 3;
  * weekday in earlier weeks. It must be a multiple of 24, so that each slot keeps its time of day.
  */
 const slots = 5 * 7 * 24;
-/** Per-minute data is kept for one day. */
+/** The number of slots in the per-minute ring buffer, which holds one day of data. */
 const minuteSlots = 24 * 60;
 /** An hour with fewer minutes of data than this is not stored. */
 const minMinutesPerHour = 30;

@@ -5,8 +5,8 @@ const pruneThreshold = 0.8;
 const minRetentionMs = 3_600_000;
 
 /**
- * Creates a function that frees space when the metrics database is nearly full. Each call takes the next `count`
- * per-server or per-host series in rotation and deletes a quarter of their rows, oldest high-resolution rows first,
+ * Creates a function that frees space when the metrics database is nearly full. Each call picks the next `count`
+ * per-server or per-host series, round-robin, and deletes a quarter of their rows. Old high-resolution rows go first,
  * because forecasts need the coarse data. Cluster-wide series and the last hour of data are always kept.
  */
 export function createMetricPruner(

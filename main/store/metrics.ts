@@ -24,7 +24,7 @@ export interface MetricHistoryStore {
   flush(): Promise<void>;
   /** Reads series from `fromMs` until now. `paceMs` is the expected poll interval, which is used to detect gaps. */
   read(clusterId: string, series: readonly string[], fromMs: number, paceMs: number): Promise<MetricHistory>;
-  /** Returns each series' daily means, counted back from now. The most recent day is day 0. */
+  /** Returns each series' mean value for each day. Days are numbered backwards from now, starting at 0. */
   days(clusterId: string, series: readonly string[]): Promise<ReadonlyMap<string, readonly DailyMetricMean[]>>;
   /** Returns each series' hourly low and high values for this time of day on each day of the last five weeks. */
   hours(clusterId: string, series: readonly string[]): Promise<ReadonlyMap<string, readonly HourlyMetricRange[]>>;
@@ -50,8 +50,8 @@ const maxRetentionMs = Math.max(...rings.map(({ stepMs, slots }) => stepMs * slo
 /** The maximum number of expired series deleted per flush, because the deletion blocks the core process. */
 const expiryBatchSize = 8;
 /**
- * When the database is nearly full, the old rows of one series are deleted for each batch of this many new samples.
- * This rate frees more space than the new samples take up.
+ * The number of new samples written per series pruned, when the database is nearly full. Pruning deletes the old rows
+ * of a series, and at this ratio it frees more space than the new samples take up.
  */
 const pointsPerPrunedSeries = 8;
 /** The number of series whose hourly data is read before yielding to the event loop. */
@@ -236,7 +236,7 @@ function floorToStep(atMs: number, stepMs: number): number {
  */
 const requestLatencyMs = 30_000;
 
-/** Returns the finest ring that covers the requested time span. */
+/** Returns the index of the highest-resolution ring buffer that holds enough history for the requested time span. */
 function selectRing(spanMs: number): 0 | 1 | 2 {
   if (spanMs - requestLatencyMs <= rings[0].stepMs * rings[0].slots) return 0;
   return spanMs - requestLatencyMs <= rings[1].stepMs * rings[1].slots ? 1 : 2;
@@ -297,9 +297,9 @@ function findExpiredSeries(database: DatabaseSyncInstance, nowMs: number): Expir
 }
 
 /**
- * Writes buffered samples in one transaction per cluster, existing series first, so that new series cannot use up the
- * last free space. If a transaction fails, each series is retried in its own transaction; savepoints would not work,
- * because a full database aborts the whole transaction. Throws the last error after all attempts.
+ * Writes buffered samples in one transaction per cluster. Existing series are written first, so that new series cannot
+ * use up the last free space. If a transaction fails, each series is retried in its own transaction, and the last error
+ * is thrown at the end. Savepoints would not work, because a full database aborts the whole transaction.
  */
 function writeAll(store: OpenDatabase, batch: readonly BufferedSample[]): void {
   const problems: unknown[] = [];

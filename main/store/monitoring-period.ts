@@ -19,8 +19,8 @@ export interface MonitoringPeriod {
 }
 
 /**
- * A database row for one event: an interval during which a cluster had a health level or finding, or a member had a
- * role. If it has no end time, it lasts until the end of its monitoring period.
+ * A database row for one event: an interval during which a cluster had a given health level or problem, or a server had
+ * a given role. A row without an end time lasts until the end of its monitoring period (a run of polls without a gap).
  */
 export interface EventIntervalRow {
   readonly clusterId: string;
@@ -46,8 +46,8 @@ interface ObservedState {
 }
 
 /**
- * Updates a cluster's monitoring period with a new assessment, and returns the events that started or ended. An
- * assessment with an unconfirmed critical finding is ignored, because a confirming poll follows a second later.
+ * Updates a cluster's monitoring period with a new poll result, and returns the events that started or ended. A result
+ * with an unconfirmed critical problem is ignored, because a confirming poll follows a second later.
  */
 export function updateMonitoringPeriod(
   before: MonitoringPeriod | null,
@@ -77,9 +77,9 @@ export function updateMonitoringPeriod(
   }
   const levelFromMs = changed.find(({ told }) => told.kind === "level")?.fromMs ?? takenAt;
   for (const [key, row] of ongoingPeriod?.open ?? [])
-    // End the events that are no longer observed. A finding ends at this poll, but a health level or role ends when the
-    // new health level began. Otherwise a failed primary would be recorded as primary for the time it took to confirm
-    // its failure.
+    // End the events that this poll no longer shows. A finding (detected problem) ends at the time of this poll. A
+    // health level or role ends earlier, when the new health level began, so that a failed primary is not recorded as
+    // primary while its failure was being confirmed.
     if (!shown.has(key)) changed.push({ ...row, overMs: row.told.kind === "finding" ? takenAt : levelFromMs });
   // Round up, because a large fleet's poll interval can be fractional and the database column is an integer.
   const gapMs = Math.ceil(Math.max(minGapMs, staleAfterMs));

@@ -8,7 +8,10 @@ import { NewerFormatError } from "./store-error";
  * such as an empty list, cannot record their own version.
  */
 export const formatMarkerFileName = "format.json";
-/** The format version of secrets.json, which was versioned before the other files and is numbered separately. */
+/**
+ * The format version of secrets.json. It is numbered separately, because this file had a version number before the
+ * other data files did.
+ */
 export const secretsFormatVersion = 1;
 
 const documentNamePattern =
@@ -54,8 +57,8 @@ function tryRead<T>(read: () => T): T | null {
 }
 
 /**
- * Returns the format version of a JSON text. To avoid parsing large files needlessly, returns 0 if a regular expression
- * finds no `"format"` number above `supported`.
+ * Returns the format version of a JSON text. As a shortcut, returns 0 without parsing if the text contains no
+ * `"format"` number above `supported`. This avoids parsing large files.
  */
 function readJsonFormat(text: string, supported: number): number {
   const numbers = [...text.matchAll(/"format"\s*:\s*(\d+)/g)];
@@ -69,8 +72,8 @@ function readJsonFormat(text: string, supported: number): number {
 }
 
 /**
- * How many bytes at the end of a log are checked for a newer format version; far more than the longest line. Lines in a
- * newer format are always at the end, because an older Evenkeel never appends after them.
+ * How many bytes at the end of a log are checked for a newer format version. This is far more than the longest line.
+ * Checking the end is enough, because an older Evenkeel never appends after lines in a newer format.
  */
 const logTailBytes = 2 ** 21;
 

@@ -220,8 +220,8 @@ export function createSecretVault(deps: {
         getDocument().update((now) => ({
           ...now,
           key: sealed,
-          // Keep the other entries only if the file still has the encryption key that is being saved. Entries encrypted
-          // with a different key could no longer be decrypted.
+          // Keep the file's other entries only if its encryption key is the same one that encrypts the new secret.
+          // Entries encrypted with a different key could no longer be decrypted.
           entries: [...now.entries.filter((one) => now.key === sealed && !isSameName(one.name, name)), entry],
         })),
       );

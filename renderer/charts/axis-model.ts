@@ -36,8 +36,8 @@ export function formatCompactValue(value: number, unit: MetricUnit, language: La
 }
 
 /**
- * A chart's Y axis extends to the metric's threshold only if the threshold is at most this many times the highest
- * value. A higher threshold would flatten every line.
+ * A chart's Y axis is extended to show the metric's threshold, unless the threshold exceeds the highest plotted value
+ * by more than this factor. Showing such a high threshold would flatten every line.
  */
 const maxLimitFactor = 20;
 

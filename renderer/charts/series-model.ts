@@ -109,9 +109,9 @@ const hourMs = 3_600_000;
 const minBaselineDays = 3;
 
 /**
- * Returns a function that gives a metric's normal range at a given time: its minimum and maximum in the same hour of
+ * Returns a function that gives a metric's normal range at a given time: its minimum and maximum at the same hour on
  * the previous seven days. With five or more days of data, the highest and lowest day are ignored as outliers. With
- * fewer than three days, the range is null.
+ * fewer than three days, the function returns null.
  */
 export function createBaselineLookup(
   week: readonly HistoryPoint[],

@@ -24,7 +24,7 @@ export interface DataColumn<Row> {
 interface DataTableProps<Row> {
   readonly title: string;
   readonly note?: ReactNode;
-  /** The first column is the row header. Keep this array stable between renders. */
+  /** The table's columns; the first one holds the row headers. Pass the same array object on every render. */
   readonly columns: readonly DataColumn<Row>[];
   readonly rows: readonly Row[];
   readonly maxHeight?: number | string;
@@ -34,7 +34,10 @@ const features = tableFeatures({ rowSortingFeature, sortedRowModel: createSorted
 const rowHeight = 33;
 /** The search field is shown only for tables with at least this many rows. */
 const minSearchRows = 6;
-/** Smaller tables are not virtualised, so that screen readers and the browser's search can see all rows. */
+/**
+ * Tables with fewer rows than this are rendered whole instead of virtualised, so that screen readers and the browser's
+ * search can see all rows.
+ */
 const minVirtualRows = 50;
 
 /** A card with a searchable, sortable table. Long tables render only the visible rows. */

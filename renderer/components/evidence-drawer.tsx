@@ -8,7 +8,9 @@ import { CommandBlock } from "./command-block";
 
 const EvidenceContext = createContext<(evidenceId: string) => void>(() => undefined);
 
-/** Returns a function that opens the evidence for a metric or finding. */
+/**
+ * Returns a function that opens a drawer with the raw server response (evidence) behind a metric or detected problem.
+ */
 export function useOpenEvidence(): (evidenceId: string) => void {
   return useContext(EvidenceContext);
 }

@@ -5,8 +5,8 @@ import { useTranslator } from "../i18n/translator";
 import { useOpenEvidence } from "./evidence-drawer";
 
 /**
- * Shows a metric value as a button that opens its evidence. A missing or inapplicable value is styled differently and
- * has a tooltip with the reason.
+ * Shows a metric value as a button that opens the raw server response behind it. A missing or inapplicable value is
+ * styled differently and has a tooltip with the reason.
  */
 export const MetricValueText = memo(function MetricValueText({
   figure,

@@ -8,8 +8,8 @@ import type { Route } from "../state/route";
 import { navigate, useStore } from "../state/store";
 
 /**
- * An alert that names the failed cluster or unreachable hosts that probably cause other clusters' problems, with a
- * button to open that cluster or host.
+ * An alert that names the likely cause of problems in other clusters: a failed cluster or unreachable hosts. A button
+ * opens that cluster or host.
  */
 export function RootCauseAlert({ cause }: { readonly cause: RootCause }): ReactElement {
   const { t, said, has } = useTranslator();

@@ -7,7 +7,9 @@ interface VirtualRowsProps<Row> {
   readonly renderRow: (row: Row) => ReactElement;
 }
 
-/** Shorter lists are rendered whole, so that screen readers and the browser's search can see all rows. */
+/**
+ * Lists with fewer rows than this are rendered whole, so that screen readers and the browser's search can see all rows.
+ */
 const minVirtualRows = 50;
 const viewport = { width: 0, height: 456 };
 

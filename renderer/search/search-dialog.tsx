@@ -105,8 +105,8 @@ function useCurrentFleet(): readonly ClusterSummary[] {
 }
 
 /**
- * Returns a search result for each finding. A cluster's most severe finding is skipped, because the cluster's own
- * search result already shows it.
+ * Returns a search result for each finding (detected problem). A cluster's most severe finding is skipped, because the
+ * cluster's own search result already shows it.
  */
 function useFindingResults(): readonly SearchResult[] {
   const { said, has } = useTranslator();

@@ -4,7 +4,10 @@ import { buildSeriesId } from "../../contract/model/metric-history";
 import { request } from "../api";
 import { buildHealthLevelSpans, type HealthLevelSpan, type TimeSpan } from "../charts/history-model";
 
-/** A cluster's health levels over the last 24 hours. Time between spans was not monitored. */
+/**
+ * A cluster's health levels over the last 24 hours, as time spans. A gap between spans means that the cluster was not
+ * monitored then.
+ */
 export interface DailyHealth {
   readonly whole: TimeSpan;
   readonly spans: readonly HealthLevelSpan[];

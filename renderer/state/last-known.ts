@@ -4,7 +4,7 @@ const lastKnownSchema = clusterSummarySchema
   .pick({ clusterId: true, level: true, worstFinding: true, takenAt: true })
   .array();
 
-/** Serialises the cluster states that the next launch shows until its first poll. */
+/** Serialises the clusters' current states. The next launch of the app displays them until its first poll completes. */
 export function serializeClusterStates(fleet: Iterable<ClusterSummary>): string {
   return JSON.stringify(lastKnownSchema.parse([...fleet]));
 }

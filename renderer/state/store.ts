@@ -104,7 +104,8 @@ export async function initializeStore(): Promise<void> {
   // Update only the changed cluster, so that the other rows do not re-render.
   subscribeToEvent("cluster:changed", (row) => {
     const { place } = useStore.getState();
-    // If the cluster is open, update its row and assessment together so that the page renders once.
+    // If the current page shows this cluster's details, update its summary row and its details together, so that the
+    // page renders only once.
     if (isClusterDisplayed(place, row)) void loadCluster(row.clusterId, row);
     else useStore.setState(({ fleet }) => ({ fleet: updateFleetRow(fleet, row) }));
   });
@@ -224,9 +225,9 @@ export function startSavingClusterStates(): void {
 }
 
 /**
- * Marks a finished recovery run as reviewed (acknowledged), then opens the plan for the `wanted` recovery. No new
- * recovery can start until the previous run is acknowledged. A run that failed or has an unknown outcome is left for
- * the operator to acknowledge.
+ * Acknowledges (marks as reviewed) a finished recovery run, then opens the plan for the `wanted` recovery. No new
+ * recovery can start until the previous run is acknowledged. A run that failed or has an unknown outcome is not
+ * acknowledged here, because the operator must do that explicitly.
  */
 export async function acknowledgeRunAndOpenPlan(run: RunRecord, wanted: RecoveryChoice, note: string): Promise<void> {
   if (run.needsAcknowledgement && ["done", "undone", "stopped"].includes(run.state)) {
@@ -250,7 +251,10 @@ function isClusterDisplayed(place: Route, { clusterId, nodes }: ClusterSummary):
   return place.kind === "cluster" ? place.clusterId === clusterId : place.kind === "host" && nodes.includes(place.node);
 }
 
-/** Loads a cluster's assessment. Assessments are large, so only views that show the cluster request one. */
+/**
+ * Loads a cluster's assessment (the full result of its latest poll). Assessments are large, so only views that show the
+ * cluster request one.
+ */
 export async function loadCluster(clusterId: string, row?: ClusterSummary): Promise<void> {
   const assessment = await unwrapOrShowError(request("cluster:read", { clusterId }));
   useStore.setState(({ assessments, fleet }) => ({

@@ -104,8 +104,8 @@ export const wecomService = defineChatBot({
 });
 
 /**
- * Sends alerts to a Feishu bot. Feishu's request signature is unusual: the HMAC key is built from the timestamp (in
- * seconds) and the secret, and the signed data is empty.
+ * Sends alerts to a Feishu bot. Feishu signs requests in an unusual way: the timestamp (in seconds) and the secret form
+ * the HMAC key, and the signed data is empty.
  */
 export const feishuService = defineChatBot({
   minIntervalMs: 1_000,

@@ -42,8 +42,8 @@ async function sendMail({ channel, secrets, events: all, wording }: OutgoingAler
     subject: truncateBytes(formatAlertHeadline(worst, wording), 200) + more,
     text: `${paragraphs.join("\n\n")}\n`,
   });
-  // Delivery fully succeeded if no recipient was rejected. If only some were rejected, the mail is still not resent,
-  // because the other recipients would get a duplicate.
+  // The delivery fully succeeded if no recipient was rejected. A partly rejected mail is not resent either, because the
+  // other recipients would get a duplicate.
   if (rejected.length === 0) return successfulDelivery;
   return { outcome: "delivered", warning: createMessage("alerts/recipients-rejected", { count: rejected.length }) };
 }

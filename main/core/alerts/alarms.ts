@@ -39,12 +39,12 @@ const newIncidentAfterMs = 60_000;
 interface AlarmState {
   readonly trouble: AlarmSeverity;
   /**
-   * A snapshot of the last poll that showed the problem: `codes` lists its critical or possibly critical findings, and
-   * `reached` counts the hosts that were reachable.
+   * The codes of the critical or possibly critical findings in the last poll that showed the problem. The `reached`
+   * field counts the hosts that were reachable in that poll.
    */
   readonly codes: readonly string[];
   readonly reached: number;
-  /** Every critical finding that this incident has already raised a notification for. */
+  /** The codes of the critical findings that the user has already been notified of during this incident. */
   readonly notifiedCodes: readonly string[];
   /** The time of the first poll that no longer showed the problem, or null while the problem is present. */
   readonly goneAt: number | null;

@@ -148,8 +148,8 @@ export function startAlerting(deps: AlertingDeps): Alerting {
       const cluster = inventory.read().find(({ clusterId }) => clusterId === assessment.clusterId);
       if (cluster === undefined) return;
       const now = new Date(clock.nowMs());
-      // Check only for quiet hours. `notifies` is forced to true, because turning off desktop notifications must not
-      // silence the alert channels.
+      // Determine whether quiet hours apply. The user's `notifies` preference is overridden here, because turning off
+      // desktop notifications must not silence the alert channels.
       const isQuiet = isQuietNow({ ...preferences.read(), notifies: true }, now.getHours() * 60 + now.getMinutes());
       const isMuted = findActiveMute(deps.mutes.read(), cluster.clusterId, now.getTime()) !== null;
       dispatcher.notePoll({ cluster, assessment, isQuiet, isMuted });

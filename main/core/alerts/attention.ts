@@ -11,8 +11,8 @@ import {
 } from "../../../contract/i18n/message";
 
 /**
- * Builds the count of clusters that need attention, with translated labels for display outside the window. If any
- * cluster is critical, only the critical clusters are counted.
+ * Counts the clusters that need attention and builds the translated labels for the tray icon. If any cluster is
+ * critical, only the critical clusters are counted.
  */
 export function buildTrayStatusSummary(
   fleet: readonly ClusterSummary[],

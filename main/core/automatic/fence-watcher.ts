@@ -22,8 +22,8 @@ export interface FenceWatcherDeps extends Pick<
  */
 export interface FenceWatcher {
   /**
-   * Starts watching the cluster's servers that still need fencing after a failover. Resolves when no fencing is left to
-   * wait for, and never rejects.
+   * Waits for the cluster's servers that a failover could not reach, and fences them (keeps them from accepting writes)
+   * when they return. Resolves when no such server is left, and never rejects.
    */
   watch(clusterId: string): Promise<void>;
   close(): void;
@@ -31,8 +31,8 @@ export interface FenceWatcher {
 
 const retryMs = 1_000;
 /**
- * How long to allow a host that has just come back to finish booting. If fencing is still blocked after this time, the
- * operator is notified.
+ * The time allowed for a host to finish booting after it becomes reachable again. If its database server still cannot
+ * be fenced (kept from accepting writes) by then, the operator is notified.
  */
 const bootGraceMs = 20_000;
 const blockedRetryMs = 10_000;
@@ -102,8 +102,8 @@ async function waitAndFence(deps: FenceWatcherDeps, fence: PendingFence, isClose
 }
 
 /**
- * Plans and runs the fencing of a server, using fresh readings. Returns "ran" after an attempt, "settled" if no fencing
- * is needed, or a message that explains why fencing is blocked.
+ * Polls the cluster, then tries to fence a server (keep it from accepting writes). Returns "ran" after an attempt,
+ * "settled" if no fencing is needed, or a message that explains what blocks the fencing.
  */
 async function tryFence(
   deps: FenceWatcherDeps,
@@ -152,9 +152,9 @@ function isStillPending({ runner }: FenceWatcherDeps, cluster: Cluster, { member
 }
 
 /**
- * Returns true if the audit log shows that, after the failover, this server was already found to be fenced or running
- * as a replica. That failover then never triggers fencing of the server again, even if the server later becomes the
- * primary.
+ * Returns true if the audit log shows that this server no longer needs fencing for the given failover, because it was
+ * already fenced or running as a replica. This keeps an old failover from fencing a server that later becomes the
+ * primary again.
  */
 function wasFenceResolved(deps: FenceWatcherDeps, { member, failover }: PendingFence): boolean {
   try {
@@ -165,8 +165,8 @@ function wasFenceResolved(deps: FenceWatcherDeps, { member, failover }: PendingF
           target === member && reason?.code === fenceResolvedCode && reason.facts["runId"] === failover.runId,
       );
   } catch (error) {
-    // If the audit log is unreadable, log the error and assume that the server still needs fencing. This is safe,
-    // because fencing first polls the cluster and proceeds only if the server is an outdated primary.
+    // If the audit log is unreadable, log the error and assume that the server still needs fencing. The assumption is
+    // safe: fencing first polls the cluster, and proceeds only if the server is an outdated primary.
     console.error(deps.translate(deps.spoken(error)));
     return false;
   }

@@ -16,7 +16,7 @@ type Entry = z.infer<typeof entrySchema>;
 
 /**
  * Stores each cluster's last known leader and whether a replica was ready for failover. The data is saved to disk,
- * because if Evenkeel restarts while the leader is down, the leader can no longer supply it.
+ * because it cannot be read from the cluster again if Evenkeel restarts while the leader is down.
  */
 export interface LastLeaderStore {
   note(assessment: Assessment): void;
@@ -84,8 +84,8 @@ function describeEntry({ leader, readiness }: Entry): string {
 }
 
 /**
- * Wraps a database engine adapter so that cluster snapshots identify the last known leader. That server's poll results
- * get an extra `ledTimeline` field: the replication timeline on which it was the leader.
+ * Wraps a database engine adapter so that its cluster snapshots identify the last known leader. The wrapper adds
+ * `ledTimeline` to that server's poll results: the PostgreSQL timeline that the server was on as leader.
  */
 export function wrapEngineWithLastLeader(engine: AnyEngine, findLeader: () => LastLeader | null): AnyEngine {
   return {

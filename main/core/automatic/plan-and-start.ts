@@ -31,8 +31,8 @@ export async function planAndStartRecovery(
   if (deliberateStop !== null) return refuse(deliberateStop);
   const answer = await runner.plan(cluster, planRequest.action, planRequest.target);
   if (answer.state === "refused") return refuse(answer.objections[0] ?? createMessage("recovery/nothing-to-do"));
-  // A failover that powers off the primary's host is meant only for a forced failover (risk R3). If the new plan has a
-  // lower risk, the host may be reachable again, so postpone and let the checks for an ordinary failover apply.
+  // Power off the primary's host only as part of a forced failover (risk R3). A lower risk in the new plan suggests
+  // that the host is reachable again. Postpone in that case, so that the checks for an ordinary failover apply.
   if (planRequest.powersOff !== undefined && answer.plan.risk !== "R3")
     return refuse(createMessage("recovery/held.in-doubt"));
   const manualOnlyReason = runner.whyNotByItself(answer.plan, planRequest.powersOff);
@@ -42,8 +42,8 @@ export async function planAndStartRecovery(
   }
   if (tracked.noticeAfter === "plan") return tracker.startCountdown(cluster, tracked);
   /**
-   * Returns true if the recovery is still enabled, has not been cancelled, and no host is in maintenance. Called
-   * repeatedly until the first command is sent, because any of these can change in the meantime.
+   * Returns true if the recovery is still enabled and not cancelled, and no host is in maintenance. These conditions
+   * can change at any time, so they are rechecked until the first command is sent.
    */
   const canStillStart = (): boolean => {
     const savedCluster = deps.clusterOf(clusterId);
@@ -74,8 +74,8 @@ export async function planAndStartRecovery(
 }
 
 /**
- * Returns a reason to block the automatic recovery unless every stopped member is known to have crashed. A member that
- * was stopped on purpose must not be restarted or replaced.
+ * Returns a reason to block the automatic recovery if a stopped server may have been stopped on purpose. Only servers
+ * that are known to have crashed may be restarted or replaced automatically.
  */
 async function checkDeliberateStop(
   deps: AutoRecoveryDeps,

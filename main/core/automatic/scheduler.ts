@@ -46,7 +46,7 @@ export function createAutoRecoveryScheduler(deps: AutoRecoveryDeps): AutoRecover
       try {
         await evaluateAutoRecovery(deps, tracker, cluster, assessment, deps.findReadiness(cluster.clusterId));
       } catch (error) {
-        // The error can only come from a failed write to the audit log. Notify the user, because no automatic recovery
+        // An error here means that the audit log could not be written. Notify the user, because no automatic recovery
         // starts unless it can be logged.
         tracker.reportLogFailure(cluster, error);
       }

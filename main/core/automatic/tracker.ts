@@ -14,8 +14,8 @@ export interface TrackedRecovery {
   startsAt: number;
   heldBy: Message | null;
   /**
-   * What a postponed or new recovery is waiting for before its countdown starts: "look" means passing the safety checks
-   * after a poll, and "plan" means successful planning. Null while the countdown is running.
+   * What must succeed before the recovery's countdown starts: "look" is the safety checks after a poll, and "plan" is
+   * planning the recovery. Null while the countdown is running.
    */
   noticeAfter: "look" | "plan" | null;
   refusals: number;
@@ -40,8 +40,8 @@ export interface RecoveryTracker {
   /** The automatic recoveries that are still running, keyed by run ID. */
   readonly activeRuns: Map<string, AutoRecoveryRequest>;
   /**
-   * Automatic recoveries that failed or need an operator, keyed by cluster ID. They are not tried again until their
-   * problem clears, which lets another applicable recovery start instead.
+   * The automatic recoveries that failed or need an operator, keyed by cluster ID. They are skipped until their problem
+   * clears, so that a different recovery can be tried instead.
    */
   readonly skippedByCluster: Map<string, readonly AutoRecoveryRequest[]>;
   /** Writes a decision to the audit log before it takes effect. Throws if the write fails. */
@@ -63,8 +63,8 @@ export interface RecoveryTracker {
 }
 
 /**
- * The maximum countdown before automatic fencing. It is short because the data diverges further for as long as two
- * primaries exist.
+ * The longest countdown before an outdated primary is automatically fenced (stopped from accepting writes). It is short
+ * because the data keeps diverging while two primaries exist.
  */
 const fenceCountdownMs = 5_000;
 /** A recovery that the user cancelled stays suppressed for this long, or until the problem clears. */
@@ -104,8 +104,8 @@ export function createRecoveryTracker(deps: AutoRecoveryDeps): RecoveryTracker {
   }
 
   /**
-   * Returns true if the user recently cancelled this automatic action on any server of the cluster. The target is
-   * ignored, so that cancelling the start of one server does not trigger a countdown for the next server.
+   * Returns true if the user recently cancelled this automatic action on any server of the cluster. Checking all
+   * servers prevents a new countdown for the next server right after the user cancels the first.
    */
   function wasCancelled({ clusterId }: Cluster, { action }: AutoRecoveryRequest): boolean {
     const last = deps.log.records().findLast((one) => one.clusterId === clusterId && one.action === action);

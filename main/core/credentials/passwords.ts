@@ -21,8 +21,8 @@ interface CachedPassword {
   readonly text: string;
   readonly judged: SecretResultCallback | undefined;
   /**
-   * `rightAt` holds the servers that accepted this password. `wrongAt` holds the servers that rejected it although
-   * other servers accept it.
+   * The servers that accepted this password. The `wrongAt` field lists the servers that rejected it even though it
+   * works elsewhere.
    */
   readonly rightAt: Set<string>;
   readonly wrongAt: Set<string>;
@@ -64,8 +64,9 @@ export function createPasswordCache(
   }
 
   /**
-   * Finds the cached password to try on a server, preferring one that this server has accepted before. All cached
-   * accounts are searched, so that a password entered during discovery still works after the cluster is saved.
+   * Finds the cached password to try on a server, preferring a password that this server has accepted before. The
+   * search covers all cached accounts, so that a password entered during discovery is still found after the cluster is
+   * saved.
    */
   function findPassword(account: ServiceAccount, serverKey: string): CachedPassword | null {
     const own = [account, ...accounts.values()]
@@ -88,8 +89,8 @@ export function createPasswordCache(
     for (let attempt = account.refusals + 1; attempt <= maxRejections; attempt += 1) {
       const answer = await prompter.ask({ kind: "engine-password", node, engine, user, target, attempt });
       if (answer.kind !== "secret") break;
-      // Prompt again if this server has already rejected the supplied password, which can happen with a password saved
-      // for another server.
+      // Prompt again if this server has already rejected the password just received. That can happen if the answer is a
+      // password saved for another server.
       if (isRefused(answer.secret)) continue;
       const given = {
         text: answer.secret,
@@ -112,8 +113,8 @@ export function createPasswordCache(
       secret.judged?.(true);
       return;
     }
-    // This server rejected a password that other servers accept. If it has never accepted that password, mark the
-    // password as wrong for this server only and keep it for the others.
+    // If the rejected password works on other servers and has never worked on this one, the servers use different
+    // passwords. Mark it as wrong for this server only, and keep it for the others.
     if (secret.rightAt.size > 0 && !secret.rightAt.has(serverKey)) return void secret.wrongAt.add(serverKey);
     if (secret.rightAt.size === 0) account.refusals += 1;
     for (const one of accounts.values()) one.secrets = one.secrets.filter((other) => other !== secret);

@@ -10,8 +10,8 @@ export interface PromptQueue extends Prompter {
    */
   answer(questionId: string, answer: PromptResponse): boolean;
   /**
-   * Stops this host's prompts from expiring until the returned function is called. Operations that the operator started
-   * use this, because someone is present to respond.
+   * Keeps this host's prompts from timing out until the returned function is called. Used during operations that the
+   * operator started, because someone is then present to respond.
    */
   hold(node: string): () => void;
   /** Declines every pending prompt. */

@@ -121,8 +121,8 @@ export function createSavedSecretPrompter(
 }
 
 /**
- * Lists the vault entries that could hold the secret for a prompt, most specific first. The list is empty for prompts
- * whose responses are never saved.
+ * Lists the names under which the answer to a prompt may be saved, most specific first. The list is empty for prompts
+ * whose answers are never saved.
  */
 export function listSecretNamesForPrompt(question: Parameters<Prompter["ask"]>[0]): readonly SecretName[] {
   switch (question.kind) {
@@ -139,7 +139,7 @@ export function listSecretNamesForPrompt(question: Parameters<Prompter["ask"]>[0
       const { engine, user, node, target } = question;
       return [{ kind: "engine-password", engine, user, node, target }];
     }
-    // One-time codes and host key confirmations are not secrets that can be saved.
+    // Answers to these prompts, such as one-time codes and host key confirmations, are never saved.
     case "prompts":
     case "host-key-unknown":
       return [];

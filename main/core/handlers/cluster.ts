@@ -140,8 +140,8 @@ export function createClusterHandlers(deps: ClusterHandlerDeps): Pick<Handlers, 
 }
 
 /**
- * Finds the saved cluster that has a server on host `node` and on the port at the end of `target`. The port is compared
- * with every setting of the server, because each engine names its port setting differently.
+ * Finds the saved cluster that has a server on host `node` listening on the port in the address `target`. The port is
+ * compared with every setting of the server, because each engine names its port setting differently.
  */
 export function findClusterByAddress(
   clusters: readonly Cluster[],

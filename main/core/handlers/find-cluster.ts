@@ -84,8 +84,8 @@ export async function runDiscovery(
   const findSavedLogin = (node: string): Login | undefined => getSavedLogins(deps.inventory.read()).get(node);
   const resolve = (node: string, login: Login): KnownHost =>
     resolveKnownHost(config, node, applyImportedLogin(deps.hosts.read(), login));
-  // Build the list of known hosts with the cluster's saved hosts first, so that a saved host keeps its name instead of
-  // being discovered again under another alias.
+  // Put the cluster's saved hosts first in the list of known hosts. A saved host then keeps its name instead of being
+  // rediscovered under another alias.
   const hosts = [
     ...saved.map(({ node, login }) => resolve(node, login)),
     ...listKnownHosts(deps, config),
@@ -142,16 +142,16 @@ export async function runDiscovery(
     [...saved, ...added.filter(({ node }) => !saved.some((one) => one.node === node))],
   ).finally(() => releases.forEach((release) => release()));
   const withMembers = new Set(found.clusters.flatMap(({ nodes }) => nodes.map(({ node }) => node)));
-  // Disconnect from hosts that are not saved and run no cluster server. Keep the first host connected, because its
-  // programs and ports are listed next if discovery found no cluster.
+  // Disconnect from unsaved hosts on which no server was found. The host where discovery started stays connected,
+  // because its programs and ports are listed for the user if no cluster was found.
   const unused = found.tried
     .slice(1)
     .filter(({ node }) => !withMembers.has(node) && findSavedLogin(node) === undefined);
   for (const { node } of unused) if (deps.walks.get(node) === discoveryId) await deps.access.forget(node);
   const listRights = (hasMembers: boolean): readonly Message[] =>
     [...rightsProblems].flatMap(([node, problems]) => (withMembers.has(node) === hasMembers ? problems : []));
-  // If no server was found on a host, missing privileges may be the reason, so list them under `problems`. If a server
-  // was found anyway, list them under `notes`, which are only informational.
+  // Report missing privileges as a problem for hosts where no server was found, because they may be the reason. For
+  // hosts where a server was found anyway, report them only as an informational note.
   const problems = [...listRights(false), ...found.problems];
   const notes = [...listRights(true), ...deps.certificates.since(startedAt).map(describeNewCertificate)];
   return { ...found, problems, notes, survey: [], added: added.map(({ node }) => node) };

@@ -37,8 +37,8 @@ export async function readHistoricalAssessment(
   if (assessment === null) return { assessment, problem: problem ?? was.problem };
   const { takenAt, staleAfterMs } = assessment;
   return {
-    // Never return a `takenAt` later than the requested time. It could be later because a critical state is dated from
-    // the first poll that showed it, while the stored assessment comes from the poll that confirmed it.
+    // Limit the assessment's time (`takenAt`) to the requested time. The stored time can be later: a critical state is
+    // dated from the first poll that showed it, but the stored assessment comes from the next poll, which confirmed it.
     assessment: {
       ...assessment,
       takenAt: Math.min(takenAt, atMs),

@@ -30,8 +30,8 @@ interface HostAction {
 
 const pollIntervalMs = 1_000;
 /**
- * The maximum number of polls to wait for a host to be drained. A cluster needs several polls to stabilize after a
- * leader change.
+ * The maximum number of polls to wait, after moving leader roles off a host, until the host can be stopped safely. A
+ * cluster needs several polls to stabilize after a leader change.
  */
 const maxStabilizePolls = 30;
 
@@ -50,8 +50,8 @@ export function listDrainActions(
 }
 
 /**
- * Lists the clusters that depend on a host and cannot move its roles elsewhere. Any such cluster blocks the whole
- * drain, because the host could not be stopped anyway.
+ * Lists the clusters that depend on a host and cannot move its leader roles elsewhere. If there is such a cluster, no
+ * roles are moved for any cluster, because the host could not be stopped anyway.
  */
 export function listDrainBlockers(
   assessments: readonly Assessment[],
@@ -73,8 +73,8 @@ export function listRestoreActions(
 ): readonly HostAction[] {
   const changed = listMemberRoleChanges(maintenance, assessments) ?? [];
   const down = changed.filter(({ now }) => now === null || isStoppedRole(now));
-  // Start at most one stopped server per cluster. All actions are planned up front, so the plan for a second server
-  // would wrongly assume that the first is still down.
+  // Start at most one stopped server per cluster. All plans are made before any of them runs, so a plan for a second
+  // server would wrongly assume that the first server is still down.
   const next =
     down.length > 0
       ? [...new Map(down.filter(({ act }) => act !== null).map((one) => [one.clusterId, one])).values()]
@@ -83,8 +83,9 @@ export function listRestoreActions(
 }
 
 /**
- * Plans each action needed to drain or restore a host, and combines the plans for a single approval. An action that
- * needs more confirmation than typing the cluster name must be approved separately, so it blocks the combined plan.
+ * Plans the actions that move leader roles off a host or restore them, and combines the plans for a single approval. An
+ * action that needs a stronger confirmation than typing the cluster name blocks the combined plan and must be approved
+ * separately.
  */
 export async function planHostActions(
   { runner, clock, newId }: HostPlanDeps,
@@ -124,8 +125,8 @@ export async function runHostPlan(
     const isStopRequested = run.acts.some(({ kind }) => kind === "stop-asked");
     if (run.state !== "done" || isStopRequested)
       return createMessage("recovery/host-plan-ended", { name, action: plan.action });
-    // Acknowledge the finished recovery to lift the one-hour cooldown between recoveries. The cooldown would block the
-    // next approved action, and restoring the host after maintenance.
+    // Acknowledge the finished recovery, which lifts the one-hour cooldown between recoveries. The cooldown would
+    // otherwise block the remaining approved actions and the restoring of the host after maintenance.
     deps.runner.acknowledge(run.runId, reason);
   }
   return null;

@@ -94,7 +94,8 @@ export function createHostImportService(deps: HostImportDeps): HostImportService
 }
 
 /**
- * Expands the name of an imported host into its login, like an ssh_config alias. Fields set on `login` take precedence.
+ * If `login` names an imported host, fills in that host's imported settings, as ssh_config does for an alias. Fields
+ * already set on `login` take precedence.
  */
 export function applyImportedLogin(hosts: readonly ImportedHost[], login: Login): Login {
   const host = hosts.find(({ name }) => name === login.host);

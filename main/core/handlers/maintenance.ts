@@ -56,8 +56,8 @@ export function createMaintenanceHandlers(deps: MaintenanceDeps): Pick<Handlers,
   }
 
   /**
-   * The roles that each host's servers had before a drain moved the roles to other hosts. They are recorded even if the
-   * drain did not finish.
+   * The roles that each host's servers had before they were moved to other hosts for maintenance. The roles are
+   * recorded even if not all of them could be moved.
    */
   const rolesBeforeDrain = new Map<string, Pick<Maintenance, "sinceMs" | "roles">>();
 

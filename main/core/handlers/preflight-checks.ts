@@ -41,8 +41,8 @@ export function choosePreflightTestCases<F extends SettingFields, P extends Prob
   const names = members.map(({ memberConfig }) => memberConfig.member);
   const outages = [...declared, ...listStartOutages(engine.recoveries, simulator, names.slice(0, maxTrials), declared)];
   const roleBlockers: readonly string[] = engine.preflight?.roleBlockers ?? [];
-  // Check for unsupported versions only if some server reported its version. An unknown version is handled later,
-  // during planning, because whether it blocks a recovery depends on the target server.
+  // Check for unsupported versions only if at least one server reported its version. Unknown versions are left to
+  // planning, because an unknown version blocks a recovery only for some target servers.
   const { versions } = engine;
   const versionBlockers = versions?.reported(now).length ? listVersionBlockers(versions, now) : [];
   return engine.recoveries.map((recovery): RecoveryTestCases<S> => {
@@ -88,8 +88,8 @@ export function choosePreflightTestCases<F extends SettingFields, P extends Prob
 }
 
 /**
- * Simulates a crash of each server in turn, to test the recovery actions that start a stopped server. Skips actions
- * that the engine already tests in its `declared` outage scenarios.
+ * Simulates a crash of each server in turn, to test the recovery actions that start a stopped server. Actions already
+ * covered by the engine's own outage scenarios (`declared`) are skipped.
  */
 function listStartOutages<S>(
   recoveries: readonly RecoveryAction<S>[],
@@ -128,8 +128,8 @@ function createSimulator<F extends SettingFields, P extends Probes, S>(
           problem: "Connection refused",
         });
         return mapReadings(member, (name, reading) => {
-          // Simulate "not running" only if the real process check succeeded. On a host that hides its processes, the
-          // check would not detect a real crash either.
+          // Make the process check report "not running", but only if the real check worked. If the host hides its
+          // processes, a real crash would go undetected, and the simulation must reflect that.
           if (name === "liveness" && reading.kind === "value")
             return { ...reading, value: Object.assign({}, reading.value, liveness, { kind: "not-running" }) };
           const kind = probes[name]?.ask.kind;

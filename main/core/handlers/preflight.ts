@@ -19,7 +19,10 @@ import { choosePreflightTestCases, type PreflightTestCase } from "./preflight-ch
 const maxConcurrentPlans = 4;
 const maxPlanSlotMs = 10_000;
 
-/** Plans every recovery of a cluster, on fresh readings and on simulated outages. Saves no plan and changes nothing on any host. */
+/**
+ * Checks which of a cluster's recoveries would work, by planning each against freshly polled data and against simulated
+ * outages. Saves no plan and changes nothing on any host.
+ */
 export async function runPreflight(deps: HandlerDeps, cluster: Cluster): Promise<Preflight> {
   const { clusterId, name } = cluster;
   if (deps.runner.isUnderWay(clusterId))
@@ -58,7 +61,7 @@ function planRecoveries(
   };
   return deps.getEngineForCluster(cluster).open(async (engine) => {
     const reader = { access: deps.access, take: createProbeRunner(deps) };
-    // Poll twice, because some conditions compare a reading with the previous one.
+    // Poll twice, because some recovery conditions compare a value with its value in the previous poll.
     const first = await gatherReadings(reader, engine, cluster.members, null);
     const { members } = await gatherReadings(reader, engine, cluster.members, first, "recovery");
     const recoveries = await Promise.all(

@@ -39,8 +39,8 @@ export function createRediscoveryHandlers(
     });
     previews.set(clusterId, { discoveryId: given.discoveryId, clusters });
     const merged = mergeDiscovery(saved, clusters);
-    // Matches a "nothing found on this host" message about a saved host. Such messages are dropped, because the result
-    // already lists that host's servers as not found.
+    // Returns true for a discovery message saying that no server was found on one of the cluster's saved hosts. Such
+    // messages are dropped as redundant, because the result already lists that host's servers as not found.
     const isStoppedMember = ({ code, facts }: Message): boolean =>
       code === "discover/none-there" && saved.nodes.some(({ node }) => node === facts["node"]);
     const reached = added.filter((node) => found.tried.some((one) => one.node === node && one.isReached));
@@ -57,8 +57,8 @@ export function createRediscoveryHandlers(
     if (clusterId === undefined || found === undefined)
       throw new RequestError("not-found", createMessage("discover/result-expired"));
     await deps.inventory.update((all) => {
-      // Merge the discovery result into the saved cluster again while holding the inventory lock, so that settings
-      // edited since the discovery ran are preserved.
+      // Reload the saved cluster now that the inventory lock is held, and merge the discovery result into that copy.
+      // This preserves settings that were edited after the discovery ran.
       const saved = editing.clusterOf(clusterId);
       editing.refuseWhileOpen(saved, "request/settings-recovering");
       const merged = mergeDiscovery(saved, found.clusters);
@@ -94,8 +94,8 @@ function explainNotAdded(
 }
 
 /**
- * Returns the cluster without the named members. Throws RequestError if a named member is unknown or was found by the
- * rediscovery, or if no member would remain.
+ * Returns the cluster without the named servers. Only servers that the rediscovery did not find may be removed. Throws
+ * RequestError for any other name, or if no server would remain.
  */
 function removeMembers({ cluster, changes }: DiscoveryMergeResult, names: readonly string[]): Cluster {
   const members = cluster.members.filter(({ member }) => !names.includes(member));

@@ -6,8 +6,8 @@ export type ReportSchemaVersion = 1 | 2;
 type Operation = Pick<PlanStep, "preconditions" | "postconditions">;
 
 /**
- * Converts a JSON report to the requested schema version. Version 1 names a step's conditions `stillSafe` and
- * `achieved`. Version 2 has those keys as well as `preconditions` and `postconditions`.
+ * Converts a JSON report to the requested schema version. In version 1, a step's conditions are under `stillSafe` and
+ * `achieved`. Version 2 keeps those keys and adds the clearer `preconditions` and `postconditions`.
  */
 export function convertReportToSchema(report: Report, version: ReportSchemaVersion): object {
   const addOldKeys = ({ preconditions, postconditions, ...rest }: Operation): object => ({

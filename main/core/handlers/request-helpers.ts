@@ -22,8 +22,9 @@ export function createRequestHelpers(deps: HandlerDeps): RequestHelpers {
     return cluster;
   };
   /**
-   * Builds the error for a request that an unfinished recovery blocks. If this process is meant to run recoveries but
-   * cannot use the recovery journal, the error reports that failure instead, because the user must fix it first.
+   * Builds the error for a request that is blocked by an unfinished recovery. If this process should be able to run
+   * recoveries but cannot use the recovery journal, the error reports the journal failure instead. The user must fix
+   * that first.
    */
   const createOpenRunError = (open: Cluster, code: MessageCode): RequestError => {
     const barred = deps.core.mayRecover ? deps.runner.barred() : null;

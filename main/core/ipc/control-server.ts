@@ -16,8 +16,8 @@ const alwaysServed: readonly RequestName[] = [
   ...(["recovery:runs", "recovery:journal", "recovery:stop", "recovery:acknowledge"] as const),
 ];
 /**
- * The requests that only a long-running process (the app or `evenkeel watch`) accepts on the control socket. A one-shot
- * CLI command could exit in the middle of a recovery that it started for another process.
+ * The control socket requests that only a long-running process (the app or `evenkeel watch`) accepts. A one-shot CLI
+ * command refuses them, because it could exit in the middle of a recovery that it started for another process.
  */
 const servedWhileWatching: readonly RequestName[] = [
   "recovery:plan",

@@ -12,7 +12,10 @@ export interface Core {
    * request's schema.
    */
   handle<N extends RequestName>(name: N, argument: RequestInput<N>): Promise<RequestReply<N>>;
-  /** Reports that the computer is suspending or has resumed. All earlier readings are then treated as stale. */
+  /**
+   * Tells the core that the computer is going to sleep or has woken up. All earlier poll results are then treated as
+   * stale.
+   */
   power(state: "suspended" | "resumed"): void;
   onEvent(listener: CoreListener): () => void;
   /**

@@ -56,20 +56,20 @@ export interface HostProcess {
 
 export interface HostDiscoveryResult {
   /**
-   * The members found on this host. Members with a common value in `clusterKeys`, such as a cluster ID, are grouped
-   * into one cluster.
+   * The servers found on this host. Servers that share a value in `clusterKeys`, such as a cluster ID, are grouped into
+   * one cluster.
    */
   readonly members: readonly {
     readonly clusterKeys: readonly string[];
     readonly clusterName: string;
     /**
-     * A suffix for the member's name, such as `namenode`, that tells apart several servers of one cluster on the same
-     * host. If it is absent and a suffix is needed, the port is used.
+     * A suffix for the server's name, such as `namenode`, to tell apart several servers of one cluster on the same
+     * host. If omitted, the port is used as the suffix where needed.
      */
     readonly part?: string;
     /**
-     * Set for a server that did not respond: the cluster name and peer addresses (`places`) from its configuration.
-     * Discovery uses these to choose the server's cluster if no running cluster lists the server.
+     * The cluster name and peer addresses (`places`) from the server's configuration. Set only if the server did not
+     * respond. Discovery uses them to assign the server to a cluster if no running cluster lists it.
      */
     readonly configured?: { readonly name: string; readonly places: readonly string[] };
     readonly member: Omit<Member, "member">;

@@ -24,20 +24,26 @@ export interface Engine<F extends SettingFields, P extends Probes, S> {
   readonly id: string;
   readonly settings: F;
   readonly messages: Readonly<Record<Language, Catalogue>>;
-  /** Null for engines that are not discovered as clusters, such as the host itself. */
+  /**
+   * How to discover this engine's clusters. Null for an engine that is not a cluster type, such as the one that
+   * monitors the hosts themselves.
+   */
   readonly discovery: EngineDiscovery | null;
-  /** The supported versions. Every engine in the registry declares them; the host engine does not. */
+  /**
+   * The supported versions of the database or service. Absent only for the engine that monitors the hosts themselves.
+   */
   readonly versions?: VersionSupport<S>;
   probes(memberConfig: MemberConfig<F>): P;
   /**
-   * Combines the readings of all members into a cluster snapshot, without side effects. A failed reading must stay
-   * missing and never become zero.
+   * Combines the poll results of all servers into a cluster snapshot, without side effects. A value that could not be
+   * read must stay missing and never become zero.
    */
   snapshot(members: readonly MemberReadings<F, P>[]): S;
   /** Returns one entry per member, in inventory order. */
   members(snapshot: S): readonly EngineMember[];
   /**
-   * Returns layout hints for the topology diagram. Omit it if the tables in `consistency` fully describe replication.
+   * Returns layout hints for the topology diagram. Omit this method if the diagram can be drawn from the replication
+   * tables that `consistency` returns.
    */
   drawing?(snapshot: S): TopologyLayout;
   /**
@@ -52,8 +58,8 @@ export interface Engine<F extends SettingFields, P extends Probes, S> {
   consistency(snapshot: S): Consistency;
   tolerance(snapshot: S): readonly FaultTolerance[];
   /**
-   * Predicts the impact of each member failing, assuming that the members in `ended` fail at the same time. Members
-   * that are already down, or whose impact is unknown, are omitted.
+   * Predicts, for each server, the impact of that server failing together with the servers in `ended`. Servers that are
+   * already down, or whose impact is unknown, are omitted.
    */
   ifGone(snapshot: S, ended: ReadonlySet<string>): readonly FailureImpact[];
   /** Null if the engine has no useful logs. */

@@ -21,8 +21,9 @@ export interface EngineLogs<F extends SettingFields> {
 export type LogSource =
   | { readonly kind: "file"; readonly path: string }
   /**
-   * A log file whose name changes with rotation. The file `list`, such as PostgreSQL's `current_logfiles`, gives the
-   * current path after the keyword `word`. A relative path is resolved against the directory of `list`.
+   * A log file whose name changes with rotation. Its current path is read from the file `list` (such as PostgreSQL's
+   * `current_logfiles`), where it follows the keyword `word`. A relative path is resolved against the directory of
+   * `list`.
    */
   | { readonly kind: "listed"; readonly list: string; readonly word: string }
   /** The journald log of a systemd unit. For a user unit, `uid` identifies its owner. */
@@ -31,14 +32,16 @@ export type LogSource =
   | { readonly kind: "container"; readonly command: Command; readonly name: string };
 
 export interface LogPattern {
-  /** The message code, in the form `<engine>/log.<name>`. That message and its `.remedy` explain the line. */
+  /**
+   * The code of the message that explains a matching log line, in the form `<engine>/log.<name>`. The same code with
+   * the suffix `.remedy` gives the advice.
+   */
   readonly code: string;
   readonly level: HealthLevel;
   readonly pattern: RegExp;
   /**
-   * Set if this log line shows that the server has just noticed the loss of the leader or an expired leader lock. Do
-   * not set it for lines that repeat throughout an outage. A RegExp limits the flag to the lines that also match that
-   * RegExp.
+   * Set if a matching line shows that the server has just noticed a lost leader or an expired leader lock. Do not set
+   * it for lines that repeat throughout an outage. If the value is a RegExp, only lines that also match it count.
    */
   readonly noticesLoss?: true | RegExp;
 }

@@ -9,7 +9,7 @@ import type { Probes, Reading, Readings, ServiceCertificate } from "../../probe/
  */
 export interface SettingField {
   readonly kind: "text" | "number" | "flag";
-  /** Null means that the value must be discovered or entered by the user. */
+  /** The setting's default value. Null if the value must be discovered or entered by the user. */
   readonly default: SettingValue | null;
 }
 export type SettingFields = Readonly<Record<string, SettingField>>;
@@ -23,14 +23,14 @@ export interface MemberConfig<F extends SettingFields> {
   };
 }
 
-/** One member with its readings from this polling cycle. */
+/** One server of a cluster, with the results of its queries in the current poll. */
 export interface MemberReadings<F extends SettingFields, P extends Probes> {
   readonly memberConfig: MemberConfig<F>;
   readonly reachability: Reachability;
   readonly readings: Readings<P>;
   /**
-   * The previous reading of each probe, used to compute rates from counters. It may be older than one cycle if the
-   * reading was cached.
+   * The previous result of each query, used to compute rates from counters. It may be more than one poll old if the
+   * result was cached.
    */
   readonly previous?: Readings<P>;
   /**

@@ -75,7 +75,7 @@ export function createConditionEvaluator<S>(
 
 /**
  * A shell command or service call to run on a host, with the conditions to check before and after it, all as plain
- * data. An operation that is a rollback and has no postconditions is always sent.
+ * data. A rollback operation without postconditions is always sent, because nothing can show that it is already done.
  */
 export interface Operation {
   readonly title: Message;
@@ -97,7 +97,8 @@ export interface Step extends Operation {
   readonly undo: StepRollback;
   /**
    * Set if stopping after this step would leave the cluster unsafe. If this step or a later one fails, the steps
-   * already sent are rolled back at once without further approval. This applies only until the next irreversible step.
+   * already sent are rolled back at once, without further approval. The automatic rollback no longer applies once the
+   * run reaches an irreversible step.
    */
   readonly takesBack?: true;
   /**
@@ -117,8 +118,9 @@ export interface Step extends Operation {
 /** The conditions that govern the immediate rollback of a step. */
 export interface RollbackConditions {
   /**
-   * Replaces the rollback's normal preconditions when it runs right after a failure, because some servers may not be
-   * readable then. Also used for a later rollback if the operator accepts the risk of missing data about those servers.
+   * Alternative preconditions for a rollback that runs right after a failure, when some servers may not be readable.
+   * They also replace the normal preconditions of a later rollback if the operator accepts the risk of unreadable
+   * servers.
    */
   readonly atOnce?: readonly Condition[];
   /**
@@ -133,8 +135,8 @@ export type StepRollback =
   /** The step needs no rollback. */
   | { readonly kind: "needless"; readonly reason: Message }
   /**
-   * The step cannot be rolled back, so earlier steps cannot be rolled back either. The exception is a response that
-   * contains the text `unlessSaid`, which proves that the step changed nothing.
+   * The step cannot be rolled back, which also prevents rolling back earlier steps. Earlier steps can still be rolled
+   * back if this step's output contains the text `unlessSaid`, which proves that it changed nothing.
    */
   | { readonly kind: "none"; readonly reason: Message; readonly unlessSaid?: string };
 
@@ -156,12 +158,15 @@ export interface RecoveryAction<S> {
      */
     readonly relieves?: string | undefined;
     /**
-     * The data transfer rate limit per server. Set for recoveries in which the operator chooses a bandwidth limit as
-     * the target.
+     * The data transfer rate limit per server. Set only for recoveries whose selectable targets are bandwidth limits
+     * rather than servers.
      */
     readonly bytesPerSecond?: number;
   }[];
-  /** The values that the operator can choose. The planner validates them before it passes them on. */
+  /**
+   * The options that the operator can set for this recovery. Their values are validated before they are passed to
+   * `plan`.
+   */
   readonly options?: readonly RecoveryOption[];
   objections(snapshot: S, options?: RecoveryOptionValues): readonly Message[];
   /** Builds the steps; the same snapshot must always give the same steps. Called only if there are no blockers. */
@@ -176,8 +181,8 @@ export interface RecoveryAction<S> {
   /** How long to wait for fresh readings to show that the goal was reached. */
   readonly verifyWithinMs: number;
   /**
-   * Allows this recovery to start automatically: a finding listed in `answers` triggers it if the user has enabled
-   * automatic recovery of this `kind`. Absent if the recovery can only be started manually.
+   * Allows this recovery to start automatically; absent if it can only be started manually. `answers` lists the
+   * findings that trigger it, and `kind` is the type of automatic recovery that the user must have enabled.
    */
   readonly byItself?: { readonly kind: AutoRecoveryKind; readonly answers: readonly FindingCode[] };
 }
@@ -200,12 +205,13 @@ export interface PlannedSteps {
    */
   readonly deferredFences?: readonly DeferredFence[];
   /**
-   * The host of the old leader. Set only if the plan's sole risk of data loss is that this leader's state is unknown.
+   * The host of the old leader. Set only if the plan would be free of data loss risk, except that the old leader's
+   * state is unknown.
    */
   readonly attestedNode?: string;
   /**
-   * The host that the plan powers off first. Set only if it is the old leader's host (`attestedNode`) and the plan
-   * powers off no other host.
+   * The old leader's host, if the plan starts by powering it off. Not set if the plan also powers off another host, or
+   * if this host differs from `attestedNode`.
    */
   readonly powersOff?: string;
   /** Set if this target makes the recovery riskier than usual. */

@@ -5,7 +5,10 @@ import type { MessageCode, MessageParam, Message } from "../../../contract/i18n/
 type ConfirmedLevel = Exclude<HealthLevel, "ok" | "unknown">;
 
 interface BaseRule<S, D> {
-  /** The codes of findings that this finding causes. The UI nests them under it. */
+  /**
+   * The codes of the findings that are consequences of this rule's finding. The UI nests the consequences under their
+   * cause.
+   */
   readonly explains?: readonly FindingCode[];
   /** Marks a rule that reports cluster members that Evenkeel does not monitor. Set it with `markAsUnmonitoredMemberRule`. */
   readonly findsUnmonitored?: true;
@@ -23,8 +26,8 @@ interface ConfirmedRule<S> extends BaseRule<S, DetectedProblem> {
 }
 
 /**
- * A health rule that can report a suspected problem when some of the data needed to confirm it could not be read. The
- * UI then shows the `<code>.doubt` messages, whose advice does not change the cluster.
+ * A health rule that can report a suspected problem when the data needed to confirm it could not be read. For such a
+ * finding, the UI shows the `<code>.doubt` messages, which advise no change to the cluster.
  */
 interface PossiblyUnconfirmedRule<S> extends BaseRule<S, PossiblyUnconfirmedProblem> {
   readonly code: UnconfirmedFindingCode;
@@ -53,7 +56,10 @@ export interface DetectedProblem {
   readonly subject: FindingSubject;
   readonly facts: Readonly<Record<string, MessageParam>>;
   readonly evidence: readonly EvidenceId[];
-  /** Overrides the rule's level for this detection, based on the rule's thresholds. */
+  /**
+   * The health level of this occurrence, if it differs from the rule's default level, for example because a higher
+   * threshold was exceeded.
+   */
   readonly level?: ConfirmedLevel;
   readonly cannotTell?: never;
 }

@@ -20,9 +20,15 @@ import {
  */
 export interface NetworkPartitionSide {
   readonly nodes: readonly CassandraNode[];
-  /** Element i is true if the nodes in this group are confirmed to reach ring member i. */
+  /**
+   * Element i is true if the nodes on this side of the network partition are confirmed to reach node i of the token
+   * ring.
+   */
   readonly reaches: readonly boolean[];
-  /** Element i is false only if the nodes in this group are confirmed to have lost contact with ring member i. */
+  /**
+   * Element i is true if the nodes on this side of the network partition may be able to reach node i of the token ring.
+   * It is false only if they are confirmed to have lost contact.
+   */
   readonly mayReach: readonly boolean[];
 }
 

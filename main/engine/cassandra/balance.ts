@@ -9,8 +9,8 @@ import { computeEffectiveOwnership } from "./ring";
 import { ringUnknownMessage, findRingMember, type CassandraSnapshot, type CassandraNode } from "./snapshot";
 
 /**
- * Ring ownership counts as balanced up to this ratio. With 16 automatically chosen tokens per node, that much variation
- * is normal.
+ * Token ring ownership counts as balanced if the largest node's share is at most this multiple of the mean. That much
+ * variation is normal with 16 automatically chosen tokens per node.
  */
 const shareTolerance = 1.25;
 const loadTolerance = 1.5;
@@ -56,8 +56,8 @@ function assessPerDataCentre(
   const [worst = all] = [...new Set(nodes.map((node) => centres.get(node)))]
     .map((centre) => assessNodes(nodes.filter((node) => centres.get(node) === centre)))
     .sort((one, other) => (getMetricNumber(other.skew) ?? 0) - (getMetricNumber(one.skew) ?? 0));
-  // With several data centres, report only the mean and no low or high limit, because each data centre has its own
-  // normal range.
+  // Compute the mean over all nodes. With several data centres, the mean is reported without low and high limits,
+  // because each data centre has its own normal range.
   const mean = computeBalanceLimits(all)?.mean;
   const hasSeveral = worst.shares.length < shares.length && mean !== undefined;
   return { ...worst, shares, ...(hasSeveral && { limits: { mean, low: null, high: null } }) };

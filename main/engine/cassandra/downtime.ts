@@ -6,8 +6,8 @@ import { isServingClients, findRingMember, type CassandraSnapshot, type Cassandr
  * was down.
  */
 export function isRemovedFromRing({ nodes }: CassandraSnapshot, node: CassandraNode): boolean {
-  // Only a node with an IP address can be looked up in the peer lists. A node that was down during discovery may have
-  // only a host name.
+  // Skip the check if the node is serving clients or its address is not an IP address. Peer lists contain only IP
+  // addresses, and a node that was down during discovery may be known only by host name.
   if (isServingClients(node) || !/^(?:[\d.]+|[\da-f]*:[\da-f:]+):\d+$/.test(node.address)) return false;
   const peerLists = nodes.flatMap(({ memberState, readings: { peers } }) =>
     isServingClients({ memberState }) && peers.kind === "value" ? [peers.value] : [],
@@ -17,8 +17,8 @@ export function isRemovedFromRing({ nodes }: CassandraSnapshot, node: CassandraN
 }
 
 /**
- * Returns the age of the oldest hint that other nodes store for this node. Returns null if there are no hints, which
- * does not prove that it missed no writes.
+ * Returns the age of the oldest hint (undelivered write) that other nodes store for this node. Returns null if there
+ * are no hints, although the node may still have missed writes.
  */
 export function getOldestHintAgeMs(snapshot: CassandraSnapshot, node: CassandraNode): number | null {
   const hostId = findRingMember(snapshot, node.member)?.told.hostId;
@@ -35,9 +35,9 @@ export function getOldestHintAgeMs(snapshot: CassandraSnapshot, node: CassandraN
 }
 
 /**
- * Returns a lower bound for a node's downtime: the age of the oldest hint stored for it or the time since its last disk
- * write, whichever is greater. Hints alone are not enough, because there are none if no writes occurred during the hint
- * window. The last write time is read only during a recovery, and a failed start resets that time.
+ * Returns a lower bound for a node's downtime: the age of the oldest hint stored for it, or the time since its last
+ * disk write if that is longer. Both are needed, because there are no hints if no writes occurred during the hint
+ * window. The last write time is also imperfect: it is read only during a recovery, and a failed start resets it.
  */
 function estimateMinDowntimeMs(snapshot: CassandraSnapshot, node: CassandraNode): number {
   const { storage } = node.readings;

@@ -11,7 +11,7 @@ import { isServingClients, listKeyspacesUsedByClients, type CassandraSnapshot, t
 
 /**
  * Assesses the impact of losing each node at quorum consistency, which most clients use. Rows that are already
- * unavailable are reported as a finding instead.
+ * unavailable are left out, because a health finding reports them.
  */
 export function assessCassandraFailureImpact(
   snapshot: CassandraSnapshot,

@@ -87,9 +87,9 @@ export const cassandraHealthRules: readonly Rule[] = [
             listQuorumLevels(keyspace.replication).flatMap((level): readonly PossiblyUnconfirmedProblem[] => {
               const seen = keyspace.replicas.length === 0 ? 0 : computeUnavailableRingShare(snapshot, keyspace, level);
               const unknown = listUnknownDataCentres(snapshot, keyspace);
-              // Skip this consistency level if all rows are available, or if the level counts replicas in a data centre
-              // that does not exist. Starting a node would not fix the latter, and the DataCentreUnknown finding
-              // reports it.
+              // Skip this consistency level if all rows are available at it. Also skip it if it needs replicas in a
+              // data centre that does not exist: starting a node would not help, and the DataCentreUnknown finding
+              // reports that case.
               if (seen === 0 || (level.dataCentre === null ? unknown.length > 0 : unknown.includes(level.dataCentre)))
                 return [];
               const proven = computeConfirmedUnavailableShare(snapshot, keyspace, level);
@@ -199,8 +199,8 @@ export const cassandraHealthRules: readonly Rule[] = [
         readings.repairs,
         readings.options,
         readings.liveness,
-        // Report a JMX timeout, because a full heap can cause it. Other JMX errors are already shown next to the JMX
-        // metrics.
+        // Report a failed JMX read only if it timed out, which can be a sign of a full heap. Other JMX errors are
+        // already shown next to the JMX metrics.
         ...(readings.jvm.kind === "failed" && isTimeoutMessage(readings.jvm.reason) ? [readings.jvm] : []),
       ],
     })),

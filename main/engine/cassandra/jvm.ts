@@ -88,8 +88,8 @@ function computeUsedShare(bean: JsonFieldReader, attribute: string): number | nu
 }
 
 /**
- * Returns the old generation's usage after garbage collection. Uses the current usage if it is lower, because G1 also
- * frees old regions without counting an old collection.
+ * Returns the fraction of the old generation in use after its last garbage collection, or the current fraction if that
+ * is lower. The current value can be lower because G1 also frees old regions without counting an old collection.
  */
 function computeRetainedShare(pool: JsonFieldReader): number | null {
   const [now, collected] = [computeUsedShare(pool, "Usage"), computeUsedShare(pool, "CollectionUsage")];

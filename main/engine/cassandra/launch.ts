@@ -11,8 +11,8 @@ const excludedProperties = /^-Dcassandra(?:-|\.(?:logdir|replace_address)=)/;
 
 /**
  * Determines how to restart a node. A node started by bin/cassandra is normally restarted with that script. If JVM_OPTS
- * was exported, the exact command line is reused instead, because the operator's JVM options cannot be told apart from
- * those that the script added.
+ * was set in its environment, the exact Java command line is reused instead, because the operator's options in JVM_OPTS
+ * cannot be told apart from those that the script added.
  */
 export function findCassandraServiceControl(process: HostProcess, script: string): ServiceControl {
   const isByScript = findSystemProperty(process, "logback.configurationFile") === "logback.xml";

@@ -31,8 +31,8 @@ export interface StreamingEstimate {
 }
 
 /**
- * Estimates the streaming caused by a node leaving. Each of its replicas moves to the next node in the ring that does
- * not have one yet. `after` is the ring without the node.
+ * Estimates how much data is streamed when a node leaves the ring. Each token range that the node replicated moves to
+ * the next node that has no replica of that range yet. `after` is the cluster without the leaving node.
  */
 export function estimateStreaming(
   snapshot: CassandraSnapshot,

@@ -31,9 +31,9 @@ export function hasOpenConnection(address: string, links: Reading<readonly Outbo
 }
 
 /**
- * Computes how one node sees each peer. A peer is down or unreachable if, over two polls, its heartbeat did not advance
- * and no connection to it was open. This also covers a hung peer, because Cassandra closes its connections after
- * marking it down.
+ * Computes whether one node sees each of its peers as up or down. A peer is down if, across two polls, its heartbeat
+ * did not advance and the node had no connection to it. A hung peer also meets this test, because Cassandra closes the
+ * connections to a peer that it marks as down.
  */
 export function computePeerStatuses(
   own: string,

@@ -3,8 +3,8 @@ import type { PreflightSupport } from "../shared/preflight";
 import { isServingClients, type CassandraSnapshot, type RingMember } from "./snapshot";
 
 /**
- * The maximum number of node failures to simulate, because each simulation rebuilds the whole ring. It is one more than
- * the preflight report shows, so that the report can say that the list was truncated.
+ * The maximum number of node failures to simulate, limited because each simulation rebuilds the whole ring. The limit
+ * is one more than the preflight report shows, so that the report can tell when its list is truncated.
  */
 const maxSimulatedOutages = 41;
 

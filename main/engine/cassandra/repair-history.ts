@@ -27,7 +27,8 @@ export function parseRepairHistory(text: string): RepairHistory {
   const byTable = new Map<string, RepairRecord[]>();
   for (const row of parseJsonObject(what, `{"rows":${text}}`).objects("rows")) {
     const keyspace = row.textOrNull("keyspace_name");
-    // Skip partly expired rows: the columns written at the start of a repair expire before those written at its end.
+    // Skip a row without a keyspace, which has partly expired. The columns written at the start of a repair expire
+    // before those written at its end.
     if (keyspace === null) continue;
     const options = row.object("options");
     const isPart = (options.textOrNull("hosts") ?? "") !== "";
@@ -53,16 +54,16 @@ export function parseRepairHistory(text: string): RepairHistory {
 }
 
 /**
- * Returns the latest time T such that the repairs started at or after T cover the whole token ring. Returns null if
- * part of the ring was never repaired.
+ * Returns the time since which every part of the token ring has been repaired: the latest T for which the repairs
+ * started at or after T cover the whole ring. Returns null if part of the ring was never repaired.
  */
 export function findLastCompleteRepairTime(repairs: readonly RepairRecord[]): number | null {
   const bounds = [...new Set(repairs.flatMap(({ ranges }) => ranges.flatMap(({ from, to }) => [from, to])))].sort(
     (one, other) => (one < other ? -1 : 1),
   );
   const indexByBound = new Map(bounds.map((bound, place) => [bound, place]));
-  // The sorted range boundaries divide the ring into segments. Following `next` from index i leads to the first segment
-  // at or after i that no repair has covered yet, as in a union-find structure.
+  // The sorted range boundaries divide the ring into segments. `next` is a union-find structure for skipping repaired
+  // segments: following it from index i leads to the first segment at or after i that no repair has covered yet.
   const next = bounds.map((_, place) => place);
   next.push(bounds.length);
   const findNextUncovered = (place: number): number => {

@@ -33,8 +33,8 @@ export function getLastRepairTime(snapshot: CassandraSnapshot, table: CassandraT
       .map(({ told }) => told.dataCentre)
       .filter((name) => replication?.kind !== "by-data-centre" || (replication.copies.get(name) ?? 0) > 0),
   );
-  // If all replicas are in one data centre, a repair limited to that data centre is complete, so look for one first.
-  // Otherwise use the last repair across all data centres.
+  // Look up the table's last complete repair in the repair history. If all replicas are in one data centre, a repair
+  // limited to that data centre also counts as complete.
   const old = (others.length === 0 ? history.get(`${key} ${dataCentre ?? ""}`) : null) ?? history.get(key) ?? null;
   return old === null || recent === null ? (old ?? recent) : Math.max(old, recent);
 }
@@ -56,8 +56,8 @@ export function listSuccessfulRepairs(
 const coverageCache = new WeakMap<CassandraSnapshot, Map<string, number | null>>();
 
 /**
- * Computes the last repair time from the nodes' own repair records, which are polled more often than the repair
- * history.
+ * Computes a table's last repair time from each node's own list of recent repairs. These lists are polled more often
+ * than the cluster-wide repair history, so they can be more up to date.
  */
 function getRecentRepairTime(snapshot: CassandraSnapshot, { keyspace, table }: CassandraTable): number | null {
   const repairs = snapshot.nodes.flatMap((node) => listSuccessfulRepairs(node, keyspace));

@@ -42,8 +42,8 @@ type Ranges = SlotMap["owners"][number]["ranges"];
 
 function layOutByToken({ nodes, ranges }: Ring): readonly Ranges[] {
   const owned: Ranges[] = nodes.map(() => []);
-  // The first slot of the next range to draw. Slot 0 corresponds to the highest token, because the ring's first range
-  // starts there and wraps around.
+  // The drawing position (slot) at which the next token range starts. Slot 0 is at the highest token, because the
+  // ring's first range starts there and wraps around.
   let from = 0;
   for (const { owner, share } of ranges) {
     const to = from + share * ringSlotCount;
@@ -107,8 +107,8 @@ function previewJoin(snapshot: CassandraSnapshot, ring: Ring, { keyspace, places
 }
 
 /**
- * Estimates the data streamed if a node joins, leaves or is replaced, using the keyspace with the most replicas. If
- * there are no more nodes than replicas, a node can only be replaced, so leaving is not estimated.
+ * Estimates how much data is streamed if a node joins, leaves or is replaced, based on the keyspace with the most
+ * replicas. Leaving is estimated only if there are more nodes than replicas, because otherwise no node can leave.
  */
 function previewTopologyChanges(snapshot: CassandraSnapshot, ring: Ring): SlotMap["whatIf"] {
   const [widest] = listKeyspacesUsedByClients(snapshot)

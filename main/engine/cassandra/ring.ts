@@ -111,7 +111,7 @@ function placeByRacks({ nodes, ranges }: Ring, copies: ReadonlyMap<string, numbe
 
 /** How many failures the ring tolerates before some reads or writes become unavailable. */
 export interface RingFaultTolerance {
-  /** The number of live replicas of the token range that has the fewest. */
+  /** The lowest number of live replicas that any token range has. */
   readonly has: number;
   /**
    * How many more nodes, hosts or racks can fail in the worst case. It is -1 if some range already has too few live

@@ -42,15 +42,15 @@ export interface CassandraNode {
 /** A member of the token ring, with its status combined from all nodes. */
 export interface RingMember {
   readonly told: RingNodeDetails;
-  /** The monitored node, or null if this ring member is not in the inventory. */
+  /** The corresponding node that Evenkeel monitors; null if this node of the token ring is not monitored. */
   readonly node: CassandraNode | null;
   readonly name: string;
   /** The serving nodes that see this member as down. */
   readonly missedBy: readonly CassandraNode[];
   readonly seenAliveBy: readonly CassandraNode[];
   /**
-   * Whether this ring member is up or down. Evidence from its own host decides if there is any; otherwise the majority
-   * view of the serving nodes is used.
+   * Whether this node of the token ring is up or down. The process state on its own host decides if it is known;
+   * otherwise the majority view of the serving nodes is used.
    */
   readonly state: PeerStatus;
 }
@@ -67,14 +67,17 @@ export interface CassandraSnapshot {
   readonly nodes: readonly CassandraNode[];
   /** The ring as most nodes report it. Null if no node could be queried or the partitioner is not Murmur3. */
   readonly ring: Ring | null;
-  /** The ring members, in the same order as `ring.nodes`. */
+  /** The status of each node in the token ring, in the same order as `ring.nodes`. */
   readonly places: readonly RingMember[];
   readonly keyspaces: readonly DistributedKeyspace[];
   readonly tables: readonly CassandraTable[];
   readonly options: NodeOptions | null;
 }
 
-/** The replicated system keyspaces. They are listed by name because user keyspaces may also start with `system_`. */
+/**
+ * The replicated system keyspaces. They are listed explicitly rather than matched by prefix, because user keyspaces may
+ * also start with `system_`.
+ */
 const replicatedSystemKeyspaces = ["system_auth", "system_distributed", "system_traces"];
 
 export function buildCassandraSnapshot(members: readonly NodeReadings[]): CassandraSnapshot {
@@ -193,7 +196,10 @@ function computeNodeState(
   });
 }
 
-/** Returns the ring layout that most nodes report. Each node's layout consists of itself and its peers. */
+/**
+ * Returns the list of ring nodes on which most nodes agree. Each node's version of the list consists of the node itself
+ * and its peers.
+ */
 function findMajorityLayout(nodes: readonly CassandraNode[]): readonly RingNodeDetails[] | null {
   const accounts = nodes.flatMap(({ readings: { local, peers } }) => {
     if (local.kind !== "value" || peers.kind !== "value" || local.value.partitioner !== "Murmur3Partitioner") return [];
@@ -207,7 +213,8 @@ function findMajorityLayout(nodes: readonly CassandraNode[]): readonly RingNodeD
 }
 
 function buildRingMember(told: RingNodeDetails, nodes: readonly CassandraNode[]): RingMember {
-  // Match by host ID first, because another node may have taken over the address.
+  // Find the monitored node for this ring entry. Match by host ID first, because another node may have taken over the
+  // address.
   const node =
     nodes.find(({ local }) => local.kind === "value" && local.value.hostId === told.hostId) ??
     nodes.find(({ local, address }) => local.kind !== "value" && address === told.address) ??

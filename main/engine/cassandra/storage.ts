@@ -20,8 +20,8 @@ export interface StorageDirectory {
 }
 
 /**
- * A configuration line that blocks startup. Cassandra refuses to start with an unknown property and names it in the
- * error (4.1, 5.0).
+ * A made-up cassandra.yaml property that keeps a removed node from starting. Cassandra refuses to start with an unknown
+ * property and names it in the error (4.1, 5.0).
  */
 export const startupBlockingConfigLine = "removed_from_the_ring_do_not_start_with_old_data: true";
 
@@ -33,8 +33,8 @@ export interface NodeStorageState {
   /** The highest N among existing backup directories named `*.kept-N`, or 0 if there are none. */
   readonly lastBackupNumber: number;
   /**
-   * The time since the last write to the commit log, including writes by a failed start. Null if there is no commit
-   * log.
+   * The time since the last write to the commit log; null if there is no commit log. A failed attempt to start the node
+   * also counts as a write.
    */
   readonly idleMs: number | null;
   /** True if the configuration blocks startup because the node was removed from the ring. */

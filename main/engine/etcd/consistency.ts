@@ -56,8 +56,8 @@ interface MemberHash {
 }
 
 /**
- * Returns the members' key hashes that were taken at the same revision, because only those can be compared. If there
- * are several such sets, a set with mismatching hashes is preferred, then the largest.
+ * Returns the largest set of key hashes that members computed at the same revision, because only such hashes can be
+ * compared. A set whose hashes disagree takes precedence over a larger set.
  */
 export function findComparableHashes(snapshot: EtcdSnapshot): readonly MemberHash[] | null {
   const reported = listRespondingMembers(snapshot).flatMap((member): readonly MemberHash[] =>
@@ -76,15 +76,15 @@ export function findComparableHashes(snapshot: EtcdSnapshot): readonly MemberHas
 }
 
 /**
- * The tolerance when comparing revisions, because the revision and the applied index in one status response may be a
- * few writes apart.
+ * The number of revisions by which members may differ unexpectedly before corruption is reported. Some slack is needed
+ * because the revision and the applied index in one status response may be a few writes apart.
  */
 const revisionTolerance = 100;
 
 /**
- * Detects corruption as seen in etcd 3.5.0 to 3.5.2 after a crash: two members' revisions are further apart than their
- * applied Raft indexes. Key hashes cannot reveal this, because they are comparable only at equal revisions. Returns
- * null if all members are consistent.
+ * Detects the data corruption seen in etcd 3.5.0 to 3.5.2 after a crash; returns null if there is none. Its sign is
+ * that two members' revisions differ by more than their applied Raft indexes do. Key hashes cannot reveal it, because
+ * they are comparable only at equal revisions.
  */
 export function findRevisionMismatch(snapshot: EtcdSnapshot): { readonly odd: readonly string[] } | null {
   const reported = listRespondingMembers(snapshot);

@@ -5,8 +5,8 @@ import { quoteShellArgs } from "../../ssh/quote";
 import { getEtcdDataDirectory, type EtcdMemberConfig } from "./settings";
 
 /**
- * The state of the data directory, as seen from its parent directory. The login user need not be able to read its
- * contents.
+ * What can be learned about etcd's data directory by listing its parent directory. This works even if the SSH user
+ * cannot read the data directory itself.
  */
 export interface DataDirectory {
   readonly isThere: boolean;
@@ -48,13 +48,19 @@ export function parseDataDirectoryState(text: string): DataDirectory {
 /** The free space available for the data directory. */
 export interface DataDirectorySpace {
   readonly availableBytes: number;
-  /** The free space on the file system that contains the data, which may differ from the parent directory's. */
+  /**
+   * The free space on the file system that holds the data directory. If the directory is a mount point, this differs
+   * from the free space in its parent directory.
+   */
   readonly insideBytes: number;
   /** True if the data directory is a mount point, which cannot be renamed. */
   readonly isMountPoint: boolean;
 }
 
-/** The free space and permission probes run only once a minute, because they start external processes. */
+/**
+ * The interval between checks of free space and directory permissions. They run only once a minute, because they start
+ * external processes.
+ */
 const processEveryMs = 60_000;
 
 /** Parses `df` output. The parent directory comes first, followed by the data directory if it exists. */
@@ -69,7 +75,10 @@ export function parseFreeSpace(text: string, directory: string): DataDirectorySp
 
 /** Whether the data directory can be renamed. */
 export interface DataDirectoryRenamePermission {
-  /** True if the member's account, which performs the rename during a replacement, has permission to do so. */
+  /**
+   * True if the account that runs etcd may rename the data directory. That account performs the rename when the member
+   * is replaced.
+   */
   readonly mayRename: boolean;
 }
 

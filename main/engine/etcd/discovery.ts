@@ -32,7 +32,8 @@ const wantedKeys = {
 };
 
 /**
- * Only these variables are read from the host, because others may be secret, such as ETCD_ROOT_PASSWORD in some images.
+ * The only environment variables that are read from an etcd process. Others may contain secrets, such as
+ * ETCD_ROOT_PASSWORD in some container images.
  */
 const wantedVariables = wantedKeys.values.map((name) => name.toUpperCase().replaceAll("-", "_")).join("|");
 
@@ -135,7 +136,7 @@ async function readProcessConfig(
 
 /**
  * Returns how to start and stop the etcd process. `--initial-cluster-token=NAME` is split into two arguments, because
- * it would otherwise be redacted although it is not a secret.
+ * secret redaction would otherwise mistake the name for a secret and remove it.
  */
 function findControl(process: HostProcess): ServiceControl {
   const isToken = (word: string): boolean => /^--?(initial-cluster|auth)-token=/.test(word);

@@ -11,7 +11,7 @@ import { buildGatewayCall, getEtcdLogin, getMetricsLogin, type EtcdMemberConfig 
 export interface EtcdAlarm {
   /** The hexadecimal ID of the member that raised the alarm. */
   readonly memberId: string;
-  /** `NOSPACE` or `CORRUPT`. */
+  /** The type of alarm: `NOSPACE` or `CORRUPT`. */
   readonly kind: string;
 }
 
@@ -19,7 +19,7 @@ export interface EtcdAlarm {
 export interface MemberStatus {
   readonly clusterId: string;
   readonly memberId: string;
-  /** Null if the member has no leader. */
+  /** The ID of the leader as this member sees it; null if it knows of no leader. */
   readonly leaderId: string | null;
   readonly term: number;
   readonly index: number;
@@ -104,7 +104,7 @@ export function parseStatus(text: string): MemberStatus {
 
 export interface EtcdMemberListEntry {
   readonly id: string;
-  /** Empty if the member was added but never started. */
+  /** The member's name; empty if the member was added but never started. */
   readonly name: string;
   readonly peerUrls: readonly string[];
   readonly clientUrls: readonly string[];
@@ -241,8 +241,8 @@ function parseMemberMetrics(text: string): MemberMetrics {
 }
 
 /**
- * The metrics that are evaluated over several minutes: leader changes since the process started, and peer round-trip
- * times.
+ * The subset of a member's metrics that is compared over several minutes rather than between polls: the leader change
+ * count and the round-trip times to peers.
  */
 export type LeaderChangeSample = Pick<MemberMetrics, "startedAt" | "leaderChanges" | "roundTrip">;
 

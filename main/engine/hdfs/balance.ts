@@ -71,8 +71,8 @@ function assessDataNodeBalance(snapshot: HdfsSnapshot): readonly Balance[] {
       action: startBalancer.action,
       target: lowestBalancerBandwidthLabel,
     }),
-    // Rack utilization is shown but never reported as unbalanced. A small rack is expected to be fuller, because every
-    // block needs a replica in a second rack.
+    // Show the disk utilization of each rack, but never report racks as unbalanced. A small rack is expected to be
+    // fuller, because every block needs a replica in a second rack.
     ...(racks.length > 1
       ? [
           computeBalance("hdfs/balance.racks", "ratio", racks, (one) =>
@@ -128,8 +128,8 @@ function assessStoreBalance(
 ): Balance {
   const moves = planHdfsBlockMoves(stores, balanceThresholdPercent);
   const maxSkew = 1 + balanceThresholdPercent / 100 / getUtilization(sumStorageUsage("", stores));
-  // `tolerance` is the highest allowed ratio of one DataNode's or volume's utilization to the mean. It is null if so
-  // little data is stored that even putting all of it in one place would not exceed that ratio.
+  // `tolerance` is the highest allowed ratio of a DataNode's or volume's utilization to the mean utilization. It is
+  // null (no limit) if so little data is stored that the limit could never be exceeded.
   const tolerance = moves.length > 0 || maxSkew < stores.length ? maxSkew : null;
   const shared = computeBalance(
     measure,

@@ -9,9 +9,9 @@ import {
 } from "../shared/process-liveness";
 
 /**
- * Marker arguments passed to the shell that runs the HDFS balancer, so that Evenkeel can find that shell in the process
- * list later. The search looks for the arguments joined without spaces, so a command that only mentions the text
- * "hdfs-balancer rounds" does not match.
+ * Arguments that tag the shell running the HDFS balancer, so that Evenkeel can find that shell in the process list. The
+ * search matches the two words joined without a space, so it does not match a command that merely mentions
+ * "hdfs-balancer rounds".
  */
 const processMarker = ["hdfs-balancer", "rounds"];
 

@@ -69,8 +69,8 @@ function countBlocks(snapshot: HdfsSnapshot): PartitionOrBlockStateCounts {
         ? createMissingMetric(createMessage("hdfs/no-one-active"), null)
         : extractMetric(answer, "count", pick),
   });
-  // Wraps a block counter so that zero is shown as unknown until the DataNodes have reported their blocks. During
-  // startup safe mode, the NameNode counts no blocks as missing.
+  // Returns a getter for one of the NameNode's block counts. While DataNodes are still reporting their blocks, the
+  // getter returns "unknown" instead of zero, because a NameNode in startup safe mode counts no blocks as missing.
   const afterReports =
     (name: "missing" | "corrupt" | "lowRedundancy") =>
     ({ blocks }: NameNodeStatus): number | Message =>

@@ -45,8 +45,8 @@ export interface DataNodeStatus {
   /** The NameNodes that this DataNode reports to, such as `n1:8020`. */
   readonly nameNodeAddresses: readonly string[];
   /**
-   * Each NameNode's last heartbeat response. Empty before Hadoop 3.3.5, where DataNodes report only when they sent a
-   * heartbeat.
+   * When each NameNode last answered this DataNode's heartbeat. Empty before Hadoop 3.3.5, where a DataNode reports
+   * only the time at which it sent a heartbeat.
    */
   readonly nameNodes: readonly {
     /** The NameNode's address, such as `n1:8020`. */

@@ -310,8 +310,8 @@ interface ReportedPeers {
 }
 
 /**
- * Queries a NameNode for its DataNodes, or a DataNode for its own name. A daemon that does not respond is still added
- * to the cluster.
+ * Asks a NameNode for its list of DataNodes, or asks a DataNode for its own name. If the daemon does not respond,
+ * discovery still adds it to the cluster.
  */
 async function queryPeers(discoveryContext: DiscoveryContext, memberConfig: HdfsMemberConfig): Promise<ReportedPeers> {
   const kind = getDaemonKind(memberConfig);

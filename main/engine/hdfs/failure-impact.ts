@@ -28,8 +28,8 @@ export function assessHdfsFailureImpact(
   const candidates = snapshot.nameNodes.filter(
     (one) => canTakeOverAutomatically(snapshot, one) && !failedMembers.has(one.member),
   );
-  // If the active NameNode is among the members assumed to have failed, treat its whole host as lost. For each standby,
-  // find what would then prevent it from taking over.
+  // For each standby, find what would prevent it from taking over if the active NameNode's whole host were lost. This
+  // is checked only if the active NameNode is in `failedMembers`, the daemons that are assumed to have failed.
   const blockers = candidates.map((heir) =>
     failedMembers.has(active.member) ? findTakeoverBlocker(snapshot, heir, active) : null,
   );
@@ -88,8 +88,9 @@ function assessDataNodeLoss(
   const stores = new Map(
     listDataNodeStorageUsage(snapshot).flatMap((one) => (offline.has(one.member) ? [] : [[one.member, one]])),
   );
-  // Returns how much space a DataNode offers for re-replication, which is its free bytes. A DataNode that is assumed to
-  // have failed returns its used bytes as a negative number, because that data needs room elsewhere.
+  // Returns a DataNode's contribution to the space available for re-replication. A working DataNode adds its free
+  // bytes. A DataNode that is assumed to have failed subtracts its used bytes, because that data must be copied
+  // elsewhere.
   const getSpareBytes = (one: ReturnType<typeof listDataNodeStorageUsage>[number]): number =>
     failedMembers.has(one.member) ? -one.usedBytes : one.remainingBytes;
   const spareBytes = [...stores.values()].reduce((sum, one) => sum + getSpareBytes(one), 0);
@@ -107,8 +108,8 @@ function assessDataNodeLoss(
 }
 
 /**
- * If the active NameNode loses its failover controller, the standby takes over as if that NameNode had failed. If no
- * standby can take over, the active NameNode keeps running without failover protection.
+ * Predicts the effect of losing a failover controller. If the active NameNode's controller fails, a standby takes over.
+ * If no standby can take over, the active NameNode keeps running without automatic failover.
  */
 function assessControllerLoss(
   snapshot: HdfsSnapshot,

@@ -26,7 +26,10 @@ export interface FencingConfig {
 
 export const sshFenceKeyFilesSetting = "dfs.ha.fencing.ssh.private-key-files";
 
-/** The fencing configuration is read once a minute, because it changes only when an administrator edits it. */
+/**
+ * How often the fencing configuration is read. Once a minute is enough, because it changes only when an administrator
+ * edits it.
+ */
 const everyMs = 60_000;
 const defaultHandlers = 10;
 

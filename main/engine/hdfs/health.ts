@@ -248,8 +248,8 @@ const rules: readonly HdfsHealthRule[] = [
   createIncompleteStatusRule(
     "hdfs",
     ({ nameNodes }) => nameNodes,
-    // Report a failure to read the fencing setup or failover readiness only in an HA cluster, because nothing else uses
-    // that data. A NameNode without HA has an empty ID.
+    // In an HA cluster, report it if the fencing setup or the failover readiness could not be read. A NameNode without
+    // HA, recognized by its empty ID, does not need that data.
     ({ memberConfig, fencing, readiness }) => (memberConfig.settings.nameNodeId === "" ? [] : [fencing, readiness]),
   ),
   ...hdfsAvailabilityRules,

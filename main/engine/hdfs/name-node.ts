@@ -51,8 +51,8 @@ export interface NameNodeStatus extends HadoopLoadMetrics {
     readonly total: number;
     readonly missing: number;
     /**
-     * The number of blocks that DataNodes must still report before the NameNode leaves startup safe mode. Until then
-     * the NameNode counts no blocks as missing.
+     * The number of blocks that DataNodes must still report before the NameNode leaves startup safe mode. While in that
+     * mode, the NameNode counts no blocks as missing.
      */
     readonly unreported: number;
     readonly corrupt: number;
@@ -69,8 +69,8 @@ export interface NameNodeStatus extends HadoopLoadMetrics {
      */
     readonly lastReplica: number;
     /**
-     * Blocks with enough replicas but in too few racks; null if the NameNode counts them only as under-replicated
-     * (Hadoop 3.4.3).
+     * The number of blocks that have enough replicas but are spread over too few racks. Null if the NameNode has no
+     * separate count and includes them in the under-replicated blocks, as in Hadoop 3.4.3.
      */
     readonly misplaced: number | null;
   };
@@ -87,7 +87,7 @@ export interface NameNodeStatus extends HadoopLoadMetrics {
 interface RpcPort {
   readonly port: number;
   readonly waiting: number;
-  /** The number of busy handlers; null before Hadoop 3.3.5. */
+  /** The number of RPC handler threads that are busy. Null before Hadoop 3.3.5. */
   readonly handled: number | null;
   readonly queueMs: number;
 }
@@ -118,8 +118,8 @@ export interface NameNodeDataNodeEntry {
 const responseLabel = "the NameNode's status";
 
 /**
- * A JournalNode that lags by this much counts as out of sync. The NameNode's own out-of-sync flag is too slow: after a
- * network partition, it is set only when an RPC times out, a minute or two later.
+ * A JournalNode that lags by this much counts as out of sync. Evenkeel does not wait for the NameNode's own out-of-sync
+ * flag, because after a network partition that flag is set only when an RPC times out, a minute or two later.
  */
 const maxJournalLagMs = 10_000;
 

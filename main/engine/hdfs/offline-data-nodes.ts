@@ -51,9 +51,9 @@ function findOfflineDataNodes(snapshot: HdfsSnapshot): OfflineDataNodes {
 }
 
 /**
- * Returns true if the NameNode no longer counts this DataNode's replicas. Being listed as dead is not enough: the
- * NameNode removes the replicas at its next heartbeat check, up to half the DataNode timeout later. It never removes
- * the replicas of a DataNode in maintenance.
+ * Returns true if the NameNode has stopped counting this DataNode's replicas as available. That happens at the
+ * NameNode's next heartbeat check after it declares the DataNode dead, which can be half the DataNode timeout later.
+ * Replicas on a DataNode in maintenance are always counted.
  */
 function areReplicasDiscounted(snapshot: HdfsSnapshot, { isDead, silentMs, state }: NameNodeDataNodeEntry): boolean {
   const [active, view] = [findActiveNameNode(snapshot), getActiveNameNodeStatus(snapshot)];

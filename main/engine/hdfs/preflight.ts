@@ -4,8 +4,8 @@ import { findActiveNameNode, isNameNodeAddress, type HdfsSnapshot } from "./snap
 import { isAutoFailoverEnabled } from "./takeover";
 
 /**
- * How long the active NameNode has been unreachable in the simulated outage. The value is longer than the time that
- * Evenkeel waits for automatic fencing before it allows a manual takeover.
+ * How long the active NameNode has been unreachable in the simulated outage. The value must exceed the time that
+ * Evenkeel waits for automatic fencing, or a manual takeover would not be allowed yet.
  */
 const silentMs = 600_000;
 

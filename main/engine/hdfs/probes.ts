@@ -119,7 +119,7 @@ export interface HdfsProbes extends Readonly<Record<string, Probe<unknown>>> {
   readonly activity: Probe<ProcessActivityStats>;
   readonly nameNode?: Probe<NameNodeStatus>;
   readonly readiness?: Probe<NameNodeFailoverReadiness>;
-  /** The health check that the NameNode's failover controller runs every second. */
+  /** Runs the NameNode's HA health check, which is the same check that its failover controller runs every second. */
   readonly health?: Probe<true>;
   readonly keeper?: Probe<ServiceManagerState>;
   readonly excluded?: Probe<readonly string[]>;
@@ -165,9 +165,9 @@ export function createHdfsProbes(memberConfig: HdfsMemberConfig): HdfsProbes {
       return {
         ...shared,
         nameNode: createJmxProbe(parseNameNodeStatus),
-        // The probes below call the NameNode's HA RPCs. They are skipped with Kerberos, because only a program running
-        // on a cluster host can present a ticket. They are also skipped for a non-HA NameNode (empty ID), which rejects
-        // these RPCs.
+        // Add the probes that call the NameNode's high availability (HA) RPCs. Skip them with Kerberos, because only a
+        // program running on a cluster host can present a ticket. Also skip them for a NameNode without HA (empty ID),
+        // which rejects these RPCs.
         ...(!memberConfig.settings.kerberos &&
           memberConfig.settings.nameNodeId !== "" && {
             readiness: createHaServiceProbe(memberConfig, "getServiceStatus", parseReadiness),

@@ -3,15 +3,15 @@ import { ValueUnavailableError } from "../../probe/probe";
 import { parseJmxBeans } from "../shared/hadoop/beans";
 
 /**
- * The status of the SecondaryNameNode, which writes checkpoints in a cluster without a standby. The age of the last
- * checkpoint is taken from the NameNode instead.
+ * The status of the SecondaryNameNode, which writes checkpoints in a cluster without a standby. It does not include the
+ * time of the last checkpoint, which Evenkeel reads from the NameNode.
  */
 export interface SecondaryNameNodeStatus {
   readonly version: string | null;
 }
 
 /**
- * Parses a JMX bean such as
+ * Parses the SecondaryNameNode's status from a JMX bean such as
  * `{"name":"Hadoop:service=SecondaryNameNode,name=SecondaryNameNodeInfo","HostAndPort":"t1:8020","SoftwareVersion":"3.4.3",
  * …}`.
  */

@@ -255,9 +255,9 @@ export function getJournalQuorumSize(snapshot: HdfsSnapshot): number | null {
 const maxTransactionSkew = 10_000;
 
 /**
- * Lists the JournalNodes that have the latest transactions. Each must respond, report no lag, and have at least the
- * writer epoch that most JournalNodes report. A higher epoch is accepted because metrics can be ten seconds old, so
- * just after a failover most JournalNodes may still show the previous epoch.
+ * Lists the JournalNodes that have the latest transactions. Each must respond, report no lag, and have a writer epoch
+ * no lower than the one that most JournalNodes report. A higher epoch is accepted because, just after a failover, most
+ * JournalNodes may show the old epoch for up to ten seconds.
  */
 export function listInSyncJournalNodes({ journalNodes }: HdfsSnapshot): readonly JournalNode[] {
   const reports = journalNodes.flatMap(({ answer }) => (answer.kind === "value" ? [answer.value] : []));
@@ -322,8 +322,8 @@ export function listFailoverReadinessBlockers(snapshot: HdfsSnapshot, nameNode: 
 export const dataNodeHeartbeatWarningMs = 10_000;
 
 /**
- * Evidence of a network partition between two NameNode hosts. The field `of` is the NameNode that has stopped
- * responding, and `by` is the NameNode on whose host a DataNode noticed this.
+ * Evidence of a network partition between two NameNode hosts: a DataNode on the host of NameNode `by` has had no
+ * response from NameNode `of` for `silentMs`.
  */
 export interface NameNodeContactLoss {
   readonly by: string;

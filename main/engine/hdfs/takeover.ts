@@ -16,8 +16,8 @@ const electedAfterMs = 30_000;
 export function lacksZooKeeperSession({ nameNodes }: HdfsSnapshot, controller: FailoverController): boolean {
   const { node, memberState, zooKeepers, zooKeepersBefore, servers } = controller;
   if (memberState.kind !== "running") return false;
-  // True if the controller's host has no open connection to any ZooKeeper server. Only then is an unreachable server
-  // treated as lost, because a slow network can also make a server appear unreachable.
+  // True if the failover controller's host has no open connection to any ZooKeeper server. A server that Evenkeel's
+  // probe cannot reach counts as lost only if this is true, because the probe can also fail on a slow network.
   const hasNone = zooKeepers?.kind === "value" && zooKeepers.value.length === 0;
   const isLost = ({ state }: ZooKeeperElectionStatus): boolean => state === "out" || (state === "unreached" && hasNone);
   if ((servers.length > 0 && servers.every(isLost)) || listZooKeepersWithoutQuorum([controller]).length > 0)
@@ -43,16 +43,16 @@ export function listZooKeepersWithoutQuorum(
   const allServers = controllers.flatMap(({ servers }) => servers);
   if (allServers.some(({ state }) => state === "serving")) return [];
   const out = new Map(allServers.filter(({ state }) => state === "out").map((one) => [one.name, one]));
-  // True if a running ZooKeeper server reports that it is not serving. This detects lost quorum when the other servers'
-  // hosts are powered off and cannot be confirmed down.
+  // True if a running ZooKeeper server reports that it is not serving requests. Such a report reveals a lost quorum
+  // even if the other ZooKeeper hosts are powered off and cannot be checked.
   const isReported = allServers.some(({ state, answer }) => state === "out" && answer.kind === "value");
   if (isReported && allServers.every(({ state }) => state !== "unknown")) return [...out.values()];
   return out.size * 2 >= new Set(allServers.map(({ name }) => name)).size ? [...out.values()] : [];
 }
 
 /**
- * Lists the other NameNodes that cannot be fenced from the host of `nameNode`. If one of those crashes while active,
- * `nameNode` never takes over.
+ * Lists the other NameNodes that cannot be fenced from the host of `nameNode`. If a listed NameNode crashes while it is
+ * active, `nameNode` cannot take over.
  */
 export function listUnfenceableNameNodes(
   snapshot: HdfsSnapshot,

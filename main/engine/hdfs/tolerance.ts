@@ -63,9 +63,9 @@ function assessJournalTolerance(snapshot: HdfsSnapshot): FaultTolerance {
   const written = countWritableJournalNodes(snapshot);
   const has = Math.min(listInSyncJournalNodes(snapshot).length, written ?? Infinity);
   const answering = snapshot.journalNodes.filter(({ answer }) => answer.kind === "value").length;
-  // True if a quorum of JournalNodes responds and receives writes. If too few of them nevertheless look in sync, a
-  // failover has probably made their metrics disagree briefly. The fault tolerance is then reported as unknown instead
-  // of lost.
+  // True if a quorum of JournalNodes responds and receives writes. Just after a failover, their metrics can briefly
+  // suggest that too few are in sync. This flag makes the fault tolerance show as unknown in that case, instead of as a
+  // lost quorum.
   const isFailingOver = answering >= needs && written !== null && written >= needs;
   const isUncertain = has < needs && (isFailingOver || listMembersInUnknownState(snapshot.journalNodes).length > 0);
   const evidence = snapshot.journalNodes.map(({ answer }) => answer.evidence.id);
@@ -77,8 +77,8 @@ function assessDataNodeTolerance(snapshot: HdfsSnapshot): FaultTolerance {
   const evidence = snapshot.nameNodes.map(({ answer }) => answer.evidence.id);
   const has =
     view === null || view.blocks.missing + view.blocks.unreported > 0 ? 0 : estimateMinReplicas(snapshot, view);
-  // The fault tolerance is unknown if Evenkeel estimates that a block has no live replica while the NameNode reports no
-  // missing blocks.
+  // Report the fault tolerance as unknown if the active NameNode could not be read. Also do so if Evenkeel's estimate
+  // (a block with no live replica) contradicts the NameNode, which reports no missing blocks.
   const isUncertain =
     view === null || (has < 1 && view.blocks.missing === 0 && listServingDataNodes(snapshot).length > 0);
   return buildTolerance("hdfs/tolerance.replicas", 1, isUncertain ? null : has, evidence, {
@@ -93,8 +93,8 @@ function assessDataNodeTolerance(snapshot: HdfsSnapshot): FaultTolerance {
 export function estimateMinReplicas(snapshot: HdfsSnapshot, view: NameNodeStatus): number {
   const { lastReplica, lowRedundancy, unreported, pending } = view.blocks;
   const replication = getDefaultReplication(snapshot);
-  // Assumes two replicas for an under-replicated block, because a block with only one would be counted in
-  // `lastReplica`.
+  // If any block is under-replicated, assume that it has two replicas. Blocks with only one replica have their own
+  // counter, `lastReplica`, which is checked separately.
   const fewest = lowRedundancy > 0 ? Math.min(2, replication) : replication;
   const coded = view.erasureCoding.map(({ parity }) => parity + 1);
   // Assume the worst case of one replica if any block is down to its last replica, has not been reported yet, or is

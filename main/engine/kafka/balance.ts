@@ -68,7 +68,10 @@ export function listRunningKafkaReassignments(snapshot: KafkaSnapshot): readonly
 
 type Shares = Balance["shares"];
 
-/** Imbalance in data size or message rate is reported only if at least one broker reaches these values. */
+/**
+ * The minimum data size and message rate for reporting an imbalance between brokers. If every broker is below the
+ * minimum, an uneven spread is ignored.
+ */
 const minLoadForImbalance = { bytes: 2 ** 30, "per-second": 1_000 } satisfies Partial<Record<MetricUnit, number>>;
 
 function assessLoadBalance(measure: string, unit: keyof typeof minLoadForImbalance, shares: Shares): Balance {

@@ -145,8 +145,8 @@ const explainMissingLag = ({ committed }: ConsumerGroup): Message =>
   createMessage(committed?.size === 0 ? "kafka/nothing-committed" : "kafka/offsets-untold");
 
 /**
- * Returns a function that computes one cell of the consumer group table, such as a group's read rate. That function
- * returns an explanatory message instead of a number if an offset is unknown or only one poll has completed.
+ * Returns a function that computes one cell of the consumer group table, such as a group's read rate. The cell holds an
+ * explanation instead of a number if the group's lag is unknown or the group has been polled only once.
  */
 function createProgressGetter(
   pick: (group: ConsumerGroup, progress: ConsumerGroupProgress) => number | Message,

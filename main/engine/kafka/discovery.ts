@@ -215,9 +215,9 @@ function buildSettings(
     ...mapServerAddressToHost(process, listener.host, listener.port),
   }));
   const controllerListener = all.find(({ name }) => controllerNames.includes(name));
-  // Choose the listener to connect to. A listener without SASL is preferred, then the inter-broker listener. The
-  // inter-broker listener exists on every broker, which matters because Kafka's metadata omits brokers that lack the
-  // listener a client connected to.
+  // Choose the listener that Evenkeel connects to: preferably one without SASL, then the inter-broker listener. Kafka's
+  // metadata omits brokers that lack the client's listener, and the inter-broker listener is sure to exist on every
+  // broker.
   const interBroker = setting("inter.broker.listener.name") ?? setting("security.inter.broker.protocol") ?? "PLAINTEXT";
   const rank = ({ name, protocol }: KafkaListener): number =>
     2 * Number(protocol.startsWith("SASL")) + Number(name !== interBroker.toUpperCase());

@@ -9,9 +9,8 @@ import { findServer, listUnmonitoredBrokers, type KafkaSnapshot, type KafkaServe
 import { formatTruncatedList } from "./name-lists";
 
 /**
- * Assesses what would happen if each server failed. For a server that is both broker and controller, the worse of the
- * two outcomes is used. Such a server is left out if losing one role is harmless but the impact of losing the other is
- * unknown.
+ * Predicts what would happen if each server failed. A server that is both broker and controller gets the worse of its
+ * two outcomes. It gets no prediction if one outcome is harmless and the other is unknown.
  */
 export function assessKafkaFailureImpact(
   snapshot: KafkaSnapshot,

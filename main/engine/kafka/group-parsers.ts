@@ -37,7 +37,10 @@ function parseOffsets(topics: readonly JsonFieldReader[], offsetName: string): P
   );
 }
 
-/** The committed offsets of each group, or null for a group that this broker cannot currently report. */
+/**
+ * Maps each consumer group to its committed offsets. A group maps to null if the queried broker cannot report its
+ * offsets at the moment.
+ */
 export interface CommittedOffsets extends ReadonlyMap<string, PartitionOffsets | null> {
   /** The consumer groups whose offsets the Kafka user is not authorized to read. */
   readonly denied: readonly string[];
@@ -144,8 +147,9 @@ export function parseServerSideAssignments(text: string): ConsumerGroupAssignmen
 }
 
 /**
- * Counts the messages written to a broker between two polls, using the end offsets of the partitions that it led in
- * both polls. Returns null if the broker leads partitions now but led none of those in the previous poll.
+ * Counts the messages written to a broker between two polls, from the growth of its partitions' end offsets. Only
+ * partitions that the broker led in both polls are counted. Returns null if all the partitions that it now leads are
+ * new to it.
  */
 export function countWrittenMessages(before: PartitionOffsets, now: PartitionOffsets): number | null {
   let count = now.size === 0 ? 0 : null;

@@ -118,9 +118,9 @@ function computeProgressInterval(
 ): ProgressInterval | null {
   const offsets = getValue(now.committed)?.get(name);
   const offsetsBefore = getValue(before.committed)?.get(name);
-  // True if no consumer is reading for this group: it is empty, or had no assigned partitions in two consecutive polls.
-  // Progress is then measured on every partition with a committed offset. One poll without assignments is not enough,
-  // because that is normal during a rebalance.
+  // True if no consumer in this group is reading: the group is empty, or had no assigned partitions in two consecutive
+  // polls. (A single poll without assignments is normal during a rebalance.) For such a group, progress is measured on
+  // every partition that has a committed offset.
   const isUnread =
     state === emptyGroupState ||
     [now, before].every((serverReadings) => getAssignedPartitions(name, serverReadings)?.length === 0);

@@ -141,8 +141,9 @@ export const kafkaHealthRules: readonly Rule[] = [
     partitions.filter((one) => one.lacking.length > 0 && !isOffline(one) && one.inSync.length === one.least),
   ),
   defineServerRule("kafka/HasLastCopies", "degraded", ({ nodeId, memberState }, { offline }) => {
-    // This rule does not apply to a broker that is in service. Its replicas can be offline only if a log directory has
-    // failed, which the LogDirectoryFailed rule already reports.
+    // Skip a broker that is in service, because this rule reports out-of-service brokers that hold the last copy of an
+    // offline partition. On a working broker, a replica can be offline only if its log directory has failed, which the
+    // LogDirectoryFailed rule reports.
     if (memberState.kind === "broker" || memberState.kind === "combined") return null;
     const own = offline.filter(({ eligible }) => eligible.includes(nodeId));
     return own.length === 0 ? null : { facts: summarizePartitions(own) };
@@ -185,12 +186,12 @@ export const kafkaHealthRules: readonly Rule[] = [
           layout,
           directories,
           configs,
-          // `moving` is the result of the reassignment query. Its failure is not reported in ZooKeeper mode, because
-          // only the controller answers that query there.
+          // Report a failure of the reassignment query (`moving`) only in KRaft mode. In ZooKeeper mode, only the
+          // controller answers that query, so it is expected to fail on other brokers.
           ...(memberConfig.settings.usesZooKeeper ? [] : [moving]),
           ...groupReadings,
-          // Report a failed query for open transactions only if the broker rejected it. A broker that does not respond
-          // at all also fails the end offsets query, and that failure is already reported.
+          // Report a failure of the open transactions query (`openWrites`) only if the broker rejected the query. A
+          // broker that does not respond at all is already reported through the failed end offsets query.
           ...(openWrites.kind === "not-there" ? [openWrites] : []),
         ],
       })),

@@ -43,9 +43,9 @@ export function findKafkaServiceControl(process: HostProcess, script: string | n
 }
 
 /**
- * Removes the CLASSPATH entries and the logging option that Kafka's start scripts added to the environment. Otherwise
- * each restart would add them again, and after an upgrade the old entries would still point to the previous release's
- * JARs.
+ * Returns the server's environment without the CLASSPATH entries and the logging option that Kafka's start scripts
+ * added. If they were kept, each restart would add them again, and after an upgrade the old entries would point to the
+ * previous release's JARs.
  */
 function restoreEnvironment(found: Readonly<Record<string, string>>): Readonly<Record<string, string>> {
   const { CLASSPATH: classPath, KAFKA_LOG4J_OPTS: logging } = found;

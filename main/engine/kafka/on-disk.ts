@@ -17,8 +17,8 @@ export interface LogDirectoryDiskState {
   readonly clusterId: string;
   readonly nodeId: string;
   /**
-   * A mount point from `/etc/fstab` that should hold this directory but is not mounted. If set, the visible files are
-   * not the broker's data.
+   * The mount point that should hold this directory according to `/etc/fstab` but is not mounted, or null if there is
+   * none. While the disk is not mounted, any files in the directory are not the broker's data.
    */
   readonly missingMount: string | null;
 }

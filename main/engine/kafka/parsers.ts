@@ -104,8 +104,8 @@ function parseUncachedLayout(text: string): KafkaClusterMetadata {
 const listenerNotFoundErrorCode = 72;
 
 /**
- * Returns the broker ID of a partition's leader. Throws on LISTENER_NOT_FOUND, which means that the leader lacks the
- * listener that Evenkeel uses and the partition would wrongly appear leaderless.
+ * Returns the broker ID of a partition's leader. Throws on LISTENER_NOT_FOUND, because the partition would otherwise
+ * look leaderless. That error means only that the leader lacks the listener that Evenkeel connects to.
  */
 function readLeader(partition: JsonFieldReader): number {
   if (partition.has("errorCode") && partition.number("errorCode") === listenerNotFoundErrorCode)
@@ -146,7 +146,10 @@ export interface ControllerQuorum {
   readonly leader: number;
   readonly epoch: number;
   readonly voters: readonly QuorumVoter[];
-  /** True before Kafka 3.9, where brokers honour only per-broker throttles and ignore a cluster-wide default. */
+  /**
+   * True if the cluster runs a Kafka version before 3.9. Those brokers honour only per-broker replication throttles and
+   * ignore a cluster-wide default.
+   */
   readonly isBefore39: boolean;
   /**
    * The metadata lag of each broker and controller in milliseconds, by node ID. Null if this Kafka version does not

@@ -16,8 +16,8 @@ export interface BrokerPartitionCounts {
   /** The number of partitions that would lose their leader or reject `acks=all` writes without this broker. */
   readonly dependent: number;
   /**
-   * The number of this broker's partitions that already have a replica on every active broker, so there is no broker to
-   * move them to.
+   * The number of this broker's partitions that cannot be moved, because every active broker already has a replica of
+   * them.
    */
   readonly everywhere: number;
   /** The number of partitions in which this broker holds the only out-of-sync replica. */

@@ -94,8 +94,9 @@ export class ReplicaPlacementModel {
   }
 
   /**
-   * Returns true if a replica may move to the destination broker. The broker must have enough space and no replica of
-   * the partition, and the move must not worsen the partition's rack spread. A dead broker counts as a rack of its own.
+   * Returns true if the partition's replica may move from the `source` broker to the `destination` broker. The
+   * destination must have enough space and no replica of the partition, and the move must not worsen the spread over
+   * racks. A dead broker's rack is unknown, so it counts as a separate rack.
    */
   mayTake(placed: PartitionPlacement, source: number, destination: number): boolean {
     const replicas = this.replicasOf(placed);
@@ -176,9 +177,9 @@ export class ReplicaPlacementModel {
   }
 
   /**
-   * Finds a chain of leadership transfers that leaves the source broker leading one partition fewer and the destination
-   * broker one more. If the two share no partition, the chain passes through other brokers, each of which gains one
-   * leadership and loses one.
+   * Finds a chain of leadership transfers whose net effect is to move one leadership from the source broker to the
+   * destination broker. If the two brokers share no partition, the chain passes through other brokers, whose leader
+   * counts stay the same.
    */
   private wayOfLead(
     source: number,

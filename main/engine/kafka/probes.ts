@@ -72,8 +72,8 @@ export interface KafkaProbes extends Readonly<Record<string, Probe<unknown>>> {
   readonly layout: Probe<KafkaClusterMetadata>;
   readonly quorum: Probe<ControllerQuorum>;
   /**
-   * The active controller's quorum description, forwarded by a broker. Used if Evenkeel cannot query that controller
-   * directly.
+   * The state of the controller quorum, requested through a broker, which forwards the request to the active
+   * controller. Used if Evenkeel cannot query that controller directly.
    */
   readonly quorumByBroker: Probe<ControllerQuorum>;
   readonly moving: Probe<Reassignments>;
@@ -156,8 +156,8 @@ const isAmongFirstBrokers = (count: number, { brokers }: KafkaClusterMetadata, n
   brokers.slice(0, count).some(({ id }) => id === nodeId);
 
 /**
- * Returns true if the broker has a failed log directory. The disks of other brokers are not inspected, because the
- * inspection starts processes on the host on every poll while a recovery is running.
+ * Returns true if the broker has a failed log directory. Evenkeel inspects a broker's disks only in that case, because
+ * during a recovery the inspection starts processes on the host at every poll.
  */
 const hasFailedDirectory = ({ directories }: Readings<KafkaProbes>): boolean =>
   directories.kind === "value" && directories.value.some(({ hasFailed }) => hasFailed);
@@ -205,9 +205,9 @@ export function createKafkaProbes(memberConfig: KafkaMemberConfig): KafkaProbes 
     ...createControllerProbes(memberConfig),
     quorumByBroker: {
       ...createBrokerProbe(describeQuorumRequest, parseQuorum),
-      // Ask at most two brokers for the controller quorum's state, because they forward the request to a controller. A
-      // broker is asked only if its reassignment query (`moving`) just succeeded, which shows that it can reach a
-      // controller. Otherwise the request would time out.
+      // Ask at most two brokers for the controller quorum's state, because they all forward the request to the same
+      // controller. Ask a broker only if its reassignment query (`moving`) just succeeded. That shows that the broker
+      // can reach a controller, so the request will not time out.
       isNeeded: ({ layout, moving }: Readings<KafkaProbes>) =>
         !usesZooKeeper &&
         moving.kind === "value" &&

@@ -4,8 +4,8 @@ import type { QuorumModel } from "../shared/voting";
 import { listControllers, getServerName, normalMetadataLagMs, type KafkaSnapshot } from "./snapshot";
 
 /**
- * Lists the controllers that could be the active one, for use when no active controller was found. The list holds those
- * that could not be queried, and unmonitored ones that another controller names as leader.
+ * Lists the controllers that might be active, for use when no active controller was found. These are the controllers
+ * that could not be queried, plus any unmonitored controller that another controller names as the leader.
  */
 export function listPossibleActiveControllers(snapshot: KafkaSnapshot): readonly string[] {
   const controllers = listControllers(snapshot);
@@ -58,8 +58,9 @@ export function isMetadataCaughtUp({ quorum }: KafkaSnapshot, nodeId: number): b
 }
 
 /**
- * Returns the IDs of the recorded responses that show the quorum's state, so that the UI can cite them as evidence.
- * These are the controllers' own responses, plus those forwarded by brokers if no controller described the quorum.
+ * Returns the IDs of the recorded Kafka responses that the UI shows as evidence for the controller quorum's state. The
+ * controllers' own responses are always included. Responses relayed by brokers are added only if no controller
+ * described the quorum.
  */
 export function listQuorumEvidence(snapshot: KafkaSnapshot): EvidenceId[] {
   const own = listControllers(snapshot).map(({ quorum }) => quorum);

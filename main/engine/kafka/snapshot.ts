@@ -60,7 +60,10 @@ export interface KafkaServer {
   readonly moving: Reading<Reassignments>;
   readonly configs: Reading<TopicConfigs>;
   readonly rates: Reading<readonly ReplicationThrottleSetting[]>;
-  /** True if the previous poll showed a reassignment in progress, or could not read the reassignments. */
+  /**
+   * True if a partition reassignment was in progress at the previous poll, or if that poll could not read the list of
+   * reassignments.
+   */
   readonly wasMoving: boolean;
   readonly misadvertised: Reading<readonly string[]>;
   readonly zooKeepers: readonly ZooKeeperServerStatus[];
@@ -90,8 +93,8 @@ export interface KafkaSnapshot {
    */
   readonly quorum: ControllerQuorum | null;
   /**
-   * `brokers` lists the active brokers, and `from` is the broker whose metadata this snapshot uses. Null if no broker's
-   * metadata is caught up with the active controller.
+   * The cluster's active brokers (`brokers`) and the broker whose metadata this snapshot uses (`from`). Null if no
+   * broker's metadata is up to date with the active controller.
    */
   readonly layout: { readonly brokers: KafkaClusterMetadata["brokers"]; readonly from: KafkaServer } | null;
   readonly zooKeeperOutage: ReturnType<typeof findZooKeeperOutage>;
@@ -168,8 +171,9 @@ export const normalMetadataLagMs = 2_000;
 const maxComparedBrokers = 3;
 
 /**
- * Chooses which broker's metadata to trust. Compares the first few brokers that are caught up and picks the metadata
- * that most of them report. If no broker is caught up, picks the least lagging one within `maxMetadataLagMs`.
+ * Chooses which broker's cluster metadata to trust. Among the first few brokers that are caught up with the active
+ * controller, it picks the metadata that most of them report. If no broker is caught up, it picks the broker with the
+ * least lag, up to `maxMetadataLagMs`.
  */
 function selectCurrentLayout(
   members: readonly ServerReadings[],
@@ -295,8 +299,8 @@ function buildServer(
 }
 
 /**
- * Marks the committed offsets query as failed if access to any consumer group was denied, so that the user is told
- * about the denial. The offsets of the other groups are still used elsewhere.
+ * Turns the result of the committed offsets query into a failure if access to any consumer group was denied, so that
+ * the user sees the denial. Lag calculations use the original result, which still has the other groups' offsets.
  */
 function exposeDeniedGroups(committed: Reading<CommittedOffsets>): Reading<unknown> {
   if (committed.kind !== "value" || committed.value.denied.length === 0) return committed;
@@ -305,9 +309,9 @@ function exposeDeniedGroups(committed: Reading<CommittedOffsets>): Reading<unkno
 }
 
 /**
- * Returns true if the response to `DescribeQuorum` shows that the server is a working controller. `DescribeCluster` is
- * not enough for this check, because a controller answers it only with Kafka 3.7 or newer, a finalized upgrade and the
- * ALTER permission.
+ * Returns true if the response to `DescribeQuorum` shows that the server is a working controller. `DescribeCluster`
+ * cannot be relied on here: a controller answers it only if Kafka is 3.7 or newer, the upgrade is finalized, and the
+ * user has the ALTER permission.
  */
 function isRespondingAsController(quorum: Reading<ControllerQuorum>): boolean {
   return quorum.kind === "value" || quorum.reason.code === "kafka/not-leading";

@@ -10,9 +10,9 @@ export const kafkaVersions: VersionSupport<KafkaSnapshot> = {
         ? [{ member, product: "Kafka", version: versions.value.release, evidence: versions.evidence.id }]
         : [],
     ),
-  // Returns true if the Kafka version check is skipped for an action. It is skipped if no server reports a version, or
-  // if the action restarts or kills a server that is down. Skipping is safe, because requests that a server does not
-  // support are rejected before they are sent.
+  // Returns true if a recovery action may run without the check for a supported Kafka version. That is allowed if no
+  // server reports its version, or if the action restarts or kills a server that is down. It is safe, because Evenkeel
+  // never sends a request that the server does not support.
   isVersionIndependent: (action, target, { servers, gone }) =>
     servers.every(({ versions }) => versions.kind !== "value") ||
     (["kafka/restart-server", "kafka/end-hung-server"].includes(action) &&

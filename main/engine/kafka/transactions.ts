@@ -16,8 +16,8 @@ export interface OpenTransaction extends PartitionTransaction {
   readonly partition: string;
   readonly leader: string;
   /**
-   * The time since the last write. It compares this computer's clock with the producer's, so it is used only for
-   * display.
+   * The time since the transaction's last write. It is only displayed and never used for decisions, because it compares
+   * the local clock with the producer's clock.
    */
   readonly idleMs: number;
   /** True if the transaction was also open at the previous poll. */
@@ -48,9 +48,9 @@ type ClusterObservation = readonly Pick<ServerReadings, "memberConfig" | "readin
 const transactionStateTopic = "__transaction_state";
 
 /**
- * Lists the open transactions of all partitions and classifies each as open, hanging or undetermined. `inService` holds
- * the IDs of the active brokers, or null if unknown. A transaction counts as hanging only if all of those brokers were
- * read, because any of them could be its coordinator.
+ * Lists the open transactions of all partitions and classifies each as open, hanging or undetermined. A transaction
+ * counts as hanging only if every active broker could be queried, because any broker could be its coordinator.
+ * `inService` holds the IDs of the active brokers, or null if they are unknown.
  */
 export function listOpenTransactions(
   members: readonly ServerReadings[],
@@ -122,9 +122,9 @@ function findOpenTransactionId(observation: ClusterObservation, write: Partition
 }
 
 /**
- * Decides whether a transaction is hanging, given that its partition shows it as open but no coordinator does. It is
- * hanging if a coordinator knows the producer but not the transaction, in two consecutive polls. A single poll could
- * catch a transaction that is just starting or ending.
+ * Classifies a transaction that is open in its partition but that no coordinator lists as open. It counts as hanging
+ * if, in two consecutive polls, a coordinator knows the producer but not the transaction. One poll is not enough,
+ * because the transaction may just be starting or ending.
  */
 function classifyUntrackedTransaction(
   now: ClusterObservation,
@@ -132,8 +132,8 @@ function classifyUntrackedTransaction(
   write: PartitionTransaction,
 ): TransactionState {
   const name = findIdleTransactionId(now, write);
-  // A producer that no coordinator lists does not prove that the transaction is hanging. Coordinators silently omit
-  // transactions that the Kafka user is not authorized to describe.
+  // If no coordinator lists this producer at all, classify the transaction as undetermined instead of hanging.
+  // Coordinators silently omit transactions that the Kafka user is not authorized to describe.
   const { producerId } = write;
   if (name === null)
     return { kind: "unsettled", reason: createMessage("kafka/producer-untold", { producerId: String(producerId) }) };

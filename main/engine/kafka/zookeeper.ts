@@ -16,8 +16,8 @@ export interface ZooKeeperServerStatus {
   readonly state: ZooKeeperState;
   readonly answer: Reading<unknown>;
   /**
-   * The controller's broker ID from the `/controller` znode. It is read only through the broker that claims to be the
-   * controller.
+   * The controller's broker ID, from the `/controller` znode. Evenkeel reads this znode only from the host of the
+   * broker that claims to be the controller.
    */
   readonly controller: Reading<unknown> | undefined;
 }

@@ -25,7 +25,7 @@ const conntrackDegradedRatio = 0.95;
 
 const createNodeSubject = (host: HostSnapshot): FindingSubject => ({ kind: "node", node: host.node });
 
-/** Returns the error of the first probe that failed on this host, or null if all probes succeeded. */
+/** Returns the error of the first probe (monitoring query) that failed on this host, or null if all succeeded. */
 function findReadFailure(host: HostSnapshot): Message | null {
   if (host.pulse.kind !== "value") return host.pulse.reason;
   if (host.facts.kind !== "value") return host.facts.reason;

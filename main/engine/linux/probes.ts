@@ -3,10 +3,10 @@ import { parseNonNegativeInt, parseDecimal, splitLinesIntoWords } from "../../pr
 import { ValueUnavailableError, ParseError, type Probe } from "../../probe/probe";
 
 /**
- * Shell script that collects CPU, load, uptime and memory metrics. It uses only builtins, so it starts no process. Each
- * output line begins with the name of its source. All lines are printed at once, because each print is a separate SSH
- * packet. The shell reads one byte per system call, so the script reads only the first lines of each file. CPUs are
- * counted from /sys, or from the longer /proc/stat if /sys is not mounted.
+ * A shell script that prints CPU, load, uptime and memory metrics, with each line prefixed by the name of its source.
+ * To stay cheap, it uses only builtins, prints once (each print is an SSH packet), and reads only the first lines of
+ * each file (the shell reads one byte per system call). It counts CPUs from /sys, or from the longer /proc/stat if /sys
+ * is not mounted.
  */
 const hostMetricsScript = `
 [ -r /proc/stat ] || { echo absent; return 0 2>/dev/null; }
@@ -131,9 +131,9 @@ export function parseOomKills(text: string): OomKillCount {
 }
 
 /**
- * Shell script that reads the clock, disk usage and conntrack counters. It runs only once a minute because it has to
- * start processes: shell builtins cannot get the time or free space, and they read only the first digit of a number
- * under /proc/sys.
+ * A shell script that reads the clock, disk usage and conntrack counters. It runs only once a minute, because it starts
+ * processes. Shell builtins are not enough: they cannot get the time or free space, and they read only the first digit
+ * of a number under /proc/sys.
  */
 const hostDetailsScript = `date +%s%N; df -PkT 2>/dev/null; echo inodes; df -Pi 2>/dev/null
 cd /proc/sys/net/netfilter 2>/dev/null && echo tracked $(cat nf_conntrack_count nf_conntrack_max) || :`;

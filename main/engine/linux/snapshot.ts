@@ -68,8 +68,8 @@ function computeCpuBusyRatio(before: HostMetrics, now: HostMetrics): number | nu
 export const clockToleranceMs = 500;
 
 /**
- * Detects a wrong clock on the computer that runs Evenkeel. If a majority of the hosts (at least two) agree on a
- * different time, returns how far their clocks are ahead of the local one. Otherwise returns null.
+ * Detects a wrong clock on the computer that runs Evenkeel. If a majority of the hosts (at least two) agree with each
+ * other but not with the local clock, returns how far they are ahead of it. Otherwise returns null.
  */
 export function getMajorityClockOffsetMs({ hosts }: LinuxHostsSnapshot): number | null {
   const clocks = hosts.flatMap(({ facts }) => getClockOffsetMs(facts) ?? []);

@@ -6,10 +6,10 @@ import type { DcsMemberEntry } from "./parsers";
 import { getLagBytes, findSoleLeader, getTimeline, type PatroniMember, type PatroniSnapshot } from "./snapshot";
 
 /**
- * Lists the reasons why Patroni would not promote the target member; empty if it is a valid candidate. Evenkeel checks
- * this itself, because Patroni 3.0 checks only just before the leader steps down, after its API has already accepted
- * the request. Patroni also compares against the leader's previous WAL position, so for up to `loop_wait` seconds it
- * accepts a replica that is far behind.
+ * Lists the reasons why the target member cannot be promoted; empty if it is a valid candidate. Evenkeel checks in
+ * advance, because Patroni 3.0 first accepts the request and checks only just before the leader steps down. Patroni
+ * also measures lag against a leader position up to `loop_wait` seconds old, so it may accept a replica that is far
+ * behind.
  */
 export function listPromotionBlockers(snapshot: PatroniSnapshot, target: PatroniMember): readonly Message[] {
   const { member, memberState, listed } = target;
@@ -31,9 +31,9 @@ export function listPromotionBlockers(snapshot: PatroniSnapshot, target: Patroni
 }
 
 /**
- * Returns an error message if the replica's WAL replay is paused and that would prevent its promotion, which is the
- * case before PostgreSQL 13. From version 13, promotion resumes replay. From version 14, Patroni 3.0 also resumes
- * replay automatically.
+ * Returns an error message if the replica's WAL replay is paused and it runs PostgreSQL 12 or older, where a pause
+ * prevents promotion. From PostgreSQL 13, promotion resumes replay. From PostgreSQL 14, Patroni 3.0 also resumes replay
+ * automatically.
  */
 export function findPausedReplayBlocker({ member, memberState }: PatroniMember): Message | null {
   if (memberState.kind !== "replica") return null;
@@ -142,16 +142,17 @@ export function countConfirmingStandbys(snapshot: PatroniSnapshot): number {
 }
 
 /**
- * Returns true if, in quorum commit mode, even the most advanced responding replica may lack an acknowledged commit.
- * This is possible when the unresponsive standbys are numerous enough to have formed the commit quorum by themselves.
+ * Returns true if, in quorum commit mode, an acknowledged commit may be missing from every responding replica. That can
+ * happen if enough standbys are unresponsive to have confirmed a commit without any of the responding ones.
  */
 export function mayMissQuorumCommits(snapshot: PatroniSnapshot): boolean {
   const listed = listSynchronousStandbys(snapshot);
   if (!listed.some(({ role }) => role === "quorum_standby")) return false;
   const isCompared = (name: string): boolean =>
     snapshot.members.some((one) => one.name === name && one.memberState.kind === "replica");
-  // Count the standbys whose WAL position cannot be compared: all members not running as replicas, minus one for the
-  // former leader. Patroni drops a stopped member from its list, so the members that Evenkeel monitors are added.
+  // Count the standbys whose WAL position is unknown: all members that are not running as replicas, minus one for the
+  // former leader. The names come from both Patroni's member list and Evenkeel's own, because Patroni drops stopped
+  // members from its list.
   const names = new Set([...listed, ...snapshot.members].map(({ name }) => name));
   return [...names].filter((name) => !isCompared(name)).length - 1 >= countConfirmingStandbys(snapshot);
 }

@@ -57,8 +57,8 @@ export interface PatroniConfiguration {
   readonly connectAddress: string | null;
   readonly isTls: boolean;
   /**
-   * The path of the client certificate for Patroni's REST API, or null if the API does not verify clients. Patroni's
-   * own server certificate is reused for this purpose.
+   * The path of the client certificate that Evenkeel presents to Patroni's REST API, or null if the API does not verify
+   * clients. Evenkeel uses Patroni's own server certificate as the client certificate.
    */
   readonly certFile: string | null;
   readonly keyFile: string | null;

@@ -1,7 +1,10 @@
 import { isLoopback } from "../shared/loopback";
 import { findSoleLeader, type PatroniMember, type PatroniSnapshot } from "./snapshot";
 
-/** Summarizes the DCS health checks of all members that were able to run one. */
+/**
+ * Summarizes whether the DCS (Patroni's configuration store, such as etcd) is available, from the health checks that
+ * Evenkeel ran on the members' hosts.
+ */
 export function assessDcsAvailability(snapshot: PatroniSnapshot): {
   readonly asked: number;
   readonly lost: number;
@@ -10,13 +13,13 @@ export function assessDcsAvailability(snapshot: PatroniSnapshot): {
   const reporters = snapshot.members.filter(
     (one) => one.memberConfig.settings.storeHost !== "" && hasValidDcsCheck(one),
   );
-  // True if every host checked the same DCS endpoint and none got a response. That alone does not prove that the DCS is
-  // down, because Patroni may be using another endpoint.
+  // True if all hosts checked the same endpoint of the DCS (Patroni's configuration store) and none got a response.
+  // This does not prove that the whole DCS is down, because Patroni may be using another endpoint.
   const isOneAddress =
     new Set(reporters.map(getDcsAddress)).size === 1 && reporters.every(({ store }) => store.kind !== "value");
   const lost = reporters.filter(({ store }) => isDcsDown(store)).length;
-  // True if only one of several members could check the DCS, and its check timed out. A single timeout is too little
-  // evidence to report the DCS as down.
+  // True if the cluster has several members, but the only health check of the DCS (Patroni's configuration store) came
+  // from one host and timed out. That is too little evidence to report the DCS as down.
   const isOneTimeout =
     reporters.length === 1 && snapshot.members.length > 1 && reporters.every(({ store }) => isTimeout(store));
   return {
@@ -31,8 +34,9 @@ export function assessDcsAvailability(snapshot: PatroniSnapshot): {
 }
 
 /**
- * Returns whether the DCS health check from this member's host can be trusted. A timeout is not trusted if the check of
- * the Patroni process also timed out, because the host itself may then be at fault.
+ * Returns whether the health check of the DCS (Patroni's configuration store) from this member's host can be trusted.
+ * If both that check and the check of the Patroni process timed out, the host itself may be at fault, so the result is
+ * false.
  */
 export function hasValidDcsCheck({ store, liveness, reachability }: PatroniMember): boolean {
   return reachability.state === "reachable" && hasDcsResult(store) && !(isTimeout(store) && isTimeout(liveness));
@@ -48,8 +52,8 @@ function getDcsAddress({ node, memberConfig }: PatroniMember): string {
 }
 
 /**
- * Returns true if the DCS health check gave a conclusive result. Besides a response, a connection failure or timeout is
- * conclusive too, because Patroni on the same host would fail in the same way.
+ * Returns true if the health check of the DCS (Patroni's configuration store) gave a usable result. A connection
+ * failure or timeout counts as a result, because Patroni on the same host would fail in the same way.
  */
 function hasDcsResult(store: PatroniMember["store"]): boolean {
   return (

@@ -148,10 +148,10 @@ async function readConfiguration(
 }
 
 /**
- * Builds the keys by which discovery groups members: those that share a key form one cluster. Each key is Patroni's
- * scope plus the PostgreSQL address of this member or of a member that it lists. An unresponsive member uses its
- * configured address, or else the address that Evenkeel connects to. Names would not work as keys, because separate
- * clusters often reuse them. Nor would the system identifier, because a standby cluster shares it with its source.
+ * Builds the keys by which discovery groups members into clusters: members that share a key belong together. Each key
+ * is Patroni's scope plus a PostgreSQL address, either one of this member's own (configured, or used by Evenkeel to
+ * connect) or that of a member that it lists. Names are not used because separate clusters often reuse them, and the
+ * system identifier is not used because a standby cluster shares it with its source.
  */
 function buildClusterKeys(
   { scope, postgresHost, postgresPort }: PatroniMemberConfig["settings"],

@@ -27,8 +27,8 @@ export function assessPatroniFailureImpact(
   const heirs = listFailoverCandidates(snapshot).flatMap(({ member }) => (isSurviving(member) ? [member] : []));
   const copies = listRespondingMembers(snapshot).flatMap((one) => (one === leader ? [] : [one.member]));
   const { isSynchronous = false, isStrict = false } = snapshot.settings ?? {};
-  // In synchronous mode, a second surviving replica can become a failover candidate, because Patroni would make it the
-  // synchronous standby.
+  // True if the cluster is in synchronous mode and more than one replica survives. Patroni could then make another
+  // replica the synchronous standby, which would turn that replica into a failover candidate.
   const mayBecomeCandidate = isSynchronous && copies.filter(isSurviving).length > 1;
   const mayMiss =
     mayBecomeCandidate ||

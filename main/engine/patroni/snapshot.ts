@@ -15,9 +15,10 @@ import type { PostmasterState, ServerState } from "./server";
 import type { PatroniMemberConfig, patroniSettings } from "./settings";
 
 /**
- * A Patroni member's current state. A `leader` accepts writes and reports itself as the leader, a `keyless` member
- * accepts writes without holding the leader key, and a `serverless` member has Patroni running but not PostgreSQL. In
- * an `UnresponsiveMemberState`, Patroni is down or unreachable, but PostgreSQL may still be accepting writes.
+ * A Patroni member's current state: a `leader` accepts writes and reports itself as the leader, a `keyless` member
+ * accepts writes without holding Patroni's leader lock, and a `serverless` member runs Patroni but not PostgreSQL. The
+ * `UnresponsiveMemberState` variants mean that Patroni is down or unreachable, although PostgreSQL may still accept
+ * writes.
  */
 export type PatroniMemberState =
   | { readonly kind: "leader" | "keyless" | "standby-leader" | "replica" | "serverless"; readonly status: MemberStatus }
@@ -162,8 +163,9 @@ function computeMemberState(
     const isNamed = cluster.kind !== "value" || getLeaderName(cluster.value) === settings.name;
     return { kind: isNamed ? "leader" : "keyless", status: status.value };
   }
-  // Use only Patroni's process to decide whether it is stopped or hung. `receivers` (the replicas streaming from this
-  // member) is left empty, because PostgreSQL keeps streaming without Patroni.
+  // Collect the evidence for deciding whether Patroni is stopped or hung. Only Patroni's own process counts. The list
+  // of replicas streaming from this member (`receivers`) is left empty, because PostgreSQL keeps streaming without
+  // Patroni.
   const witnesses = { liveness, activity, activityBefore: previous?.activity, receivers: [] };
   return classifyUnresponsiveMember("patroni", member, status.reason, witnesses);
 }
@@ -249,13 +251,13 @@ export function findStandbyLeader(snapshot: PatroniSnapshot): RespondingMember |
 
 /**
  * Returns whether the member streams WAL from an upstream server, or null if that is unknown. Patroni's state `in
- * archive recovery` does not show that WAL is arriving: it is reported for every non-streaming server with a
+ * archive recovery` does not count as receiving WAL, because Patroni reports it for any non-streaming server with a
  * restore_command, even if the archive is empty.
  */
 export function isReceivingWal({ status, server, postmaster }: PatroniMember): boolean | null {
   if (status.kind === "value" && status.value.replicationState === "streaming") return true;
-  // On a standby, the timeline is read from the WAL receiver, so having one proves that the receiver is running. A
-  // missing timeline proves nothing, because the database role may lack permission to see the receiver.
+  // A standby's timeline is read from its WAL receiver, so a known timeline proves that the receiver is running. A null
+  // timeline proves nothing, because the database role may lack permission to see the receiver.
   if (server.kind === "value" && server.value.timeline !== null) return true;
   return postmaster.kind === "value" && postmaster.value.kind === "running" ? postmaster.value.isReceiving : null;
 }
@@ -319,8 +321,8 @@ export function isStreaming(snapshot: PatroniSnapshot, member: PatroniMember): b
 }
 
 /**
- * Returns true if the replica is receiving WAL, possibly from a member that Evenkeel cannot query. A member cannot be
- * queried if it is not monitored or its Patroni does not respond.
+ * Returns true if the replica may be streaming from a member that Evenkeel cannot query. That is the case if the
+ * replica is receiving WAL while some member in Patroni's list is unmonitored or does not respond.
  */
 export function mayHaveUnreachableUpstream(snapshot: PatroniSnapshot, member: PatroniMember): boolean {
   const respondingNames = new Set(listRespondingMembers(snapshot).map(({ name }) => name));

@@ -25,8 +25,9 @@ export function computePatroniTolerance(snapshot: PatroniSnapshot): readonly Fau
     object: createMessage("patroni/tolerance.store", {
       kind: snapshot.members[0]?.memberConfig.settings.storeKind ?? "",
     }),
-    // The size of the DCS (such as etcd) is unknown here, so `has` and `tolerates` are null. Its fault tolerance is
-    // shown only if it is monitored as a separate cluster.
+    // At least one server of the DCS (Patroni's configuration store, such as etcd) is needed. Its actual size is
+    // unknown, so `has` and `tolerates` are null. To see its fault tolerance, the user must monitor the DCS as a
+    // separate cluster.
     needs: 1,
     has: null,
     tolerates: null,

@@ -80,8 +80,8 @@ export function buildConninfoHasSecretsSql(setting: string): string {
 
 /**
  * SQL that returns the passwords and other secrets in `primary_conninfo` as `keyword=value` pairs, or null if there are
- * none. Use it only as the `secretInput` of a recovery step. Never run it in a monitoring probe, which would put the
- * secrets in poll results.
+ * none. Use it only to pass the secrets to a recovery step's command (`secretInput`). Never run it during monitoring,
+ * because the secrets would end up in poll results.
  */
 export const conninfoSecretsSql = String.raw`SELECT CASE WHEN c ~ '^postgres(ql)?://' THEN (
  SELECT string_agg(keyword || '=''' || regexp_replace((

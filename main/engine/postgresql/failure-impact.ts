@@ -82,8 +82,8 @@ function areAllStandbysRequired(snapshot: PostgresClusterSnapshot, failedCount: 
   if (primary?.replication.kind !== "value") return null;
   const streaming = primary.replication.value.filter(({ state }) => state === "streaming");
   const synchronous = streaming.filter(({ syncState }) => syncState !== "async").length;
-  // Commits survive one more loss if there is a spare synchronous standby. `failedCount` already includes that loss, so
-  // 1 is subtracted to count only the other failed standbys.
+  // Return false if a spare synchronous standby remains after subtracting those that are already assumed to have
+  // failed. `failedCount` also includes the standby whose loss is being assessed, hence the `- 1`.
   if (synchronous - Math.max(0, failedCount - 1) > awaited.needs) return false;
   return synchronous === streaming.length ? true : null;
 }

@@ -54,8 +54,8 @@ export const postgresql = defineEngine(
     logs: postgresqlLogs,
     recoveries: [
       switchoverAction,
-      // List this action before the failover actions, because starting the primary again loses no data and a failover
-      // may.
+      // Starting the primary again is listed before the failover actions, because it loses no data, whereas a failover
+      // can.
       startPrimary,
       startStandby,
       failoverAction,

@@ -27,9 +27,9 @@ export type PostmasterLiveness =
 const startLocks = ["masked", "recovery.conf", "own"] as const;
 
 /**
- * Something that prevents a server from starting. `masked` is a masked systemd unit, and `recovery.conf` is a file of
- * that name, which makes PostgreSQL 12 and newer refuse to start. `own` is a recovery.conf that Evenkeel itself wrote
- * during a failover to keep the server down.
+ * A reason why a server cannot start. `masked` is a masked systemd unit, and `recovery.conf` is a file of that name,
+ * which PostgreSQL 12 and newer refuse to start with. `own` is a recovery.conf that Evenkeel wrote on purpose during a
+ * failover, to keep the old primary down.
  */
 export type StartupBlocker = (typeof startLocks)[number];
 
@@ -47,7 +47,10 @@ interface DataDirectoryState {
   readonly standbyMark: string | null;
   /** The major version from PG_VERSION, if the file is readable. */
   readonly majorVersion?: number;
-  /** True if the account cannot read the data directory, so the fields that come from its files are unreliable. */
+  /**
+   * True if the OS account that Evenkeel uses cannot read the data directory. The fields that are derived from files in
+   * that directory are then unreliable.
+   */
   readonly isDirectoryClosed: boolean;
   /**
    * What would prevent the server from starting, such as a masked systemd unit or a recovery.conf file. A recovery.conf
@@ -55,8 +58,8 @@ interface DataDirectoryState {
    */
   readonly locks: readonly StartupBlocker[];
   /**
-   * Whether Patroni manages the server. Null (unknown) if the data directory is unreadable and the process list does
-   * not rule Patroni out.
+   * Whether Patroni manages the server. Null if that is unknown, because the data directory is unreadable and the
+   * process list is inconclusive.
    */
   readonly isKeptByPatroni: boolean | null;
 }
@@ -64,13 +67,15 @@ interface DataDirectoryState {
 /**
  * Builds a shell script, using only builtins, that checks whether a postmaster is running on the data directory.
  *
- * The process named in postmaster.pid counts if it is not a zombie and its working directory is the data directory (or,
- * if that cannot be read, its name is postgres). If the pid file is missing or stale, all processes are searched,
- * because the file may have been deleted or may hold a container's PID. Leftover `postgres: …` sessions are ignored.
+ * The script first checks the PID in postmaster.pid. That process must not be a zombie, and its working directory must
+ * be the data directory. If the working directory is unreadable, the process name `postgres` is enough.
  *
- * If the data directory is unreadable, the postmaster is found by its -D argument, and Patroni is detected from the
- * other arguments. The shell joins the arguments by dropping the NUL bytes between them. To keep /x/main-old from
- * matching /x/main, any text after the directory must look like an option with `name=`.
+ * If the pid file is missing or stale, the script searches all processes, because the file may have been deleted or may
+ * hold a container's PID. Leftover `postgres: …` sessions are ignored.
+ *
+ * If the data directory is unreadable, the script finds the postmaster by its -D argument and detects Patroni from the
+ * other arguments. The shell reads the arguments without separators, so the path must be followed by nothing or by a
+ * `name=` option. This keeps /x/main-old from matching /x/main.
  */
 export function buildLivenessScript(dataDirectory: string, unitFile: string): string {
   return `d=${quoteShellArgs([dataDirectory])} unit=${quoteShellArgs([unitFile])}
@@ -123,13 +128,15 @@ ${uptimeScript}`;
  * ```
  * The first line can also be `absent` (no pid file or no postmaster), `stale` (the PID has exited or was reused) or
  * `closed` (permission denied). `standby` appears if standby.signal exists. A stopped server also lists the slot that
- * it is configured to use and its own slots:
+ * it is configured to use (`slot`) and the slots stored on it (`keeps`):
  * ```
  * slot 'slot_keel_1'
  * keeps slot_keel_2
  * ```
- * `shut` means that the data directory is unreadable, and `patroni` that Patroni manages the server. After `shut`, `no
- * patroni` rules Patroni out; with neither line it is unknown. `recovery.conf`, `own` and `masked` are start locks.
+ * `shut` means that the data directory is unreadable. `patroni` means that Patroni manages the server, and `no patroni`
+ * that it does not. If `shut` is followed by neither, Patroni's involvement is unknown. The lines `recovery.conf`,
+ * `own` (a recovery.conf written by Evenkeel) and `masked` (a masked systemd unit) each mean that the server cannot
+ * start.
  */
 export function parseLiveness(text: string): PostmasterLiveness {
   const [line = "", ...rest] = text.trim().split("\n");

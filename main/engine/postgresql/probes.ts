@@ -136,10 +136,10 @@ const standbyLimitSettings = [
 ];
 
 /**
- * SQL that returns the server's role, timeline, WAL positions, session counts and replication settings. The timeline
- * comes from the WAL file name on a primary and from the WAL receiver on a standby, because pg_control_checkpoint()
- * reports the old timeline right after a promotion (seen on 15 and 18). Before 12, `primary_conninfo` is read from the
- * WAL receiver. Before 11, `sender_host` is null. Session counts are null if the role lacks pg_read_all_stats.
+ * SQL that returns the server's role, timeline, WAL positions, session counts (null without pg_read_all_stats) and
+ * replication settings. The timeline comes from a primary's WAL file name or a standby's WAL receiver, because
+ * pg_control_checkpoint() reports the old timeline right after a promotion (seen on PostgreSQL 15 and 18). Before
+ * PostgreSQL 12, `primary_conninfo` is read from the WAL receiver, and before 11, `sender_host` is null.
  */
 const serverStateSql = `SELECT pg_is_in_recovery() AS in_recovery,
  current_setting('server_version_num') AS version_number, current_setting('cluster_name') AS name,

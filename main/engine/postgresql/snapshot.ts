@@ -48,8 +48,8 @@ export interface PostgresServerSnapshot extends ServerSlotUsage, ServerAddresses
   /** The server's current state, or its last known state. Null if it has not responded since Evenkeel started. */
   readonly lastState: ServerState | null;
   /**
-   * The timeline on which Evenkeel last saw this server as the only primary. Null if the server was never seen in that
-   * role, or if another server has been the primary since.
+   * The timeline on which Evenkeel last saw this server as the cluster's only primary. Null if Evenkeel never saw that,
+   * or if another server has become the primary since.
    */
   readonly ledTimeline: number | null;
   /** The server's state in the previous poll, or null if there was none. */
@@ -307,9 +307,9 @@ export function hasStandbySignalFile({ liveness }: PostgresServerSnapshot): bool
 }
 
 /**
- * Returns a message if the primary may be a server that Evenkeel does not monitor, and otherwise null. The signs are a
- * standby that streams from an unknown server, or a standby that is down. They are ignored if a monitored server is a
- * running or stopped primary.
+ * Returns a message if the cluster's primary may be a server that Evenkeel does not monitor, and otherwise null. This
+ * is suspected only if no monitored server is a primary, whether running or stopped. In addition, some standby must be
+ * down or be streaming from an unknown server.
  */
 export function detectUnmonitoredPrimary(snapshot: PostgresClusterSnapshot): Message | null {
   const { servers } = snapshot;
@@ -407,8 +407,8 @@ export function findUpstreamServer(
 ): PostgresServerSnapshot | null {
   const others = servers.filter((server) => server.state.kind !== "value" || server.state.value !== state);
   const listed = listUpstreamAddresses(state).map((address) => findServerByAddress(others, address));
-  // If the connection string lists several hosts, choose the one that is or was the primary, because libpq connects to
-  // that host.
+  // If the connection string lists several hosts, prefer the server that is or was the primary, because libpq connects
+  // to that one.
   const isOrWasPrimary = (server: PostgresServerSnapshot | null): boolean =>
     server !== null && server.memberState.kind !== "standby" && !hasStandbySignalFile(server);
   return (listed.length === 1 ? listed[0] : listed.find(isOrWasPrimary)) ?? null;

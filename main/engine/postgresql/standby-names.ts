@@ -17,8 +17,8 @@ export function getStandbyApplicationName(server: PostgresServerSnapshot): strin
 
 /**
  * Chooses the `application_name` for a server that becomes a standby, keeping its existing name if it has one. A former
- * primary without a name takes the only unused entry in the new primary's `synchronous_standby_names`. Failing that, it
- * takes the name that the new primary had as a standby.
+ * primary usually has none, so it takes the unused name in the new primary's `synchronous_standby_names` if there is
+ * exactly one. Otherwise it tries the name that the new primary used as a standby.
  */
 export function chooseStandbyApplicationName(
   server: PostgresServerSnapshot,
@@ -32,7 +32,8 @@ export function chooseStandbyApplicationName(
     isListedAsSynchronous(setting, name),
   );
   if (listed !== undefined) return listed;
-  // A standby that is not in `synchronous_standby_names` keeps its name, so it stays asynchronous.
+  // The server is already a standby and is not listed in `synchronous_standby_names`. Keep its current name, so that it
+  // stays asynchronous.
   if (server.memberState.kind === "standby") return getStandbyApplicationName(server);
   if (server.liveness.kind === "value" && server.liveness.value.standbyMark !== null) return server.member;
   const listUnused = (others: readonly PostgresServerSnapshot[]): readonly string[] =>

@@ -52,8 +52,9 @@ export function checkSameSystemId(primary: PostgresServerSnapshot, server: Postg
 }
 
 /**
- * How far a standby's WAL position may be ahead of the primary's before it is treated as following a different server.
- * Some difference is normal, because the two are read at slightly different times.
+ * How far a standby's WAL position may be ahead of the primary's before Evenkeel concludes that the standby replicates
+ * from another server. A small lead is normal, because the standby and the primary are queried at slightly different
+ * times.
  */
 const maxAheadBytes = 64 << 20;
 

@@ -17,7 +17,10 @@ export function findNewestKnownTimeline(server: PostgresServerSnapshot): number 
   return Math.max(findTimeline(server) ?? 0, server.latestTimeline.kind === "value" ? server.latestTimeline.value : 0);
 }
 
-/** Positive if the first server is on the later timeline; 0 if they are on the same one or either is unknown. */
+/**
+ * Compares the timelines of two servers. The result is positive if the first is on a later timeline, negative if it is
+ * on an earlier one, and 0 if the timelines are equal or either is unknown.
+ */
 export function compareTimelines(one: PostgresServerSnapshot, other: PostgresServerSnapshot): number {
   const [first, second] = [findTimeline(one), findTimeline(other)];
   return first === null || second === null ? 0 : first - second;

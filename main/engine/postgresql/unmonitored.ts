@@ -13,17 +13,18 @@ export const unmonitoredStandbyRule = createUnmonitoredMemberRule<PostgresCluste
 );
 
 /**
- * Lists the standbys that are connected to `source` but that Evenkeel does not monitor. Each monitored server is
- * matched to at most one replication connection, preferably by both address and name, and the unmatched connections are
- * returned.
+ * Lists the standbys that are connected to `source` but that Evenkeel does not monitor. These are the replication
+ * connections left over after each monitored server is matched to at most one connection, preferably by both address
+ * and name.
  */
 function listUnmonitoredStandbys(
   source: PostgresServerSnapshot,
   servers: readonly PostgresServerSnapshot[],
 ): readonly ConnectedReplica[] {
   if (source.replication.kind !== "value") return [];
-  // Ignore backups and WAL archivers, which report no replay position, and logical subscribers. Also remove duplicates,
-  // because a reconnected standby is listed twice until wal_sender_timeout.
+  // Keep only the connections of physical standbys. This drops logical subscribers, as well as backups and WAL
+  // archivers, which report no replay position. Duplicates are removed next, because a reconnected standby is listed
+  // twice until wal_sender_timeout.
   const standbys = source.replication.value.filter((one) => one.replayLagBytes !== null && !one.isLogical);
   const unmatched = new Set(
     new Map(standbys.map((one) => [`${one.applicationName} ${one.clientAddress}`, one])).values(),

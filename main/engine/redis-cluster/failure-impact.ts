@@ -56,7 +56,8 @@ function assessShardFailureImpact(
     level: "critical",
     outcome: createMessage("redis-cluster/gone.no-votes", { slots }),
   } as const;
-  // If a failed master cannot be replaced, only its own slots become unavailable, so the message lists those slots.
+  // Predict the failover for this shard. If no replica could replace the master, only that master's slots become
+  // unavailable, so use a message that lists those slots.
   return assessFailoverImpact("redis-cluster", succession, hasVotes ? null : noMajorityImpact).map((one) =>
     one.outcome.code === "redis-cluster/gone.nobody"
       ? { ...one, outcome: createMessage("redis-cluster/gone.slots", { slots }) }

@@ -40,15 +40,18 @@ export interface ClusterNode extends RedisServer {
 export interface ClusterSnapshot {
   readonly nodes: readonly ClusterNode[];
   /**
-   * The node whose view Evenkeel uses as the cluster layout, with its CLUSTER NODES and CLUSTER INFO output.
-   * `chooseReferenceView` selects the node. Null if no node responds.
+   * The node whose view Evenkeel uses as the cluster layout, together with its CLUSTER NODES and CLUSTER INFO output.
+   * Null if no node responds. See `chooseReferenceView` for how the node is selected.
    */
   readonly leading: {
     readonly node: ClusterNode;
     readonly known: readonly ClusterNodesEntry[];
     readonly state: ClusterState;
   } | null;
-  /** The slot-owning masters and their replicas, according to the CLUSTER NODES output in `leading`. */
+  /**
+   * The slot-owning masters and their replicas, taken from the CLUSTER NODES output of the node that Evenkeel trusts
+   * most (the `leading` field).
+   */
   readonly shards: readonly Shard[];
 }
 
@@ -101,9 +104,9 @@ function listPeersInContact(id: string, sinceMs: number | null, all: readonly Re
 type ClusterView = NonNullable<ClusterSnapshot["leading"]>;
 
 /**
- * Chooses the node whose CLUSTER NODES output is used as the cluster layout. The criteria, in order: most peers do not
- * flag the node as failed; a majority of nodes share its slot layout; it reports `cluster_state:ok`, so it is probably
- * in the serving partition; it has the highest epoch.
+ * Chooses the node whose CLUSTER NODES output is used as the cluster layout. It first prefers a node that most peers do
+ * not flag as failed, and then one whose slot layout a majority shares. Ties go to a node with `cluster_state:ok`,
+ * which is probably in the serving partition, and then to the highest epoch.
  */
 function chooseReferenceView(nodes: readonly ClusterNode[]): ClusterSnapshot["leading"] {
   const views = nodes.flatMap((node): readonly ClusterView[] =>
@@ -247,9 +250,9 @@ export type ReplicaDataFreshness =
 const pingPeriodMs = 10_000;
 
 /**
- * Determines whether a replica's data is recent enough for failover, or returns null if the node is not a responding
- * replica. As in Redis's clusterHandleSlaveFailover, the link may have been down for at most (validity factor + 1) node
- * timeouts plus the ping period. CLUSTER FAILOVER FORCE and TAKEOVER skip this check.
+ * Determines whether a replica's data is recent enough for an automatic failover, or returns null if the node is not a
+ * responding replica. As in Redis's clusterHandleSlaveFailover, the link to the master may have been down for at most
+ * (validity factor + 1) × node timeout + ping period. Redis skips this check for CLUSTER FAILOVER FORCE and TAKEOVER.
  */
 export function assessReplicaDataFreshness(snapshot: ClusterSnapshot, node: ClusterNode): ReplicaDataFreshness | null {
   const info = getServerInfo(node);

@@ -10,8 +10,8 @@ import {
 } from "./snapshot";
 
 /**
- * Computes how many more failures the cluster can tolerate. There are separate results for losing voting masters,
- * copies of the least replicated shard, and whole hosts with all their Redis servers.
+ * Computes how many more failures the cluster can tolerate, as three results: how many voting masters can fail, how
+ * many copies of the least replicated shard can fail, and how many whole hosts can fail.
  */
 export function assessRedisClusterTolerance(snapshot: ClusterSnapshot): readonly FaultTolerance[] {
   const { leading, shards } = snapshot;

@@ -55,9 +55,9 @@ export function listUnmonitoredMasters(snapshot: ReplicationSnapshot): readonly 
 }
 
 /**
- * Lists the addresses of replicas that are connected to `source` but not monitored. Behind NAT, a monitored replica can
- * also appear under an unknown address. The list is therefore empty unless the unknown addresses outnumber the
- * connected, monitored replicas that matched no address.
+ * Lists the addresses of replicas that are connected to `source` but that Evenkeel does not monitor. Behind NAT, a
+ * monitored replica can also show up under an unknown address. So unknown addresses are reported only if there are more
+ * of them than monitored replicas could account for.
  */
 export function listUnmonitoredReplicas(snapshot: ReplicationSnapshot, source: ReplicationServer): readonly string[] {
   const listed = getReplicationInfo(source)?.replicas ?? [];
@@ -111,8 +111,8 @@ const noCandidateRule: Rule = {
   find: (snapshot) => {
     const master = findSoleMaster(snapshot);
     const replicas = listReplicas(snapshot);
-    // Check whether `replica-priority` 0 excludes every replica from promotion. That is the only case reported here;
-    // other rules report replicas that are down or disconnected.
+    // True if every replica has `replica-priority` 0, so none can be promoted. This rule reports only that case; other
+    // rules report replicas that are down or disconnected.
     const areAllExcluded =
       replicas.length === snapshot.servers.length - 1 && replicas.every((one) => getReplicaState(one)?.priority === 0);
     if (master === null || replicas.length === 0 || !areAllExcluded || listSwitchoverCandidates(snapshot).length > 0)

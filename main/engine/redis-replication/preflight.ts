@@ -13,8 +13,8 @@ export const replicationPreflight: PreflightSupport<ReplicationSnapshot> = {
   outages: (simulator) => {
     const { now } = simulator;
     const master = findSoleMaster(now);
-    // For each server, simulate that it fails and is started again. A master with replicas is skipped, because its
-    // failure is handled by a failover instead.
+    // Simulate each server failing and being started again. A master with replicas is skipped, because it would be
+    // replaced by a failover instead of being restarted.
     const starts = now.servers
       .filter((server) => server !== master || now.servers.length === 1)
       .map(({ member }) => ({

@@ -10,8 +10,9 @@ export const replicationSettings = {
   /** The path of the server's configuration file. Empty if the server was started without one. */
   configFile: { kind: "text", default: "" },
   /**
-   * The host name of this replica's master and the IP address that discovery resolved it to, as
-   * `name:port=address:port`. It is saved because the IP address cannot be read while the replication link is down.
+   * The host name of this replica's master and the IP address that discovery resolved the name to, in the form
+   * `name:port=address:port`. Evenkeel saves this pair because it cannot read the master's IP address while the
+   * replication link is down.
    */
   resolvedMaster: { kind: "text", default: "" },
 } as const satisfies SettingFields;

@@ -46,8 +46,8 @@ export const redisSentinelDiscovery: EngineDiscovery = {
     const data = await Promise.all(
       found.filter((one) => !isSentinel(one)).map((one) => inspectDataServer(access, ask, one, views)),
     );
-    // List sentinels before data servers, because order decides member names: the first member on a host is named after
-    // the host, and later ones also get their port.
+    // List sentinels before data servers, because the order decides their display names. The first process on a host is
+    // named after the host. Later ones are named after the host and their port.
     const results = [mergeDiscoveryResults(own.map(({ sighted }) => sighted)), mergeDiscoveryResults(data)];
     const local = await listLocalAddresses(ask);
     return {
@@ -109,8 +109,8 @@ async function inspectDataServer(
       managed === null ? { view: local, sentinelHosts: [] } : await findRemoteView(ask, own, managed);
     const announced = view?.data.find(({ runId }) => runId === info.runId)?.address ?? `${ask.address}:${found.port}`;
     const member = { ...settings, kind: "data", masterName: view?.name ?? "", announced };
-    // Fallback for when no sentinel could be queried: identify the deployment by the data server's run ID. Its
-    // sentinels report the same ID, so they are grouped with this server once their hosts are discovered.
+    // If no sentinel could be queried, identify the deployment by the data server's run ID. When the sentinels' hosts
+    // are discovered later, the sentinels report the same run ID and are grouped with this server.
     const data = [{ runId: managed?.info.runId ?? "", address: announced }];
     const replicaHosts = info.replication?.replicas.map(({ host }) => host) ?? [];
     return mergeDiscoveryResults([
@@ -207,10 +207,10 @@ function buildDiscoveredMember(
 }
 
 /**
- * Builds the keys that discovery uses to group servers into one deployment: each data server's run ID and address. Both
- * are needed, because a sentinel may not know a new run ID yet, and sentinels may use different addresses for one
- * server. Master names and peer sentinels are not keys, because names are often reused and a sentinel that moved to
- * another deployment is still listed by its old peers.
+ * Builds the keys by which discovery groups servers into one deployment: the run ID and the address of each data
+ * server. Both are needed, because a sentinel may not know a new run ID yet, and sentinels may use different addresses
+ * for one server. A master name alone is not a key because names are often reused, and peer sentinels are not keys
+ * because a sentinel that moved to another deployment is still listed by its old peers.
  */
 function buildClusterKeys({ name, data }: SentinelView, node: string): readonly string[] {
   const keys = data.flatMap(({ runId, address }) => [

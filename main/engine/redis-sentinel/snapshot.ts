@@ -238,9 +238,9 @@ export function isChainedReplica(snapshot: SentinelSnapshot, server: RedisDataSe
 }
 
 /**
- * Returns true if a sentinel could promote this replica: the sentinels know it, its priority is not 0, and its link is
- * up or went down recently enough. While the master is serving, a replica whose link is down does not count, although
- * Sentinel might accept it.
+ * Returns true if Sentinel could promote this replica: the sentinels know it, its priority is not 0, and its link to
+ * the master is up. A replica whose link went down recently also counts, but only if the master is no longer serving.
+ * Sentinel itself might accept such a replica even while the master is serving.
  */
 export function isPromotableReplica(snapshot: SentinelSnapshot, server: RedisDataServer): boolean {
   const replication = getReplicationInfo(server);
@@ -264,9 +264,9 @@ function isMasterServing(snapshot: SentinelSnapshot, server: RedisDataServer): b
 }
 
 /**
- * Returns true if the sentinel would find a replica to promote now. The result may be false just after a hung master is
- * killed, because Sentinel ignores a replica's INFO once it is five seconds old. Sentinel refreshes that INFO only
- * every ten seconds, or every second once the replica's link is down.
+ * Returns true if the sentinel would find a replica to promote now. The result may be false for a few seconds after a
+ * hung master is killed. Sentinel then ignores replicas whose last INFO reply is over five seconds old, but requests
+ * INFO only every ten seconds until it sees that the replica's link is down (then every second).
  */
 export function hasPromotableReplica({ data }: SentinelSnapshot, sentinel: Sentinel): boolean {
   return data.some((one) => passesSentinelSelection(sentinel, one));
@@ -321,8 +321,8 @@ export function hasFailoverQuorum({ quorum }: Sentinel): boolean {
 }
 
 /**
- * Returns true if no reachable sentinel has enough votes and some sentinels are in an unknown state. Those sentinels
- * may have a quorum on the other side of a network partition.
+ * Returns true if Evenkeel cannot tell whether the sentinels have a quorum: no reachable sentinel has enough votes, but
+ * some sentinels could not be read. The unread sentinels may have a quorum on the other side of a network partition.
  */
 export function isQuorumUnknown(snapshot: SentinelSnapshot): boolean {
   return !listActiveSentinels(snapshot).some(hasFailoverQuorum) && snapshot.sentinels.some(isServerStateUnknown);

@@ -86,6 +86,7 @@ function findCriticalHost(snapshot: SentinelSnapshot, needs: number): string | n
   const others = snapshot.data.filter((one) => one.node !== master.node && isPromotableReplica(snapshot, one)).length;
   const onHost = snapshot.sentinels.filter((one) => one.node === master.node && !isServerDown(one)).length;
   const votes = countUsableSentinels(snapshot) - onHost;
-  // Only the failure of the master's host requires a failover. If any other host fails, the master keeps serving.
+  // Return the master's host if losing it would leave no replica to promote (`others`) or too few sentinel votes. Other
+  // hosts need no check, because the master keeps serving if one of them fails.
   return others === 0 || votes < needs ? master.node : null;
 }

@@ -20,8 +20,8 @@ type TypedChecks<S> = Readonly<Record<string, TypedCheck<S>>>;
 type CheckParams<C> = C extends (now: never, ...facts: infer F) => Message | null ? F : never;
 
 /**
- * The argument list of a function that creates a condition. It is a member name if the condition's only parameter is
- * `member`, empty if there are no parameters, and otherwise the parameter object.
+ * The arguments of a function that creates a recovery condition. The function takes no arguments if the condition has
+ * no parameters, and a member name if `member` is the only parameter. Otherwise it takes an object with all parameters.
  */
 type ConditionArgs<F> = F extends readonly [infer One]
   ? MemberConditionParams extends One
@@ -67,6 +67,7 @@ export function defineConditions<S>(engine: ServerEngineId) {
  * Derives a condition's stored message code from its name. For example, etcd's `inSync` becomes `etcd/holds.in-sync`.
  */
 function getConditionCode(engine: ServerEngineId, name: string): MessageCode {
-  // The compiler cannot verify a code that is built at run time, so a test checks that its message exists.
+  // Cast to `MessageCode`, because the compiler cannot check a code that is built at run time. A test verifies that a
+  // message exists for each such code.
   return `${engine}/holds.${name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}` as MessageCode;
 }

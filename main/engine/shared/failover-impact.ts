@@ -8,7 +8,10 @@ export interface FailoverGroup {
   readonly copies: readonly string[];
   /** The replicas that could take over now, best first. */
   readonly heirs: readonly string[];
-  /** True if some replica's state could not be read, so that `heirs` may be missing a replica that could take over. */
+  /**
+   * True if the state of some replica could not be read. The list of replicas that could take over (`heirs`) may then
+   * be incomplete.
+   */
   readonly mayMiss: boolean;
   /** Returns a candidate's replication lag, or null if it is unknown. Omitted if a failover cannot lose data. */
   readonly getCandidateLagBytes?: (heir: string) => number | null;

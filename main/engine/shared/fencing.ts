@@ -26,16 +26,16 @@ export interface FencingPlan {
    */
   readonly risk?: RecoveryRiskLevel & "R3";
   /**
-   * How long to verify that the fenced member stays stopped. If nonzero, it exceeds the service manager's restart
-   * delay.
+   * How long to watch the stopped member to make sure that it is not restarted. The time is either 0 or longer than the
+   * service manager's restart delay.
    */
   readonly watchMs: number;
 }
 
 export interface FencingOptions {
   /**
-   * A step that makes the server itself refuse to start in its old role. This works regardless of whether a service
-   * manager, a reboot or a person starts the server.
+   * A step that makes the server itself refuse to start in its old role. The refusal applies whether the server is
+   * started by a service manager, a reboot or a person.
    */
   readonly lock?: Step;
   /**
@@ -72,8 +72,8 @@ export function planMemberFencing(
   const control = parseServiceControl(target.memberConfig.settings.control);
   const keeper = target.keeper?.kind === "value" ? target.keeper.value : null;
   const isPlain = control === null || control.kind === "plain" || control.kind === "script";
-  // Stop the server through its service manager unless the login user is known to lack permission. If the permission is
-  // unknown, trying is harmless, because a failure ends the recovery before any promotion.
+  // Use the service manager to stop the server, unless the SSH login user is known to lack permission for that. Trying
+  // with unknown permission is harmless, because a failed stop ends the recovery before any replica is promoted.
   const canUseServiceManager = canFence(control) && keeper?.mayStop !== "no";
   // Evenkeel can confirm that the member will stay down if it can read the service manager's state (`keeper`), or if a
   // `lock` step makes the server refuse to start. Otherwise it must watch the process for a restart.
@@ -103,8 +103,9 @@ export function planMemberFencing(
 }
 
 /**
- * Builds the steps that kill a hung member or keep a stopped member from restarting. The service manager is told to
- * stop it even if it has exited, because a restart may be pending. `keeper` is null if no service manager can be used.
+ * Builds the steps that kill a hung server or keep a stopped server from restarting. Even if the process has already
+ * exited, the service manager (`keeper`) is told to stop the service, because a restart may be pending. `keeper` is
+ * null if no service manager can be used.
  */
 function buildTerminateSteps(
   engine: ServerEngineId,

@@ -65,8 +65,9 @@ export function classifyUnresponsiveMember(
   const seen = compareActivity(activityBefore, activity);
   switch (seen.kind) {
     case "still":
-      // Do not classify the server as hung after an SSH timeout, unless a signal has suspended it. The query may never
-      // have reached the server, and an idle server uses no CPU time either.
+      // If the timeout was in SSH, report the server as unresponsive but not as hung. The query may never have reached
+      // the server, and an idle server uses no CPU time either. A process that a signal has suspended (`isStopped`)
+      // still counts as hung.
       return reason.code === "ssh/deadline" && !liveness.value.isStopped
         ? toUnresponsive(createMessage(`${engine}/silent.once`, { member, pid }))
         : { kind: "hung", pid, reason };
@@ -109,7 +110,7 @@ export function getHungPid({ memberState }: MemberWithProcess): number | null {
   return memberState.kind === "hung" && "pid" in memberState ? memberState.pid : null;
 }
 
-/** The empty plan, used if the target is no longer in the snapshot. */
+/** A recovery plan with no steps. It is used if the member to recover is missing from the latest cluster snapshot. */
 export const emptyPlannedSteps: PlannedSteps = { steps: [], warnings: [], assumptions: [], goal: [] };
 
 /** Creates the process conditions that all engines share. */

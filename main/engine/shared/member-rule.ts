@@ -8,8 +8,8 @@ import { findMajorityValue } from "./majority";
 type RuleLevel = NonNullable<DetectedProblem["level"]>;
 
 /**
- * What a health rule found on one member. `facts` holds extra message parameters, `level` overrides the rule's
- * severity, and `of` names the probe result to attach as evidence.
+ * The result of a health rule that found a problem on one member (a monitored server). `facts` holds extra message
+ * parameters, and `level` overrides the rule's severity. The field `of` names the probe result to attach as evidence.
  */
 interface MemberDetection<ReadingName extends string> {
   readonly facts?: Readonly<Record<string, MessageParam>>;
@@ -110,8 +110,8 @@ export function createMinorityValueRule<S>(
 }
 
 /**
- * Creates a health rule that reports an unknown state for a member whose probes failed, so that the member is not shown
- * as healthy.
+ * Creates a health rule that reports a member's health as unknown if its probes failed. Without this rule, a member
+ * that cannot be read would be shown as healthy.
  */
 export function createFailedReadingRule<S>(
   code: FindingCode,

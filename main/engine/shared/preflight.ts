@@ -42,8 +42,9 @@ export interface PreflightSupport<S> {
    */
   readonly roleBlockers?: readonly MessageCode[];
   /**
-   * Returns the outages to simulate in order to test recoveries that are possible only after a failure. Each includes
-   * what the surviving members would report. `T` is generic because engine wrappers add fields to the snapshot.
+   * Returns the outages to simulate, so that recoveries that are possible only after a failure can be tested. Each
+   * outage includes what the surviving servers would report. The snapshot type `T` is generic because wrappers around
+   * an engine add fields to its snapshot.
    */
   outages?<T extends S>(simulator: OutageSimulator<T>): readonly SimulatedOutage<T>[];
 }

@@ -61,8 +61,8 @@ export function createActivityProbe(wanted: ProcessMatcher, port: number): Probe
 }
 
 /**
- * Builds a shell script that prints the CPU time and client count of the process that `script` finds. `script` must
- * print that process's PID in a line of the form `<word> <pid> …`.
+ * Builds a shell script that prints a process's CPU time and client count. The parameter `script` is shell code that
+ * finds the process. It must print a line that starts with the value of `word`, followed by the PID.
  */
 export function buildPidLookupActivityScript(word: string, script: string, port: number): string {
   return `found=; while read -r word number _; do [ "$word" = ${word} ] && found=$number; done <<END

@@ -108,9 +108,9 @@ function parseInitStartTicks(lines: readonly string[]): number | null {
 }
 
 /**
- * Computes a process's age from the uptime and the process's start time. In a container, uptime may count from the
- * container's start while start times count from the host's boot. The start time of PID 1 (`first`) is then used to
- * correct the difference.
+ * Computes a process's age from the system uptime and the process's start time. In a container, the uptime may count
+ * from the container's start, while start times count from the host's boot. In that case the start time of PID 1
+ * (`first`) is taken as the container's start.
  */
 function computeAgeMs(uptimeTicks: number, started: number, first: number | null): number | null {
   if (uptimeTicks >= started) return (uptimeTicks - started) * 10;

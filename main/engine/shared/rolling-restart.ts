@@ -9,8 +9,8 @@ import { emptyPlannedSteps } from "./member-process";
 const allMembersTarget = "all";
 
 /**
- * The part of a rolling operation that handles one member: the reasons that block it and a function that plans its
- * steps.
+ * The plan for one server (member) in an operation that handles the servers one at a time, such as a rolling restart.
+ * `objections` lists the reasons that block this server's turn, and `plan` builds its steps.
  */
 export interface RollingMemberPlan {
   readonly member: string;
@@ -23,9 +23,8 @@ interface RollingRecoveryOptions<S> {
   /** Returns each member's part of the rolling operation, in order, with the leader last. */
   readonly turns: (snapshot: S) => readonly RollingMemberPlan[];
   /**
-   * The cluster health condition to check before and after each member is processed. If it is omitted, the final
-   * conditions (`goal`) of every member's plan are checked instead. That default works only if no member changes its
-   * role during the operation.
+   * The cluster health condition to check before and after each member's turn. If it is omitted, the success conditions
+   * (`goal`) of all members' plans are checked instead. Do not omit it if the operation changes any member's role.
    */
   readonly between?: { readonly holds: () => Condition; readonly check: (snapshot: S) => Message | null };
 }
@@ -114,8 +113,8 @@ function addHealthGates(steps: readonly Step[], healthy: readonly Condition[]): 
 }
 
 /**
- * Groups servers by rack, keeping the input order as far as possible: each rack takes the position of its last server.
- * A server without a rack forms its own group.
+ * Groups servers by rack. The groups are ordered by where each rack's last server appears in the input. A server
+ * without a rack forms its own group.
  */
 export function groupMembersByRack<M>(
   members: readonly M[],

@@ -30,8 +30,8 @@ export function serializeControl(control: ServiceControl): string {
     case "runit":
       return `runit:${control.directory}`;
     case "plain": {
-      // Extract the launch settings: parsing with this schema drops `kind` and `argv`. It also makes `workingDirectory`
-      // the first key, where `parseServiceControl` looks for it in the serialized text.
+      // Parse with this schema to keep only the launch settings, without `kind` and `argv`. Parsing also makes
+      // `workingDirectory` the first key, which `parseServiceControl` relies on when it reads the serialized text.
       const launch = processLaunchContextSchema.parse(control);
       const isBare = Object.keys(launch).length === 1;
       return `plain:${JSON.stringify(control.argv)} ${isBare ? launch.workingDirectory : JSON.stringify(launch)}`;
@@ -44,7 +44,10 @@ export function serializeControl(control: ServiceControl): string {
   }
 }
 
-/** Parses a serialized control method. Returns null if the text is empty or invalid. */
+/**
+ * Parses the stored `control` setting, which says how a server is stopped and started. Returns null if the text is
+ * empty or invalid.
+ */
 export function parseServiceControl(text: string): ServiceControl | null {
   const [, kind, rest] = /^([a-z]+):(.+)$/s.exec(text) ?? [];
   if (rest === undefined) return null;

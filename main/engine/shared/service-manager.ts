@@ -81,8 +81,8 @@ export function parseServiceManagerState(kind: ServiceControl["kind"], text: str
   const isUnmanaged = kind === "plain" || kind === "script";
   if (kind !== "systemd")
     return {
-      // Assume a restart delay of one second for runit, supervisor and container runtimes. For other methods, the delay
-      // is unknown.
+      // The restart delay is unknown for a server that is started manually, by a cluster manager or by the operator's
+      // own commands. For runit, supervisor and container runtimes, assume one second.
       restartsAfterMs: isUnmanaged || kind === "managed" || kind === "commands" ? "unknown" : 1_000,
       isStarting: false,
       startsAtBoot: !isUnmanaged,

@@ -11,7 +11,10 @@ import { serializeControl, type ServiceControl } from "./service-control";
 
 type OperatorCommands = Extract<ServiceControl, { kind: "commands" }>;
 
-/** Wraps a command that stops or starts a member with metadata that lets the planner verify it on the host. */
+/**
+ * Wraps a stop or start command for use in a recovery step. It records the action, service manager, account and PID, so
+ * that Evenkeel can check on the host beforehand that the command can work.
+ */
 export function createControlEffect(
   command: Command,
   act: ServiceControlAction,
@@ -32,8 +35,8 @@ export function createStopEffect(control: ServiceControl, account: string, pid: 
 }
 
 /**
- * Creates the command that stops a replaced server and keeps it from restarting. Pass `hungPid` if its process is hung.
- * `createStartEffect` reverses this.
+ * Creates the command that fences a server after it has been replaced: it stops the server and keeps it from
+ * restarting. Pass `hungPid` if the server's process is hung. `createStartEffect` reverses the fencing.
  */
 export function createFenceEffect(
   control: ServiceControl,
@@ -166,9 +169,9 @@ function buildKillCommand(control: ServiceControl, account: string, pid: number)
 }
 
 /**
- * Chooses the OS account that runs the operator's stop and start commands: the configured `runAs` account, or else
- * root. For a server without a service manager, the default is the server's own account, because starting it as root
- * would create files that this account cannot write.
+ * Chooses the OS account that runs the operator's stop and start commands. A configured `runAs` account is always used;
+ * otherwise it is root for a server that has a service manager. A server without one uses its own account, because
+ * starting it as root would create files that its account cannot write.
  */
 export function chooseOperatorCommandAccount({ runAs, found }: OperatorCommands, account: string): string {
   if (runAs !== "") return runAs;

@@ -107,9 +107,9 @@ interface GatedRecovery<S> {
 }
 
 /**
- * Wraps a recovery action so that it is blocked if the server versions are unsupported or unknown. Targets for which
- * the action works on any version stay available. An unknown version is given as the reason only if there is no other,
- * because it usually just means that servers are down.
+ * Wraps a recovery action so that it is blocked if the server versions are unsupported or unknown. The action stays
+ * available for targets on which it works with any version. "Version unknown" is shown only if nothing else blocks the
+ * action, because it usually just means that servers are down.
  */
 export function addVersionChecksToRecovery<S, R extends GatedRecovery<S>>(support: VersionSupport<S>, recovery: R): R {
   const isDependent = (snapshot: S, { target }: { readonly target: string }): boolean =>

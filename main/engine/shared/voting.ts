@@ -115,7 +115,8 @@ export function assessQuorumFailureImpact<S>(
   const voters = voting.inSync(now).map(({ member }) => member);
   return voters.flatMap((member): readonly FailureImpact[] => {
     const isMajorityLeft = voters.filter((one) => one === member || ended.has(one)).length <= spare;
-    // Make no prediction if an unreadable member might still provide the quorum.
+    // The voters known to be in sync would not form a quorum without this member. Predict nothing if a voter that could
+    // not be read might make up the difference.
     if (!isMajorityLeft && voting.mayMiss(now)) return [];
     if (!isMajorityLeft) return [{ member, level: "critical", outcome: createMessage(`${engine}/gone.no-majority`) }];
     const others = createMessage(leaders.has(member) ? `${engine}/gone.elects` : `${engine}/gone.others`);

@@ -32,7 +32,10 @@ export function listYarnMembers(snapshot: YarnSnapshot): readonly EngineMember[]
 }
 
 function buildResourceManagerMetrics({ answer, info, memberState }: ResourceManager): readonly NamedMetric[] {
-  /** Builds a cluster-wide metric. On a standby ResourceManager it is marked as not applicable. */
+  /**
+   * Builds a metric about the whole YARN cluster. Only the active ResourceManager reports such metrics, so on a standby
+   * the metric is marked as not applicable.
+   */
   const buildClusterMetric = (
     name: string,
     unit: MetricUnit,

@@ -181,8 +181,8 @@ export function parseInactiveNodeManagers(text: string): readonly NodeManagerRep
 
 export interface RunningApplication extends Pick<PendingApplication, "id" | "name" | "user" | "queue"> {
   /**
-   * The application's run time. Null if YARN reports 0 or -1, as it does for an application that the user is not
-   * permitted to view. The same rule applies to `usedMb`.
+   * The application's run time. This field and `usedMb` are null if YARN reports 0 or -1, as it does for an application
+   * that the user is not permitted to view.
    */
   readonly elapsedMs: number | null;
   readonly usedMb: number | null;

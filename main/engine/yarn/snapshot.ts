@@ -114,7 +114,8 @@ function buildDaemon(read: Readings): readonly YarnDaemon[] {
     keeper,
     keepsRestarting: isCrashLooping(previous?.liveness, liveness),
   };
-  // Only a ResourceManager has readings for all of these probes, so their presence identifies the kind of daemon.
+  // Treat the daemon as a ResourceManager if all of these probe results are present. A NodeManager does not have these
+  // probes.
   if (resourceManager && info && gone && waiting && running && addresses && zooKeepers)
     return [
       {
@@ -305,8 +306,8 @@ export function listUnmonitoredResourceManagers({ daemons, resourceManagers }: Y
 }
 
 /**
- * Finds the ResourceManager that a NodeManager is connected to, by matching the connection against each ResourceManager
- * host's addresses.
+ * Finds the ResourceManager that a NodeManager is connected to. It compares the remote addresses of the TCP connections
+ * on the NodeManager's host with the IP addresses of each ResourceManager's host.
  */
 export function findConnectedResourceManager(
   { resourceManagers }: YarnSnapshot,

@@ -63,8 +63,9 @@ function resolveWildcards({ servers }: EnsembleSnapshot, file: ServerList): Serv
 }
 
 /**
- * Formats the server list `own` for comparison with the lists of the running servers. Details that some of those lists
- * omit, such as observers, are left out so that they do not count as a difference.
+ * Formats the ensemble member list `own` as text that can be compared with the lists that the running servers report.
+ * If any of the lists omits a detail, such as observers, that detail is left out so that it does not count as a
+ * difference.
  */
 function formatComparableList({ servers }: EnsembleSnapshot, own: ServerList): string {
   const all = servers.flatMap(({ list }) => (list.kind === "value" ? [list.value] : []));
@@ -103,7 +104,7 @@ function buildZxidTable(snapshot: EnsembleSnapshot): DetailTableData {
         ({ epoch, counter }) =>
           ahead === null || ahead.epoch !== epoch
             ? createMessage("zookeeper/no-leader-to-compare")
-            : // The servers are not read at exactly the same time, so a follower may appear to be ahead of the leader.
+            : // Clamp the follower's lag to 0. The servers are not read at exactly the same time, so a follower may appear to be ahead of the leader.
               Math.max(0, ahead.counter - counter),
       ],
       ["zookeeper/column.nodes", "count", ({ nodeCount }) => nodeCount],

@@ -173,8 +173,8 @@ async function queryServerList(
   try {
     return parseConfCommandOutput(await discoveryContext.call(buildFourLetterCommand(memberConfig, "conf"))).servers;
   } catch (error) {
-    // Ignore the failure of `conf`. Discovery has already sent `srvr` to this server, and reports that error if the
-    // server does not respond.
+    // If the `conf` command fails, return an empty server list without reporting an error. Discovery has already sent
+    // the `srvr` command, which reports a server that does not respond.
     void error;
     return [];
   }

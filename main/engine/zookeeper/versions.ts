@@ -10,8 +10,8 @@ export const zookeeperVersions: VersionSupport<EnsembleSnapshot> = {
         ? [{ member, product: "ZooKeeper", version: reading.value.version, evidence: reading.evidence.id }]
         : [];
     }),
-  // Skips the check for a supported ZooKeeper version when restarting a server that is not serving. A server without a
-  // quorum does not report its version, and stopping and starting the process works on any version.
+  // Allows restarting a stopped, hung or leaderless server without checking that its ZooKeeper version is supported.
+  // Such a server does not report its version, and stopping and starting the process works on any version.
   isVersionIndependent: (action, target, snapshot) =>
     action === "zookeeper/restart-server" &&
     ["stopped", "hung", "waiting"].includes(findServer(snapshot, target)?.memberState.kind ?? ""),

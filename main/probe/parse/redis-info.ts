@@ -230,8 +230,8 @@ function parseReplicationSection(fields: Fields): RedisReplicationInfo {
 }
 
 /**
- * A replication link cannot be down for longer than the server has been running, unless the clock was set back after
- * startup. This is the margin by which a reported downtime may exceed the uptime and still be believed.
+ * The number of seconds by which a replication link's reported downtime may exceed the server's uptime before the value
+ * is rejected as false. The margin allows for a host clock that was set back after the server started.
  */
 const clockSetBackSeconds = 86_400;
 

@@ -238,8 +238,9 @@ function createSession(stream: Duplex, about: ErrorContext, onClosed: () => void
       return withDeadline(answer, deadlineMs, about, () => {
         if (waiting.has(id)) waiting.set(id, abandonedRequest);
         const unanswered = [...waiting.values()].filter((one) => one === abandonedRequest).length;
-        // After a timeout, close the connection only if the server has sent nothing since this request, or too many
-        // requests have timed out. One slow statement should not fail the others.
+        // A request has timed out. Close the connection if the server has sent nothing at all since that request, or if
+        // too many requests have timed out. Otherwise keep it open, so that one slow statement does not fail the
+        // others.
         if (receivedCount === receivedBefore || unanswered > maxUnanswered)
           end(new WireError("silent", { ...about, deadlineMs: Math.round(deadlineMs) }));
       });

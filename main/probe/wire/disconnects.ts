@@ -3,15 +3,16 @@ import type { ServiceCall } from "../probe";
 import { getServiceAddress, formatDialTarget } from "./service-login";
 
 /**
- * Two disconnects whose idle times differ by at most this much are attributed to the same idle timeout. Services check
- * for idle connections only about once a second.
+ * If a service closes two connections after idle periods that differ by at most this much, Evenkeel assumes that the
+ * cause is the service's idle timeout. The tolerance is needed because services check for idle connections only about
+ * once a second.
  */
 const idleToleranceMs = 2_000;
 
 /**
- * Calls `onDisconnect` when a service closes a persistent connection, so that a crash can trigger an immediate poll. A
- * disconnect is ignored if the connection was idle for as long as at the previous disconnect, because that pattern
- * indicates the service's idle timeout.
+ * Calls `onDisconnect` when a service closes a persistent connection, so that a crash can trigger an immediate poll.
+ * The call is skipped if the service closes two connections in a row after about the same idle period. That pattern
+ * indicates an idle timeout and not a crash.
  */
 export function watchDisconnects(
   onDisconnect: (node: string) => void,

@@ -47,8 +47,8 @@ export async function sendAndReadUntilClose(
   try {
     return await withDeadline(answered, deadlineMs, about, () => undefined);
   } catch (error) {
-    // Rethrow every error except a timeout (`silent`) after some data arrived. That case means a different service owns
-    // this port, so it is reported as a protocol error.
+    // If some data arrived and the read then timed out (`silent`), a different service is using this port, and the code
+    // below reports a protocol error. Rethrow all other errors.
     if (!(error instanceof WireError) || error.kind !== "silent" || bytes === 0) throw error;
     const received = Buffer.concat(chunks).toString("utf8").slice(0, 100).trim();
     throw new WireError("garbled", {

@@ -121,7 +121,8 @@ function encodeObjectName(name: string): Buffer {
     Buffer.from([javaTypeCodes.object, javaTypeCodes.class]),
     encodeJavaString("javax.management.ObjectName"),
     Buffer.from("0f03a71beb6d15cf", "hex"),
-    // The rest of the class descriptor: the class has a writeObject method, no fields, no codebase and no superclass.
+    // The last bytes of the serialized Java class descriptor. They say that the class has a writeObject method and has
+    // no fields, codebase or superclass.
     Buffer.from([3, 0, 0, javaTypeCodes.null, javaTypeCodes.end, javaTypeCodes.null]),
     encodeStringObject(name),
     Buffer.from([javaTypeCodes.end]),

@@ -133,9 +133,8 @@ async function openSession(
 }
 
 /**
- * Returns true if the configured ACL user exists. Called only for a Redis server that allows anonymous access, where
- * the login is skipped if the user is missing. The user is often missing on sentinels, and ACL users do not exist
- * before Redis 6.
+ * Returns true if the configured ACL user exists on a Redis server that allows anonymous access. If the user does not
+ * exist, the caller skips the login. Sentinels often lack the user, and there are no ACL users before Redis 6.
  */
 async function hasUser(session: Session, access: NodeAccess, login: RedisLogin, deadlineMs: number): Promise<boolean> {
   if (login.user === "") return false;
@@ -181,8 +180,8 @@ function createSession(stream: Duplex, about: ErrorContext, deadlineMs: number, 
     stream.destroy();
     const [answered, ...others] = waiting.splice(0);
     answered?.lost(error);
-    // A garbled or oversized reply is the fault of the oldest pending command only. The other pending commands fail
-    // with an `interrupted` error instead.
+    // True if the error was caused by one garbled or oversized reply. Only the oldest pending command, to which that
+    // reply belongs, fails with this error. The other pending commands fail with an `interrupted` error.
     const affectsOnlyFirst = error.kind === "garbled" || error.kind === "too-large";
     for (const pending of others) pending.lost(affectsOnlyFirst ? new WireError("interrupted", { ...about }) : error);
   };

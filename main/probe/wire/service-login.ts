@@ -29,7 +29,10 @@ export interface ServicePasswordAttempt {
 export interface ServicePasswordProvider {
   /** Returns a password to try. Waits while an unverified password is being tried on another server. */
   take(node: string, login: ServiceLogin): Promise<ServicePasswordAttempt>;
-  /** Returns when a login to this host last finished waiting for a password, as a `performance.now()` time. */
+  /**
+   * Returns the `performance.now()` time at which a service login on the host `node` last stopped waiting for a
+   * password. Call timeouts restart from that time.
+   */
   lastWaitEndedAt?(node: string): number | undefined;
 }
 

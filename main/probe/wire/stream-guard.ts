@@ -38,7 +38,7 @@ export function isolateStreamErrors(stream: Duplex, about: ServiceErrorContext):
       return true;
     }
   };
-  // Ignore errors that arrive after the reader has stopped listening.
+  // Attach an empty error listener, so that an error after the reader has stopped listening does not crash the process.
   stream.on("error", () => undefined);
   return {
     await: (maxBytes) => {

@@ -98,9 +98,9 @@ function getTlsEndpoint(call: ServiceCall): TlsEndpoint | null {
 }
 
 /**
- * Throws if the server's TLS certificate is not trusted. With a CA file, the certificate must validate against that CA;
- * without one, the first certificate seen is pinned and any other is rejected until the user accepts it. Pinning is
- * enough because the connection is tunnelled to a host with a verified SSH key.
+ * Throws if the server's TLS certificate is not trusted. If a CA file is configured, the certificate must validate
+ * against that CA. Otherwise the first certificate seen is saved (pinned), and any other is rejected until the user
+ * accepts it; this is safe because the connection is tunnelled to a host with a verified SSH key.
  */
 function verifyCertificate(
   node: string,
@@ -139,7 +139,8 @@ async function performHandshake(access: NodeAccess, endpoint: TlsEndpoint, deadl
     [caFile, certFile, keyFile].map((path) => readTlsFile(access, path, about)),
   );
   const stream = await access.dial(endpoint.target, { deadlineMs });
-  // Exceptions in the TLS layer's listeners must not reach the SSH connection.
+  // Catch exceptions from the TLS layer's listeners, so that they destroy only this stream and not the shared SSH
+  // connection.
   isolateStreamErrors(stream, about);
   const negotiate = async (): Promise<Handshake> => {
     if (endpoint.needsSslRequest) await sendSslRequest(stream, about);

@@ -165,9 +165,9 @@ async function diagnoseTlsRequirement(
   } catch (error) {
     const isUnknown = error instanceof OutcomeUnknownError;
     const problem = isUnknown ? error.problem : error;
-    // The "TLS required" error to throw in place of the original error, or null. Except for HTTP, TLS is tested only if
-    // the call failed while connecting. The other protocols begin with a plaintext handshake, so a later failure cannot
-    // be caused by missing TLS.
+    // Test for TLS if the failure suggests it, and get a "TLS required" error to throw instead (or null). A protocol
+    // other than HTTP is tested only if it failed while connecting. Once its plaintext handshake has succeeded, missing
+    // TLS cannot be the cause.
     const instead =
       suggestsTlsRequired(call, problem) && (call.kind === "http" || !isUnknown) ? await testForTls() : null;
     if (instead === null) throw error;

@@ -2,16 +2,17 @@ import type { DeferredFence, RunRecord } from "../../../contract/model/recovery"
 import { wasStepSent } from "../journal/run-state";
 
 /**
- * A server that still has to be fenced after a failover, because its host was unreachable at the time. The operator
- * approved the fencing together with the failover.
+ * An old leader that a failover could not reach and that still has to be fenced (stopped from accepting writes). The
+ * operator approved the fencing together with the failover.
  */
 export interface PendingFence extends DeferredFence {
   readonly failover: RunRecord;
 }
 
 /**
- * Lists the old leaders that a failover could not reach and that still have to be fenced, according to the journal. A
- * server leaves the list when another recovery completes on it, because an operator has then decided its role.
+ * Lists the old leaders that a failover could not reach and that still have to be fenced (stopped from accepting
+ * writes). A server leaves the list when the journal shows a later recovery completed on it, because an operator has
+ * then decided its role.
  */
 export function listPendingFences(runs: readonly RunRecord[]): readonly PendingFence[] {
   const byMember = new Map<string, PendingFence>();

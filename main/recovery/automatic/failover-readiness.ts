@@ -7,7 +7,7 @@ import { createMessage, type Message } from "../../../contract/i18n/message";
  */
 export interface FailoverReadiness {
   readonly seenAt: number;
-  /** The name of the member that was the leader at that poll. */
+  /** The name of the server that was the leader at the last poll that showed low replica lag. */
   readonly member: string;
   /**
    * The name of the leader role in this database engine, such as primary. Later polls look for a server with this role
@@ -15,9 +15,8 @@ export interface FailoverReadiness {
    */
   readonly role: string | null;
   /**
-   * True if a later poll found the leader running but could not confirm that a failover would lose little data. The
-   * first such poll only sets this flag, because it may have run just as the leader failed. A second one discards the
-   * record.
+   * True if a later poll found the leader running but could not confirm low replica lag. One such poll is tolerated,
+   * because it may have run just as the leader failed. After a second such poll, this readiness record is discarded.
    */
   readonly isDoubted: boolean;
 }

@@ -17,7 +17,7 @@ import { checkFailoverReadiness, type FailoverReadiness } from "./failover-readi
 export type AutoRecoveryRequest = Pick<ScheduledRecovery, "action" | "target" | "mode"> & {
   readonly kind: AutoRecoveryKind;
   readonly finding: Finding;
-  /** For the kind `power-off`, the host that the fencing command powers off. */
+  /** The host to power off before failing over. Set only if the recovery's kind is `power-off`. */
   readonly powersOff?: string;
 };
 
@@ -32,9 +32,9 @@ const correlatedFailureMs = 10 * 60_000;
 
 /**
  * Chooses the automatic recovery to run on a cluster, or returns null; `isSkipped` excludes recoveries that have failed
- * or need an operator. Enabled recoveries come before dry runs, and within each group, recoveries that lose no data
- * come first. A recovery needs a confirmed problem, except for a failover that first powers off an unreachable leader's
- * host.
+ * or need an operator. Enabled recoveries are preferred to dry runs, and then recoveries that lose no data are
+ * preferred. The problem must be confirmed, unless the recovery powers off an unreachable leader's host before failing
+ * over.
  */
 export function chooseAutoRecovery(
   { findings, recoveries }: Assessment,
@@ -112,9 +112,9 @@ export function findAutoRecoveryBlocker(
   const members = [...lostMembers, ...listStoppedMembers(assessment)];
   if (members.length > 1) return createMessage("recovery/held.several-down", { members: members.join(", ") });
 
-  // The time of the leader's failure, used to judge whether the last replica lag measurement is recent enough. In a
-  // power-off failover the leader is only unreachable and may still accept writes, so the failure time moves forward
-  // with the clock.
+  // The time of the leader's failure, used to judge whether the last replica lag measurement is recent enough. For a
+  // `power-off` recovery, the leader is only unreachable and may still accept writes. Its failure time is therefore
+  // never set earlier than now minus the longest allowed start delay.
   const failedAt =
     kind === "power-off"
       ? Math.max(finding.firstSeenAt, nowMs - autoRecoveryDelayBoundsSeconds.most * 1000)

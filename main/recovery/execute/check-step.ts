@@ -97,8 +97,9 @@ export async function observeAndConfirmLease(
 }
 
 /**
- * Returns true if a recovery step cannot start yet but is worth waiting for. A normal step waits only for its `awaited`
- * conditions. A rollback step also waits for its preconditions, because an unreachable host may come back.
+ * Returns true if a recovery step cannot start yet but is worth waiting for. A normal step waits only for the
+ * conditions listed in `step.awaited`. A rollback step also waits for its preconditions, because an unreachable host
+ * may come back.
  */
 function mayBecomeReady(step: PlanStep, observation: ClusterObservation, isRollbackStep: boolean): boolean {
   const isLacking = observation.missing(step.preconditions) !== null;

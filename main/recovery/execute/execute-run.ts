@@ -77,8 +77,8 @@ async function executeStep(
   const unsafe = before.look.missing([...step.preconditions, ...step.awaited]) ?? ended;
   if (work.isUndo && missing === null && step.postconditions.length > 0) {
     const taken = live.run().steps[undoes ?? -1];
-    // During a rollback, check whether a server that was told to stop is still running. Such a server may yet stop, so
-    // the run is marked as failed instead of rolled back.
+    // Check whether the step is still waiting for a server to stop. During a rollback, a server that was told to stop
+    // but is still running may go down later. The run is then marked as failed instead of rolled back.
     const running = before.look.missing(step.awaited);
     if (work.wayBack !== null && taken?.state === "broken" && running !== null)
       return endRunAtStep(deps, live, work, index, "skipped", taken.reason ?? running, "failed");
@@ -144,8 +144,8 @@ function shouldStopAt(live: LiveRun, index: number): boolean {
 }
 
 /**
- * Called after a host has refused a command. Returns true if a rollback is pointless, because the refused command is
- * itself part of the rollback or is the first command that the rollback would send.
+ * Returns true if a host that has just refused a command would refuse the rollback too. That is the case if the refused
+ * command is part of a rollback, or if the rollback would start with the same command.
  */
 function wouldRollbackBeRefused(run: RunRecord, { wayBack }: RunExecutionContext, index: number): boolean {
   const [first] = listRollbackSteps({ ...run, ...patchStep(run, index, { state: "skipped" }) }, index);
@@ -324,8 +324,8 @@ async function verifyStep(
     missing = reason;
     await deps.pause(deps.pollEveryMs);
   } while (deps.clock.monotonicMs() < until);
-  // The wait timed out, but the command is known to have exited and cannot take effect later. Roll back if the plan
-  // allows it.
+  // The step's effect did not appear in time, but its command has exited and cannot take effect later. It is therefore
+  // safe to roll back, if the plan has rollback steps.
   if (output !== null && listRollbackSteps(live.run(), index).length > 0)
     return failStep(deps, live, work, index, "broken", problem ?? missing, output);
   if (problem !== null || effectWaitMs === step.deadlineMs)

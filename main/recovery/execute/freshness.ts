@@ -17,8 +17,8 @@ export interface ReadingFreshness {
    */
   count(): number;
   /**
-   * Returns true if this computer was interrupted after `count()` returned the given value. Any suspend counts, but a
-   * stall or clock jump counts only if it exceeds 30 seconds.
+   * Returns true if this computer was suspended since the `count()` method returned the given value. A process stall or
+   * clock jump of more than 30 seconds also counts as a suspend.
    */
   wasSuspendedSince(count: number): boolean;
 }

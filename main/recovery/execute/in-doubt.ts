@@ -46,8 +46,8 @@ export function createInDoubtResolver(
   }
 
   /**
-   * Keeps trying to determine a run's unknown outcome, until the hosts report how its pending commands ended or those
-   * commands time out. If a host never received a command, the command is cancelled so that it cannot run later.
+   * Retries resolving a run whose outcome is unknown, and returns the run once the outcome is known or its pending
+   * commands have timed out. A command that its host never received is cancelled, so that it cannot run later.
    */
   async function told(runId: string): Promise<RunRecord> {
     const inFlightSteps = getRunById(runId).steps.filter(isStepInFlight);

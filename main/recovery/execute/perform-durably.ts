@@ -94,8 +94,8 @@ async function waitForOutcome(
     // repeated fast retries would trigger fail2ban or sshd's rate limits.
     if (!hasSkippedBackoff) deps.retryNow();
     hasSkippedBackoff = true;
-    // If the host has no record of the command or never started it, cancel the command's ID on the host, so that a
-    // delayed request cannot run it later. Otherwise, ask for the command's current state.
+    // Query the host again. If the last query showed that the command has not started, cancel the command so that a
+    // delayed request cannot run it later. Otherwise only ask for its current state.
     try {
       state = await (state.kind === "none" || isStuck ? deps.access.withdraw(id) : deps.access.reattach(id));
     } catch (error) {

@@ -206,8 +206,8 @@ function findResponseError(effect: StepServiceCall, node: string, output: string
 }
 
 /**
- * Kafka error codes that need no action for a partition: no error (0), the preferred leader is not in sync (80) or
- * already leads (84), or there is no reassignment to cancel (85).
+ * Kafka error codes that need no action for a partition. They mean: no error (0), the preferred leader is not in sync
+ * (80), the preferred leader already leads (84), and no reassignment to cancel (85).
  */
 const benignKafkaErrorCodes: readonly unknown[] = [0, 80, 84, 85];
 

@@ -34,9 +34,9 @@ export function closeInterruptedRuns(runs: readonly RunRecord[], nowMs: number):
 const outcomeQueryTimeoutMs = 20_000;
 
 /**
- * Tries to determine a run's unknown outcome from the host's record of the command and two consecutive polls. The run
- * succeeds if all steps completed and the goal is met; otherwise the uncertain step is settled if its effect is visible
- * or the host shows that it failed or never ran. Without such evidence, the run stays `in-doubt`.
+ * Tries to determine the outcome of an `in-doubt` run (one with an unverified step), using two consecutive polls and
+ * the host's record of the command. The run succeeds if all steps completed and its goal is met. Otherwise it stays
+ * `in-doubt`, unless the step's effect is visible or the host reports that the command failed or never ran.
  */
 export async function resolveInDoubtRun(
   deps: ExecutionDeps,
@@ -77,8 +77,8 @@ function resolveFromEvidence(
 }
 
 /**
- * Returns true if all steps of the run have completed. Checking the run's goal is not enough: the goal of a restart,
- * for example, is already met before the run begins.
+ * Returns true if all steps of the run have completed. Checking only the cluster's end state is not enough: for a
+ * restart, "all servers are running" is already true before the run begins.
  */
 function areAllStepsComplete(run: RunRecord): boolean {
   return isUndoing(run)
@@ -119,8 +119,8 @@ async function fetchStepReport(
  */
 function resolveFromNodeRecords(run: RunRecord, steps: readonly StepReport[], missing: Message): Partial<RunRecord> {
   const broken = steps.find(
-    // Treat a step as failed if its command reported an error. A stop command that succeeded while the server is still
-    // shutting down also counts as failed; the rollback then waits for the server to stop.
+    // Treat a step as failed if its command reported an error. Also treat a stop step as failed if its command
+    // succeeded but the server is still shutting down. In that case, the rollback waits for the server to stop.
     ({ told, reportedStep: { step } }) =>
       told?.kind === "answered" && (told.problem !== null || (step.takesBack && step.undo.kind === "by")),
   );

@@ -15,8 +15,9 @@ interface FailedStart {
 
 /**
  * Creates a check for whether a newly started server has already exited, so that the start step can fail before its
- * timeout. The exit must be seen twice in a row, because a start script may return before the server process exists;
- * once is enough if the start command failed. `commandOutput` is null if the start command was not seen to finish.
+ * timeout. Unless the start command failed, the server must be missing twice in a row, because a start script may
+ * return before the server process exists. If `commandOutput` is null (the command was not seen to finish), nothing is
+ * checked.
  */
 export function createStartFailureCheck(
   { performer, clock }: ExecutionDeps,

@@ -115,8 +115,8 @@ function renameLegacyKeys(_key: string, value: unknown): unknown {
 }
 
 /**
- * Parses one journal line. `run` is null if the line is not a run record; such a line was not written by Evenkeel, even
- * if its digest is valid.
+ * Parses one journal line. `run` is null if the line is not a recovery run record. Evenkeel never writes such a line,
+ * so a valid digest does not make it trustworthy.
  */
 function parseLine(body: Buffer): { readonly run: { readonly runId: string } | null; readonly format: number } {
   try {

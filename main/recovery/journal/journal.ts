@@ -48,9 +48,9 @@ export interface Journal {
 const defaultSegmentBytes = 2 ** 24;
 
 /**
- * Opens or creates a journal for writing. A last line left incomplete by a crash is removed, which is safe because that
- * write never returned. Corruption anywhere else throws a RecoveryError of kind `journal`, because later lines cannot
- * be trusted.
+ * Opens or creates a journal for writing. A last line left incomplete by a crash is removed; this is safe, because
+ * commands are sent only after their line is fully written. Corruption anywhere else throws a RecoveryError of kind
+ * `journal`, because later lines cannot be trusted.
  */
 export function openJournal(path: string, clock: Clock, segmentBytes = defaultSegmentBytes): Journal {
   const before = readPreviousSegment(path);

@@ -13,7 +13,7 @@ export interface JournalHandle {
   readonly journal: Journal;
   /** The reason that this process cannot run recoveries, or null if it can. */
   readonly barred: Message | null;
-  /** True if this process holds the journal lock, so no other process can be executing a run. */
+  /** True if this process holds the journal lock, which means that no other process can be executing a recovery. */
   readonly isAlone: boolean;
   close(): void;
 }
@@ -51,8 +51,8 @@ function openWritableOrReadOnly(
 type JournalLock = LockResult | { readonly kind: "failed"; readonly problem: string };
 
 /**
- * Tries to take the journal's lock. An I/O error is returned as `failed`: if the lock cannot be written to the disk,
- * neither can the journal.
+ * Tries to take the journal's lock. An I/O error is returned as `failed`, because a disk that cannot store the lock
+ * file cannot store the journal either.
  */
 function tryLockJournal(path: string): JournalLock {
   try {

@@ -45,8 +45,8 @@ export const leaseTtlMs = 60_000;
 /** The interval between lease renewals. It allows three attempts before the lease expires. */
 const renewEveryMs = 15_000;
 /**
- * If another instance's lease is younger than this, both Evenkeel instances are assumed to be acquiring the lease at
- * the same time. An older lease belongs to a recovery in progress.
+ * If another Evenkeel instance's lease (cluster lock) is younger than this, that instance is assumed to be still
+ * acquiring it, in a race with this one. An older lease belongs to a recovery in progress.
  */
 const raceWindowMs = 3_000;
 const raceRetryMs = 200;
@@ -164,8 +164,8 @@ async function sendLeaseRequest(
   if (answer.kind === "held") {
     acquisition.held.set(node, asked);
     acquisition.granted.add(node);
-    // If the host did not respond (`unseen`), it may still hold the lease. Any other answer except `held` means that
-    // the host does not hold it.
+    // Mark the lease as no longer held on this host, unless the host did not respond (`unseen`). A host that did not
+    // respond may still hold the lease.
   } else if (answer.kind !== "unseen") acquisition.held.delete(node);
 }
 
@@ -202,7 +202,10 @@ async function acquireOnHosts(
 
 type CompetingLease = LeaseResponse & { readonly kind: "other" };
 
-/** Finds the oldest competing lease, which belongs to the run that is actually in progress. */
+/**
+ * Finds the oldest lease (cluster lock) held by another run. If several runs compete, the oldest lease belongs to the
+ * one that is actually executing.
+ */
 function findOldestRival(
   { answers }: Pick<LeaseAcquisition, "answers">,
   counts: (node: string, rival: CompetingLease) => boolean = () => true,
@@ -264,8 +267,8 @@ function startRenewing(deps: LeaseDeps, acquisition: LeaseAcquisition): Lease {
         (node) => !acquisition.granted.has(node) && !isLeaseExempt(deps, acquisition, node, pollStartedAt),
       );
       await Promise.all(unleasedNodes.map((node) => sendLeaseRequest(deps, acquisition, node, "take")));
-      // Look for a lease held by another run. Ignore a very recent lease on a host that this run never leased: the
-      // other run is still acquiring it, and will back off on seeing this run's leases.
+      // Look for a lease held by another run. A very recent lease is ignored if its host never granted a lease to this
+      // run. Its owner is still acquiring leases and will back off when it sees this run's.
       const [node, other] =
         findOldestRival(acquisition, (at, { ageMs }) => acquisition.granted.has(at) || ageMs >= raceWindowMs) ?? [];
       if (node !== undefined && other !== undefined) return describeLeaseHolder(deps, node, other);

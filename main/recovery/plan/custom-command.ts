@@ -38,8 +38,8 @@ export function supportsCustomCommand(steps: readonly Step[]): boolean {
 }
 
 /**
- * Returns true if the first step stops a server and the next step starts it again. The start is recognised by having
- * the same command as the stop step's rollback.
+ * Returns true if the first argument is a step that stops a server and `next` starts that server again. A start step is
+ * recognised by having the same command as the stop step's undo.
  */
 function isStopStartPair({ takesBack, undo, node }: Step, next: Step | undefined): boolean {
   return takesBack === true && undo.kind === "by" && next?.node === node && isDeepStrictEqual(undo.effect, next.effect);
@@ -82,8 +82,9 @@ export function listRebootBlockers(
 ): readonly Message[] {
   const nodes = [...new Set(steps.filter(({ reboots }) => reboots).map(({ node }) => node))];
   const rest = nodes.length > 0 ? command.replace(trailingRebootPattern, "") : command;
-  // A reboot must come last in the command, because Evenkeel runs it as a separate step and then waits for the host. An
-  // earlier `exit` that may return 0 is also rejected, because it would not prevent that reboot step.
+  // A reboot must come last in the custom command, because Evenkeel splits it off and runs it as a separate step. Also
+  // reject an earlier `exit` that may return 0: the user would expect it to skip the reboot, but the separate step
+  // would still run.
   if (anyRebootPattern.test(rest) || (nodes.length > 0 && /\bexit\b(?! [1-9])/.test(rest)))
     return [createMessage("recovery/reboot-not-last")];
   return nodes.flatMap((node) => {

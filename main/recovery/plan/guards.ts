@@ -23,9 +23,9 @@ export function findNewRunBlocker(runs: readonly RunRecord[], nowMs: number): Me
 }
 
 /**
- * A failover postpones fencing the old leader if its host is unreachable. Returns the reason that this postponed
- * fencing cannot start now, or null. Only an unrelated run without a final outcome blocks it; the cooldown, the
- * failover itself and earlier fencing attempts do not.
+ * Returns the reason that a deferred fence cannot start now, or null. A deferred fence shuts out an old leader whose
+ * host was unreachable during the failover. It is blocked only by an unrelated run without a final outcome, not by the
+ * cooldown, the failover itself or earlier fencing attempts.
  */
 export function findDeferredFenceBlocker(runs: readonly RunRecord[], failoverRunId: string): Message | null {
   const others = runs.filter(({ runId, fencesFor }) => runId !== failoverRunId && fencesFor !== failoverRunId);
@@ -33,8 +33,8 @@ export function findDeferredFenceBlocker(runs: readonly RunRecord[], failoverRun
 }
 
 /**
- * Returns the time at which a server was fenced by one of the actions in `fences`. Returns null if the server was never
- * fenced, or if a later recovery has completed on it.
+ * Returns the time at which a server was fenced (stopped from accepting writes) by one of the actions in `fences`.
+ * Returns null if the server was never fenced, or if a later recovery has completed on it.
  */
 export function findFenceTime(runs: readonly RunRecord[], fences: readonly string[], member: string): number | null {
   const last = runs.findLast(
@@ -96,16 +96,17 @@ export function listStepsToUndo(
       const { undo } = one.step;
       if (index <= past || one.undoes !== null || !wasStepSent(one) || undo.kind !== "by" || undone.has(index))
         return [];
-      // Skip the undo if the step's result was already in place before the step ran (`wasSo`). An undo without
-      // postconditions is never skipped, because the earlier state could not be observed.
+      // Skip the undo if the step changed nothing because its result was already in place (`wasSo`). Never skip an undo
+      // that has no postconditions, because polling cannot show whether such a step changed anything.
       return one.wasSo && undo.postconditions.length > 0 ? [] : [{ index, undo }];
     })
     .reverse();
 }
 
 /**
- * Returns the preconditions of an undo step, using the reduced `atOnce` set if the step defines one. Used for an
- * automatic rollback and for an undo that the operator has confirmed as safe.
+ * Returns the preconditions for an automatic rollback, or for an undo that the operator has confirmed as safe. If the
+ * step defines `atOnce`, that smaller set replaces the normal preconditions, because some servers may be unreadable
+ * right after a failure.
  */
 export function getRollbackPreconditions({ atOnce, preconditions }: UndoableStep["undo"]): Condition[] {
   return atOnce ?? preconditions;
@@ -152,8 +153,8 @@ export function getStateAfterRollback(run: RunRecord): "undone" | "failed" {
 
 /**
  * Returns the commands that an operator can run by hand to roll back a run that ended halfway. Returns null if none are
- * needed, or if the run's irreversible step (such as a promotion) succeeded. In the result, `isUnsent` means that this
- * step was never sent, so the run cannot have promoted another server.
+ * needed, or if the run's irreversible step (such as a promotion) succeeded. The result's `isUnsent` is true if the
+ * irreversible step was never sent, so the run cannot have promoted another server.
  */
 export function getManualRollbackCommands(run: RunRecord): RunRecord["byHand"] {
   const hasEnded = run.state === "failed" || run.state === "stopped" || run.state === "in-doubt";
@@ -175,8 +176,8 @@ export function findInterruptedStep(run: RunRecord): number | null {
   const at = run.steps.findIndex(({ step, state }) => step.takesBack && (state === "skipped" || state === "broken"));
   const approvedAt = run.acts.findLastIndex(({ kind }) => kind === "approved" || kind === "undo-approved");
   const isStopRequested = run.acts.slice(approvedAt + 1).some(({ kind }) => kind === "stop-asked");
-  // Roll back a run that was stopped partway, or that failed because a server was slow to stop. If a server failed to
-  // start, leave the run to an operator.
+  // A run needs a rollback if it stopped between steps, or if it failed because a server was slow to stop. A run that
+  // failed because a server did not start is left to an operator.
   const isMidway =
     run.state === "stopped" || (run.state === "failed" && run.steps.findLast(wasStepSent)?.step.takesBack);
   const isLeft = isMidway === true && run.acknowledgement === null && !isStopRequested;
@@ -196,8 +197,8 @@ export function findUndoBlocker(run: RunRecord, runs: readonly RunRecord[], nowM
   if (final?.kind === "none") return final.reason;
   if (mustServerStayDown(run)) return createMessage("recovery/way-back-ended");
   if (listStepsToUndo(run).length === 0) return createMessage("recovery/undo-nothing");
-  // Refuse to undo a run that ended over a day ago. A server that has been down that long may need data that the other
-  // servers have discarded. The regular start action checks for this, but an undo does not.
+  // Refuse to undo a run that ended over a day ago. The undo may restart a server that has been down since then and
+  // needs data that the other servers have discarded. The regular start action checks for this, but an undo does not.
   if (nowMs - (run.endedAt ?? run.approvedAt) > dayMs) return createMessage("recovery/undo-too-late");
   const later = runs.find((other) => other.approvedAt > run.approvedAt && other.steps.some(wasStepSent));
   return later === undefined ? null : createMessage("recovery/undo-later-run", { action: later.action });

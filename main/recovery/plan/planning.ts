@@ -83,8 +83,8 @@ export interface RecoveryPlanRequest {
   /** Warnings about the earlier run that this plan continues. */
   readonly told?: readonly Message[];
   /**
-   * The ID of a failover run that could not fence the unreachable old leader. Set only when planning that postponed
-   * fencing.
+   * Set only for a plan that fences (shuts out) an old leader that was unreachable during a failover. Holds the ID of
+   * that failover run.
    */
   readonly fencesFor?: string;
 }
@@ -154,8 +154,8 @@ export function draftRecoveryPlan(
 }
 
 /**
- * Adds a data loss warning and raises the risk level if the plan starts a server that the journal shows was fenced.
- * Starting that server discards any writes that exist only there.
+ * Adds a data loss warning and raises the risk level if the plan starts a server that was fenced (shut out as a former
+ * leader), according to the journal. Starting that server discards any writes that exist only there.
  */
 function addFenceWarning<S>(
   plannedSteps: PlannedSteps,
@@ -295,8 +295,8 @@ async function verifySteps({ performer }: PlanningDeps, steps: readonly Step[]):
 }
 
 /**
- * Computes, for each step, whether its failure triggers a rollback. The flag turns on at a step marked `takesBack`
- * (roll back on failure) and stays on up to and including the next irreversible step.
+ * Returns, for each step, whether its failure triggers a rollback. This is true from a step marked `takesBack` up to
+ * and including the next step that cannot be undone.
  */
 function computeRollbackFlags(steps: readonly Step[]): readonly boolean[] {
   let isOpen = false;

@@ -46,8 +46,8 @@ export interface ConnectionDeps {
   /** Cancels the connection attempt when aborted. */
   readonly unwanted?: AbortSignal;
   /**
-   * True if a failed login can be retried with the system ssh client. If there is a security key or Kerberos ticket
-   * that only that client can use, this login then fails instead of prompting for a password.
+   * True if a failed login can be retried with the system ssh client. The built-in client then skips the password
+   * prompt and fails if there is a security key or Kerberos ticket, which only the system client can use.
    */
   readonly isLeaving?: boolean;
   /** Returns true if this computer has a Kerberos ticket. If omitted, no ticket is assumed. */
@@ -122,8 +122,8 @@ function closeWhenUnresponsive(
 }
 
 /**
- * If a jump host's error might be fixed by switching SSH clients, rewrites the error to name the target host, because
- * the client is chosen per target. The jump host's name is kept in the `hop` parameter.
+ * Rewrites a jump host's error to name the target host, if switching SSH clients might fix the error. The user chooses
+ * the SSH client per target host, not per jump host. The jump host's name is kept in the `hop` parameter.
  */
 function attributeToTarget(error: SshError, target: string): SshError {
   if (inferSystemSshRequirement(error) === null && error.kind !== "no-common-algorithm") return error;
@@ -237,8 +237,8 @@ async function logIn(
 }
 
 /**
- * Wraps a prompter so that prompts are cancelled when the connection is lost. Passphrase prompts are not, because other
- * hosts may be waiting for the same key.
+ * Wraps a prompter so that prompts are cancelled when the connection is lost. Passphrase prompts stay open, because
+ * other hosts may be waiting for the same key.
  */
 function cancelPromptsOnLoss(loss: ConnectionLossNotifier, prompter: Prompter): Prompter {
   const cancellation = new AbortController();
@@ -295,7 +295,8 @@ function checkHandshakeSafety(
 
 function createAuthHandler(attempts: LoginAttempts): NonNullable<ConnectConfig["authHandler"]> {
   return (_methodsLeft, _isPartial, next) => {
-    // ssh2's type definitions omit `false`, which means that there are no more methods to try.
+    // Cast ssh2's `next` callback so that it accepts `false`, which means that no authentication methods are left.
+    // ssh2's type definitions omit that value.
     const answer = next as (method: AnyAuthMethod | false) => void;
     attempts.next().then(answer, () => answer(false));
   };

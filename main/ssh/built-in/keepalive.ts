@@ -3,14 +3,17 @@ import type { Clock } from "../../clock";
 
 const intervalBoundsMs = { least: 5_000, most: 30_000 };
 /**
- * The target time between keepalives across all connections combined. Each connection's interval is this value times
- * the number of hosts, within bounds. With a fixed interval, keepalives for 2,000 hosts would cost more than polling
- * them.
+ * Each connection's keepalive interval is this value times the number of hosts, within a minimum and a maximum. This
+ * keeps the total keepalive rate about constant. With a fixed interval, keepalives for 2,000 hosts would cost more than
+ * polling them.
  */
 const keepaliveSpacingMs = 15;
 /** The minimum time that a keepalive must go unanswered before the connection is closed. */
 const minUnansweredMs = 15_000;
-/** ssh2 closes a connection that has answered no keepalive for this long, regardless of its earlier response times. */
+/**
+ * The longest time that keepalives may go unanswered. After that, ssh2 closes the connection even if it has always been
+ * slow.
+ */
 const maxUnansweredMs = 60_000;
 /**
  * The suspicion level (phi) at which the failure detector declares a connection dead. A value of 8 means a false
@@ -34,9 +37,9 @@ export function getKeepaliveOptions(hostCount: number): {
 }
 
 /**
- * Computes phi for the accrual failure detector (Hayashibara et al., 2004): minus the base-10 logarithm of the
- * probability that a connection with these packet gaps stays idle this long. The normal distribution is approximated as
- * in Bowling et al., 2009.
+ * Computes phi, a score that rises the more likely an idle connection is to be dead (accrual failure detector,
+ * Hayashibara et al., 2004). Phi is -log10 of the probability of staying idle for `idleMs`, given the past gaps between
+ * packets. The normal distribution is approximated as in Bowling et al., 2009.
  */
 function computePhi(gapsMs: readonly number[], idleMs: number): number {
   const computeMean = (values: readonly number[]): number => values.reduce((sum, one) => sum + one) / values.length;

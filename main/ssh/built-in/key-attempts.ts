@@ -28,8 +28,8 @@ export function createKeyAttempts(login: ResolvedLogin, deps: LoginDeps, errors:
   }
 
   /**
-   * Checks for a security key or Kerberos ticket, which OpenSSH would try before asking for a password. The built-in
-   * client cannot use either, so this returns an error if one applies, or else null.
+   * Returns an error if the login could use a security key or Kerberos ticket, which only the system ssh client
+   * supports. Otherwise returns null. OpenSSH would try these methods before asking for a password.
    */
   async function findSystemOnlyMethod(left: readonly string[] | null): Promise<SshError | null> {
     if (deviceKey !== null && left?.includes("publickey") === true) return deviceKey;

@@ -52,8 +52,8 @@ export function createLoginAttempts(login: ResolvedLogin, deps: LoginDeps): Logi
       exhausted.add(method);
       if (method === "publickey") result = yield* keys.tryKeys(result);
       else result = yield* passwords.tryPasswords(method, result);
-      // After a partial success the server lists the methods that it still requires, which may include ones already
-      // tried.
+      // After a partial success (one factor of a multi-factor login), allow every authentication method again. The
+      // server may require a method that was already tried.
       if (result.isPartial) exhausted.clear();
     }
   }

@@ -1,4 +1,5 @@
-// An index of config blocks by host name. Without it, resolving every host in a config would take quadratic time.
+// This module indexes ssh_config blocks by host name. Without the index, resolving every host in a config would take
+// quadratic time.
 import type { SshConfigBlock } from "./ssh-config";
 
 interface BlockIndex {

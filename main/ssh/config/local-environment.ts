@@ -1,4 +1,4 @@
-// Platform-specific locations of OpenSSH's files and agent on this computer.
+// This module finds OpenSSH's files and agent on this computer, whose locations depend on the operating system.
 import { posix, win32 } from "node:path";
 
 /** The properties of the local computer that ssh_config can refer to. */

@@ -23,7 +23,8 @@ export function parseMatchCriteria(rest: string): readonly SshMatchCriterion[] |
     const name = (isNegated ? found.word.slice(1) : found.word).toLowerCase();
     left = found.rest;
     if (name === "all") {
-      // `all` must appear alone or after a single other criterion, as in `final all`.
+      // In a `Match` line, the criterion `all` must come last and may follow at most one other criterion, as in `Match
+      // final all`.
       const isLast = left === "" || left.startsWith("#");
       return isLast && criteria.length <= 1 ? [...criteria, { name, isNegated, value: null }] : wrong;
     }

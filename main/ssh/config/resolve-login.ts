@@ -252,7 +252,10 @@ type SettingOccurrence = Pick<SshConfigSetting, "words" | "at">;
 
 interface CollectedSettings {
   readonly found: ReadonlyMap<string, readonly SettingOccurrence[]>;
-  /** A setting that only ssh itself can evaluate, or null if there is none. */
+  /**
+   * An ssh_config setting that Evenkeel cannot evaluate and must leave to the system ssh client, such as `Match exec`.
+   * Null if there is none.
+   */
   readonly undecided: SystemSshRequirement | null;
 }
 
@@ -298,8 +301,8 @@ function collectSettings(config: SshConfig, login: Login): CollectedSettings {
   };
   applyBlocks(config.blocks, false);
   if (hasMatchFinalBlock(config.blocks)) {
-    // Freeze the host name before the second pass, so that a `Match final` block cannot change it. OpenSSH does this
-    // even if no HostName was set (see ssh.c in 9.2).
+    // Record the resolved host name before the second pass over ssh_config, so that a `Match final` block cannot change
+    // it. OpenSSH does this even if no HostName was set (see ssh.c in 9.2).
     const at = found.get("hostname")?.[0]?.at ?? { file: "", line: 0 };
     found.set("hostname", [{ words: [resolveHostName(found, login)], at }]);
     applyBlocks(config.blocks, true);

@@ -7,9 +7,9 @@ export type SystemSshKeyword =
   /** Uses a key on a smart card, which the built-in client cannot access. */
   | "PKCS11Provider"
   | "KnownHostsCommand"
-  /** Requires the system client if it lists only post-quantum key exchange algorithms. */
+  /** This keyword requires the system ssh client if it lists only post-quantum key exchange algorithms. */
   | "KexAlgorithms"
-  /** Requires the system client if it makes Kerberos the preferred authentication method. */
+  /** This keyword requires the system ssh client if it makes Kerberos the preferred authentication method. */
   | "PreferredAuthentications";
 
 /** The reason that a login requires the system ssh client. */

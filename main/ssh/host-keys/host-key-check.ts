@@ -26,8 +26,8 @@ export type HostKeyVerdict =
 
 export interface HostKeyCheck {
   /**
-   * Returns the host key algorithms to offer, starting with the key types that known_hosts has for this host. Otherwise
-   * the server might present another key type and not be recognised. Throws SshError.
+   * Returns the host key algorithms to offer, starting with the key types that known_hosts has for this host. In a
+   * different order, the server might present a key that known_hosts does not list. Throws SshError.
    */
   offerOrder(login: ResolvedLogin): Promise<readonly string[]>;
   /**

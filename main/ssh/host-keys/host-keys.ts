@@ -92,9 +92,9 @@ interface HostLines {
 }
 
 /**
- * Checks a host key against the host's known_hosts lines; a revoked key is always rejected. As in OpenSSH, if no line
- * names the host with its port, lines without a port are used. A key that matches none of the host's known keys counts
- * as changed even if its type is new, because an attacker can choose the type.
+ * Checks a host key against the host's known_hosts lines; a revoked key is always rejected. As in OpenSSH, lines
+ * without a port are used if no line names the host with its port. If the host is known, any unlisted key counts as a
+ * changed key, even one of a new type, because an attacker can choose the type.
  */
 function evaluateHostKey({ own, portless }: HostLines, key: Buffer): HostKeyVerdict {
   const presented = key.toString("base64");

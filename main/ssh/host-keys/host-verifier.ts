@@ -10,8 +10,8 @@ import { getErrorText, SshError } from "../ssh-error";
 export type HostVerifier = (key: Buffer, answer: (accepted: boolean) => void) => undefined;
 
 /**
- * Creates ssh2's host key verifier. It always answers with a strict boolean, because ssh2 accepts any value except
- * `false`. On a rekey, the key is only compared with the one that was already verified.
+ * Creates ssh2's host key verifier. It always answers with a boolean, because ssh2 treats any value except `false` as
+ * acceptance. When the session renegotiates its keys, the host key is only compared with the key verified at login.
  */
 export function createHostVerifier(
   hop: ResolvedLogin,

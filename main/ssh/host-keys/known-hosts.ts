@@ -224,7 +224,8 @@ function isPlainLineForHost(raw: string, name: string): boolean {
 }
 
 /**
- * Replaces the file's content. Returns false without replacing it if another program has changed it since it was read.
+ * Replaces the file's content with `after`. Returns false and changes nothing if the content no longer equals `before`,
+ * because another program has edited the file.
  */
 async function rewriteIfUnchanged(file: string, before: string, after: string): Promise<boolean> {
   const target = await realpath(file);

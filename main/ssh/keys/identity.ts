@@ -54,8 +54,8 @@ export class IdentityAgent extends ssh2.BaseAgent<ParsedKey> {
 }
 
 /**
- * Chooses the hash for an RSA signature, defaulting to SHA-512. The default applies to certificates: ssh2 requests no
- * hash for them, because the certificate's algorithm name already specifies the hash.
+ * Chooses the hash for an RSA signature: SHA-256 if ssh2 requests it, otherwise SHA-512. ssh2 requests no hash for a
+ * certificate, whose algorithm name already specifies one, so certificates get SHA-512.
  */
 function chooseRsaHash(requestedHash: string | undefined): Hash {
   return requestedHash === "sha256" ? "sha256" : "sha512";

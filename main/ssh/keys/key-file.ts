@@ -52,8 +52,8 @@ function readPem(text: string, passphrase: Buffer | null): KeyParseResult {
       ? { kind: "unsupported", facts: { what: "ssh/key.of-type", keyType: object.asymmetricKeyType ?? "?" } }
       : { kind: "key", key };
   } catch (error) {
-    // Depending on the garbage that it decrypts to, a wrong passphrase causes a padding, ASN.1 or length error. So for
-    // an encrypted key, treat any error as a wrong passphrase.
+    // For an encrypted key, treat any error as a wrong passphrase. A wrong passphrase decrypts to random bytes, which
+    // can cause a padding, ASN.1 or length error.
     if (isEncrypted) return { kind: "wrong-passphrase" };
     throw error;
   }

@@ -4,9 +4,9 @@ import { getKeyType } from "./public-key";
 import type { ResolvedLogin } from "../config/resolved-login";
 
 /**
- * Marks a login as requiring the system ssh client if the host or a jump host needs a FIDO security key. That is the
- * case if the first key named in ssh_config is a security key, or if no other kind of key is available. Any other need
- * for a security key is detected during login.
+ * Marks a login as requiring the system ssh client if the host or a jump host needs a FIDO security key. A host needs
+ * one if its first key in ssh_config is a security key, or if only security keys are available. Other cases are
+ * detected during login.
  */
 export async function detectSecurityKeyNeed(login: ResolvedLogin): Promise<ResolvedLogin> {
   if (login.needsSystemSsh !== null) return login;

@@ -111,8 +111,8 @@ export function createRunAsShellManager(deps: RunAsShellDeps): RunAsShellManager
 
   async function startWorker(runAs: string): Promise<ShellWorker> {
     const channel = await openShellAs(runAs);
-    // Do not try to kill this shell if it hangs, because the login account cannot signal another account's process. The
-    // shell exits on its own once its blocked read returns.
+    // Pass a no-op `onAbandoned`, so that a hung shell is not killed: the login account cannot signal another account's
+    // process. The shell exits on its own once its blocked read returns.
     const worker = createShellWorker(channel, { ...deps, onIdle: () => undefined, onAbandoned: () => undefined });
     channel.resume();
     workers.set(runAs, worker);

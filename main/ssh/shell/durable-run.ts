@@ -60,8 +60,8 @@ export function buildDurableStartScript(request: DurableCommandRequest): string 
 }
 
 /**
- * Builds the script that acts on a previously sent command: it reports the command's state, prevents the command from
- * starting, or stops it.
+ * Builds the script that queries, withdraws or stops a previously sent command. Withdrawing prevents a command from
+ * starting if it has not started yet.
  */
 export function buildDurableQueryScript(
   act: "report" | "withdraw" | "cancel",
@@ -111,7 +111,8 @@ function checkId(id: string): void {
 }
 
 /**
- * Parses the state that the durable script prints. For example:
+ * Parses the command state printed by the script that runs recovery commands on a host. Each of these lines is a
+ * possible state, and `done` is followed by the output:
  * ```
  * none
  * claimed

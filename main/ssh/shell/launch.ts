@@ -10,8 +10,8 @@ import { sudoAuthShellFunction } from "./sudo";
 export const shellLauncherCommand = "exec /bin/sh -s";
 
 /**
- * Sets a fixed environment, so that output does not depend on the account's locale, time zone or PATH. SSH_CLIENT is
- * unset because it makes Debian's bash read ~/.bashrc before every `bash -c`.
+ * Sets a fixed environment, so that output does not depend on the account's locale, time zone or PATH. It also unsets
+ * SSH_CLIENT, because that variable makes Debian's bash read ~/.bashrc before every `bash -c`.
  */
 export const environmentSetupScript =
   "LC_ALL=C LANG=C TZ=UTC PATH=/usr/sbin:/usr/bin:/sbin:/bin:/usr/local/sbin:/usr/local/bin; " +

@@ -66,9 +66,9 @@ ek_lease() {
 }`;
 
 /**
- * A shell function that checks whether a conflicting lease is held by a process that was killed but cannot exit. If so,
- * it appends the process's PID, start time and name to `$said`. It reads only the process's `stat` and `status` files,
- * which never block.
+ * A shell function that checks whether another run's lease (lock on the host) is held by a process that was killed but
+ * cannot exit. If so, it appends the process's PID, start time and name to the reply in the shell variable `$said`. It
+ * reads only the process's `stat` and `status` files in /proc, which never block.
  */
 export const stuckProcessShellFunction = `ek_stuck() {
   case $said in other*) ;; *) return ;; esac

@@ -21,8 +21,8 @@ export interface SshSessionManager {
   /** Starts the persistent shell, with its own timeout. Rejects with SshError. */
   begin(): Promise<unknown>;
   /**
-   * Runs a script in the persistent shell, starting a new shell if the previous one hung and was given up. A script
-   * that was still queued for the old shell is sent to the new one, with its original deadline.
+   * Runs a script in the persistent shell. If that shell hangs, it is replaced, and queued scripts are sent to the new
+   * shell with their original deadlines.
    */
   read(script: string, limits: CommandLimits): Promise<CommandOutput>;
   /** The estimated number of sessions that the server allows. */
@@ -35,8 +35,8 @@ export interface SshSessionManager {
 const workerStartTimeoutMs = 20_000;
 const killScriptLimits: CommandLimits = { deadlineMs: 20_000, maxBytes: 1_000 };
 /**
- * By default sshd allows ten sessions per connection (MaxSessions). Two are left free for other uses and for sessions
- * that are still closing.
+ * The maximum number of SSH sessions that Evenkeel uses per connection. By default sshd allows ten (MaxSessions); two
+ * are left free for other uses and for sessions that are still closing.
  */
 const maxSessions = 8;
 const maxRefusals = 10;

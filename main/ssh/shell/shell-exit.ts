@@ -2,8 +2,8 @@ import { escapeInvisibleChars } from "../../../contract/logic/escape-invisible";
 import { SshError } from "../ssh-error";
 
 /**
- * The messages that sshd prints for an expired password and that nologin prints. Both are in English regardless of the
- * account's locale.
+ * The patterns below match sshd's message for an expired password and the message printed by nologin. Both messages are
+ * in English regardless of the account's locale.
  */
 const expiredPasswordPattern = /password has expired|Password change required/i;
 const noLoginPattern = /account is currently not available/i;

@@ -17,8 +17,8 @@ const maxStartupOutputBytes = 1 << 20;
 export class RequestNotSentError extends Error {}
 
 /**
- * How many characters are kept from the end of the output that a shell prints before its first response. This is enough
- * to hold the whole line in which the shell reports its boot ID and PID.
+ * How many trailing characters of a shell's startup output are kept. This is enough for the whole line in which the
+ * shell reports its boot ID and PID.
  */
 const startupOutputTailLength = 1_000;
 

@@ -1,8 +1,9 @@
 import { quoteShellArgs } from "../quote";
 
-// A Perl program that relays bytes between its stdin/stdout and a Unix socket. Its arguments are ROOT PATH MARK: it
+// A Perl program that relays bytes between its stdin/stdout and a Unix socket. Given the arguments ROOT PATH MARK, it
 // connects to the socket at PATH and then prints MARK. If ROOT is a container's root, it first calls chroot so that
-// symlinks such as /var/run resolve inside the container, and becomes the socket's owner to pass peer authentication.
+// symlinks such as /var/run resolve inside the container. It then also switches to the socket owner's account, to pass
+// peer authentication.
 
 const perlRelay = String.raw`use Socket; my ($root, $path, $mark) = @ARGV;
 if ($root ne "/") { chroot($root) && chdir("/") or die "$!\n"; my @file = stat($path) or die "$!\n"; ($<, $>) = @file[4, 4]; }

@@ -44,7 +44,7 @@ export interface SudoPasswordCache {
   judge(node: string, account: string, isRight: boolean): void;
 }
 
-/** Only two attempts are made, because a third wrong password may lock the account. */
+/** The maximum number of sudo password attempts. A third wrong password may lock the account. */
 export const maxSudoAttempts = 2;
 
 /** Creates the sudo password cache. The user is prompted once per session, and passwords are held in memory only. */
@@ -149,9 +149,9 @@ export function isSudoPasswordRequired(stderr: string): boolean {
 }
 
 /**
- * Builds the lines for a file in /etc/sudoers.d that let an account run exactly these commands without a password. sudo
- * finds a program without a path through `secure_path`; the rule assumes /usr/bin and must be corrected if the program
- * is elsewhere.
+ * Builds the lines for a file in /etc/sudoers.d that let an account run exactly these commands without a password. A
+ * program given without a path is assumed to be in /usr/bin. If sudo's `secure_path` finds it elsewhere, the
+ * administrator must correct the rule.
  */
 export function buildSudoersRules(account: string, commands: readonly Command[]): string {
   const lines = commands.map(({ argv: [program, ...args], runAs }) => {

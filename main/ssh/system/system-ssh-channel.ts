@@ -186,7 +186,7 @@ class ProxiedChannel extends Duplex implements ShellChannel {
         return "open";
       case sshMessageTypes.request:
         body.string();
-        // Ignore requests that the server sends on the channel, such as the exit status. If the request's "want reply"
+        // Ignore channel requests from the server, such as the exit status notification. If the request's "want reply"
         // byte is set, answer with a failure.
         if (body.byte() !== 0) this.send(sshMessageTypes.failure);
         return "open";

@@ -31,8 +31,8 @@ const safeHostPattern = /^[A-Za-z0-9_.:%+[\]][A-Za-z0-9_.:%+[\]-]*$/;
 
 /**
  * Builds an ssh config file that lists Evenkeel's mandatory options first and then includes the user's config. The file
- * enforces host key checking for jump hosts; for the target, the command line enforces it. Throws SshError if a name
- * contains special characters.
+ * enforces host key checking for jump hosts only, because command-line options do that for the target. Throws SshError
+ * if a host or user name contains special characters.
  */
 export function buildControlMasterConfig(
   host: string,

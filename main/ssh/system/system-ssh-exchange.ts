@@ -47,13 +47,13 @@ export function createLoginPromptHandler(
 ): LoginPromptHandler {
   const counts = new Map<string, number>();
   /**
-   * Resolves to a callback that is called after a successful login to mark the most recent passphrase as correct.
+   * Resolves to the callback that marks the most recently entered passphrase as correct once the login succeeds.
    * Resolves to null if Evenkeel already verified the passphrase against the key file.
    */
   let lastPassphrase: Promise<SecretResultCallback | null> = Promise.resolve(null);
   const { secrets } = deps;
   const cancellation = new AbortController();
-  /** Pending prompts are cancelled when the login ends. */
+  /** A prompter whose pending prompts are cancelled when the login ends. */
   const prompter: Prompter = { ask: (question) => deps.prompter.ask(question, cancellation.signal) };
   const turns: (() => void)[] = [];
   const passwords = createLoginPasswordSource(login, { prompter, secrets, said: master.stderr });

@@ -33,7 +33,7 @@ interface PasswordAttempt {
   readonly host: string;
   readonly hostName: string;
   /**
-   * How many successful password logins to this host ssh had reported before this attempt. If the count rises, this
+   * The number of successful password logins to this host in ssh's stderr before this attempt. If the count rises, this
    * attempt's password was accepted.
    */
   readonly takenBefore: number;

@@ -110,7 +110,8 @@ export function createSystemSsh(deps: SystemSshDeps): SystemSsh {
           void exited.finally(() => runningMasters.delete(exited));
         });
       } catch (error) {
-        // If the master was started, the directory is removed when it exits. Otherwise remove it here.
+        // Remove the connection's directory if the ssh master process never started (there is no PID file). If it did
+        // start, the directory is removed when the process exits.
         if (!existsSync(getPidPath(directory))) await rm(directory, { recursive: true, force: true });
         throw error;
       }

@@ -9,7 +9,7 @@ export interface MemberPosition {
    * and its direct replicas have depth 1.
    */
   readonly depth: number;
-  /** The member's index among the members at the same depth. */
+  /** The server's index among the servers at the same level of the replication tree. */
   readonly at: number;
 }
 
@@ -50,7 +50,10 @@ export function takeMostSevere<T>(
   return all.filter((one) => selected.has(one));
 }
 
-/** Returns how many lines of text the fullest server box in a replication group shows below the server's name. */
+/**
+ * Returns the largest number of text lines that any server's box in this replication group shows below the server's
+ * name.
+ */
 export function countMemberBoxTextLines({ members, links }: TopologyGroup): number {
   const lines = members.map(
     ({ member, figures, isSuccessor }) =>

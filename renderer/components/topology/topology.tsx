@@ -26,7 +26,7 @@ interface DrawingProps {
   readonly members: readonly TopologyMember[];
 }
 
-/** The member fields that the diagram uses. Metrics are excluded because they change with every poll. */
+/** The properties of a server that the diagram uses. Metrics are excluded because they change with every poll. */
 export type TopologyMember = Pick<Assessment["members"][number], "member" | "role" | "level">;
 
 /** Draws the replication topology, with each replica's lag and the failover candidate. */

@@ -20,8 +20,9 @@ export function AddClusterDialog({
   readonly close: () => void;
 }): ReactElement {
   const { t } = useTranslator();
-  // Delay opening the dialog by one render, because it is lazily loaded and could otherwise mount already open. Mantine
-  // remembers which element to refocus afterwards only when a modal changes from closed to open.
+  // Delay opening the dialog by one render. It is lazily loaded and could otherwise mount already open. Mantine would
+  // then not restore the focus on close, because it records the focused element only when a modal changes from closed
+  // to open.
   const isShown = useDeferredValue(isOpen, false);
   return (
     <Modal

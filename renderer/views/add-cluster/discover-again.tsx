@@ -71,8 +71,8 @@ function DiscoveryDialog({ clusterId }: { readonly clusterId: string }): ReactEl
 }
 
 /**
- * The codes of the finding types that report a cluster server which Evenkeel is not monitoring. The list is fetched
- * once and cached, because a page may show hundreds of findings.
+ * The codes of the problem types that mean "the cluster has a server that Evenkeel is not monitoring". The list is
+ * fetched once and cached, because a page may show hundreds of problems.
  */
 let unmonitoredCodes: Promise<readonly string[]> | null = null;
 
@@ -83,8 +83,8 @@ async function readUnmonitoredCodes(): Promise<readonly string[]> {
 }
 
 /**
- * For a finding about a cluster server that Evenkeel is not monitoring, shows the buttons and dialog for discovering
- * the cluster's servers again.
+ * Shows the buttons and dialog for discovering a cluster's servers again. They appear only for a problem that reports a
+ * server which Evenkeel is not monitoring.
  */
 export function UnmonitoredMemberActions(props: {
   readonly clusterId: string;

@@ -5,8 +5,8 @@ import { useStore } from "../../state/store";
 const PreflightNotice = lazy(async () => ({ default: (await import("../cluster/preflight")).PreflightNotice }));
 
 /**
- * The IDs of newly added clusters that have a notice saying whether recoveries would work on them. An ID is removed
- * when the user dismisses its notice.
+ * The IDs of newly added clusters for which a notice is shown. The notice says whether recoveries would work on the
+ * cluster, and dismissing it removes the ID.
  */
 const useAddedClusters = create<{ readonly clusterIds: readonly string[] }>(() => ({ clusterIds: [] }));
 

@@ -17,8 +17,8 @@ interface NamedCluster {
 }
 
 /**
- * Lists the discovered clusters so that the user can name and save one or all of them, such as HDFS with its YARN and
- * ZooKeeper.
+ * Lists the discovered clusters so that the user can name them and save one or all. One discovery can find several
+ * clusters, such as HDFS, YARN and ZooKeeper.
  */
 export function DiscoveredClusterList({ clusters, close }: FoundProps): ReactElement {
   const { t } = useTranslator();
@@ -62,8 +62,8 @@ export function DiscoveredClusterList({ clusters, close }: FoundProps): ReactEle
 }
 
 /**
- * Appends the engine to duplicate names. Saved names must be unique, and HDFS and YARN on one platform often report the
- * same name.
+ * Appends the engine name to cluster names that would otherwise be duplicates. Saved names must be unique, and HDFS and
+ * YARN in one Hadoop installation often report the same name.
  */
 function assignUniqueNames(clusters: readonly DiscoveredCluster[]): readonly NamedCluster[] {
   return clusters.map((cluster) => {

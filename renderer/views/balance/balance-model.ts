@@ -45,7 +45,7 @@ export function buildBalanceBars(balance: Balance): readonly BalanceBar[] {
     .sort((one, other) => (one.group ?? "\uffff").localeCompare(other.group ?? "\uffff", "en", { numeric: true }));
 }
 
-/** Sorts members without data first, then the others by distance from the mean. */
+/** Sorts the bars: servers without data first, then the others by their distance from the mean. */
 export function sortBarsByDeviation(balance: Balance, bars: readonly BalanceBar[]): readonly BalanceBar[] {
   const mean = computeBalanceLimits(balance)?.mean ?? 0;
   const distance = ({ value }: BalanceBar): number => (value === null ? Number.MAX_VALUE : Math.abs(value - mean));
@@ -74,7 +74,9 @@ export interface HistogramBin {
   readonly outside: number;
 }
 
-/** Counts the members in each of `count` equal-width bins from zero to `top`. */
+/**
+ * Builds a histogram by counting the servers whose value falls in each of `count` equal-width bins from zero to `top`.
+ */
 export function buildHistogramBins(bars: readonly BalanceBar[], top: number, count: number): readonly HistogramBin[] {
   const bins = Array.from({ length: count }, (_, at) => ({ from: (at * top) / count, inside: 0, outside: 0 }));
   for (const { value, isOutside } of bars) {

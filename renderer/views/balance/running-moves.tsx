@@ -45,8 +45,8 @@ export function DataTransferProgress({ assessment }: { readonly assessment: Asse
 const removeThrottleAction = "kafka/remove-throttle";
 
 /**
- * Returns the action to run next in order to resume a paused rebalance. This is the original rebalance action if it is
- * available, or else the removal of a leftover Kafka throttle that blocks it. Returns null if neither is available.
+ * Returns the next action for resuming a paused rebalance, or null if none is available. Normally this is the original
+ * rebalance action. If a leftover Kafka throttle blocks the rebalance, it is the action that removes the throttle.
  */
 function findResumeStep({ action, target }: RunRecord, { recoveries }: Assessment): RecoveryChoice | null {
   const isOpen = (wanted: RecoveryChoice): boolean =>

@@ -16,7 +16,10 @@ function useNeighbours(clusterId: string): readonly RelatedCluster<ClusterSummar
   return own === undefined ? [] : findRelatedClusters(own, fleet?.values() ?? []);
 }
 
-/** Shows an alert for each failed related cluster or unreachable host that probably causes this cluster's problems. */
+/**
+ * Shows an alert for each likely cause of this cluster's problems: a related cluster that has failed, or an unreachable
+ * host.
+ */
 export const LikelyCauseAlerts = memo(function LikelyCauseAlerts({
   clusterId,
 }: {

@@ -3,8 +3,8 @@ import type { DetailTableData, MemberValueComparison } from "../../../contract/m
 import type { ObservedMetric } from "../../../contract/model/metric";
 
 /**
- * Sorts the consistency checks: first those on which members disagree, then those with an unknown result, then those
- * that pass.
+ * Sorts the consistency checks: first those on which the servers disagree, then those with an unknown result, then
+ * those that pass.
  */
 export function sortDisagreementsFirst(tables: readonly MemberValueComparison[]): readonly MemberValueComparison[] {
   const order = ["broken", "unknown", "holds"];

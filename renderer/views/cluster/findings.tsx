@@ -32,8 +32,8 @@ const maxConsequences = 4;
 type FindingsData = Pick<Assessment, "clusterId" | "findings" | "recoveries"> & { readonly isOld: boolean };
 
 /**
- * Lists a cluster's findings: the most severe one with related findings and recovery actions, then the others on one
- * line each.
+ * Lists a cluster's findings (detected problems). The most severe one is shown with its related findings and recovery
+ * actions. The others follow on one line each.
  */
 export const ClusterFindingList = memo(function ClusterFindingList(assessment: FindingsData): ReactElement | null {
   const { t } = useTranslator();
@@ -65,8 +65,8 @@ function WorstFinding({ finding, assessment }: FindingProps): ReactElement {
   const { said, has, t } = useTranslator();
   const isNow = useViewedTime().atMs === undefined && !assessment.isOld;
   const shown = selectTopSuggestedActions(finding, assessment.findings, assessment.recoveries);
-  // List the servers that are down, to show their names under the finding's headline. Skip this if the finding is about
-  // a single server. Other headlines often name only the affected servers and not the failed ones.
+  // List the servers that are down, so that their names appear under the problem's headline. The headline itself often
+  // names only the servers affected by the failure. The list is left empty if the problem concerns a single server.
   const all = finding.subject.kind === "member" ? [] : listDownMembers(assessment.findings);
   const down = Object.values(finding.facts).includes(all.join(", ")) ? [] : all;
   const best = shown.find(({ objections }) => objections.length === 0);

@@ -16,7 +16,10 @@ import { Timeline } from "./timeline";
 import { selectWorkloadMetric } from "./timeline-model";
 import { FailureImpactCard } from "./failure-impact-card";
 
-/** An empty list that replaces the available recovery actions while the cluster's data is stale. */
+/**
+ * An empty list of recovery actions, used in place of the real list while the cluster's data is stale, so that no
+ * recovery is offered.
+ */
 const noRecoveries: Assessment["recoveries"] = [];
 
 interface OverviewProps {
@@ -35,7 +38,7 @@ export function ClusterHealthTab({ assessment, atMs }: OverviewProps): ReactElem
     <>
       {atMs === null && assessment.level !== "ok" && <LikelyCauseAlerts clusterId={assessment.clusterId} />}
       <HealthSummary assessment={assessment} />
-      {/* Reset the viewed time for the timeline, because it must end at the present even when the rest of the page shows a past time. */}
+      {/* Give the timeline the live clock (a null viewed time). It must end at the present even when the rest of the page shows a past time. */}
       <ViewedTimeContext.Provider value={null}>
         <Timeline clusterId={assessment.clusterId} load={load} atMs={atMs} />
       </ViewedTimeContext.Provider>
@@ -46,7 +49,7 @@ export function ClusterHealthTab({ assessment, atMs }: OverviewProps): ReactElem
 }
 
 /**
- * Builds the status banner content for a cluster with no findings. The banner mentions any findings that are suppressed
+ * Builds the status banner for a cluster with no reported problems. The banner mentions any problems that are hidden
  * because a host is in maintenance.
  */
 function describeHealthy({ level, members, setAside }: Assessment): BalanceOrConsistencyVerdict {

@@ -97,7 +97,10 @@ function PreflightReport({ clusterId, result }: ReportProps): ReactElement {
   );
 }
 
-/** A one-line preflight summary for a newly added cluster, with a button that opens the full report. */
+/**
+ * A one-line summary of the preflight check, which tests whether recoveries would work on a newly added cluster. A
+ * button opens the full report.
+ */
 export function PreflightNotice(props: { readonly clusterId: string; readonly dismiss: () => void }): ReactElement {
   const { t, said } = useTranslator();
   const [reply] = usePreflight(props.clusterId);

@@ -46,8 +46,8 @@ export function listServerTableColumns(rows: readonly ServerRow[]): readonly str
 }
 
 /**
- * The engine metrics preferred as default columns, most useful first. If an engine has none of them, its first metrics
- * are used.
+ * The database or service metrics preferred as default columns, most useful first. If a database engine reports none of
+ * these, the first metrics that it does report are used.
  */
 const preferredMetrics = [
   "figure.lagBytes",

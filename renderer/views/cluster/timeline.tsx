@@ -211,7 +211,7 @@ function MarkerLine({
   readonly bottom: number;
 }): ReactElement {
   const { x, name } = mark;
-  // An unlabelled marker starts lower, so that it does not cross other markers' labels.
+  // Start an unlabelled marker's vertical line lower, so that it does not cross other markers' labels.
   const top = name === null ? heights.marks + heights.strip / 2 : 8;
   return (
     <g data-level={mark.level}>

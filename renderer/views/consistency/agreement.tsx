@@ -7,8 +7,8 @@ import { MetricValueText } from "../../components/metric-value-text";
 import { sortDisagreementsFirst, findMostCommonValue } from "../cluster/consistency-tables";
 
 /**
- * The maximum number of per-server columns in the agreement table. With more servers, each row shows only how many
- * agree.
+ * The maximum number of per-server columns in the table that compares the servers' values. With more servers, each row
+ * shows only how many servers report the same value.
  */
 const maxColumns = 8;
 const maxExceptions = 12;

@@ -122,7 +122,7 @@ const PartitionLine = memo(function PartitionLine(props: {
       <span className="cut" title={topic}>
         {isFirst && topic}
       </span>
-      {/* The cells are hidden from screen readers. Keyboard users select a partition with the arrow keys, and the adjacent card describes it. */}
+      {/* Hide the partition cells from screen readers. Keyboard users select a partition with the arrow keys, and the adjacent card describes the selected partition. */}
       <span className="cells" aria-hidden>
         {Array.from(states, (_state, at) => {
           const state = readPartitionState(states, at);

@@ -6,8 +6,8 @@ export interface UnhealthyPeriod {
   readonly cluster: ClusterSummary;
   readonly span: HealthLevelSpan;
   /**
-   * How the problem ended: `over` (resolved), `changed` (another unhealthy level followed), `lasts` (still ongoing) or
-   * `unseen` (monitoring stopped first).
+   * How the problem ended. `over`: it was resolved. `changed`: the cluster moved to a different unhealthy level.
+   * `lasts`: it is still ongoing. `unseen`: monitoring stopped before it ended.
    */
   readonly end: "over" | "changed" | "lasts" | "unseen";
 }

@@ -3,8 +3,8 @@ import { request } from "../../api";
 import type { DailyHealth } from "../../state/daily-health";
 
 /**
- * Returns each cluster's health over the last 24 hours with exact start and end times, read from the event history.
- * This refines the `days` argument, whose times come from the metric history and are rounded to minutes. A cluster is
+ * Returns each cluster's health over the last 24 hours with exact start and end times, read from the event history. The
+ * `days` argument has the same data, but from the metric history, where times are rounded to minutes. A cluster is
  * omitted until its events have loaded.
  */
 export function useExactDailyHealth(

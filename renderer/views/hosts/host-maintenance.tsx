@@ -134,7 +134,7 @@ function ActiveMaintenance({
   );
 }
 
-/** Lists the host's findings that are suppressed during maintenance. */
+/** Lists the problems on this host that are hidden elsewhere because the host is in maintenance. */
 function SuppressedFindings({ node, assessments }: Props): ReactElement | null {
   const { t, said, has } = useTranslator();
   const found = assessments.flatMap(({ clusterId, setAside, members }) => {

@@ -37,7 +37,8 @@ export function ImportHosts({ isOpen, close }: { readonly isOpen: boolean; reado
   return (
     <Modal
       opened={isOpen}
-      // The caller restores the focus, because this lazily loaded dialog cannot know which element had it.
+      // Do not let the dialog restore the focus on close; the caller does that. The dialog is lazily loaded, so it
+      // cannot know which element had the focus before.
       returnFocus={false}
       onClose={close}
       title={t("ui/import")}

@@ -8,8 +8,8 @@ export interface LogFilter {
 }
 
 /**
- * Returns true if a log line is a Java stack frame and no filter is set. These lines are hidden because a daemon that
- * has lost a peer can log forty of them per second.
+ * Returns true if a log line is a Java stack frame that should be hidden. Frames are hidden unless a filter is set,
+ * because a daemon that has lost a peer can log forty of them per second.
  */
 export function isHiddenStackFrame({ text, explanation }: LogLine, filter: LogFilter): boolean {
   if (filter.member !== null || filter.text !== "" || filter.onlyExplained || explanation !== null) return false;
@@ -33,7 +33,7 @@ export function filterLogLines(lines: readonly LogLine[], filter: LogFilter): re
 /** Merges newly fetched log lines into the loaded logs. */
 export function appendLogs(known: Logs, update: Logs): Logs {
   const lines = [...known.lines, ...update.lines];
-  // Sort by timestamp again, because one member's new lines may be older than another member's existing lines. Lines
+  // Sort by timestamp again, because one server's new lines may be older than another server's existing lines. Lines
   // with equal timestamps keep their order.
   if (update.lines.length > 0) lines.sort((one, other) => (one.at ?? 0) - (other.at ?? 0));
   return {

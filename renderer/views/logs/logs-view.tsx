@@ -105,7 +105,7 @@ interface LogCoverageNotesProps {
   readonly isLive: boolean;
 }
 
-/** Names the members whose logs are incomplete, so that missing lines are not mistaken for inactivity. */
+/** Names the servers whose logs are incomplete, so that missing lines are not mistaken for inactivity. */
 function LogCoverageNotes({ logs, atMs, isLive }: LogCoverageNotesProps): ReactElement {
   const { t, language } = useTranslator();
   const time = useClock((now) => formatLocalTime(atMs ?? now, now, language, true));

@@ -48,7 +48,7 @@ export function MetricsPage({ assessment, metric }: MetricsPageProps): ReactElem
   return (
     <div className="metrics-page">
       <MetricList metrics={metrics} ids={ids} toggle={toggle} />
-      {/* Reset the viewed time for the charts, because their time axis must end at the present even when other tabs show a past time. */}
+      {/* Give the charts the live clock (a null viewed time). Their time axis must end at the present even when other tabs show a past time. */}
       <ViewedTimeContext.Provider value={null}>
         <MetricCharts clusterId={assessment.clusterId} {...{ specs, members, servers, setServers }} />
       </ViewedTimeContext.Provider>

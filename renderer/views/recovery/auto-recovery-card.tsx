@@ -66,8 +66,8 @@ export function AutoRecoveryCard({ assessment }: { readonly assessment: Assessme
     [clusterId, upcoming],
   );
   const kinds = autoRecoveryKinds.filter((kind) =>
-    // Offer the automatic power-off setting if a command for powering off a failed host is configured. Also offer it if
-    // it is already enabled, so that the user can still turn it off after removing the command.
+    // Show the automatic power-off setting if a command for powering off a failed host is configured. Also show the
+    // setting if it is already enabled, so that the user can still turn it off after removing the command.
     kind === "power-off"
       ? automation?.allowed[kind] !== undefined || recoveries.some(({ canPowerOff }) => canPowerOff !== undefined)
       : recoveries.some(({ byItself }) => byItself?.kind === kind),

@@ -37,9 +37,9 @@ export function findLastKnownLag(
   const last = bytes?.points.findLast(({ atMs }) => atMs <= untilMs);
   if (last === undefined) return null;
   const step = time?.points.find(({ atMs }) => atMs === last.atMs);
-  // Use the highest lag in the sampling interval, because the mean would understate a growing lag. Exception: if the
-  // time lag was ever 0 s in the interval, pass 0 s, because the byte lag may have peaked at that moment. `createLag`
-  // reports 0 s with outstanding bytes as an unknown time lag.
+  // Use the highest lag in the sampling interval, because the mean would understate a growing lag. If the time lag was
+  // ever 0 s in the interval, pass 0 s instead, because the byte lag may have peaked at that moment. `createLag` then
+  // reports the time lag as unknown if any bytes were outstanding.
   return { ...createLag(last.high, step?.low === 0 ? 0 : step?.high), atMs: last.atMs };
 }
 

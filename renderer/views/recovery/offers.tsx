@@ -135,8 +135,8 @@ export function RecoveryRiskLabel({ risk }: { readonly risk: RecoveryRiskLevel }
 }
 
 /**
- * Shows the option inputs of a recovery action that is blocked only because of an option's default value, such as a
- * balancer threshold. The operator can then enter another value and plan the action.
+ * Shows the option inputs for a recovery action that is blocked only by an option's default value, such as a balancer
+ * threshold. Entering another value lets the operator plan the action.
  */
 function UnblockingOptions({ offer, isBlocked, draw }: Omit<OfferProps, "suggested">): ReactElement | null {
   const [values, setValues] = useState<RecoveryOptionValues>({});

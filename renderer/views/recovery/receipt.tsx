@@ -239,8 +239,8 @@ function NextSteps({
   const { t, said, has } = useTranslator();
   const { title } = useActionLabels();
   const { findings, recoveries } = assessment;
-  // List the remaining findings only if the cluster has been polled since the recovery's last step. Findings from an
-  // earlier poll would still include the problem that the recovery fixed.
+  // List the remaining problems only if the cluster has been polled since the recovery's last step. An earlier poll
+  // would still show the problem that the recovery fixed.
   const left = isReadSince ? listRootCauseFindings(findings) : [];
   const planNext = (wanted: RecoveryChoice): Promise<void> =>
     acknowledgeRunAndOpenPlan(run, wanted, t("ui/acknowledged-by-next", { act: title(wanted) }));

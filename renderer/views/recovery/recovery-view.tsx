@@ -168,7 +168,9 @@ function sortRuns(runs: readonly RunRecord[]): readonly RunRecord[] {
   );
 }
 
-/** Returns a blocker message if the assessment is too stale to plan a recovery, or null otherwise. */
+/**
+ * Returns the reason that no recovery can be planned if the cluster's polled data is too old. Otherwise returns null.
+ */
 function getStalenessBlocker(assessment: Assessment, now: number, language: Language): Message | null {
   if (!isStale(assessment, now)) return null;
   const ageMs = Math.max(0, now - assessment.takenAt);

@@ -34,8 +34,8 @@ export const overloadHealthRules: readonly HealthRule<CassandraSnapshot>[] = [
     const before = node.previous;
     if (inbound.kind !== "value" || outbound.kind !== "value") return null;
     if (before?.inbound.kind !== "value" || before.outbound.kind !== "value") return null;
-    // Count dropped messages only for peers that are up. Messages to a down peer are stored as hints and are not the
-    // sender's fault.
+    // Dropped messages are counted only for peers that are up. Messages to a down peer are stored as hints and do not
+    // mean that the sender is overloaded.
     const isUp = (address: string): boolean => places.find(({ told }) => told.address === address)?.state === "up";
     const sumIncrease = (
       now: readonly { address: string; count: number }[],

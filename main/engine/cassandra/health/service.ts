@@ -102,8 +102,8 @@ export const clientAccessHealthRules: readonly HealthRule<CassandraSnapshot>[] =
         .filter(isServingClients)
         .flatMap(({ member, readings: { peers }, views }): readonly DetectedProblem[] => {
           if (peers.kind !== "value" || places.length === 0) return [];
-          // A peer is stale only if it is both missing from the ring and not seen as up, because a node that has just
-          // joined is not listed everywhere yet.
+          // A peer entry is stale if the peer is missing from the ring and this node does not see it as up. The second
+          // check excludes a newly joined node, which not all nodes list yet.
           const stale = peers.value.filter(({ address }) => !known.has(address) && views.get(address) !== "up");
           const facts = { member, addresses: stale.map(({ address }) => address).join(", ") };
           return stale.length === 0

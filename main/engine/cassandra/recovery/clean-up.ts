@@ -6,7 +6,7 @@ import { checks, conditions, listNodetoolBlockers } from "./conditions";
 import { buildNodetoolCommand } from "./nodetool";
 import { listSkippedNodeWarnings, listRingNodes } from "./whole-ring";
 
-/** The target name of the cleanup action, which always runs on all nodes. */
+/** The only target that the cleanup action offers, because a cleanup always runs on all nodes. */
 const allNodesTarget = "all";
 /**
  * The timeout for `nodetool cleanup` on one node. It is long because a cleanup reads every SSTable at the throttled

@@ -60,8 +60,8 @@ export const {
       : createMessage("cassandra/not-heard-yet", { member, by: unawareNodes.map((one) => one.member).join(", ") });
   },
   /**
-   * Passes if every row would still have a live replica and be available at quorum with this node down. A keyspace is
-   * not checked at a consistency level for which even a healthy ring could not lose a node.
+   * Passes if, with this node down, every row would still have a live replica and be available at quorum. A check is
+   * skipped for a keyspace whose replication factor is too low to pass it even with all other nodes up.
    */
   rowsWithout: (now, { member }: MemberConditionParams) =>
     checkLevelsWithout(

@@ -9,7 +9,7 @@ import {
 import { getReplicationFactor } from "../ring";
 import { listKeyspacesUsedByClients, type CassandraSnapshot, type DistributedKeyspace } from "../snapshot";
 
-/** Describes which nodes a keyspace can lose and still satisfy one consistency level. */
+/** Describes, for one keyspace and consistency level, which nodes can fail without making rows unavailable. */
 export interface ConsistencyLevelTolerance {
   readonly keyspace: DistributedKeyspace;
   readonly level: ConsistencyLevel;
@@ -17,7 +17,10 @@ export interface ConsistencyLevelTolerance {
   readonly isMajority: boolean;
   /** True if a fully healthy ring can lose any one node and still satisfy this consistency level. */
   readonly maySpare: boolean;
-  /** Returns true if some rows would be unavailable without this member, or are already unavailable. */
+  /**
+   * Returns true if some rows would be unavailable at this consistency level with the given node down. Rows that are
+   * already unavailable count too.
+   */
   refusesWithout(member: string): boolean;
 }
 

@@ -20,15 +20,15 @@ const subrangeBytes = 4 * 2 ** 30;
  */
 const maxSubranges = 1_024;
 /**
- * An interrupted repair can be resumed for at most this long, because a node keeps its repair records for three days by
- * default.
+ * The longest time for which an interrupted repair can be resumed. Resuming needs the nodes' repair records, which
+ * Cassandra keeps for three days by default.
  */
 const maxRoundMs = 3 * 24 * 3_600_000;
 const minRoundMs = 3_600_000;
 
 /**
  * Splits the ring into the token subranges to repair, omitting those with only one replica. The number of subranges is
- * rounded up to a power of two, so that their boundaries stay the same when the data grows slightly.
+ * rounded up to a power of two, so that their boundaries do not shift when the data grows slightly.
  */
 export function listSubrangesToRepair(
   { ring, places, keyspaces }: CassandraSnapshot,
@@ -36,7 +36,7 @@ export function listSubrangesToRepair(
 ): readonly RepairSubrange[] {
   const replicas = keyspaces.find(({ name }) => name === keyspace)?.replicas;
   if (ring === null || replicas === undefined) return [];
-  // Assume that a node of unknown size is large.
+  // Sum the data sizes of the nodes. A node whose size is unknown is assumed to be large.
   const bytes = places.reduce(
     (sum, { node }) => sum + ((node && getMetricNumber(getDataSizeMetric(node))) ?? Infinity),
     0,
@@ -61,17 +61,17 @@ export function listRemainingSubranges(
     const left = open.filter((one) => !ranges.some((range) => isTokenSpanWithin(one, range)));
     return left.length === 0 ? all : left;
   }, all);
-  // Find the subrange that a keyspace repair handles first. If it has no repair record, repair everything again: the
-  // other records are then left over from a finished repair whose oldest records have expired.
+  // Find the subrange at which a keyspace repair starts. If that subrange has no repair record, repair everything
+  // again. Any other records then belong to an earlier, finished repair whose oldest records have expired.
   const [first] = snapshot.nodes.flatMap(({ member }) => all.find(({ by }) => by.member === member) ?? []);
   return first !== undefined && rest.includes(first) ? all : rest;
 }
 
 /**
- * Lists the recent full repairs that a resumed keyspace repair can skip, oldest first. A repair counts only if it is
- * newer than every node's start and every table's creation, and covered the current number of replicas. Repairs older
- * than half of `gc_grace_seconds` (limited to between one hour and three days) do not count, because they are soon due
- * again.
+ * Lists the completed full repairs that need not be repeated when a keyspace repair resumes, oldest first. A repair
+ * counts only if it covered the current number of replicas and no node has started and no table has been created since.
+ * It must also be younger than half of `gc_grace_seconds` (clamped to between one hour and three days), because an
+ * older repair is soon due again.
  */
 function listCurrentRoundRepairs(snapshot: CassandraSnapshot, keyspace: string): readonly CassandraRepair[] {
   const tables = snapshot.tables.filter((table) => table.keyspace === keyspace);

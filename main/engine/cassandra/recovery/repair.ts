@@ -13,8 +13,8 @@ import { listRingNodes } from "./whole-ring";
 /** The timeout for one repair step. Repairing a large node can take a day, plus the pauses between subranges. */
 const repairTimeoutMs = 2 * 24 * 3_600_000;
 /**
- * A repair is split into about this many steps, with at least one per node. More steps let the operator stop sooner,
- * but enlarge the journal, which stores the whole plan after each step.
+ * A repair is split into about this many steps, with at least one per node. More steps would let the operator stop
+ * sooner, but would enlarge the recovery journal, which stores the whole plan after each step.
  */
 const targetStepCount = 48;
 const minSubrangesPerStep = 4;

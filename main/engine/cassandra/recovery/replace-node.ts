@@ -99,9 +99,9 @@ function buildReplaceOption({ address }: CassandraNode): string {
 
 /**
  * Shell script that starts the systemd unit with the replace option in JAVA_TOOL_OPTIONS, then waits for the client
- * port, which opens once streaming finishes. The script fails if the process exits, which it checks because a unit that
- * wraps an init script would stay `active`. It also fails if systemd restarts the process, because the option applies
- * to the first start only.
+ * port, which opens once streaming finishes. It fails if the process exits; the unit's state cannot show this, because
+ * a unit that wraps an init script stays `active`. It also fails if systemd restarts the process, because the option
+ * applies to the first start only.
  */
 const startScript = `unit=$1 drop=/run/systemd/system/$1.d
 mkdir -p "$drop" && printf '[Service]\\nEnvironment="JAVA_TOOL_OPTIONS=%s"\\n' "$2" >"$drop/95-evenkeel-replace.conf" || exit 1

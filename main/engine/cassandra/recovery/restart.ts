@@ -62,8 +62,8 @@ function listStartWarnings(snapshot: CassandraSnapshot, node: CassandraNode): re
 }
 
 /**
- * Sorts the nodes with the least common schema version first. A node that missed a schema change may keep running
- * without it (4.1), and fetches the current schema when it restarts.
+ * Sorts the nodes so that those with the least common schema version come first. Restarting those nodes helps most: in
+ * Cassandra 4.1, a node that missed a schema change may not fetch it until it restarts.
  */
 function sortByRarestSchema({ nodes }: CassandraSnapshot): readonly CassandraNode[] {
   const sharers = countNodesWithSameSchema(nodes);
@@ -109,9 +109,9 @@ function listStaleDataBlockers(snapshot: CassandraSnapshot, node: CassandraNode)
   if (storage.kind === "value" && storage.value.isBarred) return [createMessage("cassandra/is-barred", { member })];
   const tooLong = findDowntimeBeyondGcGrace(snapshot, node);
   if (tooLong === null) return [];
-  // A node that was down too long should be replaced, but that requires all other nodes to be up. After an outage of
-  // the whole ring, every node was down too long and none can be replaced, so the start is left to the operator's
-  // decision.
+  // Check whether the node could be replaced instead of started with outdated data. Replacement requires all other
+  // nodes to be up. That is impossible after a long outage of the whole ring, so the operator is then allowed to start
+  // the node.
   const mayBeReplaced = checks.othersUp(snapshot, { member }) === null;
   return mayBeReplaced || hasNodeWithMinUptime(snapshot, tooLong.graceMs)
     ? [createMessage("cassandra/away-too-long", { ...tooLong })]

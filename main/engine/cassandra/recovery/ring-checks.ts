@@ -20,13 +20,13 @@ export interface NodeIdentityParams extends MemberConditionParams {
   readonly hostId: string;
 }
 
-/** The tokens that a node must still own after it is replaced. */
+/** The parameters of the check that a replacement node owns the same tokens as the node it replaced. */
 export interface TokenOwnershipParams extends MemberConditionParams {
   readonly firstToken: string;
   readonly tokenCount: number;
 }
 
-/** The parameters of the condition that a new cleanup has finished on every table. */
+/** The parameters of the check that a new `nodetool cleanup` has finished on every table. */
 export interface CleanupConditionParams extends MemberConditionParams {
   /** The timestamp of the node's last logged cleanup at planning time. Only later cleanups count. */
   readonly after: string;
@@ -40,8 +40,8 @@ export function findRingMemberByName({ places }: CassandraSnapshot, name: string
 }
 
 /**
- * Returns true if the node is stopped, or is unreachable and has sent no response at all. Even an error response on its
- * port proves that it is running.
+ * Returns true if the node is stopped, or if it is unreachable and sent no response at all. A node that responds, even
+ * with an error, is running.
  */
 function mayBeDown({ memberState }: CassandraNode): boolean {
   return memberState.kind === "stopped" || (memberState.kind === "unseen" && !isErrorFromOpenPort(memberState.reason));

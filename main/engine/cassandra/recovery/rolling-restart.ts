@@ -9,8 +9,9 @@ import { buildRestartSteps, startupTimeoutMs } from "./steps";
 import { listSkippedNodeWarnings, listRingNodes } from "./whole-ring";
 
 /**
- * Drains and restarts the nodes one at a time. The target is the consistency level that clients use: a node is stopped
- * only if all nodes are serving and every range stays available at that level.
+ * Drains and restarts the nodes one at a time. As the action's target, the operator chooses the consistency level that
+ * clients use. A node is stopped only if all nodes are serving and every token range would stay available at that
+ * level.
  */
 export const rollingRestart: RecoveryAction<CassandraSnapshot> = {
   action: "cassandra/rolling-restart",
@@ -69,8 +70,9 @@ export const rollingRestartByRack: RecoveryAction<CassandraSnapshot> = {
     const steps = racks.flatMap((rack) =>
       rack.flatMap((node, at) => {
         const earlier = rack.slice(0, at).map(({ member }) => conditions.runs(member));
-        // After starting a rack's last node, wait until the whole rack is serving. Also wait after the very first node
-        // of the rolling restart, to catch startup problems early. For other nodes, a running process is enough.
+        // Choose what to wait for after starting this node. Normally a running process is enough, but after a rack's
+        // last node the whole rack must be serving. The same full wait follows the very first node, to catch startup
+        // problems early.
         const recoveredConditions =
           node === rack.at(-1) || node === racks[0]?.[0]
             ? [...rack.map(({ member }) => conditions.serves(member)), conditions.allUp()]

@@ -23,8 +23,8 @@ while [ "$1" != --then ]; do shift; done; shift; exec "$@"`;
 
 /**
  * Builds a step that runs `nodetool drain` and then stops the node. If nodetool fails, Cassandra's shutdown hook drains
- * the node instead. nodetool never runs with more privileges than the node's account, because its path comes from a
- * discovered process.
+ * the node instead. nodetool gets no more privileges than the node's own account, because its path was read from a
+ * running process and is not trusted.
  */
 function buildDrainAndStopStep(node: CassandraNode, preconditions: readonly Condition[]): Step {
   const stop = cassandraProcessSteps.stop(node, preconditions);

@@ -145,7 +145,8 @@ export function buildBlockStartupStep(node: CassandraNode): Step | undefined {
   return {
     ...common,
     title: createMessage("cassandra/step.bar", { member, file }),
-    // Append the line that blocks startup exactly once. An earlier failed removal may have added it already.
+    // Append the configuration line that blocks startup. Any existing copy, left by an earlier failed attempt to remove
+    // the node, is dropped first.
     effect: write("$0 != word[1] { print } END { print word[1] }"),
     changes: true,
     postconditions: [conditions.barred(member)],

@@ -3,8 +3,8 @@ import type { CassandraSnapshot } from "../snapshot";
 import type { StreamSession } from "../streams";
 
 /**
- * Returns a message with the bytes streamed so far, or `fallback` if nothing is streaming. A joining node cannot be
- * queried and is missing from the totals, so the larger of the sent and received totals is used.
+ * Returns a message with the bytes streamed so far, or `fallback` if nothing is streaming. It reports the larger of the
+ * sent and received totals, because a joining node cannot be queried and its side of the transfer is missing.
  */
 export function describeStreamingProgress({ nodes }: CassandraSnapshot, fallback: Message): Message {
   const open = nodes.flatMap(({ readings: { streams } }) =>

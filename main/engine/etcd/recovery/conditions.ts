@@ -37,7 +37,7 @@ export const {
 } = defineConditions<EtcdSnapshot>("etcd")({
   ...memberProcess.createProcessChecks("etcd", findEtcdMember),
   ...createQuorumChecks("etcd", etcdQuorumModel),
-  /** The member is the leader, or a follower or learner that has caught up with it. */
+  /** Passes if the member is the leader, or is a follower or learner that has caught up with the leader. */
   inSync: (now, { member }: MemberConditionParams) => {
     const leader = findEtcdLeader(now);
     const own = listRespondingMembers(now).find((one) => one.member === member);
@@ -96,8 +96,9 @@ export const {
       ? null
       : createMessage("etcd/not-added", { peerUrl }),
   /**
-   * Passes if `member` is connected to every voter except `without`, the member being replaced. Its PID and disconnect
-   * counts must also be unchanged since planning, which proves that it neither restarted nor lost a connection.
+   * Passes if `member` has stayed connected to every voter since planning, apart from the member being replaced
+   * (`without`). An unchanged PID and unchanged disconnect counts prove that it neither restarted nor lost a
+   * connection.
    */
   linksKept: (now, { member, without, pid, breaks }: StableLinksParams) => {
     const links = getPeerConnectionState(now, member, without);
@@ -115,7 +116,10 @@ export const {
     const linked = listVoters(now).filter(({ id }) => id === own.id || links.get(id)?.isUp === true).length;
     return linked >= needs ? null : createMessage("etcd/reaches-too-few", { member, linked, needs });
   },
-  /** The member's data is not known to be corrupt. This matters for a leader, because new members copy its data. */
+  /**
+   * Passes unless the member's data is known to be corrupt. This is checked for the leader, because a new member copies
+   * the leader's data.
+   */
   soundKeys: (now, { member }: MemberConditionParams) => {
     const isAlarmed = listAlarms(now).some(
       ({ kind, memberId }) => kind === "CORRUPT" && getMemberNameById(now, memberId) === member,
@@ -125,8 +129,8 @@ export const {
       : null;
   },
   /**
-   * Passes if `member` has no connection to the member `id`, which is about to be removed. A connection would prove
-   * that `id` is still alive.
+   * Passes if `member` has no connection to the member that is about to be removed (`id`). A connection would prove
+   * that the member to remove is still alive.
    */
   notLinked: (now, { member, id }: MemberConditionParams & { readonly id: string }) => {
     const metrics = findEtcdMember(now, member)?.metrics;
@@ -137,7 +141,9 @@ export const {
     const id = findEtcdMember(now, member)?.id;
     return listVoters(now).some((voter) => voter.id === id) ? null : createMessage("etcd/does-not-vote", { member });
   },
-  /** The data directory has been renamed to `kept`, and its original path is free. */
+  /**
+   * Passes if the data directory has been renamed to its backup path (`kept`) and nothing is left at the original path.
+   */
   keptAside: (now, facts: MovedDataParams) =>
     checkDataDirectory(now, facts, ({ isThere, kept }, name) => !isThere && kept.includes(name), "etcd/not-kept-aside"),
   putBack: (now, facts: MovedDataParams) =>
@@ -179,9 +185,9 @@ function checkDataDirectory(
 }
 
 /**
- * Returns a member's PID and peer disconnect counts, or a message if a peer connection is down. If two polls give the
- * same result, the connections stayed up in between. etcd 3.4 adds a voter only after connections have been up for five
- * seconds.
+ * Returns a member's PID and peer disconnect counts, or a message if a peer connection is down. Equal results from two
+ * polls prove that the connections stayed up in between. That matters because etcd 3.4 adds a voter only after
+ * connections have been up for five seconds.
  */
 export function getPeerConnectionState(
   now: EtcdSnapshot,
@@ -225,8 +231,8 @@ function estimateDefragmentBytes({ memberState }: RespondingMember): number {
 }
 
 /**
- * Returns a blocker if the disk has too little free space, because etcd exits if the disk fills during defragmentation
- * (3.4, etcd-io/etcd#18810). Also returns null if the free space is unknown.
+ * Returns a blocker if the disk has too little free space to defragment, because etcd exits if the disk fills up
+ * meanwhile (3.4, etcd-io/etcd#18810). Returns null if there is enough space or the free space is unknown.
  */
 export function checkDefragmentSpace(member: RespondingMember): Message | null {
   if (member.room.kind !== "value") return null;

@@ -6,7 +6,7 @@ import { findEtcdLeader, type EtcdMember, type EtcdSnapshot } from "../snapshot"
 import { checks, listEtcdControlBlockers, conditions, listEtcdRoleAssumptions, chooseNextLeader } from "./conditions";
 import { etcdProcessSteps, buildMoveLeaderStep } from "./steps";
 
-/** This recovery has a single target: all members. */
+/** The target name of the rolling restart, which always covers all etcd members. */
 const allMembersTarget = "all";
 
 /**
@@ -25,8 +25,8 @@ export const rollingRestart: RecoveryAction<EtcdSnapshot> = {
     const risks = [
       checks.allInSync(snapshot),
       checks.majorityWithout(snapshot, { member: leader.member }),
-      // Require every member's data to be consistent. A member with divergent keys may fail to restart and cannot be
-      // relied on while another is down.
+      // Require every member's keys to match the rest of the cluster. A member with divergent keys may fail to restart,
+      // and cannot be relied on while another member is down.
       ...snapshot.members.map(({ member }) => checks.soundKeys(snapshot, { member })),
     ];
     const blockers = risks.filter((one) => one !== null);

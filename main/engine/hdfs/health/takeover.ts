@@ -36,8 +36,8 @@ export const failoverReadinessRules: readonly HdfsHealthRule[] = [
   {
     code: "hdfs/ZooKeeperQuorumLost",
     level: "degraded",
-    // Marks these two alerts as consequences of the lost ZooKeeper quorum. A failover controller exits if it cannot
-    // re-establish its ZooKeeper session.
+    // Show the alerts listed here as consequences of the lost ZooKeeper quorum. A stopped failover controller is one of
+    // them, because a controller exits if it cannot re-establish its ZooKeeper session.
     explains: ["hdfs/NoZooKeeper", "hdfs/FailoverControllerStopped"],
     find: ({ controllers }) => {
       const out = listZooKeepersWithoutQuorum(controllers);
@@ -49,7 +49,7 @@ export const failoverReadinessRules: readonly HdfsHealthRule[] = [
   {
     code: "hdfs/NoZooKeeper",
     level: "degraded",
-    // Reports a single finding, however many failover controllers have lost ZooKeeper.
+    // Raise one alert for the whole cluster, even if several failover controllers have lost their ZooKeeper connection.
     find: (snapshot) => {
       const lost = snapshot.controllers.filter((one) => lacksZooKeeperSession(snapshot, one));
       if (lost.length === 0) return [];
@@ -108,7 +108,8 @@ export const failoverReadinessRules: readonly HdfsHealthRule[] = [
   each("hdfs/StandbyNotReady", "degraded", (daemon, snapshot) => {
     if (daemon.kind !== "namenode" || daemon.memberState.kind !== "standby") return null;
     const { readiness, health, answer } = daemon;
-    // With Kerberos the readiness RPC is unavailable, so the safe mode status from JMX is the only source.
+    // Also read the NameNode's safe mode message from JMX. With Kerberos, Evenkeel cannot ask the NameNode over RPC
+    // whether it is ready to become active, so this message is the only indication.
     const safeMode = answer.kind === "value" && answer.value.safeMode !== "" ? answer.value.safeMode : null;
     const said =
       (readiness?.kind === "value" ? readiness.value.notReady : null) ??

@@ -30,9 +30,9 @@ export const balancerConditionChecks = {
       ? null
       : createMessage("hdfs/no-balancer"),
   /**
-   * Passes if the HDFS balancer is running. A short run can finish between polls, so it also passes if the cluster is
-   * already balanced to within `points` percentage points. `points` is missing in recovery runs saved by older Evenkeel
-   * versions.
+   * Passes if the HDFS balancer is running, or if every DataNode is already within `points` percentage points of the
+   * mean utilization. The second case covers a short run that finishes between two polls. Recovery runs saved by older
+   * Evenkeel versions have no `points`.
    */
   balancing: (now: HdfsSnapshot, { points }: { readonly points: number }): Message | null =>
     listRunningBalancers(now).length > 0 || estimateBytesToMove(now, points) === 0

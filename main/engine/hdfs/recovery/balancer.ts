@@ -113,8 +113,8 @@ function buildStartStep(
   bytesPerSecond: number,
   points: number,
 ): Step {
-  // With Kerberos, one command both sets the bandwidth limit and starts the balancer. Evenkeel cannot read the limit
-  // from the DataNodes under Kerberos, so it could not verify a separate step that sets it.
+  // With Kerberos, set the bandwidth limit in the same command that starts the balancer. A separate step could not be
+  // verified, because Evenkeel cannot read the limit from the DataNodes under Kerberos.
   const limitCommand = memberConfig.settings.kerberos
     ? `"$0" dfsadmin -setBalancerBandwidth ${bytesPerSecond} || exit 1\n`
     : "";

@@ -17,11 +17,11 @@ import { conditions } from "./conditions";
 import { hdfsDaemonStepBuilders } from "./restart";
 
 /**
- * A script that runs `hdfs namenode -bootstrapStandby` and, on success, starts the NameNode. Its arguments are the
- * account (`$1`), the configuration directory (`$2`), the `hdfs` command (`$3`), the name directories, `--`, and the
- * start command. It skips Hadoop's shared edits check, which fails with "Invalid log manifest" if a JournalNode restart
- * has left an unfinished segment since the last checkpoint. This is safe, because the NameNode reads only finalized
- * segments and refuses to start if one is missing.
+ * A script that runs `hdfs namenode -bootstrapStandby` and then starts the NameNode; its arguments are the account, the
+ * configuration directory, the `hdfs` command, the name directories, `--` and the start command. Hadoop's shared edits
+ * check is skipped, because it fails with "Invalid log manifest" if a JournalNode restart has left an unfinished
+ * segment since the last checkpoint. Skipping is safe, because the NameNode reads only finalized segments and refuses
+ * to start if one is missing.
  */
 const bootstrapScript = `account=$1 configuration=$2 tool=$3 now=$(date +%Y%m%d-%H%M%S); shift 3
 while [ "$1" != -- ]; do

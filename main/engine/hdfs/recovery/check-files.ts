@@ -5,7 +5,10 @@ import { emptyPlannedSteps } from "../../shared/member-process";
 import { findActiveNameNode, getActiveNameNodeStatus, type HdfsSnapshot } from "../snapshot";
 import { conditions } from "./conditions";
 
-/** Limits the duration of fsck, because no other recovery can run on this cluster meanwhile. */
+/**
+ * The time limit for `hdfs fsck`. A limit is needed because no other recovery action can run on the cluster until fsck
+ * ends.
+ */
 const mostMs = 5 * 60_000;
 const mostLines = 100;
 /**

@@ -106,8 +106,9 @@ export const {
   observer: (now, { member }: MemberConditionParams) =>
     findDaemon(now, member)?.memberState.kind === "observer" ? null : createMessage("hdfs/not-observer", { member }),
   /**
-   * Passes if no block is missing and no offline DataNode holds replicas that the NameNode still counts as live. This
-   * matters before a restart, because a NameNode that starts with missing blocks stays in safe mode.
+   * Passes if no block is missing. Also fails if the NameNode still counts replicas on an offline DataNode, because
+   * that could hide missing blocks. Used before a restart, because a NameNode that starts with missing blocks stays in
+   * safe mode.
    */
   noneMissing: (now): Message | null => {
     const view = getActiveNameNodeStatus(now);
@@ -219,8 +220,8 @@ export const {
     return has < needs ? createMessage("hdfs/journals-short", { has, needs }) : null;
   },
   /**
-   * Passes if the NameNode's count of `rollEdits` calls is higher than `after`. The edit log segment number would not
-   * prove that the call arrived, because the log also rolls automatically.
+   * Passes if the NameNode has received a new `rollEdits` call, meaning that its call count now exceeds the earlier
+   * count `after`. A new edit log segment would not prove this, because the log also rolls automatically.
    */
   rolled: (now, { member, after }: MemberConditionParams & { readonly after: number }): Message | null => {
     const answer = findNameNode(now, member)?.answer;
@@ -247,9 +248,9 @@ export const {
     const answer = dataNode?.kind === "datanode" ? dataNode.answer : null;
     if (answer?.kind !== "value") return createMessage("hdfs/not-reported", { member });
     const { blockReports, nameNodes } = answer.value;
-    // Count the NameNodes that need this DataNode's block report, using the states (such as active or standby) that the
-    // DataNode sees. A NameNode that is down has an empty state and is left out. Before Hadoop 3.3.5, DataNodes report
-    // no states, so the NameNodes' own reports are used instead.
+    // Collect the NameNode states (such as active or standby) that this DataNode sees, to count the NameNodes that need
+    // its block report. An empty state means that the NameNode is down. Before Hadoop 3.3.5, a DataNode reports no
+    // states, so each NameNode's own state is used instead.
     const reported = nameNodes.map(({ state }) => state).filter((state) => state !== "");
     const states = reported.length > 0 ? reported : now.nameNodes.map(({ memberState }) => memberState.kind);
     const reached = states.filter((state) => ["active", "standby", "observer"].includes(state)).length;

@@ -181,8 +181,8 @@ function planExcludeChange(snapshot: HdfsSnapshot, target: string, change: Exclu
       name,
     ),
     assumptions: listCurrentRoleConditions("hdfs", nameNodes),
-    // The goal combines the postconditions of all steps, last step first, because its first entry becomes the headline
-    // of the recovery result.
+    // The recovery succeeds if the postconditions of all steps hold. The last step's are listed first, because the
+    // first condition in `goal` becomes the headline of the result.
     goal: steps.toReversed().flatMap(({ postconditions }) => postconditions),
   };
 }

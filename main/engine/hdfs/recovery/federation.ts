@@ -2,7 +2,10 @@ import { createMessage } from "../../../../contract/i18n/message";
 import type { RecoveryAction } from "../../api/recovery";
 import { findDaemon, type HdfsSnapshot } from "../snapshot";
 
-/** Actions that affect only the NameNodes of one nameservice. */
+/**
+ * The recovery actions that affect only the NameNodes of one nameservice, and are therefore safe in a federated
+ * cluster.
+ */
 const nameserviceLocalActions = [
   "failover",
   "make-active",

@@ -27,8 +27,8 @@ export function buildJournalResyncStep(active: NameNode, taker: string): Step {
   return {
     ...buildRollEditsStep(active),
     title: createMessage("hdfs/step.rollEdits", { member, taker }),
-    // `journalsWithout` requires the other JournalNodes to form a quorum. Without a quorum, rolling the edit log would
-    // shut the NameNode down.
+    // Roll the edit log only if the other JournalNodes form a quorum (the `journalsWithout` condition). Without a
+    // quorum, rolling the log would shut the NameNode down.
     preconditions: [conditions.active(member), conditions.safeModeOff(member), conditions.journalsWithout(taker)],
     postconditions: [conditions.takesWrites(taker)],
   };

@@ -86,8 +86,8 @@ export const forceNameNodeActive: RecoveryAction<HdfsSnapshot> = {
       changes: true,
       undo: { kind: "by", ...forceOperation(buildTransitionToStandby(nameNode), "transitionToStandby") },
     };
-    // Plans steps that keep the failover controllers from starting again. While ZooKeeper is down, a controller that
-    // looks stopped may really be crashing and restarting in a loop.
+    // Plan steps that keep every failover controller stopped, so that none can activate a second NameNode. While
+    // ZooKeeper is down, a controller that looks stopped may really be crashing and restarting in a loop.
     const fencePlans = snapshot.daemons
       .filter(({ kind }) => kind === "zkfc")
       .map((one) => planMemberFencing("hdfs", one));

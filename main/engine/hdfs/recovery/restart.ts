@@ -75,9 +75,9 @@ export const restartDaemon: RecoveryAction<HdfsSnapshot> = {
       ...(daemon.kind === "datanode" && active !== null ? [conditions.heard(target)] : []),
       ...(isRunning && daemon === active ? [conditions.safeModeOff(target)] : []),
     ];
-    // After a JournalNode restart, roll the edit log so that the JournalNode receives writes at once instead of up to
-    // two minutes later. With Kerberos, rolling needs a ticket, so it is skipped when merely starting a JournalNode
-    // that was down.
+    // After restarting a JournalNode, roll the edit log so that the JournalNode receives writes at once instead of up
+    // to two minutes later. With Kerberos, rolling the log needs a ticket, so this step is left out if the JournalNode
+    // was already down and is only being started.
     const segment =
       daemon.kind === "journalnode" &&
       active !== null &&
@@ -168,8 +168,8 @@ function findStopBlocker(snapshot: HdfsSnapshot, daemon: HdfsDaemon): Message | 
     case "secondarynamenode":
       return null;
     case "zkfc":
-      // A failover controller may be stopped only if it is known not to belong to the active NameNode, which would
-      // otherwise lose the active role.
+      // Refuse to stop a failover controller while the active NameNode is unknown. The controller might belong to the
+      // active NameNode, which would then lose its role.
       if (active === null) return createMessage("hdfs/no-one-active");
       return findFailoverController(snapshot, active) === daemon
         ? createMessage("hdfs/controls-active", { member, active: active.member })

@@ -114,8 +114,8 @@ function buildStandbyTurn(snapshot: HdfsSnapshot, nameNode: NameNode): RollingMe
     plan: () => ({
       ...emptyPlannedSteps,
       steps: (isObserver ? both.toReversed() : both).flatMap((one) =>
-        // For an observer NameNode, the failover controller is restarted first. Both restarts require the NameNode to
-        // still be an observer, and by default it comes back from its own restart as a standby.
+        // If the NameNode is an observer, its failover controller is restarted before it. Both restarts check that the
+        // NameNode is still an observer, and by default an observer comes back from a restart as a standby.
         hdfsDaemonStepBuilders.restart(one, [role], [conditions.runs(one.member)]),
       ),
       warnings: listNameNodeRestartWarnings(snapshot, nameNode),

@@ -108,8 +108,8 @@ function listLeaveBlockers(snapshot: HdfsSnapshot, nameNode: NameNode): readonly
 
 /**
  * Returns an error if a NameNode entered safe mode for lack of disk space and the disk may still be too full, because
- * safe mode would come back within seconds. The check is skipped (null) if the NameNode's HA health check gave a
- * result, because that result is evaluated separately.
+ * safe mode would return within seconds. Returns null if the NameNode's own HA health check gave a result; that check
+ * covers disk space and is evaluated separately.
  */
 function checkFreeSpace(nameNode: NameNode): Message | null {
   const { member, health, freeBytes, memberConfig } = nameNode;

@@ -7,7 +7,7 @@ import { checks, conditions } from "./conditions";
 import { buildSetSafeModeOperation } from "./safe-mode";
 
 const deadlineMs = 30_000;
-/** Saving a large namespace takes minutes. */
+/** The timeout for saving the namespace, which takes minutes on a large file system. */
 const saveMs = 30 * 60_000;
 
 /**

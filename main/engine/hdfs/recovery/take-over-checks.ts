@@ -20,8 +20,9 @@ export const nameNodeTakeoverChecks = {
     return holders.includes(id) ? createMessage("hdfs/holds-lock", { member }) : null;
   },
   /**
-   * Passes if ZooKeeper has no record of a last active NameNode, so the next election winner has no NameNode to fence.
-   * The record is read from this failover controller's host, and only while the controller is stopped.
+   * Passes if ZooKeeper has no record of a last active NameNode, so the next election winner has nothing to fence.
+   * `member` is the failover controller from whose host ZooKeeper is queried. Evenkeel reads the record only while that
+   * controller is stopped.
    */
   nobodyToFence: (now: HdfsSnapshot, { member }: MemberConditionParams): Message | null => {
     const servers = now.controllers.find((one) => one.member === member)?.servers ?? [];

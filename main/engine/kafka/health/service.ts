@@ -58,8 +58,8 @@ export const availabilityHealthRules: readonly Rule[] = [
           ];
         }
         const address = layout?.brokers.find(({ id }) => id === nodeId)?.host ?? "";
-        // Report a loopback address only if other brokers advertise real addresses. If all advertise loopback, Evenkeel
-        // is connected to a listener meant for local use.
+        // Report a broker that advertises a loopback address only if other brokers advertise routable addresses. If
+        // every broker advertises loopback, Evenkeel has simply connected to a listener meant for local use.
         if (layout === null || !isLoopback(address) || layout.brokers.every(({ host }) => isLoopback(host))) return [];
         return [{ subject, facts: { member, address }, evidence: [layout.from.layout.evidence.id] }];
       });

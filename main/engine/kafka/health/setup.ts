@@ -49,8 +49,8 @@ export const configurationHealthRules: readonly Rule[] = [
   defineClusterRule("kafka/UpgradeNotFinalized", (snapshot) => {
     const reported = listServerVersions(snapshot);
     const [first] = reported;
-    // Report an unfinalized upgrade only if every server reported its version. A server that did not may still run the
-    // old release.
+    // Report an unfinalized upgrade only if every server reported its version. A server whose version is unknown may
+    // still run the old release.
     if (first === undefined || reported.length < snapshot.servers.length) return null;
     const { release, finalized } = first;
     if (finalized === null || finalized === release) return null;

@@ -76,8 +76,8 @@ function buildAbortStep(leader: KafkaServer, transaction: HangingTransaction): S
     producerEpoch,
     transactionResult: false,
     topics: [{ name: topic, partitionIndexes: [index] }],
-    // Send epoch 0 if the partition has no earlier transaction marker (epoch -1). The broker accepts any coordinator
-    // epoch in that case.
+    // A coordinator epoch of -1 means that the partition has no earlier transaction marker. Send 0 instead, because the
+    // broker then accepts any epoch.
     coordinatorEpoch: Math.max(0, coordinatorEpoch),
   };
   return {

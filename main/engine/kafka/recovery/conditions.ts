@@ -56,8 +56,8 @@ export const {
       ? null
       : createMessage("kafka/does-not-run", { member }),
   /**
-   * Passes when the server is in service. A broker must appear in the cluster metadata. A controller must have caught
-   * up, because it responds long before it has joined the quorum.
+   * Passes if the server is in service. A broker must appear in the cluster metadata. A controller must have caught up
+   * with the metadata log, because a controller answers requests long before it has joined the quorum.
    */
   serves: (now, { member }: MemberConditionParams) => {
     const server = findServer(now, member);
@@ -136,7 +136,10 @@ export const {
     const count = listMisplacedPartitions(now, placement, ({ leader }) => leader >= 0).length;
     return count === 0 ? null : createMessage("kafka/still-offline", { count });
   },
-  /** Fails if the server is running but fenced or not responding normally, because it may soon return with its data. */
+  /**
+   * Fails if the server is running but is fenced, refusing requests or not responding. Such a server may soon return to
+   * service with its data.
+   */
   notComingBack: (now, { member }: MemberConditionParams) =>
     ["fenced", "refusing", "silent"].includes(findServer(now, member)?.memberState.kind ?? "")
       ? createMessage("kafka/may-come-back", { member })

@@ -41,8 +41,8 @@ export const demoteBroker: RecoveryAction<KafkaSnapshot> = {
     if (all.length === 0) return { ...emptyPlannedSteps, objections: stays };
     const moves = all.filter(({ replicas, to }) => replicas[0] !== to[0]);
     const places = snapshot.layout.brokers.map(({ id, rack }) => ({ id, rack, roomBytes: 0 }));
-    // `moves` is empty if the broker only leads partitions whose preferred leader is another broker. A preferred leader
-    // election is then enough, and no replica list has to change.
+    // If no replica list has to change (`moves` is empty), just run a preferred leader election. That is enough when
+    // the broker being demoted is not the preferred leader of any partition that it leads.
     const plan =
       moves.length === 0
         ? { ...emptyPlannedSteps, steps: [buildPreferredElectionStep(adminBroker, null)] }

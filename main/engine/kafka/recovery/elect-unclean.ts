@@ -21,8 +21,8 @@ const allTopicsTarget = "*";
 export const electUncleanLeaders: RecoveryAction<KafkaSnapshot> = {
   action: "kafka/elect-unclean",
   risk: "R3",
-  // `answers` lists the alerts for which Evenkeel suggests this action. It is empty, because only the operator can
-  // decide which topic may lose messages.
+  // `answers` lists the alerts for which Evenkeel suggests an action. An unclean election is never suggested, because
+  // only the operator can decide which topic may lose messages.
   answers: [],
   verifyWithinMs: 30_000,
 
@@ -97,8 +97,9 @@ function listBlockers(snapshot: KafkaSnapshot, elected: readonly OfflinePartitio
 }
 
 /**
- * Builds warnings about how many messages an unclean election would lose. The count is a lower bound, because the old
- * leader may have accepted writes after its last known offset. A count of zero is therefore shown as an unknown loss.
+ * Builds warnings about how many messages an unclean election would lose. The count is only a lower bound, because the
+ * old leader may have accepted writes after its last known offset. For that reason, a count of zero is reported as
+ * "unknown" and not as "no loss".
  */
 function listDataLossWarnings(elected: readonly OfflinePartition[]): readonly Message[] {
   const countLostMessages = ({ knownEnd, copies: [candidate] }: OfflinePartition): number =>

@@ -38,8 +38,8 @@ const toPlacementParams = (
 
 /**
  * Builds a plan that copies replicas in throttled batches, then removes the throttle and elects the preferred leaders.
- * The whole plan can be rolled back. `complete` is the check that replicas are in sync, which must pass before each
- * batch starts.
+ * The whole plan can be rolled back. Before each batch, the plan waits for the `complete` condition, which checks that
+ * replicas are in sync.
  */
 export function buildReassignmentPlan(
   by: KafkaServer,
@@ -93,9 +93,9 @@ function buildReassignCall(by: KafkaServer, partitions: readonly Assignment[]): 
 }
 
 /**
- * Builds the step that submits a batch of partition moves. Its rollback first cancels the moves and then reassigns the
- * original replicas. Cancelling alone may change the preferred leader, and reassigning alone never finishes on Kafka
- * 4.4.
+ * Builds the step that submits a batch of partition moves. Its rollback cancels the moves and then requests the
+ * original replica lists. Both are needed: cancelling alone may change the preferred leader, and on Kafka 4.4 the
+ * request never finishes unless the moves are cancelled first.
  */
 function buildMoveStep(
   by: KafkaServer,
@@ -168,9 +168,9 @@ function buildCopySteps(by: KafkaServer, batch: readonly PartitionMove[], comple
 }
 
 /**
- * Builds the two steps that set the replication throttle before a reassignment and remove it afterwards. A rollback
- * undoes them in reverse order: it starts by setting the throttle again, and ends by removing it and electing the
- * original leaders.
+ * Builds two steps: one sets the replication throttle before a reassignment, and the other removes it afterwards. A
+ * rollback is throttled too. It sets the throttle again, moves the replicas back, and finally removes the throttle and
+ * elects the original leaders.
  */
 function buildThrottleSteps(
   by: KafkaServer,

@@ -110,8 +110,9 @@ function buildBatchSteps(batch: readonly KafkaServer[], batchAt: number): readon
             ...batch.slice(0, at).map((one) => conditions.runs(one.member)),
           ]
         : [conditions.noneLacking(), conditions.majorityWithout(member), conditions.writesWithout(member)];
-    // Usually the restart moves on as soon as a server's process is running. It waits for full recovery (`allBack`)
-    // after the last server of each batch, and after the very first server so that a startup problem is caught early.
+    // For most servers, continue the rolling restart as soon as the process is running. Wait for full recovery
+    // (`allBack`) only after the last server of each batch and after the very first server. Waiting for the first one
+    // reveals startup problems early.
     const postconditions = server === batch.at(-1) || batchAt + at === 0 ? allBack : [conditions.runs(member)];
     return assignStepsToMember(member, [
       rollingRestartSteps.stop(server, isSafe),

@@ -63,8 +63,8 @@ export const memberHealthRules: readonly PatroniHealthRule[] = [
   {
     code: "patroni/MemberPartlyRead",
     level: "unknown",
-    // Reports each failed probe of a responding member, so that the member is not shown as healthy. A failed SQL probe
-    // is not reported, because the PostgreSQL login is optional.
+    // Report the data that could not be read from a responding member, so that the member is not wrongly shown as
+    // healthy. A failed SQL query is not reported, because a PostgreSQL login is optional in Patroni clusters.
     find: (snapshot) =>
       listRespondingMembers(snapshot).flatMap(({ member, cluster: view, settings, liveness, postmaster, server }) => [
         ...[view, settings, liveness, postmaster].flatMap((reading) =>

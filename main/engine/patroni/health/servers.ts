@@ -7,9 +7,9 @@ import type { PatroniSnapshot } from "../snapshot";
 import type { PatroniHealthRule } from "./rule";
 
 /**
- * Generic PostgreSQL health rules for replication slots and workload. They need an SQL login, except that archiver
- * failures can also be read from the archiver's process title. An inactive slot is not in itself a problem, because
- * Patroni keeps a slot for every member, even one that streams from another replica.
+ * Applies the general PostgreSQL health rules for replication slots and workload to a Patroni cluster. The rules need
+ * an SQL login, except for archiver failures, which also show in the archiver's process title. A slot is not reported
+ * merely for being inactive, because Patroni keeps a slot for every member, even a cascading replica.
  */
 export const postgresServerHealthRules: readonly PatroniHealthRule[] = [
   ...createSlotHealthRules("patroni", toPostgresqlServers),

@@ -201,9 +201,10 @@ export function checkOtherLeaderWritable(now: PatroniSnapshot, member: string): 
 }
 
 /**
- * Passes if a Patroni failover has replaced this member: most other members agree on a new leader, that leader has a
- * newer timeline, and Patroni is not paused. These checks keep a leader from a different DCS, a new empty cluster or a
- * manual promotion from being mistaken for a failover. In a two-member cluster, the other member's report is enough.
+ * Passes if a Patroni failover has replaced this member as leader: most other members (in a two-member cluster, the
+ * other one) agree on a new leader, that leader has a newer timeline, and Patroni is not paused. These checks rule out
+ * cases that only look like a failover: a leader registered in a different DCS, a new empty cluster, or a manual
+ * promotion.
  */
 function checkWasReplaced(now: PatroniSnapshot, member: string): Message | null {
   const reportingCount = now.members.filter(({ cluster }) => cluster.kind === "value").length;
@@ -247,8 +248,8 @@ function getWalProgress(member: PatroniMember): { readonly timeline: number; rea
 }
 
 /**
- * Lists the conditions that the topology has not changed since a recovery was planned: each member still has its role,
- * and the leader is still on its timeline. Every Patroni recovery requires them when it starts.
+ * Lists conditions that verify that the cluster has not changed since the recovery was planned. Each member must still
+ * have the same role, and the leader must be on the same timeline. Every Patroni recovery checks them when it starts.
  */
 export function listTopologyConditions(snapshot: PatroniSnapshot): readonly Condition[] {
   const leader = findSoleLeader(snapshot);

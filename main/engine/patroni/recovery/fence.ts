@@ -63,9 +63,9 @@ function listTargetBlockers(snapshot: PatroniSnapshot, target: PatroniMember): r
 }
 
 /**
- * Lists the risks of fencing the old primary. It warns if too few members confirm the new leader, and if the old
- * primary's timeline is unknown. A frozen server gets no timeline warning, because it cannot report a timeline and
- * serves no clients.
+ * Lists the warnings to show before the old primary is killed (fenced). One appears if no majority of members confirms
+ * the new leader, and another if the old primary's timeline is unknown. The timeline warning is left out if PostgreSQL
+ * is frozen, because it then cannot report a timeline and serves no clients.
  */
 function listFencingRisks({ members }: PatroniSnapshot, target: PatroniMember, leader: string): readonly Message[] {
   const { member, postmaster } = target;

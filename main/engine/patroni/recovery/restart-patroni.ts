@@ -37,8 +37,8 @@ export const restartPatroni: RecoveryAction<PatroniSnapshot> = {
     const { memberState, member } = target;
     const leader = findSoleLeader(snapshot);
     const isRunning = memberState.kind !== "stopped" && memberState.kind !== "hung";
-    // A member that was down may have WAL that the leader lacks, and Patroni 3.0 does not always detect that. The
-    // restart plan only warns of the possibility; a separate health check reports an actual divergence.
+    // A member that was down may have WAL that the leader lacks, and Patroni 3.0 does not always detect that. The plan
+    // only warns that this is possible. If the member really has diverged, a separate health rule reports it.
     const mayHaveDiverged = leader !== null && !isRunning;
     const goalConditions: readonly Condition[] =
       leader === null
@@ -134,8 +134,8 @@ function listTargetBlockers(snapshot: PatroniSnapshot, target: PatroniMember): r
       return [...controlBlockers, createMessage("patroni/is-the-leader", { member })];
     case "replica":
     case "serverless":
-      // The restart needs exactly one leader and a working DCS (such as etcd). With the DCS down, a leader in Patroni's
-      // failsafe mode would demote itself as soon as this member stopped responding.
+      // Allow restarting Patroni on a replica only if there is exactly one leader and the DCS (such as etcd) is up.
+      // During a DCS outage, a leader in Patroni's failsafe mode demotes itself as soon as any member stops responding.
       return [
         ...controlBlockers,
         ...listReplicaCreationBlockers(target),

@@ -93,8 +93,8 @@ export function buildPauseStep(apiMember: PatroniMember, paused: boolean): Step 
  * restores `quorum` (Patroni 4 and newer) instead of `true`.
  */
 export function buildSynchronousModeStep(apiMember: PatroniMember, synchronous: boolean, before: ConfigValue): Step {
-  // Treat synchronous mode as on whenever the setting is on, even without a synchronous replica. Requiring such a
-  // replica would make it impossible to turn the mode off when all replicas are down.
+  // To verify that synchronous mode is on, check only the setting and not whether a synchronous replica exists.
+  // Otherwise the mode could not be turned off while all replicas are down.
   const on = { title: createMessage("patroni/step.synchronousOn"), shown: conditions.synchronousModeOn() };
   const off = { title: createMessage("patroni/step.synchronousOff"), shown: conditions.asynchronous() };
   return buildConfigToggleStep(apiMember, "synchronous_mode", { wanted: synchronous, before }, { on, off });

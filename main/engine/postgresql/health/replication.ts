@@ -197,9 +197,9 @@ function getReplayLagBytes({ memberState }: PostgresServerSnapshot): number {
 }
 
 /**
- * Returns the replay lag in milliseconds, minus recovery_min_apply_delay. Returns 0 if the standby has replayed all WAL
- * that it had at the previous poll. That case is needed because lag is the age of the last replayed transaction, which
- * also grows on an idle cluster.
+ * Returns the replay lag in milliseconds, minus recovery_min_apply_delay. Returns 0 if the standby has replayed all the
+ * WAL that it had received by the previous poll. Without that exception an idle cluster would appear to lag, because
+ * lag is measured as the age of the last replayed transaction.
  */
 function getExcessReplayLagMs({ replay, replayStoodStill }: PostgresServerSnapshot): number {
   return replay.kind !== "value" || !replayStoodStill ? 0 : (replay.value.lagMs ?? 0) - replay.value.delayMs;

@@ -17,8 +17,8 @@ export const stalledReplicationRules: readonly HealthRule<PostgresClusterSnapsho
     level: "degraded",
     find: (snapshot) => {
       const primary = findSolePrimary(snapshot);
-      // Use the primary's position from the previous poll, because the standby may have been read just before the
-      // primary's latest write.
+      // Compare the standbys with the primary's WAL position from the previous poll. The current position could make a
+      // healthy standby look behind, because the standby may have been queried just before the primary's latest write.
       const sentBytes = primary?.previousState?.flushBytes ?? null;
       if (primary === null || sentBytes === null) return [];
       return listStandbys(snapshot).flatMap((server): readonly DetectedProblem[] => {

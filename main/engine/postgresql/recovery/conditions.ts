@@ -62,8 +62,8 @@ export const {
       : createMessage("postgresql/not-proven-stopped", { member });
   },
   /**
-   * Passes if no other server could be a primary. Hosts that have been unreachable for at least 15 seconds are ignored;
-   * otherwise one lost host would block every restart of the primary.
+   * Passes if no server other than this member could be a primary. Hosts that have been unreachable for at least 15
+   * seconds are ignored, because a single lost host would otherwise block every restart of the primary.
    */
   noOtherPrimaryInReach: (now, { member }: MemberConditionParams) => checkNoOtherReachablePrimary(now, member),
   /** Passes if a server other than this member responds as a primary. A server whose role is unknown does not count. */
@@ -92,8 +92,8 @@ export const {
     return kind === "unseen" || kind === "stopped" ? null : createMessage("postgresql/came-back", { member });
   },
   /**
-   * Passes if the server is still unresponsive and its postmaster PID is still `pid`. A server that does not respond to
-   * Evenkeel may still be serving other clients.
+   * Passes if the server is still unresponsive and its postmaster still has the given `pid`. This does not prove that
+   * the server is down, because it may still be serving clients other than Evenkeel.
    */
   silentAs: (now, { member, pid }: ProcessConditionParams) => {
     const memberState = findServer(now, member)?.memberState;
@@ -225,9 +225,9 @@ export const {
 });
 
 /**
- * Lists the conditions that the topology has not changed since a recovery was planned. They cover each server's role,
- * which standbys are streaming, and the primary's timeline and system identifier. Every PostgreSQL recovery requires
- * them when it starts.
+ * Lists conditions that verify that the cluster has not changed since the recovery was planned. They cover each
+ * server's role, which standbys are streaming, and the primary's timeline and system identifier. Every PostgreSQL
+ * recovery checks them when it starts.
  */
 export function listTopologyConditions(snapshot: PostgresClusterSnapshot): readonly Condition[] {
   const primary = findSolePrimary(snapshot);
@@ -310,12 +310,12 @@ function checkReceivedAllWal(
     return old?.controlFile.reason ?? createMessage("postgresql/lag-unknown", { member });
   const { isShutDown, checkpointBytes } = old.controlFile.value;
   if (!isShutDown) return createMessage("postgresql/not-shut-down", { member: old.member });
-  // Fail if the standby has WAL far beyond the old primary's shutdown checkpoint. That WAL must have come from a clone
-  // of the old primary.
+  // Fail if the standby has WAL far beyond the old primary's shutdown checkpoint. The old primary wrote nothing after
+  // that checkpoint, so the extra WAL must have come from a clone of it.
   if (received - checkpointBytes > maxCheckpointRecordBytes)
     return createMessage("postgresql/has-other-wal", { member });
-  // The shutdown checkpoint is the last WAL record and starts at `checkpointBytes`, so the standby must be past that
-  // position.
+  // The standby has all WAL only if it has received the old primary's last record, the shutdown checkpoint. That record
+  // starts at `checkpointBytes`, so the received position must be greater.
   return received > checkpointBytes
     ? null
     : createMessage("postgresql/not-received-all", { member, bytes: checkpointBytes - received + 1 });
@@ -479,8 +479,8 @@ export function checkMostAdvancedStandby(
   for (const other of listStandbys(snapshot)) {
     // Skip a standby with a different system identifier, because its WAL positions are not comparable.
     if (checkSameSystemId(target, other).length > 0) continue;
-    // Skip a paused or delayed standby, unless the target is paused or delayed too. If the skipped standby has more WAL
-    // than the target, the failover plan warns about data loss instead of blocking.
+    // Do not let a paused or delayed standby block the promotion of a normal standby (`target`). If the skipped standby
+    // has more WAL than the target, the failover plan warns about data loss instead.
     if (isPausedOrDelayed(other) && !isPausedOrDelayed(target)) continue;
     const later = compareTimelines(other, target);
     if (later > 0)
@@ -499,8 +499,8 @@ export function checkMostAdvancedStandby(
 }
 
 /**
- * Returns a blocker if WAL replay is paused on a version before PostgreSQL 13, where a pause holds up promotion. Newer
- * versions resume replay when promoted.
+ * Returns an error message if WAL replay is paused and the server runs PostgreSQL 12 or older, where a pause prevents
+ * promotion. Newer versions resume replay when promoted.
  */
 export function findPausedReplayBlocker(server: PostgresServerSnapshot): Message | null {
   const { state, member } = server;

@@ -11,9 +11,9 @@ import { buildLockReplacedPrimaryStep } from "./start-lock";
 import { buildStopStep, buildIrreversibleUndo } from "./steps";
 
 /**
- * Plans the fencing of an old primary that was unreachable during a failover and is now back: the plan blocks its
- * startup and then stops it. The plan is refused unless another server is on a later timeline, because an operator may
- * have changed the roles manually since the failover.
+ * Plans fencing an old primary that was unreachable during a failover and has now come back. The plan prevents the
+ * server from starting again and then stops it. The plan requires another server to be on a later timeline, because an
+ * operator may have changed the roles manually since the failover.
  */
 export function planDeferredFence(snapshot: PostgresClusterSnapshot, member: string): PlannedSteps {
   const server = findServer(snapshot, member);

@@ -96,8 +96,8 @@ function listLeftoverSlots(snapshot: PostgresClusterSnapshot): readonly Leftover
 }
 
 /**
- * Plans dropping a slot that a standby still has from when it was the primary. This is less risky than dropping a slot
- * on the primary, because no server streams through it.
+ * Plans dropping a leftover slot from a standby that used to be the primary. This is less risky than dropping a slot on
+ * the current primary, because no server streams from a leftover slot.
  */
 function planLeftoverSlotDrop(snapshot: PostgresClusterSnapshot, { server, slot }: LeftoverSlot): PlannedSteps {
   const { member } = server;
@@ -125,8 +125,8 @@ function listTargetBlockers(
   { name, walStatus }: ReplicationSlot,
 ): readonly Message[] {
   const user = snapshot.servers.find((server) => (getConfiguredSlot(server) ?? getSlotName(server)) === name);
-  // Allow the drop if no server uses the slot or the slot is already invalidated. A standby gets a new slot when it is
-  // rebuilt.
+  // Allow the drop if no server uses the slot. Also allow it if the slot is already invalidated, because its standby
+  // must be rebuilt anyway and then gets a new slot.
   if (user === undefined || walStatus === "lost") return [];
   const code = user.memberState.kind === "standby" ? "postgresql/slot-has-standby" : "postgresql/slot-of-stopped";
   return [createMessage(code, { slot: name, member: user.member })];

@@ -132,8 +132,8 @@ export function buildConfigureStandbyStep(
 }
 
 /**
- * Builds a marker that a step writes into standby.signal as proof that it saved the standby settings. The marker always
- * differs from the file's current content, so that a failed step cannot look successful.
+ * Builds the text that a recovery step writes into standby.signal to prove that it has saved the standby settings. The
+ * text always differs from the file's current content, so that a failed step cannot look successful.
  */
 export function buildStandbySignalMarker(
   { liveness }: PostgresServerSnapshot,

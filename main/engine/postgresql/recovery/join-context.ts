@@ -76,9 +76,9 @@ export function listFileAccessBlockers({ liveness, node }: PostgresServerSnapsho
 }
 
 /**
- * Lists the reasons why the server could not be started, such as a masked systemd unit, so that a plan is refused
- * before it stops or changes the server. The recovery.conf that Evenkeel wrote to keep a stopped server down does not
- * count, because the plan removes it.
+ * Lists the reasons why the server could not be started, such as a masked systemd unit. They are checked before a plan
+ * stops or changes the server. A recovery.conf that Evenkeel wrote to keep a stopped server down is not listed, because
+ * the plan removes that file.
  */
 export function listStartBlockers({
   liveness,
@@ -114,8 +114,8 @@ export function listInvalidatedSlotBlockers(
 }
 
 /**
- * Warns if the primary has an invalidated slot that is named after this server but not used by it. This happens if the
- * server uses no slot or streams from another standby.
+ * Warns if the primary has an invalidated slot that was meant for this server but that the server does not use. The
+ * server may be configured without a slot, or may stream from another standby.
  */
 export function listInvalidatedSlotWarnings(
   snapshot: PostgresClusterSnapshot,
@@ -139,8 +139,8 @@ function findLostSlot(
 }
 
 /**
- * Returns true if `server` may be using a replication slot on `primary`. A stopped server is assumed to, because its
- * files give the slot's name but not the server that holds the slot.
+ * Returns true if `server` may be using a replication slot on `primary`. For a stopped server that has a slot
+ * configured, the result is true, because its files name the slot but do not show which server holds it.
  */
 function mayUseSlotOnPrimary(
   primary: PostgresServerSnapshot,
@@ -154,9 +154,9 @@ function mayUseSlotOnPrimary(
 }
 
 /**
- * Chooses the server whose `primary_conninfo` is copied to configure `target` as a standby: the target itself, else
- * another standby, else the primary. The target qualifies only if the password can be read from its files, because the
- * target is stopped when the password is needed.
+ * Chooses the server whose `primary_conninfo` is copied to configure `target` as a standby. The order of preference is
+ * the target itself, another standby, then the primary. The target is skipped if its password cannot be read from its
+ * files, because it will be stopped when the password is needed.
  */
 export function findServerToCopyConninfo(
   snapshot: PostgresClusterSnapshot,

@@ -37,9 +37,9 @@ export function wouldStartAsPrimary(server: PostgresServerSnapshot): boolean {
 }
 
 /**
- * Finds the server that was the primary before the outage, or returns null if that is unknown. It picks the former
- * primary with the latest timeline. If timelines do not decide, it picks the standbys' configured upstream, which is
- * less reliable because a standby may have missed a failover.
+ * Finds the server that was the primary before the outage, or returns null if that is unknown. It prefers the down
+ * server that would start as a primary and has the latest timeline. If there is no single such server, it uses the
+ * upstream that the standbys are configured with, although a standby that missed a failover may name the wrong server.
  */
 export function findFailedPrimary(snapshot: PostgresClusterSnapshot): PostgresServerSnapshot | null {
   const downUpstreams = listDownUpstreams(snapshot);
@@ -48,8 +48,9 @@ export function findFailedPrimary(snapshot: PostgresClusterSnapshot): PostgresSe
   );
   const newest = Math.max(...snapshot.servers.map((server) => findTimeline(server) ?? 0));
   const latest = down.filter((server) => wouldStartAsPrimary(server) && findTimeline(server) === newest);
-  // Before PostgreSQL 12, a standby that is not streaming does not show its upstream address. A hidden address must not
-  // be confused with an unrecognized one, which could belong to an unmonitored primary.
+  // True if no standby reveals its upstream address, which happens before PostgreSQL 12 when the standbys are not
+  // streaming. This is treated differently from an address that is visible but unrecognized, which could belong to an
+  // unmonitored primary.
   const isAddressHidden = listStandbys(snapshot).every(
     (one) => isOlderThan(one, 12) && one.memberState.state.receiver === null,
   );
@@ -57,8 +58,8 @@ export function findFailedPrimary(snapshot: PostgresClusterSnapshot): PostgresSe
     return findPrimaryAfterVipMove(snapshot);
   const isFollowedUnread = downUpstreams.some((server) => findTimeline(server) === null);
   const hasStandbyOnNewest = listStandbys(snapshot).some((standby) => findTimeline(standby) === newest);
-  // The standbys point at a single down server, whose timeline could not be read. It is taken to be the failed primary,
-  // because a standby on the newest timeline has not missed a failover.
+  // If the standbys all point at one down server whose timeline is unknown, take that server as the failed primary.
+  // This requires a standby on the newest timeline, because such a standby cannot have missed a failover.
   if (isFollowedUnread && hasStandbyOnNewest && downUpstreams.length === 1) return downUpstreams[0] ?? null;
   if (latest.length === 1) return latest[0] ?? null;
   const isOutdated = (server: PostgresServerSnapshot): boolean => (findTimeline(server) ?? newest) < newest;
@@ -66,8 +67,8 @@ export function findFailedPrimary(snapshot: PostgresClusterSnapshot): PostgresSe
     (server) => !isOutdated(server) && (latest.length === 0 || latest.includes(server)),
   );
   if (current.length > 0 || latest.length > 0) return current.length === 1 ? (current[0] ?? null) : null;
-  // None of the servers with a known timeline can be the failed primary. So if exactly one down server has an unknown
-  // timeline, choose that server.
+  // At this point, every server with a known timeline has been ruled out as the failed primary. If exactly one down
+  // server has an unknown timeline, choose that server.
   const unread = down.filter((server) => findTimeline(server) === null);
   return unread.length === 1 ? (unread[0] ?? null) : null;
 }
@@ -115,16 +116,17 @@ export function findStreamingStandby(snapshot: PostgresClusterSnapshot): Standby
 }
 
 /**
- * The longest expected gap between messages from a busy primary, which sends WAL continuously. `idleSilenceMs` is the
- * limit for an idle primary, which may send nothing for half of wal_receiver_timeout.
+ * The longest expected gap between replication messages from a busy primary, which sends WAL continuously. An idle
+ * primary has a longer limit, `idleSilenceMs`, because it may send nothing for half of wal_receiver_timeout.
  */
 const busySilenceMs = 10_000;
 const idleSilenceMs = 35_000;
 
 /**
- * Finds a standby that recently received a message from the unreachable primary, which shows that the primary is still
- * running. "Recently" means within 10 seconds, or within 35 if the message arrived after the host became unreachable.
- * The `streaming` status alone is not enough, because it persists for a minute after a power failure.
+ * Finds a standby that has recently received a message from the unreachable primary, which shows that the primary is
+ * still running. A message counts for 10 seconds, or for 35 seconds if it arrived after Evenkeel lost contact with the
+ * primary's host. The standby's `streaming` status is not used as proof, because it persists for a minute after a power
+ * failure.
  */
 export function findRecentlyStreamingStandby(
   snapshot: PostgresClusterSnapshot,

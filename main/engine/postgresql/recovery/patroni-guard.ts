@@ -3,9 +3,9 @@ import type { RecoveryAction } from "../../api/recovery";
 import type { PostgresServerSnapshot, PostgresClusterSnapshot } from "../snapshot";
 
 /**
- * Wraps a recovery action so that it is blocked if Patroni may be managing any server, because Patroni would undo the
- * change or promote a second primary. Unreachable hosts are not checked here: each action has its own rules for them,
- * such as asking the operator to confirm that they are powered off.
+ * Wraps a recovery action so that it is refused if Patroni may be managing any server, because Patroni would undo the
+ * change or promote a second primary. Unreachable hosts are left to the wrapped action, which may for example ask the
+ * operator to confirm that they are powered off.
  */
 export function blockIfPatroniManaged(
   recovery: RecoveryAction<PostgresClusterSnapshot>,

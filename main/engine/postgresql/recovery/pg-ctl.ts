@@ -68,8 +68,9 @@ export function buildStopEffect({ memberConfig, liveness }: PostgresServerSnapsh
   const service = parseServiceControl(control);
   if (pid > 0 && (service?.kind === "supervisor" || service?.kind === "runit"))
     return addSigint(createStopEffect(service, account, pid), pid);
-  // Use the service's own commands only if a service manager runs the server. A `plain` process is controlled with
-  // pg_ctl instead, because stopping it with SIGTERM would make PostgreSQL wait for every client to disconnect.
+  // Use the service manager's start and stop commands if the server has a service manager. A server without one
+  // (`plain`) is controlled with pg_ctl, because a plain SIGTERM would make PostgreSQL wait for every client to
+  // disconnect.
   if (service !== null && service.kind !== "plain")
     return addFastShutdown(memberConfig, createStopEffect(service, account, pid));
   const command = buildPgCtlCommand(memberConfig, "stop", "-m", "fast", "-w", "-t", "60");
@@ -77,10 +78,9 @@ export function buildStopEffect({ memberConfig, liveness }: PostgresServerSnapsh
 }
 
 /**
- * Adds `pg_ctl stop -m fast` to a container's stop command, because an image with no STOPSIGNAL gets SIGTERM and
- * PostgreSQL then waits for its clients until it is killed. pg_ctl runs after the container stop has begun, so that a
- * restart policy does not restart the container. A pg_ctl failure is ignored, because the server may have exited
- * already.
+ * Adds `pg_ctl stop -m fast` to a container's stop command. Without it, an image with no STOPSIGNAL gets SIGTERM, and
+ * PostgreSQL waits for its clients until it is killed. pg_ctl runs after the container stop has begun, so that no
+ * restart policy is triggered, and its failure is ignored because the server may already have exited.
  */
 function addFastShutdown(memberConfig: PostgresqlMemberConfig, stop: RecoveryStepCommand): RecoveryStepCommand {
   const fast = buildPgCtlCommand(memberConfig, "stop", "-m", "fast", "-W");

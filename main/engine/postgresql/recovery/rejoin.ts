@@ -44,8 +44,8 @@ export const rejoinAsStandby: RecoveryAction<PostgresClusterSnapshot> = {
       steps: [
         ...planEnsureReplicationSlot(primary, slot),
         buildConfigureStandbyStep(target, upstream, slot),
-        // Remove the fencing file that prevents startup. This is safe, because the server is now configured as a
-        // standby.
+        // Remove the recovery.conf that Evenkeel wrote to keep the server from starting as a second primary. This is
+        // safe, because the server is now configured as a standby.
         ...planStartLockRemoval(target, [
           conditions.setAsStandby({
             member: target.member,

@@ -32,9 +32,8 @@ export function findPrimaryReplacementEvidence(
 }
 
 /**
- * Passes if the stopped primary is confirmed not to have been replaced by another server. Fails if there is evidence of
- * a promotion, or if its control file or any server's timeline history could not be read. A single-server cluster
- * always passes.
+ * Passes if no other server has been promoted since this primary stopped. The check also fails if it lacks the data to
+ * tell, namely the primary's control file or any server's timeline history. A single-server cluster always passes.
  */
 export function checkPrimaryNotReplaced(
   snapshot: PostgresClusterSnapshot,
@@ -59,8 +58,8 @@ function checkTimelineHistory(other: PostgresServerSnapshot, stoppedPrimary: Pos
   const [timeline, own] = [other.latestTimeline.value, stoppedPrimary.latestTimeline.value];
   const facts = { member: other.member, primary: stoppedPrimary.member };
   if (timeline > own) return createMessage("postgresql/knows-later-timeline", { ...facts, timeline });
-  // If another stopped server without standby.signal is on the same timeline, either server could have been the last
-  // primary.
+  // True if the other server is also stopped and has no standby.signal. If it is on the same timeline as the stopped
+  // primary, there is no way to tell which of the two was the primary last.
   const mayHaveBeenPrimary = other.memberState.kind === "stopped" && !hasStandbySignalFile(other);
   return mayHaveBeenPrimary && timeline === own ? createMessage("postgresql/either-was-primary", facts) : null;
 }
@@ -86,8 +85,8 @@ function checkStandbyUpstream(
   if (upstream === stoppedPrimary && state.receiver?.status === "streaming")
     return createMessage("postgresql/standby-still-receives", facts);
   const hasNoUpstream = state.receiver === null && (isLogShippingStandby(state) || state.primaryConnection === "");
-  // An upstream on an older timeline is an earlier primary, not a replacement. A standby that points at such a server
-  // has merely missed a previous failover.
+  // True if the standby's upstream is on an older timeline than the stopped primary. That upstream is an earlier
+  // primary and has not replaced the stopped one; the standby merely missed a previous failover.
   const isPredecessor = upstream !== null && compareTimelines(upstream, stoppedPrimary) < 0;
   if (upstream !== stoppedPrimary && upstream?.memberState.kind !== "standby" && !hasNoUpstream && !isPredecessor)
     return createMessage("postgresql/may-follow-another", { ...facts, upstream: formatUpstreamName(state, servers) });

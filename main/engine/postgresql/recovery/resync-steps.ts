@@ -29,9 +29,9 @@ const finishAsStandbyScript = `: >"$data/standby.signal" &&
 ${appendSettingsScript} && printf '%s\\n' "$mark" >"$data/standby.signal"`;
 
 /**
- * Builds the shell script that runs pg_rewind. Both recovery.conf and standby.signal prevent the crash recovery in
- * single-user mode that a rewind needs. The script therefore first removes the recovery.conf that Evenkeel wrote to
- * keep the server down; on failure it restores that file and does not create standby.signal.
+ * Builds the shell script that runs pg_rewind. A rewind needs crash recovery in single-user mode, which fails if
+ * recovery.conf or standby.signal exists. So the script first removes the recovery.conf that Evenkeel wrote to keep the
+ * server down, restores it if the rewind fails, and creates standby.signal only on success.
  */
 const buildRewindScript = (prepare: string): string => `source=$1 mark=$2; shift 2; lock=; ${saveOptionsScript}
 [ ! -e "$data/recovery.conf" ] || { read -r lock <"$data/recovery.conf"; rm "$data/recovery.conf"; } || exit 1

@@ -33,9 +33,9 @@ export function listRewindLoginWarnings(joinContext: StandbyJoinContext): readon
 }
 
 /**
- * Returns true if the server has neither data checksums nor wal_log_hints; pg_rewind needs at least one. For a server
- * that was never queried, its configuration files are checked for wal_log_hints. If they do not enable it, the server
- * is assumed to match the primary.
+ * Returns true if the server has neither data checksums nor wal_log_hints; pg_rewind needs at least one. Returns false
+ * if the server's configuration files enable wal_log_hints. Otherwise the server's last known state decides, or the
+ * primary's state if the server was never queried.
  */
 function lacksHintLogging({ primary, target: { lastState, storedSettings } }: StandbyJoinContext): boolean {
   if (storedSettings.kind === "value" && storedSettings.value.logsHints) return false;

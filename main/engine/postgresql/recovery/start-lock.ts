@@ -33,8 +33,8 @@ const lockText = `${fencingFileHeader} this server is kept down while another ta
 
 /**
  * A shell script that prevents a server from starting by creating recovery.conf, unless the file already exists. The
- * script fails if an unexpected postmaster is running before or after the write. The file is synced to survive a power
- * failure, and blocks startup even if a full disk leaves it empty.
+ * script fails if it finds a postmaster other than the expected one (`$3`), before or after writing the file. The file
+ * is synced so that it survives a power failure, and it prevents startup even if a full disk leaves it empty.
  */
 const lockScript = `cd "$1" || exit 1; set -C; text=$2 known=$3 made=
 runs() { pid=; read -r pid 2>/dev/null <postmaster.pid; pid=\${pid#-}
@@ -60,9 +60,9 @@ function buildScriptEffect(
 }
 
 /**
- * Builds a step that prevents a server from starting by any means, by writing recovery.conf as the server's OS account.
- * `running` is the PID of a postmaster that is allowed to keep running until a later step stops it, or null if the
- * server is stopped.
+ * Builds a step that keeps a server from starting, however the start is attempted, by writing recovery.conf as the
+ * server's OS account. `running` is the PID of the server's current postmaster, which a later step stops, or null if
+ * the server is already stopped.
  */
 function buildLockStep(
   server: PostgresServerSnapshot,

@@ -127,8 +127,8 @@ function listTargetBlockers(snapshot: PostgresClusterSnapshot, last: PostgresSer
         ]
       : []),
     ...listStartBlockers(last),
-    // Also block the start if systemd reports the unit as masked. `locks` covers only masks in /etc/systemd/system, so
-    // it misses `systemctl mask --runtime`.
+    // Also refuse to start the server if systemd reports its unit as masked. `locks`, the start blockers found on disk,
+    // covers only masks in /etc/systemd/system and so misses `systemctl mask --runtime`.
     ...(keeper.kind === "value" && keeper.value.isMasked && !locks.includes("masked")
       ? [createMessage("postgresql/kept-down", { member, node, back: masked.back })]
       : []),
@@ -137,8 +137,9 @@ function listTargetBlockers(snapshot: PostgresClusterSnapshot, last: PostgresSer
 }
 
 /**
- * Lists the standbys that were streaming until the primary stopped, that is, those with WAL past the primary's last
- * checkpoint. Only these are expected to reconnect, because the others may have been broken for a long time.
+ * Lists the standbys that were streaming until the primary stopped, recognized by having WAL past the primary's last
+ * checkpoint. Only these are expected to reconnect when the primary starts; any other standby may have been broken for
+ * a long time.
  */
 function listRecentStandbys(
   snapshot: PostgresClusterSnapshot,

@@ -31,9 +31,9 @@ function findSyncStandbyNames({ storedSettings, lastState }: PostgresServerSnaps
 }
 
 /**
- * Plans how to verify synchronous replication after a primary is started. If enough of the standbys in `names` match
- * `synchronous_standby_names`, the plan verifies that commits complete. Otherwise it warns but still allows the start,
- * because the missing standbys may need the primary in order to recover.
+ * Plans the check of synchronous replication after a primary is started. If enough of the standbys in `names` match
+ * `synchronous_standby_names`, the plan verifies that commits complete. If too few match, the plan only warns, because
+ * the missing standbys may be unable to recover until the primary is running.
  */
 export function planSyncReplicationCheck(
   primary: PostgresServerSnapshot,

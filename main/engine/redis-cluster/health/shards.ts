@@ -108,9 +108,10 @@ export const shardNotServedRule: RedisClusterRule = {
 export function isShardMasterDown(snapshot: ClusterSnapshot, { master }: Shard): boolean {
   const node = findNodeById(snapshot, master.id);
   if (!hasUnreassignedSlots(snapshot, master)) return false;
-  // Even if the host shows the master as stopped or hung, require confirmation from the other cluster nodes, because
-  // Evenkeel may have polled the wrong address or the master may just be slow. They confirm by flagging the master or
-  // by losing their links to it. Lost links count because a killed node loses them before it is flagged.
+  // A master that its host shows as stopped or hung counts as down only if the other cluster nodes agree, because
+  // Evenkeel may have polled the wrong address or the master may just be slow. The nodes agree if they flag the master
+  // as failing. For a stopped master, it is enough that they have lost their links to it, which happens before it is
+  // flagged.
   if (node !== null && isServerDown(node))
     return master.failure !== "none" || (node.memberState.kind === "stopped" && !isLinkedToAnyPeer(snapshot, master));
   return master.failure === "agreed" && (node === null || isServerStateUnknown(node));

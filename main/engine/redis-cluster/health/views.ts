@@ -132,8 +132,8 @@ export const slotConflictRule: RedisClusterRule = {
 };
 
 /**
- * Reports a node that disagrees about slot ownership with `snapshot.leading`, the node whose view Evenkeel uses as the
- * cluster layout. Slots claimed by two masters are reported by `slotConflictRule`.
+ * Reports a node whose view of slot ownership differs from the view that Evenkeel uses as the cluster layout
+ * (`snapshot.leading`). Slots claimed by two masters are reported by `slotConflictRule` instead.
  */
 export const slotMapMismatchRule: RedisClusterRule = {
   code: "redis-cluster/ViewsDiffer",
@@ -171,8 +171,8 @@ export function formatSlotLayout(snapshot: ClusterSnapshot, known: readonly Clus
 }
 
 /**
- * Lists the nodes that are flagged with the given `failure` state, each with the nodes that flag it. A `fail` flag is
- * downgraded to `suspected` if fewer than half of the responding peers report it.
+ * Lists the nodes that have the given failure flag in CLUSTER NODES, each with the peers that flag it. A `fail` flag
+ * counts only as `suspected` if fewer than half of the responding peers report it.
  */
 function listFlaggedNodes(
   snapshot: ClusterSnapshot,

@@ -52,7 +52,8 @@ export const abandonLostSlotsAction: RecoveryAction<ClusterSnapshot> = {
       const node = findNodeById(snapshot, id);
       return node !== null && isServerDown(node) ? listCurrentRoleConditions("redis-cluster", [node]) : [];
     });
-    // The remaining masters must keep the slots that they already own.
+    // Build conditions that verify that the surviving masters still own their existing slots after the lost slots have
+    // been reassigned.
     const unchangedOwnership = listSlotOwningMasters(snapshot).map(({ member, own }) =>
       conditions.owns({ member, slots: formatSlotRanges(own.ranges) }),
     );

@@ -54,8 +54,8 @@ export const {
   near: (now, { member, allowedBytes }: MemberConditionParams & { readonly allowedBytes: number }) =>
     checkClusterReplicaLag(now, member, allowedBytes),
   /**
-   * Passes if the member has served at most `fullCopies` full resyncs, the count recorded earlier. An additional full
-   * resync could mean that a replica had data that the member lacks.
+   * Passes if this server has sent no full resync since its count was recorded as `fullCopies`. A new full resync could
+   * mean that one of its replicas had data that this server lacks, and has now lost it.
    */
   wentOn: (now, { member, fullCopies }: MemberConditionParams & { readonly fullCopies: number }) => {
     const node = findClusterNode(now, member);
@@ -171,8 +171,8 @@ export function checkClusterReplicaLag(now: ClusterSnapshot, member: string, all
   const bytes = node === null ? null : getMetricNumber(getClusterReplicaLagMetric(now, node));
   if (bytes === null) return createMessage("redis-cluster/lag-unknown", { member });
   if (bytes > allowedBytes) return createMessage("redis-cluster/too-far-behind", { member, bytes, allowedBytes });
-  // Look up the replica's address to check that it still acknowledges replication. If it does not, a failover would
-  // make the master pause its clients for ten seconds while it waits for the replica.
+  // Check that the replica is still acknowledging replication, by finding its address in the master's replica list. A
+  // failover to an unresponsive replica would make the master pause its clients for ten seconds.
   const own = node?.own;
   const master = findNodeById(now, own?.masterId ?? "");
   const unresponsive = (master === null ? [] : listReplicasWithStaleAck(master)).find(
@@ -184,9 +184,9 @@ export function checkClusterReplicaLag(now: ClusterSnapshot, member: string, all
 }
 
 /**
- * Checks that the shard's last failover was more than twice `cluster-node-timeout` ago. Until then masters refuse to
- * vote, although CLUSTER FAILOVER still returns OK. Redis does not report the time of a failover, so the age of the
- * replica's connection is used: every failover makes the replicas reconnect.
+ * Checks that the shard's last failover was more than twice `cluster-node-timeout` ago. Before that, the masters refuse
+ * to vote for a new failover, although CLUSTER FAILOVER still returns OK. Redis does not report when a failover
+ * happened, so the time is estimated from the age of the replica's connection, which every failover resets.
  */
 export function checkFailoverCooldown(now: ClusterSnapshot, member: string): Message | null {
   const node = findClusterNode(now, member);
@@ -194,8 +194,8 @@ export function checkFailoverCooldown(now: ClusterSnapshot, member: string): Mes
   if (node?.own == null || master?.replicas.kind !== "value")
     return createMessage("redis-cluster/link-age-unknown", { member });
   const { host } = node.own;
-  // Connections are matched by host, so several replicas may match. The newest connection is used, because waiting too
-  // long is safer than failing over too early.
+  // Find the ages of the master's connections from the replica's host. Several replicas may run on that host, so the
+  // newest connection is used: waiting too long is safer than failing over too early.
   const ages = master.replicas.value
     .filter(({ address }) => address.startsWith(`${host}:`))
     .map(({ ageSeconds }) => ageSeconds);
@@ -389,8 +389,8 @@ export function checkMemoryHeadroom(now: ClusterSnapshot, member: string, bytes:
 }
 
 /**
- * Returns the conditions that a shard's master and replicas still have the roles they had at planning time. Every
- * recovery plan for the shard requires them.
+ * Returns conditions that verify that a shard's master and replicas still have the same roles as when the recovery was
+ * planned. Every recovery plan for the shard checks them.
  */
 export function buildShardRoleConditions(now: ClusterSnapshot, masterId: string): readonly Condition[] {
   const master = findNodeById(now, masterId);

@@ -105,8 +105,9 @@ export const replicationFailoverAction: RecoveryAction<ReplicationSnapshot> = {
 };
 
 /**
- * Returns true if a replica must be pointed at the new master after a failover. A replica of another replica keeps its
- * source. A former master that Evenkeel has fenced (made read-only) is left alone until the operator rejoins it.
+ * Returns true if a replica must be pointed at the new master after a failover. A replica that replicates from another
+ * working replica needs no change. Neither does a former master that Evenkeel has made read-only (fenced), which stays
+ * that way until the operator rejoins it.
  */
 function needsRepointing(snapshot: ReplicationSnapshot, replica: ReplicationServer): boolean {
   const source = findReplicationSource(snapshot, replica);
@@ -114,9 +115,9 @@ function needsRepointing(snapshot: ReplicationSnapshot, replica: ReplicationServ
 }
 
 /**
- * Returns true if a server that is down could come back as a master. That is assumed if a replica follows it, if it is
- * hung, or if its configuration file is unreadable or names no master. A server without replicas can still be a master,
- * because the replicas may have missed an earlier failover.
+ * Returns true if a server that is down could come back as a master. This is assumed if a replica follows the server,
+ * the server is hung, or its configuration file is unreadable or names no master. Checking for replicas alone is not
+ * enough, because they may have missed the failover that promoted this server.
  */
 function mayBeMaster(snapshot: ReplicationSnapshot, server: ReplicationServer): boolean {
   const isFollowed = listReplicas(snapshot).some((replica) => findReplicationSource(snapshot, replica) === server);

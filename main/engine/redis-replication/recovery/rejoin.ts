@@ -90,9 +90,9 @@ function planMasterFence(snapshot: ReplicationSnapshot, member: string): Planned
 }
 
 /**
- * Plans making an old master read-only when its host comes back after being unreachable during a failover. The plan is
- * refused if that server has more replicas than every other master. An operator may then have made it the master again,
- * and Redis has no epoch that would show which master is newer.
+ * Plans making an old master read-only after its host, which was unreachable during a failover, has come back. The plan
+ * is refused if the old master has more replicas than every other master, because an operator may have made it the
+ * master again. Redis has no epoch that would show which master is newer.
  */
 function planDeferredFence(snapshot: ReplicationSnapshot, member: string): PlannedSteps {
   const server = findServer(snapshot, member);
@@ -112,8 +112,8 @@ function planDeferredFence(snapshot: ReplicationSnapshot, member: string): Plann
   if (!isStopped) return planMasterFence(snapshot, member);
   const assumptions = [conditions.master(successor.member)];
   const saved = planSaveRoleToConfig(server, fencingMasterAddress, assumptions);
-  // If the stopped server's configuration file cannot be edited, block the plan by turning the warnings into
-  // objections. Such a server can be made read-only only after it starts.
+  // If the stopped server's configuration file cannot be edited, refuse the plan and give the warnings about that file
+  // as the reasons (`objections`). Such a server can be made read-only only after it has started.
   return {
     assumptions,
     ...joinPlanFragments(saved, { objections: saved.risk === undefined ? [] : (saved.warnings ?? []) }),

@@ -33,8 +33,8 @@ export const redisServerProcessSteps = createProcessSteps(
 );
 
 /**
- * How much older than the replicas' disconnection an RDB file may be and still count as up to date. At shutdown, Redis
- * saves the file shortly before it disconnects the replicas.
+ * An RDB file still counts as up to date if it was saved at most this many seconds before the replicas disconnected.
+ * The allowance is needed because, at shutdown, Redis saves the file first and then disconnects the replicas.
  */
 const shutdownSlackSeconds = 2;
 

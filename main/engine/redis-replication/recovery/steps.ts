@@ -99,8 +99,8 @@ function describeManualSave(member: string, master: Address | null): Message {
 }
 
 /**
- * Plans a REPLICAOF step that points a server at the master. The replication link is awaited at the end of the
- * recovery, so that one slow resync does not delay the other servers.
+ * Plans a REPLICAOF step that points a server at the master. The step does not wait for the replication link. That is
+ * checked at the end of the recovery, so that one slow resync does not delay the other servers.
  */
 export function planReplicateFromMaster(server: ReplicationServer, master: ReplicationServer): PlanFragment {
   const facts = { member: server.member, master: master.member };

@@ -38,8 +38,9 @@ export const wrongMasterRule: SentinelRule = {
     const { told } = snapshot;
     const master = told === null ? null : findDataServerByAddress(snapshot, told.address);
     if (told === null || source === told.address || master === server) return null;
-    // Do not report the replica if its source address and the advertised master's address lead to the same monitored
-    // server. Also skip it if neither address is monitored, because the two may be names for one server.
+    // Do not report a replica that follows the right master under a different address. The comparison is also true
+    // (null === null) if Evenkeel monitors neither address. That is intended, because the two addresses may belong to
+    // one server.
     if (findDataServerByAddress(snapshot, source ?? "") === master) return null;
     if (isChainedReplica(snapshot, server)) return null;
     return {
@@ -82,8 +83,8 @@ export const noPromotableReplicaRule: SentinelRule = {
   level: "degraded",
   find: (snapshot) => {
     if (snapshot.data.some((one) => isPromotableReplica(snapshot, one))) return [];
-    // Only a sentinel knows whether a disconnected replica can still be promoted. If there is such a replica, the
-    // sentinels must therefore be reachable too before this finding counts as confirmed.
+    // If a replica is disconnected, only the sentinels know whether it can still be promoted. In that case Evenkeel
+    // must be able to read the sentinels too, or it marks the "no replica to promote" finding as unconfirmed.
     const requiredSentinels = listReplicas(snapshot).some(hasLostLink) ? snapshot.sentinels : [];
     const unreachable = [...snapshot.data, ...requiredSentinels].filter(isServerStateUnknown);
     return [

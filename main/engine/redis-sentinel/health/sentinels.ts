@@ -171,9 +171,9 @@ export const noQuorumRule: SentinelRule = {
 };
 
 /**
- * Chooses the advice for a missing quorum: usually to start the stopped sentinels. If all of two or more sentinels are
- * reachable and the quorum exceeds their number, the advice is to lower the quorum. Sentinels are also counted from the
- * inventory, because a newly started or reset sentinel knows no peers.
+ * Chooses the advice for a missing quorum, which is usually to start the stopped sentinels. The advice is to lower the
+ * quorum instead if there are at least two sentinels, all are reachable, and the quorum is higher than their number.
+ * That number includes the sentinels in Evenkeel's inventory, because a newly started or reset sentinel knows no peers.
  */
 function buildQuorumRemedy(
   snapshot: SentinelSnapshot,

@@ -40,8 +40,8 @@ function listUnknownServers(snapshot: SentinelSnapshot, { master, replicas }: Se
 }
 
 /**
- * Lists the sentinels that the given sentinel knows and Evenkeel does not monitor. Returns an empty list unless it
- * knows more sentinels than Evenkeel monitors, because an unfamiliar address may just be another address of a monitored
+ * Lists the peers of the given sentinel that Evenkeel does not monitor. The list is empty unless the sentinel knows of
+ * more sentinels than Evenkeel monitors. Otherwise an unfamiliar address may just be a second address of a monitored
  * sentinel.
  */
 function listUnknownSentinels(snapshot: SentinelSnapshot, { sentinels }: Sentinel): readonly UnmonitoredMember[] {

@@ -170,7 +170,8 @@ export function checkPreferredReplicaLag(now: SentinelSnapshot, allowedBytes: nu
     (one) =>
       getReplicaPriority(one) === lowest && (getMetricNumber(getReplicaLagMetric(now, one)) ?? Infinity) > allowedBytes,
   );
-  // A disconnected replica with a better priority also counts as behind, because Sentinel may still promote it.
+  // Also count as behind any disconnected replica with a lower (more preferred) `replica-priority`, because Sentinel
+  // may still promote that replica.
   const behind = [
     ...lagging,
     ...listSentinelPromotionCandidates(now).filter((one) => getReplicaPriority(one) < lowest),

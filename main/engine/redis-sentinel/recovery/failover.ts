@@ -166,8 +166,9 @@ export const sentinelFailoverAction: RecoveryAction<SentinelSnapshot> = {
         {
           title: createMessage("redis-sentinel/step.demote", { member: target }),
           node: master.node,
-          // Make the old master a replica of `next` and end the write pause. It is harmless if Sentinel promoted a
-          // different replica: all replicas have the same data, and the sentinels then repoint the old master.
+          // Make the old master a replica of `next`, the replica expected to be promoted, and end the write pause. If
+          // Sentinel promoted a different replica, no harm is done: all replicas have the same data, and the sentinels
+          // then repoint the old master.
           effect: { kind: "calls", calls: [buildReplicaOfCommand(master, next), buildPauseCommand(master, 0)] },
           changes: true,
           deadlineMs: failoverTimeoutMs,
@@ -293,8 +294,8 @@ export const emergencyFailoverAction: RecoveryAction<SentinelSnapshot> = {
  */
 function warnOfReplicasAhead(snapshot: SentinelSnapshot): readonly Message[] {
   const candidates = listSentinelPromotionCandidates(snapshot);
-  // Sentinel may promote either of two replicas, so check both: the top-ranked one, and the best one that is still
-  // promotable. They differ if the top-ranked replica has been disconnected for too long.
+  // Collect the replicas that Sentinel might promote: its first choice by rank, and the highest-ranked replica that is
+  // still eligible. These are two different replicas if the first choice has been disconnected for too long.
   const choices = new Set([candidates[0], candidates.find((one) => isPromotableReplica(snapshot, one))]);
   return candidates
     .filter((one) => choices.has(one))

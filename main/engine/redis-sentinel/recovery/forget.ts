@@ -52,8 +52,9 @@ export const removeDeadMembersAction: RecoveryAction<SentinelSnapshot> = {
       ...listDeadDataServers(snapshot)
         .filter(({ memberState }) => memberState.kind === "hung")
         .map(({ member }) => createMessage("redis-sentinel/not-proven-stopped", { member })),
-      // With several sentinels, require at least one running replica. Evenkeel measures the time since a sentinel's
-      // reset by how long it has known its replicas, and needs that time to space out the resets.
+      // If there are several sentinels, block the action unless at least one replica is running. The sentinels must be
+      // reset some time apart, and Evenkeel can tell when a sentinel was last reset only from how long it has known its
+      // replicas.
       countServingReplicas(snapshot, master) === 0 && listActiveSentinels(snapshot).length > 1
         ? createMessage("redis-sentinel/nobody-copies", { master: master.member })
         : null,

@@ -113,8 +113,8 @@ function planDemotionAfterStart(
   const warnings = [createMessage("redis-sentinel/warning.writes-dropped", { member: one.member })];
   const master = findSoleMaster(snapshot);
   const { told } = snapshot;
-  // A server that was a replica in the previous poll needs no REPLICAOF step, because it restarts with its previous
-  // source. That also holds if the source is another replica.
+  // A server that was a replica in the previous poll needs no REPLICAOF step. After the restart it replicates from the
+  // same server as before, whether that is the master or another replica.
   const wasReplica = one.before?.info.replication?.role === "replica";
   if (wasReplica || master === null || told === null || findDataServerByAddress(snapshot, told.address) !== master)
     return { steps: [], warnings, goal: [] };
@@ -131,8 +131,9 @@ function isTopologyUnknown(snapshot: SentinelSnapshot): boolean {
 }
 
 /**
- * Lists the running data servers that would lose their data by syncing from `one` if it restarted empty. Returns an
- * empty list if `one` is known not to be a master or keeps its data across restarts.
+ * Lists the running data servers that would lose their data if the server `one` restarted as an empty master and they
+ * synced from it. The list is empty if that server is known not to be a master, or if it keeps its data across
+ * restarts.
  */
 function listReplicasAtRisk(snapshot: SentinelSnapshot, one: RedisDataServer): readonly RedisDataServer[] {
   const isMaster =

@@ -42,8 +42,8 @@ function buildSaveRoleStep({ member, node, memberConfig }: RedisDataServer): Ste
     title: createMessage("redis-sentinel/step.keepRole", { member }),
     node,
     effect: { kind: "redis", login: getRedisLogin(memberConfig), command: ["CONFIG", "REWRITE"] },
-    // CONFIG REWRITE does change the configuration file, but no probe reads that file. The step therefore declares no
-    // change to verify, and the command's reply is the only confirmation.
+    // Mark the step as having no change to verify. CONFIG REWRITE does change the configuration file, but Evenkeel does
+    // not poll that file, so the command's reply is the only confirmation.
     changes: false,
     deadlineMs: 10_000,
     preconditions: [conditions.demoted(member)],

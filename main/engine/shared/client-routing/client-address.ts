@@ -29,8 +29,9 @@ type RouteAttempt = RouteOutcome & { readonly address: string; readonly node: st
 const deadRouteCodes = ["ssh/dial-refused", "wire/connection-lost", "wire/garbled", "wire/shutting-down"];
 
 /**
- * Lists each host's result of connecting to the client address. The list is empty unless there is exactly one leader,
- * because other findings report a missing or duplicate leader.
+ * Lists each host's result of connecting to the client address (the virtual IP, proxy or DNS name that applications
+ * use). The list is empty unless there is exactly one leader. A missing or duplicate leader is reported by other health
+ * rules.
  */
 function listAttempts(members: readonly MemberRoutingState[]): readonly RouteAttempt[] {
   const leader = findSoleLeaderForRouting(members);
@@ -129,13 +130,14 @@ export function createClientAddressRules<S>(
 }
 
 /**
- * Returns null if the client address leads to the writable leader, or otherwise a message that describes the problem.
+ * Checks that the address that applications use (virtual IP, proxy or DNS name) leads to the writable leader. Returns
+ * null if it does, or otherwise a message that describes the problem.
  */
 export function checkClientsReachLeader(
   engine: ClientRoutingEngineId,
   members: readonly MemberRoutingState[],
 ): Message | null {
-  // Skip the check if the operator has removed the client address.
+  // There is nothing to check if no address for applications (virtual IP, proxy or DNS name) is configured any more.
   if (members.every(({ clientAddress }) => clientAddress === null)) return null;
   for (const [name, find] of routingFaults) {
     const [seen] = find(members);

@@ -9,9 +9,9 @@ import {
 } from "./routing";
 
 /**
- * How a recovery changes the leader. `promotion`: Evenkeel promotes the target. `attested-promotion`: Evenkeel promotes
- * the target although an unreachable host may still be running the old leader. `election`: the cluster software chooses
- * the leader and informs its clients.
+ * How a recovery changes the leader. `promotion`: Evenkeel promotes a replica. `attested-promotion`: the same, but the
+ * old leader's host may be unreachable, so Evenkeel may be unable to verify that the old leader is down. `election`:
+ * the cluster software chooses the leader and informs its clients.
  */
 export type LeaderChange = "promotion" | "attested-promotion" | "election";
 
@@ -29,8 +29,8 @@ export function addClientRoutingSteps(
   const commands = candidate === undefined ? null : planCommands(engine, members, candidate, change.kind, first);
   const address = members.find(({ clientAddress }) => clientAddress !== null)?.clientAddress?.text;
   const movesClients = commands !== null && commands.after.length > 0;
-  // Block the plan if the client address cannot be checked now, because the result of the recovery could not be
-  // verified either.
+  // Block the recovery if Evenkeel cannot currently test the address that applications use to reach the leader. It
+  // could not verify afterwards that this address leads to the new leader.
   const unchecked = findClientAddressCheckError(members);
   const [poweredOff, ...alsoOff] = change.kind === "attested-promotion" ? (listHostsToPowerOff(members) ?? []) : [];
   return {
@@ -126,8 +126,8 @@ function planCommands(
     };
     return [step];
   };
-  // Put the new leader last in the order in which the operator's commands run. The other hosts then release a virtual
-  // IP before the new leader takes it.
+  // List the reachable servers with the new leader (`candidate`) last, because the operator's promotion commands run in
+  // this order. The other hosts thus release a virtual IP before the new leader takes it.
   const reachable = [...members.filter((one) => one.isReachable && one !== candidate), candidate];
   const unreachable = members.filter(({ isReachable }) => !isReachable);
   const fences = (kind === "attested-promotion" ? unreachable : []).flatMap(({ node, settings }) =>

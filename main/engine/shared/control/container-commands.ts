@@ -11,8 +11,9 @@ import { buildSystemctlCommand, buildUnitScript } from "./systemd";
 const stopSeconds = "90";
 
 /**
- * Returns a shell assignment that sets `$fence` to the path of the systemd drop-in that prevents a unit from starting.
- * A drop-in is used because masking does not work for every unit file location.
+ * Returns a shell assignment that sets `$fence` to the path of a systemd drop-in file. Evenkeel uses this file to fence
+ * a unit, that is, to prevent it from starting. `systemctl mask` is not used, because it does not work for every unit
+ * file location.
  */
 function locateFence({ user }: SystemdUnit): string {
   return `fence="${user === undefined ? "/etc" : "$HOME/.config"}/systemd/${user === undefined ? "system" : "user"}/$1.d/evenkeel-fence.conf"`;
@@ -27,7 +28,10 @@ function chainRuntimeCommands(container: Container, ...calls: readonly (readonly
   return { ...buildContainerRuntimeCommand(container), argv: ["/bin/sh", "-c", script] };
 }
 
-/** Builds the command that starts a container, first undoing any fencing that prevents it from starting. */
+/**
+ * Builds the command that starts a container. If Evenkeel had disabled the container's restarts (fenced it), the
+ * command first undoes that.
+ */
 export function buildContainerStartCommand(container: Container): Command {
   const { unit, name, restartPolicy } = container;
   if (unit !== undefined) {

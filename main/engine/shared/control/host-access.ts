@@ -35,8 +35,8 @@ async function checkPermissions(access: NodeAccess, commands: readonly Command[]
   // Pass the script on stdin, because a single argument is limited to 128 KiB.
   const stdin = [sudoCheckFunction, ...lines.map((line) => `${line} </dev/null`), ""].join("\n");
   const results = (await access.run({ argv: ["/bin/sh", "-s"], stdin }, permissionLimits)).stdout.split("\n");
-  // If the script printed no result for a command, return `asks` (sudo wants a password). The caller then runs sudo to
-  // find out whether the command is allowed.
+  // Return the script's result for each command. If a result is missing, return `asks` ("sudo wants a password"), which
+  // makes the caller run sudo itself to find out whether the command is allowed.
   return commands.map((_, at) => (["yes", "no"] as const).find((known) => known === results[at]) ?? "asks");
 }
 
@@ -96,9 +96,9 @@ export async function runIfSudoAllows(
 }
 
 /**
- * Runs a read-only command as `account` through sudo, or as the login user if sudo refuses. In the latter case, the
- * returned `problem` is a message that names the missing sudoers line; callers should show it only if the output is
- * incomplete. Throws SshError.
+ * Runs a read-only command as `account` through sudo. If sudo refuses, runs it as the SSH login user instead and sets
+ * `problem` to a message that names the missing sudoers line; show that message only if the output is incomplete.
+ * Throws SshError.
  */
 export async function runElevated(
   access: NodeAccess,

@@ -33,8 +33,8 @@ export function listCommandLineMatchStrings(control: ServiceControl | null): rea
   const direct = getUnderlyingProcessControl(control);
   if (direct?.kind !== "plain" && direct?.kind !== "script") return [];
   if (direct.match !== undefined) return direct.match;
-  // Match on the full command line in only two cases: Evenkeel starts the server with these arguments itself, or a
-  // similar server on the host must be told apart (`hasTwin`). Otherwise another tool may have started the server with
-  // different arguments.
+  // Identify the process by its full command line if Evenkeel itself starts the server with these arguments. Also do so
+  // if a similar server runs on the same host (`hasTwin`). In other cases the arguments are unreliable, because another
+  // tool may start the server with different ones.
   return direct.kind === "plain" && (direct === control || direct.hasTwin) ? [direct.argv.join("")] : [];
 }

@@ -69,8 +69,9 @@ function buildScriptCommand(
   const variables = Object.entries(environment).map(([name, value]) => `${name}=${value}`);
   const shell = ["/bin/sh", "-c", script, "sh", getStateFileName(control), ...words] as const;
   if (variables.length === 0) return { argv: shell, runAs: account };
-  // Clear the inherited environment (`env -i`) only if the server's saved environment includes PATH. A saved
-  // environment without PATH is incomplete, because the server overwrote that memory with its process title.
+  // Clear the inherited environment (`env -i`) only if the environment that Evenkeel saved from the server includes
+  // PATH. If PATH is missing, the saved copy is incomplete, because the server overwrote its environment in memory when
+  // it set its process title.
   return { argv: ["env", ...("PATH" in environment ? ["-i"] : []), ...variables, ...shell], runAs: account };
 }
 
@@ -93,8 +94,8 @@ const saveVariablesScript = `${createStateScript}
 (umask 077; tr '\\n\\0' ' \\n' <"/proc/$2/environ" | grep -E "^($3)=" >"$at.new"; mv "$at.new" "$at.env") || exit; PATH=$given`;
 
 /**
- * Builds the command that stops a process with its stop script or SIGTERM. For a hung process, pass a kill command in
- * the `kill` parameter, and it is run instead.
+ * Builds the command that stops a process with its stop script, or with SIGTERM if it has none. If the `kill` parameter
+ * is given (for a hung process), that command is used instead.
  */
 export function buildTerminateCommand(
   control: UnmanagedProcessControl,

@@ -85,8 +85,8 @@ export function findUnrelatedProcesses(
   if (/^(patroni|python)/.test(server.name))
     for (const { pid, name } of group)
       if (/^post(gres|master)$/.test(name)) for (const row of listProcessTree(group, pid)) own.add(row);
-  // Returns true if the process is a separate server with the same name, although it is this server's parent or child.
-  // A script that runs `server-a & exec server-b` makes server-a a child of server-b.
+  // Returns true if the process in `row` is a second server with the same name that happens to be the parent or child
+  // of `server`. For example, a script that runs `server-a & exec server-b` makes server-a a child of server-b.
   const isSecondServer = (row: ProcessRow): boolean =>
     row.name === server.name &&
     serverNamePattern.test(row.name) &&

@@ -98,8 +98,9 @@ export function listSystemdUnitBlockers(
   if (table !== null) {
     const group = listUnitProcesses(table, unit, user?.uid);
     const bystanders = findUnrelatedProcesses(group, Number(shown.get("MainPID")), pid);
-    // Block the plan if stopping the unit would kill unrelated processes. Starting a `RemainAfterExit` unit has the
-    // same risk, because it takes `systemctl restart`, which stops the unit first.
+    // Block the plan if it would stop a systemd unit that also contains unrelated processes (`bystanders`), because
+    // they would be killed. Starting a `RemainAfterExit` unit counts as a stop too, because it requires `systemctl
+    // restart`.
     if ((stops || remainsActive) && bystanders.length > 0)
       objections.push(createMessage("control/unit-shared", { ...facts, processes: formatProcessList(bystanders) }));
     if (stops && table.some((row) => row.pid === pid) && !group.some((row) => row.pid === pid))

@@ -237,8 +237,8 @@ async function verifyContainer(
   if (unit === undefined && now.isRemovedOnStop && needsStart)
     objections.push(createMessage("control/container-removed", facts));
   // Block the plan if the container's restart policy has changed since discovery, because Evenkeel's start command
-  // would restore the saved policy. The policy `no` is allowed, because Evenkeel sets it itself to keep a container
-  // stopped.
+  // would reset it to the old policy. A change to `no` is allowed, because Evenkeel itself sets `no` to keep a
+  // container stopped.
   if (needsStart && now.restartPolicy !== "no" && now.restartPolicy !== restartPolicy)
     objections.push(createMessage("control/container-changed", facts));
   if (stops && needsStart && now.isRemovedOnStop && unit !== undefined && container.mountMarks.length === 0)
@@ -306,8 +306,8 @@ async function verifyOutsideUnit(
   const manager = findOrchestratorForUnit(unit.unit);
   if (manager !== null) return [createMessage("control/managed", { node, manager })];
   if (isGeneralPurposeUnit(unit.unit)) return [];
-  // Ask systemd for the unit's main PID. The answer is empty if the unit belongs to a different systemd instance, for
-  // example to the outer host's when this machine is itself a container.
+  // Ask systemd for the unit's main PID. The answer is empty if this systemd does not know the unit, for example if the
+  // machine is itself a container and the unit belongs to the outer host.
   const mainPid = Number(
     parseKeyValueLines((await runCheckCommand(access, buildShowUnitCommand(unit, ["MainPID"]))).stdout).get("MainPID"),
   );

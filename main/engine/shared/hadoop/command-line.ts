@@ -29,8 +29,8 @@ export function checkHadoopCliAvailable(
 }
 
 /**
- * Builds the command with which a recovery step runs `hdfs` or `yarn` with `args`. If `script` is given, that shell
- * script runs instead, with the path of `hdfs` or `yarn` as `$0` and `args` as its arguments.
+ * Builds the command for a recovery step that runs `hdfs` or `yarn` with `args`. If `script` is given, the step runs
+ * that shell script instead. The script gets the path of `hdfs` or `yarn` in `$0`, and `args` as its arguments.
  */
 export function buildHadoopCliOperation(
   { settings }: HadoopCliConfig,

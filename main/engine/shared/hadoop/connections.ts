@@ -34,8 +34,8 @@ function parseConnections(engine: HadoopEngine, text: string): readonly string[]
   const lines = /^read (\d+)$/m.exec(text)?.[1];
   if (lines === undefined) throw new ParseError("the host's connections", text);
   const found = new Set([...text.matchAll(/^to ([0-9A-F]+)$/gm)].map(([, hex = ""]) => decodeHexAddress(hex)));
-  // True if the kernel's TCP tables were read in full. Only then does an empty result prove that there is no
-  // connection. A line count of zero means that the tables were unreadable, because each has a header line.
+  // True if the kernel's TCP tables were read in full, which is needed to conclude that there is no connection. Zero
+  // lines means that the tables were unreadable, because even an empty table has a header line.
   const isComplete = Number(lines) > 0 && Number(lines) < maxTableLines;
   if (found.size === 0 && !isComplete) throw new ValueUnavailableError(createMessage(`${engine}/connections-unread`));
   return [...found];

@@ -42,8 +42,8 @@ export interface ExcludeEntryParams extends MemberConditionParams {
 }
 
 /**
- * The entries of a NameNode's or ResourceManager's exclude file, split into those that name one given worker node and
- * all the others.
+ * The entries of a NameNode's or ResourceManager's exclude file, in two groups: `own` for the worker node being
+ * decommissioned or recommissioned, and `others` for all other nodes.
  */
 export interface ExcludeFileEntries {
   readonly own: readonly string[];
@@ -51,8 +51,8 @@ export interface ExcludeFileEntries {
 }
 
 /**
- * Splits the entries of an exclude file into those that match any of one worker node's names and all the others.
- * Returns null if the file could not be read.
+ * Splits the entries of an exclude file into two groups: those that refer to the given worker node, under any of its
+ * names, and the rest. Returns null if the file could not be read.
  */
 export function partitionExcludeEntries(
   excluded: Reading<readonly string[]> | null,
@@ -95,8 +95,8 @@ export function createExcludeFileChecks<S>(
     notExcluded: (now: S, { member, name }: ExcludeEntryParams): Message | null =>
       getEntries(now, { member, name })?.own.length === 0 ? null : createMessage(`${engine}/in-list`, { member, name }),
     /**
-     * Passes if the exclude file's entries for all nodes except the target are unchanged since planning. Otherwise
-     * reloading the file would also decommission or recommission other nodes.
+     * Passes if the exclude file's entries for other worker nodes have not changed since the recovery was planned. If
+     * they had changed, reloading the file would also decommission or recommission those nodes.
      */
     othersKept: (now: S, { member, name, others }: ExcludeEntryParams & { readonly others: string }): Message | null =>
       getEntries(now, { member, name })?.others === others

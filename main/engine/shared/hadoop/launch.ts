@@ -37,9 +37,9 @@ export function detectHadoopServiceControl(process: HostProcess, scripts: Hadoop
 }
 
 /**
- * Returns a daemon's environment without the variables and options that Hadoop's start scripts added. If they were
- * kept, a restart would skip hadoop-env.sh or append its JVM options a second time. A Java agent would then be loaded
- * twice and fail to bind its port.
+ * Returns a daemon's environment without the variables and options that Hadoop's start scripts added. If these were
+ * kept, a restart would either skip hadoop-env.sh or append the JVM options from that file a second time. Duplicate
+ * options would load a Java agent twice, and the second copy would fail to bind its port.
  */
 function restoreEnvironment(
   found: Readonly<Record<string, string>>,

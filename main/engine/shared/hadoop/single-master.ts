@@ -1,6 +1,9 @@
 import type { HealthRule } from "../../api/rules";
 
-/** The message parameter that selects the wording for a cluster without high availability. */
+/**
+ * A message parameter that selects the wording for a cluster with a single NameNode or ResourceManager, that is,
+ * without high availability.
+ */
 const singleMasterParams = { topology: "single" } as const;
 
 /** Wraps a rule so that its findings use the non-HA wording if the cluster has a single NameNode or ResourceManager. */

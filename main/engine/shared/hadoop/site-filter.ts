@@ -4,7 +4,10 @@
  * they run during regular polling. The `hx_` prefix avoids name clashes in the host's persistent shell.
  */
 
-/** Strips the arguments from fencing commands, because power switch tools take passwords as arguments. */
+/**
+ * Defines the shell function `hx_fence`, which strips the arguments from Hadoop's configured fencing commands. The
+ * arguments may be secret, because tools that power off a host take passwords as arguments.
+ */
 const redactFencingScript = `hx_fence() {
   hx_rest=$hx_plain$hx_nl hx_value=
   while case $hx_rest in *"&#10;"*) ;; *) false;; esac; do hx_rest=\${hx_rest%%"&#10;"*}$hx_nl\${hx_rest#*"&#10;"}; done

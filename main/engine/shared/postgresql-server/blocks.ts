@@ -15,7 +15,10 @@ export interface BufferCacheCounters {
   readonly readBlocks: number | null;
 }
 
-/** The number of blocks requested between two readings, and how many of them were found in shared buffers. */
+/**
+ * The number of blocks that PostgreSQL requested between two polls (`asked`), and how many of them were found in shared
+ * buffers (`hit`).
+ */
 export interface BufferCacheAccessDelta {
   readonly asked: number;
   readonly hit: number;

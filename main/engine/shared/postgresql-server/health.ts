@@ -50,8 +50,8 @@ export interface PostgresqlServer extends ServerSlotUsage {
   readonly prepared: Reading<readonly PreparedTransaction[]>;
   readonly archiving: Reading<ArchivingStatus>;
   /**
-   * The WAL file that the archiver failed on, or null. It comes from the process title, so it is available without an
-   * SQL login.
+   * The WAL file that the archiver failed to archive, or null. The file name is read from the archiver's process title,
+   * so it is available without an SQL login.
    */
   readonly archiver: { readonly failedFile: string; readonly evidence: Evidence } | null;
 }

@@ -90,8 +90,9 @@ export function forecastDiskFull(server: ServerSlotUsage, slot: ReplicationSlot)
 }
 
 /**
- * Detects a growing slot that has no size limit while the free disk space is unknown. Returns the growth rate and the
- * reason why the free space could not be read, or null for any other slot.
+ * Detects a replication slot that might fill the disk: its retained WAL is growing, it has no size limit, and the free
+ * disk space could not be read. Returns the growth rate and the reason why the free space is unknown. Returns null for
+ * any other slot.
  */
 export function findPossibleDiskFullRisk(
   server: ServerSlotUsage,

@@ -9,8 +9,8 @@ import { quoteShellArgs } from "../../../ssh/quote";
 export function buildSocketTarget(directory: string, port: number, peerAccount: string): DialTarget {
   const path = `${directory}/.s.PGSQL.${port}`;
   if (peerAccount === "") return { kind: "socket", path };
-  // A shell snippet that prints `/`, the root directory under which the socket is opened, only if the postmaster is
-  // running. It takes the postmaster's PID from the first line of the socket's lock file.
+  // A shell snippet that prints the root directory under which the socket path is resolved: `/` if the postmaster is
+  // running, and nothing otherwise. The postmaster's PID is the first line of the socket's lock file.
   const locate = `pid=; read -r pid <${quoteShellArgs([`${path}.lock`])}; [ -z "$pid" ] || [ ! -e "/proc/$pid" ] || echo /`;
   return { kind: "socket", path, relay: { runAs: peerAccount, locate } };
 }

@@ -109,9 +109,9 @@ export function detectConnectionOptions(
 }
 
 /**
- * Caches each server's login attempt for the duration of one discovery, so that the Redis engines (cluster, replication
- * and Sentinel) share one attempt. With separate attempts, a wrong password could reach Evenkeel's limit of two
- * authentication failures, after which it stops trying.
+ * Caches each Redis server's login attempt during one discovery, so that cluster, replication and Sentinel discovery
+ * all share it. Evenkeel stops trying after two authentication failures, and separate attempts with one wrong password
+ * could reach that limit.
  */
 const logins = new WeakMap<DiscoveryContext, Map<string, Promise<RedisServerProcess>>>();
 
@@ -211,7 +211,7 @@ export async function inspectRedisServer(
       ...speech,
       account: process.account,
       control: control === null ? "" : serializeControl(control),
-      // A container's PID file is ignored, because the PID belongs to another namespace.
+      // Ignore the PID file of a server in a container, because the PID in that file is not valid on the host.
       pidFile: isContained ? "" : toAbsolutePath(pidFile ?? "", dataDirectory),
       logFile: toHostPath(toAbsolutePath(logFile ?? "", dataDirectory) || process.outputFile),
       dataDirectory: toHostPath(dataDirectory),

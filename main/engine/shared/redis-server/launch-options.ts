@@ -65,9 +65,9 @@ export function reconstructRedisStartOptions(evidence: LaunchEvidence): Launch {
 }
 
 function differsFromSaved(name: string, saved: string | undefined, running: string | null): boolean {
-  // Do not count a setting as differing from the configuration file if its running value is unknown. Skip `maxmemory`
-  // if the file sets it, because a value with units cannot be compared as text. Skip `appendonly no`, because passing
-  // it at startup would make the server ignore an AOF that is enabled later.
+  // Do not report a setting as different from the configuration file if its running value is unknown. Also ignore
+  // `maxmemory` if the file sets it, because a value with units cannot be compared as text. Also ignore `appendonly
+  // no`, because passing that option at startup would make the server disregard an AOF that is enabled later.
   if (running === null || (name === "maxmemory" && saved !== undefined) || (name === "appendonly" && running === "no"))
     return false;
   const expected = saved === undefined ? (launchSettingDefaults[name] ?? []) : [saved];

@@ -51,9 +51,9 @@ done 2>/dev/null`;
 }
 
 /**
- * Returns true if the server's PID file must be ignored because another server may have overwritten it. Manually
- * started servers on one host often share a PID file, through the default path or a copied configuration. Returns false
- * if the port setting has been changed since discovery.
+ * Returns true if another Redis server may have overwritten this server's PID file, so that the file must be ignored.
+ * Manually started servers on one host often share a PID file, through the default path or a copied configuration.
+ * Always returns false if this server's port setting in Evenkeel has been changed since discovery.
  */
 function maySharePidFile(memberConfig: RedisServerConfig): boolean {
   const { pidFile, port } = memberConfig.settings;

@@ -34,7 +34,8 @@ export function getRedisLogin({ settings }: RedisServerConfig): RedisLogin {
   const { host, port, user } = settings;
   const tls = getTlsOptions(settings);
   return {
-    // Look up the password for a sentinel separately, because it often differs from that of the data servers.
+    // Mark a sentinel's login as a separate service, so that it gets its own password. A sentinel's password often
+    // differs from that of the Redis data servers.
     ...("kind" in settings && settings.kind === "sentinel" && { service: "Redis Sentinel" }),
     target: { kind: "tcp", host, port },
     user,

@@ -121,7 +121,7 @@ function planExcludeChange(snapshot: YarnSnapshot, target: string, edit: "exclud
   const found = listNodes(snapshot).find((one) => getTargetName(snapshot, one) === target);
   if (found === undefined || active === null) return emptyPlannedSteps;
   const files = [...new Set(resourceManagers.map(({ memberConfig }) => memberConfig.settings.excludeFile))].join(", ");
-  // YARN's exclude files list host names without a port.
+  // Identify the NodeManager by its host name alone, because YARN's exclude files list hosts without a port.
   const name = found.host;
   const edits = resourceManagers.map((master) => {
     const { member } = master;

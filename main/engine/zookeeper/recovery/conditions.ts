@@ -43,9 +43,9 @@ export const {
       : createMessage("zookeeper/does-not-run", { member }),
   emptied: (now, { member }: MemberConditionParams) => {
     const disk = findServer(now, member)?.disk;
-    // The server's data counts as removed if the data directory is readable and has no `currentEpoch` file. `closed`
-    // lists the unreadable files. Only the configuration file may be among them, which is normal for a stopped
-    // container.
+    // The server's data counts as removed if there is no `currentEpoch` file and all data files could be checked.
+    // `closed` lists the files that could not be read. An unreadable configuration file is tolerated, because that is
+    // normal for a stopped container.
     return disk?.kind === "value" &&
       disk.value.currentEpoch === null &&
       disk.value.closed.every((name) => name === "configuration")
@@ -68,8 +68,8 @@ function isServingWithQuorum(now: EnsembleSnapshot, member: string): boolean {
 
 /**
  * Lists the reasons why starting these ZooKeeper servers could leave the ensemble with two different server lists. A
- * start is safe if the server's configuration matches the running list, or has an older dynamic version that ZooKeeper
- * will replace. In any other case, the configuration files of all servers must be readable and must agree.
+ * start is safe if the server's configured list matches the list in use, or is an older dynamic configuration that
+ * ZooKeeper will update. Otherwise the configuration files of all servers must be readable and must agree.
  */
 export function listServerListConflicts(
   snapshot: EnsembleSnapshot,
@@ -79,8 +79,8 @@ export function listServerListConflicts(
   const duplicates = findDuplicateIdServers(snapshot);
   if (duplicates.some((server) => started.includes(server)))
     return [createMessage("zookeeper/id-twice", { members: duplicates.map(({ member }) => member).join(", ") })];
-  // `astray` names the servers that run with a different server list from the majority. Refuse unless all of them are
-  // being restarted, which makes them reload the list from their configuration files.
+  // Refuse if a server runs with a different server list from the majority (`astray`) and is not among those being
+  // restarted. Only a restart makes such a server reload the list from its configuration file.
   if (astray.some((name) => !started.some(({ member }) => member === name)))
     return [createMessage("zookeeper/lists-differ")];
   const unread = started.filter(

@@ -115,8 +115,8 @@ function createConnection(stream: Duplex, about: ServiceErrorContext, onClosed: 
     for (const pending of others) pending.lost(affectsOnlyFirst ? new WireError("interrupted", { ...about }) : error);
   };
   const contained = isolateStreamErrors(stream, about);
-  // Sets the size limit for the next response: that of the oldest pending request, plus four bytes for the length
-  // prefix.
+  // Sets the size limit for the next response to the `maxBytes` of the oldest pending request, plus four bytes for the
+  // length prefix.
   const awaitNext = (): void => contained.await((waiting[0]?.maxBytes ?? maxHandshakeBytes) + 4);
   const take = createFrameSplitter((frame) => {
     const pending = waiting[0];
